@@ -1,7 +1,7 @@
 import type { AuditLog } from '@kiwi/observability';
 import type { ShardNode } from '@kiwi/shard-node';
 import { nodeContext } from './node-context.ts';
-import type { NodeInput } from './node-context.ts';
+import type { NodeContext, NodeInput } from './node-context.ts';
 import { assembleAdministration } from './steps/administration.ts';
 import type { AdministrationComponents } from './steps/administration.ts';
 import { assembleConsensus } from './steps/consensus.ts';
@@ -22,6 +22,7 @@ export interface NodeComponents
     RedisComponents,
     AdministrationComponents {
   readonly audit: AuditLog;
+  readonly capacity: NodeContext['memory'];
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
 }
@@ -44,5 +45,11 @@ export async function assemble(input: NodeInput): Promise<NodeComponents> {
   const clients: RedisComponents = await assembleRedis(node, transport, consensus, membership);
   const components = { ...transport, ...consensus, ...membership, ...clients };
   const administration = await assembleAdministration(node, components);
-  return { ...components, ...administration, audit: node.audit, shard: node.shard };
+  return {
+    ...components,
+    ...administration,
+    capacity: node.memory,
+    audit: node.audit,
+    shard: node.shard,
+  };
 }

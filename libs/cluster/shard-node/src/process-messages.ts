@@ -1,6 +1,7 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
 import type { MachineFile } from '@kiwi/data-directory';
 import type { ClusterMap } from '@kiwi/sharding';
+import type { MemoryClaims } from './room/machine-memory.ts';
 
 /** The first message to the process of a shard. Unlike flags, it is in no process list. */
 export interface StartMessage {
@@ -25,7 +26,7 @@ export interface Hangs {
 export type SupervisorMessage =
   | StartMessage
   /** The process answers with `pong`. */
-  | { readonly type: 'ping'; readonly hangs: Hangs }
+  | { readonly type: 'ping'; readonly hangs: Hangs; readonly claims: MemoryClaims }
   | { readonly type: 'map'; readonly map: ClusterMap }
   | { readonly type: 'log'; readonly log: LogConfiguration };
 
@@ -35,7 +36,7 @@ export type ProcessMessage =
   | { readonly type: 'listening' }
   /** The process has replayed its log. */
   | { readonly type: 'loaded' }
-  | { readonly type: 'pong' }
+  | { readonly type: 'pong'; readonly claim: MemoryClaims[number] }
   /** A client has sent SHUTDOWN. */
   | { readonly type: 'shutdown' }
   | { readonly type: 'map'; readonly map: ClusterMap }

@@ -36,6 +36,8 @@ import { KnownSlots } from './moving/known-slots.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
+import { MachineMemory } from './room/machine-memory.ts';
+import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { readUsers, UsersCopy } from './users-copy.ts';
 
@@ -55,6 +57,8 @@ export class ShardNode implements ShardNetwork {
   readonly peers: ShardPeers;
   readonly users: UsersCopy;
   readonly feedMoves: FeedMoves;
+  readonly memory: MachineMemory;
+  readonly room: ShardRoom;
   readonly admin: MachineAdmin;
   /** Only the process of shard 0 speaks for its machine. */
   readonly machineReadiness: MachineReadiness | null;
@@ -65,8 +69,6 @@ export class ShardNode implements ShardNetwork {
   hangs: Hangs = { hanging: [], replacements: 0 };
   /** Whether the present member is no voter, or has not caught up since it became one. */
   #isCatchingUp = false;
-  /** How many shards have a member on this machine, and so share its memory. At least one. */
-  localShards = 1;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
   readonly #agreement: PinnedAgreement;
@@ -128,8 +130,8 @@ export class ShardNode implements ShardNetwork {
     this.admin = new MachineAdmin(shard, this.peers);
     this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
     this.peers.onMapChanged(() => this.slots.take(this.table.withMap(this.map)));
-    this.peers.onMapChanged(() => this.#countLocalShards());
-    this.#countLocalShards();
+    this.memory = new MachineMemory(this, clock, memoryUser(() => this.#member?.components));
+    this.room = new ShardRoom(shard, this.peers, clock, (bytes) => this.#roomFor(bytes));
   }
 
   get table(): SlotTable {
@@ -323,6 +325,7 @@ export class ShardNode implements ShardNetwork {
     },
     observe: (question) => this.#components.console.answer(question),
     ask: (question) => answerQuestion(this.#components.redis.context, question),
+    measureRoom: ({ bytes }) => this.#roomFor(bytes),
     setParameters: (args) => {
       const refusal = setParameters(this.#components.redis.context, args);
       if (refusal !== null) throw new Error(refusal);
@@ -340,8 +343,7 @@ export class ShardNode implements ShardNetwork {
     return this.#components.pinning.changer;
   }
 
-  #countLocalShards(): void {
-    const members = this.map.shards.flatMap((shard) => shard.members);
-    this.localShards = members.filter(({ id }) => machineOf(id) === this.machine).length || 1;
+  #roomFor(bytes: number) {
+    return roomOf(this.#components, this.memory, bytes);
   }
 }

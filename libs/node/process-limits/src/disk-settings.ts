@@ -11,12 +11,12 @@ const budgetShareMax = 0.85;
 /** The share of the heap's capacity that cached values fill. The rest is for values in use. */
 const cachedHeapShare = 1 / 2;
 
-/** The number of shards with a member on this machine. It is null without shards. */
-type LocalShards = { readonly localShards: number } | null;
+/** Knows this process's part of a budget. It is null without shards. */
+type Shard = { readonly memory: { budgetOf(machineBytes: number): number } } | null;
 
 /** One process's part of the machine's budget. */
-export function budgetShare(machineBytes: number, shard: LocalShards): number {
-  return Math.floor(machineBytes / (shard?.localShards ?? 1));
+export function budgetShare(machineBytes: number, shard: Shard): number {
+  return Math.floor(shard?.memory.budgetOf(machineBytes) ?? machineBytes);
 }
 
 /**
@@ -28,7 +28,7 @@ export function budgetShare(machineBytes: number, shard: LocalShards): number {
 export function diskSettings(
   machineBytes: number | null,
   capacity: MemoryCapacity,
-  shard: LocalShards,
+  shard: Shard,
   otherBytes = 0,
 ): DiskSettings {
   const freeBytes = Math.max(0, capacity.totalBytes - otherBytes);

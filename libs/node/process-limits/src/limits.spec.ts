@@ -13,7 +13,9 @@ describe('the budget for data in memory', () => {
 
   it('is divided among the shards with a member on the machine', () => {
     expect(diskSettings(600, capacity, null).memoryBytes).toBe(600);
-    expect(diskSettings(600, capacity, { localShards: 3 }).memoryBytes).toBe(200);
+    expect(
+      diskSettings(600, capacity, { memory: { budgetOf: (all) => all / 3 } }).memoryBytes,
+    ).toBe(200);
   });
 
   it('may be zero, which is not the same as none', () => {
@@ -61,7 +63,7 @@ describe('the capacity of a node', () => {
 
   it('is not divided among shards if each process has its own limit', () => {
     const facts = { heapLimitBytes: gibibyte, memoryBytes: 2 * gibibyte };
-    const shard = { processCount: 4, localShards: 4 };
+    const shard = { processCount: 4, memory: { capacityOf: (all: number) => all / 4 } };
     const { totalBytes } = memoryCapacity(facts);
     expect(shardCapacity(facts, shard).totalBytes).toBeLessThan(totalBytes / 4);
     const limited = { ...facts, sharedMemoryBytes: 64 * gibibyte };
@@ -72,6 +74,8 @@ describe('the capacity of a node', () => {
     expect(memoryCapacity({ heapLimitBytes: 1, memoryBytes: 1 })).toEqual({
       heapBytes: 0,
       totalBytes: 0,
+      machineBytes: 0,
+      processBytes: 0,
       unsentBytesMax: 0,
     });
   });

@@ -19,6 +19,9 @@ const unsentBytesMax = 64 * 1024 * 1024;
 
 export interface NodeCapacity extends MemoryCapacity {
   readonly unsentBytesMax: number;
+  /** What `totalBytes` may be for all shards of the machine together, and for this process. */
+  readonly machineBytes: number;
+  readonly processBytes: number;
 }
 
 export interface MemoryFacts {
@@ -42,17 +45,23 @@ export function memoryFacts(): MemoryFacts {
 export function memoryCapacity(facts: MemoryFacts): NodeCapacity {
   const { heapLimitBytes, memoryBytes } = facts;
   const heapBytes = Math.max(0, heapLimitBytes - emptyHeapBytes - batchesBytes);
+  const totalBytes = Math.max(0, (memoryBytes - processBytes) * memoryShare);
   return {
     heapBytes: heapBytes * heapShare,
-    totalBytes: Math.max(0, (memoryBytes - processBytes) * memoryShare),
+    totalBytes,
+    machineBytes: totalBytes,
+    processBytes: totalBytes,
     unsentBytesMax: Math.min(unsentBytesMax, heapBytes * unsentShare),
   };
 }
 
-/** The capacity of a shard. The shards on a machine share its memory, and their number changes. */
+/** The capacity of a shard. The shards on a machine share its memory, and their shares change. */
 export function shardCapacity(
   facts: MemoryFacts,
-  shard: { readonly processCount: number; readonly localShards: number },
+  shard: {
+    readonly processCount: number;
+    readonly memory: { capacityOf(machineBytes: number): number };
+  },
 ): NodeCapacity {
   const own = memoryCapacity(facts);
   const machine = memoryCapacity({
@@ -61,8 +70,9 @@ export function shardCapacity(
   });
   return {
     ...machine,
+    processBytes: own.totalBytes,
     get totalBytes() {
-      return Math.min(own.totalBytes, machine.totalBytes / shard.localShards);
+      return Math.min(own.totalBytes, shard.memory.capacityOf(machine.totalBytes));
     },
   };
 }

@@ -60,6 +60,11 @@ export class DiskWatch {
     return isSuspended || this.shortage !== null || this.#space?.isShort === true;
   }
 
+  /** The free space of the disk, or null if it is not known. */
+  get freeBytes(): number | null {
+    return this.#options.freeBytes();
+  }
+
   /** When the scan last completed a pass, in Unix ms; null before the first. */
   get scannedAtMs(): number | null {
     return this.#scan?.progress.lastPassAtMs ?? null;

@@ -1,5 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
-import type { ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
+import type { MemoryClaims, ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
 import type { HangWatch } from './hang-watch.ts';
 import type { ShardProcess, SupervisorWorld } from './supervisor-world.ts';
 
@@ -11,6 +11,8 @@ const restartMaxMs = 10_000;
 export class SupervisedProcess {
   /** Resolves with whether the first run got as far as listening. If not, there is no second. */
   readonly started: Promise<boolean>;
+  /** Its last claim to memory, which stays while a successor loads the same data. */
+  claim: MemoryClaims[number] = null;
   readonly #shard: number;
   readonly #world: SupervisorWorld;
   readonly #logger: Logger;
@@ -64,10 +66,10 @@ export class SupervisedProcess {
   }
 
   /** Asks for a sign of life, unless the process still owes one. */
-  ping(hanging: readonly number[]): void {
+  ping(hanging: readonly number[], claims: MemoryClaims): void {
     if (this.#isPinged) return;
     this.#isPinged = true;
-    this.send({ type: 'ping', hangs: { hanging, replacements: this.#replacements } });
+    this.send({ type: 'ping', hangs: { hanging, replacements: this.#replacements }, claims });
   }
 
   /** A message to a process that is not running is dropped. Its next start tells it everything. */
@@ -91,6 +93,7 @@ export class SupervisedProcess {
       this.#isGreeted = true;
       this.#isPinged = false;
       this.#watch.answered();
+      if (message.type === 'pong') this.claim = message.claim ?? this.claim;
       this.#hasListened ||= message.type === 'listening';
       if (this.#hasListened) this.#settleStart(true);
       this.#onMessage(message);

@@ -112,7 +112,8 @@ export class Supervisor {
   #look(): void {
     for (const one of this.#processes) one.look();
     const hanging = this.#processes.flatMap(({ isHanging }, shard) => (isHanging ? [shard] : []));
-    for (const one of this.#processes) one.ping(hanging);
+    const claims = this.#processes.map(({ claim }) => claim);
+    for (const one of this.#processes) one.ping(hanging, claims);
   }
 
   #received(shard: number, message: ProcessMessage): void {

@@ -38,7 +38,7 @@ export function runShard(
     isFromSupervisor = false;
     if (message.type !== 'ping') return;
     node.hangs = message.hangs;
-    supervisor.tell({ type: 'pong' });
+    supervisor.tell({ type: 'pong', claim: node.memory.exchange(message.claims) });
   });
   return serve(start, node, supervisor, logger, world);
 }

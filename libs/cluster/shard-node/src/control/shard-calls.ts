@@ -16,6 +16,7 @@ import { feedId, feedOutlines, shardFeeds } from './feed-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
 import { pinnedOffer, pinnedReceipt, pinnedState, pinOutcome, pinRequest } from './pin-messages.ts';
+import { memberRoom, roomRequest } from './room-messages.ts';
 
 /** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
 export const controlService = {
@@ -33,6 +34,7 @@ export const controlService = {
   raiseFeedClock: { request: feedId, response: empty },
   keepFloors: { request: feedOutlines, response: empty },
   attachListeners: { request: ownership, response: errorLine },
+  measureRoom: { request: roomRequest, response: memberRoom },
   setParameters: { request: stringList, response: empty },
   checkReadiness: { request: empty, response: errorLine },
   readPinned: { request: empty, response: pinnedState },

@@ -177,6 +177,11 @@ export class MemoryGuard {
     return this.#limits.allowedBytes;
   }
 
+  /** See `MemoryLimits.spare`. */
+  get spare(): MemoryLimits['spare'] {
+    return this.#limits.spare;
+  }
+
   /** The limit of this node that is exceeded, or null. */
   get exceededLimit(): MemoryLimit | null {
     return this.#limits.exceeded;

@@ -138,11 +138,19 @@ export class MemoryLimits {
     if (keyspace.disk !== null) {
       return Math.min(belowSetting, heapBytes, totalBytes);
     }
-    return Math.min(
-      belowSetting,
-      heapBytes - keyspace.heapBytes + this.feedBytes,
-      totalBytes - keyspace.memoryBytes + this.feedBytes,
-    );
+    const { spare } = this;
+    return Math.min(belowSetting, spare.heapBytes, spare.totalBytes);
+  }
+
+  /** What further keys may take below each limit, if no key is evicted and none is on disk. */
+  get spare(): MemoryCapacity & { readonly allowedBytes: number } {
+    const { heapBytes, totalBytes } = this.keyspaceCapacity;
+    const { feedBytes } = this;
+    return {
+      heapBytes: heapBytes - this.#keyspace.heapBytes + feedBytes,
+      totalBytes: totalBytes - this.#keyspace.memoryBytes + feedBytes,
+      allowedBytes: (this.settings.maxmemoryBytes || Infinity) - this.countedBytes + feedBytes,
+    };
   }
 
   /** Whether deleting keys can help against the exceeded limit. Keys on disk take no memory. */

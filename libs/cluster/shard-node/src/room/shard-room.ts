@@ -1,0 +1,140 @@
+import type { Clock } from '@kiwi/kernel';
+import { machineOf } from '@kiwi/sharding';
+import type { MemberRoom } from '../control/room-messages.ts';
+import type { MemberComponents } from '../member-components.ts';
+import type { ShardPeers } from '../shard-peers.ts';
+import type { MachineMemory, MemoryUser } from './machine-memory.ts';
+import { forecastRoom, processName } from './room-forecast.ts';
+import type { RoomForecast, SizedTransfer } from './room-forecast.ts';
+import { shortageOf, shortageText } from './shortage.ts';
+
+/** The answers of the members serve all moves of this long, as far as their room goes. */
+const validMs = 1_000;
+/** A member that takes longer is far behind or down, and the shard goes on without it. */
+const answerMs = 500;
+/** A shard that has filled this much of its fair share will not get much more. */
+const fairShareMin = 0.9;
+
+type Peers = Pick<ShardPeers, 'own' | 'map' | 'addressOf' | 'call'>;
+
+/** Finds out whether shards have room for the keys that are to come. */
+export class ShardRoom {
+  readonly #index: number;
+  readonly #peers: Peers;
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #ownRoom: (bytes: number) => MemberRoom;
+  #answers: readonly { readonly machine: number; readonly room: MemberRoom }[] = [];
+  #askedMs = -Infinity;
+  #takenBytes = 0;
+
+  /** @param ownRoom see {@link roomOf} */
+  constructor(
+    index: number,
+    peers: Peers,
+    clock: Pick<Clock, 'now'>,
+    ownRoom: (bytes: number) => MemberRoom,
+  ) {
+    this.#index = index;
+    this.#peers = peers;
+    this.#clock = clock;
+    this.#ownRoom = ownRoom;
+  }
+
+  /**
+   * Says why a member of this shard cannot take so many more bytes now, or returns null. Members
+   * that do not answer do not count. It also asks their machines for that memory, so a refusal may
+   * end within two seconds. It never rejects.
+   */
+  async refusalOf(bytes: number): Promise<string | null> {
+    const isFresh = this.#clock.now() - this.#askedMs < validMs;
+    if (!isFresh || this.#shortage(bytes) !== null) await this.#askMembers(Math.ceil(bytes));
+    const refusal = this.#shortage(bytes);
+    if (refusal === null) this.#takenBytes += bytes;
+    return refusal;
+  }
+
+  /** Says beforehand whether these transfers fit. Their targets need not be founded yet. */
+  forecast(transfers: readonly SizedTransfer[]): Promise<RoomForecast> {
+    return forecastRoom(this.#peers.map, transfers, (machine, shard) =>
+      this.#ask(machine, shard, 0),
+    );
+  }
+
+  #shortage(bytes: number): string | null {
+    for (const { machine, room } of this.#answers) {
+      const shortage = bytes === 0 ? null : shortageOf(room, this.#takenBytes + bytes);
+      if (shortage !== null) return shortageText(processName(machine, this.#index), ...shortage);
+    }
+    return null;
+  }
+
+  async #askMembers(bytes: number): Promise<void> {
+    const { map, own } = this.#peers;
+    const members =
+      map.shards[this.#index]?.members.filter(({ health }) => health !== 'down') ?? [];
+    const machines = new Set([own.id, ...members.map(({ id }) => machineOf(id))]);
+    const answers = await Promise.allSettled(
+      [...machines].map(async (machine) => ({
+        machine,
+        room: await this.#ask(machine, this.#index, bytes, answerMs),
+      })),
+    );
+    this.#answers = answers.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+    this.#askedMs = this.#clock.now();
+    this.#takenBytes = 0;
+  }
+
+  async #ask(
+    machine: number,
+    shard: number,
+    bytes: number,
+    timeoutMs?: number,
+  ): Promise<MemberRoom> {
+    const peers = this.#peers;
+    if (machine === peers.own.id && shard === this.#index) return this.#ownRoom(bytes);
+    return peers.call(peers.addressOf(machine, shard), 'measureRoom', { bytes }, timeoutMs);
+  }
+}
+
+/** @param bytes what is about to arrive. With 0, the caller only looks. */
+export function roomOf(
+  { coordinator, redis, capacity, diskWatch }: MemberComponents,
+  machine: MachineMemory,
+  bytes: number,
+): MemberRoom {
+  const { keyspace, settings } = redis.context;
+  const { spare, usedBytes, isFull } = coordinator.memory;
+  const isOnDisk = keyspace.disk !== null || keyspace.diskSettings.memoryBytes !== null;
+  if (bytes > 0) machine.expect(isOnDisk ? 0 : bytes);
+  const { freeBytes } = diskWatch;
+  return {
+    shareBytes: whole(spare.totalBytes),
+    processBytes: whole(capacity.processBytes - usedBytes),
+    machineBytes: whole(capacity.machineBytes - machine.usedBytes),
+    heapBytes: whole(spare.heapBytes),
+    allowedBytes: settings.maxmemoryBytes === 0 ? null : whole(spare.allowedBytes),
+    diskBytes: diskWatch.shortage !== null ? 0 : freeBytes === null ? null : whole(freeBytes),
+    dataBytes: whole(keyspace.contentBytes),
+    heapDataBytes: whole(Math.min(keyspace.heapBytes, keyspace.contentBytes)),
+    isOnDisk,
+    evicts: settings.maxmemoryPolicy !== 'noeviction' && !isFull,
+    hasFairShare: usedBytes >= machine.shareOf(capacity.machineBytes).fairBytes * fairShareMin,
+  };
+}
+
+/** @param member gives the present components, if there are any yet */
+export function memoryUser(member: () => MemberComponents | undefined): MemoryUser {
+  return {
+    isLeader: () => member()?.coordinator.isLeader === true,
+    usage() {
+      const components = member();
+      if (components === undefined || components.persistence.loading !== null) return null;
+      const { usedBytes } = components.coordinator.memory;
+      return { usedBytes, dataBytes: components.redis.context.keyspace.contentBytes };
+    },
+  };
+}
+
+function whole(bytes: number): number {
+  return Math.max(0, Math.min(Math.floor(bytes), Number.MAX_SAFE_INTEGER));
+}

@@ -1,6 +1,6 @@
 import type { ServeRequest } from '@kiwi/cli';
 import type { Configuration } from '@kiwi/cluster-config';
-import { lockData, realDisk } from '@kiwi/data-directory';
+import { hasShards, lockData, realDisk } from '@kiwi/data-directory';
 import { ConfigError } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
@@ -18,8 +18,9 @@ export async function serve(request: ServeRequest, onServing: () => void): Promi
   const logger = createLogger(configuration.log);
   // The lock ends with the process.
   await lockData(configuration, realDisk, logger);
-  const supervisor =
-    configuration.cluster.shards > 1 ? await Supervisor.open(configuration, logger) : null;
+  const supervisor = (await hasShards(configuration, realDisk))
+    ? await Supervisor.open(configuration, logger)
+    : null;
   onHangUp(() => void reloadLogSettings(logger, supervisor, request));
   await (supervisor?.run() ?? run(configuration, logger, onServing)).finally(() => logger.close());
 }

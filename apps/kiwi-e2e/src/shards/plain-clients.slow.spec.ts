@@ -342,7 +342,7 @@ describe('the supervisor', () => {
     for (const count of [1, 2]) {
       expect(await runKiwi(`--data-dir=${cluster.directory}`, `--shards=${count}`)).toEqual({
         code: 1,
-        output: expect.stringContaining(`was created with cluster.shards = 3, not ${count}`),
+        output: expect.stringContaining(`with 3 shards, so cluster.shards = ${count} is too low`),
       });
     }
   });

@@ -1,5 +1,5 @@
 import type { Configuration } from '@kiwi/cluster-config';
-import { checkShardCount, lockData } from '@kiwi/data-directory';
+import { lockData, openWithoutShards } from '@kiwi/data-directory';
 import type { DirectoryLock } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
@@ -45,7 +45,7 @@ export class EmbeddedNode {
     return this.#inTurn(async () => {
       await this.#take()?.stop('restart');
       this.#lock ??= await lockData(this.configuration, this.#world.disk, this.#logger);
-      await checkShardCount(this.configuration, this.#world.disk);
+      await openWithoutShards(this.configuration, this.#world.disk);
       const server = await KiwiServer.start(this.configuration, this.#logger, this.#world);
       this.#server = server;
       this.#follow(server).catch((error: unknown) => (this.#fault ??= error));

@@ -1,5 +1,5 @@
 import type { Configuration } from '@kiwi/cluster-config';
-import { checkShardCount } from '@kiwi/data-directory';
+import { openWithoutShards } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
 import type { ProcessWorld } from './process-world.ts';
@@ -30,7 +30,7 @@ export async function runNode(
   logger: Logger,
   world: ProcessWorld,
 ): Promise<void> {
-  await checkShardCount(configuration, world.disk);
+  await openWithoutShards(configuration, world.disk);
   for (;;) {
     const loading = world.watchLoading();
     const starting = KiwiServer.start(configuration, logger, world);

@@ -19,6 +19,8 @@ export interface Machine {
   readonly version: number;
   /** Where cluster clients connect. It is missing without such a port, and 0 while unknown. */
   readonly clusterPort?: number | undefined;
+  /** See {@link processCountOf}. It is missing while that is the founding count. */
+  readonly processes?: number | undefined;
 }
 
 export interface ShardMember {
@@ -39,6 +41,10 @@ export interface ShardRecord {
   readonly members: readonly ShardMember[];
   /** The last removed member of each machine. */
   readonly removed: readonly number[];
+  /** That of the map when the group was founded. The first groups of a cluster have none. */
+  readonly generation?: number | undefined;
+  /** The machines of its first voters, if it has a generation. */
+  readonly founders?: readonly number[] | undefined;
   /** It is missing while the shard owns what it was founded with. */
   readonly ownership?: Ownership | undefined;
   /** Only shard 0 has it, while the number of shards changes. */
@@ -59,6 +65,8 @@ export interface ClusterMap {
   readonly shards: readonly ShardRecord[];
   /** See {@link foundingCountOf}. It is missing while the cluster has just those shards. */
   readonly foundingCount?: number | undefined;
+  /** How often shard 0 has founded or retired groups. It is missing until it does. */
+  readonly generation?: number | undefined;
 }
 
 /** The number of shards with which the cluster was founded. It is 1 if it began without any. */
@@ -66,22 +74,35 @@ export function foundingCountOf({ foundingCount, shards }: ClusterMap): number {
   return foundingCount ?? shards.length;
 }
 
+/** How many processes a machine runs. It is 0 for a member that still runs without shards. */
+export function processCountOf(map: ClusterMap, machine: Machine): number {
+  return machine.processes ?? foundingCountOf(map);
+}
+
 /** The newer of each record. Returns `own` if `other` has no news or is another cluster's. */
 export function mergeMaps(own: ClusterMap, other: ClusterMap): ClusterMap {
   const clusterId = own.clusterId || other.clusterId;
   if (other.clusterId !== '' && other.clusterId !== clusterId) return own;
-  if (other.shards.length !== own.shards.length || other.machines.length === 0) return own;
+  if (other.machines.length === 0) return own;
   if (own.machines.length === 0) return other;
+  if (foundingCountOf(other) !== foundingCountOf(own)) return own;
   const named = clusterId === own.clusterId ? own : { ...own, clusterId };
-  return other.shards.reduce(
+  const isLater = (other.generation ?? 0) > (own.generation ?? 0);
+  const { generation, foundingCount, shards } = other;
+  const [base, records] = isLater
+    ? [{ ...named, generation, foundingCount, shards }, own.shards]
+    : [named, shards];
+  return records.reduce(
     (map, record, shard) => withShard(map, shard, record),
-    other.machines.reduce(withMachine, named),
+    other.machines.reduce(withMachine, base),
   );
 }
 
 /** Returns `map` itself unless the record is newer. */
 export function withShard(map: ClusterMap, shard: number, record: ShardRecord): ClusterMap {
-  const known = map.shards[shard] as ShardRecord;
+  const known = map.shards[shard];
+  // Only a later map can bring another group.
+  if (known === undefined || known.generation !== record.generation) return map;
   const isNewer = (record.term - known.term || record.version - known.version) > 0;
   return isNewer ? { ...map, shards: map.shards.with(shard, record) } : map;
 }
@@ -122,4 +143,33 @@ export function hasClusterPorts(map: ClusterMap): boolean {
 /** The machines that belong to the cluster. */
 export function machinesOf(map: ClusterMap): Machine[] {
   return map.machines.filter((machine) => !isGone(map, machine));
+}
+
+/** The members of a cluster without shards that have not been restarted with shards yet. */
+export function machinesWithoutShards(map: ClusterMap): Machine[] {
+  return machinesOf(map).filter(({ processes }) => processes === 0);
+}
+
+/** Whether release 1.0 would take the shards and their slots for what they are. */
+export function isAsFounded(map: ClusterMap): boolean {
+  return map.foundingCount === undefined && map.shards.every((one) => one.ownership === undefined);
+}
+
+/**
+ * Whether two maps differ at most in how far slots have moved. That changes many times a second,
+ * and a process that needs it at once asks the shard, so such news may wait.
+ */
+export function hasSameLayout(one: ClusterMap, other: ClusterMap): boolean {
+  return one === other || layoutOf(one) === layoutOf(other);
+}
+
+function layoutOf({ clusterId, generation, machines, shards }: ClusterMap): string {
+  const groups = shards.map(({ term, leader, members, removed }) => [
+    term,
+    leader,
+    members,
+    removed,
+  ]);
+  const { count, pinned } = shards[0]?.ownership ?? {};
+  return JSON.stringify([clusterId, generation, machines, groups, count, pinned]);
 }

@@ -1,22 +1,35 @@
 export {
   foundingCountOf,
   hasClusterPorts,
+  hasSameLayout,
+  isAsFounded,
   isGone,
   machinesOf,
+  machinesWithoutShards,
   mergeMaps,
+  processCountOf,
   votersOf,
   withMachine,
   withShard,
 } from './cluster-map.ts';
 export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
+export { dueMemberOf, foundingRecord, withGroups } from './groups.ts';
+export type { FoundedGroup, Groups } from './groups.ts';
 export { hotShards } from './hot-shards.ts';
 export { nextHandOver, nextStep, obstacleOf } from './rebalancing.ts';
-export { machineIdMax, machineOf, memberIdOn, newestPerMachine } from './member-id.ts';
+export {
+  generationMax,
+  generationOf,
+  machineIdMax,
+  machineOf,
+  memberIdOn,
+  newestPerMachine,
+} from './member-id.ts';
 export { foundingOwnership } from './ownership.ts';
 export type { Ownership } from './ownership.ts';
 export { isSamePinned, parsePinned, pinnedText } from './pinned-databases.ts';
 export type { PinnedList } from './pinned-databases.ts';
-export { foundingMap, Placement, plannedMoves, strandedShards } from './placement.ts';
+export { foundersFor, foundingMap, Placement, plannedMoves, strandedShards } from './placement.ts';
 export type { RebalancingStep } from './rebalancing.ts';
 export type {
   HeavySlot,

@@ -1,5 +1,6 @@
-import { votersOf } from './cluster-map.ts';
-import type { ClusterMap, Machine, ShardRecord } from './cluster-map.ts';
+import { processCountOf, votersOf } from './cluster-map.ts';
+import type { ClusterMap, Machine } from './cluster-map.ts';
+import { foundingRecord } from './groups.ts';
 import { allShards } from './slots.ts';
 
 /** A voter of a shard goes to another machine. */
@@ -14,12 +15,13 @@ export interface Move {
 export class Placement {
   /** For each shard. */
   readonly voters: (readonly number[])[];
-  readonly #replicas: number;
+  readonly #map: ClusterMap;
   readonly #machines: ReadonlyMap<number, Machine>;
   readonly #loads = new Map<number, number>();
 
-  constructor({ replicas, machines, shards }: ClusterMap) {
-    this.#replicas = replicas;
+  constructor(map: ClusterMap) {
+    const { machines, shards } = map;
+    this.#map = map;
     this.#machines = new Map(machines.map((machine) => [machine.id, machine]));
     this.voters = shards.map(votersOf);
     for (const machine of this.voters.flat()) this.#count(machine, 1);
@@ -48,10 +50,22 @@ export class Placement {
     this.#count(to, 1);
   }
 
+  /** Gives voters to shards that have none, and moves no other shard. */
+  found(shards: readonly number[]): void {
+    for (const shard of shards) {
+      this.voters[shard] = [];
+      for (let voter = 0; voter < this.#map.replicas; voter++) {
+        const move = this.bestMove([shard]);
+        if (move !== null) this.apply(move);
+      }
+    }
+    this.improve(shards);
+  }
+
   /** Applies moves until none is useful, and returns them. */
-  improve(): Move[] {
+  improve(shards?: readonly number[]): Move[] {
     const moves: Move[] = [];
-    for (let move = this.bestMove(); move !== null; move = this.bestMove()) {
+    for (let move = this.bestMove(shards); move !== null; move = this.bestMove(shards)) {
       this.apply(move);
       moves.push(move);
     }
@@ -65,10 +79,10 @@ export class Placement {
   #gainOf({ shard, from, to }: Move): number {
     const voters = this.voters[shard] ?? [];
     const staying = voters.filter((machine) => machine !== from);
-    if (voters.includes(to) || !this.#fits(to, staying)) return 0;
+    if (voters.includes(to) || !this.#fits(to, staying) || !this.#runs(to, shard)) return 0;
     const aboveAnyLoad = this.voters.length + 1;
     const load = this.#loadOf(to);
-    if (from === null) return voters.length < this.#replicas ? 3 * aboveAnyLoad - load : 0;
+    if (from === null) return voters.length < this.#map.replicas ? 3 * aboveAnyLoad - load : 0;
     return this.#fits(from, staying) ? this.#loadOf(from) - load - 1 : 2 * aboveAnyLoad - load;
   }
 
@@ -78,6 +92,10 @@ export class Placement {
     if (machine === undefined || machine.isLeaving) return false;
     const { zone } = machine;
     return zone === '' || others.every((other) => this.#machines.get(other)?.zone !== zone);
+  }
+
+  #runs(id: number, shard: number): boolean {
+    return shard < processCountOf(this.#map, this.#machines.get(id) as Machine);
   }
 
   #loadOf(machine: number): number {
@@ -98,20 +116,15 @@ export function foundingMap(
   const shards = allShards(shardCount).map(() => foundingRecord([]));
   const empty = { clusterId: '', replicas, machines, shards };
   const placement = new Placement(empty);
-  for (const shard of allShards(shardCount)) {
-    for (let voter = 0; voter < replicas; voter++) {
-      const move = placement.bestMove([shard]);
-      if (move !== null) placement.apply(move);
-    }
-  }
-  placement.improve();
-  return { ...empty, shards: placement.voters.map(foundingRecord) };
+  placement.found(allShards(shardCount));
+  return { ...empty, shards: placement.voters.map((voters) => foundingRecord(voters)) };
 }
 
-function foundingRecord(machines: readonly number[]): ShardRecord {
-  const ids = machines.toSorted((a, b) => a - b);
-  const members = ids.map((id) => ({ id, isVoter: true, health: 'up' as const }));
-  return { term: 0, version: 0, leader: null, members, removed: [] };
+/** The machines of the first voters of each group that the map lacks below `count`. */
+export function foundersFor(map: ClusterMap, count: number): number[][] {
+  const placement = new Placement(map);
+  placement.found(allShards(count).slice(map.shards.length));
+  return placement.voters.slice(map.shards.length).map((ids) => ids.toSorted((a, b) => a - b));
 }
 
 /** Everything that rebalancing would do. */

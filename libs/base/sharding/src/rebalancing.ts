@@ -34,8 +34,8 @@ export function nextStep(map: ClusterMap): RebalancingStep | null {
   }
   const move = placement.bestMove();
   if (move === null) return null;
-  const { members: basis, removed } = map.shards[move.shard] as ShardRecord;
-  const member = memberIdOn(move.to, removed);
+  const { members: basis, removed, generation } = map.shards[move.shard] as ShardRecord;
+  const member = memberIdOn(move.to, removed, generation);
   return { shard: move.shard, type: 'add', member, replaced: null, basis };
 }
 

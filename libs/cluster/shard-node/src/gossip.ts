@@ -3,7 +3,7 @@ import { discover } from '@kiwi/discovery';
 import type { DiscoveryWorld } from '@kiwi/discovery';
 import { messageOf, onSharedTimer } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
-import { machinesOf } from '@kiwi/sharding';
+import { hasSameLayout, machinesOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { firstProcessAt } from './machine-admin.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -17,7 +17,7 @@ const gatherMs = 10;
 /**
  * Exchanges the cluster map with the other machines, at once after a change and every second. It
  * runs in the process of shard 0. A machine that has the same map is asked less often, because it
- * sends its own changes.
+ * sends its own changes. News that only say how far slots have moved wait for the next second.
  */
 export class Gossip {
   readonly #peers: ShardPeers;
@@ -52,7 +52,11 @@ export class Gossip {
 
   /** Gossips for as long as the timers of the clock run. */
   start(): void {
+    let known = this.#peers.map;
     this.#peers.onMapChanged(() => {
+      const isUrgent = !hasSameLayout(known, this.#peers.map);
+      known = this.#peers.map;
+      if (!isUrgent) return;
       if (!this.#isDue) this.#clock.schedule(gatherMs, () => this.#round());
       this.#isDue = true;
     });
@@ -77,7 +81,7 @@ export class Gossip {
 
   async #exchange(machine: number): Promise<void> {
     const peers = this.#peers;
-    for (let sent = null; sent !== peers.map;) {
+    for (let sent = null; sent === null || !hasSameLayout(sent, peers.map);) {
       sent = peers.map;
       peers.merge(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
     }

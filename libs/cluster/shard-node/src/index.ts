@@ -1,6 +1,5 @@
 export { isUnknownCall } from './control/shard-calls.ts';
 export { Gossip } from './gossip.ts';
-export { memberConfiguration } from './member-configuration.ts';
 export { pendingMoves, targetsRoute, shardRoutes } from './shard-routes.ts';
 export type { ProcessMessage, StartMessage, SupervisorMessage } from './process-messages.ts';
 export { ShardNode } from './shard-node.ts';

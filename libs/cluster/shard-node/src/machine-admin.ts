@@ -2,8 +2,16 @@ import { ClusterError } from '@kiwi/admin-api';
 import type { AdminPort, ClusterAnswer, ClusterRequest, NewMember } from '@kiwi/admin-api';
 import { memberOn, parseMember } from '@kiwi/cluster-config';
 import type { LinkAddress } from '@kiwi/shard-transport';
-import { isGone, machineOf, machinesOf, strandedShards, withMachine } from '@kiwi/sharding';
-import type { Machine } from '@kiwi/sharding';
+import {
+  isGone,
+  machineOf,
+  machinesOf,
+  machinesWithoutShards,
+  processCountOf,
+  strandedShards,
+  withMachine,
+} from '@kiwi/sharding';
+import type { ClusterMap, Machine } from '@kiwi/sharding';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** With shards, operators add and remove machines. Rebalancing changes the members of shards. */
@@ -55,6 +63,11 @@ export class MachineAdmin {
     if (!isNew && map.clusterId !== peers.map.clusterId) {
       throw new ClusterError('wrong_node', `the machine at ${address} belongs to another cluster`);
     }
+    const groups = peers.map.shards.length;
+    if (processCountOf(peers.map, machine) < groups) {
+      const text = `the machine at ${address} needs cluster.shards = ${groups} or more`;
+      throw new ClusterError('refused', text);
+    }
     const known = peers.map.machines.find(({ id }) => id === machine.id);
     if (known !== undefined && !(isNew ? isGone(peers.map, known) : known.isLeaving)) {
       const text = `machine ${known.id} at ${memberOn(known, 0).address} is a member already`;
@@ -91,6 +104,13 @@ export class MachineAdmin {
     const tell = ({ id }: Machine) => peers.call(peers.addressOf(id, 0), 'gossip', map);
     await Promise.allSettled(machinesOf(map).map(tell));
   }
+}
+
+/** Why the machines and members must stay as they are for now, or null. */
+export function unfinishedAdoption(map: ClusterMap): string | null {
+  const node = machinesWithoutShards(map).find(({ isLeaving }) => !isLeaving);
+  if (node === undefined) return null;
+  return `node ${node.id} runs without shards; restart it with shards, or run "kiwi remove ${node.id}"`;
 }
 
 /** The process of shard 0 at `host:port`. @throws ClusterError for any other text */

@@ -27,7 +27,7 @@ export class MachineReadiness {
   }
 
   async #askAll(): Promise<Condition | null> {
-    const others = allShards(this.#peers.map.shards.length).slice(1);
+    const others = allShards(this.#peers.processCountOf(this.#peers.own.id)).slice(1);
     const reasons = await Promise.all(others.map((shard) => this.#ask(shard)));
     const reason = reasons.find((one) => one !== null);
     return reason === undefined ? null : { ok: false, reason };

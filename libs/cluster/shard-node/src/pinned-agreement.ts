@@ -21,23 +21,20 @@ interface LoggedState {
  * - A process routes by its configuration, and has links only to processes with the same list.
  * - A member serves only while its log has that list, and stops if its log has another.
  * - No process admits a client before a serving member of shard 0 has told it the users.
- * - Founders that pin databases elect no founder with another list, so one wrong configuration
- *   does not decide for the cluster.
+ * - `FoundingAgreement` keeps one wrong configuration from deciding for a new cluster.
  */
 export class PinnedAgreement {
   readonly #configured: PinnedList;
   readonly #shard: number;
-  readonly #peers: Pick<ShardPeers, 'call' | 'addressOf' | 'map'>;
+  readonly #peers: Pick<ShardPeers, 'map'>;
   readonly #logger: Logger;
-  /** The machines that were asked, with whether they have answered. */
-  readonly #asked = new Map<number, boolean>();
   /** Names the last process that was refused for its list. */
   refusal: string | null = null;
 
   constructor(
     configured: PinnedList,
     shard: number,
-    peers: Pick<ShardPeers, 'call' | 'addressOf' | 'map'>,
+    peers: Pick<ShardPeers, 'map'>,
     logger: Logger,
   ) {
     this.#configured = configured;
@@ -63,27 +60,9 @@ export class PinnedAgreement {
     );
   }
 
-  /** Whether a group without an id may hear from a machine. Raft asks again after a refusal. */
-  mayFoundWith(machine: number): boolean {
-    if (this.#configured.length === 0) return true;
-    if (!this.#asked.has(machine)) void this.#ask(machine);
-    return this.#asked.get(machine) === true;
-  }
-
   linkFailed({ host, port }: LinkAddress, reason: string): void {
     if (!reason.startsWith(otherPinned)) return;
     this.refusal = `${host}:${port} cannot be used: ${reason}`;
     this.#logger.error('pinned_databases_differ', { host, port, reason });
-  }
-
-  /** Any answer will do, because the handshake of the link has compared the lists. */
-  async #ask(machine: number): Promise<void> {
-    this.#asked.set(machine, false);
-    try {
-      await this.#peers.call(this.#peers.addressOf(machine, this.#shard), 'describe', null);
-      this.#asked.set(machine, true);
-    } catch {
-      this.#asked.delete(machine);
-    }
   }
 }

@@ -1,6 +1,7 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { repeat, silentLogger } from '@kiwi/kernel';
-import { withMachine, withShard } from '@kiwi/sharding';
+import { foundingOwnership, withMachine, withShard } from '@kiwi/sharding';
+import type { Ownership } from '@kiwi/sharding';
 import { ShardLeader } from './shard-leader.ts';
 import type { LeaderComponents } from './shard-leader.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -29,11 +30,13 @@ let raft: LeadingRaft;
 let peers: ShardPeers;
 let leader: ShardLeader;
 let failed: string[];
+let slots: { ownership: Ownership };
 
 beforeEach(() => {
   machines = new VirtualMachines();
   raft = new LeadingRaft();
   failed = [];
+  slots = { ownership: foundingOwnership({ index: 0, count: 3 }, []) };
   peers = machines.start(1);
   const components = {
     raft,
@@ -43,7 +46,7 @@ beforeEach(() => {
         health: (id: string) => ({ state: failed.includes(id) ? 'failed' : 'healthy', sinceMs: 0 }),
       },
     },
-    coordinator: { stateMachine: { features: { list: () => ['users'] } } },
+    coordinator: { stateMachine: { features: { list: () => ['users'] }, slots } },
   };
   leader = new ShardLeader(
     0,

@@ -1,8 +1,9 @@
 import { memberOn } from '@kiwi/cluster-config';
 import { pause } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
-import { machineOf, newestPerMachine, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
-import type { ClusterMap, Machine, RebalancingStep, ShardMember } from '@kiwi/sharding';
+import { generationOf, machineOf, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
+import type { ClusterMap, Machine, Ownership, RebalancingStep, ShardMember } from '@kiwi/sharding';
+import { removedOf } from './groups/removed-members.ts';
 import type { MemberComponents } from './member-components.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
@@ -11,6 +12,8 @@ export const steadyMs = 2_000;
 const lagMs = 1_000;
 /** How long the leaders must stay as they are before one hands over. The map spreads meanwhile. */
 const stableMs = 1_000;
+/** Slots move many times a second, and the map shows that at most this often. */
+const ownershipMs = 500;
 /** Writes pause during a hand-over, so one that failed is not repeated soon. */
 export const handOverRetryMs = 30_000;
 
@@ -32,6 +35,7 @@ export class ShardLeader {
   #commits = { earlier: Infinity, later: Infinity, laterMs: 0 };
   #leaders = '';
   #stableFromMs = 0;
+  #ownershipDueMs = 0;
 
   constructor(
     shard: number,
@@ -123,9 +127,14 @@ export class ShardLeader {
     if (state !== this.#seen.state) this.#seen = { state, index: lastIndex };
     if (commitIndex < this.#seen.index || membership.outgoing.length > 0) return false;
     const peers = this.#peers;
-    const known = peers.recordOf(this.#shard);
-    const removed = newestPerMachine((membership.removed ?? []).map(Number));
-    const record = { ...known, term, leader: Number(id), members: this.#members(status), removed };
+    const known = peers.map.shards[this.#shard];
+    // The group has been retired.
+    if (known === undefined || (known.generation ?? 0) !== generationOf(Number(id))) return false;
+    const record = {
+      ...known,
+      ...{ term, leader: Number(id), members: this.#members(status) },
+      ...{ removed: removedOf(membership), ownership: this.#ownership(known.ownership) },
+    };
     if (JSON.stringify(record) !== JSON.stringify(known)) {
       peers.merge(withShard(peers.map, this.#shard, { ...record, version: known.version + 1 }));
     }
@@ -133,6 +142,14 @@ export class ShardLeader {
       peers.merge({ ...peers.map, clusterId: coordinator.stateMachine.cluster.id });
     }
     return known.term <= term;
+  }
+
+  #ownership(known: Ownership | undefined): Ownership | undefined {
+    const { ownership } = this.#components.coordinator.stateMachine.slots;
+    const nowMs = this.#clock.now();
+    if (ownership.epoch <= (known?.epoch ?? 0) || nowMs < this.#ownershipDueMs) return known;
+    this.#ownershipDueMs = nowMs + ownershipMs;
+    return ownership;
   }
 
   #members(status: LeaderComponents['raft']['status']): ShardMember[] {

@@ -1,5 +1,4 @@
 import type { Condition } from '@kiwi/admin-api';
-import { memberOn } from '@kiwi/cluster-config';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
 import { adoptUsers, setParameters } from '@kiwi/redis-server';
@@ -7,12 +6,11 @@ import { answerQuestion, ShardSessions } from '@kiwi/redis-shards';
 import type { Answer, ProcessName, Question, ShardNetwork } from '@kiwi/redis-shards';
 import { ShardTransport } from '@kiwi/shard-transport';
 import {
-  allShards,
   foundingCountOf,
+  isAsFounded,
   isGone,
+  isPinnedBySetting,
   machineOf,
-  machinesOf,
-  memberIdOn,
   tableOf,
   votersOf,
 } from '@kiwi/sharding';
@@ -29,6 +27,10 @@ import { handleCall } from './control/shard-calls.ts';
 import type { ShardCalls } from './control/shard-calls.ts';
 import { feedCalls } from './feeds/feed-calls.ts';
 import { FeedMoves } from './feeds/feed-moves.ts';
+import { AdoptedMembers } from './groups/adopted-members.ts';
+import { FoundingAgreement } from './groups/founding-agreement.ts';
+import { OwnMember } from './groups/own-member.ts';
+import { LoggedGroups } from './groups/shard-groups.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import type { MemberComponents } from './member-components.ts';
@@ -47,7 +49,7 @@ import { readUsers, UsersCopy } from './users-copy.ts';
  */
 export class ShardNode implements ShardNetwork {
   readonly index: number;
-  /** How many processes each machine runs. */
+  /** How many processes this machine runs. */
   readonly processCount: number;
   readonly slots: KnownSlots;
   readonly machine: number;
@@ -55,6 +57,10 @@ export class ShardNode implements ShardNetwork {
   readonly routing: ShardSessions = new ShardSessions(this);
   readonly transport: ShardTransport;
   readonly peers: ShardPeers;
+  readonly member: OwnMember;
+  readonly groups: LoggedGroups;
+  /** Whether this machine has been a node without shards. */
+  readonly isAdopted: boolean;
   readonly users: UsersCopy;
   readonly feedMoves: FeedMoves;
   readonly memory: MachineMemory;
@@ -72,6 +78,8 @@ export class ShardNode implements ShardNetwork {
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
   readonly #agreement: PinnedAgreement;
+  readonly #founding: FoundingAgreement;
+  #adoption: AdoptedMembers | null = null;
   #fail: (error: Error) => void = () => undefined;
   readonly #logger: Logger;
   readonly #clock: Clock;
@@ -91,6 +99,7 @@ export class ShardNode implements ShardNetwork {
     this.slots = new KnownSlots(tableOf(file.map, configuration.cluster.pinnedDatabases));
     this.failed = new Promise((resolve) => (this.#fail = resolve));
     this.machine = file.machine;
+    this.isAdopted = file.isAdopted === true;
     this.askedMachines = file.map.machines;
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
     this.#logger = logger;
@@ -103,8 +112,11 @@ export class ShardNode implements ShardNetwork {
       connect: network.connect,
       identity: () => ({
         clusterId: this.map.clusterId,
-        shardCount: this.processCount,
-        pinnedDatabases: this.pinnedDatabases,
+        shardCount: foundingCountOf(this.map),
+        isJoining: this.map.machines.length === 0,
+        hasChanged: !isAsFounded(this.map) || this.table.highestEpoch > 0,
+        pinnedDatabases: configuration.cluster.pinnedDatabases,
+        hasLoggedPins: !isPinnedBySetting(this.map),
         shard,
         secrets: this.#components.secrets.current.accepted,
       }),
@@ -124,11 +136,22 @@ export class ShardNode implements ShardNetwork {
       this.peers,
       logger,
     );
+    this.member = new OwnMember(start, this.peers);
+    this.groups = new LoggedGroups(this.peers, () => this.#components.coordinator, logger, clock);
+    this.#founding = new FoundingAgreement(start, this.peers);
     this.users = new UsersCopy(this.peers, clock);
     this.feedMoves = new FeedMoves(this.peers, this.slots);
     this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers);
     this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
+    // A machine that joins has guessed how its cluster was founded.
+    if (file.map.machines.length === 0) {
+      let isGuessed = true;
+      this.peers.onMapChanged(() => {
+        if (isGuessed) this.slots.take(tableOf(this.map, configuration.cluster.pinnedDatabases));
+        isGuessed = false;
+      });
+    }
     this.peers.onMapChanged(() => this.slots.take(this.table.withMap(this.map)));
     this.memory = new MachineMemory(this, clock, memoryUser(() => this.#member?.components));
     this.room = new ShardRoom(shard, this.peers, clock, (bytes) => this.#roomFor(bytes));
@@ -148,27 +171,14 @@ export class ShardNode implements ShardNetwork {
 
   /** Decides what the shard of this process owns until its log says otherwise. */
   get foundingShape(): Shard {
-    return { index: this.index, count: foundingCountOf(this.map) };
+    const { index, map } = this;
+    // A later group begins without slots, as a shard behind the first ones does.
+    const isFirst = index < map.shards.length && map.shards[index]?.generation === undefined;
+    return { index, count: Math.min(foundingCountOf(map), isFirst ? Infinity : index) };
   }
 
   get map(): ClusterMap {
     return this.peers.map;
-  }
-
-  /** The id that this machine's member of the shard has, or will have, according to the map. */
-  get dueMemberId(): number {
-    return memberIdOn(this.machine, this.peers.recordOf(this.index).removed);
-  }
-
-  /** Where the processes of this shard listen on the other machines, according to the map. */
-  get otherAddresses(): string[] {
-    const others = this.map.machines.filter(({ id }) => id !== this.machine);
-    return others.map((machine) => memberOn(machine, this.index).address);
-  }
-
-  /** Whether the present member has left its shard for good. */
-  get isRemoved(): boolean {
-    return this.#components.coordinator.node < this.dueMemberId;
   }
 
   /** Whether this machine is being removed from its cluster. */
@@ -188,14 +198,17 @@ export class ShardNode implements ShardNetwork {
   /** Whether Raft may hear from a member. One that has lost its disk must not vote again. */
   listensTo(member: number): boolean {
     const machine = machineOf(member);
-    if (!this.askedMachines.some(({ id }) => id === machine) && !this.hasData) return false;
-    return this.#components.transport.clusterId !== '' || this.#agreement.mayFoundWith(machine);
+    const isAsked = this.askedMachines.some(({ id }) => id === machine);
+    if (this.member.isWaiting || (!isAsked && !this.hasData)) return false;
+    return this.#components.transport.clusterId !== '' || this.#founding.includes(machine);
   }
 
   /** Call it before these components get any connection. */
   use(components: MemberComponents): void {
     const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
     this.#member = { components, leader };
+    this.member.began();
+    this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.routing.serve(components.redis.context);
     setParameters(components.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
     this.#firstParameters = [];
@@ -204,10 +217,13 @@ export class ShardNode implements ShardNetwork {
   /** Call it ten times a second, once the node has started. */
   tick(): void {
     const { raft, coordinator, persistence } = this.#components;
+    this.#adoption?.tick();
+    this.groups.publish();
     const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
     const wasServing = this.isServing;
-    const isVoter = own?.role === 'voter' && persistence.loading === null && !this.isRemoved;
-    this.#isCatchingUp = own?.role !== 'voter' || (this.#isCatchingUp && !this.#hasCaughtUp);
+    const mayServe = own !== undefined && (own.role === 'voter' || this.peers.doLearnersServe);
+    const isVoter = mayServe && persistence.loading === null && !this.member.isOutdated;
+    this.#isCatchingUp = !mayServe || (this.#isCatchingUp && !this.#hasCaughtUp);
     const { stateMachine } = coordinator;
     this.isServing = isVoter && !this.#isCatchingUp && this.#agreement.isInForce(stateMachine);
     const fault = this.#agreement.faultOf(stateMachine);
@@ -241,10 +257,9 @@ export class ShardNode implements ShardNetwork {
   }
 
   get otherProcesses(): ProcessName[] {
-    const machines = new Set([this.machine, ...machinesOf(this.map).map(({ id }) => id)]);
-    return [...machines]
-      .flatMap((machine) => allShards(this.processCount).map((shard) => ({ machine, shard })))
-      .filter(({ machine, shard }) => machine !== this.machine || shard !== this.index);
+    return this.peers.processNames.filter(
+      ({ machine, shard }) => machine !== this.machine || shard !== this.index,
+    );
   }
 
   async ask({ machine, shard }: ProcessName, question: Question): Promise<Answer> {
@@ -265,7 +280,9 @@ export class ShardNode implements ShardNetwork {
   /** Says whether this port can serve. It returns null when that depends on the own member. */
   readiness(): Condition | null {
     const own = this.map.machines.find(({ id }) => id === this.machine);
-    const leaderless = this.map.shards.findIndex(({ leader }) => leader === null);
+    const leaderless = this.map.shards
+      .slice(0, this.count)
+      .findIndex(({ leader }) => leader === null);
     const notReady = (reason: string) => ({ ok: false, reason });
     const { refusal } = this.#agreement;
     if (refusal !== null && !this.users.areKnown) return notReady(refusal);
@@ -291,7 +308,10 @@ export class ShardNode implements ShardNetwork {
         map,
         isIdle,
         logFeatures,
-        memberId: this.#components.coordinator.node,
+        enabledFeatures: this.isServing
+          ? this.#components.coordinator.stateMachine.features.list()
+          : undefined,
+        memberId: this.member.id,
       };
     },
     addMachine: (address) => this.admin.add(address),

@@ -1,18 +1,29 @@
 import { localAddress, ownMachine } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { LinkAddress, ShardTransport } from '@kiwi/shard-transport';
-import { allShards, machineOf, machinesOf, mergeMaps } from '@kiwi/sharding';
+import {
+  allShards,
+  foundingRecord,
+  machineOf,
+  machinesOf,
+  machinesWithoutShards,
+  mergeMaps,
+  processCountOf,
+} from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/sharding';
 import { checkedResponse } from './control/shard-calls.ts';
 import type { Method, RequestOf, ResponseOf } from './control/shard-calls.ts';
 
 export const callTimeoutMs = 3_000;
 
+const noGroup = foundingRecord([]);
+
 type Links = Pick<ShardTransport, 'call' | 'hasFailed'>;
 
 /** What a process knows about the other processes of its cluster, and calls to them. */
 export class ShardPeers {
   readonly own: Machine;
+  readonly #processCount: number;
   readonly #local: { readonly host: string; readonly port: number };
   readonly #transport: Links;
   readonly #listeners: (() => void)[] = [];
@@ -20,7 +31,8 @@ export class ShardPeers {
   #map: ClusterMap;
 
   constructor(configuration: Configuration, map: ClusterMap, transport: Links) {
-    this.own = ownMachine(configuration);
+    this.#processCount = configuration.cluster.shards;
+    this.own = { ...ownMachine(configuration), processes: this.#processCount };
     // A certificate names the address that the other machines use.
     this.#local = configuration.tls.members ? this.own : localAddress(configuration);
     this.#transport = transport;
@@ -31,8 +43,9 @@ export class ShardPeers {
     return this.#map;
   }
 
+  /** A shard that has no group, as far as this process knows, has no members. */
   recordOf(shard: number): ShardRecord {
-    return this.#map.shards[shard] as ShardRecord;
+    return this.#map.shards[shard] ?? noGroup;
   }
 
   /** Takes over what is newer in another map, and returns the result. */
@@ -66,11 +79,31 @@ export class ShardPeers {
     return { host, port: port + shard, shard, isLocal };
   }
 
-  /** The processes of all machines and shards, this one included. */
-  get processes(): LinkAddress[] {
-    const shards = allShards(this.#map.shards.length);
+  /** How many processes a machine runs. It is 0 for an unknown one. */
+  processCountOf(id: number): number {
+    if (id === this.own.id) return this.#processCount;
+    const machine = this.#map.machines.find((one) => one.id === id);
+    return machine === undefined ? 0 : processCountOf(this.#map, machine);
+  }
+
+  /** The processes of all machines, this one included. Some may have no group. */
+  get processNames(): { readonly machine: number; readonly shard: number }[] {
     const ids = new Set([this.own.id, ...machinesOf(this.#map).map(({ id }) => id)]);
-    return [...ids].flatMap((id) => shards.map((shard) => this.addressOf(id, shard)));
+    return [...ids].flatMap((machine) =>
+      allShards(this.processCountOf(machine)).map((shard) => ({ machine, shard })),
+    );
+  }
+
+  get processes(): LinkAddress[] {
+    return this.processNames.map(({ machine, shard }) => this.addressOf(machine, shard));
+  }
+
+  /**
+   * Whether a learner serves too, as it has without shards. That lasts until all members have been
+   * restarted with shards, because no process can forward to the others.
+   */
+  get doLearnersServe(): boolean {
+    return machinesWithoutShards(this.#map).length > 0;
   }
 
   /** The voters of a shard, the best first: that on this machine, the leader, then the others. */
@@ -81,9 +114,11 @@ export class ShardPeers {
       const isDoubtful = health === 'down' || this.#transport.hasFailed(address);
       return { address, rank: isDoubtful ? 3 : address.isLocal ? 0 : id === leader ? 1 : 2 };
     };
-    const isKnown = (id: number) => this.#map.machines.some((one) => one.id === machineOf(id));
     return members
-      .filter(({ id, isVoter }) => isVoter && isKnown(id))
+      .filter(
+        ({ id, isVoter }) =>
+          (isVoter || this.doLearnersServe) && shard < this.processCountOf(machineOf(id)),
+      )
       .map(ranked)
       .sort((a, b) => a.rank - b.rank)
       .map(({ address }) => address);

@@ -1,8 +1,17 @@
 import type { AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { memberOn } from '@kiwi/cluster-config';
 import { messageOf } from '@kiwi/kernel';
-import { allShards, machineOf, machinesOf, nextStep, plannedMoves, tableOf } from '@kiwi/sharding';
+import {
+  allShards,
+  machineOf,
+  machinesOf,
+  nextStep,
+  plannedMoves,
+  processCountOf,
+  tableOf,
+} from '@kiwi/sharding';
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
+import { unfinishedAdoption } from './machine-admin.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 const stepTimeoutMs = 15_000;
@@ -46,6 +55,7 @@ function layoutOf(map: ClusterMap): unknown {
       address: memberOn(machine, 0).address,
       zone: machine.zone,
       is_leaving: machine.isLeaving,
+      processes: processCountOf(map, machine),
     })),
     shards: map.shards.map(({ term, leader, members }, index) => ({
       shard: index,
@@ -67,6 +77,8 @@ async function takeNextStep(peers: ShardPeers): Promise<unknown> {
   if (step === null) return { state: 'balanced' };
   const { shard, type, member, replaced } = step;
   try {
+    const unfinished = unfinishedAdoption(peers.map);
+    if (unfinished !== null) throw new Error(unfinished);
     peers.merge(await peers.callLeader(shard, 'takeStep', step, stepTimeoutMs));
     const from = replaced === null ? null : machineOf(replaced);
     return { state: 'progressed', shard, step: type, machine: machineOf(member), from };
@@ -86,9 +98,13 @@ export function pendingMoves(map: ClusterMap): number {
  * @param adminPort 0 without one. The map lacks it, so it must be the same on all machines.
  */
 export function scrapeTargets(map: ClusterMap, adminPort: number): string[] {
-  const addresses = machinesOf(map).flatMap(({ id, clientHost: host, clientPort }) => {
+  const addresses = machinesOf(map).flatMap((machine) => {
+    const { id, clientHost: host, clientPort } = machine;
     const place = { id, host, port: adminPort || clientPort };
-    return allShards(map.shards.length).map((shard) => memberOn(place, shard).address);
+    // A member that still runs without shards has one process.
+    return allShards(processCountOf(map, machine) || 1).map(
+      (shard) => memberOn(place, shard).address,
+    );
   });
   // A machine may have the address of the one that it replaces.
   return [...new Set(addresses)];

@@ -9,15 +9,28 @@ const linkPreface = '\x01kiwi-shards/1 ';
 /** Begins the reason why a process that pins other databases is refused. */
 export const otherPinned = 'it has cluster.pinned_databases = ';
 
+/**
+ * Release 1.0 refuses further words in a greeting, but it does not read the nonce. So later releases
+ * append these marks to that, each behind a plus sign.
+ */
+const marks = { reshards: 'reshards', joins: 'joins', logsPins: 'logs-pins' };
+
 const lineBytesMax = 1024;
 export const nonceBytes = 16;
 
 export interface LinkIdentity {
   /** The id is empty while it is unknown. */
   readonly clusterId: string;
+  /** The number of shards with which the cluster was founded. Two processes must have the same. */
   readonly shardCount: number;
+  /** Whether its machine knows no cluster yet, and so only guesses that number. */
+  readonly isJoining?: boolean;
+  /** Whether the shards or their slots have changed, of which release 1.0 would know nothing. */
+  readonly hasChanged?: boolean;
   /** Two processes must have the same ones. Default: none. */
   readonly pinnedDatabases?: PinnedList;
+  /** Whether the log alone says which databases are pinned, so that the lists may differ. */
+  readonly hasLoggedPins?: boolean;
   /** The shard of this process. */
   readonly shard: number;
   /** Two processes must have one in common. */
@@ -37,7 +50,12 @@ export async function shakeHands(
   dialedShard: number | null,
   randomNonce: Buffer,
 ): Promise<void> {
-  const nonce = randomNonce.toString('hex');
+  const nonce = [
+    randomNonce.toString('hex'),
+    marks.reshards,
+    ...(own.isJoining === true ? [marks.joins] : []),
+    ...(own.hasLoggedPins === true ? [marks.logsPins] : []),
+  ].join('+');
   const words = [nonce, own.shard, own.shardCount, own.clusterId, ...(own.pinnedDatabases ?? [])];
   const greeting = linkPreface + words.join(' ');
   socket.write(`${greeting}\n`, 'latin1');
@@ -59,9 +77,15 @@ export async function shakeHands(
 
 function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | null): void {
   if (!line.startsWith(linkPreface)) throw new Error('it is not a Kiwi with shards');
-  const [, shard, count, clusterId = '', ...pinned] = line.slice(linkPreface.length).split(' ');
-  if (Number(count) !== own.shardCount) {
-    throw new Error(`it has ${Number(count)} shards, not ${own.shardCount}`);
+  const words = line.slice(linkPreface.length).split(' ');
+  const [nonce = '', shard, count, clusterId = '', ...pinned] = words;
+  const has = (mark: string) => nonce.split('+').includes(mark);
+  if (!has(marks.reshards) && own.hasChanged === true) {
+    throw new Error('its release cannot follow the changed shards of this cluster; upgrade it');
+  }
+  const isCountOpen = has(marks.reshards) && (has(marks.joins) || own.isJoining === true);
+  if (!isCountOpen && Number(count) !== own.shardCount) {
+    throw new Error(`it was founded with ${Number(count)} shards, not ${own.shardCount}`);
   }
   if (dialedShard !== null && Number(shard) !== dialedShard) {
     throw new Error(`this is its port for shard ${Number(shard)}, not for shard ${dialedShard}`);
@@ -69,6 +93,7 @@ function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | nu
   if (clusterId !== '' && own.clusterId !== '' && clusterId !== own.clusterId) {
     throw new Error('it belongs to another cluster');
   }
+  if (has(marks.logsPins) || own.hasLoggedPins === true) return;
   // An earlier release names none, so a cluster with pinned databases does not let it in.
   const [theirs, ours] = [pinned.map(Number), own.pinnedDatabases ?? []].map(pinnedText);
   if (theirs !== ours) throw new Error(`${otherPinned}${theirs}, and this machine has ${ours}`);

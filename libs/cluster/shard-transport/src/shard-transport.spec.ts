@@ -97,7 +97,7 @@ it.each([
   [{ secrets: ['wrong'] }, 'another cluster.secret'],
   [{ secrets: [] }, 'another cluster.secret'],
   [{ clusterId: 'other' }, 'belongs to another cluster'],
-  [{ shardCount: 3 }, 'has 2 shards, not 3'],
+  [{ shardCount: 3 }, 'was founded with 2 shards, not 3'],
   [{ pinnedDatabases: [0, 2] }, 'pinned_databases = [], and this machine has [0, 2]'],
 ])('a process with %j is refused, and learns why', async (identity, reason) => {
   await expect(echo(transportOf(identity), 1)).rejects.toThrow(reason);

@@ -5,7 +5,13 @@ import { databaseCount, feedEvents } from '@kiwi/keyspace';
 import type { StoredFeeds } from '@kiwi/keyspace';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 import { areSlotRanges } from '@kiwi/sharding';
-import { isLogFeature, isStoredResharding, scriptKinds, uploadBytesMax } from '@kiwi/state-machine';
+import {
+  areStoredGroups,
+  isLogFeature,
+  isStoredResharding,
+  scriptKinds,
+  uploadBytesMax,
+} from '@kiwi/state-machine';
 import type {
   BatchOrigin,
   LogFeature,
@@ -93,6 +99,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     pinnedDatabases: unlessEmpty(meta.pinnedDatabases),
     pinChange: meta.pinChange,
     slots: meta.slots,
+    groups: meta.groups,
     room: meta.room,
     effects: meta.effects,
     following: meta.following,
@@ -164,6 +171,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     pinChange: decodePinChange(value['pinChange']),
     slots: decodeSlots(value['slots']),
     skipped,
+    groups: decodeGroups(value['groups']),
     room: decodeRoom(value['room']),
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
@@ -216,6 +224,12 @@ function decodePinChange(value: unknown): StoredState['pinChange'] {
   const { serial, wanted = null } = isObject(value) ? value : {};
   if (!isIndex(serial)) throw corrupt('has no valid change of the pinned databases');
   return { serial, wanted: wanted === null ? null : decodePinned(wanted) };
+}
+
+function decodeGroups(value: unknown): StoredState['groups'] {
+  if (value === undefined) return null;
+  if (areStoredGroups(value)) return value;
+  throw corrupt('has no valid groups');
 }
 
 function decodeRoom(value: unknown): StoredRoom | null {

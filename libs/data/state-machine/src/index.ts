@@ -41,6 +41,7 @@ export * from './frames/all-frames.ts';
 export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts';
 export type { Publication } from './sessions/publication.ts';
 export type { Applier, Reader, StateView, UsersView, KeyspaceView } from './state-view.ts';
+export { areStoredGroups } from './shards/founded-groups.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
 export { isStoredResharding } from './resharding/plan.ts';
 export type { Plan, PlanPhase, StoredResharding } from './resharding/plan.ts';

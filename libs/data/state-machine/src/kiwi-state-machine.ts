@@ -61,6 +61,7 @@ import type { Incarnation } from './sessions/watches.ts';
 import { feedPartOf } from './shards/call-slot.ts';
 import { fenceCommand } from './shards/fence-command.ts';
 import type { Fence } from './shards/fence-command.ts';
+import { FoundedGroups } from './shards/founded-groups.ts';
 import { onceCommand } from './shards/once-command.ts';
 import { PinnedDatabases } from './shards/pinned-databases.ts';
 import { Receipts } from './shards/receipts.ts';
@@ -128,6 +129,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly gate: SlotGate;
   readonly moves: SlotMoves;
   readonly strays = new Strays(this);
+  readonly groups = new FoundedGroups();
   readonly skips = new SkippedCommands();
   /** The stream of effects that Redis replicas receive. */
   readonly effects = new EffectStream();
@@ -256,6 +258,7 @@ export class KiwiStateMachine implements StateMachine {
       clusterId: this.cluster.id,
       pinnedDatabases: this.pinned.list,
       pinChange: this.pinned.change,
+      groups: this.groups.stored(),
       slots: this.slots.stored(),
       following: this.followed.following.stored(),
       effects: this.effects.stored(),
@@ -291,6 +294,7 @@ export class KiwiStateMachine implements StateMachine {
       pinnedDatabases: () => this.pinned.replaceWith(state.pinnedDatabases),
       pinChange: () => (this.pinned.change = state.pinChange),
       slots: () => this.slots.replaceWith(state.slots),
+      groups: () => this.groups.replaceWith(state.groups),
       following: () => this.followed.following.replaceWith(state.following),
       effects: () => this.#restoreEffects(state.effects),
       resharding: () => this.resharding.replaceWith(state.resharding),

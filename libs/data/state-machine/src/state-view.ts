@@ -83,6 +83,7 @@ export interface StateView
   readonly cluster: Figures<Machine['cluster'], never, 'onKnown'>;
   readonly features: Figures<Machine['features'], 'has' | 'list', 'onEnabled'>;
   readonly pinned: Figures<Machine['pinned'], 'list' | 'change'>;
+  readonly groups: Figures<Machine['groups'], 'stored'>;
   readonly slots: Figures<
     Machine['slots'],
     | ('ownership' | 'slots' | 'pinned' | 'outgoing' | 'incoming' | 'strays')

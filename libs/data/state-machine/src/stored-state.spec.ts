@@ -23,6 +23,7 @@ const state: StoredState = {
   clusterId: 'cluster',
   pinnedDatabases: [3],
   pinChange: { serial: 2, wanted: [3, 4] },
+  groups: { generation: 3, original: 1, later: [{ generation: 3, founders: [1, 2] }] },
   slots: {
     ...{ epoch: 9, slots: [{ first: 0, last: 99 }], count: 2, floor: 3, heldUntilMs: 4 },
     ...{ changes: [{ first: 5, last: 6, epoch: 9 }], follows: [[1, 8]], returned: [[1, 7]] },

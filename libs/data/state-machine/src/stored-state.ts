@@ -1,7 +1,7 @@
 import type { StoredUser } from '@kiwi/access-control';
 import type { LogFeature } from '@kiwi/commands';
 import type { StoredFeeds } from '@kiwi/keyspace';
-import type { PinnedList } from '@kiwi/sharding';
+import type { Groups, PinnedList } from '@kiwi/sharding';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
@@ -37,6 +37,8 @@ export interface StoredState {
   readonly pinChange: PinChange | null;
   /** Null while the shard is as it was founded. */
   readonly slots: StoredSlots | null;
+  /** Null until shard 0 founds or retires a group. */
+  readonly groups: Groups | null;
   /** Null when the cluster follows no Redis. */
   readonly following: StoredFollowing | null;
   /** Null when no Redis replica follows the cluster. */
@@ -66,6 +68,7 @@ export const emptyState = {
   pinnedDatabases: [],
   pinChange: null,
   slots: null,
+  groups: null,
   following: null,
   effects: null,
   resharding: null,

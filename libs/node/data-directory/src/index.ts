@@ -26,12 +26,12 @@ export { RebuiltMark } from './rebuilding/rebuilding.ts';
 export type { FetchSpare } from './repair/replace-damaged.ts';
 export type { SpareCheckpoint, WantedCheckpoint } from './repair/spare-checkpoint.ts';
 export {
-  checkShardCount,
   foundingFile,
-  openMachineFile,
+  withMap,
   readMachineFile,
   writeMachineFile,
   memberDirectory,
   storedMemberIds,
 } from './shards/machine-file.ts';
+export { hasShards, openMachine, openWithoutShards } from './shards/open-machine.ts';
 export type { MachineFile } from './shards/machine-file.ts';

@@ -1,3 +1,4 @@
+export { decodeMembership } from './core/membership/membership-codec.ts';
 export type {
   Entry,
   EntryKind,

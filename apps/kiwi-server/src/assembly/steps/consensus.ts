@@ -240,8 +240,8 @@ async function firstMembersOf(context: NodeContext): Promise<readonly Member[]> 
   const { configuration, world, data, founding, shard } = context;
   if (data.isBeginningAnew) return [];
   const configured = configuredMembers(configuration, founding);
-  // With shards, they come from the file of the machine.
-  if (!configuration.cluster.enabled || shard !== null) return configured;
+  // With shards, they come from the file of the machine, unless the member began without shards.
+  if (!configuration.cluster.enabled || shard?.member.isAdopted === false) return configured;
   return keepFirstMembers(configuration.dataDirectory, configured, data.isNew, world.disk);
 }
 

@@ -73,8 +73,7 @@ export async function assembleMembership(
     view,
     lastAddress,
     transport,
-    seeds: () =>
-      discover([...otherAddresses(configuration), ...(shard?.otherAddresses ?? [])], world),
+    seeds: () => discover(shard?.member.seeds ?? otherAddresses(configuration), world),
     logger: logger.child({ component: 'join' }),
     clock: world.clock,
   });

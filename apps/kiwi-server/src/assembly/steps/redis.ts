@@ -109,7 +109,11 @@ export async function assembleRedis(
 async function settingsOf(node: NodeContext): Promise<ServerSettings> {
   const { configuration, world, data, shard, predecessor } = node;
   const isNew = shard !== null || (data.isNew && !data.isBeginningAnew);
-  const protectedMode = await isProtected(configuration, isNew, world.disk);
+  // A machine that began without shards stays as open or protected as it was.
+  const ofMachine = { ...configuration, dataDirectory: configuration.machineDirectory };
+  const protectedMode = await (shard?.isAdopted === true
+    ? isProtected(ofMachine, false, world.disk)
+    : isProtected(configuration, isNew, world.disk));
   const settings =
     predecessor?.redis.context.settings ??
     Object.assign(serverSettings(configuration, world.process.openFilesLimit), { protectedMode });

@@ -77,7 +77,7 @@ export async function assembleTransport(
   const announcements = new Announcements(
     transport,
     announced,
-    shard === null ? [] : logFeaturesOfShards,
+    shard === null || shard.member.isAdopted ? [] : logFeaturesOfShards,
   );
   // A successor keeps the ports of its process.
   announcements.replicaPort = predecessor?.announcements.replicaPort ?? 0;

@@ -1,17 +1,11 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
-import {
-  checkShardCount,
-  openMachineFile,
-  readMachineFile,
-  withExtraPorts,
-  writeMachineFile,
-} from '@kiwi/data-directory';
+import { openMachine, withMap, writeMachineFile } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError, onSharedTimer } from '@kiwi/kernel';
-import type { Logger, Randomness } from '@kiwi/kernel';
+import type { Cancel, Logger, Randomness } from '@kiwi/kernel';
 import { reportClusterPorts, startupLines } from '@kiwi/node-status';
 import type { ProcessMessage } from '@kiwi/shard-node';
-import { allShards, mergeMaps } from '@kiwi/sharding';
+import { allShards, hasSameLayout, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { HangWatch, lookMs } from './hang-watch.ts';
 import { SupervisedProcess } from './supervised-process.ts';
@@ -20,6 +14,8 @@ import type { SupervisorWorld } from './supervisor-world.ts';
 
 /** News that arrive within this time are passed on and saved together. */
 const gatherMs = 10;
+/** The same for news that only say how far slots have moved. */
+const gatherSlotsMs = 500;
 
 /**
  * `kiwi serve` with shards: runs one process for each, and passes the cluster map between them. No
@@ -34,7 +30,7 @@ export class Supervisor {
   #file: MachineFile;
   #processes: readonly SupervisedProcess[] = [];
   #requestShutdown: (reason: string) => void = () => undefined;
-  #isNewsDue = false;
+  #due: { readonly waitMs: number; readonly cancel: Cancel } | null = null;
   #saved: Promise<void> = Promise.resolve();
 
   private constructor(
@@ -55,10 +51,7 @@ export class Supervisor {
     logger: Logger,
     world = realSupervisorWorld(),
   ): Promise<Supervisor> {
-    await checkShardCount(configured, world.disk);
-    const isNew = (await readMachineFile(configured.dataDirectory, world.disk)) === null;
-    const configuration = await withExtraPorts(configured, isNew, world.disk);
-    const file = await openMachineFile(configuration, world.disk);
+    const { configuration, file } = await openMachine(configured, world, logger);
     return new Supervisor(configuration, file, logger, world);
   }
 
@@ -80,6 +73,7 @@ export class Supervisor {
       await Promise.all(this.#processes.map((one) => one.stop()));
       // A process that hangs ignores SIGTERM, so the looks go on until here.
       stopLooking();
+      if (this.#due !== null) this.#passOn();
       await this.#saved;
     }
   }
@@ -100,7 +94,8 @@ export class Supervisor {
     const { port } = this.#configuration.server;
     const count = this.#processes.length;
     for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
-    this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
+    if (count > 1)
+      this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
     reportClusterPorts(this.#configuration, this.#logger);
   }
 
@@ -140,13 +135,16 @@ export class Supervisor {
   #learn(news: ClusterMap): void {
     const map = mergeMaps(this.#file.map, news);
     if (map === this.#file.map) return;
-    this.#file = { ...this.#file, map };
-    if (!this.#isNewsDue) this.#world.clock.schedule(gatherMs, () => this.#passOn());
-    this.#isNewsDue = true;
+    const waitMs = hasSameLayout(this.#file.map, map) ? gatherSlotsMs : gatherMs;
+    this.#file = withMap(this.#file, map);
+    if (waitMs >= (this.#due?.waitMs ?? Infinity)) return;
+    this.#due?.cancel();
+    this.#due = { waitMs, cancel: this.#world.clock.schedule(waitMs, () => this.#passOn()) };
   }
 
   #passOn(): void {
-    this.#isNewsDue = false;
+    this.#due?.cancel();
+    this.#due = null;
     const file = this.#file;
     for (const one of this.#processes) one.send({ type: 'map', map: file.map });
     this.#saved = this.#saved

@@ -1,10 +1,9 @@
 import { otherAddresses } from '@kiwi/cluster-config';
-import type { Configuration } from '@kiwi/cluster-config';
 import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
 import { nextSharedTimer, onSharedTimer, pause } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { assertNoDataLost } from '@kiwi/membership';
-import { Gossip, memberConfiguration, ShardNode } from '@kiwi/shard-node';
+import { Gossip, ShardNode } from '@kiwi/shard-node';
 import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
 import type { World } from '../../assembly/world.ts';
@@ -43,7 +42,7 @@ export function runShard(
   return serve(start, node, supervisor, logger, world);
 }
 
-/** Serves until a signal arrives or the node fails. A removed member makes room for a new one. */
+/** Serves until a signal arrives or the node fails. An outdated member makes room for a new one. */
 async function serve(
   start: StartMessage,
   node: ShardNode,
@@ -54,10 +53,8 @@ async function serve(
   const { shard, configuration } = start;
   const signal = world.stopSignal;
   const loading = world.watchLoading();
-  const stored = await storedMemberIds(configuration.dataDirectory, shard, world.disk);
-  const nextMember = () =>
-    memberConfiguration(start, node.map, Math.max(node.dueMemberId, ...stored));
-  const starting = KiwiServer.start(nextMember(), logger, world, node);
+  node.member.stored = await storedMemberIds(configuration.dataDirectory, shard, world.disk);
+  const starting = KiwiServer.start(node.member.next(), logger, world, node);
   const first = await Promise.race([signal, loading.exceeded, starting]);
   if (typeof first === 'string') return logger.info('start_cancelled', { reason: first });
   void first.loaded.then(() => loading.stop());
@@ -67,15 +64,15 @@ async function serve(
   const failed = Promise.race([
     loading.exceeded,
     node.failed,
-    watchForLostData(node, nextMember, logger, world),
+    watchForLostData(node, logger, world),
   ]);
   supervisor.tell({ type: 'listening' });
   void Promise.race([signal, first.failed, failed, first.loaded]).then((end) => {
     if (end === undefined) supervisor.tell({ type: 'loaded' });
   });
-  for (let server = first; ; server = await server.replaceBy(nextMember())) {
+  for (let server = first; ; server = await server.replaceBy(node.member.next())) {
     world.onServing(server);
-    await deleteFormerMembers(start, logger, world);
+    await deleteFormerMembers(start, node.member.id, logger, world);
     void server.shutdown.then(() => supervisor.tell({ type: 'shutdown' }));
     // The supervisor starts the process again, which completes a repair.
     const repaired = server.repaired.then(() => 'repair');
@@ -94,18 +91,13 @@ async function serve(
  * A node without data asks the others at its start whether it should have some. A machine that has
  * lost its disk has lost the list of machines too, so it asks again when it learns of more.
  */
-async function watchForLostData(
-  node: ShardNode,
-  member: () => Configuration,
-  logger: Logger,
-  world: World,
-): Promise<Error> {
+async function watchForLostData(node: ShardNode, logger: Logger, world: World): Promise<Error> {
   for (;;) {
     const { map } = node;
     const { machines } = map;
     try {
       const isDue = machines.length > node.askedMachines.length && !node.hasData;
-      if (isDue) await assertNoDataLost(member(), logger, world);
+      if (isDue) await assertNoDataLost(node.member.configuration, logger, world);
     } catch (error) {
       if (!node.hasData) return error as Error;
     }
@@ -114,9 +106,9 @@ async function watchForLostData(
   }
 }
 
-/** Resolves when the member is removed, and its clients have moved on or had the time for it. */
+/** Resolves when the member is outdated, and its clients have moved on or had the time for it. */
 async function removal(node: ShardNode, world: World): Promise<null> {
-  while (!node.isRemoved) await mapAfter(node.map, node, world);
+  while (!node.member.isOutdated) await mapAfter(node.map, node, world);
   for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
     await pause(world.clock, tickMs);
   return null;
@@ -130,13 +122,14 @@ async function mapAfter(known: ShardNode['map'], node: ShardNode, world: World):
 
 async function deleteFormerMembers(
   { configuration, shard }: StartMessage,
+  present: number,
   logger: Logger,
   world: World,
 ): Promise<void> {
   const { dataDirectory } = configuration;
   const ids = await storedMemberIds(dataDirectory, shard, world.disk);
-  for (const member of ids.filter((id) => id < Math.max(...ids))) {
+  for (const member of ids.filter((id) => id < present)) {
     await world.disk.removeAll(memberDirectory(dataDirectory, shard, member));
-    logger.info('shard_data_deleted', { member });
+    if (member > 0) logger.info('shard_data_deleted', { member });
   }
 }

@@ -32,6 +32,7 @@ export interface Description {
   readonly memberId: number;
   readonly isIdle: boolean;
   readonly logFeatures: readonly string[] | undefined;
+  readonly enabledFeatures: readonly string[] | undefined;
 }
 
 export interface UsersAnswer {
@@ -59,6 +60,7 @@ const machine = message<Machine>({
   isLeaving: flag,
   version: integer,
   clusterPort: orMissing(port),
+  processes: orMissing(integer),
 });
 
 const shardMember = message<ShardMember>({
@@ -94,6 +96,8 @@ const shardRecord = message<ShardRecord>({
   removed: repeated(integer),
   ownership: orMissing(ownership),
   resharding: orMissing(reshardSummary),
+  generation: orMissing(integer),
+  founders: orMissing(repeated(integer)),
 });
 
 export const clusterMap = message<ClusterMap>({
@@ -102,6 +106,7 @@ export const clusterMap = message<ClusterMap>({
   machines: repeated(machine),
   shards: repeated(shardRecord),
   foundingCount: orMissing(integer),
+  generation: orMissing(integer),
 });
 
 export const description = message<Description>({
@@ -110,6 +115,7 @@ export const description = message<Description>({
   memberId: integer,
   isIdle: flag,
   logFeatures: orMissing(repeated(text)),
+  enabledFeatures: orMissing(repeated(text)),
 });
 
 export const addedMachine = message<NewMember>({ nodeId: integer, address: text });

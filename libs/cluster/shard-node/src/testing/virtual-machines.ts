@@ -38,6 +38,8 @@ export class VirtualMachines {
   start(id: number, map = foundedMap, host = `m${id}`): ShardPeers {
     const argv = [
       '--cluster-enabled=true',
+      '--cluster-shards=3',
+      '--cluster-secret=secret-of-the-members',
       `--cluster-node-id=${id}`,
       `--cluster-members=${id}:${host}:7379`,
     ];

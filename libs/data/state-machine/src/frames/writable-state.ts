@@ -15,6 +15,7 @@ import type { Uploads } from '../sessions/uploads.ts';
 import type { WaiterService } from '../sessions/waiter-service.ts';
 import type { Waiters } from '../sessions/waiters.ts';
 import type { Watches } from '../sessions/watches.ts';
+import type { FoundedGroups } from '../shards/founded-groups.ts';
 import type { PinnedDatabases } from '../shards/pinned-databases.ts';
 
 /** The state machine as frames see it. The rest of the node has only a `StateView`. */
@@ -28,6 +29,7 @@ export interface WritableState {
   readonly taken: TakenElements;
   readonly uploads: Uploads;
   readonly cluster: ClusterIdentity;
+  readonly groups: FoundedGroups;
   readonly pinned: PinnedDatabases;
   readonly slots: OwnedSlots;
   readonly gate: SlotGate;

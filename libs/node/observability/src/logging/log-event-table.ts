@@ -152,6 +152,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     info: {
       shard_link_down: 'The link to the process of a shard has failed.',
       shard_rebalanced: 'The leader of a shard has added, promoted or removed a member.',
+      data_adopted: 'The data of a node without shards have become its member of shard 0.',
+      shard_groups_changed: 'Shard 0 has founded or retired groups, and there are `count` now.',
       shard_data_deleted: 'This machine has deleted the data of a former member of the shard.',
     },
   },

@@ -37,6 +37,7 @@ export class Machine {
   readonly #tolerated = new Set<(error: unknown) => boolean>();
   #main: SimulatedProcess | null = null;
   #isWanted = false;
+  #hasHadShards = false;
   #processCount: number;
   #parsed: { readonly line: string; readonly configuration: Configuration } | null = null;
 
@@ -75,7 +76,7 @@ export class Machine {
   }
 
   get hasSupervisor(): boolean {
-    return this.#processCount > 1;
+    return this.#processCount > 1 || this.#hasHadShards;
   }
 
   /** Whether it has been started and not stopped. It may be starting, paused or cut off. */
@@ -114,6 +115,7 @@ export class Machine {
     const { configuration } = this;
     this.#processCount = configuration.cluster.shards;
     const { hasSupervisor } = this;
+    this.#hasHadShards = hasSupervisor;
     const main = this.#spawn(hasSupervisor ? null : 0);
     this.#main = main;
     main.run(this.#startUpMs(), () =>

@@ -1,6 +1,7 @@
 import type { KiwiServer, NodeComponents } from '@kiwi/kiwi-server/processes';
 import { dataDigestOf } from '@kiwi/redis-server';
 import type { KiwiStateMachine } from '@kiwi/state-machine';
+import { generationOf } from '@kiwi/sharding';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually } from '../stage/waiting.ts';
@@ -88,7 +89,8 @@ export class Lockstep {
 
   #compare(components: NodeComponents): void {
     const { node, stateMachine } = components.coordinator;
-    const place = `entry ${stateMachine.appliedIndex} of shard ${components.shard?.index ?? 0}`;
+    const shard = components.shard?.index ?? 0;
+    const place = `entry ${stateMachine.appliedIndex} of shard ${shard} (generation ${generationOf(node)})`;
     const counts = countsOf(components);
     const first = this.#seen.get(place);
     if (first === undefined) this.#seen.set(place, { node, counts });

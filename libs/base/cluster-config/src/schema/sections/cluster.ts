@@ -41,10 +41,10 @@ export const cluster = {
     range: [1, shardsMax],
     shortFlag: 'shards',
     doc:
-      'Into how many shards a new cluster divides its keys, the same on every machine. Each shard ' +
-      'has its own process, which listens on every port plus the number of the shard. With more ' +
-      'than one, keys that are used together atomically must share a hash slot. It cannot be ' +
-      'changed later.',
+      'How many processes this machine runs, one for each shard. Each listens on every port plus ' +
+      'the number of its shard. A new cluster divides its keys into that many shards, so its ' +
+      'machines need the same value. A higher value later moves nothing until "kiwi reshard" ' +
+      'does. With several shards, keys that are used together atomically must share a hash slot.',
   }),
   pinnedDatabases: list({
     hasNumbers: true,

@@ -54,8 +54,8 @@ export const memberMutants: readonly Mutant[] = [
     mistake: 'A shard that returns to a machine gets the id of its removed member again.',
     scenario: members.shardReturns,
     file: 'libs/base/sharding/src/member-id.ts',
-    find: 'return Math.max(machine, ...later);',
-    replace: 'return machine;',
+    find: 'return Math.max(generation * idsPerGeneration + machine, ...later);',
+    replace: 'return generation * idsPerGeneration + machine;',
   },
   {
     name: 'members-rebuilt-keeps-incarnation',

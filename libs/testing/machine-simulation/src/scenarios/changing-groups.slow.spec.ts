@@ -1,0 +1,165 @@
+import { expect, it } from '@jest/globals';
+import { storedMemberIds } from '@kiwi/data-directory';
+import { machinesOf, votersOf } from '@kiwi/sharding';
+import { withClient } from '../clients/simulated-client.ts';
+import type { Machine } from '../machines/machine.ts';
+import type { SimulatedProcess } from '../machines/simulated-process.ts';
+import type { Stage } from '../stage/stage.ts';
+import { eventually, untilServing } from '../stage/waiting.ts';
+import { clientAt, expectReply } from './cast.ts';
+import { runScenario } from './run-scenario.ts';
+
+const timeoutMs = 120_000;
+
+function processOf({ processes }: Machine, shard: number): SimulatedProcess {
+  return processes.find((one) => one.shard === shard) as SimulatedProcess;
+}
+
+function nodeOf(process: SimulatedProcess | null) {
+  const node = process?.server?.components.shard;
+  if (node == null) throw new Error('the process runs no shard');
+  return node;
+}
+
+const leadingNode = ({ cluster }: Stage) => nodeOf(cluster.leaderOf(0));
+
+async function restart(stage: Stage, machine: Machine, shards: number): Promise<void> {
+  await machine.stop();
+  machine.settings['cluster-shards'] = shards;
+  machine.start();
+  await untilServing(stage);
+  await stage.scheduler.sleep(1_000);
+}
+
+/** Increments a counter through every port, and expects no gap. */
+function counterOn(stage: Stage): () => Promise<void> {
+  let count = 0;
+  return async () => {
+    for (const { addresses } of stage.cluster.machines.filter(({ isUp }) => isUp)) {
+      for (const address of addresses)
+        await withClient(stage, 'counter', { address }, (one) =>
+          expectReply(one, 'INCR a', ++count),
+        );
+    }
+  };
+}
+
+/** Waits until a process has the directory of just this member. */
+async function untilStored(stage: Stage, machine: Machine, shard: number, ids: number[]) {
+  const { dataDirectory } = machine.configuration;
+  const disk = machine.disk.attach((machine.processes[0] as SimulatedProcess).loop);
+  for (let i = 0; i < 100; i++) {
+    if ((await storedMemberIds(dataDirectory, shard, disk)).join() === ids.join()) return;
+    await stage.scheduler.sleep(100);
+  }
+  expect(await storedMemberIds(dataDirectory, shard, disk)).toEqual(ids);
+}
+
+it(
+  'a cluster without shards serves through its rolling restart, and then knows all machines',
+  () =>
+    runScenario({}, async (stage) => {
+      const count = counterOn(stage);
+      const joiner = stage.cluster.add();
+      joiner.start();
+      await stage.scheduler.sleep(3_000);
+      await count();
+      for (const machine of stage.cluster.machines.toReversed()) {
+        await restart(stage, machine, 2);
+        await count();
+        if (machine !== joiner) continue;
+        expect(await nodeOf(processOf(joiner, 1)).groups.obstacles(2)).toEqual(
+          [1, 2, 3].map(
+            (id) => `node ${id} runs without shards; restart it with cluster.shards = 2`,
+          ),
+        );
+      }
+      const { map, groups } = leadingNode(stage);
+      expect(map.foundingCount).toBe(1);
+      expect(map.shards.map(votersOf)).toEqual([[1, 2, 3, 4]]);
+      expect(machinesOf(map).map(({ processes }) => processes)).toEqual([2, 2, 2, 2]);
+      expect(await groups.obstacles(2)).toEqual([]);
+      for (const machine of stage.cluster.machines) await restart(stage, machine, 1);
+      await count();
+    }),
+  timeoutMs,
+);
+
+it(
+  'a loss of power at any moment of an adoption loses nothing',
+  () =>
+    runScenario({ machines: 1 }, async (stage) => {
+      const machine = stage.cluster.machines[0] as Machine;
+      const count = counterOn(stage);
+      await count();
+      await machine.stop();
+      machine.settings['cluster-shards'] = 2;
+      machine.disk.delaySyncs(20);
+      for (let ms = 100; ms < 700; ms += 15) {
+        machine.start();
+        await stage.scheduler.sleep(ms);
+        machine.losePower();
+      }
+      machine.start();
+      await untilServing(stage);
+      await count();
+    }),
+  timeoutMs,
+);
+
+it(
+  'running processes found and retire groups, and a machine that was down catches up',
+  () =>
+    runScenario({ shards: 2 }, async (stage) => {
+      const count = counterOn(stage);
+      for (const machine of stage.cluster.machines) {
+        expect(await leadingNode(stage).groups.obstacles(3)).toContain(
+          `machine ${machine.id} has cluster.shards = 2; restart it with cluster.shards = 3`,
+        );
+        await restart(stage, machine, 3);
+        await count();
+      }
+      const leader = stage.cluster.leaderOf(0) as SimulatedProcess;
+      const late = stage.cluster.machines.find((one) => one !== leader.machine) as Machine;
+      const client = await clientAt(stage, processOf(leader.machine, 2));
+      const id = await client.demand(['CLIENT', 'ID']);
+      await leadingNode(stage).groups.found(3);
+      await untilStored(stage, late, 2, [1_000_000 + late.id]);
+
+      late.kill();
+      await stage.scheduler.sleep(3_000);
+      await expect(leadingNode(stage).groups.retire(1)).rejects.toThrow('shard 1 is still needed');
+      await leadingNode(stage).groups.retire(2);
+      await untilStored(stage, leader.machine, 2, [2_000_000 + leader.machine.id]);
+      await leadingNode(stage).groups.found(3);
+      late.start();
+      await untilStored(stage, late, 2, [3_000_000 + late.id]);
+      await eventually(stage, () => (nodeOf(processOf(late, 2)).isServing ? null : 'it lags'));
+      expect(await client.demand(['CLIENT', 'ID'])).toBe(id);
+      await count();
+
+      await leadingNode(stage).groups.retire(2);
+      await stage.scheduler.sleep(200);
+      await restart(stage, late, 2);
+      await untilStored(stage, late, 2, []);
+      await count();
+    }),
+  timeoutMs,
+);
+
+it(
+  'a machine with more processes joins a cluster, and takes over how that was founded',
+  () =>
+    runScenario({ shards: 2 }, async (stage) => {
+      const joiner = stage.cluster.add();
+      joiner.settings['cluster-shards'] = 3;
+      joiner.start();
+      await untilServing(stage);
+      await counterOn(stage)();
+      const { slots } = processOf(joiner, 1).server?.components.coordinator.stateMachine ?? {};
+      expect(slots?.ownership.slots).toEqual([{ first: 8192, last: 16_383 }]);
+      await restart(stage, joiner, 3);
+      expect(nodeOf(processOf(joiner, 2)).count).toBe(2);
+    }),
+  timeoutMs,
+);

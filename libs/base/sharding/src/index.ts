@@ -15,7 +15,7 @@ export {
 export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
 export { dueMemberOf, foundingRecord, withGroups } from './groups.ts';
 export type { FoundedGroup, Groups } from './groups.ts';
-export { hotShards } from './hot-shards.ts';
+export { hotShards, outliers } from './hot-shards.ts';
 export { nextHandOver, nextStep, obstacleOf } from './rebalancing.ts';
 export {
   generationMax,

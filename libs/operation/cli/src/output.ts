@@ -2,6 +2,9 @@
 export interface Output {
   /** @param done is called when the text has left, or with the reason why it cannot */
   write(text: string, done?: (error?: Error | null) => void): void;
+  readonly isTTY?: boolean;
+  /** The width of a terminal. */
+  readonly columns?: number;
 }
 
 /** Prints a result as JSON for programs, or as text for people. */
@@ -19,4 +22,9 @@ export function table(rows: readonly (readonly string[])[]): string {
   );
   const padded = (cell: string, i: number) => cell.padEnd(widths[i] ?? 0);
   return rows.map((row) => row.map(padded).join('  ').trimEnd()).join('\n');
+}
+
+/** Such as `1.5 MiB`. A dash stands for an unknown size. */
+export function sizeText(bytes: number | null): string {
+  return bytes === null ? '-' : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }

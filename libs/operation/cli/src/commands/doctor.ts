@@ -3,8 +3,12 @@ import type { Finding } from '@kiwi/admin-api/health';
 import { viewCluster } from '../cluster-view.ts';
 import type { Print } from '../output.ts';
 import type { Target } from '../node/target.ts';
-import { examineShards } from '../shards/shard-rules.ts';
+import { askProgress } from '../reshard/reshard-client.ts';
+import { examineSlots } from '../shards/large-slots.ts';
 import { findShards } from '../shards/shard-layout.ts';
+import type { ShardedCluster } from '../shards/shard-layout.ts';
+import { examineShards } from '../shards/shard-rules.ts';
+import type { ShardsReport } from '../shards/shard-rules.ts';
 import { viewShards } from '../shards/shard-views.ts';
 
 /** Says what is wrong with a cluster. Returns the exit code: 0 when nothing is. */
@@ -13,11 +17,20 @@ export async function runDoctor(target: Target, print: Print): Promise<number> {
   const findings =
     sharded === null
       ? examine(await viewCluster(target), Date.now())
-      : examineShards(sharded.layout, await viewShards(sharded), Date.now());
+      : examineShards(await reportOf(sharded), Date.now());
   print(findings, () =>
     findings.length === 0 ? 'Nothing is wrong.' : findings.map(describe).join('\n\n'),
   );
   return findings.length === 0 ? 0 : 1;
+}
+
+async function reportOf(cluster: ShardedCluster): Promise<ShardsReport> {
+  const [views, resharding, slots] = await Promise.all([
+    viewShards(cluster),
+    askProgress(cluster),
+    examineSlots(cluster),
+  ]);
+  return { layout: cluster.layout, views, resharding, slots };
 }
 
 function describe({ severity, what, why, advice }: Finding): string {

@@ -15,7 +15,8 @@ import { feedsOf, feedTable } from '../feed-view.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 import type { Print } from '../output.ts';
-import { findShards, machineTable } from '../shards/shard-layout.ts';
+import { askProgress } from '../reshard/reshard-client.ts';
+import { findShards, machineTable, rangesOf, rangesText } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
 import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
@@ -37,13 +38,13 @@ export async function showStatus(target: Target, print: Print): Promise<void> {
 
 async function showShards(cluster: ShardedCluster, print: Print): Promise<void> {
   const { layout } = cluster;
-  const views = await viewShards(cluster);
-  const summary = summarize(layout, views);
-  const groups = views.map(({ group }) => group);
+  const [views, resharding] = await Promise.all([viewShards(cluster), askProgress(cluster)]);
+  const summary = summarize(layout, views, resharding);
+  const groups = layout.shards.map(({ shard }) => views[shard]?.group ?? null);
   const shards = groups.map((group) => group && statusJson(group, backupStateOf(group)));
-  const sections = layout.shards.map(({ shard, slots }) => {
-    const title = `Shard ${shard}, slots ${slots.first}-${slots.last}`;
-    const view = views[shard]?.group;
+  const sections = layout.shards.map((one) => {
+    const title = `Shard ${one.shard}, ${rangesText(rangesOf(one))}`;
+    const view = groups[one.shard];
     if (!view) return `${title}: no voter answers`;
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;
   });

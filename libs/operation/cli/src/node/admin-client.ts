@@ -6,7 +6,7 @@ import { metricsOf } from '@kiwi/admin-api/health';
 import type { Metrics, NodeStatus, Readiness } from '@kiwi/admin-api/health';
 import { messageOf } from '@kiwi/kernel';
 import { dialOptions, systemNames } from '@kiwi/kernel/names';
-import { CliError, UnreachableError } from '../cli-error.ts';
+import { CliError, RefusalError, UnreachableError } from '../cli-error.ts';
 import { targetAt } from './target.ts';
 import type { Target } from './target.ts';
 
@@ -40,7 +40,7 @@ export class AdminClient {
 
   async metrics(): Promise<Metrics> {
     const answer = await this.#send('/metrics');
-    if (answer.status !== 200) throw new CliError(refusalOf(answer));
+    if (answer.status !== 200) throw new RefusalError(refusalOf(answer), answer);
     const lines = [...answer.text.matchAll(/^([a-z_]+)(\{[^}\n]*\})? (\S+)/gm)];
     return metricsOf(
       lines.map(([, name = '', labels = '', value]) => [name, labels, Number(value)]),
@@ -48,12 +48,16 @@ export class AdminClient {
   }
 
   /** @throws CliError with the reason when the cluster refuses the change */
-  async post<T>(path: string, body: Readonly<Record<string, unknown>>): Promise<T> {
-    return acceptedJson<T>(await this.#send(path, body));
+  async post<T>(path: string, body: object): Promise<T> {
+    return acceptedJson<T>(await this.#send(path, 'POST', body));
+  }
+
+  async delete<T>(path: string): Promise<T> {
+    return acceptedJson<T>(await this.#send(path, 'DELETE'));
   }
 
   /** Sends one request. Unlike `fetch`, it accepts every port. */
-  async #send(path: string, body?: Readonly<Record<string, unknown>>): Promise<HttpAnswer> {
+  async #send(path: string, method = 'GET', body?: object): Promise<HttpAnswer> {
     const { origin, user, password, tls } = this.#target;
     const headers: Record<string, string> = {};
     if (body !== undefined) headers['content-type'] = 'application/json';
@@ -62,7 +66,6 @@ export class AdminClient {
       headers['authorization'] = `Basic ${credentials}`;
     }
     const request = origin.startsWith('https:') ? requestHttps : requestHttp;
-    const method = body === undefined ? 'GET' : 'POST';
     const url = new URL(path, origin);
     const { host, lookup } = dialOptions(url.hostname.replace(/^\[|\]$/g, ''));
     let signal: AbortSignal | undefined;
@@ -85,7 +88,7 @@ export class AdminClient {
 }
 
 function acceptedJson<T>(answer: HttpAnswer): T {
-  if (answer.status !== 200) throw new CliError(refusalOf(answer));
+  if (answer.status !== 200) throw new RefusalError(refusalOf(answer), answer);
   return JSON.parse(answer.text) as T;
 }
 

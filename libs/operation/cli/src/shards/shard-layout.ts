@@ -1,4 +1,6 @@
 import type { NodeStatus } from '@kiwi/admin-api/health';
+import { slotCountOf, slotsText } from '@kiwi/sharding';
+import type { SlotRange, SlotRanges } from '@kiwi/sharding';
 import { AdminClient, firstToAnswer, memberTargets } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
@@ -11,10 +13,14 @@ export interface ShardLayout {
     readonly address: string;
     readonly zone: string;
     readonly is_leaving: boolean;
+    /** It is 0 for a node that still runs without shards. Release 1.0 has one for each shard. */
+    readonly processes?: number;
   }[];
   readonly shards: readonly {
     readonly shard: number;
-    readonly slots: { readonly first: number; readonly last: number };
+    /** Release 1.0 names only `slots`. Use {@link rangesOf}. */
+    readonly ranges?: SlotRanges;
+    readonly slots: SlotRange | null;
     readonly leader: number | null;
     readonly members: readonly { readonly machine: number; readonly role: string }[];
   }[];
@@ -34,12 +40,28 @@ export interface ShardedCluster {
   readonly layout: ShardLayout;
 }
 
-/** Returns null for a cluster with one shard. */
+/** Returns null if the node runs as one process, without shards. */
 export async function findShards(target: Target): Promise<ShardedCluster | null> {
   const client = new AdminClient(target, 5_000);
   const asked = await client.status();
   if (asked.shard === undefined) return null;
   return { target, asked, layout: await client.get<ShardLayout>('/cluster/shards') };
+}
+
+export function rangesOf({ ranges, slots }: ShardLayout['shards'][number]): SlotRanges {
+  return ranges ?? (slots === null ? [] : [slots]);
+}
+
+/** Such as `slots 0-99,4096`. Many ranges are only counted. */
+export function rangesText(ranges: SlotRanges): string {
+  if (ranges.length === 0) return 'no slots';
+  if (ranges.length <= 4) return `slots ${slotsText(ranges)}`;
+  return `${slotCountOf(ranges)} slots in ${ranges.length} ranges`;
+}
+
+/** How many processes each machine runs. Those beyond the shards only forward. */
+export function processCounts({ machines, shards }: ShardLayout): number[] {
+  return machines.map(({ processes = shards.length }) => Math.max(processes, 1));
 }
 
 /** Where the process of a shard on a machine may answer. */
@@ -68,7 +90,7 @@ export function findVoter(cluster: ShardedCluster, shard: number): Promise<Targe
   const [first = sibling, ...others] = voting.toReversed();
   return firstToAnswer(
     [first, ...others],
-    (status) => status.shard?.index === shard && status.members.length > 0,
+    (status) => (status.shard?.index ?? 0) === shard && status.members.length > 0,
   );
 }
 
@@ -77,14 +99,21 @@ function shifted(address: string, ports: number): string {
 }
 
 /** The machines, and which shards each has and leads. */
-export function machineTable({ machines, shards }: ShardLayout): string {
+export function machineTable(layout: ShardLayout): string {
+  const { machines, shards } = layout;
+  const counts = processCounts(layout);
+  const ifOther = (cell: string) => (counts.every((n) => n === shards.length) ? [] : [cell]);
   const numbers = (some: typeof shards) => some.map(({ shard }) => shard).join(',') || '-';
-  const rows = machines.map(({ id, address, zone, is_leaving }) => [
+  const rows = machines.map(({ id, address, zone, is_leaving }, i) => [
     is_leaving ? `${id} (leaving)` : String(id),
     address,
     zone || '-',
     numbers(shards.filter(({ members }) => members.some(({ machine }) => machine === id))),
     numbers(shards.filter(({ leader }) => leader === id)),
+    ...ifOther(String(counts[i])),
   ]);
-  return table([['MACHINE', 'ADDRESS', 'ZONE', 'SHARDS', 'LEADS'], ...rows]);
+  return table([
+    ['MACHINE', 'ADDRESS', 'ZONE', 'SHARDS', 'LEADS', ...ifOther('PROCESSES')],
+    ...rows,
+  ]);
 }

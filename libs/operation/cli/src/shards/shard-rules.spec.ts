@@ -1,5 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import type { MemberView, NodeStatus } from '@kiwi/admin-api/health';
+import type { ReshardProgress } from '@kiwi/sharding';
+import { madeUpProgress } from '../testing/made-up-change.ts';
+import type { LargeSlot } from './large-slots.ts';
 import type { ShardLayout } from './shard-layout.ts';
 import { summarize, summaryLines, summaryTable } from './shard-summary.ts';
 import type { ShardView } from './shard-views.ts';
@@ -12,6 +15,11 @@ interface State {
   readonly loads?: readonly number[];
   /** Whether machine 4, which only forwards otherwise, is a learner of shard 2. */
   readonly isMoving?: boolean;
+  /** Whether machines 1 and 2 run a fourth process. */
+  readonly hasSpares?: boolean;
+  readonly resharding?: ReshardProgress;
+  readonly slots?: readonly LargeSlot[];
+  readonly hasPinned?: boolean;
 }
 
 const machines = [1, 2, 3, 4];
@@ -60,10 +68,16 @@ function look(state: State) {
     moves: [],
   };
   const views = shards.map((shard) => viewOf(shard, state));
-  const summary = summarize(layout, views);
+  const { hasSpares = false, resharding = null, hasPinned = false } = state;
+  const slots = { largest: state.slots ?? [], hasPinned };
+  if (hasSpares) {
+    const processes = viewOf(3, state).processes.slice(0, 2);
+    views.push({ group: null, processes: processes.map((one) => ({ ...one, member: null })) });
+  }
+  const summary = summarize(layout, views, resharding);
   return {
     status: [...summaryLines(summary), summaryTable(summary)].join('\n'),
-    findings: examineShards(layout, views, 0).map(({ what }) => what),
+    findings: examineShards({ layout, views, resharding, slots }, 0).map(({ what }) => what),
   };
 }
 
@@ -106,5 +120,78 @@ describe('kiwi status and kiwi doctor with shards', () => {
     const { status, findings } = look({ isMoving: true });
     expect(status).toContain('Rebalancing: shard 2 gets a copy on machine 4, with a lag of 400');
     expect(findings).toEqual(['Shard 2 is getting a copy on machine 4.']);
+  });
+});
+
+describe('processes beyond the shards', () => {
+  it('count, on the machines that run them, and need no voters', () => {
+    const { status, findings } = look({ hasSpares: true });
+    expect(status).toContain('3 shards on 4 machines; 14 of 14 processes answer\n30 keys');
+    expect(findings).toEqual([]);
+  });
+
+  it('do not hide that a whole machine is silent', () => {
+    expect(look({ hasSpares: true, silent: /^4|2\/3/ }).findings).toEqual([
+      'Machine 2 (m2:7379) does not answer for shard 3.',
+      'Machine 4 (m4:7379) does not answer.',
+    ]);
+  });
+});
+
+describe('a change of the number of shards', () => {
+  const uneven = [14_336, 1_024, 1_024];
+  const loads = [2_000, 100, 100];
+
+  it('is shown, and is no problem while it advances', () => {
+    const { status, findings } = look({ loads, resharding: madeUpProgress({ to: 3 }, uneven) });
+    expect(status).toContain('Resharding from 1 to 3 shards. 25 %, about 12 s left');
+    expect(findings).toEqual([]);
+  });
+
+  it('is a finding while it waits', () => {
+    const resharding = madeUpProgress({ to: 3, waiting: 'shard 2 has no room' }, uneven);
+    expect(look({ resharding }).findings).toEqual([
+      'The change from 1 to 3 shards waits: shard 2 has no room.',
+    ]);
+  });
+
+  it('is a finding if it was stopped with unequal shares', () => {
+    const stopped = (counts: number[]) => madeUpProgress({ to: 3, phase: 'stopped' }, counts);
+    const { status, findings } = look({ loads, resharding: stopped(uneven) });
+    expect(status).toContain('was stopped half-way. "kiwi reshard 3" completes it');
+    expect(findings).toEqual(['The change from 1 to 3 shards was stopped half-way.']);
+    expect(look({ resharding: stopped([5461, 5461, 5462]) }).findings).toEqual([]);
+  });
+});
+
+describe('far more than a share', () => {
+  const withKeys = (...keys: number[]): ReshardProgress => {
+    const { shards } = madeUpProgress(null, [5461, 5461, 5462]);
+    return { change: null, shards: shards.map((one, i) => ({ ...one, keys: keys[i] ?? null })) };
+  };
+  const slot = (value: number): LargeSlot[] => [
+    { shard: 1, slot: 7000, figure: 'key-count', value },
+  ];
+
+  it('is found in a shard, unless that is small', () => {
+    expect(look({ resharding: withKeys(1e5, 3e5, 1e5), slots: slot(20_000) }).findings).toEqual([
+      'Shard 1 has 300000 keys, far more than the others.',
+    ]);
+    expect(look({ resharding: withKeys(10, 90_000, 10), slots: slot(89_000) }).findings).toEqual(
+      [],
+    );
+  });
+
+  it('is expected of a shard with pinned databases', () => {
+    const resharding = withKeys(1e6, 1e5, 1e5);
+    expect(look({ resharding }).findings).toHaveLength(1);
+    expect(look({ resharding, hasPinned: true }).findings).toEqual([]);
+  });
+
+  it('is found in a slot, which explains its shard', () => {
+    expect(look({ resharding: withKeys(1e5, 3e5, 1e5), slots: slot(2e5) }).findings).toEqual([
+      'Slot 7000 in shard 1 has 200000 keys, far more than its share.',
+    ]);
+    expect(look({ resharding: withKeys(1e8, 1e8, 1e8), slots: slot(2e5) }).findings).toEqual([]);
   });
 });

@@ -1,8 +1,12 @@
 import { examine, isAlive } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
+import type { ReshardProgress } from '@kiwi/sharding';
+import { isRunning } from '../reshard/change-text.ts';
 import type { ShardLayout } from './shard-layout.ts';
 import { summarize } from './shard-summary.ts';
 import type { ClusterSummary } from './shard-summary.ts';
+import { changeFindings, shareFindings } from './share-rules.ts';
+import type { SlotReport } from './large-slots.ts';
 import type { ShardView } from './shard-views.ts';
 
 const silent: Finding = {
@@ -19,26 +23,44 @@ const adviceByCode: Readonly<Record<string, string>> = {
   no_spare_member: 'Start the missing processes, or replace their machines.',
 };
 
+/** What a cluster with shards has told about itself. */
+export interface ShardsReport {
+  readonly layout: ShardLayout;
+  readonly views: readonly ShardView[];
+  readonly resharding: ReshardProgress | null;
+  readonly slots: SlotReport;
+}
+
 /** Checks each shard, and the cluster as a whole. */
 export function examineShards(
-  layout: ShardLayout,
-  views: readonly ShardView[],
+  { layout, views, resharding, slots }: ShardsReport,
   nowMs: number,
 ): readonly Finding[] {
-  const summary = summarize(layout, views);
+  const summary = summarize(layout, views, resharding);
+  // A change founds and retires shards that are not in use. It says itself if it waits for one.
+  const isChanging = resharding !== null && isRunning(resharding.change);
+  const shards = (isChanging ? resharding.shards : layout.shards)
+    .map(({ shard }) => shard)
+    .filter((shard) => shard < layout.shards.length);
   const findings = [
     ...layout.machines.flatMap((machine) => silenceFindings(machine, views)),
-    ...groupFindings(views, nowMs),
+    ...groupFindings(shards, views, nowMs),
     ...balanceFindings(summary),
-    ...loadFindings(summary),
+    ...changeFindings(summary),
+    ...shareFindings(summary, slots),
   ];
   return findings.sort((a, b) => a.severity.localeCompare(b.severity));
 }
 
 /** What several shards have in common is one finding. */
-function groupFindings(views: readonly ShardView[], nowMs: number): Finding[] {
+function groupFindings(
+  examined: readonly number[],
+  views: readonly ShardView[],
+  nowMs: number,
+): Finding[] {
   const found = new Map<string, { finding: Finding; shards: number[] }>();
-  for (const [shard, { group }] of views.entries()) {
+  for (const shard of examined) {
+    const { group } = views[shard] as ShardView;
     for (const finding of group === null ? [silent] : examine(group, nowMs)) {
       // `silenceFindings` reports these once for each machine.
       if (finding.code === 'member_silent') continue;
@@ -47,7 +69,7 @@ function groupFindings(views: readonly ShardView[], nowMs: number): Finding[] {
     }
   }
   return [...found.values()].map(({ finding, shards }) => {
-    const where = shards.length === views.length ? 'All shards' : `Shard ${shards.join(', ')}`;
+    const where = shards.length === examined.length ? 'All shards' : `Shard ${shards.join(', ')}`;
     const advice = adviceByCode[finding.code] ?? finding.advice;
     return { ...finding, what: `${where}: ${finding.what}`, advice };
   });
@@ -65,7 +87,7 @@ function silenceFindings(
   });
   if (shards.length === 0) return [];
   const hasMember = shards.some((shard) => processes[shard]?.member !== null);
-  const isWhole = shards.length === views.length;
+  const isWhole = shards.length === processes.filter((one) => one !== undefined).length;
   const machine = `Machine ${id} (${address})`;
   return [
     {
@@ -101,16 +123,4 @@ function balanceFindings({ copies, moves }: ClusterSummary): Finding[] {
       advice: 'Run "kiwi rebalance". With --dry-run, it shows what would move.',
     },
   ];
-}
-
-function loadFindings({ shards }: ClusterSummary): Finding[] {
-  return shards
-    .filter(({ is_hot }) => is_hot)
-    .map(({ shard, commands_per_second }) => ({
-      code: 'hot_shard',
-      severity: 'warning',
-      what: `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.`,
-      why: 'It reaches its limit first, and rebalancing does not move keys.',
-      advice: 'Look for a busy key or a widely used hash tag, with MONITOR, and split it.',
-    }));
 }

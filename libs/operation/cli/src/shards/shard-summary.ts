@@ -1,12 +1,12 @@
 import { isAlive, isLeader, lagOf } from '@kiwi/admin-api/health';
-import { counted } from '@kiwi/kernel';
-import { sumOf } from '@kiwi/kernel';
+import { counted, sumOf } from '@kiwi/kernel';
 import { hotShards } from '@kiwi/sharding';
-import { table } from '../output.ts';
+import type { ReshardProgress } from '@kiwi/sharding';
+import { sizeText, table } from '../output.ts';
+import { changeLines, isUneven } from '../reshard/change-text.ts';
+import { rangesOf } from './shard-layout.ts';
 import type { ShardLayout, ShardMove } from './shard-layout.ts';
 import type { ProcessView, ShardView } from './shard-views.ts';
-
-const mebibyte = 1024 * 1024;
 
 /** A shard at a glance, as `kiwi status --json` shows it. Null: nobody has told. */
 interface ShardFigures {
@@ -31,15 +31,26 @@ export interface ClusterSummary {
   /** The members that are no voters yet. */
   readonly copies: readonly { shard: number; machine: number; lag_entries: number | null }[];
   readonly moves: readonly ShardMove[];
+  /** Null if the cluster does not say. */
+  readonly resharding: ReshardProgress | null;
 }
 
-export function summarize(layout: ShardLayout, views: readonly ShardView[]): ClusterSummary {
+export function summarize(
+  layout: ShardLayout,
+  views: readonly ShardView[],
+  resharding: ReshardProgress | null,
+): ClusterSummary {
   const loads = views.map(({ processes }) =>
     sumOfKnown(
       processes.map(({ member }) => member?.metrics?.get('kiwi_recent_commands_per_second')),
     ),
   );
-  const hot = hotShards(loads);
+  const areUneven = resharding !== null && isUneven(resharding);
+  const hot = hotShards(
+    layout.shards.map((one) =>
+      areUneven || rangesOf(one).length === 0 ? null : (loads[one.shard] ?? null),
+    ),
+  );
   const shards = layout.shards.map(({ shard, members }): ShardFigures => {
     const { group, processes } = views[shard] as ShardView;
     const voters = group?.members.filter(({ member }) => member.role === 'voter') ?? [];
@@ -73,7 +84,8 @@ export function summarize(layout: ShardLayout, views: readonly ShardView[]): Clu
       });
   });
   const processes = views.flatMap((view) => view.processes);
-  return { shards, machines: layout.machines.length, processes, copies, moves: layout.moves };
+  const { machines, moves } = layout;
+  return { shards, machines: machines.length, processes, copies, moves, resharding };
 }
 
 function stateOf(voters: number, alive: number, hasLeader: boolean): ShardFigures['state'] {
@@ -99,22 +111,28 @@ function totalsOf({ shards, processes }: ClusterSummary) {
 }
 
 export function summaryJson(summary: ClusterSummary): Readonly<Record<string, unknown>> {
-  const { shards, copies, moves } = summary;
-  return { totals: totalsOf(summary), overview: shards, rebalancing: { copies, moves } };
+  const { shards, copies, moves, resharding } = summary;
+  return {
+    totals: totalsOf(summary),
+    overview: shards,
+    rebalancing: { copies, moves },
+    resharding: resharding?.change ?? null,
+  };
 }
 
 export function summaryLines(summary: ClusterSummary): string[] {
-  const { shards, machines, copies, moves } = summary;
+  const { shards, machines, copies, moves, resharding } = summary;
   const totals = totalsOf(summary);
   const answering = `${totals.processes_answering} of ${totals.processes} processes answer`;
   const amounts = [
-    `${counted(totals.keys, 'key')} in ${sizeOf(totals.data_bytes)}`,
+    `${counted(totals.keys, 'key')} in ${sizeText(totals.data_bytes)}`,
     counted(totals.clients, 'client'),
     `${counted(totals.commands_per_second, 'command')} per second`,
   ];
   return [
-    `${shards.length} shards on ${counted(machines, 'machine')}; ${answering}`,
+    `${counted(shards.length, 'shard')} on ${counted(machines, 'machine')}; ${answering}`,
     `${amounts.join(', ')}${totals.is_complete ? '' : ' (incomplete: some processes gave no figures)'}`,
+    ...(resharding === null ? [] : changeLines(resharding)),
     ...copies.map(({ shard, machine, lag_entries }) => {
       const lag = lag_entries === null ? '' : `, with a lag of ${lag_entries}`;
       return `Rebalancing: shard ${shard} gets a copy on machine ${machine}${lag}`;
@@ -131,7 +149,7 @@ export function summaryTable({ shards }: ClusterSummary): string {
     `${one.voters_alive}/${one.voters}`,
     String(one.lag_entries ?? '-'),
     String(one.keys ?? '-'),
-    sizeOf(one.data_bytes),
+    sizeText(one.data_bytes),
     String(one.commands_per_second ?? '-'),
   ]);
   return table([
@@ -144,8 +162,4 @@ export function summaryTable({ shards }: ClusterSummary): string {
 function sumOfKnown(values: readonly (number | null | undefined)[]): number | null {
   const known = values.filter((value) => typeof value === 'number');
   return known.length === 0 ? null : sumOf(known);
-}
-
-function sizeOf(bytes: number | null): string {
-  return bytes === null ? '-' : `${(bytes / mebibyte).toFixed(1)} MiB`;
 }

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import type { CliEnvironment } from '../cli-environment.ts';
+import type { ReshardFlags } from '../commands/reshard.ts';
 import type { NodeOptions } from '../node/named-node.ts';
 import { printer } from '../output.ts';
 import { withNodeOptions } from './node-options.ts';
@@ -10,6 +11,8 @@ interface Options extends NodeOptions {
 }
 
 const exitCodes = '\nExit codes: 0 = success, 1 = a problem or a refusal, 2 = no node answers.';
+const reshardHelp = `It also ends with 1 if somebody has stopped the change, and with 3 if you interrupt it.
+The cluster completes a change by itself, also after an interruption or a crash.`;
 
 /** Adds the commands that use the HTTP API of a running cluster. */
 export function addClusterCommands(
@@ -59,6 +62,23 @@ export function addClusterCommands(
       const { rebalance } = await import('../commands/rebalance.ts');
       const print = printer(stdout, options);
       await rebalance(await target(options), options.dryRun === true, print, environment.stderr);
+    });
+  command('reshard', 'Changes the number of shards while the cluster serves.')
+    .argument('[shards]', 'the new number; without it, the command follows a running change')
+    .option('--dry-run', 'change nothing; show what would move, and which calls would be refused')
+    .option(
+      '--force',
+      'go on despite programs that mix slots, consumer groups of feeds, or evictions',
+    )
+    .option('--allow-pause', 'also move very large slots, whose writes wait meanwhile')
+    .option('--stop', 'stop the running change; slots that have moved stay where they are')
+    .addHelpText('after', reshardHelp)
+    .action(async (shards: string | undefined, options: Options & ReshardFlags) => {
+      const { orderOf, reshard } = await import('../commands/reshard.ts');
+      const order = orderOf(shards, options);
+      setExitCode(
+        await reshard(await target(options), order, printer(stdout, options), environment),
+      );
     });
   const pinning = (change: 'pin' | 'unpin') => async (db: string | undefined, options: Options) => {
     const { changePinned } = await import('../commands/pin.ts');

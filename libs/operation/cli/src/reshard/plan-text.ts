@@ -1,0 +1,74 @@
+import { counted, sumOf } from '@kiwi/kernel';
+import type { HeavySlot, ReshardAnswer } from '@kiwi/sharding';
+import { sizeText, table } from '../output.ts';
+import { durationText, fromTo } from './change-text.ts';
+
+/** What a change moves, and what stands in its way. Only a dry run lists each transfer. */
+export function planText(answer: ReshardAnswer): string {
+  const { state, to, transfers, heavy_slots, refusals } = answer;
+  if (state === 'unchanged' || (state === 'planned' && isEmpty(answer))) {
+    return `The cluster has ${counted(to, 'shard')} already, and no slot needs to move.`;
+  }
+  const isDryRun = state === 'planned';
+  const verdict = isDryRun
+    ? 'The change would be refused'
+    : 'The change is refused, and nothing has moved';
+  return [
+    state === 'refused' || transfers.length === 0 ? [] : amountText(answer),
+    isDryRun && transfers.length > 0 ? transferTable(answer) : [],
+    heavy_slots.length > 0 ? heavy_slots.map(heavyText).join('\n') : [],
+    mixedText(answer),
+    refusals.length > 0
+      ? [`${verdict}:`, ...refusals.map(({ message }) => `- ${message}`)].join('\n')
+      : [],
+    isDryRun && refusals.length === 0
+      ? 'Nothing stands in its way. Leave out --dry-run to begin.'
+      : [],
+  ]
+    .flat()
+    .join('\n\n');
+}
+
+function isEmpty({ from, to, transfers, refusals }: ReshardAnswer): boolean {
+  return from === to && transfers.length === 0 && refusals.length === 0;
+}
+
+function amountText(answer: ReshardAnswer): string {
+  const total = (figure: 'slots' | 'keys' | 'bytes') =>
+    sumOf(answer.transfers, (one) => one[figure]);
+  const amount = `${counted(total('slots'), 'slot')} with ${counted(total('keys'), 'key')}`;
+  const verb = answer.state === 'planned' ? 'would move' : 'moves';
+  return `The change ${fromTo(answer)} ${verb} ${amount} (${sizeText(total('bytes'))}).`;
+}
+
+function transferTable({ transfers }: ReshardAnswer): string {
+  const rows = transfers.map(({ from, to, slots, keys, bytes }) => [
+    ...[from, to, slots, keys].map(String),
+    sizeText(bytes),
+  ]);
+  return table([['FROM SHARD', 'TO SHARD', 'SLOTS', 'KEYS', 'DATA'], ...rows]);
+}
+
+function heavyText({ slot, shard, bytes, pause_ms }: HeavySlot): string {
+  const fate =
+    pause_ms === null
+      ? 'It stays there.'
+      : `Its writes wait for about ${durationText(pause_ms)} while it moves.`;
+  return `Slot ${slot} in shard ${shard} has ${sizeText(bytes)}. ${fate}`;
+}
+
+/** A restart resets the counts, so their age says how much they are worth. */
+function mixedText({ mixed_calls: calls, counted_for_ms: ms = null }: ReshardAnswer): string[] {
+  if (ms === null) return [];
+  const since = `In the last ${durationText(ms)}`;
+  if (calls.length === 0) return [`${since}, no call has used keys of several slots together.`];
+  const rows = calls.map(({ database, command, refused, divided }) =>
+    [database, command.toUpperCase(), refused, divided].map(String),
+  );
+  const lines = [
+    `${since}, these calls have used keys of several slots together. With several`,
+    'shards, they get -CROSSSLOT, or are divided and no longer atomic.',
+    table([['DATABASE', 'COMMAND', 'REFUSED', 'DIVIDED'], ...rows]),
+  ];
+  return [lines.join('\n')];
+}

@@ -1,0 +1,100 @@
+import type { Finding } from '@kiwi/admin-api/health';
+import { outliers } from '@kiwi/sharding';
+import { sizeText } from '../output.ts';
+import { fromTo, isHalfDone, isRunning, isUneven, wayOn } from '../reshard/change-text.ts';
+import type { LargeSlot, SlotReport } from './large-slots.ts';
+import type { ClusterSummary } from './shard-summary.ts';
+
+/** Less than `min` does no harm, however little the others have. */
+const amounts = [
+  { figure: 'memory-bytes', field: 'bytes', min: 64 * 2 ** 20, text: sizeText },
+  { figure: 'key-count', field: 'keys', min: 100_000, text: (keys: number) => `${keys} keys` },
+] as const;
+
+/** A shard has at least 64 slots, so this is over six times the share of one. */
+const largeSlotShare = 0.1;
+
+const warning = (code: string, what: string, why: string, advice: string): Finding => ({
+  ...{ code, severity: 'warning' },
+  ...{ what, why, advice },
+});
+
+/** A change of shards that advances is no problem. */
+export function changeFindings({ resharding }: ClusterSummary): Finding[] {
+  const change = resharding?.change ?? null;
+  if (resharding === null || change === null) return [];
+  const title = `The change ${fromTo(change)}`;
+  if (isHalfDone(resharding)) {
+    const why = 'The shards have unequal numbers of slots.';
+    return [warning('resharding_stopped', `${title} was stopped half-way.`, why, wayOn(change))];
+  }
+  if (!isRunning(change) || change.waiting === null) return [];
+  return [
+    warning(
+      'resharding_stuck',
+      `${title} waits: ${change.waiting.replace(/\.?$/, '.')}`,
+      'It cannot end meanwhile.',
+      'Remove the cause, and it goes on by itself. "kiwi reshard --stop" gives it up.',
+    ),
+  ];
+}
+
+/** The shards and slots that have far more than their share. */
+export function shareFindings(summary: ClusterSummary, slots: SlotReport): Finding[] {
+  return [...hotFindings(summary), ...sizeFindings(summary, slots)];
+}
+
+function hotFindings({ shards }: ClusterSummary): Finding[] {
+  return shards
+    .filter(({ is_hot }) => is_hot)
+    .map(({ shard, commands_per_second }) =>
+      warning(
+        'hot_shard',
+        `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.`,
+        'It reaches its limit first, and more shards do not spread one slot.',
+        'Look for a busy key or a widely used hash tag, with MONITOR, and split it.',
+      ),
+    );
+}
+
+function sizeFindings({ resharding }: ClusterSummary, slots: SlotReport): Finding[] {
+  if (resharding === null || isUneven(resharding)) return [];
+  // An operator has put the pinned databases into shard 0 on purpose.
+  const shards = resharding.shards.filter(({ shard }) => shard > 0 || !slots.hasPinned);
+  return shards.flatMap((share, i) => {
+    const ofSlots = amounts.flatMap(({ figure, field, min, text }) => {
+      const large = slots.largest.find((one) => one.shard === share.shard && one.figure === figure);
+      const floor = Math.max(min, largeSlotShare * (share[field] ?? Infinity));
+      return large !== undefined && large.value >= floor
+        ? slotFinding(large, text(large.value))
+        : [];
+    });
+    const ofShard = amounts.flatMap(({ field, min, text }) => {
+      const isLarge = outliers(
+        shards.map((one) => one[field]),
+        min,
+      ).includes(i);
+      return isLarge ? shardFinding(share.shard, text(share[field] ?? 0)) : [];
+    });
+    // A large slot explains a large shard, and many keys explain many bytes.
+    return [...ofSlots, ...ofShard].slice(0, 1);
+  });
+}
+
+function slotFinding({ shard, slot }: LargeSlot, amount: string): Finding {
+  return warning(
+    'large_slot',
+    `Slot ${slot} in shard ${shard} has ${amount}, far more than its share.`,
+    'More shards do not spread one slot, and its writes wait while it moves.',
+    `"CLUSTER GETKEYSINSLOT ${slot} 10" shows its keys. Split their hash tag, or the large key.`,
+  );
+}
+
+function shardFinding(shard: number, amount: string): Finding {
+  return warning(
+    'large_shard',
+    `Shard ${shard} has ${amount}, far more than the others.`,
+    'It is full first.',
+    '"CLUSTER SLOT-STATS ORDERBY MEMORY-BYTES" shows its largest slots. Split their hash tags or keys.',
+  );
+}

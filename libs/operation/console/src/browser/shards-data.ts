@@ -5,6 +5,10 @@ export interface ShardsUpdate extends StreamUpdate {
   /** Empty on a machine that belongs to no cluster. */
   readonly machines: readonly ConsoleMachine[];
   readonly shards: readonly ConsoleShard[];
+  /** The processes beyond the shards, which only forward. Machines may differ in their number. */
+  readonly spares: readonly Pick<ConsoleShard, 'index' | 'processes'>[];
+  /** The running change of the number of shards. */
+  readonly resharding: ConsoleResharding | null;
   /** What `kiwi rebalance` has left to do. A move that has begun comes first. */
   readonly moves: readonly ConsoleMove[];
   readonly events: readonly ShardEvent[];
@@ -17,11 +21,15 @@ export interface ConsoleMachine {
   readonly zone: string;
   readonly isLeaving: boolean;
   readonly isSelf: boolean;
+  /** False for a node that still runs as one process, and tells this page no figures. */
+  readonly hasShards: boolean;
 }
 
 export interface ConsoleShard {
   readonly index: number;
-  readonly slots: { readonly first: number; readonly last: number };
+  readonly slots: readonly { readonly first: number; readonly last: number }[];
+  /** No command needs a shard that is being founded or retired. */
+  readonly isInUse: boolean;
   /**
    * - `led`: a majority follows a leader.
    * - `leaderless`: members answer, and no majority of them has a leader.
@@ -44,7 +52,7 @@ export interface ShardProcess {
   readonly role: 'leader' | 'voter' | 'learner' | 'forwarder';
   /**
    * - `answers`: it tells its state.
-   * - `earlier`: it answers, but its release has no console.
+   * - `earlier`: it answers, but its release has no console, or it runs without shards.
    * - `cutOff`: it answers this page, but not the leader of its shard.
    * - `silent`: it does not answer this page.
    */
@@ -52,6 +60,16 @@ export interface ShardProcess {
   /** Entries that it lacks. Null if no leader says. */
   readonly lagEntries: number | null;
   readonly state: NodeState | null;
+}
+
+export interface ConsoleResharding {
+  readonly phase: 'preparing' | 'moving' | 'retiring' | 'stopping';
+  readonly from: number;
+  readonly to: number;
+  readonly slotsMoved: number;
+  readonly slotsLeft: number;
+  /** Why it makes no progress, or null. */
+  readonly waiting: string | null;
 }
 
 export interface ConsoleMove {

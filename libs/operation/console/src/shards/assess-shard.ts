@@ -14,7 +14,10 @@ type Report = Exclude<Answer, 'earlier' | null>;
  *
  * @param answers by machine, for all machines
  */
-export function assessShard(record: ShardRecord, answers: ReadonlyMap<number, Answer>): Assessment {
+export function assessShard(
+  record: Pick<ShardRecord, 'term' | 'members'>,
+  answers: ReadonlyMap<number, Answer>,
+): Assessment {
   const answerOf = (member: number): Answer => answers.get(machineOf(member)) ?? null;
   const reports = [...answers.values()].filter(isReport).filter(isOfMember);
   const term =

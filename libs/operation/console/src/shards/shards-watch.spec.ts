@@ -1,9 +1,10 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { setImmediate } from 'node:timers/promises';
-import type { ShardMember } from '@kiwi/sharding';
+import type { ShardMember, SlotRange } from '@kiwi/sharding';
 import { ClusterHistory } from '../browser/live/cluster-history.ts';
 import type { ShardsUpdate } from '../browser/shards-data.ts';
 import { totalOf } from '../browser/shards/data-totals.ts';
+import { slotsNamed } from '../browser/shards/names.ts';
 import { shardsVerdictOf } from '../browser/shards/shards-verdict.ts';
 import { MadeUpMachines } from '../testing/made-up-machines.ts';
 import type { MadeUpProcess } from '../testing/made-up-machines.ts';
@@ -56,7 +57,7 @@ test('a healthy cluster shows its leaders, their view of lag, and each key once'
     detail: 'One machine may fail, and every shard keeps its majority.',
   });
   expect(update.shards[1]).toMatchObject({
-    ...{ condition: 'led', load: 30, slots: { first: 4096, last: 8191 } },
+    ...{ condition: 'led', load: 30, slots: [{ first: 4096, last: 8191 }] },
     processes: [
       { role: 'voter', lagEntries: 0 },
       { role: 'leader', lagEntries: null },
@@ -185,4 +186,68 @@ test('events name their shard and machines, and a page gets each once', async ()
     { ...event, shard: 3, node: 2, fields: { leader: 3, term: 4 } },
   ]);
   expect((await after()).events).toEqual([]);
+});
+
+describe('a change of the number of shards', () => {
+  const resharding = {
+    phase: 'moving',
+    from: 4,
+    to: 3,
+    slotsMoved: 1,
+    slotsLeft: 9,
+    waiting: null,
+  } as const;
+  const owns = (count: number, ...slots: SlotRange[]) => ({
+    ownership: { epoch: 1, slots, frozen: [], count, pinned: [] },
+  });
+
+  test('is named, and needs attention only while it waits', async () => {
+    machines.publish(0, { resharding });
+    expect(await verdict()).toBe('changing: The cluster is changing from 4 to 3 shards');
+    machines.publish(0, { resharding: { ...resharding, waiting: 'shard 1 has no room' } });
+    expect(await verdict()).toBe('attention: The change from 4 to 3 shards waits');
+  });
+
+  test('leaves shards with several ranges or none, whose loads are not compared', async () => {
+    machines.publish(0, owns(4, { first: 0, last: 4095 }, { first: 12_288, last: 16_383 }));
+    machines.publish(3, owns(4));
+    change(ofShard(0), { load: 1_000 });
+    const update = await after(6);
+    expect(update.shards.map(slotsNamed)).toEqual([
+      '8,192 slots in 2 ranges',
+      'slots 4096–8191',
+      'slots 8192–12287',
+      'no slots',
+    ]);
+    expect(shardsVerdictOf(update)).toMatchObject({
+      level: 'healthy',
+      detail: expect.stringContaining('unequal'),
+    });
+  });
+
+  test('needs no leader in a shard that is not in use', async () => {
+    machines.publish(0, { ...owns(3, { first: 0, last: 4095 }), resharding });
+    change(ofShard(3), { group: { leaderId: null } });
+    expect(await verdict()).toMatch(/^changing/);
+  });
+});
+
+test('a process beyond the shards is missed only on a machine that runs it', async () => {
+  machines.restart(2, 5);
+  expect(await verdict()).toBe('healthy: All 4 shards on 3 machines are healthy');
+  expect((await after()).spares).toMatchObject([
+    { index: 4, processes: [{ machine: 2, role: 'forwarder' }] },
+  ]);
+  machines.process(2, 4).behaviour = 'dead';
+  expect(await verdict()).toBe('attention: Shard 4 is unreachable on machine 2');
+});
+
+test('a node that still runs without shards is not unreachable', async () => {
+  machines = new MadeUpMachines(1);
+  watch = new ShardsWatch(machines, () => machines.nowMs);
+  machines.restart(3, 0);
+  machines.process(3, 0).behaviour = 'dead';
+  expect(await verdict()).toBe('changing: Machine 3 still runs without shards');
+  machines.process(1, 0).failed = [3];
+  expect(await verdict()).toBe('attention: Machine 3 is unreachable');
 });

@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import {
   allShards,
   hotShards,
@@ -5,9 +6,11 @@ import {
   machinesOf,
   nextStep,
   plannedMoves,
-  slotsOf,
+  processCountOf,
+  slotCountOf,
+  tableOf,
 } from '@kiwi/sharding';
-import type { ClusterMap, Machine, RebalancingStep } from '@kiwi/sharding';
+import type { ClusterMap, Machine, RebalancingStep, SlotRanges } from '@kiwi/sharding';
 import type { ClusterEvent, LoadPoint } from '../browser/console-data.ts';
 import { processKey, shardEventsMax } from '../browser/shards-data.ts';
 import type {
@@ -26,6 +29,14 @@ const pastPointsMax = 10_000;
 /** A shard's load is the mean of this time, so that one busy second does not make it hot. */
 const loadMs = 5_000;
 
+/** What follows from a map alone. */
+interface Plan {
+  readonly map: ClusterMap;
+  readonly moves: readonly ConsoleMove[];
+  /** Those of the shards in use. */
+  readonly slots: readonly SlotRanges[];
+}
+
 /** Asks every process of every machine for its state while somebody looks at this one. */
 export class ShardsWatch implements Watch {
   /** The first question to a process has to dial it. */
@@ -34,7 +45,7 @@ export class ShardsWatch implements Watch {
   readonly #wallClock: () => number;
   #records = new Map<string, ProcessRecord>();
   /** Planning is expensive, and the map rarely changes. */
-  #plan: { readonly map: ClusterMap; readonly moves: readonly ConsoleMove[] } | null = null;
+  #plan: Plan | null = null;
 
   /** @param wallClock Unix ms */
   constructor(processes: ShardProcesses, wallClock: () => number) {
@@ -45,11 +56,13 @@ export class ShardsWatch implements Watch {
   ask(): void {
     const map = this.#processes.map();
     const machines = machinesOf(map);
-    const pointsMax = Math.ceil(pastPointsMax / (machines.length * map.shards.length));
+    const processes = sumOf(machines, (machine) => processesOf(map, machine).length);
+    const pointsMax = Math.ceil(pastPointsMax / processes);
     const before = this.#records;
     this.#records = new Map();
-    for (const { id } of machines) {
-      for (const shard of allShards(map.shards.length)) {
+    for (const machine of machines) {
+      const { id } = machine;
+      for (const shard of processesOf(map, machine)) {
         const key = processKey(id, shard);
         const record = before.get(key) ?? new ProcessRecord(this.#wallClock);
         this.#records.set(key, record);
@@ -68,26 +81,32 @@ export class ShardsWatch implements Watch {
     const machines = machinesOf(map).filter(({ id }) => !this.#isNew(map, id));
     const points: Record<string, readonly LoadPoint[]> = {};
     const events: ShardEvent[] = [];
-    for (const { id } of machines) {
-      for (const shard of allShards(map.shards.length)) {
+    for (const machine of machines) {
+      const { id } = machine;
+      for (const shard of processesOf(map, machine)) {
         const key = processKey(id, shard);
         const news = this.#records.get(key)?.heard.newsFor(seen, key);
         points[key] = news?.points ?? [];
         events.push(...(news?.events ?? []).map((event) => ofMachines(event, shard)));
       }
     }
-    if (this.#plan?.map !== map) this.#plan = { map, moves: movesOf(map) };
+    if (this.#plan?.map !== map) this.#plan = planOf(map);
     return {
       atMs: this.#wallClock(),
       isFirst,
-      machines: machines.map(({ id, clientHost: host, clientPort, zone, isLeaving }) => ({
-        id,
-        address: `${host.includes(':') ? `[${host}]` : host}:${clientPort}`,
-        zone,
-        isLeaving,
-        isSelf: id === this.#processes.machine,
-      })),
-      shards: this.#shardsOf(map, machines),
+      machines: machines.map(
+        ({ id, clientHost: host, clientPort, zone, isLeaving, processes }) => ({
+          id,
+          address: `${host.includes(':') ? `[${host}]` : host}:${clientPort}`,
+          zone,
+          isLeaving,
+          isSelf: id === this.#processes.machine,
+          hasShards: processes !== 0,
+        }),
+      ),
+      shards: this.#shardsOf(this.#plan, machines),
+      spares: this.#sparesOf(map, machines),
+      resharding: map.shards[0]?.resharding ?? null,
       moves: this.#plan.moves,
       points,
       events: events.sort((a, b) => a.atMs - b.atMs).slice(-shardEventsMax),
@@ -107,21 +126,57 @@ export class ShardsWatch implements Watch {
     return !isMember && !allShards(shards.length).every(isAsked);
   }
 
-  #shardsOf(map: ClusterMap, machines: readonly Machine[]): readonly ConsoleShard[] {
+  #shardsOf({ map, slots }: Plan, machines: readonly Machine[]): readonly ConsoleShard[] {
     const shards = map.shards.map((record, index) => {
       const recordOn = (machine: number) => this.#records.get(processKey(machine, index));
-      const answers = new Map(machines.map(({ id }) => [id, recordOn(id)?.answer ?? null]));
+      // Only the leader knows whether a node without shards lives.
+      const answerOf = ({ id, processes }: Machine) =>
+        recordOn(id)?.answer ?? (processes === 0 ? 'earlier' : null);
+      const answers = new Map(machines.map((machine) => [machine.id, answerOf(machine)]));
       const assessment = assessShard(record, answers);
       const loads = assessment.processes
         .filter(({ role, state }) => role !== 'forwarder' && state !== null)
         .map(({ machine }) => recordOn(machine)?.heard.points.after(this.#wallClock() - loadMs))
         .map((points) => meanLoad(points ?? []));
       const load = loads.length === 0 ? null : Math.round(loads.reduce((a, b) => a + b));
-      return { index, slots: slotsOf({ index, count: map.shards.length }), load, ...assessment };
+      return {
+        index,
+        slots: slots[index] ?? [],
+        isInUse: index < slots.length,
+        load,
+        ...assessment,
+      };
     });
-    const hot = hotShards(shards.map(({ load }) => load));
+    // Shards with unequal numbers of slots cannot be compared.
+    const counts = slots.map(slotCountOf);
+    const isEven = Math.max(...counts) - Math.min(...counts) <= 1;
+    const hot = isEven ? hotShards(shards.slice(0, slots.length).map(({ load }) => load)) : [];
     return shards.map((shard) => ({ ...shard, isHot: hot.includes(shard.index) }));
   }
+
+  #sparesOf(map: ClusterMap, machines: readonly Machine[]): ShardsUpdate['spares'] {
+    const count = Math.max(0, ...machines.map((machine) => processCountOf(map, machine)));
+    return allShards(count)
+      .slice(map.shards.length)
+      .map((index) => {
+        const answers = machines.flatMap(({ id }) => {
+          const record = this.#records.get(processKey(id, index));
+          return record?.isSettled === true ? [[id, record.answer] as const] : [];
+        });
+        return { index, processes: assessShard(noGroup, new Map(answers)).processes };
+      });
+  }
+}
+
+const noGroup = { term: 0, members: [] };
+
+const processesOf = (map: ClusterMap, machine: Machine): number[] =>
+  allShards(Math.max(map.shards.length, processCountOf(map, machine)));
+
+function planOf(map: ClusterMap): Plan {
+  const table = map.shards.length === 0 ? null : tableOf(map);
+  const slots = table === null ? [] : allShards(table.count).map((shard) => table.slotsOf(shard));
+  return { map, moves: movesOf(map), slots };
 }
 
 const meanLoad = (points: readonly LoadPoint[]): number =>

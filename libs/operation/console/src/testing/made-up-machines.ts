@@ -53,6 +53,11 @@ export class MadeUpMachines implements ShardProcesses {
     this.#map = withMachine(this.#map, machineAt(machine));
   }
 
+  /** A machine starts again, with this many processes. */
+  restart(machine: number, processes: number): void {
+    this.#map = withMachine(this.#map, { ...machineAt(machine), processes, version: 1 });
+  }
+
   /** The leader of a shard publishes a change. */
   publish(shard: number, change: Partial<ShardRecord>): void {
     const known = this.#map.shards[shard] as ShardRecord;
@@ -98,7 +103,7 @@ export class MadeUpMachines implements ShardProcesses {
 
   #report(machine: number, shard: number, question: ReportQuestion): ProcessReport {
     const { group, failed, state, points, events } = this.process(machine, shard);
-    const record = this.#map.shards[shard] as ShardRecord;
+    const record = this.#map.shards[shard] ?? { term: 0, leader: null, members: [] };
     const own = this.#memberOn(machine, shard);
     const { term = record.term, leaderId = record.leader } = group;
     const members = record.members.map(({ id, isVoter }) => ({

@@ -11,11 +11,12 @@ import {
   duration,
   milliseconds,
   percent,
+  plural,
   shortCount,
   unknown,
 } from '../view/format.ts';
 import { sumOf } from './data-totals.ts';
-import { isMember, isReachable, problemsIn, processesOn } from './shard-facts.ts';
+import { isMember, isReachable, problemsIn, processesOn, processRows } from './shard-facts.ts';
 
 const columns = [
   ['state', 'Status'],
@@ -67,7 +68,7 @@ function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: 
   const points = processes.flatMap(({ state }, shard) =>
     state === null ? [] : (history.latest(processKey(id, shard)) ?? []),
   );
-  const [level, status] = statusOf(processes);
+  const [level, status] = statusOf(processes, machine);
   row.root.className = level;
   row.badge.hidden = !isLeaving;
   const facts = [address, zone && `zone ${zone}`, states[0]?.version, isSelf && 'this machine'];
@@ -79,7 +80,7 @@ function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: 
   const leads = processes.filter(({ role }) => role === 'leader').length;
   row.show({
     state: status,
-    leads: `${leads} of ${processes.filter(isMember).length} shards`,
+    leads: `${leads} of ${plural(processes.filter(isMember).length, 'shard')}`,
     commands: ifKnown(() => shortCount(points.reduce((n, one) => n + one.reads + one.writes, 0))),
     data: ifKnown(() => bytes(sumOf(states, (state) => state.memoryBytes))),
     disk: disks.length === 0 ? unknown : percent(Math.max(...disks)),
@@ -89,12 +90,16 @@ function fill(row: Row, machine: ConsoleMachine, update: ShardsUpdate, history: 
   });
 }
 
-function statusOf(processes: readonly ShardProcess[]): readonly [level: string, text: string] {
+function statusOf(
+  processes: readonly ShardProcess[],
+  { hasShards }: ConsoleMachine,
+): readonly [level: string, text: string] {
   const away = processes.filter((one) => !isReachable(one)).length;
   if (away === processes.length) return ['trouble', 'Unreachable'];
   if (away > 0) return ['trouble', `${away} of ${processes.length} unreachable`];
   const [problem] = processes.flatMap((one, shard) => problemsIn(shard, one));
   if (problem !== undefined) return ['attention', capital(problem.brief)];
+  if (!hasShards) return ['attention', 'Without shards'];
   const isEarlier = processes.some(({ contact }) => contact === 'earlier');
   return isEarlier ? ['attention', 'Other release'] : ['healthy', 'Healthy'];
 }
@@ -103,9 +108,10 @@ const diskShare = ({ diskBytes, diskUsedBytes }: NodeState): readonly number[] =
   diskBytes === null || diskUsedBytes === null ? [] : [diskUsedBytes / diskBytes];
 
 /** If HTTP has ports of its own, they are probably the same on all machines. */
-function consoleOf({ address }: ConsoleMachine, { machines, shards }: ShardsUpdate): string {
+function consoleOf({ address }: ConsoleMachine, update: ShardsUpdate): string {
+  const { machines } = update;
   const ownPort = machines.find(({ isSelf }) => isSelf)?.address.replace(/.*:/, '');
   const offset = Number(location.port) - Number(ownPort ?? location.port);
-  const isShared = offset >= 0 && offset < shards.length;
+  const isShared = offset >= 0 && offset < processRows(update).length;
   return `${location.protocol}//${isShared ? address : address.replace(/\d+$/, location.port)}/`;
 }

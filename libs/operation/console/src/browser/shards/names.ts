@@ -1,4 +1,6 @@
-import { capital } from '../view/format.ts';
+import type { ConsoleResharding, ConsoleShard } from '../shards-data.ts';
+import { capital, count, plural } from '../view/format.ts';
+import { slotsIn } from './shard-facts.ts';
 
 /** A longer list is only counted. */
 const namedMax = 8;
@@ -24,3 +26,14 @@ export function subject(
 ): string {
   return `${capital(named(noun, numbers))} ${new Set(numbers).size === 1 ? one : several}`;
 }
+
+/** `slots 0–4095`, `no slots`, `4,096 slots in 3 ranges`. */
+export function slotsNamed(shard: ConsoleShard): string {
+  const [range, ...others] = shard.slots;
+  if (range === undefined) return 'no slots';
+  if (others.length === 0) return `slots ${range.first}–${range.last}`;
+  return `${count(slotsIn(shard))} slots in ${shard.slots.length} ranges`;
+}
+
+export const fromTo = ({ from, to }: ConsoleResharding): string =>
+  `from ${from} to ${plural(to, 'shard')}`;

@@ -8,6 +8,8 @@ export interface TileContent {
   readonly shard: number;
   readonly term: number;
   readonly process: ShardProcess;
+  /** See `ConsoleMachine.hasShards`. */
+  readonly hasShards: boolean;
   readonly point: LoadPoint | null;
   /** Those of this shard. */
   readonly moves: readonly ConsoleMove[];
@@ -51,13 +53,13 @@ export class ProcessTile {
   }
 }
 
-function noteOf({ shard, term, process, moves }: TileContent): readonly [Tone, string] {
+function noteOf({ shard, term, process, moves, hasShards }: TileContent): readonly [Tone, string] {
   const { machine, role, contact, lagEntries } = process;
   if (contact === 'silent') return ['trouble', 'unreachable'];
   if (contact === 'cutOff') return ['trouble', 'cut off from leader'];
   const [problem] = problemsIn(shard, process);
   if (problem !== undefined) return ['attention', problem.brief];
-  if (contact === 'earlier') return ['attention', 'other release'];
+  if (contact === 'earlier') return ['attention', hasShards ? 'other release' : 'without shards'];
   const lag = lagEntries === null ? [] : [`lag ${shortCount(lagEntries)}`];
   const position = role === 'leader' ? [`term ${term}`] : lag;
   const move = moves.find(({ from, to }) => from === machine || to === machine);

@@ -9,8 +9,17 @@ export const isVoter = ({ role }: ShardProcess): boolean => role === 'leader' ||
 export const isReachable = ({ contact }: ShardProcess): boolean =>
   contact === 'answers' || contact === 'earlier';
 
-export const isStopped = ({ condition }: ConsoleShard): boolean =>
-  condition === 'leaderless' || condition === 'silent';
+export const isStopped = ({ condition, isInUse }: ConsoleShard): boolean =>
+  isInUse && (condition === 'leaderless' || condition === 'silent');
+
+export const slotsIn = ({ slots }: ConsoleShard): number =>
+  slots.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+
+/** All processes, by their number on their machines. */
+export const processRows = ({ shards, spares }: ShardsUpdate): ShardsUpdate['spares'] => [
+  ...shards,
+  ...spares,
+];
 
 /** How many more voters may fail. Below 0, the shard has no majority. */
 export function spareVoters({ processes }: ConsoleShard): number {
@@ -19,8 +28,8 @@ export function spareVoters({ processes }: ConsoleShard): number {
 }
 
 /** By shard. */
-export const processesOn = ({ shards }: ShardsUpdate, id: number): readonly ShardProcess[] =>
-  shards.flatMap(({ processes }) => processes.filter(({ machine }) => machine === id));
+export const processesOn = (update: ShardsUpdate, id: number): readonly ShardProcess[] =>
+  processRows(update).flatMap(({ processes }) => processes.filter(({ machine }) => machine === id));
 
 /** The machines of which no process can be reached. */
 export const lostMachines = (update: ShardsUpdate): readonly number[] =>

@@ -3,10 +3,11 @@ import type { ClusterHistory } from '../live/cluster-history.ts';
 import { figureCells } from '../overview/figure-table.ts';
 import { Sparkline } from '../overview/sparkline.ts';
 import { processKey } from '../shards-data.ts';
-import type { ConsoleMove, ConsoleShard, ShardProcess, ShardsUpdate } from '../shards-data.ts';
+import type { ConsoleShard, ShardProcess, ShardsUpdate } from '../shards-data.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
 import { bytes, milliseconds, shortCount, unknown } from '../view/format.ts';
 import { dataOf } from './data-totals.ts';
+import { slotsNamed } from './names.ts';
 import { ProcessTile } from './process-tile.ts';
 import { isMember, isStopped } from './shard-facts.ts';
 
@@ -29,7 +30,8 @@ export class ShardGrid {
   readonly root: HTMLElement;
   readonly #table = element('table', { class: 'shards' });
   #rows: readonly ShardRow[] = [];
-  #machines = '';
+  /** The machines and the number of shards for which the rows were built. */
+  #shape = '';
 
   constructor() {
     // Many machines need more width than the page has, and the keyboard must be able to scroll.
@@ -40,7 +42,9 @@ export class ShardGrid {
 
   show(update: ShardsUpdate, history: ClusterHistory): void {
     const machines = update.machines.map(({ id }) => id);
-    if (machines.join() !== this.#machines) this.#build(machines, update.shards);
+    const shape = `${machines.join()} ${update.shards.length}`;
+    if (shape !== this.#shape) this.#build(machines, update.shards);
+    this.#shape = shape;
     const loads = update.shards.map(({ index, processes }) => {
       const keys = processes.map(({ machine }) => processKey(machine, index));
       return combine(
@@ -51,14 +55,12 @@ export class ShardGrid {
     // All lines have one scale, so that a busy shard stands out.
     const top = Math.max(...loads.map((load) => Sparkline.topOf(load)));
     for (const [i, shard] of update.shards.entries()) {
-      const moves = update.moves.filter((move) => move.shard === shard.index);
-      this.#rows[i]?.show(shard, moves, history);
+      this.#rows[i]?.show(shard, update, history);
       this.#rows[i]?.sparkline.show(loads[i] ?? [], top);
     }
   }
 
   #build(machines: readonly number[], shards: readonly ConsoleShard[]): void {
-    this.#machines = machines.join();
     this.#rows = shards.map((shard) => new ShardRow(shard));
     const head = (name: string, title: string) =>
       element('th', { scope: 'col', class: `shard-${name}` }, title);
@@ -78,25 +80,27 @@ class ShardRow {
   readonly root: HTMLElement;
   readonly sparkline = new Sparkline();
   readonly #mark = element('span', { class: 'badge' });
+  readonly #slots = element('small');
   readonly #figures = figureCells('shard', figures, this.sparkline.root);
   readonly #tiles: readonly ProcessTile[];
 
-  constructor({ index, slots, processes }: ConsoleShard) {
+  constructor({ index, processes }: ConsoleShard) {
     this.#tiles = processes.map(({ machine }) => new ProcessTile(machine));
     const name = element('span', { class: 'member-name' }, `Shard ${index}`);
-    const range = element('small', {}, `slots ${slots.first}–${slots.last}`);
     const { cells } = this.#figures;
-    const head = element('th', { scope: 'row' }, name, ' ', this.#mark, ' ', range);
+    const head = element('th', { scope: 'row' }, name, ' ', this.#mark, ' ', this.#slots);
     this.root = element('tr', {}, head, ...cells, ...this.#tiles.map(({ root }) => root));
   }
 
-  show(shard: ConsoleShard, moves: readonly ConsoleMove[], history: ClusterHistory): void {
+  show(shard: ConsoleShard, update: ShardsUpdate, history: ClusterHistory): void {
     const { index, condition, isHot, load, processes, term } = shard;
+    const moves = update.moves.filter((move) => move.shard === index);
     const pointOf = ({ machine, state }: ShardProcess) =>
       state === null ? null : history.latest(processKey(machine, index));
     const mark = marks[condition] || (isHot ? 'Hot' : '');
     const level = isStopped(shard) ? 'trouble' : mark === '' ? 'healthy' : 'attention';
     setAttributes(this.root, { 'data-level': level });
+    setText(this.#slots, slotsNamed(shard));
     setText(this.#mark, mark);
     this.#mark.hidden = mark === '';
     const data = dataOf(shard, history);
@@ -108,7 +112,15 @@ class ShardRow {
       memory: data === null ? unknown : bytes(data.memoryBytes),
     });
     for (const [i, process] of processes.entries()) {
-      this.#tiles[i]?.show({ shard: index, term, process, point: pointOf(process), moves });
+      const hasShards = update.machines[i]?.hasShards !== false;
+      this.#tiles[i]?.show({
+        shard: index,
+        term,
+        process,
+        hasShards,
+        point: pointOf(process),
+        moves,
+      });
     }
   }
 }

@@ -12,9 +12,10 @@ import type { DataTotal } from './data-totals.ts';
 import { MachineTable } from './machine-table.ts';
 import { MoveList } from './move-list.ts';
 import { named } from './names.ts';
+import { ReshardPanel } from './reshard-panel.ts';
 import { ShardGrid } from './shard-grid.ts';
 import { electionsIn, tellShards } from './shard-events.ts';
-import { witnessesOf } from './shard-facts.ts';
+import { processRows, witnessesOf } from './shard-facts.ts';
 import { shardsVerdictOf } from './shards-verdict.ts';
 
 /** A cluster with shards at a glance. Each total says when a part of it is missing. */
@@ -23,6 +24,7 @@ export class ShardsOverview {
   /** Whether the page links to other consoles. */
   hasOthers = false;
   readonly #history = new ClusterHistory<ShardEvent>(shardEventsMax);
+  readonly #resharding = new ReshardPanel();
   readonly #moves = new MoveList();
   readonly #grid = new ShardGrid();
   readonly #machines = new MachineTable();
@@ -32,6 +34,7 @@ export class ShardsOverview {
 
   constructor(session: ConsoleSession) {
     this.#panels = new OverviewPanels(session, [
+      this.#resharding,
       this.#moves,
       this.#grid,
       this.#machines,
@@ -46,13 +49,16 @@ export class ShardsOverview {
     const { atMs, shards, machines } = update;
     history.add(update);
     this.hasOthers = machines.some(({ isSelf }) => !isSelf);
-    const states = shards.flatMap(({ processes }) => processes.map(({ state }) => state));
+    const states = processRows(update).flatMap(({ processes }) =>
+      processes.map(({ state }) => state),
+    );
     const silent = states.filter((state) => state === null).length;
     const gap = silent === 0 ? '' : `without ${silent} of ${states.length} processes`;
     const clients = sumOf(states, (state) => state.clients);
     const marksMs = electionsIn(history.events).map((event) => event.atMs);
     this.#panels.showLoad(history, marksMs, gap || plural(clients, 'client'), gap);
     this.#showData(update);
+    this.#resharding.show(update);
     this.#moves.show(update);
     this.#grid.show(update, history);
     this.#machines.show(update, history);

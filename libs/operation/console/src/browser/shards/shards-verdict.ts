@@ -1,8 +1,16 @@
 import type { Verdict } from '../live/verdict.ts';
 import type { ConsoleMove, ConsoleShard, ShardsUpdate } from '../shards-data.ts';
-import { count, percent, plural } from '../view/format.ts';
-import { named, subject } from './names.ts';
-import { isReachable, isStopped, lostMachines, problemsIn, spareVoters } from './shard-facts.ts';
+import { capital, count, percent, plural } from '../view/format.ts';
+import { fromTo, named, subject } from './names.ts';
+import {
+  isReachable,
+  isStopped,
+  lostMachines,
+  problemsIn,
+  processRows,
+  slotsIn,
+  spareVoters,
+} from './shard-facts.ts';
 
 type Rule = (update: ShardsUpdate) => Verdict | null;
 
@@ -38,7 +46,7 @@ const stoppedShards: Rule = (update) => {
 };
 
 const unreachableProcesses: Rule = (update) => {
-  const away = update.shards.flatMap(({ index, processes }) =>
+  const away = processRows(update).flatMap(({ index, processes }) =>
     processes.filter((one) => !isReachable(one)).map(({ machine }) => ({ index, machine })),
   );
   if (away.length === 0) return null;
@@ -65,6 +73,16 @@ const problems: Rule = ({ shards }) => {
   if (first === undefined) return null;
   const more = others.length === 0 ? '' : ` ${plural(others.length, 'more problem')} below.`;
   return { level: 'attention', title: first.title, detail: first.detail + more };
+};
+
+const withoutShards: Rule = ({ machines }) => {
+  const ids = machines.filter(({ hasShards }) => !hasShards).map(({ id }) => id);
+  if (ids.length === 0) return null;
+  return {
+    level: 'changing',
+    title: `${subject('machine', ids, 'still runs', 'still run')} without shards`,
+    detail: 'The totals are incomplete until all machines have restarted with cluster.shards.',
+  };
 };
 
 const earlierRelease: Rule = ({ shards }) => {
@@ -97,6 +115,21 @@ const hotShards: Rule = ({ shards }) => {
   };
 };
 
+const reshard: Rule = ({ resharding }) => {
+  if (resharding === null) return null;
+  const change = fromTo(resharding);
+  if (resharding.waiting !== null) {
+    const reason = capital(resharding.waiting.replace(/\.?$/, '.'));
+    const detail = `${reason} It goes on by itself, unless you run “kiwi reshard --stop”.`;
+    return { level: 'attention', title: `The change ${change} waits`, detail };
+  }
+  return {
+    level: 'changing',
+    title: `The cluster is changing ${change}`,
+    detail: 'Reads and writes continue. “kiwi reshard” shows the time that is left.',
+  };
+};
+
 const rebalance: Rule = ({ moves: [move, ...later] }) => {
   if (move === undefined || move.stage === 'planned') return null;
   const rest = later.length === 0 ? '' : ` ${plural(later.length, 'more move')} to go.`;
@@ -119,7 +152,9 @@ const rules: readonly Rule[] = [
   stoppedShards,
   unreachableProcesses,
   problems,
+  withoutShards,
   earlierRelease,
+  reshard,
   hotShards,
   rebalance,
 ];
@@ -133,10 +168,17 @@ export function shardsVerdictOf(update: ShardsUpdate): Verdict {
   const { shards, machines, moves } = update;
   const due =
     moves.length === 0 ? '' : ` “kiwi rebalance” has ${plural(moves.length, 'move')} to make.`;
+  const slots = shards.map(slotsIn);
+  const isEven = Math.max(...slots) - Math.min(...slots) <= 1;
+  const uneven = isEven ? '' : ' The shares of slots are unequal, and “kiwi reshard” says why.';
+  const where = `on ${plural(machines.length, 'machine')}`;
   return {
     level: 'healthy',
-    title: `All ${shards.length} shards on ${plural(machines.length, 'machine')} are healthy`,
-    detail: reserve(update) + due,
+    title:
+      shards.length === 1
+        ? `The only shard ${where} is healthy`
+        : `All ${shards.length} shards ${where} are healthy`,
+    detail: reserve(update) + due + uneven,
   };
 }
 

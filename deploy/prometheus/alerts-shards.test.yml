@@ -350,3 +350,93 @@ tests:
         eval_time: 80m
         exp_samples:
           - { labels: '{alertname="KiwiRebalanceStuck"}', value: 1 }
+
+  - name: a shard is retired
+    interval: 1m
+    input_series:
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '1x60',
+        }
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:1",machine="1",shard="1"}',
+          values: '1x60',
+        }
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:2",machine="1",shard="2"}',
+          values: '1x10 stale',
+        }
+      - {
+          series: 'kiwi_shards{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '3x10 2x50',
+        }
+    promql_expr_test:
+      - expr: count by (alertname, instance, machine, shard) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
+  - name: a shard in use is gone
+    interval: 1m
+    input_series:
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '1x60',
+        }
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:1",machine="1",shard="1"}',
+          values: '1x10 stale',
+        }
+      - { series: 'kiwi_shards{job="kiwi",instance="m1:0",machine="1",shard="0"}', values: '2x60' }
+    promql_expr_test:
+      - expr: count by (alertname, instance, machine, shard) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="KiwiClusterDown",shard="1"}', value: 1 }
+
+  - name: one shard has all slots and all load
+    interval: 1m
+    input_series:
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '1x60',
+        }
+      - {
+          series: 'kiwi_command_seconds_count{job="kiwi",instance="m1:0",machine="1",shard="0",kind="write"}',
+          values: '0+600000x60',
+        }
+      - {
+          series: 'kiwi_command_seconds_count{job="kiwi",instance="m1:1",machine="1",shard="1",kind="write"}',
+          values: '0x60',
+        }
+      - {
+          series: 'kiwi_shard_slots{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '16384x60',
+        }
+      - {
+          series: 'kiwi_shard_slots{job="kiwi",instance="m1:1",machine="1",shard="1"}',
+          values: '0x60',
+        }
+    promql_expr_test:
+      - expr: count by (alertname, instance, machine, shard) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples: []
+
+  - name: a change of shards advances, and then waits
+    interval: 1m
+    input_series:
+      - {
+          series: 'kiwi_raft_has_leader{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '1x60',
+        }
+      - {
+          series: 'kiwi_resharding_waiting{job="kiwi",instance="m1:0",machine="1",shard="0"}',
+          values: '0x20 1x40',
+        }
+    promql_expr_test:
+      - expr: count by (alertname, instance, machine, shard) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples: []
+      - expr: count by (alertname, instance, machine, shard) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - { labels: '{alertname="KiwiReshardStuck"}', value: 1 }

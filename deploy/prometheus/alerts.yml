@@ -7,11 +7,14 @@ groups:
   - name: kiwi
     rules:
       # Without any series, an aggregate is empty and not 0. So this rule looks for what has gone.
+      # A shard that was retired has gone too, but then all shards in use still report.
       - alert: KiwiClusterDown
         expr: >-
           (
             max by (job, shard) (max_over_time(kiwi_raft_has_leader[1h]))
             unless max by (job, shard) (kiwi_raft_has_leader)
+            unless on (job)
+              count by (job) (max by (job, shard) (kiwi_raft_has_leader)) >= max by (job) (kiwi_shards)
           )
           or on () absent(kiwi_raft_has_leader)
         for: 30s
@@ -312,7 +315,9 @@ groups:
 
       # A command counts where it runs, and not in the process that forwards it.
       - record: shard:commands:rate5m
-        expr: sum by (job, shard) (rate(kiwi_command_seconds_count{shard!="", kind=~"read|write"}[5m]))
+        expr: >-
+          sum by (job, shard) (rate(kiwi_command_seconds_count{shard!="", kind=~"read|write"}[5m]))
+          unless max by (job, shard) (kiwi_shard_slots) == 0
 
       # The right side is three times the mean of the other shards.
       - alert: KiwiShardHot
@@ -321,6 +326,7 @@ groups:
           and shard:commands:rate5m > 3
           * (sum by (job) (shard:commands:rate5m) - on (job) group_right shard:commands:rate5m)
           / on (job) group_left () (count by (job) (shard:commands:rate5m) - 1)
+          unless on (job) kiwi_resharding == 1
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -349,3 +355,11 @@ groups:
         annotations:
           summary: '{{ $value }} moves of shards are due, and none has ended for half an hour.'
           description: Run "kiwi rebalance". It continues, or says what it waits for.
+
+      - alert: KiwiReshardStuck
+        expr: max by (job) (kiwi_resharding_waiting) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: The change of the number of shards has made no progress for ten minutes.
+          description: Run "kiwi reshard". It says what the change waits for.

@@ -33,6 +33,7 @@ import type { RedisServer } from '@kiwi/redis-server';
 import type { Clocks, CoordinatorObserver } from '@kiwi/coordinator';
 import { pendingMoves } from '@kiwi/shard-node';
 import type { ShardNode } from '@kiwi/shard-node';
+import { slotCountOf } from '@kiwi/sharding';
 import type { DiskWatch } from './disk-watch.ts';
 import { FeedFigures } from './feed-figures.ts';
 import type { PersistenceReport } from './persistence-report.ts';
@@ -107,7 +108,11 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       lastIndex: status.lastIndex,
       suspended: status.suspended !== null,
       isDiskSlow: status.isDiskSlow === true,
-      ...(shard && { hangs: shard.hangs.replacements }),
+      ...(shard && {
+        hangs: shard.hangs.replacements,
+        slots: slotCountOf(shard.table.slotsOf(shard.index)),
+        isSpare: shard.index >= shard.count,
+      }),
       voters: voters.length,
       isVoter: voters.some(({ id }) => id === status.id),
       electionsStarted: this.#elections,
@@ -241,7 +246,8 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   shards(): ShardsSample | null {
     const { shard } = this.#attached();
     if (shard?.index !== 0) return null;
-    return { count: shard.count, pendingMoves: pendingMoves(shard.map) };
+    const { count, map } = shard;
+    return { count, pendingMoves: pendingMoves(map), resharding: map.shards[0]?.resharding };
   }
 
   #attached(): MeasuredComponents {

@@ -33,6 +33,10 @@ export interface RaftSample {
   readonly isDiskSlow?: boolean;
   /** How often a supervisor has replaced this member's process for hanging. Omitted without one. */
   readonly hangs?: number;
+  /** How many slots the shard of this process owns. Omitted without shards. */
+  readonly slots?: number;
+  /** Whether the cluster does not use the shard of this process, so that it needs no leader. */
+  readonly isSpare?: boolean;
   /** Campaigns of this node since its start. */
   readonly electionsStarted: number;
   /** Changes of leader that this node saw since its start. */
@@ -240,6 +244,15 @@ export interface ShardsSample {
   readonly count: number;
   /** Moves that a rebalancing would make or finish. */
   readonly pendingMoves: number;
+  /** The running change of their number. */
+  readonly resharding?:
+    | {
+        readonly to: number;
+        readonly slotsMoved: number;
+        readonly slotsLeft: number;
+        readonly waiting: string | null;
+      }
+    | undefined;
 }
 
 /**

@@ -42,7 +42,10 @@ export const raftMetrics: readonly MetricDefinition[] = [
   },
   ...ofRaft({
     kiwi_raft_term: ['term', 'Current term.'],
-    kiwi_raft_has_leader: [({ leader }) => leader !== null, '1 while this node knows a leader.'],
+    kiwi_raft_has_leader: [
+      ({ leader, isSpare }) => (isSpare === true ? null : leader !== null),
+      '1 while this node knows a leader. A process whose shard is not in use lacks it.',
+    ],
     kiwi_raft_voters: ['voters', 'Voters of the cluster, or of this shard, running or not.'],
     kiwi_raft_is_voter: ['isVoter', '1 while this node is one of the voters.'],
   }),

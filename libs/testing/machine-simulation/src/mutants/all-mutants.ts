@@ -6,6 +6,7 @@ import { feedMutants } from './catalog/feed-mutants.ts';
 import { forwardingMutants, pinnedMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { messageMutants } from './catalog/message-mutants.ts';
+import { reshardedReaderMutants } from './catalog/resharded-reader-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
@@ -20,6 +21,7 @@ export const allMutants: readonly Mutant[] = [
   pinnedMutants,
   waitingMutants,
   feedMutants,
+  reshardedReaderMutants,
   backupMutants,
   memberMutants,
   cachingMutants,

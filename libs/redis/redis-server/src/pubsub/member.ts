@@ -1,4 +1,5 @@
 import type { Coordinator } from '@kiwi/coordinator';
+import { generationOf } from '@kiwi/sharding';
 import { logRoute } from './order/stamp.ts';
 import type { Stamp } from './order/stamp.ts';
 
@@ -33,6 +34,8 @@ export interface Member {
   readonly node: number;
   readonly incarnation: number;
   readonly peers: PubSubPeers;
+  /** The route of the messages in its log. */
+  readonly logRoute: string;
   /** Whether it delivers to the subscribers of its process. Otherwise another member does. */
   isServing(): boolean;
   /** The index up to which all entries have run to their end. */
@@ -49,9 +52,9 @@ export function memberOf(
   const { executor } = stateMachine;
   const { position } = executor;
   const shard = shards?.index ?? 0;
-  const route = logRoute(shard);
+  const route = logRoute(shard, shards === null ? 0 : generationOf(node));
   return {
-    ...{ shard, node, incarnation, peers },
+    ...{ shard, node, incarnation, peers, logRoute: route },
     isServing: () => shards?.isServing !== false,
     finishedIndex() {
       const isWithinEntry = position.progress !== null || stateMachine.isPaused;

@@ -5,7 +5,6 @@ import { Broadcast } from './broadcast.ts';
 import { Census } from './counts/census.ts';
 import type { Member } from './member.ts';
 import { RouteWaits } from './order/inbox.ts';
-import { logRoute } from './order/stamp.ts';
 import type { Stamp } from './order/stamp.ts';
 import { decodePublished } from './published-codec.ts';
 import type { Published, Sent } from './published-codec.ts';
@@ -37,8 +36,6 @@ export class PubSub {
   readonly waits = new RouteWaits((route) => this.#positionOf(route));
   /** Counts the subscribers of all members. */
   census: Census;
-  /** The route of the messages in this shard's log. */
-  readonly logRoute: string;
   readonly #atEndOfTurn: (task: () => void) => void;
   #member: Member;
   #broadcast: Broadcast;
@@ -47,8 +44,11 @@ export class PubSub {
   constructor(member: Member, atEndOfTurn: (task: () => void) => void, logger: Logger) {
     this.#member = member;
     this.#atEndOfTurn = atEndOfTurn;
-    this.logRoute = logRoute(member.shard);
     [this.#broadcast, this.census] = this.#connect(member, logger);
+  }
+
+  get logRoute(): string {
+    return this.#member.logRoute;
   }
 
   /** Estimated memory of the subscriptions of all members. */

@@ -20,6 +20,7 @@ export function standInMember(node: number, changes: Partial<Member> = {}): Memb
   return {
     ...{ shard: 0, node, incarnation: 1, peers: noPubSubPeers },
     isServing: () => true,
+    logRoute: '0',
     finishedIndex: () => 0,
     logStamp: () => ({ route: '0', position: 1, after: '', label: '' }),
     ...changes,

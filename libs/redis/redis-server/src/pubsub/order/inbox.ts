@@ -1,5 +1,5 @@
 import { Queue } from '../../queue.ts';
-import { decodePositions, routesMax, shardOfRoute } from './stamp.ts';
+import { decodePositions, isLogRoute, routesMax, shardOfRoute } from './stamp.ts';
 import type { Stamp } from './stamp.ts';
 
 /**
@@ -146,7 +146,7 @@ export class Inbox {
   /** The routes of the logs are in use for good, so they stay. */
   #forgetOldest(): void {
     for (const [name, { held }] of this.#routes) {
-      if (!/^\d+$/.test(name) && (held?.length ?? 0) === 0) return void this.#routes.delete(name);
+      if (!isLogRoute(name) && (held?.length ?? 0) === 0) return void this.#routes.delete(name);
     }
   }
 }

@@ -24,8 +24,13 @@ export interface Stamp {
 /** The most routes that a subscriber or a member remembers. Each restart of a member adds one. */
 export const routesMax = 2_048;
 
-export function logRoute(shard: number): string {
-  return String(shard);
+/** A later group with the index of a retired one begins its log anew, so it has another route. */
+export function logRoute(shard: number, generation: number): string {
+  return generation === 0 ? String(shard) : `${shard}g${generation}`;
+}
+
+export function isLogRoute(route: string): boolean {
+  return /^\d+(?:g\d+)?$/.test(route);
 }
 
 export function memberRoute(shard: number, node: number | string, incarnation: number): string {

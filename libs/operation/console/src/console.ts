@@ -62,7 +62,7 @@ export class Console {
   }
 
   /** Shows an audited event on the page, if it concerns the cluster. */
-  happened(name: string, fields: Readonly<Record<string, string | number | null>>): void {
+  happened(name: string, fields: object): void {
     this.#own.happened(name, fields);
   }
 

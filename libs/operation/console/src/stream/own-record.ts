@@ -20,6 +20,9 @@ const clusterEvents: ReadonlySet<string> = new Set([
   'node_started',
   'recovery_finished',
   'recovery_started',
+  'resharding_finished',
+  'resharding_started',
+  'resharding_stopped',
 ]);
 
 export interface ObservedNode {
@@ -51,8 +54,10 @@ export class OwnRecord {
   }
 
   /** Records an audited event, if it concerns the cluster. */
-  happened(name: string, fields: Readonly<Record<string, string | number | null>>): void {
+  happened(name: string, audited: object): void {
     if (!clusterEvents.has(name)) return;
+    // Every user sees the page, and only an operator may learn who has given an order.
+    const fields = Object.fromEntries(Object.entries(audited).filter(([key]) => key !== 'client'));
     // Each event needs its own time, because readers ask for later ones.
     const atMs = Math.max(this.#wallClock(), this.#events.newestMs + 1);
     this.#events.add([{ atMs, node: this.#node.nodeId, name, fields }]);

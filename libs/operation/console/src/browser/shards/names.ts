@@ -35,5 +35,5 @@ export function slotsNamed(shard: ConsoleShard): string {
   return `${count(slotsIn(shard))} slots in ${shard.slots.length} ranges`;
 }
 
-export const fromTo = ({ from, to }: ConsoleResharding): string =>
+export const fromTo = ({ from, to }: Pick<ConsoleResharding, 'from' | 'to'>): string =>
   `from ${from} to ${plural(to, 'shard')}`;

@@ -1,7 +1,7 @@
 import { isNews, sameEventMs } from '../live/event-text.ts';
 import type { ToldEvent } from '../live/event-text.ts';
 import type { ShardEvent } from '../shards-data.ts';
-import { named } from './names.ts';
+import { fromTo, named } from './names.ts';
 
 /** Each change of leader begins with a moment without one. */
 const briefMs = 1_000;
@@ -43,7 +43,13 @@ const tellings: Readonly<Record<string, Telling>> = {
     'good',
     `Machine ${node} has recovered and votes again in ${shards}`,
   ],
+  resharding_started: (event) => ['neutral', `${changeIn(event)} has begun`],
+  resharding_stopped: (event) => ['neutral', `${changeIn(event)} was stopped`],
+  resharding_finished: (event) => ['good', `${changeIn(event)} is complete`],
 };
+
+const changeIn = ({ fields: { from, to } }: ShardEvent): string =>
+  `The change ${fromTo({ from: Number(from), to: Number(to) })}`;
 
 const tellingOf = ({ name }: ShardEvent): Telling =>
   tellings[name] ?? ((_event, shards) => ['neutral', `${name} in ${shards}`]);

@@ -26,7 +26,7 @@ export { keySlot, slotCount } from './key-slot.ts';
 export type { SlotRange } from './key-slot.ts';
 export { dropSlots } from './moving/drop-slots.ts';
 export { measureSlots, prefetchSlots } from './moving/measure-slots.ts';
-export { shownExpiring } from './moving/slot-figures.ts';
+export { shownExpiring, slotBytes } from './moving/slot-figures.ts';
 export { slotPieces } from './moving/slot-pieces.ts';
 export { stagePiece } from './moving/stage-piece.ts';
 export { databaseCount, Keyspace } from './keyspace.ts';

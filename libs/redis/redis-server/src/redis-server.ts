@@ -1,6 +1,7 @@
 import { dataCommands } from '@kiwi/commands';
 import { onSharedTimer, pause, stoppableClock } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
+import { slotCount } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
@@ -146,6 +147,7 @@ export class RedisServer {
         one.watch = watches?.watchOf(one) ?? null;
     }
     const { lookups } = keyspace;
+    if (shards !== null) statistics.slotMicroseconds ??= new Float64Array(slotCount);
     const observer = new CommandObserver({ commands, settings, statistics, lookups, now });
     stateMachine.executor.observe(observer);
     stateMachine.scripts?.observe(

@@ -5,12 +5,12 @@ const modules = 'Kiwi loads no modules';
 const replication =
   'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/members.md)';
 const migration =
-  'keys do not move within a Kiwi cluster; use DUMP and RESTORE to copy a key to another server';
-const slots = 'the slots of a Kiwi cluster follow from cluster.shards (docs/shards.md)';
+  'keys move within a Kiwi cluster only with kiwi reshard; use DUMP and RESTORE to copy a key to another server';
+const slots = 'Kiwi assigns its slots itself, and kiwi reshard moves them (docs/shards.md)';
 const epochs = 'the epoch of a Kiwi cluster is the term of Raft, which only elections raise';
 const failover = 'use FAILOVER or RAFT.TRANSFER_LEADER to move leadership';
 const masters = 'the only master is the leader, which the members elect';
-const slotMoves = 'slots never move between the shards of a Kiwi cluster (docs/shards.md)';
+const slotMoves = 'kiwi reshard moves the slots of a Kiwi cluster (docs/shards.md)';
 const storage = 'Raft stores the members in its log';
 
 /**
@@ -32,7 +32,6 @@ export const refusedCommands: Readonly<Record<string, string>> = {
   'cluster|getslotmigrations': slotMoves,
   'cluster|migrateslots': slotMoves,
   'cluster|migration': slotMoves,
-  'cluster|slot-stats': 'Kiwi measures no load by slot; CLUSTER COUNTKEYSINSLOT counts its keys',
   'cluster|syncslots': slotMoves,
   'cluster|addslots': slots,
   'cluster|addslotsrange': slots,

@@ -23,6 +23,7 @@ import type { Steps } from '../pages/steps.ts';
 import { ChangeTracker } from '../table/change-tracker.ts';
 import { SlotPart } from '../table/slot-part.ts';
 import type { Slot } from '../table/slot.ts';
+import { nominalValueBytes } from '../table/table-memory.ts';
 import { roomFor, Table } from '../table/table.ts';
 import { LargePages, writtenPart } from '../table/written-pages.ts';
 import type { LargeString } from '../table/written-pages.ts';
@@ -348,6 +349,7 @@ function restoreValue(part: SlotPart, key: string, value: Value): void {
   if (!isOnHeap(kind)) return;
   cursor.setDeadlines(cursor.deadlineMs, Math.min(cursor.deadlineMs, firstFieldDeadline(value)));
   table.memory.valueAdded(value as string | Collection);
+  table.largest.note(part.slot.index, key, nominalValueBytes(value as string | Collection));
   if (!table.tracker.isCompact) table.open.leftOnHeap();
 }
 

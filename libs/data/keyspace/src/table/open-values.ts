@@ -54,7 +54,8 @@ export class OpenValues {
         keys[i] as string,
         numbers[2 * i + 1] as number,
       );
-      if (isThere && table.cursor.kind === openKind) this.closeAtCursor();
+      if (isThere && table.cursor.kind === openKind)
+        this.closeAtCursor(slotIndex, keys[i] as string);
       keys[i] = '';
     }
     this.count = 0;
@@ -109,14 +110,16 @@ export class OpenValues {
     }
   }
 
-  private closeAtCursor(): void {
-    const { cursor, memory } = this.table;
+  private closeAtCursor(slotIndex: number, key: string): void {
+    const { cursor, memory, largest } = this.table;
     const collection = cursor.heapValue as Collection;
     const length = packedLengthOf(collection);
     if (length >= 0) {
       memory.valueRemoved(collection);
-      cursor.write(packedKind, length, collection);
-    } else if (cursor.room === referenceBytes) cursor.setKind(heapKind);
+      return cursor.write(packedKind, length, collection);
+    }
+    largest.note(slotIndex, key, collection.countedBytes);
+    if (cursor.room === referenceBytes) cursor.setKind(heapKind);
     else cursor.write(heapKind, referenceBytes, collection);
   }
 }

@@ -25,6 +25,7 @@ import type { ChangeTracker } from './change-tracker.ts';
 import { Compaction } from './compaction.ts';
 import { KeyCounts } from './key-counts.ts';
 import type { ListedKey } from './key-order.ts';
+import { LargestValues } from './largest-values.ts';
 import { OpenValues } from './open-values.ts';
 import type { SlotPart } from './slot-part.ts';
 import { Slot } from './slot.ts';
@@ -81,6 +82,7 @@ export class Table {
   /** All keys, also those that are only on disk. */
   readonly counts: KeyCounts;
   readonly memory: TableMemory = new TableMemory(this);
+  readonly largest = new LargestValues();
   readonly open: OpenValues = new OpenValues(this);
   readonly compaction: Compaction = new Compaction(this);
   /**
@@ -314,6 +316,7 @@ export class Table {
   ): void {
     this.memory.valueAdded(value);
     if (typeof value === 'object') this.tracker.adopt(value);
+    else this.largest.note(slotIndex, key, value.length);
     if (kind === openKind) this.open.add(slotIndex, key, hash);
     else if (!this.tracker.isCompact) this.open.leftOnHeap();
   }

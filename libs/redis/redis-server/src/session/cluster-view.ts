@@ -1,8 +1,8 @@
 import { firstKeyOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
-import { keySlot } from '@kiwi/keyspace';
+import { keySlot, slotCount } from '@kiwi/keyspace';
 import { hasClusterPorts, machineOf, shardOfSlot, slotsOf } from '@kiwi/sharding';
-import type { ClusterMap, ShardRecord, SlotRange } from '@kiwi/sharding';
+import type { ClusterMap, SlotRange, SlotTable } from '@kiwi/sharding';
 import type { MemberView, NodeView } from '../node-view.ts';
 import type { Client } from './client.ts';
 import type { RegisteredCommand } from './command-registry.ts';
@@ -11,22 +11,43 @@ import type { Session } from './session.ts';
 
 /** A Raft group and its slots. To cluster clients, its leader is a master. */
 export interface GroupView {
-  readonly slots: SlotRange;
+  /** Every slot is in one group, even while it changes its owner. */
+  readonly slots: readonly SlotRange[];
   readonly term: number;
   readonly leader: string | null;
   /** The leader first. */
   readonly members: readonly MemberView[];
 }
 
-/** One group for each shard. */
+/** One group for each shard in use. */
 export function groupsOf(client: Client): readonly GroupView[] {
   const { node, shards } = client.context;
-  if (shards !== null) return shards.map.shards.map((_, i) => groupOf(client, shards.map, i));
+  if (shards !== null) {
+    const { map, table } = shards;
+    return rangesByShard(map, table)
+      .map((slots, index) => ({ slots, ...groupOf(client, map, index) }))
+      .filter(({ slots }, index) => index < table.count || slots.length > 0);
+  }
   const { term, leader } = node;
   const members = node.members
     .map((member) => reachableBy(client, member))
     .sort((a, b) => Number(b.id === leader) - Number(a.id === leader));
-  return [{ slots: slotsOf({ index: 0, count: 1 }), term, leader, members }];
+  return [{ slots: [slotsOf({ index: 0, count: 1 })], term, leader, members }];
+}
+
+/** Clients fail on a hole, so shard 0 stands for an owner that the map does not know yet. */
+function rangesByShard({ shards }: ClusterMap, table: SlotTable): SlotRange[][] {
+  const ranges = shards.map((): SlotRange[] => []);
+  const ownerOf = (slot: number) => {
+    const owner = table.ownerOf(slot);
+    return (shards[owner]?.members.length ?? 0) > 0 ? owner : 0;
+  };
+  for (let first = 0, last = 0; first < slotCount; first = ++last) {
+    const owner = ownerOf(first);
+    while (last + 1 < slotCount && ownerOf(last + 1) === owner) last++;
+    ranges[owner]?.push({ first, last });
+  }
+  return ranges;
 }
 
 /** The id of this process among the members of {@link groupsOf}. */
@@ -38,13 +59,12 @@ export function ownIdOf({ node, shards }: ServerContext): string {
 export const processId = (shard: number, machine: number): string => `${shard}/${machine}`;
 
 /** A shard as cluster clients see it: its voters, the leader first. */
-function groupOf(client: Client, map: ClusterMap, index: number): GroupView {
-  const { term, leader, members } = map.shards[index] as ShardRecord;
+function groupOf(client: Client, map: ClusterMap, index: number): Omit<GroupView, 'slots'> {
+  const { term = 0, leader = null, members = [] } = map.shards[index] ?? {};
   const voters = members
     .filter(({ isVoter }) => isVoter)
     .sort((a, b) => Number(b.id === leader) - Number(a.id === leader));
   return {
-    slots: slotsOf({ index, count: map.shards.length }),
     term,
     leader: leader === null ? null : processId(index, machineOf(leader)),
     members: voters.flatMap(({ id, health }) =>

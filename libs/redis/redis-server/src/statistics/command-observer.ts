@@ -1,4 +1,6 @@
+import { firstKeyOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
+import { keySlot } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { calledAsUser } from '@kiwi/state-machine';
 import type { ExecutionObserver, RewindableReply } from '@kiwi/state-machine';
@@ -92,10 +94,14 @@ export class CommandObserver implements ExecutionObserver {
     counted: CountedReply | null,
   ): void {
     const { settings } = this.#options;
-    const { slowLog, latency } = this.#options.statistics;
+    const { slowLog, latency, slotMicroseconds } = this.#options.statistics;
     const { slowLogSlowerThanUs, latencyMonitorThresholdMs, latencyTracking } = settings;
     const { flags } = command.info;
-    command.timing.record(ms * 1000, latencyTracking);
+    const calls = command.timing.record(ms * 1000, latencyTracking);
+    const key = slotMicroseconds && firstKeyOf(command.info, calledAsUser(args));
+    if (slotMicroseconds !== null && typeof key === 'string') {
+      (slotMicroseconds[keySlot(key)] as number) += ms * 1000 * calls;
+    }
     if (latencyMonitorThresholdMs > 0 && ms >= latencyMonitorThresholdMs) {
       latency.note(flags.includes('fast') ? 'fast-command' : 'command', ms);
     }

@@ -56,8 +56,8 @@ export class CommandTiming {
     this.#calls--;
   }
 
-  /** Records the time of the last call. */
-  record(microseconds: number, withHistogram: boolean): void {
+  /** Records the time of the last call, and returns the number of calls that it stands for. */
+  record(microseconds: number, withHistogram: boolean): number {
     // CONFIG RESETSTAT has reset the counters during its own call.
     if (this.#calls === this.#counted) this.#calls++;
     const weight = this.#calls - this.#counted;
@@ -65,6 +65,7 @@ export class CommandTiming {
     this.#microseconds += microseconds * weight;
     this.#lastMicroseconds = microseconds;
     if (withHistogram) (this.#histogram ??= new LatencyHistogram()).record(microseconds, weight);
+    return weight;
   }
 
   recordSlow(ms: number): void {

@@ -40,6 +40,8 @@ export class ServerStatistics {
   running: CountedCommand | null = null;
   /** The number of error replies by their first word. */
   readonly errors = new Map<string, number>();
+  /** The estimated time of commands, by the slot of their first key. Null without shards. */
+  slotMicroseconds: Float64Array | null = null;
 
   constructor(process: ProcessView, wallClock: () => number, settings: ServerSettings) {
     this.startedMs = wallClock();
@@ -75,6 +77,7 @@ export class ServerStatistics {
     Object.assign(this.synchronizations, { full: 0, partial: 0, refused: 0 });
     Object.assign(this.accessDenials, { command: 0, key: 0, channel: 0, database: 0 });
     this.errors.clear();
+    this.slotMicroseconds?.fill(0);
     this.eventLoop.reset();
   }
 }

@@ -69,6 +69,10 @@ export class HugeKeys {
     return largest;
   }
 
+  forEach(visit: (key: string, bytes: number) => void): void {
+    this.#all.forEach(({ bytes }, key) => visit(key, bytes));
+  }
+
   /** The record of a key says this from now on. */
   add(key: string, reference: LargeReference): void {
     if (writeIfHuge(this.#parts, key, reference)) this.#known?.set(key, reference);

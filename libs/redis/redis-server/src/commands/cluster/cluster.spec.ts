@@ -119,7 +119,7 @@ describe('the replies to cluster clients', () => {
     ['migrate h 1 k 0 1', /^ERR MIGRATE is not supported: /],
     ['MODULE LOAD x', /^ERR MODULE LOAD is not supported: /],
     ['HOTKEYS GET', /^ERR HOTKEYS is not supported: /],
-    ['CLUSTER SLOT-STATS x', /^ERR CLUSTER SLOT-STATS is not supported: /],
+    ['CLUSTER MIGRATION x', /^ERR CLUSTER MIGRATION is not supported: kiwi reshard/],
     ['FT._LIST', /^ERR unknown command 'FT._LIST': Kiwi lacks search indexes$/],
     ['constructor x', /^ERR unknown command 'constructor'/],
     ['CLUSTER constructor', /^ERR unknown subcommand 'constructor'\. Try CLUSTER HELP\.$/],

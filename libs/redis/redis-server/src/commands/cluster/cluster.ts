@@ -6,15 +6,16 @@ import { groupsOf, ownIdOf, processId } from '../../session/cluster-view.ts';
 import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
 import { container, helpCommand, ordinary } from '../definitions.ts';
 import { writeMap, writeTexts } from '../reply-fields.ts';
+import { clusterSlotStats } from './slot-stats.ts';
 import {
   clusterNodeId,
   clusterShardId,
   infoText,
-  lastSlot,
+  invalidSlot,
   nodeLine,
   nodesText,
-  writeGroups,
-  writeShard,
+  parseSlot,
+  writeShards,
   writeSlots,
 } from './topology.ts';
 
@@ -114,8 +115,6 @@ function findMember(client: Client, clusterId: string): MemberView | undefined {
     .find(({ id }) => clusterNodeId(id) === wanted);
 }
 
-const invalidSlot = 'ERR Invalid or out of range slot';
-
 const clusterKeySlot: ServerCommand = {
   ...clusterCommand,
   name: 'cluster|keyslot',
@@ -140,7 +139,7 @@ const clusterCountKeysInSlot: ServerCommand = {
   run(client, args) {
     const slot = parseSlot(args[2] as string);
     if (slot === null) client.reply.error(invalidSlot);
-    else client.reply.integer(databaseOf(client).countInSlot(slot));
+    else client.reply.integer(databaseOf(client, slot)?.countInSlot(slot) ?? 0);
   },
 };
 
@@ -159,7 +158,7 @@ const clusterGetKeysInSlot: ServerCommand = {
     const count = /^\d{1,15}$/.test(args[3] as string) ? Number(args[3]) : null;
     if (slot === null || count === null) return reply.error('ERR Invalid slot or number of keys');
     const keys: string[] = [];
-    for (const key of databaseOf(client).keysOfSlot(slot)) {
+    for (const key of databaseOf(client, slot)?.keysOfSlot(slot) ?? []) {
       if (keys.length >= count) break;
       keys.push(key);
     }
@@ -167,14 +166,10 @@ const clusterGetKeysInSlot: ServerCommand = {
   },
 };
 
-function parseSlot(text: string): number | null {
-  return /^\d{1,5}$/.test(text) && Number(text) <= lastSlot ? Number(text) : null;
-}
-
-function databaseOf({ context }: Client) {
+/** Database 0; undefined while the keys of the slot there belong to another shard. */
+function databaseOf({ context }: Client, slot: number) {
   const [database] = context.keyspace.databases;
-  if (database === undefined) throw new Error('a keyspace has at least one database');
-  return database;
+  return database?.shownSlots?.(slot) === false ? undefined : database;
 }
 
 const perNode = 'O(N) where N is the total number of Cluster nodes';
@@ -231,7 +226,7 @@ const shards: ServerCommand = {
   summary: 'Describes the shards and their members.',
   complexity: perNode,
   tips: nondeterministic,
-  run: (client) => writeGroups(client, writeShard),
+  run: writeShards,
 };
 
 const slots: ServerCommand = {
@@ -246,7 +241,7 @@ const slots: ServerCommand = {
   summary: 'Returns the nodes that serve the slots, the leader first.',
   complexity: perNode,
   tips: nondeterministic,
-  run: (client) => writeGroups(client, writeSlots),
+  run: writeSlots,
 };
 
 const forward: SessionCommand = {
@@ -276,6 +271,8 @@ const help = helpCommand(
     MYSHARDID: 'Return the id of the shard of this node.',
     NODES: 'Describe the members.',
     'REPLICAS <node-id>': 'Describe the followers of the leader.',
+    'SLOT-STATS SLOTSRANGE <first> <last> | ORDERBY <metric> [LIMIT <count>] [ASC|DESC]':
+      'Return the keys, memory and load of the slots of this shard.',
     SLOTS: 'Return the nodes that serve the slots, the leader first.',
     SHARDS: 'Describe the shards.',
   },
@@ -303,5 +300,6 @@ export const cluster: SessionCommand = container({
     nodes,
     shards,
     slots,
+    clusterSlotStats,
   ],
 });

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { slotCountOf, slotsText } from '@kiwi/sharding';
 import type { MemberView } from '../../node-view.ts';
 import type { Client } from '../../session/client.ts';
 import { groupsOf, ownIdOf, viewsOf } from '../../session/cluster-view.ts';
@@ -7,42 +8,52 @@ import type { ServerContext } from '../../session/server-context.ts';
 import { writeMap } from '../reply-fields.ts';
 import { redisMode } from '../server/server-info.ts';
 
-export const lastSlot = 16383;
+const lastSlot = 16383;
+export const invalidSlot = 'ERR Invalid or out of range slot';
 
-/** Writes an array with an element for each shard. */
-export function writeGroups(
-  client: Client,
-  write: (client: Client, group: GroupView) => void,
-): void {
-  const groups = groupsOf(client);
-  client.reply.array(groups.length);
-  for (const group of groups) write(client, group);
+export function parseSlot(text: string): number | null {
+  return /^\d{1,5}$/.test(text) && Number(text) <= lastSlot ? Number(text) : null;
 }
 
-/** For CLUSTER SLOTS: a range, followed by host, port, id and (empty) metadata of each member. */
-export function writeSlots({ reply }: Client, { slots, members }: GroupView): void {
-  reply.array(2 + members.length);
-  reply.integer(slots.first);
-  reply.integer(slots.last);
-  for (const member of members) {
-    reply.array(4);
-    reply.bulk(member.host);
-    reply.integer(member.port);
-    reply.bulk(clusterNodeId(member.id));
-    reply.array(0);
+/** CLUSTER SLOTS: each range, followed by host, port, id and (empty) metadata of each member. */
+export function writeSlots(client: Client): void {
+  const { reply } = client;
+  const ranges = groupsOf(client)
+    .flatMap(({ slots, members }) => slots.map((range) => ({ ...range, members })))
+    .sort((a, b) => a.first - b.first);
+  reply.array(ranges.length);
+  for (const { first, last, members } of ranges) {
+    reply.array(2 + members.length);
+    reply.integer(first);
+    reply.integer(last);
+    for (const member of members) {
+      reply.array(4);
+      reply.bulk(member.host);
+      reply.integer(member.port);
+      reply.bulk(clusterNodeId(member.id));
+      reply.array(0);
+    }
   }
 }
 
-/** Writes one shard of CLUSTER SHARDS. */
-export function writeShard(
+/** CLUSTER SHARDS, which also lists those without slots. */
+export function writeShards(client: Client): void {
+  const groups = groupsOf(client);
+  client.reply.array(groups.length);
+  for (const group of groups) writeShard(client, group);
+}
+
+function writeShard(
   { reply, context: { node } }: Client,
   { slots, leader, members }: GroupView,
 ): void {
   reply.map(2);
   reply.bulk('slots');
-  reply.array(2);
-  reply.integer(slots.first);
-  reply.integer(slots.last);
+  reply.array(2 * slots.length);
+  for (const { first, last } of slots) {
+    reply.integer(first);
+    reply.integer(last);
+  }
   reply.bulk('nodes');
   reply.array(members.length);
   for (const member of members) {
@@ -81,7 +92,8 @@ export function nodeLine(context: ServerContext, group: GroupView, member: Membe
   const flags = `${own}${leads ? 'master' : 'slave'}${member.reachable ? '' : ',fail'}`;
   const master = leads || group.leader === null ? '-' : clusterNodeId(group.leader);
   const link = member.reachable ? 'connected' : 'disconnected';
-  const slots = leads ? ` ${group.slots.first}-${group.slots.last}` : '';
+  const slots =
+    leads && group.slots.length > 0 ? ` ${slotsText(group.slots).replaceAll(',', ' ')}` : '';
   const address = `${member.host}:${member.port}@${member.port}`;
   const heard = member.contactMs ?? 0;
   return `${clusterNodeId(member.id)} ${address} ${flags} ${master} 0 ${heard} ${group.term} ${link}${slots}`;
@@ -93,7 +105,7 @@ export function infoText(client: Client): string {
   const groups = groupsOf(client);
   const failed = groups
     .filter(({ leader }) => leader === null)
-    .reduce((sum, { slots }) => sum + slots.last - slots.first + 1, 0);
+    .reduce((sum, { slots }) => sum + slotCountOf(slots), 0);
   const fields: readonly (readonly [string, string | number])[] = [
     ['cluster_enabled', redisMode(context, client.mode) === 'cluster' ? 1 : 0],
     ['cluster_state', failed === 0 ? 'ok' : 'fail'],
@@ -102,7 +114,7 @@ export function infoText(client: Client): string {
     ['cluster_slots_pfail', 0],
     ['cluster_slots_fail', failed],
     ['cluster_known_nodes', groups.flatMap(({ members }) => members).length],
-    ['cluster_size', groups.length],
+    ['cluster_size', groups.filter(({ slots }) => slots.length > 0).length],
     ['cluster_current_epoch', Math.max(...groups.map(({ term }) => term))],
     ['cluster_my_epoch', context.node.term],
   ];

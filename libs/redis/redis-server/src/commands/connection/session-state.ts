@@ -96,6 +96,6 @@ export const asking: SessionCommand = {
   arity: 1,
   flags: ['fast'],
   since: '3.0.0',
-  summary: 'Has no effect, because slots never move between nodes.',
+  summary: 'Has no effect, because Kiwi never answers ASK.',
   run: (session) => session.reply.ok(),
 };

@@ -12,6 +12,7 @@ import { processFacts } from '@kiwi/process-limits';
 import type { ProcessFacts } from '@kiwi/process-limits';
 import { realProcess } from '@kiwi/redis-server';
 import type { ProcessView } from '@kiwi/redis-server';
+import type { MoveLimits } from '@kiwi/shard-node';
 
 /** Everything outside a node. A node reaches it only through this, so each part can be replaced. */
 export interface World {
@@ -26,6 +27,8 @@ export interface World {
   readonly processView: ProcessView;
   /** Small limits let a simulation reach the merges and splits that need gigabytes. */
   readonly runLimits?: NonNullable<DiskSettings['limits']>;
+  /** The same for the moves of slots. */
+  readonly moveLimits?: MoveLimits;
   /** With null, the node has no watchdog, which reports a command that blocks it. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }

@@ -3,6 +3,7 @@ import type { ClusterMap } from './cluster-map.ts';
 import { foundingOwnership } from './ownership.ts';
 import type { Ownership } from './ownership.ts';
 import type { PinnedList } from './pinned-databases.ts';
+import { slotCountOf, unionOf } from './slot-ranges.ts';
 import type { SlotRanges } from './slot-ranges.ts';
 import { allShards, shardsMax, slotCount } from './slots.ts';
 import type { SlotRange } from './slots.ts';
@@ -19,9 +20,14 @@ export class SlotTable {
   /** The number of shards in use: those that have slots, may get some, or are not retired yet. */
   readonly count: number;
   readonly pinned: PinnedList;
+  /** The databases that are being pinned or unpinned, so that the shards differ about them. */
+  readonly undecided: PinnedList;
+  /** Whether every slot has an owner that takes writes. */
+  readonly isSettled: boolean;
   /** By index. It has holes for the shards of which nothing is known. */
   readonly #shards: readonly (Ownership | undefined)[];
   readonly #entries: Uint16Array;
+  #slotsOfShards: SlotRange[][] | null = null;
 
   private constructor(shards: readonly (Ownership | undefined)[], former: Uint16Array | null) {
     ({ count: this.count, pinned: this.pinned } = shards[0] as Ownership);
@@ -35,6 +41,13 @@ export class SlotTable {
       for (const { first, last } of frozen) entries.fill(index + frozenMark, first, last + 1);
     }
     this.#entries = entries;
+    const used = shards.slice(0, this.count).filter((ownership) => ownership !== undefined);
+    this.undecided = [...new Set(used.flatMap(({ pinned }) => pinned))].filter((db) =>
+      used.some(({ pinned }) => !pinned.includes(db)),
+    );
+    const claimed = unionOf(...shards.map((one) => one?.slots ?? []));
+    const isAnyFrozen = shards.some((one) => one !== undefined && one.frozen.length > 0);
+    this.isSettled = !isAnyFrozen && slotCountOf(claimed) === slotCount;
   }
 
   /** The table of a cluster that has never moved a slot. */
@@ -82,11 +95,6 @@ export class SlotTable {
     return (this.#entries[slot] as number) < (isWrite ? frozenMark : unclaimedMark);
   }
 
-  /** Whether every slot has an owner that takes writes. */
-  get isSettled(): boolean {
-    return this.#entries.every((entry) => entry < frozenMark);
-  }
-
   /** Whether a shard has said that it owns slots. */
   hasSlots(shard: number): boolean {
     return (this.#shards[shard]?.slots.length ?? 0) > 0;
@@ -94,11 +102,15 @@ export class SlotTable {
 
   /** The slots for which {@link ownerOf} names this shard. So every slot is in one such set. */
   slotsOf(shard: number): SlotRanges {
-    const ranges: SlotRange[] = [];
+    return (this.#slotsOfShards ??= this.#listSlots())[shard] ?? [];
+  }
+
+  #listSlots(): SlotRange[][] {
+    const ranges: SlotRange[][] = [];
     for (let first = 0, last = 0; first < slotCount; first = ++last) {
       const owner = this.ownerOf(first);
       while (last + 1 < slotCount && this.ownerOf(last + 1) === owner) last++;
-      if (owner === shard) ranges.push({ first, last });
+      (ranges[owner] ??= []).push({ first, last });
     }
     return ranges;
   }

@@ -10,3 +10,4 @@ export { ClusterPinning } from './pinning/cluster-pinning.ts';
 export { openMixedCalls } from './pinning/open-mixed-calls.ts';
 export { pinningRoutes } from './pinning/pinning-routes.ts';
 export type { MemoryClaims } from './room/machine-memory.ts';
+export type { MoveLimits } from './moving/slot-mover.ts';

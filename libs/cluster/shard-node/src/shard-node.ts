@@ -17,6 +17,7 @@ import {
 import type {
   ClusterMap,
   Machine,
+  Ownership,
   PinnedList,
   Shard,
   ShardStream,
@@ -35,6 +36,9 @@ import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import type { MemberComponents } from './member-components.ts';
 import { KnownSlots } from './moving/known-slots.ts';
+import { defaultMoveLimits } from './moving/slot-mover.ts';
+import type { MoveLimits } from './moving/slot-mover.ts';
+import { SlotService } from './moving/slot-service.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
@@ -42,6 +46,8 @@ import { MachineMemory } from './room/machine-memory.ts';
 import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { readUsers, UsersCopy } from './users-copy.ts';
+
+type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits };
 
 /**
  * What the process of a shard has in addition to an ordinary node. It outlives the node's
@@ -63,6 +69,7 @@ export class ShardNode implements ShardNetwork {
   readonly isAdopted: boolean;
   readonly users: UsersCopy;
   readonly feedMoves: FeedMoves;
+  readonly #moves: SlotService;
   readonly memory: MachineMemory;
   readonly room: ShardRoom;
   readonly admin: MachineAdmin;
@@ -91,7 +98,7 @@ export class ShardNode implements ShardNetwork {
     start: StartMessage,
     tellSupervisor: (message: ProcessMessage) => void,
     logger: Logger,
-    { clock, random, network }: NodeWorld,
+    { clock, random, network, moveLimits = defaultMoveLimits }: ShardWorld,
   ) {
     const { shard, configuration, file } = start;
     this.index = shard;
@@ -123,7 +130,7 @@ export class ShardNode implements ShardNetwork {
       secureContext: () =>
         (configuration.tls.members && this.#components.certificates?.context) || null,
       onSession: (stream) => this.routing.admit(stream),
-      onCall: (method, request) => handleCall(this.#calls, method, request),
+      onCall: (method, request) => handleCall(calls, method, request),
       onFailure: (address, reason) => {
         logger.info('shard_link_down', { host: address.host, port: address.port, reason });
         this.#agreement.linkFailed(address, reason);
@@ -140,6 +147,8 @@ export class ShardNode implements ShardNetwork {
     this.groups = new LoggedGroups(this.peers, () => this.#components.coordinator, logger, clock);
     this.#founding = new FoundingAgreement(start, this.peers);
     this.users = new UsersCopy(this.peers, clock);
+    this.#moves = new SlotService(this, clock, logger, moveLimits);
+    const calls: ShardCalls = { ...this.#calls, ...this.#moves.calls };
     this.feedMoves = new FeedMoves(this.peers, this.slots);
     this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers);
@@ -153,7 +162,11 @@ export class ShardNode implements ShardNetwork {
       });
     }
     this.peers.onMapChanged(() => this.slots.take(this.table.withMap(this.map)));
-    this.memory = new MachineMemory(this, clock, memoryUser(() => this.#member?.components));
+    this.memory = new MachineMemory(
+      this,
+      clock,
+      memoryUser(() => this.#member?.components),
+    );
     this.room = new ShardRoom(shard, this.peers, clock, (bytes) => this.#roomFor(bytes));
   }
 
@@ -210,6 +223,7 @@ export class ShardNode implements ShardNetwork {
     this.member.began();
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.routing.serve(components.redis.context);
+    this.#moves.use(components);
     setParameters(components.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
     this.#firstParameters = [];
   }
@@ -230,6 +244,7 @@ export class ShardNode implements ShardNetwork {
     if (fault !== null) this.#fail(fault);
     if (this.isServing !== wasServing) this.routing.servingChanged();
     this.routing.tick();
+    this.#moves.tick();
     this.#member?.leader.tick();
     this.#components.pinning.changer.tick();
   }
@@ -250,6 +265,14 @@ export class ShardNode implements ShardNetwork {
     return voter === undefined
       ? null
       : { stream: this.transport.open(voter), isRemote: !voter.isLocal };
+  }
+
+  tableAfter(known: SlotTable): Promise<void> {
+    return this.#moves.news.tableAfter(known);
+  }
+
+  learn(shard: number, ownership: Ownership): void {
+    this.slots.learn(shard, ownership);
   }
 
   isNear(shard: number): boolean {
@@ -299,7 +322,7 @@ export class ShardNode implements ShardNetwork {
     return this.isServing || isVoter ? null : { ok: true, reason: null };
   }
 
-  readonly #calls: ShardCalls = {
+  readonly #calls: Omit<ShardCalls, keyof SlotService['calls']> = {
     gossip: (map) => this.peers.merge(map),
     describe: () => {
       const { map, isIdle, peers } = this;

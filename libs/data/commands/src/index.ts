@@ -5,7 +5,12 @@ export { encodingOf } from './table/value-types.ts';
 export type { EncodingLimits } from './table/encoding-limits.ts';
 export { memoryUsage } from './generic/memory/memory-usage.ts';
 export { globMatch } from './table/glob-match.ts';
-export { integerArgument, parseMemoryValue, waitTimeoutOf } from './table/arguments.ts';
+export {
+  integerArgument,
+  parseMemoryValue,
+  waitTimeoutOf,
+  withRestOfWait,
+} from './table/arguments.ts';
 export { CommandError, noSuchKey, syntaxError } from './table/command-error.ts';
 export { writeCommandDocs } from './table/command-docs-reply.ts';
 export { writeCommandInfo } from './table/command-info-reply.ts';

@@ -225,8 +225,8 @@ export class KiwiStateMachine implements StateMachine {
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
     const { waiters, taken, commands, features } = this;
     this.waits = new WaiterService({ ...options, waiters, taken, executor, commands, features });
-    this.gate = new SlotGate(this.slots, this.commands);
     this.moves = new SlotMoves(this);
+    this.gate = new SlotGate(this);
     this.diskGate = new DiskGate(options.keyspace, this.commands, this.#expiredPerEntryMax);
   }
 

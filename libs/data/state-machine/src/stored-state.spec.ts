@@ -27,7 +27,7 @@ const state: StoredState = {
   slots: {
     ...{ epoch: 9, slots: [{ first: 0, last: 99 }], count: 2, floor: 3, heldUntilMs: 4 },
     ...{ changes: [{ first: 5, last: 6, epoch: 9 }], follows: [[1, 8]], returned: [[1, 7]] },
-    outgoing: { first: 5, last: 6, to: 1, number: 9, basis: 8, phase: 'frozen' },
+    outgoing: { first: 5, last: 6, to: 1, number: 9, basis: 8, clockMs: 0, phase: 'frozen' },
     incoming: null,
     strays: [{ db: 0, args: ['LPUSH', 'a', 'b'], address: null }],
   },

@@ -54,7 +54,7 @@ export { movedTo } from './session/cluster-view.ts';
 export type { RegisteredCommand } from './session/command-registry.ts';
 export { CommandResolver } from './session/command-resolver.ts';
 export { Destination, here, later, refused } from './session/destination.ts';
-export { loggedCallOf, ownFrame } from './session/logged-call.ts';
+export { changesSomething, loggedCallOf, ownFrame } from './session/logged-call.ts';
 export type { LoggedCall } from './session/logged-call.ts';
 export type { ServerContext } from './session/server-context.ts';
 export { executeSessionCommand } from './session/session-command.ts';

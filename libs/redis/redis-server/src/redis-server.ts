@@ -175,6 +175,7 @@ export class RedisServer {
       if (persistence.loading === null) pubsub.deliverLogged(publication, sender);
     };
     options.coordinator.onLeaderLost(() => tracking.invalidateAll());
+    options.coordinator.stateMachine.slots.onReleased = (range) => tracking.slotsLeft(range);
     const sentinelMaster = new SentinelMaster({
       node: options.node,
       pubsub,

@@ -1,5 +1,5 @@
 import type { Shards } from '@kiwi/redis-server';
-import type { ShardStream } from '@kiwi/sharding';
+import type { Ownership, ShardStream, SlotTable } from '@kiwi/sharding';
 import type { ProcessName } from './process-name.ts';
 
 /** The shard of this process, and its way to the others. The application implements it. */
@@ -11,6 +11,13 @@ export interface ShardNetwork extends Shards {
    * Null when none is known.
    */
   open(shard: number, attempt: number): { stream: ShardStream; isRemote: boolean } | null;
+  /**
+   * Asks the shards what they own. Resolves as soon as `table` is another than `known`, and
+   * otherwise after a moment.
+   */
+  tableAfter(known: SlotTable): Promise<void>;
+  /** Enters what a shard has said into `table`. */
+  learn(shard: number, ownership: Ownership): void;
   /** Whether a healthy voter of a shard runs on this machine. */
   isNear(shard: number): boolean;
   /** All processes of all machines, with or without data, except this one. */

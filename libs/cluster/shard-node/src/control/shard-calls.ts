@@ -15,6 +15,7 @@ import {
 import { feedId, feedOutlines, shardFeeds } from './feed-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
+import * as moves from './move-messages.ts';
 import { pinnedOffer, pinnedReceipt, pinnedState, pinOutcome, pinRequest } from './pin-messages.ts';
 import { memberRoom, roomRequest } from './room-messages.ts';
 
@@ -42,6 +43,15 @@ export const controlService = {
   adoptPinned: { request: pinnedOffer, response: pinnedReceipt },
   learnPinned: { request: ownership, response: empty },
   reportMixing: { request: empty, response: anyValue },
+  awaitSlots: { request: moves.knownEpoch, response: ownership },
+  slotState: { request: empty, response: moves.slotState },
+  moveSlots: { request: moves.moveRequest, response: moves.movedSlots },
+  offerMove: { request: moves.moveOffer, response: moves.moveConsent },
+  adoptScripts: { request: moves.sentScripts, response: empty },
+  stagePieces: { request: moves.sentPieces, response: ownership },
+  activateMove: { request: moves.moveActivation, response: ownership },
+  discardMove: { request: moves.moveCancellation, response: ownership },
+  receiveStray: { request: moves.sentStray, response: ownership },
 };
 
 type ValueOf<S> = S extends Shape<infer T> ? T : never;

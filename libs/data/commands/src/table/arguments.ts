@@ -113,7 +113,7 @@ export function timeoutArgument(text: string): number {
  */
 export function waitTimeoutOf(command: DataCommand, args: readonly string[]): number | null {
   try {
-    const timeoutMs = command.group === 'stream' ? blockOption(args) : timeoutOf(command, args);
+    const timeoutMs = timeoutOf(command, args);
     return timeoutMs > 0 ? timeoutMs : null;
   } catch (error) {
     if (error instanceof CommandError) return null;
@@ -121,15 +121,29 @@ export function waitTimeoutOf(command: DataCommand, args: readonly string[]): nu
   }
 }
 
-/** The time-out is either the first or the last argument. */
-function timeoutOf({ syntax }: DataCommand, args: readonly string[]): number {
-  const place = syntax?.startsWith('timeout') === true ? 1 : args.length - 1;
-  return timeoutArgument(args[place] ?? '');
+/** The call for the rest of a wait of which this much has passed. */
+export function withRestOfWait(
+  command: DataCommand,
+  args: readonly string[],
+  waitedMs: number,
+): readonly string[] {
+  const timeoutMs = waitTimeoutOf(command, args);
+  if (timeoutMs === null || waitedMs < 1) return args;
+  const restMs = Math.max(1, Math.ceil(timeoutMs - waitedMs));
+  const rest = command.group === 'stream' ? String(restMs) : (restMs / 1000).toFixed(3);
+  return args.with(placeOfTimeout(command, args), rest);
 }
 
-function blockOption(args: readonly string[]): number {
-  const place = args.findIndex((arg) => arg.toLowerCase() === 'block');
-  return place < 0 ? 0 : Number(integerArgument(args[place + 1] ?? ''));
+function timeoutOf(command: DataCommand, args: readonly string[]): number {
+  const place = placeOfTimeout(command, args);
+  if (command.group !== 'stream') return timeoutArgument(args[place] ?? '');
+  return place === 0 ? 0 : Number(integerArgument(args[place] ?? ''));
+}
+
+/** The time-out follows BLOCK, or is the first or the last argument. 0: there is none. */
+function placeOfTimeout({ group, syntax }: DataCommand, args: readonly string[]): number {
+  if (group === 'stream') return args.findIndex((arg) => arg.toLowerCase() === 'block') + 1;
+  return syntax?.startsWith('timeout') === true ? 1 : args.length - 1;
 }
 
 const memoryUnits = new Map(

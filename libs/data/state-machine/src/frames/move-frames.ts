@@ -77,8 +77,8 @@ export const dropFrame = new FrameKind({
 /** Lets a command for whole databases find every slot in one place. */
 export const holdFrame = new FrameKind({
   name: 'KIWI.HOLD',
-  fields: { durationMs: wholeNumber },
-  apply: ({ moves }, { durationMs }) => moves.hold(durationMs),
+  fields: {},
+  apply: ({ moves }) => moves.hold(),
 });
 
 /** Returns elements that the state has not kept under a name; see `putBackFrame`. */

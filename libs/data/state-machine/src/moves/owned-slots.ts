@@ -28,8 +28,8 @@ export class OwnedSlots {
   strays: readonly Stray[] = [];
   /** For each other shard, the number of the last stray that it has sent here. */
   returned = new Map<number, number>();
-  /** Called inside `apply` when this shard has given up slots. */
-  onReleased: (range: SlotRange) => void = () => undefined;
+  /** Called inside `apply` when keys may change elsewhere from now on. Null stands for any slot. */
+  onReleased: (range: SlotRange | null) => void = () => undefined;
   /** Called inside `apply` for each logged command or transaction that does not run. */
   onTurnedBack: () => void = () => undefined;
   readonly #keyspace: Keyspace;
@@ -118,6 +118,8 @@ export class OwnedSlots {
    * @param range the slots whose state has changed
    */
   raise(after = 0, range: SlotRange | null = null): void {
+    // Routers take more care of a shard that has an epoch, so its first one concerns all commands.
+    if (this.epoch === 0) this.floor = this.nextEpoch(after);
     this.epoch = this.nextEpoch(after);
     if (range !== null) {
       const changes = [...this.#changes, { ...rangeOf(range), epoch: this.epoch }];
@@ -134,6 +136,7 @@ export class OwnedSlots {
     this.#changes = [];
     this.raise(after);
     this.#endAllClients();
+    this.onReleased(null);
   }
 
   /** Keeps the keys of the present move from expiring, and hides those that are not owned. */

@@ -15,6 +15,7 @@ import { isPinnedCall, slotsOfCall } from '../shards/call-slot.ts';
 import { onceFrame } from '../shards/once-frame.ts';
 import { calledAsUser } from '../users/user-commands.ts';
 import type { OwnedSlots } from './owned-slots.ts';
+import type { SlotMoves } from './slot-moves.ts';
 
 /** A command in its database. A frame of the log itself has no command, and uses no key. */
 export interface GatedCall {
@@ -26,18 +27,27 @@ export interface GatedCall {
 /**
  * - `narrow`: it is turned back, and so is every later call for the same keys.
  * - `wide`: it is turned back, but some of its keys may still take later calls.
+ * - `whole`: the same, for a call that uses whole databases and must not meet a move.
  */
-type Verdict = 'passes' | 'narrow' | 'wide';
+type Verdict = 'passes' | 'narrow' | 'wide' | 'whole';
+
+interface SlotGateHost {
+  readonly slots: OwnedSlots;
+  readonly commands: Pick<LoggedCommands, 'clientCommandOf'>;
+  readonly moves: Pick<SlotMoves, 'hold'>;
+}
 
 export class SlotGate {
   /** The epoch that the running logged command carries. */
   routedAt = 0;
   readonly #slots: OwnedSlots;
   readonly #commands: Pick<LoggedCommands, 'clientCommandOf'>;
+  readonly #moves: Pick<SlotMoves, 'hold'>;
 
-  constructor(slots: OwnedSlots, commands: Pick<LoggedCommands, 'clientCommandOf'>) {
+  constructor({ slots, commands, moves }: SlotGateHost) {
     this.#slots = slots;
     this.#commands = commands;
+    this.#moves = moves;
   }
 
   /** Whether everything passes that was routed at this epoch, as it does nearly always. */
@@ -58,7 +68,8 @@ export class SlotGate {
     const verdict = this.#verdictOn(calls, epoch, isTransaction, true);
     if (verdict === 'passes') return true;
     const slots = this.#slots;
-    if (verdict === 'wide' && epoch >= slots.floor) slots.floor = slots.epoch;
+    if (verdict !== 'narrow') slots.floor = slots.epoch;
+    if (verdict === 'whole') this.#moves.hold();
     slots.onTurnedBack();
     return false;
   }
@@ -81,7 +92,7 @@ export class SlotGate {
       if (isPinnedCall(slots.pinned, db, command, args)) {
         if (slots.index > 0) return 'wide';
         hasKeysOutsideSlots = true;
-      } else if (isAboutFeeds(command, args)) hasKeysOutsideSlots = true;
+      } else if (belongsToShard(command, args)) hasKeysOutsideSlots = true;
       else {
         for (const slot of slotsOfCall(command, args)) used.add(slot);
         isWhole ||= command.wholeDatabases !== undefined;
@@ -91,8 +102,8 @@ export class SlotGate {
     const hasKeys = used.size > 0 || hasKeysOutsideSlots;
     if (!hasKeys && !isWhole && !isOpaque) return 'passes';
     if (epoch < slots.floor || epoch > slots.epoch) return 'narrow';
-    if ((isWhole || !hasKeys) && epoch !== slots.epoch) return 'wide';
-    if (isWhole && isLogged && slots.isMoving) return 'wide';
+    if (isWhole && (epoch !== slots.epoch || (isLogged && slots.isMoving))) return 'whole';
+    if (!hasKeys && epoch !== slots.epoch) return 'wide';
     // A pattern of SORT stands for any slot, and only a shard that is alone gets one.
     const isClosed = (slot: number) =>
       slot >= 0 && (slots.hasChanged(slot, epoch) || !slots.isOpen(slot, isLogged));
@@ -109,7 +120,8 @@ export class SlotGate {
   }
 }
 
-/** Feeds belong to their shard, whatever slots it has. */
-function isAboutFeeds(command: DataCommand, args: readonly string[]): boolean {
+/** Feeds, scripts and functions stay in their shard, whatever slots it has. */
+function belongsToShard(command: DataCommand, args: readonly string[]): boolean {
+  if (command.group === 'scripting') return command.runsScript !== true;
   return command.name.startsWith('feed|') || feedKeysOf(command, args).length > 0;
 }

@@ -26,6 +26,9 @@ import { rangeOf } from './owned-slots.ts';
 import type { OwnedSlots } from './owned-slots.ts';
 import type { IncomingMove, OutgoingMove } from './stored-slots.ts';
 
+/** It is part of the replicated behaviour. */
+const heldMs = 1_000;
+
 /** Tells whether the wait or watch of a key must end. */
 export type KeyTest = (db: number, key: string) => boolean;
 
@@ -75,7 +78,7 @@ export class SlotMoves {
     const isOwned = range.first <= range.last && differenceOf([range], slots.slots).length === 0;
     if (!this.#mayBegin(epoch) || !isOwned || slots.isAlone || to === slots.index) return;
     const number = slots.nextEpoch(basis);
-    slots.outgoing = { ...rangeOf(range), to, number, basis, phase: 'frozen' };
+    slots.outgoing = { ...rangeOf(range), to, number, basis, clockMs: 0, phase: 'frozen' };
     slots.follow(to, basis);
     slots.raise(basis, range);
     this.#host.waits.endWaitsOf(this.#keysOf(range));
@@ -103,7 +106,7 @@ export class SlotMoves {
     const slots = this.#slots;
     const move = this.#outgoing(number);
     if (move?.phase !== 'frozen') return;
-    slots.outgoing = { ...move, phase: 'released' };
+    slots.outgoing = { ...move, clockMs: this.#host.keyspace.clock.appliedMs, phase: 'released' };
     slots.slots = differenceOf(slots.slots, [move]);
     slots.follow(move.to, after);
     slots.raise(after, move);
@@ -167,10 +170,10 @@ export class SlotMoves {
   }
 
   /** Cancels a move that is not released, and lets none begin for a while. */
-  hold(durationMs: number): void {
+  hold(): void {
     const slots = this.#slots;
     this.cancel();
-    slots.heldUntilMs = this.#host.keyspace.clock.appliedMs + durationMs;
+    slots.heldUntilMs = this.#host.keyspace.clock.appliedMs + heldMs;
   }
 
   /**

@@ -7,6 +7,8 @@ export interface OutgoingMove extends SlotRange {
   readonly number: number;
   /** The target's epoch before the move. At any other, the target refuses the first piece. */
   readonly basis: number;
+  /** The log's clock at RELEASE. It is 0 before that. */
+  readonly clockMs: number;
   /** `dropping`: the target has taken over. */
   readonly phase: 'frozen' | 'cancelled' | 'released' | 'dropping';
 }

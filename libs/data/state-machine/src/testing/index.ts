@@ -4,3 +4,4 @@ export { stateMachineOf } from './state-machine-of.ts';
 export { transactionFrames } from './transaction-frames.ts';
 export type { FrameBytes } from './transaction-frames.ts';
 export { ShardMember } from './shard-member.ts';
+export { framesOfMove } from './frames-of-move.ts';

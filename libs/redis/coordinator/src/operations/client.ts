@@ -84,7 +84,7 @@ export interface CoordinatorClient {
    * The epoch of this shard in the table by which its commands are routed; see `SlotGate`. It does
    * not change while any of them is unanswered. It is undefined without shards.
    */
-  readonly epoch?: number;
+  readonly epoch?: number | undefined;
   /** Takes the operations that do not run here. It is null or undefined without shards. */
   readonly turnBacks?: TurnBacks | null;
   /** Whether the connection is closed, so that nobody waits for replies. */

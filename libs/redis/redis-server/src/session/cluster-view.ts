@@ -1,7 +1,7 @@
 import { firstKeyOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { keySlot, slotCount } from '@kiwi/keyspace';
-import { hasClusterPorts, machineOf, shardOfSlot, slotsOf } from '@kiwi/sharding';
+import { hasClusterPorts, machineOf, slotsOf } from '@kiwi/sharding';
 import type { ClusterMap, SlotRange, SlotTable } from '@kiwi/sharding';
 import type { MemberView, NodeView } from '../node-view.ts';
 import type { Client } from './client.ts';
@@ -106,8 +106,8 @@ function leaderOfOwnShard(client: Client): MemberView | null {
 }
 
 /** The error that sends a cluster client to the leader of a slot. */
-export function movedTo(client: Client, map: ClusterMap, slot: number): string {
-  const { leader, members } = groupOf(client, map, shardOfSlot(slot, map.shards.length));
+export function movedTo(client: Client, map: ClusterMap, slot: number, shard: number): string {
+  const { leader, members } = groupOf(client, map, shard);
   const target = members.find(({ id }) => id === leader);
   if (target === undefined) return 'CLUSTERDOWN No leader is known at present';
   return `MOVED ${slot} ${target.host}:${target.port}`;

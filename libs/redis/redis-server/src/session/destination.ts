@@ -95,10 +95,10 @@ export class Destination {
   }
 
   /** Submits a transaction whose EXEC runs on this node. That ends its watch. */
-  commit(queue: TransactionQueue, watcher: number | null): void {
+  commit(queue: TransactionQueue, watcher: number | null, turnedBack?: () => void): void {
     const { session } = this;
     const steps = session.transactions.stepsOf(queue);
-    session.context.coordinator.transaction(session, { steps, watcher });
+    session.context.coordinator.transaction(session, { steps, watcher, turnedBack });
     if (queue.hasBarrier) session.waitForReplies();
   }
 
@@ -120,10 +120,12 @@ export class Destination {
     return true;
   }
 
-  // Only a destination that reaches beyond this node has the next five.
+  // Only a destination that reaches beyond this node has the next six.
 
   /** Writes the replies whose turn has come. */
   deliver?(): void;
+  /** Takes the completed replies from the session, if earlier ones are still to come. */
+  divert?(): void;
   /** Goes on with the replies that the client can take by now. */
   resume?(): void;
   /** Drops the client's calls and state. */

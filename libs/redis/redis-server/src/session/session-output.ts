@@ -81,6 +81,7 @@ export class SessionOutput {
     const { reply } = session;
     if (session.closed) return;
     if (reply.isDropped) reply.discard();
+    if (session.turnBacks?.hasAny === true) session.destination.divert?.();
     if (this.#pushes.length > 0) for (const push of this.#pushes.splice(0)) reply.raw(push);
     if (reply.length === 0) return;
     this.#count(reply.length);

@@ -125,7 +125,9 @@ export class SessionTransactions {
     queue.add({ command, args, frame: noFrame });
     this.#count(queue);
     const steps = this.stepsOf(queue);
-    session.context.coordinator.transaction(session, { steps, watcher: null, isImplicit: true });
+    const turnedBack = () => session.turnBacks?.command(args);
+    const transaction = { steps, watcher: null, isImplicit: true, turnedBack };
+    session.context.coordinator.transaction(session, transaction);
   }
 
   #count({ commands }: TransactionQueue): void {

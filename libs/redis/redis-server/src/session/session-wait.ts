@@ -31,6 +31,11 @@ export class SessionWait {
     return this.#session.blocked?.command.write === true;
   }
 
+  /** The time since the client's last command that may wait was sent. */
+  get waitedMs(): number {
+    return this.#session.context.clock.now() - this.#sentMs;
+  }
+
   /** While the node stops: sets the session's barrier if the command asks for a job. */
   holdsAtShutdown(command: RegisteredCommand, args: readonly string[]): boolean {
     const { transactions, gate } = this.#session;
@@ -60,8 +65,8 @@ export class SessionWait {
   dropsError(line: string): boolean {
     const { address, context } = this.#session;
     if (!outage.test(line)) return false;
-    const { sessions, clock, coordinator } = context;
-    const isLate = clock.now() - this.#sentMs >= Math.min(promptMs, coordinator.requestTimeoutMs);
+    const { sessions, coordinator } = context;
+    const isLate = this.waitedMs >= Math.min(promptMs, coordinator.requestTimeoutMs);
     if (!isLate && !sessions.isStopping && !isStranded(context)) return false;
     context.logger.debug('wait_dropped', { client: address, reason: line.trimEnd() });
     this.#isDropped = true;

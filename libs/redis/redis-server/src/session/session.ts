@@ -1,4 +1,4 @@
-import type { Operation, CoordinatorClient } from '@kiwi/coordinator';
+import type { CoordinatorClient, Operation, TurnBacks } from '@kiwi/coordinator';
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
 import type { Connection } from '../connection/connection.ts';
@@ -56,6 +56,9 @@ export class Session implements Client, CoordinatorClient {
   postponed: Operation[] | null = null;
   settling = false;
   isHeldBack = false;
+  // Only a destination with shards sets these two.
+  epoch: number | undefined = undefined;
+  turnBacks: TurnBacks | null = null;
   readonly id: number;
   /** It holds the frame of the present command. */
   readonly parser: RequestParser;

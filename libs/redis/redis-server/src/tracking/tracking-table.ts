@@ -1,5 +1,8 @@
 import { mapEntryBytes, NameMap, setBytes, stringBytes } from '@kiwi/datatypes';
+import { keySlot } from '@kiwi/keyspace';
 import type { KeyObserver, Keyspace } from '@kiwi/keyspace';
+import { isInRange } from '@kiwi/sharding';
+import type { SlotRange } from '@kiwi/sharding';
 import type { ServerSettings } from '../settings.ts';
 
 /** The options of CLIENT TRACKING ON (Redis documentation, "Client-side caching"). */
@@ -221,6 +224,13 @@ export class TrackingTable implements KeyObserver {
 
   databasesSwapped(): void {
     this.invalidateAll();
+  }
+
+  /** The keys of these slots change elsewhere from now on. Null stands for any slot. */
+  slotsLeft(range: SlotRange | null): void {
+    if (range === null || this.#readers.size > evictedKeysMax) return this.invalidateAll();
+    const keys = [...this.#readers.keys()].filter((key) => isInRange(range, keySlot(key)));
+    for (const key of keys) for (const reader of this.#takeOut(key) ?? []) reader.invalidate([key]);
   }
 
   /** Notifies all clients that any key they have cached may have changed. */

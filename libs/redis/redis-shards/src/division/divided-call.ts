@@ -34,7 +34,7 @@ export class DividedCall extends OrderedCall {
     const calls = subcalls.map(({ call }) => call);
     const onReply = () => {
       if (--this.#unanswered > 0) return;
-      this.reply = join(calls.map((call) => call.reply as RawReply));
+      this.answer(join(calls.map((call) => call.reply as RawReply)));
     };
     for (const call of calls) {
       call.onReply = onReply;
@@ -72,6 +72,8 @@ export class DividedCall extends OrderedCall {
         }
         this.afterReply(tracking.holdInvalidations());
       }
+      call.readsSeveralSlots = call.kind === 'read';
+      call.turnedBackMs = this.turnedBackMs;
       channels.send(shard, call);
     }
     this.#unsent = [];

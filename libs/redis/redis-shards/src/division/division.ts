@@ -1,6 +1,6 @@
 import type { Divisible } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
-import { shardOfSlot } from '@kiwi/sharding';
+import type { SlotTable } from '@kiwi/sharding';
 
 /** The same command with only the keys of one shard, in their order and with their repetitions. */
 interface Subcall {
@@ -23,11 +23,11 @@ export interface Division {
 export function divide(
   divisible: Divisible,
   args: readonly string[],
-  shardCount: number,
+  table: Pick<SlotTable, 'ownerOf'>,
 ): Division {
   const { width, trailing = 0, reply: replyKind } = divisible;
   const end = args.length - trailing;
-  const shardAt = (at: number) => shardOfSlot(keySlot(args[at] as string), shardCount);
+  const shardAt = (at: number) => table.ownerOf(keySlot(args[at] as string));
   if ((end - 1) % width !== 0) {
     return { subcalls: [{ shard: shardAt(1), args }], subcallOfKey: [], replyKind };
   }

@@ -3,7 +3,7 @@ import { keySlot } from '@kiwi/keyspace';
 import type { QueuedCommand } from '@kiwi/redis-server';
 import { textOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
-import { shardOfSlot } from '@kiwi/sharding';
+import type { SlotTable } from '@kiwi/sharding';
 import { isError } from '../replies.ts';
 import { divide } from './division.ts';
 import { failureOfWrite, inOrderOfKeys, valuesOf } from './joined-reply.ts';
@@ -55,7 +55,7 @@ export class TransactionDivision {
   readonly #beginsWithMset: boolean;
 
   /** @param commands those of a transaction whose `TransactionKind` is not `atomic` */
-  constructor(commands: readonly RoutedCall[], shardCount: number) {
+  constructor(commands: readonly RoutedCall[], table: SlotTable) {
     const first = commands[0] as RoutedCall;
     this.#beginsWithMset = roleOf(first) === 'mset';
     const subcallOfShard: number[] = [];
@@ -65,12 +65,12 @@ export class TransactionDivision {
       return position;
     };
     if (this.#beginsWithMset) {
-      for (const { shard, args } of divide(keysWithValues, first.args, shardCount).subcalls)
+      for (const { shard, args } of divide(keysWithValues, first.args, table).subcalls)
         add(shard, args);
       this.#subcallOfCommand.push(0);
     }
     for (const { args } of commands.slice(this.#subcallOfCommand.length)) {
-      this.#subcallOfCommand.push(add(shardOfSlot(keySlot(args[1] as string), shardCount), args));
+      this.#subcallOfCommand.push(add(table.ownerOf(keySlot(args[1] as string)), args));
     }
   }
 

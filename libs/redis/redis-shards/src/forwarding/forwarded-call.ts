@@ -6,6 +6,11 @@ export class OrderedCall {
   /** Whether the client had sent nothing after it. */
   endsPipeline = false;
   reply: RawReply | null = null;
+  /** The call that was turned back, and whose reply this one brings. It then has no place. */
+  standsFor: OrderedCall | null = null;
+  /** When the client's command was first turned back, in monotonic ms. */
+  turnedBackMs: number | null = null;
+  onReply: ((reply: RawReply) => void) | null = null;
   #afterReply: (() => void)[] | null = null;
 
   /** Whether a shard has sent its reply, or a part of it. */
@@ -15,7 +20,14 @@ export class OrderedCall {
 
   /** Adds something that the client gets right after the reply. */
   afterReply(action: () => void): void {
-    (this.#afterReply ??= []).push(action);
+    if (this.standsFor === null) (this.#afterReply ??= []).push(action);
+    else this.standsFor.afterReply(action);
+  }
+
+  answer(reply: RawReply): void {
+    this.reply = reply;
+    this.onReply?.(reply);
+    this.standsFor?.answer(this.reply);
   }
 
   /** The reply is written. */
@@ -40,6 +52,10 @@ export class ForwardedCall extends OrderedCall {
   hasWaited = false;
   /** How many members were lost while they ran it, without a word about it. */
   silences = 0;
+  /** The epoch of its shard in the table by which it was routed. Null if no table was used. */
+  routedAt: number | null = null;
+  /** Whether it reads keys of several slots. */
+  readsSeveralSlots = false;
   /** How many replies come before the one that counts. */
   leadingReplies = 0;
   /** Whether CLIENT CACHING came before it. */
@@ -62,7 +78,8 @@ export class ForwardedCall extends OrderedCall {
   replyIfDropped: string | null = null;
   /** What stands for it in `ReplyOrder`: itself, or the call that it is a part of. */
   place: OrderedCall | null = null;
-  onReply: ((reply: RawReply) => void) | null = null;
+  /** Replaces the `turnedBack` of its channel's owner. */
+  onTurnedBack: (() => void) | null = null;
   onWaiting: (() => void) | null = null;
   /** Hears at its end whether it got `replyIfDropped`. */
   onEnded: ((wasDropped: boolean) => void) | null = null;
@@ -79,12 +96,18 @@ export class ForwardedCall extends OrderedCall {
     return this.kind === 'unrepeatable' && this.onWaiting !== null;
   }
 
+  override answer(reply: RawReply): void {
+    super.answer(reply);
+    this.onEnded?.(reply === this.replyIfDropped);
+  }
+
   /** It waits in its shard. At another member, `request` would wait for the same. */
   waitBegan(request: string): void {
     this.request = request;
     this.hasWaited = true;
     this.dependsOnStart = false;
     this.silences = 0;
+    this.turnedBackMs = null;
     this.onWaiting?.();
   }
 }

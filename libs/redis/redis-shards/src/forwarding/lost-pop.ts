@@ -34,7 +34,8 @@ export function putBackLostPop(
     const call = new ForwardedCall('read', encodeRequest(guestRequest.putBack, name));
     call.onReply = (reply) => {
       // `-ERR` comes from a shard with a member of an earlier release, which has kept nothing.
-      if (typeOf(reply) !== '-' || textOf(reply).startsWith('-ERR')) channel.close();
+      const isOver = typeOf(reply) !== '-' || textOf(reply).startsWith('-ERR');
+      if (isOver || shard >= network.count) channel.close();
       else environment.clock.schedule(retryMs, ask);
     };
     channel.send(call);

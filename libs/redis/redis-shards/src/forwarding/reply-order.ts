@@ -1,6 +1,7 @@
 import { Queue } from '@kiwi/redis-server';
 import type { Session } from '@kiwi/redis-server';
-import type { ForwardedCall, OrderedCall } from './forwarded-call.ts';
+import { OrderedCall } from './forwarded-call.ts';
+import type { ForwardedCall } from './forwarded-call.ts';
 
 /** Limits for what one client has on its way to shards. Further input waits. */
 const callsMax = 8192;
@@ -11,6 +12,11 @@ export class ReplyOrder {
   readonly #session: Session;
   /** A function writes something of this process in its turn. */
   readonly #waiting = new Queue<OrderedCall | (() => void)>();
+  /** What belongs to commands of this process, since one of them was turned back. It goes first. */
+  readonly #early = new Queue<OrderedCall | (() => void)>();
+  #isDiverting = false;
+  /** While it is set, a new call stands for this one instead of taking a place. */
+  #replaced: OrderedCall | null = null;
   #requestBytes = 0;
 
   constructor(session: Session) {
@@ -18,7 +24,7 @@ export class ReplyOrder {
   }
 
   get length(): number {
-    return this.#waiting.length;
+    return this.#early.length + this.#waiting.length;
   }
 
   get isFull(): boolean {
@@ -27,19 +33,48 @@ export class ReplyOrder {
 
   /** Whether the client gets another reply before the one to this call. */
   isBehind({ place }: ForwardedCall): boolean {
-    return place !== null && this.#waiting.at(0) !== place;
+    return place?.standsFor === null && this.#next.at(0) !== place;
   }
 
   add(next: OrderedCall | (() => void)): void {
+    if (typeof next === 'function') return this.#waiting.push(next);
+    next.standsFor = this.#replaced;
+    if (this.#replaced !== null) return void (next.turnedBackMs = this.#replaced.turnedBackMs);
     this.#waiting.push(next);
-    if (typeof next === 'function') return;
     next.endsPipeline = this.#session.queryBufferBytes === 0;
     this.#requestBytes += next.requestBytes;
   }
 
+  /**
+   * Gives a place to an operation that was submitted in this process. The replies of the later ones
+   * must wait behind it, so they are diverted from the session until none is pending.
+   */
+  addEarly(next: OrderedCall | (() => void)): void {
+    this.#isDiverting = true;
+    this.divert();
+    this.#early.push(next);
+  }
+
+  divert(): void {
+    const { reply, pending } = this.#session;
+    if (!this.#isDiverting) return;
+    this.#isDiverting = pending > 0;
+    if (reply.length === 0) return;
+    const written = new OrderedCall();
+    written.reply = reply.take();
+    this.#early.push(written);
+  }
+
+  /** The call that `send` adds brings the reply of one that was turned back. */
+  replace(turnedBack: OrderedCall, send: () => void): void {
+    this.#replaced = turnedBack;
+    send();
+    this.#replaced = null;
+  }
+
   /** Runs an action once every reply that has arrived so far is written. */
   afterReceived(action: () => void): void {
-    for (let position = this.length - 1; position >= 0; position--) {
+    for (let position = this.#waiting.length - 1; position >= 0; position--) {
       const call = this.#waiting.at(position);
       if (typeof call !== 'object' || !call.hasReceived) continue;
       return call.afterReply(action);
@@ -54,8 +89,10 @@ export class ReplyOrder {
   deliver(): boolean {
     let hasPipelineEnded = false;
     const { reply: output, pending } = this.#session;
+    this.divert();
     while (pending === 0 && this.length > 0) {
-      const next = this.#waiting.at(0) as OrderedCall | (() => void);
+      const queue = this.#next;
+      const next = queue.at(0) as OrderedCall | (() => void);
       if (typeof next === 'function') next();
       else {
         const { reply } = next;
@@ -66,8 +103,12 @@ export class ReplyOrder {
         this.#requestBytes -= next.requestBytes;
         next.delivered();
       }
-      this.#waiting.shift();
+      queue.shift();
     }
     return hasPipelineEnded || this.length === 0;
+  }
+
+  get #next(): Queue<OrderedCall | (() => void)> {
+    return this.#early.length > 0 ? this.#early : this.#waiting;
   }
 }

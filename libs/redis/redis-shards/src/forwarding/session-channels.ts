@@ -1,11 +1,13 @@
+import { pause } from '@kiwi/kernel';
 import type { FeedId } from '@kiwi/keyspace';
 import { decodePositions, splitStamp, subscriptionKinds } from '@kiwi/redis-server';
 import type { Publisher, Session } from '@kiwi/redis-server';
 import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
-import type { RawReply } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
+import type { SlotTable } from '@kiwi/sharding';
 import type { Fence, Incarnation } from '@kiwi/state-machine';
 import { encodeRequest, guestNotice, guestRequest, stateRequest } from '../guest/guest-protocol.ts';
+import { slotsMoving } from '../replies.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
@@ -24,6 +26,12 @@ const unthrottledBytesMax = 64 * 1024;
 /** Shards wait while the client has more unread output than this. */
 const unreadBytesMax = 4 * 1024 * 1024;
 
+interface Retrier {
+  readonly isActive: boolean;
+  forwarded(shard: number, call: ForwardedCall): void;
+  progressed(): void;
+}
+
 /**
  * The channels of one client, one for each shard that it uses. A client that listens to messages
  * has a guest in every shard, because they may come from any of them.
@@ -31,6 +39,10 @@ const unreadBytesMax = 4 * 1024 * 1024;
 export class SessionChannels implements ChannelOwner {
   readonly network: ShardNetwork;
   readonly order: ReplyOrder;
+  /** The table by which the client's commands are routed; see {@link takeTable}. */
+  table: SlotTable;
+  /** Takes the calls that are turned back, and hears when it may be time to send them again. */
+  retries: Retrier | null = null;
   /** The shard whose guest watches keys for the client, or null. */
   watchingShard: number | null = null;
   /** Hears of a new record of a feed, or with null that a shard must be asked again. */
@@ -48,6 +60,25 @@ export class SessionChannels implements ChannelOwner {
     this.#session = session;
     this.network = network;
     this.order = new ReplyOrder(session);
+    this.table = network.table;
+    session.epoch = this.table.epochOf(network.index);
+  }
+
+  /** Whether no shard has a call of the client, not even that of this process. */
+  get isIdle(): boolean {
+    return this.#session.pending === 0 && this.#channels.every(({ awaited }) => !awaited);
+  }
+
+  /**
+   * Takes the newest table if the client is idle. Otherwise its next write could overtake one that
+   * is on its way back.
+   */
+  takeTable(): SlotTable {
+    if (!this.isIdle) return this.table;
+    const { table, index } = this.network;
+    this.#session.epoch = table.epochOf(index);
+    this.#channels.forEach((channel) => channel.routedAnew());
+    return (this.table = table);
   }
 
   get stateVersion(): number {
@@ -107,6 +138,7 @@ export class SessionChannels implements ChannelOwner {
   /** Sends a call whose reply goes only to its `onReply`. */
   send(shard: number, call: ForwardedCall): void {
     if (shard === this.network.index) this.#noteOwnLostWrites();
+    call.routedAt = this.table.epochOf(shard);
     this.to(shard).send(call);
   }
 
@@ -137,12 +169,34 @@ export class SessionChannels implements ChannelOwner {
     return null;
   }
 
-  /** Sends a call in the client's name, and returns the encoded reply. */
+  /** Sends a call in the client's name, and returns the encoded reply. Null: it was turned back. */
+  askOnce(shard: number, kind: CallKind, request: Buffer): Promise<string | null> {
+    const call = new ForwardedCall(kind, request);
+    return new Promise((resolve) => {
+      call.onReply = (reply) => resolve(textOf(reply));
+      call.onTurnedBack = () => resolve(null);
+      this.send(shard, call);
+    });
+  }
+
+  /** Works like {@link askOnce}, for a call that is meant for this very shard, whatever it owns. */
   async ask(shard: number, kind: CallKind, args: readonly string[]): Promise<string> {
-    const call = new ForwardedCall(kind, encodeCommand(args));
-    const reply = new Promise<RawReply>((resolve) => (call.onReply = resolve));
-    this.send(shard, call);
-    return textOf(await reply);
+    const { network } = this;
+    const { clock } = this.#session.context;
+    const endMs = clock.now() + network.requestTimeoutMs;
+    for (;;) {
+      const reply = await this.askOnce(shard, kind, encodeCommand(args));
+      if (reply !== null) return reply;
+      if (shard >= network.count || clock.now() >= endMs) return `-${slotsMoving}\r\n`;
+      await this.nextTable();
+    }
+  }
+
+  /** Waits for news after a call of a command that runs alone was turned back. */
+  async nextTable(): Promise<SlotTable> {
+    // Other calls of the command may be unanswered, and then no table is taken.
+    await Promise.all([this.network.tableAfter(this.table), pause(this.#session.context.clock, 1)]);
+    return this.takeTable();
   }
 
   replaceGuests(): void {
@@ -203,8 +257,14 @@ export class SessionChannels implements ChannelOwner {
     else subscriptions.receive(content, null);
   }
 
+  turnedBack(shard: number, call: ForwardedCall): void {
+    if (call.place === null) call.answer(`-${slotsMoving}\r\n`);
+    else this.retries?.forwarded(shard, call);
+  }
+
   progressed(channel: ShardChannel): void {
     const session = this.#session;
+    this.retries?.progressed();
     const hasPipelineEnded = this.order.deliver();
     this.resume();
     if (channel.receivedBytes > unthrottledBytesMax) this.#throttle(channel);
@@ -245,9 +305,12 @@ export class SessionChannels implements ChannelOwner {
   /** Replies that the client cannot get yet stay in their shard, apart from the first megabyte. */
   #throttle(channel: ShardChannel): void {
     const { awaited } = channel;
+    // A call that was turned back waits for all others, so those must not wait for its reply.
+    const mayWait = this.retries?.isActive !== true;
     const isPaused =
       awaited !== undefined &&
-      (this.order.isBehind(awaited) || this.#session.outputBufferBytes > unreadBytesMax);
+      ((mayWait && this.order.isBehind(awaited)) ||
+        this.#session.outputBufferBytes > unreadBytesMax);
     channel.setPaused(isPaused);
     if (isPaused) this.#paused.add(channel);
     else this.#paused.delete(channel);

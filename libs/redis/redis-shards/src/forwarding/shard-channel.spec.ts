@@ -33,6 +33,7 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
     write: (bytes: string | Buffer) => (written += bytes),
   };
   const network = {
+    count: 2,
     requestTimeoutMs: 1_000,
     isNear: () => false,
     open: () => ({ stream, isRemote }),

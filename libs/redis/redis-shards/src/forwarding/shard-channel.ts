@@ -14,6 +14,9 @@
  * 6. The unanswered calls go out again. A write in doubt has its old ticket, and the count that was
  *    known before its first attempt. What a pop in doubt has taken is put back (`lost-pop.ts`).
  *
+ * A call that its shard turns back has not run. It goes back to the owner, and so do those that are
+ * not sent yet, until the owner has taken a new table.
+ *
  * Invariants, none of which depends on a clock or on a process not pausing:
  *
  * - A write runs at most once. An attempt that has not run before the fence never runs. One that
@@ -33,7 +36,12 @@ import type { RawReply } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { retryWindowMs } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
-import { encodeRequest, guestNotice, guestRequest } from '../guest/guest-protocol.ts';
+import {
+  encodeRequest,
+  guestNotice,
+  guestRequest,
+  turnedBackReply,
+} from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
 import { LostWrites } from './lost-writes.ts';
@@ -47,7 +55,10 @@ export const serialAgeMsMax = 10_000;
 /** A read that is slow enough makes each member look lost, and must not go round forever. */
 const silencesMax = 3;
 
-type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs'>;
+/** The reply to a write with a ticket that was turned back; see `onceCommand`. */
+const turnedBackReceipt = '$0\r\n\r\n';
+
+type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs' | 'count'>;
 type Environment = Pick<ServerEnvironment, 'clock' | 'random'>;
 
 interface Introduction {
@@ -74,6 +85,8 @@ export interface ChannelOwner {
   guestLost(shard: number): void;
   /** The pop with this name may have taken elements. `guest` is null if it is not lost itself. */
   popLost?(shard: number, guest: Fence | null, name: string): void;
+  /** The call has not run, and must be routed again. */
+  turnedBack?(shard: number, call: ForwardedCall): void;
   /** The channel has answered a call itself, because no guest has. */
   gaveUp(call: ForwardedCall): void;
 }
@@ -94,6 +107,11 @@ export class ShardChannel {
   readonly #calls = new Queue<ForwardedCall>();
   #sent = 0;
   #sentReads = 0;
+  /** The last of the calls in flight that a later write could overtake if it were turned back. */
+  #wideRead: ForwardedCall | null = null;
+  #hasTurnedBack = false;
+  /** The epoch that the present guest gives its commands. Null: it must be told again. */
+  #routedAt: number | null = 0;
   #leadingRepliesSeen = 0;
   #stream: ShardStream | null = null;
   #isRemote = false;
@@ -146,6 +164,13 @@ export class ShardChannel {
     const stream = this.#stream;
     while (stream !== null && this.#sent < this.#calls.length) {
       const call = this.#calls.at(this.#sent) as ForwardedCall;
+      if (this.#hasTurnedBack && call.routedAt !== null && !call.isInDoubt) {
+        if (this.#sent > 0) return;
+        this.#turnBack(this.#calls.shift());
+        continue;
+      }
+      // The log does not learn that a read was turned back, so it would let the write pass.
+      if (this.#wideRead !== null && call.kind !== 'read') return;
       // Before its guest is accepted it would count as not begun, and would begin again at a later
       // position.
       if (call.dependsOnStart && !this.#isAccepted) return;
@@ -154,6 +179,7 @@ export class ShardChannel {
       if (hasTicket && this.#sentReads > 0) return;
       if (!this.#isPreparedFor(call, hasTicket)) return this.#prepare(stream);
       this.#sendState(stream);
+      this.#sendEpoch(stream, call);
       if (call.kind !== 'read') this.#sendPublisher(stream);
       if (hasTicket) stream.write(this.#ticketFor(call));
       if (call.isPop) this.#namePop(call, stream);
@@ -164,7 +190,14 @@ export class ShardChannel {
       stream.write(call.request);
       this.#sent++;
       if (call.kind === 'read') this.#sentReads++;
+      if (call.readsSeveralSlots && call.routedAt !== 0) this.#wideRead = call;
     }
+  }
+
+  /** The owner has taken a new table, while no call was unanswered. */
+  routedAnew(): void {
+    if (this.#hasTurnedBack && this.#stream !== null) this.#routedAt = null;
+    this.#hasTurnedBack = false;
   }
 
   /** Lets the guest finish what it has begun, and continues with a new one. */
@@ -185,7 +218,7 @@ export class ShardChannel {
     else {
       // No guest has the call, and the next one would let it wait again.
       this.#calls.shift();
-      answer(call, reply);
+      call.answer(reply);
       this.#owner.progressed(this);
     }
     return ended;
@@ -278,7 +311,7 @@ export class ShardChannel {
   #fenceAnswered(line: string): void {
     if (line[0] === '+' || line.startsWith('-ERR')) return this.lostWrites.fenced();
     for (const call of this.#calls.takeAll()) {
-      answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : notExecuted(this.#shard));
+      call.answer(call.isInDoubt ? outcomeUnknown(this.#shard) : notExecuted(this.#shard));
       this.#owner.gaveUp(call);
     }
   }
@@ -287,6 +320,12 @@ export class ShardChannel {
     if (this.#stateVersion === this.#owner.stateVersion) return;
     this.#stateVersion = this.#owner.stateVersion;
     stream.write(this.#owner.stateFor(this.#shard));
+  }
+
+  #sendEpoch(stream: ShardStream, { routedAt }: ForwardedCall): void {
+    if (routedAt === null || routedAt === this.#routedAt) return;
+    this.#routedAt = routedAt;
+    stream.write(encodeRequest(guestRequest.epoch, String(routedAt)));
   }
 
   /** A guest that keeps the order has said so before its introduction. */
@@ -321,7 +360,7 @@ export class ShardChannel {
 
   #received(reply: RawReply): void {
     const type = typeOf(reply);
-    if (type === '@') return this.#noticed(contentOf(reply));
+    if (type === '@' && reply !== turnedBackReply) return this.#noticed(contentOf(reply));
     const onPrepared = this.#onPrepared;
     if (onPrepared !== null) {
       this.#onPrepared = null;
@@ -332,17 +371,27 @@ export class ShardChannel {
     this.#leadingRepliesSeen = 0;
     this.#calls.shift();
     this.#sent--;
+    if (call === this.#wideRead) this.#wideRead = null;
     if (call.kind === 'read') this.#sentReads--;
     else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
       this.lostWrites.leftWithGuest();
       this.#owner.publisher?.outcomeUnknown();
     }
-    if (call.sequence === 0) return answer(call, reply);
+    if (call.sequence === 0) return type === '@' ? this.#turnBack(call) : call.answer(reply);
     this.#answeredSequence = call.sequence;
-    if (type === '$') answer(call, contentOf(reply));
+    if (reply === turnedBackReceipt) return this.#turnBack(call);
+    if (type === '$') call.answer(contentOf(reply));
     // This member has refused the call, which says nothing about the earlier attempt.
-    else answer(call, call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
+    else call.answer(call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
     if (call.isInDoubt && type !== '$') this.#owner.publisher?.outcomeUnknown();
+  }
+
+  #turnBack(call: ForwardedCall): void {
+    this.#hasTurnedBack = true;
+    // Its wait has ended in the log without an element, as its withdrawal would have done.
+    if (call.replyIfDropped !== null) call.answer(call.replyIfDropped);
+    else if (call.onTurnedBack !== null) call.onTurnedBack();
+    else this.#owner.turnedBack?.(this.#shard, call);
   }
 
   #noticed(notice: string): void {
@@ -372,9 +421,13 @@ export class ShardChannel {
       if (!call.hasWaited && !hasWaitedSilently) cancelWithdrawal(call);
       if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.#shard);
       const reply = isOvertaken ? notExecuted(this.#shard) : this.#finalReplyTo(call, nowMs);
-      if (reply === null) this.#calls.push(call);
+      // A shard that is retired never answers, and has no keys.
+      const isInVain = this.#shard >= this.#network.count && call.routedAt !== null;
+      if (reply === null && isInVain && !call.isInDoubt && this.#calls.length === 0) {
+        this.#turnBack(call);
+      } else if (reply === null) this.#calls.push(call);
       else {
-        answer(call, reply);
+        call.answer(reply);
         this.#owner.gaveUp(call);
       }
     }
@@ -402,11 +455,11 @@ export class ShardChannel {
     this.keepsOrder = false;
     if (this.#isAccepted) this.#owner.guestLost(this.#shard);
     this.lostWrites.guestDropped();
-    this.#stream = this.#introduction = this.#onPrepared = null;
+    this.#stream = this.#introduction = this.#onPrepared = this.#wideRead = null;
     this.#isRemote = this.#isAccepted = false;
     this.#sent = this.#sentReads = this.#leadingRepliesSeen = 0;
     this.#stateVersion = -1;
-    this.#publisherVersion = 0;
+    this.#publisherVersion = this.#routedAt = 0;
     this.epoch++;
   }
 
@@ -417,12 +470,6 @@ export class ShardChannel {
       action();
     });
   }
-}
-
-function answer(call: ForwardedCall, reply: RawReply): void {
-  call.reply = reply;
-  call.onReply?.(reply);
-  call.onEnded?.(reply === call.replyIfDropped);
 }
 
 function cancelWithdrawal(call: ForwardedCall): void {

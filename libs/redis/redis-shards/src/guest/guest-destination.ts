@@ -1,8 +1,12 @@
+import type { DataCommand } from '@kiwi/commands';
 import { Destination, loggedCallOf } from '@kiwi/redis-server';
-import type { LoggedCall, RegisteredCommand, TransactionQueue } from '@kiwi/redis-server';
+import type { LoggedCall, RegisteredCommand, Session, TransactionQueue } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { onceArguments } from '@kiwi/state-machine';
+import type { SlotRanges } from '@kiwi/sharding';
+import { holdFrame, narrowedRead, onceArguments } from '@kiwi/state-machine';
 import type { Ticket } from '@kiwi/state-machine';
+import { turnedBackReply } from './guest-protocol.ts';
+import type { HeldShard } from './guest-protocol.ts';
 
 /**
  * Runs the commands of a guest in this process. A write or transaction with a ticket runs only
@@ -16,6 +20,23 @@ export class GuestDestination extends Destination {
   /** The watchers of the transactions that were submitted with a ticket and have no reply yet. */
   readonly #watchers: number[] = [];
 
+  /** The slots that the next command sees. Null: all that the shard has. */
+  #narrowedTo: SlotRanges | null = null;
+  readonly #turnBacks = {
+    hasAny: false,
+    command: (): void => {
+      this.#turnBacks.hasAny = true;
+      this.session.reply.raw(turnedBackReply);
+    },
+    action: (action: () => void): void => action(),
+  };
+
+  constructor(session: Session) {
+    super(session);
+    session.turnBacks = this.#turnBacks;
+    session.epoch = 0;
+  }
+
   override readonly redirects = (): boolean => false;
   override readonly mayRedirect = (): boolean => false;
 
@@ -25,6 +46,28 @@ export class GuestDestination extends Destination {
     this.#serialBefore = this.session.isRetry ? serialBefore : Infinity;
   }
 
+  routeAt(epoch: number): void {
+    this.session.epoch = epoch;
+    this.#turnBacks.hasAny = false;
+  }
+
+  narrowTo(slots: SlotRanges): void {
+    this.#narrowedTo = slots;
+  }
+
+  /** Handles `guestRequest.hold`. */
+  holdMoves(): void {
+    const { session } = this;
+    const { coordinator } = session.context;
+    const write = (): void => {
+      const { ownership, isMoving } = coordinator.stateMachine.slots;
+      session.reply.bulk(JSON.stringify({ ownership, isMoving } satisfies HeldShard));
+    };
+    // No move can begin while a member of an earlier release would stop at the frame.
+    if (!coordinator.logFeatures.isSupported('movingSlots')) session.answer(write);
+    else coordinator.commitFor(session, holdFrame.of({}), write);
+  }
+
   override execute(command: RegisteredCommand, args: string[], route: number): void {
     super.execute(command, args, route);
     if (command.data !== null || command.info.name === 'exec') this.setTicket(null);
@@ -32,6 +75,7 @@ export class GuestDestination extends Destination {
 
   override reject(command: RegisteredCommand, line: string): void {
     this.setTicket(null);
+    this.#narrowedTo = null;
     super.reject(command, line);
   }
 
@@ -58,7 +102,14 @@ export class GuestDestination extends Destination {
     args: string[],
     logged: LoggedCall | null,
   ): void {
-    if (this.#ticket === null) super.submit(command, args, logged);
+    const { session } = this;
+    const { coordinator } = session.context;
+    const slots = this.#narrowedTo;
+    this.#narrowedTo = null;
+    if (slots !== null) {
+      const read = narrowedRead(command.data as DataCommand, slots, coordinator.stateMachine.slots);
+      coordinator.read(session, read, args, session.db);
+    } else if (this.#ticket === null) super.submit(command, args, logged);
     else this.#writeOnce(this.#ticket, [logged?.args ?? args]);
   }
 

@@ -1,12 +1,13 @@
 import { countedShareOf } from '@kiwi/redis-server';
 import type { CountedShare, Session, TrackingOptions } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import type { Ownership } from '@kiwi/sharding';
 import { describedUser } from '@kiwi/state-machine';
 
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `putBack` and `feedPage` have a
+ * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack` and `feedPage` have a
  * reply.
  */
 export const guestRequest = {
@@ -17,6 +18,12 @@ export const guestRequest = {
   unsubscribe: '@unsubscribe',
   /** The fields of the `Ticket` for the next write, then `ForwardedCall.serialBefore`. */
   ticket: '@ticket',
+  /** The epoch at which the next commands are routed. All earlier ones are answered. */
+  epoch: '@epoch',
+  /** The slots to which the next command is narrowed; see `narrowedRead`. */
+  slots: '@slots',
+  /** Lets no move begin for a moment. Answers with a `HeldShard` as JSON. */
+  hold: '@hold',
   /** As CLIENT CACHING, MULTI and UNWATCH, whatever the user may do. */
   caching: '@caching',
   begin: '@begin',
@@ -46,6 +53,12 @@ export const guestRequest = {
   /** Names of feeds, each with an id. One `guestNotice.feedNews` follows when any has more. */
   feedNews: '@feedNews',
 } as const;
+
+export interface HeldShard {
+  readonly ownership: Ownership;
+  /** Whether an earlier move has yet to end. */
+  readonly isMoving: boolean;
+}
 
 /** What a guest takes over from the client's connection. */
 export interface GuestState {
@@ -96,6 +109,9 @@ export const guestNotice = {
 export function encodeNotice(kind: string, content = ''): string {
   return `@${content.length + 1}\r\n${kind}${content}\r\n`;
 }
+
+/** Stands in place of the reply to a call that has not run. No script can write such a reply. */
+export const turnedBackReply = encodeNotice('t');
 
 /** A short request as a byte string. */
 export function encodeRequest(...args: readonly string[]): string {

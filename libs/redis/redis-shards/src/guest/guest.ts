@@ -2,6 +2,7 @@ import type { User } from '@kiwi/access-control';
 import { CommandResolver, infoText, sectionsNamed, Session, SessionWait } from '@kiwi/redis-server';
 import type { ServerContext, SubscriptionKind, TrackingOptions } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import { parseSlots } from '@kiwi/sharding';
 import type { ShardStream } from '@kiwi/sharding';
 import { fenceArguments, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
@@ -64,6 +65,12 @@ export class GuestSession extends Session {
         if (retry === 1) this.subscriptions.retried();
         return;
       }
+      case guestRequest.epoch:
+        return this.destination.routeAt(Number(first));
+      case guestRequest.slots:
+        return this.destination.narrowTo(parseSlots(first) ?? []);
+      case guestRequest.hold:
+        return this.destination.holdMoves();
       case guestRequest.state:
         return this.#assume(JSON.parse(first) as GuestState);
       case guestRequest.subscribe:

@@ -3,13 +3,14 @@
  *
  * Steps:
  *
- * 1. `place` finds the route: from the slot of the command's keys, or from its name if it has none.
- *    All keys of pinned databases count as one slot of shard 0, which every port forwards.
+ * 1. `place` finds the route: from the `Placement` of the command's keys, or from its name if it
+ *    has none. All keys of pinned databases count as one slot of shard 0, which every port forwards.
  * 2. A command for the shard of this process runs here, as on a node without shards.
  * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
  *    batch of independent keys, such as MGET, becomes one call for each of its shards
  *    (`division/`). A command for all shards runs alone, and asks each of them (`spanning/`).
- * 4. `ReplyOrder` writes the replies in the order of the commands.
+ * 4. `Retries` sends a command again if its slot has moved meanwhile, or is frozen.
+ * 5. `ReplyOrder` writes the replies in the order of the commands.
  *
  * Invariants:
  *
@@ -26,45 +27,24 @@
  * blocking command and a client with tracking take no detour.
  */
 import { feedKeysOf } from '@kiwi/commands';
-import type { Divisible } from '@kiwi/commands';
-import { keySlot } from '@kiwi/keyspace';
-import {
-  Destination,
-  encodedReply,
-  here,
-  later,
-  movedTo,
-  ownFrame,
-  refused,
-  shardOfRoute,
-} from '@kiwi/redis-server';
+import { Destination, here, later, ownFrame, refused, shardOfRoute } from '@kiwi/redis-server';
 import type { RegisteredCommand, Session, TransactionQueue } from '@kiwi/redis-server';
-import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
-import { allShards, shardOfSlot, slotsOf } from '@kiwi/sharding';
-import {
-  isPinnedCall,
-  noSlot,
-  pinnedSlot,
-  refusalOfCrossing,
-  severalSlots,
-  slotOfCall,
-} from '@kiwi/state-machine';
+import { allShards } from '@kiwi/sharding';
+import { isPinnedCall, noSlot } from '@kiwi/state-machine';
 import type { RewindableReply } from '@kiwi/state-machine';
-import { DividedCall } from '../division/divided-call.ts';
-import { divide } from '../division/division.ts';
-import type { Division } from '../division/division.ts';
 import { TransactionDivision } from '../division/transaction-division.ts';
-import type { RoutedCall } from '../division/transaction-division.ts';
-import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { ReplyOrder } from '../forwarding/reply-order.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
 import type { ShardNetwork } from '../shard-network.ts';
-import { runSpanning, spanningCommandOf } from '../spanning/spanning-commands.ts';
+import { runSpanning } from '../spanning/spanning-commands.ts';
 import type { ClusterFigures } from '../totals/cluster-figures.ts';
 import { unblockDistant } from '../totals/question.ts';
-import { placeOfFeeds } from './feed-route.ts';
-import { crossSlot, crossSlotInTransaction, crossSlotUndivided, spanning } from './route.ts';
+import { CallSender } from './call-sender.ts';
+import { Placement } from './placement.ts';
+import type { Place } from './placement.ts';
+import { Retries } from './retries.ts';
+import { closed, crossSlotInTransaction, needsAllShards, spanning } from './route.ts';
 import type { Route, ShardRoute } from './route.ts';
 import { SentScripts } from './sent-scripts.ts';
 import { TransactionRouter } from './transaction-router.ts';
@@ -82,12 +62,14 @@ export class SessionRouter extends Destination {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
   readonly order: ReplyOrder;
+  readonly placement: Placement;
+  readonly sender: CallSender;
+  readonly retries: Retries;
   readonly transactions: TransactionRouter;
   readonly figures: ClusterFigures;
   override readonly hasAllFeeds = false;
   #scripts: SentScripts | null = null;
   #detoursLeft = 0;
-  #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
 
   constructor(session: Session, network: ShardNetwork, figures: ClusterFigures) {
     super(session);
@@ -95,6 +77,10 @@ export class SessionRouter extends Destination {
     this.channels = new SessionChannels(session, network);
     this.order = this.channels.order;
     this.figures = figures;
+    this.placement = new Placement(session, this.channels);
+    this.sender = new CallSender(session, this.channels);
+    this.retries = new Retries(session, this);
+    this.channels.retries = session.turnBacks = this.retries;
     this.transactions = new TransactionRouter(session, this);
   }
 
@@ -103,16 +89,11 @@ export class SessionRouter extends Destination {
   }
 
   override isFull(): boolean {
-    return this.order.isFull;
+    return this.order.isFull || this.retries.isActive;
   }
 
-  /**
-   * Whether the client finds the shards itself, as with Redis Cluster. That has only database 0, so
-   * a client that selects another pinned database is a plain one.
-   */
   override redirects(): boolean {
-    const { mode, db, attributes } = this.session;
-    return mode === 'redirect' && !attributes.coversAllShards && (db === 0 || !this.isPinned(db));
+    return this.placement.redirects;
   }
 
   /** Feeds and the keys of pinned databases are not where a cluster client expects them. */
@@ -120,12 +101,8 @@ export class SessionRouter extends Destination {
     const { info } = command;
     if (this.session.attributes.coversAllShards || !super.mayRedirect(command, args, db))
       return false;
-    const isPinned = isPinnedCall(this.network.pinnedDatabases, db, info, args);
+    const isPinned = isPinnedCall(this.placement.pinned, db, info, args);
     return !isPinned && feedKeysOf(info, args).length === 0;
-  }
-
-  isPinned(db: number): boolean {
-    return this.network.pinnedDatabases.includes(db);
   }
 
   /**
@@ -133,8 +110,10 @@ export class SessionRouter extends Destination {
    * an error, and sets the session's barrier for one that must come again later.
    */
   override place(command: RegisteredCommand, args: readonly string[]): ShardRoute {
-    const { session } = this;
-    const route = this.#routeOf(command, args);
+    const { session, channels } = this;
+    if (channels.table !== this.network.table && this.unanswered === 0) channels.takeTable();
+    const route =
+      command.data === null ? this.#routeWithoutKeys(command, args) : this.#routeOf(command, args);
     if (typeof route === 'string') {
       command.rejectedCalls++;
       // As in Redis Cluster, EXEC has the same error as a single command.
@@ -151,88 +130,36 @@ export class SessionRouter extends Destination {
   }
 
   #routeOf(command: RegisteredCommand, args: readonly string[]): Route {
-    if (command.data === null) return this.#routeWithoutKeys(command, args);
-    const pinned =
-      this.network.pinnedDatabases.length > 0 ? this.#routeOfPinned(command, args) : null;
-    if (pinned !== null) return pinned;
-    const { info } = command;
-    if (info.keys.length === 0) return this.#routeWithoutKeys(command, args);
-    const feedKeys = feedKeysOf(info, args);
-    if (feedKeys.length > 0) return this.#routeOfFeeds(command, feedKeys);
-    const slot = slotOfCall(info, args);
-    if (slot === severalSlots && info.division !== undefined) {
-      return this.#routeOfBatch(info.division, { command, args });
-    }
-    return this.#routeOfCall(command, slot);
-  }
-
-  #routeOfFeeds(command: RegisteredCommand, keys: readonly string[]): Route {
     const { transactions, isMonitor } = this.session;
-    const place = placeOfFeeds(command.info.name, keys, this.network.count, transactions.isOpen);
-    if (typeof place === 'string') return place;
-    if (isMonitor) return this.whenAnswered(here);
-    if (place === spanning) return this.whenAnswered(spanning);
-    const { first } = slotsOf({ index: place, count: this.network.count });
-    return this.#routeOfCall(command, first, true);
-  }
-
-  #routeOfCall({ blocking }: RegisteredCommand, slot: number, isPinned?: boolean): Route {
-    const route = this.routeOfSlot(slot, !blocking, isPinned);
-    // A command that waits for a key must not have earlier ones waiting behind it.
-    return blocking && route !== here ? this.whenAnswered(route) : route;
-  }
-
-  /** The route of a data command that concerns a pinned database. Null for any other. */
-  #routeOfPinned(command: RegisteredCommand, args: readonly string[]): Route | null {
-    const { transactions } = this.session;
-    const { pinnedDatabases } = this.network;
-    const { info } = command;
-    const { db } = transactions;
-    const refusal = refusalOfCrossing(pinnedDatabases, db, info, args);
-    if (refusal !== null || !isPinnedCall(pinnedDatabases, db, info, args)) return refusal;
-    if (this.redirects() && !transactions.isOpen && info.isAddedUp === true) return null;
-    return this.#routeOfCall(command, pinnedSlot);
-  }
-
-  /** The route of a divisible command with keys of several slots. */
-  #routeOfBatch(divisible: Divisible, call: RoutedCall): Route {
-    const { args } = call;
-    const { context, transactions, isMonitor } = this.session;
-    if (this.redirects() || context.settings.crossSlot === 'refuse') return crossSlotUndivided;
-    if (transactions.isOpen && !this.transactions.mayQueueDivided(call))
-      return crossSlotInTransaction;
     // A monitor may not use keys, but a guest in this process would not know that it is one.
     if (isMonitor) return this.whenAnswered(here);
+    const call = { command, args };
+    const place = this.placement.ofCall(call, transactions.db, transactions.isOpen);
     // It is only queued. EXEC decides with the rest of the transaction.
-    if (transactions.isOpen) return spanning;
-    const division = divide(divisible, args, this.network.count);
-    if (division.subcalls.length === 1) return this.routeOfSlot(keySlot(args[1] as string), true);
-    return this.routeOfDivision(division);
+    if (place === crossSlotInTransaction && this.transactions.mayQueueDivided(call))
+      return spanning;
+    const route = this.routeTo(place, !command.blocking && place !== noSlot);
+    // A command that waits for a key must not have earlier ones waiting behind it.
+    return command.blocking && route !== here ? this.whenAnswered(route) : route;
   }
 
-  /** No subcall may overtake the commands that run in this process. */
-  routeOfDivision(division: Division | TransactionDivision): Route {
-    const { pending } = this.session;
-    const { index } = this.network;
-    if (pending > 0 && division.subcalls.some(({ shard }) => shard === index)) return later;
-    this.#detoursLeft = detours;
-    return division;
-  }
-
-  /**
-   * @param mayDetour whether a guest in this process may run it in the client's place
-   * @param isPinned whether the keys are not where a cluster client expects them
-   */
-  routeOfSlot(slot: number, mayDetour: boolean, isPinned = slot === pinnedSlot): Route {
-    if (slot === severalSlots) return crossSlot;
+  /** @param mayDetour whether a guest in this process may run it in the client's place */
+  routeTo(place: Place, mayDetour: boolean): Route {
+    if (typeof place === 'string') return place;
+    if (place === spanning || place === closed) return this.whenAnswered(place);
     const { session } = this;
     const { index, isServing } = this.network;
-    const shard = this.shardOf(slot);
-    if (shard !== index || !isServing) {
+    if (typeof place === 'object') {
+      // No subcall may overtake the commands that run in this process.
+      if (session.pending > 0 && place.subcalls.some(({ shard }) => shard === index)) return later;
       this.#detoursLeft = detours;
-      if (slot === noSlot || isPinned || !this.redirects()) return shard;
-      this.#detoursLeft = 0;
-      return movedTo(session, this.network.map, slot);
+      return place;
+    }
+    const shard = this.placement.shardOf(place);
+    if (shard !== index || !isServing) {
+      const moved = this.placement.redirectionOf(place);
+      this.#detoursLeft = moved === null ? detours : 0;
+      return moved ?? shard;
     }
     if (this.channels.mustFenceOwnShard) return this.channels.fenceOwnShard() ?? later;
     const isNext = this.order.length === 0;
@@ -246,12 +173,6 @@ export class SessionRouter extends Destination {
     return isNext ? here : later;
   }
 
-  /** A call without a slot stays in the shard of this process. */
-  shardOf(slot: number): number {
-    if (slot >= 0) return shardOfSlot(slot, this.network.count);
-    return slot === pinnedSlot ? 0 : this.network.index;
-  }
-
   /** The route once all earlier commands have their replies. */
   whenAnswered(route: Route): Route {
     return this.unanswered > 0 ? later : route;
@@ -262,34 +183,35 @@ export class SessionRouter extends Destination {
     const call = super.portableCall(command, args, route);
     if (command.info.group !== 'scripting' || this.redirects()) return call;
     const name = call[0] === args[0] ? command.info.name : (call[0] as string);
-    const isCertain = !this.session.transactions.isOpen;
+    const isCertain = !this.session.transactions.isOpen && route !== closed;
     this.#scripts ??= new SentScripts();
     return this.#scripts.replacementOf(name, call, route as number, isCertain) ?? call;
   }
 
   override execute(command: RegisteredCommand, args: string[], route: ShardRoute): void {
     const { data, info } = command;
-    const { parser } = this.session;
+    const { session, sender } = this;
     if (route === here) super.execute(command, args, route);
-    else if (route === spanning) runSpanning(this.session, this, command, args);
-    else if (typeof route === 'object') {
-      if (route instanceof TransactionDivision) this.transactions.forwardSubcalls(route);
-      else DividedCall.ofCommand(route, command.write).send(this.session, this.channels, command);
-    } else if (data === null && info.name === 'exec') this.transactions.forward(route);
-    else if (data === null && info.name === 'watch') this.transactions.watchIn(route, args);
-    else if (data !== null && command.mayBlock(args)) this.#block(route, command, args);
-    else {
-      const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
-      this.channels.forward(route, new ForwardedCall(kind, frameOf(args, parser)));
-    }
+    else if (route === spanning) runSpanning(session, this, command, args);
+    else if (data === null && info.name === 'exec') this.transactions.execute(route);
+    else if (data === null && info.name === 'watch') this.transactions.watch(route as number, args);
+    else if (route === closed) {
+      if (command.mayBlock(args)) session.block(command, args);
+      this.retries.hold([{ command, args, frame: ownFrame(args, session.parser) }], false);
+    } else if (typeof route === 'object') {
+      if (!(route instanceof TransactionDivision)) sender.divided(route, command);
+    } else if (data !== null && command.mayBlock(args)) sender.blocking(route, command, args);
+    else sender.command(route, command, frameOf(args, session.parser));
+    if (info.wholeDatabases !== undefined && route !== spanning) this.holdBehindWhole();
+  }
+
+  /** A command for whole databases may be turned back while later ones for its keys pass. */
+  holdBehindWhole(): void {
+    if (this.redirects() && this.unanswered > 0) this.session.gate.barrier ??= 'shards';
   }
 
   override unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
-    if (this.#blocked === null) return null;
-    const { shard, call } = this.#blocked;
-    return this.channels
-      .to(shard)
-      .withdraw(call, encodedReply(this.session.reply.protocol, ending));
+    return this.retries.unblock(ending) ? Promise.resolve(true) : this.sender.unblock(ending);
   }
 
   /** A cluster client sees only the clients of the process that it asks. */
@@ -314,8 +236,10 @@ export class SessionRouter extends Destination {
   }
 
   override commit(queue: TransactionQueue, watcher: number | null): void {
+    const request = { commands: queue.commands, isTransaction: true, isWatched: watcher !== null };
     this.transactions.unwatch();
-    super.commit(queue, watcher);
+    super.commit(queue, watcher, () => this.retries.local(request));
+    this.transactions.sent(queue);
   }
 
   override answer(write: () => void): void {
@@ -330,7 +254,12 @@ export class SessionRouter extends Destination {
   override deliver(): void {
     const { gate } = this.session;
     this.order.deliver();
+    this.retries.progressed();
     if (gate.barrier === 'shards' && this.unanswered === 0) gate.barrier = null;
+  }
+
+  override divert(): void {
+    this.order.divert();
   }
 
   override resume(): void {
@@ -338,66 +267,47 @@ export class SessionRouter extends Destination {
   }
 
   override close(): void {
+    this.retries.close();
     this.channels.close();
   }
 
   /** Moves a command that waits in this process to another member. */
   moveBlocked(): void {
-    const { session } = this;
+    const { session, sender } = this;
     const { blocked, context } = session;
-    if (blocked === null || this.#blocked !== null) return;
+    if (blocked === null || sender.isBlocked) return;
     context.coordinator.unblock(session, (reply) => {
       // The client may be gone, or may have been answered meanwhile.
       if (reply !== session.reply) return;
-      this.#block(this.network.index, blocked.command, blocked.args).hasWaited = true;
+      sender.blocking(this.network.index, blocked.command, blocked.args).hasWaited = true;
     });
   }
 
-  #block(shard: number, command: RegisteredCommand, args: readonly string[]): ForwardedCall {
-    const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
-    call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
-    call.onWaiting = () => this.session.waitBegan();
-    call.onReply = (reply) => {
-      this.#blocked = null;
-      const isError = typeOf(reply) === '-';
-      if (isError && this.session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
-    };
-    this.#blocked = { shard, call };
-    this.session.block(command, args);
-    this.channels.forward(shard, call);
-    return call;
-  }
-
+  /** The route of a connection command. */
   #routeWithoutKeys(command: RegisteredCommand, args: readonly string[]): Route {
     const { name } = command.info;
     const { isOpen } = this.session.transactions;
-    const { index, count, isServing } = this.network;
+    const { index, isServing } = this.network;
     if (name === 'exec') return this.transactions.routeOfExec();
     if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
     if (independent.has(name)) return here;
     // A guest would not know that its client expects a replica.
     if (name === 'role' && this.session.portKind === 'replica') return this.whenAnswered(here);
-    // The scripts of a pinned database run in shard 0, whichever port has loaded them.
-    const isForPinned = name.startsWith('script|') && this.isPinned(this.session.db);
-    if (spanningCommandOf(name, this.redirects() && !isForPinned) !== undefined) {
+    if (this.placement.spans(name)) {
       if (!isOpen) return this.whenAnswered(spanning);
-      if (name === 'info') return here;
-      return `CROSSSLOT A transaction runs in one shard, and '${name}' needs all of them. Send it outside MULTI`;
+      return name === 'info' ? here : needsAllShards(name);
     }
-    if (command.data !== null) return this.routeOfSlot(noSlot, false);
     if (ofMembers.test(name)) {
-      if (isServing) return this.order.length === 0 ? here : later;
-      const near = allShards(count).find((shard) => this.network.isNear(shard));
-      return this.whenAnswered(near ?? index);
+      const { table } = this.channels;
+      const { home } = this.placement;
+      if (isServing && home === index) return this.order.length === 0 ? here : later;
+      const isNear = (shard: number) => table.hasSlots(shard) && this.network.isNear(shard);
+      return this.whenAnswered(allShards(table.count).find(isNear) ?? home);
     }
     if (isOpen && name !== 'reset' && name !== 'quit') return here;
     this.channels.stateChanged();
     return this.whenAnswered(here);
   }
-}
-
-function isRelativeId(arg: string): boolean {
-  return arg === '$' || arg === '+';
 }
 
 function frameOf(args: readonly string[], parser: RequestParser): string | Buffer {

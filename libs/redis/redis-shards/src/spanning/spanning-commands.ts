@@ -2,16 +2,14 @@ import { feedKeysOf } from '@kiwi/commands';
 import type { RegisteredCommand, Session, UnblockReason } from '@kiwi/redis-server';
 import { changeFeed, createFeed } from '../feeds/feed-changes.ts';
 import { feedInfo, wholeFeedCommands } from '../feeds/whole-feeds.ts';
+import { changeKeys, dbSize, keys, randomKey, scan } from './all-keys.ts';
 import {
   changeAll,
+  changeFunctions,
   changeUsers,
   configSet,
-  dbSize,
-  keys,
   kill,
-  randomKey,
   replicaOf,
-  scan,
   smallest,
 } from './all-shards.ts';
 import { info } from './info.ts';
@@ -41,7 +39,7 @@ const always = table({
   ssubscribe: subscribe('shard'),
   subscribe: subscribe('channel'),
   sunsubscribe: unsubscribe('shard'),
-  swapdb: changeAll,
+  swapdb: changeKeys,
   unsubscribe: unsubscribe('channel'),
   // These come here only with the key of a whole feed.
   ...wholeFeedCommands,
@@ -58,13 +56,13 @@ const unlessRedirecting = table({
   'commandlog|reset': resetAll('resetSlowCalls'),
   'config|resetstat': resetAll('resetStatistics'),
   dbsize: dbSize,
-  flushall: changeAll,
-  flushdb: changeAll,
-  'function|delete': changeAll,
-  'function|flush': changeAll,
+  flushall: changeKeys,
+  flushdb: changeKeys,
+  'function|delete': changeFunctions,
+  'function|flush': changeFunctions,
   'function|kill': kill,
-  'function|load': changeAll,
-  'function|restore': changeAll,
+  'function|load': changeFunctions,
+  'function|restore': changeFunctions,
   info,
   keys,
   psync: sendMergedStream,

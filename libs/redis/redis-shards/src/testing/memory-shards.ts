@@ -1,9 +1,13 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Users } from '@kiwi/access-control';
+import type { Coordinator } from '@kiwi/coordinator';
 import { keySlot } from '@kiwi/keyspace';
 import type { SharedUsers } from '@kiwi/redis-server';
 import { MemoryServer } from '@kiwi/redis-server/testing';
 import type { MemoryServerOptions } from '@kiwi/redis-server/testing';
 import { allShards, shardOfSlot, SlotTable } from '@kiwi/sharding';
+import type { SlotRange } from '@kiwi/sharding';
+import { framesOfMove } from '@kiwi/state-machine/testing';
 import { isSame } from '../process-name.ts';
 import type { ProcessName } from '../process-name.ts';
 import type { ShardNetwork } from '../shard-network.ts';
@@ -20,6 +24,8 @@ export class MemoryShards {
   readonly streams: StreamEnd[] = [];
   /** Whether streams count as leading to another machine, so that writes carry tickets. */
   areRemote = false;
+  /** How long a command waits for a shard that is unreachable, or for a slot that is moving. */
+  requestTimeoutMs = 30;
   /** The processes of the cluster, in the order of `#servers`. */
   readonly #names: ProcessName[] = [];
   readonly #routings: ShardSessions[] = [];
@@ -47,6 +53,23 @@ export class MemoryShards {
 
   server(shard: number): MemoryServer {
     return this.#servers[shard] as MemoryServer;
+  }
+
+  coordinator(shard: number): Coordinator {
+    return this.server(shard).redis.context.coordinator;
+  }
+
+  /** Moves slots, or that of a key, to a shard. It pauses after each frame, with the frame's name. */
+  async *move(moved: string | SlotRange, from: number, to: number): AsyncGenerator<string, void> {
+    const [source, target] = [this.coordinator(from), this.coordinator(to)];
+    const range =
+      typeof moved === 'string' ? { first: keySlot(moved), last: keySlot(moved) } : moved;
+    const { keyspace } = this.server(from).redis.context;
+    const ends = [source.stateMachine, target.stateMachine] as const;
+    for (const { name, frame, isAtSource } of framesOfMove(...ends, keyspace, range)) {
+      await (isAtSource ? source : target).commit(frame);
+      if (name !== '') yield name;
+    }
   }
 
   /** Adds a process on a machine of its own that has no data and only forwards. */
@@ -82,10 +105,24 @@ export class MemoryShards {
       failingMs: 0,
       refreshEverywhere: () => Promise.resolve(),
     };
+    const timeoutMs = () => this.requestTimeoutMs;
+    let table = SlotTable.founding(this.count, this.#pinned);
     const network: ShardNetwork = {
-      ...{ index, count: this.count, machine, isServing: machine === 1, users },
+      ...{ index, machine, isServing: machine === 1, users },
       pinnedDatabases: this.#pinned,
-      table: SlotTable.founding(this.count, this.#pinned),
+      get table() {
+        return table;
+      },
+      get count() {
+        return table.count;
+      },
+      learn: (shard, ownership) => void (table = table.with(shard, ownership)),
+      tableAfter: async (known) => {
+        for (const shard of allShards(this.count)) {
+          table = table.with(shard, this.coordinator(shard).stateMachine.slots.ownership);
+        }
+        if (table === known) await sleep(2);
+      },
       get otherProcesses() {
         return names.filter((one) => one !== name);
       },
@@ -95,8 +132,9 @@ export class MemoryShards {
         return answerQuestion(redis.context, question);
       },
       map: { clusterId: '', replicas: 1, machines: [], shards: [] },
-      // Only a shard that is unreachable makes a command wait that long.
-      requestTimeoutMs: 30,
+      get requestTimeoutMs() {
+        return timeoutMs();
+      },
       open: (shard) => {
         if (this.unreachable.has(shard)) return null;
         const [stream, far] = StreamEnd.pair();

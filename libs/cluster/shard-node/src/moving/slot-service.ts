@@ -1,0 +1,76 @@
+import type { Clock, Logger } from '@kiwi/kernel';
+import { reachReadPoint } from '@kiwi/redis-server';
+import type { ShardCalls } from '../control/shard-calls.ts';
+import type { MemberComponents } from '../member-components.ts';
+import type { ShardPeers } from '../shard-peers.ts';
+import type { KnownSlots } from './known-slots.ts';
+import { targetCalls } from './move-target.ts';
+import { SlotMover } from './slot-mover.ts';
+import type { MoveLimits } from './slot-mover.ts';
+import { SlotNews } from './slot-news.ts';
+
+type Member = Pick<MemberComponents, 'coordinator' | 'redis'>;
+
+interface Process {
+  readonly index: number;
+  readonly isServing: boolean;
+  readonly slots: KnownSlots;
+  readonly peers: ShardPeers;
+  readonly room: { refusalOf(bytes: number): Promise<string | null> };
+}
+
+/** What a process does for moves: as their source, as their target, and for its clients. */
+export class SlotService {
+  readonly news: SlotNews;
+  readonly #process: Process;
+  readonly #world: { readonly clock: Clock; readonly logger: Logger; readonly limits: MoveLimits };
+  #member: (Member & { readonly mover: SlotMover }) | null = null;
+
+  constructor(process: Process, clock: Clock, logger: Logger, limits: MoveLimits) {
+    this.#process = process;
+    this.#world = { clock, logger, limits };
+    this.news = new SlotNews(process.slots, process.peers, clock);
+  }
+
+  /** The process has a new member. */
+  use({ coordinator, redis }: Member): void {
+    const { index, slots: known, peers } = this.#process;
+    const { keyspace, statistics } = redis.context;
+    const { slots } = coordinator.stateMachine;
+    const commandCount = () => statistics.commandsProcessed;
+    const host = { ...this.#world, coordinator, keyspace, peers, known, commandCount };
+    this.#member = { coordinator, redis, mover: new SlotMover(host) };
+    const learn = () => known.learn(index, slots.ownership);
+    slots.onChanged(learn);
+    learn();
+  }
+
+  /** Call it ten times a second. */
+  tick(): void {
+    if (this.#process.isServing) this.#member?.mover.tick();
+  }
+
+  readonly calls = {
+    ...targetCalls({
+      coordinator: () => this.#serving.coordinator,
+      refusalOfRoom: (bytes) => this.#process.room.refusalOf(bytes),
+    }),
+    awaitSlots: ({ epoch }) =>
+      this.news.ownershipAfter(epoch, this.#serving.coordinator.stateMachine.slots),
+    slotState: async () => {
+      const { coordinator } = this.#serving;
+      const failure = await reachReadPoint(coordinator);
+      if (failure !== null) throw new Error(failure);
+      const { ownership, isBusy } = coordinator.stateMachine.slots;
+      return { ownership, isBusy };
+    },
+    moveSlots: (request) => this.#serving.mover.move(request),
+  } satisfies Partial<ShardCalls>;
+
+  get #serving(): Member & { readonly mover: SlotMover } {
+    const { isServing, index } = this.#process;
+    if (!isServing || this.#member === null)
+      throw new Error(`this process does not serve shard ${index}`);
+    return this.#member;
+  }
+}

@@ -1,0 +1,129 @@
+import { changesSomething, encodedReply, selectedDatabase } from '@kiwi/redis-server';
+import type { QueuedCommand, RegisteredCommand, Session } from '@kiwi/redis-server';
+import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
+import type { RewindableReply } from '@kiwi/state-machine';
+import { DividedCall } from '../division/divided-call.ts';
+import type { Division } from '../division/division.ts';
+import type { TransactionDivision } from '../division/transaction-division.ts';
+import { ForwardedCall } from '../forwarding/forwarded-call.ts';
+import type { CallKind } from '../forwarding/forwarded-call.ts';
+import type { SessionChannels } from '../forwarding/session-channels.ts';
+import { guestRequest } from '../guest/guest-protocol.ts';
+
+/** The connection commands that a guest can run for its client. */
+const portable = /^(?:ping|echo|time|info|select|unwatch|s?publish|pubsub\|.*)$/;
+
+/** The error line for a transaction that no guest can run. Null for any other. */
+export function refusalOfGuest(commands: readonly QueuedCommand[]): string | null {
+  const bound = commands.find(({ command }) => !command.data && !portable.test(command.info.name));
+  if (bound === undefined) return null;
+  return `CROSSSLOT This transaction runs in another shard, where '${bound.command.info.name}' has no effect. Send it outside MULTI`;
+}
+
+/** Turns a client's commands and transactions into calls of its channels. */
+export class CallSender {
+  readonly #session: Session;
+  readonly #channels: SessionChannels;
+  #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
+
+  constructor(session: Session, channels: SessionChannels) {
+    this.#session = session;
+    this.#channels = channels;
+  }
+
+  /** Whether a command that may wait has gone to a guest. */
+  get isBlocked(): boolean {
+    return this.#blocked !== null;
+  }
+
+  command(shard: number, command: RegisteredCommand, frame: string | Buffer): void {
+    const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
+    this.#channels.forward(shard, new ForwardedCall(kind, frame));
+  }
+
+  divided(division: Division, command: RegisteredCommand): void {
+    DividedCall.ofCommand(division, command.write).send(this.#session, this.#channels, command);
+  }
+
+  blocking(shard: number, command: RegisteredCommand, args: readonly string[]): ForwardedCall {
+    const session = this.#session;
+    const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
+    call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
+    call.onWaiting = () => session.waitBegan();
+    call.onReply = (reply) => {
+      this.#blocked = null;
+      const isError = typeOf(reply) === '-';
+      if (isError && session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
+    };
+    this.#blocked = { shard, call };
+    session.block(command, args);
+    this.#channels.forward(shard, call);
+    return call;
+  }
+
+  /** See `Destination.unblock`. */
+  unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
+    if (this.#blocked === null) return null;
+    const { shard, call } = this.#blocked;
+    return this.#channels
+      .to(shard)
+      .withdraw(call, encodedReply(this.#session.reply.protocol, ending));
+  }
+
+  /** @param watchEpoch see `ForwardedCall.watchEpoch` */
+  transaction(shard: number, commands: readonly QueuedCommand[], watchEpoch: number | null): void {
+    const session = this.#session;
+    const frames = commands.map(({ frame, args }) =>
+      frame.length > 0 ? frame : encodeCommand(args),
+    );
+    const call = transactionCall(this.#kindOf(commands), frames);
+    call.watchEpoch = watchEpoch;
+    if (commands.some(({ command }) => command.session?.barrier === true)) {
+      session.gate.barrier = 'shards';
+      call.onReply = (reply) => {
+        if (/^\*\d/.test(textOf(reply)))
+          session.attributes.db = databaseAfter(commands, session.db);
+        this.#channels.stateChanged();
+      };
+    }
+    this.#channels.forward(shard, call);
+  }
+
+  dividedTransaction(division: TransactionDivision, commands: readonly QueuedCommand[]): void {
+    const { command } = commands[0] as QueuedCommand;
+    const kind = this.#kindOf(commands);
+    const subcalls = division.subcalls.map((subcall) => ({
+      ...subcall,
+      call: transactionCall(kind, subcall.commands.map(encodeCommand)),
+    }));
+    const call = new DividedCall(subcalls, (replies) =>
+      division.joinedReply(replies, command.write),
+    );
+    call.send(this.#session, this.#channels, command);
+  }
+
+  /** A ticket covers only data commands, and the reads under it are not tracked. */
+  #kindOf(commands: readonly QueuedCommand[]): CallKind {
+    const session = this.#session;
+    if (!commands.some(({ command, args }) => changesSomething(session, command, args)))
+      return 'read';
+    const isPlain = commands.every(({ command }) => command.data !== null);
+    return isPlain && session.tracking === null ? 'write' : 'unrepeatable';
+  }
+}
+
+function transactionCall(kind: CallKind, frames: readonly Buffer[]): ForwardedCall {
+  const request = [encodeCommand([guestRequest.begin]), ...frames, encodeCommand(['EXEC'])];
+  const call = new ForwardedCall(kind, Buffer.concat(request));
+  call.leadingReplies = 1 + frames.length;
+  return call;
+}
+
+function databaseAfter(commands: readonly QueuedCommand[], before: number): number {
+  const selects = commands.filter(({ command }) => command.info.name === 'select');
+  return selects.reduce((db, { args }) => selectedDatabase(args[1]) ?? db, before);
+}
+
+function isRelativeId(arg: string): boolean {
+  return arg === '$' || arg === '+';
+}

@@ -50,6 +50,16 @@ export class Placement {
     this.#count(to, 1);
   }
 
+  /**
+   * A leaving machine without which a shard still has enough voters. Only a cluster that began
+   * without shards has so many.
+   */
+  spareVoterOf(shard: number): number | undefined {
+    const voters = this.voters[shard] ?? [];
+    const leaving = voters.filter((id) => this.#machines.get(id)?.isLeaving === true);
+    return voters.length - leaving.length >= this.#map.replicas ? leaving[0] : undefined;
+  }
+
   /** Gives voters to shards that have none, and moves no other shard. */
   found(shards: readonly number[]): void {
     for (const shard of shards) {
@@ -137,7 +147,9 @@ export function strandedShards(map: ClusterMap): number[] {
   const placement = new Placement(map);
   placement.improve();
   const leaving = map.machines.filter(({ isLeaving }) => isLeaving);
-  return allShards(map.shards.length).filter((shard) =>
-    leaving.some(({ id }) => placement.voters[shard]?.includes(id)),
+  return allShards(map.shards.length).filter(
+    (shard) =>
+      leaving.some(({ id }) => placement.voters[shard]?.includes(id)) &&
+      placement.spareVoterOf(shard) === undefined,
   );
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { foundingMap, withMachine } from './index.ts';
+import { foundingMap, strandedShards, withMachine } from './index.ts';
 import { nextStep, obstacleOf } from './rebalancing.ts';
 import type { RebalancingStep } from './rebalancing.ts';
 
@@ -25,5 +25,27 @@ describe('a step that was planned from a map', () => {
     ['is no longer a voter', basis.map((one, i) => ({ ...one, isVoter: i > 0 }))],
   ])('waits if a member %s since', (_, members) => {
     expect(obstacleOf(step, members)).toBe('its members have just changed');
+  });
+});
+
+describe('a leaving voter of a cluster that began without shards', () => {
+  const withVoters = (...ids: number[]) => ({
+    ...foundingMap(ids.map(machine), 1, ids.length),
+    replicas: 3,
+    machines: ids.map((id) => ({ ...machine(id), isLeaving: id === 1 })),
+  });
+
+  it('needs no replacement while enough voters stay', () => {
+    expect(strandedShards(withVoters(1, 2, 3))).toEqual([0]);
+    expect(strandedShards(withVoters(1, 2, 3, 4))).toEqual([]);
+    expect(nextStep(withVoters(1, 2, 3, 4))).toMatchObject({ type: 'demote', member: 1 });
+  });
+
+  it('stays while the others have no majority without it', () => {
+    const step = nextStep(withVoters(1, 2, 3, 4, 5)) as RebalancingStep;
+    const members = step.basis.map((one) =>
+      one.id > 3 ? { ...one, health: 'down' as const } : one,
+    );
+    expect(obstacleOf(step, members)).toBe('too few of its other voters answer');
   });
 });

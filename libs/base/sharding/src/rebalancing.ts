@@ -8,10 +8,12 @@ import { Placement } from './placement.ts';
  * 1. `add`: the new member joins as a learner and receives the data.
  * 2. `promote`: it becomes a voter, and the replaced voter becomes a learner, in one joint change.
  * 3. `remove`: the replaced member leaves.
+ *
+ * A voter that needs no replacement becomes a learner by `demote`, and is then removed.
  */
 export interface RebalancingStep {
   readonly shard: number;
-  readonly type: 'add' | 'promote' | 'remove';
+  readonly type: 'add' | 'promote' | 'demote' | 'remove';
   readonly member: number;
   /** The voter that a promotion replaces, or null. */
   readonly replaced: number | null;
@@ -33,15 +35,29 @@ export function nextStep(map: ClusterMap): RebalancingStep | null {
     return { shard, type: move === null ? 'remove' : 'promote', member, replaced, basis };
   }
   const move = placement.bestMove();
-  if (move === null) return null;
+  if (move === null) return nextDemotion(map, placement);
   const { members: basis, removed, generation } = map.shards[move.shard] as ShardRecord;
   const member = memberIdOn(move.to, removed, generation);
   return { shard: move.shard, type: 'add', member, replaced: null, basis };
 }
 
+function nextDemotion({ shards }: ClusterMap, placement: Placement): RebalancingStep | null {
+  for (const [shard, { members: basis }] of shards.entries()) {
+    const spare = placement.spareVoterOf(shard);
+    const member = basis.find(({ id }) => machineOf(id) === spare)?.id;
+    if (member !== undefined) return { shard, type: 'demote', member, replaced: member, basis };
+  }
+  return null;
+}
+
 /** Why a leader with these members must not take a step now. Null when it may. */
 export function obstacleOf(step: RebalancingStep, members: readonly ShardMember[]): string | null {
   if (rolesOf(members) !== rolesOf(step.basis)) return 'its members have just changed';
+  if (step.type === 'demote') {
+    const staying = members.filter(({ id, isVoter }) => isVoter && id !== step.member);
+    const down = staying.filter(({ health }) => health === 'down');
+    return 2 * down.length < staying.length ? null : 'too few of its other voters answer';
+  }
   if (step.type !== 'promote') return null;
   const health = members.find(({ id }) => id === step.member)?.health;
   if (health === 'steady') return null;

@@ -146,3 +146,17 @@ it.each([
   const taking = leader.take({ shard: 0, type: 'add', member: 7, replaced: null, basis });
   await Promise.all([expect(taking).rejects.toThrow(outcome), machines.time.advance(10)]);
 });
+
+it('publishes the slots of its shard once they change, but at most twice a second', async () => {
+  await machines.time.advance(100);
+  expect(peers.recordOf(0).ownership).toBeUndefined();
+  const epochs = new Set<number | undefined>();
+  for (let epoch = 1; epoch <= 10; epoch++) {
+    slots.ownership = { ...slots.ownership, epoch };
+    await machines.time.advance(100);
+    epochs.add(peers.recordOf(0).ownership?.epoch);
+  }
+  expect([...epochs]).toEqual([1, 6]);
+  await machines.time.advance(100);
+  expect(peers.recordOf(0).ownership?.epoch).toBe(10);
+});

@@ -74,6 +74,7 @@ export class ShardLeader {
     const { address } = memberOn(this.#peers.machine(machineOf(step.member)), this.#shard);
     if (step.type === 'add') await raft.addLearner({ id, address });
     else if (step.type === 'promote') await raft.changeMembership({ promote: [id], demote });
+    else if (step.type === 'demote') await raft.changeMembership({ demote });
     else await raft.remove(id);
     this.#logger.info('shard_rebalanced', { step: step.type, member: step.member });
     while (raft.role === 'leader' && !this.#publish()) await pause(this.#clock, 10);
@@ -97,7 +98,7 @@ export class ShardLeader {
 
   /** A new member must be there, and the clients of a leaving one must have moved on. */
   async #checkProcess({ type, member }: RebalancingStep): Promise<void> {
-    if (type === 'promote') return;
+    if (type === 'promote' || type === 'demote') return;
     const machine = machineOf(member);
     const address = this.#peers.addressOf(machine, this.#shard);
     const answer = await this.#peers.call(address, 'describe', null).catch(() => null);

@@ -103,7 +103,7 @@ export class ShardPeers {
    * restarted with shards, because no process can forward to the others.
    */
   get doLearnersServe(): boolean {
-    return machinesWithoutShards(this.#map).length > 0;
+    return machinesWithoutShards(this.#map).some(({ isLeaving }) => !isLeaving);
   }
 
   /** The voters of a shard, the best first: that on this machine, the leader, then the others. */

@@ -103,6 +103,32 @@ it.each([
   await expect(echo(transportOf(identity), 1)).rejects.toThrow(reason);
 });
 
+it.each([
+  { shardCount: 3, isJoining: true },
+  { pinnedDatabases: [1], hasLoggedPins: true },
+  { hasChanged: true },
+])('a process with %j gets a link', async (identity) => {
+  expect(await echo(transportOf(identity), 1)).toBe(1);
+});
+
+it.each([
+  [{}, 'it closed the connection'],
+  [{ shardCount: 3, isJoining: true }, 'was founded with 2 shards, not 3'],
+  [{ hasChanged: true }, 'its release cannot follow the changed shards'],
+])('a process with %j greets release 1.0, and ends with: %s', async (identity, reason) => {
+  const greeting = new Promise<string>((resolve) =>
+    server.removeAllListeners('connection').on('connection', (socket: Socket) =>
+      socket.once('data', (line) => {
+        resolve(String(line));
+        socket.end('\x01kiwi-shards/1 00ff 1 2 c\n');
+      }),
+    ),
+  );
+  await expect(echo(transportOf(identity), 1)).rejects.toThrow(reason);
+  // That release would take further words for pinned databases.
+  expect((await greeting).split(' ').slice(4)).toEqual(['c\n']);
+});
+
 it('the port of another shard is not used', async () => {
   const wrong = { ...address, shard: 0, isLocal: false };
   await expect(echo(transportOf(), 1, wrong)).rejects.toThrow('its port for shard 1');

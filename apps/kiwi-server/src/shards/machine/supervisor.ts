@@ -96,6 +96,11 @@ export class Supervisor {
     for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
     if (count > 1)
       this.#logger.info(`Its ${count} shards listen on the ports ${port} to ${port + count - 1}.`);
+    const groups = this.#file.map.shards.length;
+    if (groups < count)
+      this.#logger.info(
+        `The cluster uses ${groups} of them, until you run "kiwi reshard ${count}".`,
+      );
     reportClusterPorts(this.#configuration, this.#logger);
   }
 

@@ -122,7 +122,7 @@ export const addedMachine = message<NewMember>({ nodeId: integer, address: text 
 
 export const rebalancingStep = message<RebalancingStep>({
   shard: integer,
-  type: oneOf('add', 'promote', 'remove'),
+  type: oneOf('add', 'promote', 'demote', 'remove'),
   member: integer,
   replaced: orNull(integer),
   basis: repeated(shardMember),

@@ -73,8 +73,8 @@ it.each([
   ['gossip', { ...map, shards: [{ ...shard, term: '2' }] }, 'shards[0].term must be a whole'],
   [
     'takeStep',
-    { shard: 0, type: 'demote', member: 1, replaced: null, basis: members },
-    'request.type must be one of add, promote, remove',
+    { shard: 0, type: 'replace', member: 1, replaced: null, basis: members },
+    'request.type must be one of add, promote, demote, remove',
   ],
   ['adoptUsers', { users: [] }, 'request.replaces must be true or false'],
   ['setParameters', ['CONFIG', 'SET', 'timeout', 5], 'request[3] must be a string'],

@@ -1,8 +1,8 @@
 import { memberOn, ownMachine } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { memberDirectory } from '@kiwi/data-directory';
-import { generationOf, memberIdOn } from '@kiwi/sharding';
-import type { ClusterMap } from '@kiwi/sharding';
+import { generationOf, memberIdOn, processCountOf } from '@kiwi/sharding';
+import type { ClusterMap, Machine } from '@kiwi/sharding';
 import type { StartMessage } from '../process-messages.ts';
 
 /** Names the empty member of a process that does not know yet which one it should have. */
@@ -25,7 +25,7 @@ export function memberConfiguration(
   const own = ownMachine(configuration);
   const self = { ...memberOn(own, shard), id: memberId || own.id };
   const hasGroup = memberId !== waitingMember && shard < map.shards.length;
-  const all = (hasGroup ? map.machines : []).map((machine) => {
+  const all = (hasGroup ? machinesWithPort(map, shard) : []).map((machine) => {
     const configured = [own, ...cluster.members].find(({ id }) => id === machine.id);
     return memberOn(configured ?? machine, shard);
   });
@@ -61,6 +61,17 @@ export function memberConfiguration(
       announcePort: shifted(cluster.announcePort),
     },
   };
+}
+
+/**
+ * The port of a missing process may belong to another machine on the same host. But all founders
+ * must name the same voters, and a member that still runs without shards has the port of shard 0.
+ */
+function machinesWithPort(map: ClusterMap, shard: number): Machine[] {
+  const isFounder = (id: number) => map.shards[shard]?.founders?.includes(id) === true;
+  return map.machines.filter(
+    (one) => shard === 0 || shard < processCountOf(map, one) || isFounder(one.id),
+  );
 }
 
 /** The machines of the first voters of a member's group. */

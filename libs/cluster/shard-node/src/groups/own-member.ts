@@ -1,6 +1,6 @@
 import { memberOn, otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { dueMemberOf, generationOf, machineOf, machinesOf } from '@kiwi/sharding';
+import { dueMemberOf, generationOf, machineOf, machinesOf, processCountOf } from '@kiwi/sharding';
 import type { StartMessage } from '../process-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import { isAdoptedMember, memberConfiguration, waitingMember } from './member-configuration.ts';
@@ -51,7 +51,10 @@ export class OwnMember {
     const { shard, file } = this.#start;
     const { members } = this.#peers.recordOf(shard);
     if (!members.some(({ id }) => machineOf(id) === file.machine)) return [];
-    const others = machinesOf(this.#peers.map).filter(({ id }) => id !== file.machine);
+    const { map } = this.#peers;
+    const others = machinesOf(map).filter(
+      (one) => one.id !== file.machine && shard < processCountOf(map, one),
+    );
     const mapped = others.map((machine) => memberOn(machine, shard).address);
     return [...otherAddresses(this.configuration), ...mapped];
   }

@@ -4,6 +4,7 @@ import { machinesOf, votersOf } from '@kiwi/sharding';
 import { withClient } from '../clients/simulated-client.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
+import { Operator } from '../operator/operator.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually, untilServing } from '../stage/waiting.ts';
 import { clientAt, expectReply } from './cast.ts';
@@ -79,8 +80,43 @@ it(
       expect(map.shards.map(votersOf)).toEqual([[1, 2, 3, 4]]);
       expect(machinesOf(map).map(({ processes }) => processes)).toEqual([2, 2, 2, 2]);
       expect(await groups.obstacles(2)).toEqual([]);
+      await new Operator(stage).remove(joiner);
+      stage.cluster.retire(joiner);
       for (const machine of stage.cluster.machines) await restart(stage, machine, 1);
       await count();
+    }),
+  timeoutMs,
+);
+
+it(
+  'a learner that restarts with shards before the voters goes on serving',
+  () =>
+    runScenario({}, async (stage) => {
+      const learner = stage.cluster.add({ 'cluster-join': '' });
+      learner.start();
+      const { raft } = stage.cluster.leaderOf(0)?.server?.components ?? {};
+      await raft?.addLearner({ id: String(learner.id), address: learner.address });
+      await stage.scheduler.sleep(2_000);
+      const count = counterOn(stage);
+      for (const machine of stage.cluster.machines.toReversed()) {
+        await restart(stage, machine, 2);
+        await count();
+      }
+    }),
+  timeoutMs,
+);
+
+it(
+  'a founder that first starts after the setting has risen applies nothing',
+  () =>
+    runScenario({ shards: 2, startsMachines: true }, async (stage) => {
+      const [late, ...others] = stage.cluster.machines as [Machine, ...Machine[]];
+      for (const machine of others) machine.start();
+      await untilServing(stage);
+      late.settings['cluster-shards'] = 3;
+      late.start();
+      await stage.scheduler.sleep(5_000);
+      expect(nodeOf(processOf(late, 0)).hasData).toBe(false);
     }),
   timeoutMs,
 );
@@ -137,6 +173,13 @@ it(
       await eventually(stage, () => (nodeOf(processOf(late, 2)).isServing ? null : 'it lags'));
       expect(await client.demand(['CLIENT', 'ID'])).toBe(id);
       await count();
+
+      stage.cluster.settings['cluster-shards'] = 3;
+      const operator = new Operator(stage);
+      const added = await operator.add();
+      await operator.remove(leader.machine);
+      stage.cluster.retire(leader.machine);
+      await untilStored(stage, added, 2, [3_000_000 + added.id]);
 
       await leadingNode(stage).groups.retire(2);
       await stage.scheduler.sleep(200);

@@ -20,10 +20,10 @@ function open(options: Partial<MixedCallsOptions> = {}): MixedCalls {
   });
 }
 
-/** Runs commands between semicolons. `_` stands for a blank within an argument. */
+/** Runs commands between semicolons. `~` stands for a blank within an argument. */
 async function run(lines: string): Promise<void> {
   const client = await server.connect();
-  const argsOf = (line: string) => line.split(' ').map((arg) => arg.replaceAll('_', ' '));
+  const argsOf = (line: string) => line.split(' ').map((arg) => arg.replaceAll('~', ' '));
   await client.pipeline(lines.split('; ').map(argsOf));
   client.close();
 }
@@ -61,7 +61,7 @@ it.each([
   ['MULTI; MSET a 1 b 1; EXEC', '0 exec 0/1'],
   ['MULTI; KEYS *; EXEC', '0 keys in a transaction 1/0'],
   ['XGROUP CREATE __feed__:f g $', '0 xgroup|create of a feed 1/0'],
-  ['EVAL return_1 2 a b', '0 a script with keys of several slots 1/0'],
+  ['EVAL return~1 2 a b', '0 a script with keys of several slots 1/0'],
   ["EVAL redis.call('get','b');redis.call('get','c') 1 a", '0 a script with undeclared keys 1/0'],
   ["EVAL redis.call('get','b') 0", '0 a script with undeclared keys 1/0'],
   ["EVAL redis.call('dbsize') 0", '0 dbsize in a script 1/0'],
@@ -110,7 +110,7 @@ it('a command with one key has no watch', () => {
 it('a frequent call is sampled, and hides no rare one', async () => {
   const often = (line: string) => Array.from({ length: 500 }, () => line).join('; ');
   await run(`${often('DEL a')}; ${often('MGET a b')}; DEL a b`);
-  await run(`${often('EVAL return_1 1 a')}; EVAL return_2 2 a b`);
+  await run(`${often('EVAL return~1 1 a')}; EVAL return~2 2 a b`);
   const rare = ['0 del 0/1', '0 a script with keys of several slots 1/0'];
   expect(counted()).toEqual(['0 mget 0/134', ...rare]);
   calls.tick();
@@ -121,7 +121,7 @@ it('a frequent call is sampled, and hides no rare one', async () => {
 it('nothing counts while several shards are in use', async () => {
   hasOneShard = false;
   calls.tick();
-  await run('RENAME a b; EVAL return_1 2 a b');
+  await run('RENAME a b; EVAL return~1 2 a b');
   expect(counted()).toEqual([]);
 });
 

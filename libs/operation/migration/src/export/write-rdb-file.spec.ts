@@ -62,20 +62,24 @@ async function rowsOf(batches: AsyncIterable<Iterable<ImportRecord>>): Promise<s
   return rows;
 }
 
-it.each([null, 0])('an export has all data of a node with the budget %p', async (memoryBytes) => {
-  const runner = new CommandRunner(dataCommands);
-  const { keyspace } = runner;
-  for (const args of commands()) runner.run(...args);
-  const expected = rowsIn(keyspace);
-  keyspace.diskSettings = { ...inMemory, memoryBytes };
+async function checkpointOf(keyspace: Keyspace, stateMachine = stateMachineOf(keyspace)) {
   const files = await CheckpointStorage.open({ directory: join(folder, 'node'), release: '1' });
-  const stateMachine = stateMachineOf(keyspace);
   const store = new CheckpointStore({
     ...{ files, keyspace, stateMachine, release: '1', now: () => 0, wallClock: () => 0 },
     nextTurn: () => Promise.resolve(),
     onReplaced: () => undefined,
   });
   await store.save({ index: 7, term: 1, membership: { index: 0, data: Uint8Array.of(7) } });
+  return files;
+}
+
+it.each([null, 0])('an export has all data of a node with the budget %p', async (memoryBytes) => {
+  const runner = new CommandRunner(dataCommands);
+  const { keyspace } = runner;
+  for (const args of commands()) runner.run(...args);
+  const expected = rowsIn(keyspace);
+  keyspace.diskSettings = { ...inMemory, memoryBytes };
+  const files = await checkpointOf(keyspace);
   const [path, pace] = [join(folder, 'dump.rdb'), new Pace()];
   pace.hurry();
   const written = await writeRdbFile(files, path, () => undefined, pace);
@@ -84,6 +88,18 @@ it.each([null, 0])('an export has all data of a node with the budget %p', async 
   const rows = await rowsOf(readRdbInBatches(createReadStream(path)));
   expect(rows.filter((row) => !expected.includes(row)).map((row) => row.slice(0, 20))).toEqual([]);
   expect(rows).toHaveLength(405);
+});
+
+it('a checkpoint with staged keys is not exported', async () => {
+  const { keyspace } = new CommandRunner(dataCommands);
+  const stateMachine = stateMachineOf(keyspace);
+  const move = { first: 0, last: 9, from: 1, number: 1, pieces: 1 };
+  stateMachine.slots.incoming = { ...move, phase: 'staging' };
+  const files = await checkpointOf(keyspace, stateMachine);
+  const written = writeRdbFile(files, join(folder, 'dump.rdb'), () => undefined);
+  await expect(written).rejects.toThrow('Slots are moving');
+  await files.close();
+  expect(await readdir(folder)).toEqual(['node']);
 });
 
 it('an append-only file that exceeds the memory is replayed on disk', async () => {

@@ -4,6 +4,7 @@ import { afterEach, expect, it } from '@jest/globals';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { plainReply } from '@kiwi/resp-protocol/testing';
+import { planFrame } from '@kiwi/state-machine';
 import { MemoryServer } from '../testing/memory-server.ts';
 import type { MemoryServerOptions } from '../testing/memory-server.ts';
 import { until } from '../testing/until.ts';
@@ -112,4 +113,13 @@ it('a server without checkpoints says that it cannot be followed', async () => {
   server = await MemoryServer.start();
   client = await server.connect();
   await follow('PSYNC ? -1')(/^\n*-NOMASTERLINK this server keeps no checkpoints\r\n$/);
+});
+
+it('no replica and no export begins while the number of shards changes', async () => {
+  await start();
+  const plan = { serial: 0, from: 1, to: 2, allowsPause: false, slots: 1, heavy: [] };
+  await server.redis.context.coordinator.commit(planFrame.of(plan));
+  await follow('PSYNC ? -1')(/^-NOMASTERLINK The cluster is changing its shards/);
+  await follow('REPLCONF rdb-only 1', 'SYNC')(/^\+OK\r\n-NOMASTERLINK/);
+  expect(plainReply(await client.command('INFO', 'stats'))).toContain('sync_full:0');
 });

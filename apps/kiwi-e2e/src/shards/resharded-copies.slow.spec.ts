@@ -37,7 +37,12 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
   beforeAll(async () => {
     cluster = await KiwiCluster.prepared(1, ['--shards=3']);
     cluster.node(0).launch(['--shards=1']);
-    await waitUntil('the node listens', () => cluster.node(0).status().then(Boolean, () => false));
+    await waitUntil('the node listens', () =>
+      cluster
+        .node(0)
+        .status()
+        .then(Boolean, () => false),
+    );
     server = await OracleServer.start();
     redis = await connections.open(server.port);
     await redis('CONFIG', 'SET', 'repl-diskless-sync-delay', '0');
@@ -88,7 +93,10 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
     await write(redis);
     expect(await kiwi('REPLICAOF', '127.0.0.1', String(server.port))).toBe('OK');
     await untilEqual(kiwi, redis);
-    await redis.pipeline(['DEL', ...names.slice(50)], ['MSET', ...names.flatMap((key) => [key, '7'])]);
+    await redis.pipeline(
+      ['DEL', ...names.slice(50)],
+      ['MSET', ...names.flatMap((key) => [key, '7'])],
+    );
     await write(redis);
     await untilEqual(kiwi, redis);
     await expect(operate(cluster.node(0), 'pin', '2')).rejects.toThrow('follows a Redis');

@@ -44,6 +44,8 @@ export class PinChanger {
   readonly #host: PinChangerHost;
   #finishing: Promise<PinFailure | null> | null = null;
   #retryAtMs = 0;
+  /** The last failure, which the log gets only once. */
+  #reason: string | undefined;
 
   constructor(host: PinChangerHost) {
     this.#host = host;
@@ -116,7 +118,10 @@ export class PinChanger {
     return (this.#finishing ??= this.#takeSteps()
       .catch((error: unknown) => inDoubt(messageOf(error)))
       .then(async (failure) => {
-        if (failure !== null) logger.warn('pinning_failed', { reason: failure.message });
+        const reason = failure?.message;
+        if (reason !== undefined && reason !== this.#reason)
+          logger.warn('pinning_failed', { reason });
+        this.#reason = reason;
         await this.#host.announce();
         [this.#finishing, this.#retryAtMs] = [null, clock.now() + retryMs];
         return failure;

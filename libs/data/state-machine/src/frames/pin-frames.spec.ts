@@ -25,7 +25,9 @@ function inDatabase(db: number, line: string): EncodedFrame {
 function outcomeOf(member: ShardMember, frameOf: (tell: Tell) => EncodedFrame): PinRefusal {
   let outcome: PinRefusal = null;
   const frame = frameOf((refusal) => (outcome = refusal));
-  const kind = [pinBeginFrame, pinListFrame, pinEndFrame].find(({ name }) => name === frame.args[0]);
+  const kind = [pinBeginFrame, pinListFrame, pinEndFrame].find(
+    ({ name }) => name === frame.args[0],
+  );
   kind?.apply(member.machine, frame, { source: { reply: null } } as never);
   return outcome;
 }
@@ -49,7 +51,11 @@ describe('the only shard', () => {
   it('pins and unpins a database with keys in one step, and stays at epoch 0', () => {
     const [only] = shardsOf(1) as [ShardMember];
     only.log(inDatabase(1, 'SET a 1'));
-    expect([begin(only, true), listOf(only), only.machine.pinned.isChanging]).toEqual([null, [1], false]);
+    expect([begin(only, true), listOf(only), only.machine.pinned.isChanging]).toEqual([
+      null,
+      [1],
+      false,
+    ]);
     expect([begin(only, false), listOf(only), only.slots.epoch]).toEqual([null, [], 0]);
   });
 
@@ -72,7 +78,11 @@ describe('the only shard', () => {
 describe('several shards', () => {
   it('pin in shard 0 last, at an epoch that follows the others', () => {
     const [first, other] = pair();
-    expect([begin(first, true), listOf(first), begin(first, true, 2)]).toEqual([null, [], 'changing']);
+    expect([begin(first, true), listOf(first), begin(first, true, 2)]).toEqual([
+      null,
+      [],
+      'changing',
+    ]);
     expect([offer(other, 1, [1], 6), listOf(other), other.slots.epoch]).toEqual([null, [1], 7]);
     expect([end(first, 1, [7]), listOf(first), first.slots.epoch]).toEqual([null, [1], 8]);
     expect([first.machine.pinned.isChanging, first.slots.follows.get(1)]).toEqual([false, 7]);
@@ -96,7 +106,11 @@ describe('several shards', () => {
     end(first, 1, []);
     expect(first.machine.pinned.change).toEqual({ serial: 2, wanted: [] });
     other.log(inDatabase(1, 'DEL a'));
-    expect([offer(other, 2, []), offer(other, 1, [1]), listOf(other)]).toEqual([null, 'changing', []]);
+    expect([offer(other, 2, []), offer(other, 1, [1]), listOf(other)]).toEqual([
+      null,
+      'changing',
+      [],
+    ]);
     expect([end(first, 1, [1]), end(first, 2, [0]), listOf(first)]).toEqual(['changing', null, []]);
   });
 

@@ -21,7 +21,13 @@ import { memberView } from './member-view.ts';
 
 export interface MemoryServerOptions extends Pick<
   RedisServerOptions,
-  'persistence' | 'onShutdown' | 'userFile' | 'shards' | 'followerFor' | 'memoryCapacity' | 'watches'
+  | 'persistence'
+  | 'onShutdown'
+  | 'userFile'
+  | 'shards'
+  | 'followerFor'
+  | 'memoryCapacity'
+  | 'watches'
 > {
   /** Replaces parts of the real environment, for the server and for its replica. */
   readonly environment?: Partial<ServerEnvironment>;

@@ -31,7 +31,9 @@ async function run(lines: string): Promise<void> {
 const counted = (pinned: number[] = []) =>
   calls.counted.counts
     .filter((count) => breaksWith(count, pinned))
-    .map(({ database, command, refused, divided }) => `${database} ${command} ${refused}/${divided}`);
+    .map(
+      ({ database, command, refused, divided }) => `${database} ${command} ${refused}/${divided}`,
+    );
 
 beforeAll(async () => {
   calls = open();
@@ -86,13 +88,15 @@ it('a command for all shards in a transaction counts in a pinned database too', 
   expect(counted([0])).toEqual(['0 flushall in a transaction 1/0']);
 });
 
-it.each(['MOVE a 1', 'SWAPDB 0 1', 'MULTI; GET a; SELECT 1; GET a; EXEC', "EVAL redis.call('select',1) 0"])(
-  '%s counts only if just one of its databases is pinned',
-  async (lines) => {
-    await run(lines);
-    expect([[], [1], [0, 1]].map((pinned) => counted(pinned).length)).toEqual([0, 1, 0]);
-  },
-);
+it.each([
+  'MOVE a 1',
+  'SWAPDB 0 1',
+  'MULTI; GET a; SELECT 1; GET a; EXEC',
+  "EVAL redis.call('select',1) 0",
+])('%s counts only if just one of its databases is pinned', async (lines) => {
+  await run(lines);
+  expect([[], [1], [0, 1]].map((pinned) => counted(pinned).length)).toEqual([0, 1, 0]);
+});
 
 it('server.cross_slot decides what would be divided', async () => {
   server.settings.crossSlot = 'refuse';

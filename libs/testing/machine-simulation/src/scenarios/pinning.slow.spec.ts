@@ -140,7 +140,11 @@ it(
       await run(stage, third.address, 4, 'COPY a b');
       expect(await ask(stage, 'pin', 2)).toBe('{"pinned_databases":[1,2]}');
       expect(await ask(stage, 'unpin', 1)).toContain('would pin database 1 again');
-      const calls = [4, 3].map((database) => ({ database, command: 'copy', refused: database - 2 }));
+      const calls = [4, 3].map((database) => ({
+        database,
+        command: 'copy',
+        refused: database - 2,
+      }));
       expect(await report()).toMatchObject({ calls, unanswered: [], obstacles: [] });
       await third.stop();
       await stage.scheduler.sleep(3_000);

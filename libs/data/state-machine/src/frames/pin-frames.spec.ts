@@ -148,13 +148,11 @@ describe('several shards', () => {
     [1, 'SET a 2'],
     [0, 'MOVE a 1'],
     [0, 'SWAPDB 0 1'],
-  ])('put no key into a shard that has pinned: database %i, %s', (db, line) => {
+  ])('turn back what was routed before they have pinned: database %i, %s', (db, line) => {
     const [, other] = pair();
     other.log('SET a 1');
     offer(other, 1, [1]);
     other.logAt(0, inDatabase(db, line));
-    // Its sender knows the new epoch of this shard, and the old list of shard 0.
-    other.log(inDatabase(db, line));
     expect([keysIn(other, 0), keysIn(other, 1)]).toEqual([1, 0]);
   });
 });

@@ -21,6 +21,7 @@ export {
 } from './entry/control-entries.ts';
 export { batchBefore, batchContent, uploadedCommands } from './batches/batch-commands.ts';
 export type { BatchCommand, UploadChunk } from './batches/batch-commands.ts';
+export { mayChangeSlots } from './batches/slot-entries.ts';
 export type { ScriptOrder } from './entry/control-entries.ts';
 export type { ApplyPosition } from './faults/apply-position.ts';
 export { featureOfRevision, revisionOf } from './enabled-features.ts';

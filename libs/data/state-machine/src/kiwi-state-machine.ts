@@ -171,6 +171,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly #entries = new EntryQueue((entry) => this.#execute(entry));
   #appliedIndex: LogIndex = 0;
   #hasFailed = false;
+  #frames: EntryFrames | null = null;
 
   constructor(options: KiwiStateMachineOptions) {
     this.keyspace = options.keyspace;
@@ -233,6 +234,11 @@ export class KiwiStateMachine implements StateMachine {
   /** Index of the last applied entry. */
   get appliedIndex(): LogIndex {
     return this.#appliedIndex;
+  }
+
+  /** How many frames of the running entry it has read. It is 0 in a batch of this node. */
+  get framesRead(): number {
+    return this.#frames?.count ?? 0;
   }
 
   /**
@@ -402,7 +408,11 @@ export class KiwiStateMachine implements StateMachine {
       this.waits.presence.batchBegins(header, term);
       const source =
         own?.framesOf(header.sequence) ??
-        new EntryFrames(this, data.subarray(batchHeaderBytes), header.commandCount);
+        (this.#frames = new EntryFrames(
+          this,
+          data.subarray(batchHeaderBytes),
+          header.commandCount,
+        ));
       rest = new BatchRun(this, header, source).run();
     } else if (verdict === 'gap') own?.gap(header.sequence);
     return whenDone(rest, () => this.#endEntry());
@@ -411,6 +421,7 @@ export class KiwiStateMachine implements StateMachine {
   #endEntry(): null {
     // The keys of a move come and go without effects, so no stream outlasts an entry of it.
     if (this.effects.isActive && this.slots.isMoving) this.endEffects();
+    this.#frames = null;
     this.#expireDue(this.#expiredPerEntryMax);
     this.keyspace.feeds.trim(this.keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();

@@ -6,6 +6,8 @@ export type { Progress } from './format/claim.ts';
 export { BackupReader, prefetch } from './restore/backup-reader.ts';
 export type { RestorePlan } from './restore/backup-reader.ts';
 export { isDirectoryStuck } from './target/file-operation-queue.ts';
+export { GroupBackups } from './target/group-backups.ts';
+export type { GroupName } from './target/group-backups.ts';
 export { openTarget } from './target/open-target.ts';
 export type { StoreAccess } from './target/open-target.ts';
 export { readShardCount, shardTarget } from './target/shard-target.ts';

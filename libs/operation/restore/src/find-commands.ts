@@ -10,7 +10,7 @@ import {
 } from '@kiwi/state-machine';
 import type { BatchCommand, BatchOrigin, UploadChunk } from '@kiwi/state-machine';
 import { bufferOf } from './buffer-of.ts';
-import { writesBefore } from './restore-source.ts';
+import { stateBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { SkippedBatches } from './skipped-batches.ts';
 
@@ -52,25 +52,38 @@ const copyDistanceMax = 20_000;
 /** A forwarded write is repeated within seconds too, and is unknown to its shard after this. */
 const retryDistanceMsMax = 4 * retryWindowMs;
 
-/** The first copy of the last command that begins with these words, or null. */
+/** Tells which logged commands have not run, because their slots were moving. */
+export interface TurnedBack {
+  wasTurnedBack(command: FoundCommand): Promise<boolean>;
+}
+
+/** The first copy of the last command that begins with these words and has run, or null. */
 export async function lastCommand(
   source: RestoreSource,
   words: readonly string[],
+  gate: TurnedBack = { wasTurnedBack: async () => false },
 ): Promise<FoundCommand | null> {
   const matches = beginsWith(words);
-  const { value: newest } = await findCommands(source, source.catalog.log, matches).next();
-  if (newest === undefined) return null;
   const skipped = new SkippedBatches(source);
-  let last = await firstCopyOf(source, newest, skipped);
+  let newest: FoundCommand | null = null;
+  let last: FoundCommand | null = null;
+  for await (newest of findCommands(source, source.catalog.log, matches)) {
+    const first = await firstCopyOf(source, newest, skipped);
+    if (await gate.wasTurnedBack(first)) continue;
+    last = first;
+    break;
+  }
+  if (last === null || newest === null) return null;
   if (last === newest) return last;
+  const [from, to] = [last.index, newest.index];
   // Another such command may have run between the two copies.
   const between = source.catalog.log.filter(
-    ({ firstIndex, lastIndex }) => firstIndex <= newest.index && lastIndex >= last.index,
+    ({ firstIndex, lastIndex }) => firstIndex <= to && lastIndex >= from,
   );
   for await (const copy of findCommands(source, between, matches)) {
     if (newestFirst(copy, last) >= 0) break;
     const first = await firstCopyOf(source, copy, skipped);
-    if (newestFirst(first, last) < 0) last = first;
+    if (newestFirst(first, last) < 0 && !(await gate.wasTurnedBack(first))) last = first;
   }
   return last;
 }
@@ -108,7 +121,7 @@ export async function repeatsWriteBefore(
   checkpoint: StoredCheckpoint,
   { batch, ticket }: FoundCommand,
 ): Promise<boolean> {
-  const { origins, receipts } = await writesBefore(source, checkpoint);
+  const { origins, receipts } = await stateBefore(source, checkpoint);
   const distance =
     (origins.find((one) => isSameIncarnation(one, batch))?.sequence ?? 0) - batch.sequence;
   // A larger distance comes from a fence, which may have made the batch void.

@@ -1,14 +1,15 @@
 import type { StoreAccess } from '@kiwi/backup';
 import { KiwiError, operationError } from '@kiwi/kernel';
+import { ConsistentCut } from './consistent-cut.ts';
+import type { LocatedShard } from './consistent-cut.ts';
 import { findCommands, lastCommand } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import { locate } from './locate.ts';
-import type { Route } from './locate.ts';
 import type { RestorePoint } from './restore-point.ts';
-import { openSources } from './restore-source.ts';
-import type { RestoreSource } from './restore-source.ts';
 import { realRestoreWorld } from './restore-world.ts';
 import type { RestoreWorld } from './restore-world.ts';
+import type { ReplayOptions, ShardLog } from './shard-log.ts';
+import { clusterFiles, StoredCluster } from './stored-cluster.ts';
 
 /** A moment in a backup. */
 export interface BackupMoment {
@@ -20,33 +21,43 @@ export interface BackupMoment {
   readonly point?: RestorePoint;
   /** Whether to accept a backup that is not known to reach the point. */
   readonly orEarlier?: boolean;
+  /**
+   * How much of the data the restore keeps in memory. With a number, the new cluster has its data
+   * on disk. The default is all of them, or 128 MiB if the backup has them on disk.
+   */
+  readonly memoryBytes?: number | undefined;
+  /** The restore calls it often, with a text for people. */
+  readonly onProgress?: (text: string) => void;
   /** The default is this process and its machine. */
   readonly world?: RestoreWorld;
 }
 
-/** Opens a backup, finds the moment in each of its shards, and closes it after `use`. */
+/**
+ * Opens a backup, finds the moment in each of its shards, and closes it after `use`.
+ * @param directory see `ReplayOptions`
+ */
 export async function withMoment<T>(
-  { backup, store, point = { type: 'end' }, orEarlier, world = realRestoreWorld }: BackupMoment,
+  moment: BackupMoment,
+  directory: ReplayOptions['directory'],
   use: (shards: readonly LocatedShard[]) => Promise<T>,
 ): Promise<T> {
+  const { backup, store, point = { type: 'end' }, orEarlier, world = realRestoreWorld } = moment;
+  const { memoryBytes = null, onProgress = () => undefined } = moment;
   const access = { endpoint: '', region: '', accessKey: '', secretKey: '', ...store };
-  const sources = await openSources(backup, access, world);
+  const files = await clusterFiles(backup, access, world);
+  const cluster = new StoredCluster(files, { world, memoryBytes, directory, onProgress });
   try {
-    return await use(await locateShards(sources, point, orEarlier));
+    return await use(await locateShards(cluster, point, orEarlier));
   } finally {
-    for (const source of sources) await source.close?.();
+    await cluster.close();
   }
-}
-
-/** A shard of a backup, and the way to the wanted moment in it. */
-export interface LocatedShard {
-  readonly source: RestoreSource;
-  readonly route: Route;
 }
 
 /** Each shard logs these commands by itself, at most this far apart. */
 const ofAllShards = /^(?:flushall|flushdb|swapdb|function|script)$/i;
 const apartMsMax = 60_000;
+/** If this many of the nearest ones were turned back, the shard goes by the time. */
+const attemptsMax = 16;
 
 /**
  * Finds a moment in every shard. Shards share no log, so those that do not have the undone command
@@ -55,74 +66,95 @@ const apartMsMax = 60_000;
  * @param orEarlier accept a shard that is not known to reach the moment
  */
 export async function locateShards(
-  sources: readonly RestoreSource[],
+  cluster: StoredCluster,
   point: RestorePoint,
   orEarlier = false,
 ): Promise<LocatedShard[]> {
-  const points = sources.length === 1 ? [point] : await pointsOf(sources, point);
-  const shards: LocatedShard[] = [];
-  for (const [i, source] of sources.entries()) {
-    const own = points[i] ?? point;
+  const pointIn = await pointsOf(cluster, point);
+  return new ConsistentCut(cluster, async (log) => {
+    const own = await pointIn(log);
     // The undone command is there, and a shard without a record of its progress may just be idle.
-    const mayBeIdle = point.type !== 'time' && source.progress === null;
-    const wanted = own.type === 'time' ? { ...own, orEarlier: orEarlier || mayBeIdle } : own;
-    const route = await locate(source, wanted).catch((error: unknown) => {
-      if (sources.length === 1 || !(error instanceof KiwiError)) throw error;
-      throw new KiwiError(error.kind, error.code, `Shard ${i}: ${error.message}`, { cause: error });
-    });
-    shards.push({ source, route });
-  }
-  return shards;
+    const mayBeIdle = point.type !== 'time' && log.source.progress === null;
+    return own.type === 'time' ? { ...own, orEarlier: orEarlier || mayBeIdle } : own;
+  }).find(orEarlier);
 }
 
 async function pointsOf(
-  sources: readonly RestoreSource[],
+  cluster: StoredCluster,
   point: RestorePoint,
-): Promise<RestorePoint[]> {
-  if (point.type === 'end' || point.type === 'time') return sources.map(() => point);
-  if (point.type === 'entry')
-    throw operationError('Each shard has its own log, so --to needs a time.');
-  const [shard, undone] = await undoneCommand(sources, point);
+): Promise<(log: ShardLog) => Promise<RestorePoint>> {
+  if (point.type === 'end' || point.type === 'time') return async () => point;
+  const first = await cluster.firstLog();
+  const isOfOneLog =
+    point.type === 'entry' ||
+    (point.type === 'position' ? point.shard === undefined : first.name === null);
+  if (isOfOneLog) return pointOfOnlyLog(first, point);
+  const [home, undone] = await undoneCommand(cluster, point);
   const [name = ''] = undone.args;
-  return Promise.all(
-    sources.map(async (source, i): Promise<RestorePoint> => {
-      const own =
-        i === shard ? undone : ofAllShards.test(name) ? await twinOf(undone, source) : null;
-      if (own === null) return { type: 'time', timeMs: undone.timeMs - 1 };
-      return { type: 'position', index: own.index, commandCount: own.position.commandCount };
-    }),
+  return async (log) => {
+    const own = log === home ? undone : ofAllShards.test(name) ? await twinOf(undone, log) : null;
+    if (own === null) return { type: 'time', timeMs: undone.timeMs - 1 };
+    return { type: 'position', index: own.index, commandCount: own.position.commandCount };
+  };
+}
+
+/** An entry of shard 0 names a moment of the cluster only while no other shard is in use. */
+async function pointOfOnlyLog(first: ShardLog, point: RestorePoint) {
+  const ambiguous = operationError(
+    point.type === 'entry'
+      ? 'Each shard has its own log, so --to needs a time.'
+      : 'A position begins with its shard: 2/1045:0.',
+  );
+  if (first.name !== null && !(await hasPoint(first, point))) throw ambiguous;
+  return async (log: ShardLog): Promise<RestorePoint> => {
+    if (log === first) return point;
+    throw ambiguous;
+  };
+}
+
+function hasPoint({ source }: ShardLog, point: RestorePoint): Promise<boolean> {
+  return locate(source, point).then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof KiwiError && error.kind !== 'storage') return false;
+      throw error;
+    },
   );
 }
 
 async function undoneCommand(
-  sources: readonly RestoreSource[],
+  cluster: StoredCluster,
   point: Extract<RestorePoint, { type: 'command' | 'position' }>,
-): Promise<[shard: number, command: FoundCommand]> {
+): Promise<[home: ShardLog, command: FoundCommand]> {
+  const logs = await cluster.allLogs();
   if (point.type === 'position') {
-    const { shard = -1 } = point;
-    const source = sources[shard];
-    if (source === undefined) throw operationError('A position begins with its shard: 2/1045:0.');
-    return [shard, (await locate(source, point)).command as FoundCommand];
+    const { shard, generation = 0 } = point;
+    const log = logs.find(({ group }) => group.index === shard && group.generation === generation);
+    if (log === undefined) throw operationError('A position begins with its shard: 2/1045:0.');
+    return [log, (await locate(log.source, point, log)).command as FoundCommand];
   }
-  let last: [number, FoundCommand] | null = null;
-  for (const [shard, source] of sources.entries()) {
-    const found = await lastCommand(source, point.words);
-    if (found && (last === null || found.timeMs > last[1].timeMs)) last = [shard, found];
+  let last: [ShardLog, FoundCommand] | null = null;
+  for (const log of logs) {
+    const found = await lastCommand(log.source, point.words, log);
+    if (found && (last === null || found.timeMs > last[1].timeMs)) last = [log, found];
   }
   if (last === null)
     throw operationError(`The stored log has no command ${point.words.join(' ')}.`);
   return last;
 }
 
-/** The same command in another shard: the nearest in time. */
-async function twinOf(command: FoundCommand, source: RestoreSource): Promise<FoundCommand | null> {
-  const log = source.catalog.log.filter(({ timeMs }) => timeMs >= command.timeMs - apartMsMax);
+/** The same command in another shard: the nearest in time that has run. */
+async function twinOf(command: FoundCommand, log: ShardLog): Promise<FoundCommand | null> {
+  const { source } = log;
+  const pieces = source.catalog.log.filter(({ timeMs }) => timeMs >= command.timeMs - apartMsMax);
   const isSame = ({ args, db }: Pick<FoundCommand, 'args' | 'db'>) =>
     db === command.db && args.join() === command.args.join();
-  let [twin, nearestMs]: [FoundCommand | null, number] = [null, apartMsMax];
-  for await (const found of findCommands(source, log, isSame)) {
-    const apartMs = Math.abs(found.timeMs - command.timeMs);
-    if (apartMs < nearestMs) [twin, nearestMs] = [found, apartMs];
+  const apartMs = ({ timeMs }: FoundCommand) => Math.abs(timeMs - command.timeMs);
+  let near: FoundCommand[] = [];
+  for await (const found of findCommands(source, pieces, isSame)) {
+    if (apartMs(found) >= apartMsMax) continue;
+    near = [...near, found].sort((a, b) => apartMs(a) - apartMs(b)).slice(0, attemptsMax);
   }
-  return twin;
+  for (const twin of near) if (!(await log.wasTurnedBack(twin))) return twin;
+  return null;
 }

@@ -13,6 +13,7 @@ import { locateShards } from './locate-shards.ts';
 import { locate } from './locate.ts';
 import { formatTime, restorePointOf } from './restore-point.ts';
 import type { RestoreSource } from './restore-source.ts';
+import { clusterOf } from './testing/cluster-of.ts';
 
 /** Each entry is from the millisecond of its index. */
 const piece = (firstIndex: number, lastIndex: number) => ({
@@ -167,7 +168,10 @@ it('--before cuts the other shards at the time of the first copy', async () => {
   const [del, set] = [encodeCommand(['DEL', 'k']), encodeCommand(['SET', 'other', '1'])];
   const resent = sourceWith([1, 2, 2].map((sequence) => [sequence, del]));
   const other = sourceWith([1, 2, 3].map((sequence) => [sequence, set]));
-  const [, shard] = await locateShards([resent, other], restorePointOf({ before: 'DEL k' }));
+  const [, shard] = await locateShards(
+    clusterOf([resent, other]),
+    restorePointOf({ before: 'DEL k' }),
+  );
   const entries = await Promise.all(other.catalog.log.map((one) => other.entriesOf(one)));
   expect(shard?.route.cut(entries.flat()).map(({ index }) => index)).toEqual([11]);
 });

@@ -4,7 +4,7 @@ import type { Entry, LogIndex } from '@kiwi/raft-core';
 import { batchBefore } from '@kiwi/state-machine';
 import { bufferOf } from './buffer-of.ts';
 import { findCommands, firstCopyOf, lastCommand, repeatsWriteBefore } from './find-commands.ts';
-import type { FoundCommand } from './find-commands.ts';
+import type { FoundCommand, TurnedBack } from './find-commands.ts';
 import type { RestorePoint } from './restore-point.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { formatTime } from './restore-point.ts';
@@ -29,11 +29,15 @@ export interface Route extends RestorePlan {
  *
  * @throws KiwiError when the backup does not have it, with what is missing
  */
-export async function locate(source: RestoreSource, point: RestorePoint): Promise<Route> {
+export async function locate(
+  source: RestoreSource,
+  point: RestorePoint,
+  gate?: TurnedBack,
+): Promise<Route> {
   if (point.type === 'end') return routeToEnd(source);
   if (point.type === 'time') return routeToTime(source, point.timeMs, point.orEarlier === true);
   if (point.type === 'entry') return routeToEntry(source, point.index);
-  const command = await commandAt(source, point);
+  const command = await commandAt(source, point, gate);
   const { index, position } = command;
   const cut: Cut = (entries) =>
     entries
@@ -109,10 +113,11 @@ function checkpointWithin(source: RestoreSource, { before, after }: Passage, tim
 async function commandAt(
   source: RestoreSource,
   point: Extract<RestorePoint, { type: 'command' | 'position' }>,
+  gate: TurnedBack | undefined,
 ): Promise<FoundCommand> {
   const { log } = source.catalog;
   if (point.type === 'command') {
-    const command = await lastCommand(source, point.words);
+    const command = await lastCommand(source, point.words, gate);
     if (command !== null) return command;
     throw operationError(`The stored log has no command ${point.words.join(' ')}.`);
   }
@@ -130,7 +135,7 @@ async function commandAt(
  * The way to an entry, which is included.
  * @param neededIndex the log must reach up to here without a gap
  */
-function routeTo(source: RestoreSource, index: LogIndex, neededIndex = index): Route {
+export function routeTo(source: RestoreSource, index: LogIndex, neededIndex = index): Route {
   const plan = source.plan((checkpoint) => checkpoint.index <= index);
   if (plan === null) {
     const first = formatTime(source.catalog.checkpoints[0]?.timeMs ?? 0);

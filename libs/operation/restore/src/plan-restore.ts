@@ -1,6 +1,7 @@
+import type { LocatedShard } from './consistent-cut.ts';
 import { findCommands, isDestructive } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
-import type { BackupMoment, LocatedShard } from './locate-shards.ts';
+import type { BackupMoment } from './locate-shards.ts';
 import { withMoment } from './locate-shards.ts';
 
 const deletionsMax = 20;
@@ -10,6 +11,8 @@ const deletionsSinceMs = 3_600_000;
 /** What a restore would take from one shard of a backup. Times are in Unix ms. */
 export interface ShardPlan {
   readonly clusterId: string;
+  /** What precedes the positions of its commands, such as `2`. Null if there is only one log. */
+  readonly shard: string | null;
   /** The earliest moment that the backup has. */
   readonly beginMs: number;
   readonly checkpointMs: number;
@@ -24,29 +27,37 @@ export interface ShardPlan {
   readonly deletionsSinceMs: number;
 }
 
-/** Says for each shard what `restoreBackup` would restore. It writes nothing. */
+/**
+ * Says for each shard what `restoreBackup` would restore. It leaves no file, but needs temporary
+ * ones if slots have moved since the checkpoint.
+ */
 export function planRestore(moment: BackupMoment): Promise<ShardPlan[]> {
-  return withMoment(moment, async (shards) => {
+  return withMoment(moment, null, async (shards) => {
     const plans: ShardPlan[] = [];
     for (const shard of shards) plans.push(await planOf(shard));
     return plans;
   });
 }
 
-async function planOf({ source, route }: LocatedShard): Promise<ShardPlan> {
+async function planOf({ log: shard, route }: LocatedShard): Promise<ShardPlan> {
+  const { source } = shard;
   const { checkpoint, log, command, completeMs } = route;
-  const sinceMs = checkpoint.timeMs - deletionsSinceMs;
+  // A group that was founded later begins without data, and such a checkpoint has no time.
+  const foundedMs = shard.group.generation === 0 ? 0 : (source.catalog.log[0]?.timeMs ?? 0);
+  const sinceMs = (checkpoint.timeMs || foundedMs) - deletionsSinceMs;
   const earlier = source.catalog.log.filter(
     ({ lastIndex, timeMs }) => lastIndex <= checkpoint.index && timeMs >= sinceMs,
   );
   const deletions: FoundCommand[] = [];
   for await (const found of findCommands(source, [...earlier, ...log], isDestructive)) {
+    if (await shard.wasTurnedBack(found)) continue;
     if (deletions.push(found) === deletionsMax) break;
   }
   return {
     clusterId: source.clusterId,
-    beginMs: source.catalog.checkpoints[0]?.timeMs ?? 0,
-    checkpointMs: checkpoint.timeMs,
+    shard: shard.name,
+    beginMs: source.catalog.checkpoints[0]?.timeMs || foundedMs,
+    checkpointMs: checkpoint.timeMs || foundedMs,
     logEndMs: log.at(-1)?.timeMs ?? null,
     completeMs,
     undone: command,

@@ -2,6 +2,7 @@ import type { MemberAddress } from '@kiwi/cluster-config';
 import { operationError } from '@kiwi/kernel';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
+import type { LocatedShard } from './consistent-cut.ts';
 import { withMoment } from './locate-shards.ts';
 import type { BackupMoment } from './locate-shards.ts';
 import { restoreGroup, restoreMachines } from './restore-group.ts';
@@ -18,19 +19,12 @@ export interface RestoreOptions extends BackupMoment {
   readonly directory: string;
   /** The members of the new cluster. The default is node 1, which others can join. */
   readonly members?: readonly MemberAddress[] | undefined;
-  /** The default is the number of shards that the backup has. */
+  /** The default is the number of shards that were in use at the moment. */
   readonly shards?: number | undefined;
   /** The databases whose keys all stay in shard 0. The default is the list of the backup. */
   readonly pinnedDatabases?: readonly number[] | undefined;
   /** On how many members each of several shards is. The default is 3. */
   readonly replicas?: number | undefined;
-  /**
-   * How much of the data the restore keeps in memory. With a number, the new cluster has its data
-   * on disk. The default is all of them, or 128 MiB if the backup has them on disk.
-   */
-  readonly memoryBytes?: number | undefined;
-  /** The restore calls it often, with a text for people. */
-  readonly onProgress?: (text: string) => void;
 }
 
 export interface RestoreResult extends Restored {
@@ -51,17 +45,18 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   if (!((options.memoryBytes ?? 0) >= 0)) throw operationError('The memory must not be negative.');
   if (machines.length === 0) throw operationError('The new cluster needs a member.');
   const pinnedDatabases = checkedPinned(options.pinnedDatabases);
-  return withMoment(options, async (located) => {
-    const { shards = located.length, onProgress = () => undefined } = options;
+  return withMoment(options, directory, async (located) => {
+    const [first] = located as [LocatedShard];
+    const { shards = first.state.count } = options;
     const world = options.world ?? realRestoreWorld;
     const memoryBytes = options.memoryBytes ?? null;
-    const job = { shards: located, onProgress, world, memoryBytes, pinnedDatabases };
+    const job = { shards: located, world, memoryBytes, pinnedDatabases };
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
     const restored = await (shards === 1
       ? restoreGroup(job, { index: 0, count: 1 }, directory, members)
       : restoreMachines(job, directory, { machines, isStandalone, shards, replicas }));
-    const sourceRemark = located[0]?.source.remark ?? null;
+    const sourceRemark = first.log.source.remark ?? null;
     return { ...restored, ...restoredMoment(located, restored.timeMs), shards, sourceRemark };
   });
 }

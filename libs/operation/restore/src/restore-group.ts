@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { machineAt, memberOn } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import {
@@ -9,16 +8,14 @@ import {
   memberDirectory,
   writeMachineFile,
 } from '@kiwi/data-directory';
-import { release } from '@kiwi/kernel';
+import { operationError } from '@kiwi/kernel';
 import type { NewMember } from '@kiwi/raft-core';
-import { allShards, foundingMap, shardOfSlot, slotsOf, votersOf } from '@kiwi/sharding';
-import type { PinnedList, Shard } from '@kiwi/sharding';
+import { allSlots, foundingMap, intersectionOf, slotsOf, votersOf } from '@kiwi/sharding';
+import type { PinnedList, Shard, SlotRanges } from '@kiwi/sharding';
+import type { LocatedShard } from './consistent-cut.ts';
 import { copyDirectory } from './copy-files.ts';
-import type { LocatedShard } from './locate-shards.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
-import { formatTime } from './restore-point.ts';
 import type { RestoreWorld } from './restore-world.ts';
-import { RestoredState } from './restored-state.ts';
 import type { SlotsIn } from './restored-state.ts';
 
 export interface Restored {
@@ -34,7 +31,7 @@ export interface Restored {
   readonly loss: string | null;
 }
 
-/** The shards to restore, and a listener for the progress. */
+/** The shards to restore, and what the new ones have in common. */
 export interface RestoreJob {
   readonly shards: readonly LocatedShard[];
   readonly world: RestoreWorld;
@@ -44,7 +41,6 @@ export interface RestoreJob {
   readonly pinnedDatabases: PinnedList | null;
   /** The mark of the new cluster's feeds. The new shard 0 sets it for all shards. */
   feedMark?: number;
-  onProgress(text: string): void;
 }
 
 /**
@@ -59,31 +55,31 @@ export async function restoreGroup(
   pinnedBefore: PinnedList = [],
 ): Promise<Restored> {
   const count = job.shards.length;
-  const [first = 0, ...others] = sourcesOf(job, target);
+  const [first, ...others] = sourcesOf(job, target) as [LocatedShard, ...LocatedShard[]];
   // Two states are open while slots are copied.
   const memoryBytes =
     job.memoryBytes === null ? null : job.memoryBytes / (others.length === 0 ? 1 : 2);
-  const withBudget = { ...job, memoryBytes };
   const directory = await NewDataDirectory.create(path, job.world);
   try {
     // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
-    const { state, files } = await load(withBudget, first, directory.checkpointDirectory);
+    const { state, files, owned } = await load(first, directory.checkpointDirectory, memoryBytes);
     let { timeMs, loss, feeds } = state;
     const pinnedDatabases =
       target.index > 0 ? pinnedBefore : (job.pinnedDatabases ?? state.pinnedDatabases);
     state.pinnedDatabases = pinnedDatabases;
     const slots = slotsIn(target, pinnedDatabases);
-    await state.keepSlots(slots);
+    await state.keepSlots(inBoth(owned, slots));
     for (const shard of others) {
-      const folder = join(directory.unfinished, `shard-${shard}`);
-      const other = await load(withBudget, shard, folder);
-      await state.copySlots(other.state, slots);
+      const folder = join(directory.unfinished, `shard-${shard.log.group.index}`);
+      const other = await load(shard, folder, memoryBytes);
+      await state.copySlots(other.state, inBoth(other.owned, slots));
       timeMs = Math.max(timeMs, other.state.timeMs);
       loss ??= other.state.loss;
       feeds = [...feeds, ...other.state.feeds];
       await other.files.close();
       await job.world.disk.removeAll(folder);
     }
+    for (const { strays } of job.shards) state.returnStrays(strays, slots);
     job.feedMark ??= state.newFeedMark(job.world.random.bytes(4).readUInt32LE());
     state.restartFeeds(feeds, target, job.world.clock.wallClock(), job.feedMark);
     const { clusterId } = directory;
@@ -99,37 +95,41 @@ export async function restoreGroup(
 }
 
 /** The shards of the backup that may have keys of a new shard. The first gives the other state. */
-function sourcesOf({ shards: { length }, pinnedDatabases }: RestoreJob, target: Shard): number[] {
-  const { first, last } = slotsOf(target);
-  const all = allShards(length);
-  const bySlot = all.slice(shardOfSlot(first, length), shardOfSlot(last, length) + 1);
-  if (pinnedDatabases === null) return bySlot;
+function sourcesOf({ shards, pinnedDatabases }: RestoreJob, target: Shard): LocatedShard[] {
+  const bySlot = shards.filter(({ slots }) => intersectionOf(slots, [slotsOf(target)]).length > 0);
+  const first = shards.slice(0, 1);
   // A newly pinned database is in all shards, and one that is no longer pinned is in shard 0.
-  return target.index === 0 ? all : [...new Set([...bySlot, 0])];
+  if (target.index > 0) return [...new Set([...bySlot, ...(pinnedDatabases ? first : [])])];
+  return [...new Set([...first, ...(pinnedDatabases ? shards : bySlot)])];
 }
 
 function slotsIn(target: Shard, pinned: PinnedList): SlotsIn {
-  const ofPinned = target.index === 0 ? slotsOf({ index: 0, count: 1 }) : { first: 0, last: -1 };
-  return (db) => (pinned.includes(db) ? ofPinned : slotsOf(target));
+  return withPinned(target.index, [slotsOf(target)], pinned);
 }
 
-async function load(job: RestoreJob, index: number, directory: string) {
-  const { source, route } = job.shards[index] as LocatedShard;
-  const count = job.shards.length;
-  const prefix = count === 1 ? '' : `shard ${index}, `;
-  let bytes = 0;
-  await source.fetchCheckpoint(route.checkpoint, directory, (more) => {
-    bytes += more;
-    job.onProgress(`${prefix}checkpoint: ${Math.round(bytes / 1024 / 1024)} MiB`);
-  });
-  const { disk, clock } = job.world;
-  const files = await CheckpointStorage.open({ directory, fileSystem: disk, clock, release });
-  const shard = count === 1 ? null : { index, count };
-  const state = new RestoredState(files, shard, job.world, job.memoryBytes);
-  await state.replay(source, route, () =>
-    job.onProgress(`${prefix}log: up to ${formatTime(state.timeMs)}`),
+function withPinned(index: number, slots: SlotRanges, pinned: PinnedList): SlotsIn {
+  const ofPinned = index === 0 ? allSlots : [];
+  return (db) => (pinned.includes(db) ? ofPinned : slots);
+}
+
+function inBoth(one: SlotsIn, other: SlotsIn): SlotsIn {
+  return (db) => intersectionOf(one(db), other(db));
+}
+
+/** The keys outside `owned` are staged, or have left and are not dropped yet. */
+async function load(shard: LocatedShard, directory: string, memoryBytes: number | null) {
+  const { log, route, slots } = shard;
+  const { state, files } = await log.load(route, directory, memoryBytes);
+  const [found, expected] = [state.slotState, shard.state].map(({ epoch, strays }) =>
+    [epoch, strays.length].join(),
   );
-  return { state, files };
+  if (found !== expected) {
+    await files.close();
+    const name = `The log of shard ${log.group.index}`;
+    throw operationError(`${name} changes its slots in a way that this restore cannot follow.`);
+  }
+  state.forgetMoves();
+  return { state, files, owned: withPinned(log.group.index, slots, state.pinnedDatabases) };
 }
 
 /** A new cluster with shards. */

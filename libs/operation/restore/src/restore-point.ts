@@ -15,6 +15,8 @@ export type RestorePoint =
       readonly index: number;
       readonly commandCount: number;
       readonly shard?: number;
+      /** Tells the groups of a shard apart that was added to the running cluster. */
+      readonly generation?: number;
     };
 
 /** @throws KiwiError when the options do not name one moment */
@@ -30,14 +32,15 @@ export function restorePointOf(flags: { to?: string; at?: string; before?: strin
   const words = before.split(/\s+/).filter((word) => word !== '');
   const [first = ''] = words;
   if (first === '') throw operationError('--before needs a command, such as FLUSHALL.');
-  const position = /^(?:(\d+)\/)?(\d+):(\d+)$/.exec(first);
+  const position = /^(?:(\d+)(?:\.(\d+))?\/)?(\d+):(\d+)$/.exec(first);
   if (position === null) return { type: 'command', words };
-  const shard = position[1] === undefined ? {} : { shard: Number(position[1]) };
+  const [, shard, generation, index, commandCount] = position;
   return {
     type: 'position',
-    index: Number(position[2]),
-    commandCount: Number(position[3]),
-    ...shard,
+    index: Number(index),
+    commandCount: Number(commandCount),
+    ...(shard !== undefined && { shard: Number(shard) }),
+    ...(generation !== undefined && { generation: Number(generation) }),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { LocatedShard } from './locate-shards.ts';
+import type { LocatedShard } from './consistent-cut.ts';
 import { formatTime } from './restore-point.ts';
 
 export interface RestoredMoment {
@@ -19,7 +19,8 @@ export function restoredMoment(shards: readonly LocatedShard[], newestMs: number
   const isEarly = (shard: number) =>
     shards[shard]?.route.isShort === true || (shards.length > 1 && (ends[shard] ?? 0) < newestMs);
   const remarks = ends.flatMap((endMs, shard) => {
-    const owner = shards.length === 1 ? 'The data are' : `Shard ${shard} is`;
+    const owner =
+      shards.length === 1 ? 'The data are' : `Shard ${shards[shard]?.log.group.index} is`;
     return isEarly(shard) ? [`${owner} known to be complete only up to ${formatTime(endMs)}.`] : [];
   });
   const timeMs = shards.length === 1 ? newestMs : Math.min(newestMs, ...ends);

@@ -77,15 +77,15 @@ it('replays, drops and copies slots within a budget, and notices damaged runs', 
         yield log.map((data, i) => ({ index: i + 1, term: 1, kind: 'command', data }));
       },
     };
-    const state = new RestoredState(files, null, undefined, memoryBytes);
+    const state = new RestoredState(files, undefined, undefined, memoryBytes);
     await state.replay(source, { log: [], cut: (entries) => entries });
     return { state, files };
   };
   const [one, other] = [await replayed('a', 0), await replayed('b', 0)];
   expect(one.state.keyspace.memoryBytes).toBeLessThan(one.state.keyspace.contentBytes);
   expect(one.files.current?.number).toBeGreaterThan(1);
-  await one.state.keepSlots(() => ({ first: 0, last: 8191 }));
-  await one.state.copySlots(other.state, () => ({ first: 8192, last: 16_383 }));
+  await one.state.keepSlots(() => [{ first: 0, last: 8191 }]);
+  await one.state.copySlots(other.state, () => [{ first: 8192, last: 16_383 }]);
   expect(one.state.keyspace.disk?.backlog).toBeLessThan(2);
   await one.state.saveFor('new', [{ id: '1', address: 'a:1' }]);
 

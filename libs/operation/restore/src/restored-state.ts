@@ -8,17 +8,22 @@ import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry, NewMember, SnapshotMeta } from '@kiwi/raft-core';
 import { sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
-import type { PinnedList, Shard, SlotRange } from '@kiwi/sharding';
+import { hasSlot } from '@kiwi/sharding';
+import type { PinnedList, Shard, SlotRanges } from '@kiwi/sharding';
 import {
   emptyState,
   encodeScriptEntry,
+  entryTimeMs,
   feedPartOf,
   KiwiStateMachine,
   ScriptEngine,
+  slotOfCall,
 } from '@kiwi/state-machine';
 import type { Route } from './locate.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { realRestoreWorld } from './restore-world.ts';
+import { slotStateOf } from './slot-state.ts';
+import type { SlotState, SlotStep } from './slot-state.ts';
 
 /** The budget for data that a backup has on disk, unless the user names one. */
 const defaultBytes = 128 * 1024 * 1024;
@@ -30,8 +35,8 @@ interface KeptFeed {
   readonly groups: readonly string[];
 }
 
-/** The slots that a new shard has of each database. */
-export type SlotsIn = (db: number) => SlotRange;
+/** The slots that a shard has of each database. */
+export type SlotsIn = (db: number) => SlotRanges;
 
 /**
  * The state of a backup: a checkpoint, and the entries after it. While its data are on disk, it
@@ -39,19 +44,28 @@ export type SlotsIn = (db: number) => SlotRange;
  */
 export class RestoredState {
   readonly keyspace: Keyspace;
+  /** It hears of each entry that changes the slots, or what follows what. */
+  onStep: ((step: SlotStep) => void) | null = null;
+  /** It hears the entry and the `endCount` of each command that is turned back. */
+  onTurnedBack: (index: number, endCount: number) => void = () => undefined;
+  /** The commands of this entry pass the gate, but do not run. */
+  rehearsedIndex = Infinity;
+  readonly #shape: Shard;
   readonly #stateMachine: KiwiStateMachine;
   readonly #files: CheckpointStorage;
   readonly #store: CheckpointStore;
   #index = 0;
   #term = 0;
+  /** The entry that began the last run. Entries that wait behind a script are part of its run. */
+  #run = { index: 0, timeMs: 0, before: '' };
 
   /**
-   * @param shard that the backup is of; null if its cluster had only one
+   * @param shard the founding shape of the shard that the backup is of
    * @param memoryBytes the budget; with null, only data that the backup has on disk stay there
    */
   constructor(
     files: CheckpointStorage,
-    shard: Shard | null = null,
+    shard: Shard = { index: 0, count: 1 },
     { clock, random } = realRestoreWorld,
     memoryBytes: number | null = null,
   ) {
@@ -59,6 +73,7 @@ export class RestoredState {
     keyspace.diskSettings = { ...inMemory, memoryBytes, defaultBytes };
     this.keyspace = keyspace;
     this.#files = files;
+    this.#shape = shard;
     const scripts: ScriptEngine = new ScriptEngine({ lua: loadLua, shard, commands: () => all });
     const logged = [...dataCommands, ...scripts.commands];
     const all = new CommandTable([...logged, ...sessionCommands]);
@@ -68,6 +83,9 @@ export class RestoredState {
       scripts,
       // No batch in the log is of this process.
     });
+    const { slots, executor } = this.#stateMachine;
+    slots.onTurnedBack = () =>
+      this.onTurnedBack(executor.position.index, this.#stateMachine.framesRead);
     this.#store = new CheckpointStore({
       files,
       release,
@@ -103,6 +121,11 @@ export class RestoredState {
     this.#stateMachine.pinned.replaceWith(list);
   }
 
+  get slotState(): SlotState {
+    const { slots, groups } = this.#stateMachine;
+    return slotStateOf({ slots: slots.stored(), groups: groups.stored() }, this.#shape);
+  }
+
   get keys(): number {
     return this.keyspace.databases.reduce((sum, { size }) => sum + size, 0);
   }
@@ -121,6 +144,7 @@ export class RestoredState {
     for await (const entries of readAhead(stored, (read) => skips.readAhead(read))) {
       const wanted = cut(entries);
       for (const entry of wanted) {
+        if (entry.index === this.rehearsedIndex) await this.#refuseCommands();
         this.#apply(entry);
         if (this.#isSaveDue) await this.#saveChanges();
       }
@@ -136,12 +160,17 @@ export class RestoredState {
     }
   }
 
+  /** Shows the keys that an open move hides. The caller decides which of them stay. */
+  forgetMoves(): void {
+    this.#stateMachine.slots.replaceWith(null);
+  }
+
   /** Deletes the keys of all other slots. */
   async keepSlots(slotsIn: SlotsIn): Promise<void> {
     for (const database of this.keyspace.databases) {
-      const { first, last } = slotsIn(database.index);
+      const kept = slotsIn(database.index);
       for (let slot = 0; slot < slotCount; slot++) {
-        if ((slot >= first && slot <= last) || database.countInSlot(slot) === 0) continue;
+        if (database.countInSlot(slot) === 0 || hasSlot(kept, slot)) continue;
         // A listing from disk continues by position, so it survives the deletions.
         const keys = database.keysOfSlot(slot);
         for (const key of this.keyspace.disk === null ? [...keys] : keys) {
@@ -162,9 +191,9 @@ export class RestoredState {
     }
     for (const from of other.keyspace.databases) {
       const to = keyspace.databases[from.index] as Database;
-      const { first, last } = slotsIn(from.index);
-      for (let slot = first; slot <= last; slot++) {
-        if (from.countInSlot(slot) === 0) continue;
+      const wanted = slotsIn(from.index);
+      for (let slot = 0; slot < slotCount; slot++) {
+        if (from.countInSlot(slot) === 0 || !hasSlot(wanted, slot)) continue;
         for (const key of from.keysOfSlot(slot)) {
           // A large value knows its pages in the other checkpoint. A copy does not.
           const value = copyOf(from.peek(key) as ReadonlyValue);
@@ -175,6 +204,17 @@ export class RestoredState {
           if (this.#isSaveDue) await this.#saveChanges();
         }
       }
+    }
+  }
+
+  /** Returns those elements to their keys that belong into these slots. */
+  returnStrays(strays: SlotState['strays'], slotsIn: SlotsIn): void {
+    const { commands, executor } = this.#stateMachine;
+    for (const { db, args } of strays) {
+      const command = commands.commandOf(args);
+      if (!hasSlot(slotsIn(db), slotOfCall(command, args))) continue;
+      executor.runFor(command, args, db, null, true);
+      this.keyspace.settle();
     }
   }
 
@@ -236,9 +276,28 @@ export class RestoredState {
     }
   }
 
+  async #refuseCommands(): Promise<void> {
+    await this.#finishScript();
+    // A write with a ticket asks the gate by itself, before it runs its calls.
+    this.#stateMachine.executor.exclusionOf = ({ name }) => (name === 'once' ? null : 'ERR');
+  }
+
   #apply(entry: Entry): void {
-    this.#stateMachine.apply([entry]);
+    const { onStep } = this;
+    const machine = this.#stateMachine;
+    if (onStep !== null && !machine.isPaused) {
+      this.#run = { index: entry.index, timeMs: entryTimeMs(entry.data), before: this.#outline };
+    }
+    machine.apply([entry]);
     [this.#index, this.#term] = [entry.index, entry.term];
+    if (onStep === null || machine.isPaused || this.#outline === this.#run.before) return;
+    onStep({ index: this.#run.index, timeMs: this.#run.timeMs, state: this.slotState });
+  }
+
+  /** It changes with every step that matters to a restore. Some steps keep the epoch. */
+  get #outline(): string {
+    const { epoch, outgoing, incoming, strays, follows } = this.#stateMachine.slots;
+    return [epoch, outgoing?.phase, incoming?.phase, strays.length, ...follows].join();
   }
 
   get #isSaveDue(): boolean {

@@ -9,7 +9,7 @@ import {
   readFence,
 } from '@kiwi/state-machine';
 import { bufferOf } from './buffer-of.ts';
-import { writesBefore } from './restore-source.ts';
+import { stateBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 
 /**
@@ -42,7 +42,7 @@ export class SkippedBatches {
     log: readonly StoredLogPiece[],
   ): Promise<Set<LogIndex>> {
     const origins = new AppliedSequences();
-    origins.replaceWith((await writesBefore(this.#source, checkpoint)).origins);
+    origins.replaceWith((await stateBefore(this.#source, checkpoint)).origins);
     const skipped = new Set<LogIndex>();
     for await (const entries of this.#source.entries(log, checkpoint.index)) {
       for (const { index, kind, data } of entries) {

@@ -2,11 +2,12 @@ import { describe, expect, it } from '@jest/globals';
 import type { Progress, StoredLogPiece } from '@kiwi/backup';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeClockEntry } from '@kiwi/state-machine';
+import type { LocatedShard } from './consistent-cut.ts';
 import { locateShards } from './locate-shards.ts';
-import type { LocatedShard } from './locate-shards.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { restoredMoment } from './restored-moment.ts';
 import { formatTime } from './restore-point.ts';
+import { clusterOf } from './testing/cluster-of.ts';
 
 const ms = (second: number) => 1_800_000_000_000 + second * 1000;
 const hour = 3600;
@@ -28,12 +29,16 @@ function backupOf(seconds: readonly number[], pieceSize = 2, progress: Progress 
     catalog: { checkpoints: [checkpoint], log },
     plan: (isEarlyEnough) => (isEarlyEnough(checkpoint) ? { checkpoint, log } : null),
     entriesOf: async ({ firstIndex, lastIndex }) => entries.slice(firstIndex - 1, lastIndex),
+    checkpointFile: async () => null,
+    async *entries() {
+      yield entries;
+    },
   };
   return source as RestoreSource;
 }
 
 const at = (sources: readonly RestoreSource[], second: number, orEarlier = false) =>
-  locateShards(sources, { type: 'time', timeMs: ms(second) }, orEarlier);
+  locateShards(clusterOf(sources), { type: 'time', timeMs: ms(second) }, orEarlier);
 
 async function lastEntryAt(source: RestoreSource, second: number, orEarlier = false) {
   const [{ route }] = (await at([source], second, orEarlier)) as [LocatedShard];
@@ -85,7 +90,7 @@ describe('The end of a backup', () => {
   const behind = backupOf([2, 4]);
   const idle = backupOf([2, 4], 2, { index: 2, timeMs: ms(10) });
   const momentOf = async (sources: readonly RestoreSource[]) =>
-    restoredMoment(await locateShards(sources, { type: 'end' }), ms(9));
+    restoredMoment(await locateShards(clusterOf(sources), { type: 'end' }), ms(9));
 
   it('limits --at, unless an earlier moment is accepted', async () => {
     await expect(at([behind], 8)).rejects.toThrow(

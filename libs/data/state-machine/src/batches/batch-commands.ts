@@ -24,6 +24,10 @@ export interface BatchCommand {
    * position of the transaction.
    */
   readonly position: BatchPosition;
+  /** The number of frames up to its end, or up to the end of its transaction. */
+  readonly endCount: number;
+  /** The epoch at which it was routed; see `SlotGate`. */
+  readonly epoch: number;
 }
 
 export interface BatchPosition {
@@ -40,8 +44,10 @@ export interface UploadChunk {
   readonly bytes: Buffer;
 }
 
+type Placement = Pick<BatchCommand, 'db' | 'position' | 'endCount' | 'epoch'>;
+
 /** Where the commands of an upload run. */
-export type UploadEnd = Pick<UploadChunk, 'upload'> & Pick<BatchCommand, 'db' | 'position'>;
+export type UploadEnd = Pick<UploadChunk, 'upload'> & Placement;
 
 export interface BatchContent {
   /** Without those that are logged in parts. */
@@ -64,8 +70,9 @@ export function batchContent(entry: Buffer): BatchContent {
 }
 
 /** The commands in the joined parts of an upload. */
-export function uploadedCommands(frames: Buffer, { db, position }: UploadEnd): BatchCommand[] {
-  return contentOf(frames, db, '').commands.map((command) => ({ ...command, position }));
+export function uploadedCommands(frames: Buffer, end: UploadEnd): BatchCommand[] {
+  const { db, position, endCount, epoch } = end;
+  return contentOf(frames, db, '').commands.map((one) => ({ ...one, position, endCount, epoch }));
 }
 
 function noContent(): BatchContent {
@@ -78,6 +85,7 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
   /** Where the current transaction, or the mark before a command, began. */
   let groupPosition: BatchPosition | null = null;
   let groupLeft = 0;
+  let epoch = 0;
   const scanner = new FrameScanner({
     needsArguments: () => true,
     command: (args, argumentCount, end) => {
@@ -86,19 +94,22 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
       const isPrefix = isPrefixFrame(name);
       const begin = groupPosition ?? position;
       const bound = findKind(name)?.binds(args) ?? 0;
-      if (isPrefix) db = name === selectFrame ? Number(args[1]) : db;
+      if (name === selectFrame) db = Number(args[1]);
+      else if (isPrefix) epoch = Number(args[1]);
       else if (bound > 0) {
         groupPosition = begin;
         groupLeft = bound;
       } else {
+        const endCount = position.commandCount + Math.max(1, groupLeft);
+        const placement = { db, position: begin, endCount, epoch };
         if (!isLogFrame(name)) {
           const frame = { bytes: frames, start: position.end, end };
           for (const call of callsOf(frame, args, argumentCount)) {
-            found.commands.push({ ...call, db, position: begin });
+            found.commands.push({ ...call, ...placement });
           }
         } else if (name === uploadedFrame.name) {
           const { upload } = uploadedFrame.read(args);
-          found.uploadEnds.push({ upload: `${origin}/${upload}`, db, position: begin });
+          found.uploadEnds.push({ upload: `${origin}/${upload}`, ...placement });
         } else if (name === chunkFrame.name) {
           const { upload, totalBytes, offset } = chunkFrame.read(args);
           const bytes = frames.subarray(end, end + rawBytes);
@@ -117,7 +128,7 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
   return found;
 }
 
-type Call = Omit<BatchCommand, 'db' | 'position'>;
+type Call = Omit<BatchCommand, keyof Placement>;
 
 /** What clients sent in a frame. A forwarded transaction is one frame with several calls. */
 function callsOf(

@@ -32,6 +32,11 @@ export class EntryFrames implements FrameSource {
     this.#expectedCount = expectedCount;
   }
 
+  /** How many frames it has read, without those of an upload. */
+  get count(): number {
+    return this.#count;
+  }
+
   current(): Frame | null {
     return (this.#current ??= this.#ahead.pop() ?? this.#read());
   }

@@ -28,6 +28,7 @@ export interface SessionComponents {
   readonly target: BackupTarget;
   readonly checkpoints: CheckpointCopier;
   readonly retention: Retention;
+  readonly afterRetention: (() => Promise<void>) | undefined;
   readonly inventory: Inventory;
   readonly release: string;
   /** Returns Unix milliseconds. */
@@ -172,6 +173,7 @@ export class BackupSession {
     const nowMs = wallClock();
     inventory.forgetBefore(retention.oldestIndexOf(inventory.checkpoints, nowMs));
     await retention.apply(clusterId, nowMs);
+    await this.#components.afterRetention?.();
     return true;
   }
 

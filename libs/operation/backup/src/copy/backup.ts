@@ -25,6 +25,8 @@ export interface BackupOptions {
   readonly intervalMs: number;
   /** The number of days for which every moment can be restored; 0 means forever. */
   readonly keepDays: number;
+  /** Removes other files that only moments before the oldest checkpoint needed. */
+  readonly afterRetention?: (() => Promise<void>) | undefined;
   /** The release of Kiwi, recorded in the backup. */
   readonly release: string;
   /** Returns Unix milliseconds. */
@@ -250,9 +252,9 @@ export class Backup {
   }
 
   #begunSession(): Promise<BackupSession> {
-    const { source, target, release, wallClock } = this.#options;
+    const { source, target, release, wallClock, afterRetention } = this.#options;
     this.#session ??= BackupSession.begin({
-      ...{ source, target, release, wallClock },
+      ...{ source, target, release, wallClock, afterRetention },
       checkpoints: this.#checkpoints,
       retention: this.#retention,
       inventory: this.#inventory,

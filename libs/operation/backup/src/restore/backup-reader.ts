@@ -53,6 +53,9 @@ export interface ReaderWorld {
   readonly clock: Clock;
 }
 
+/** The state before the first entry. It has no files. */
+const emptyCheckpoint: StoredCheckpoint = { index: 0, term: 0, timeMs: 0 };
+
 /** Reads a backup and checks everything it reads. */
 export class BackupReader {
   readonly target: BackupTarget;
@@ -76,22 +79,29 @@ export class BackupReader {
     this.progress = progress;
   }
 
-  /** @throws StorageError `KIWI_BACKUP_INCOMPLETE` when there is nothing to restore */
+  /**
+   * @param beginsEmpty whether the group had no data before its first entry. Its log then restores
+   *   the moments before its first checkpoint too.
+   * @throws StorageError `KIWI_BACKUP_INCOMPLETE` when there is nothing to restore
+   */
   static async open(
     target: BackupTarget,
-    world: ReaderWorld = { disk: privateFiles, clock: realClock },
+    { disk = privateFiles, clock = realClock }: Partial<ReaderWorld> = {},
+    beginsEmpty = false,
   ): Promise<BackupReader> {
     const clusterId = await readOwner(target);
     if (clusterId === null) throw incompleteError(`There is no backup in ${target.name}.`);
     // The cluster may still be copying, and the catalog must have all that the progress promises.
     const progress = await readProgress(target, clusterId);
-    const catalog = await readCatalog(target);
+    const { checkpoints, log } = await readCatalog(target);
+    const empty = beginsEmpty && log[0]?.firstIndex === 1 ? [emptyCheckpoint] : [];
+    const catalog = { checkpoints: [...empty, ...checkpoints], log };
     if (catalog.checkpoints.length === 0) {
       throw incompleteError(
         `The backup in ${target.name} has no checkpoint yet, so nothing can be restored.`,
       );
     }
-    return new BackupReader(target, clusterId, catalog, progress, world);
+    return new BackupReader(target, clusterId, catalog, progress, { disk, clock });
   }
 
   /** The newest checkpoint that `isEarlyEnough`, with the log after it. Null if there is none. */
@@ -160,6 +170,7 @@ export class BackupReader {
   }
 
   async #filesOf(checkpoint: StoredCheckpoint): Promise<readonly RecordedFile[]> {
+    if (checkpoint === emptyCheckpoint) return [];
     const bytes = await this.#read(checkpointPath(checkpoint));
     return decodeCheckpointRecord(this.clusterId, checkpoint, bytes).files;
   }

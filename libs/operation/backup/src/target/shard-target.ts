@@ -5,7 +5,7 @@ import type { BackupTarget } from '../backup-target.ts';
 
 const countPath = 'backup-shards.json';
 
-/** The number of shards of the backup in a place. Null when there is no backup. */
+/** The number of shards with which the cluster of a backup was founded. Null without a backup. */
 export async function readShardCount(target: BackupTarget): Promise<number | null> {
   if ((await readClaim(target)) !== null) return 1;
   const bytes = await target.read(countPath);
@@ -17,13 +17,25 @@ export async function readShardCount(target: BackupTarget): Promise<number | nul
 }
 
 /**
- * The place for one of `count` shards. With several, each has a complete backup in a folder of its
- * own. Clusters with different numbers of shards cannot share a place.
+ * The place for one of the `count` shards with which a cluster was founded. With several, each has
+ * a complete backup in a folder of its own. Clusters that were founded with different numbers of
+ * shards cannot share a place.
  */
 export function shardTarget(target: BackupTarget, index: number, count: number): BackupTarget {
-  const folder = count === 1 ? '' : `shard-${index}/`;
+  return folderTarget(target, count === 1 ? '' : `shard-${index}`, () =>
+    claimShardCount(target, count),
+  );
+}
+
+/** @param onClaim runs before each claim of the folder, and may refuse it */
+export function folderTarget(
+  target: BackupTarget,
+  name: string,
+  onClaim: () => Promise<void>,
+): BackupTarget {
+  const folder = name === '' ? '' : `${name}/`;
   return {
-    name: count === 1 ? target.name : `${target.name}/shard-${index}`,
+    name: name === '' ? target.name : `${target.name}/${name}`,
     gzip: target.gzip,
     mayKeepVersions: target.mayKeepVersions,
     read: (path) => target.read(folder + path),
@@ -31,7 +43,7 @@ export function shardTarget(target: BackupTarget, index: number, count: number):
     remove: (path) => target.remove(folder + path),
     removeUnfinished: (path) => target.removeUnfinished(folder + path),
     async write(path, bytes, mode) {
-      if (path === claimPath) await claimShardCount(target, count);
+      if (path === claimPath) await onClaim();
       await target.write(folder + path, bytes, mode);
     },
   };

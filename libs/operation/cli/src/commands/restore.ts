@@ -48,8 +48,7 @@ export async function runRestore(
   };
   if (flags.dryRun === true) {
     const plans = await planRestore(options);
-    const texts = plans.map((plan, shard) => planText(plan, plans.length === 1 ? null : shard));
-    return environment.stdout.write(texts.join(''));
+    return environment.stdout.write(plans.map(planText).join(''));
   }
   if (directory === '') throw new CliError('restore needs --data-dir, the new data directory.');
   await restore(options, environment);
@@ -79,9 +78,8 @@ async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironme
   stdout.write(`${lines.join('\n')}\n`);
 }
 
-/** @param shard null when there is only one */
-function planText(plan: ShardPlan, shard: number | null): string {
-  const { logEndMs, completeMs, undone, deletions } = plan;
+function planText(plan: ShardPlan): string {
+  const { shard, logEndMs, completeMs, undone, deletions } = plan;
   const prefix = shard === null ? '' : `${shard}/`;
   const owner = shard === null ? `the cluster ${plan.clusterId}` : `shard ${shard}`;
   const since = formatTime(plan.deletionsSinceMs);

@@ -1,4 +1,4 @@
-import { Backup, shardTarget } from '@kiwi/backup';
+import { Backup, GroupBackups } from '@kiwi/backup';
 import type { BackupSource, HeldCheckpoint, openTarget, Progress } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
@@ -7,15 +7,23 @@ import { realClock, release } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { describeCheckpoint } from '@kiwi/keyspace';
 import type { Entry, LogStorage, RaftNode } from '@kiwi/raft-core';
-import type { Shard } from '@kiwi/sharding';
+import { foundingCountOf, generationOf } from '@kiwi/sharding';
+import type { ClusterMap } from '@kiwi/sharding';
 import { entryTimeMs } from '@kiwi/state-machine';
 import type { ClusterIdentity } from '@kiwi/state-machine';
+import { removeRetiredBackups } from './retired-backups.ts';
 
 /** The components of the outside world that a backup uses. */
 interface BackupWorld {
   readonly clock: Clock;
   readonly env: Parameters<typeof openTarget>[2];
   readonly openTarget: typeof openTarget;
+}
+
+/** The process of a shard. */
+interface BackedUpShard {
+  readonly index: number;
+  readonly map: ClusterMap;
 }
 
 /**
@@ -26,19 +34,27 @@ interface BackupWorld {
 export function nodeBackup(
   configuration: BackupConfiguration,
   components: BackedUpComponents,
-  shard: Shard | null,
+  shard: BackedUpShard | null,
   logger: Logger,
   world: BackupWorld,
 ): Backup | null {
   const { target, intervalMs, keepDays } = configuration;
   if (target === '') return null;
+  const backups = new GroupBackups(
+    world.openTarget(target, configuration, world.env),
+    shard === null ? 1 : foundingCountOf(shard.map),
+  );
+  const index = shard?.index ?? 0;
+  // The map may name a later group already, but a member belongs to one group for good.
+  const generation = index === 0 ? 0 : generationOf(Number(components.raft.status.id));
+  const claimOfCluster = () => ({ clusterId: shard?.map.clusterId ?? '', release });
   return new Backup({
     source: new NodeSource(components, world.clock),
-    target: shardTarget(
-      world.openTarget(target, configuration, world.env),
-      shard?.index ?? 0,
-      shard?.count ?? 1,
-    ),
+    target: backups.targetOf({ index, generation }, claimOfCluster),
+    afterRetention:
+      shard?.index === 0 && keepDays > 0
+        ? () => removeRetiredBackups(backups, world.clock)
+        : undefined,
     intervalMs,
     keepDays,
     release,
@@ -113,22 +129,30 @@ export class NodeSource implements BackupSource {
   }
 
   checkpoint(): HeldCheckpoint | null {
-    const held = this.#components.checkpoints.hold();
-    if (held === null) return null;
-    const { index, term } = decodeCheckpointMeta(held.meta).snapshot;
-    const timeMs = describeCheckpoint(held.header).appliedMs;
-    const files = held.files.map((file) => ({
-      ...file,
-      verify: () =>
-        file.verify().catch((error: unknown) => {
-          this.#components.onDamage?.(error);
-          throw error;
-        }),
-    }));
-    return { index, term, timeMs, files, release: () => held.release() };
+    return heldCheckpoint(this.#components.checkpoints, this.#components.onDamage);
   }
 
   async save(): Promise<void> {
     await this.#components.raft.snapshot();
   }
+}
+
+/** The newest checkpoint of a node, or null. */
+export function heldCheckpoint(
+  checkpoints: CheckpointStorage,
+  onDamage?: BackedUpComponents['onDamage'],
+): HeldCheckpoint | null {
+  const held = checkpoints.hold();
+  if (held === null) return null;
+  const { index, term } = decodeCheckpointMeta(held.meta).snapshot;
+  const timeMs = describeCheckpoint(held.header).appliedMs;
+  const files = held.files.map((file) => ({
+    ...file,
+    verify: () =>
+      file.verify().catch((error: unknown) => {
+        onDamage?.(error);
+        throw error;
+      }),
+  }));
+  return { index, term, timeMs, files, release: () => held.release() };
 }

@@ -1,0 +1,129 @@
+import { join } from 'node:path';
+import { BackupReader, GroupBackups, readShardCount } from '@kiwi/backup';
+import type { GroupName, StoreAccess } from '@kiwi/backup';
+import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
+import type { MachineFile } from '@kiwi/data-directory';
+import { KiwiError, operationError } from '@kiwi/kernel';
+import { foundingCountOf, generationOf, votersOf } from '@kiwi/sharding';
+import { NodeDataReader } from './node-data-reader.ts';
+import type { RestoreSource } from './restore-source.ts';
+import type { RestoreWorld } from './restore-world.ts';
+import { ShardLog } from './shard-log.ts';
+import type { ReplayOptions } from './shard-log.ts';
+
+/** What a backup or a data directory has of a cluster. */
+export interface ClusterFiles {
+  /** The number of shards with which the cluster was founded. */
+  readonly foundingCount: number;
+  /** The groups of which it may have a log, also retired ones. */
+  readonly groups: readonly GroupName[];
+  /** Resolves with the reason if it has nothing of the group. */
+  open(group: GroupName): Promise<RestoreSource | KiwiError>;
+}
+
+/** Opens the log of each group when a restore first needs it. */
+export class StoredCluster {
+  readonly #files: ClusterFiles;
+  readonly #options: ReplayOptions;
+  readonly #logs = new Map<string, ShardLog | KiwiError>();
+
+  constructor(files: ClusterFiles, options: ReplayOptions) {
+    this.#files = files;
+    this.#options = options;
+  }
+
+  /** Resolves with the reason if there is nothing of the group. */
+  async logOf(group: GroupName): Promise<ShardLog | KiwiError> {
+    const { index, generation } = group;
+    const key = generation === 0 ? `${index}` : `${index}.${generation}`;
+    const known = this.#logs.get(key);
+    if (known !== undefined) return known;
+    const { foundingCount, groups } = this.#files;
+    const source = await this.#files.open(group);
+    const name = groups.length === 1 && index === 0 ? null : key;
+    const shape = {
+      index,
+      count: generation === 0 ? foundingCount : Math.min(foundingCount, index),
+    };
+    const log =
+      source instanceof KiwiError
+        ? source
+        : new ShardLog({ group, source, name }, shape, this.#options);
+    this.#logs.set(key, log);
+    return log;
+  }
+
+  /** The log of shard 0, which is never retired. @throws KiwiError when it is missing */
+  async firstLog(): Promise<ShardLog> {
+    const log = await this.logOf({ index: 0, generation: 0 });
+    if (log instanceof KiwiError) throw log;
+    return log;
+  }
+
+  async allLogs(): Promise<ShardLog[]> {
+    const logs = [];
+    for (const group of this.#files.groups) logs.push(await this.logOf(group));
+    return logs.filter((log) => log instanceof ShardLog);
+  }
+
+  async close(): Promise<void> {
+    for (const log of this.#logs.values()) if (log instanceof ShardLog) await log.source.close?.();
+  }
+}
+
+/** @param text a backup, or the data directory of a stopped node */
+export async function clusterFiles(
+  text: string,
+  access: StoreAccess,
+  world: RestoreWorld,
+): Promise<ClusterFiles> {
+  const hasFolder = (name: string) =>
+    world.disk.status(join(text, name)).then(
+      ({ isFile }) => !isFile,
+      () => false,
+    );
+  if ((await hasFolder(dataFiles.checkpoint)) && (await hasFolder(dataFiles.log))) {
+    return {
+      foundingCount: 1,
+      groups: [{ index: 0, generation: 0 }],
+      open: async ({ index }) =>
+        index === 0 ? NodeDataReader.open(text, world) : noCopy(text, index),
+    };
+  }
+  const machine = await readMachineFile(text, world.disk);
+  if (machine !== null) return machineFiles(text, machine, world);
+  const target = world.openBackupTarget(text, access, process.env);
+  const foundingCount = (await readShardCount(target)) ?? 1;
+  const backups = new GroupBackups(target, foundingCount);
+  const open = (group: GroupName) =>
+    BackupReader.open(backups.targetOf(group), world, group.generation > 0).catch(
+      (error: unknown) => {
+        if (error instanceof KiwiError && error.code === 'KIWI_BACKUP_INCOMPLETE') return error;
+        throw error;
+      },
+    );
+  return { foundingCount, groups: await backups.list(), open };
+}
+
+function machineFiles(
+  directory: string,
+  { machine, map }: MachineFile,
+  world: RestoreWorld,
+): ClusterFiles {
+  return {
+    foundingCount: foundingCountOf(map),
+    groups: map.shards.map(({ generation = 0 }, index) => ({ index, generation })),
+    async open({ index, generation }) {
+      const record = map.shards[index];
+      const ids = await storedMemberIds(directory, index, world.disk);
+      const own = ids.filter((id) => generationOf(id) === generation);
+      const isVoter = record !== undefined && votersOf(record).includes(machine);
+      if (!isVoter || own.length === 0) return noCopy(directory, index);
+      return NodeDataReader.open(memberDirectory(directory, index, Math.max(...own)), world);
+    },
+  };
+}
+
+function noCopy(directory: string, shard: number): KiwiError {
+  return operationError(`${directory} has no copy of shard ${shard}. Restore a backup instead.`);
+}

@@ -26,7 +26,7 @@ export function* framesOfMove(
     yield atTarget('', intakeFrame.of({ serial: 1, isOpen: true }));
   const { index: to, epoch: basis } = target.slots;
   yield atSource('FREEZE', frames.freezeFrame.of({ to, basis, epoch: slots.epoch, ...range }));
-  const move = { from: slots.index, number: slots.epoch };
+  const move = { from: slots.index, number: slots.outgoing?.number ?? 0 };
   for (const [index, content] of [...slotPieces(keyspace, range), ''].entries()) {
     const isLast = content === '';
     const frame = frames.pieceFrame.of({ ...move, ...range, basis, index, isLast, content });

@@ -26,11 +26,11 @@ export interface Forwarder {
 
 /** What a client does about its operations that were turned back. It is called inside `apply`. */
 export interface TurnBacks {
-  /** Whether one was turned back since the client took its table. Then its later reads are too. */
+  /** Whether one was turned back, and waits to be sent again. */
   readonly hasAny: boolean;
   /** The command has no effect and no reply. */
   command(args: readonly string[]): void;
-  /** An operation without data comes after one that was turned back, and writes its reply so. */
+  /** Takes an operation without data that comes after one that was turned back. */
   action(action: () => void): void;
 }
 

@@ -59,8 +59,8 @@ export class OperationRunner {
   /** A read asks the gate when it runs, because its slot may have left since it arrived. */
   #mayRun(operation: Operation, epoch: number): boolean {
     const { client, submission, action } = operation;
-    if (client.turnBacks?.hasAny === true) return false;
-    if (action !== null || this.#gate.isOpenAt(epoch)) return true;
+    if (action !== null) return client.turnBacks?.hasAny !== true;
+    if (this.#gate.isOpenAt(epoch)) return true;
     const calls = submission?.steps.filter((step) => 'args' in step) ?? [operation];
     return this.#gate.admitsReads(calls, epoch);
   }

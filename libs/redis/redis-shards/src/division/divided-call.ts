@@ -72,7 +72,8 @@ export class DividedCall extends OrderedCall {
         }
         this.afterReply(tracking.holdInvalidations());
       }
-      call.readsSeveralSlots = call.kind === 'read';
+      // A shard's first epoch turns back everything that was routed before it.
+      call.isWideRead = call.kind === 'read' && channels.table.epochOf(shard) > 0;
       call.turnedBackMs = this.turnedBackMs;
       channels.send(shard, call);
     }

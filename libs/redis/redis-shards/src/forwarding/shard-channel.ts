@@ -107,11 +107,12 @@ export class ShardChannel {
   readonly #calls = new Queue<ForwardedCall>();
   #sent = 0;
   #sentReads = 0;
-  /** The last of the calls in flight that a later write could overtake if it were turned back. */
+  /** The last call in flight that is `isWideRead`. */
   #wideRead: ForwardedCall | null = null;
-  #hasTurnedBack = false;
-  /** The epoch that the present guest gives its commands. Null: it must be told again. */
-  #routedAt: number | null = 0;
+  /** `wide`: such a read was turned back, so the reads behind it have come too early. */
+  #turnedBack: 'none' | 'some' | 'wide' = 'none';
+  /** The epoch that the present guest gives its commands. */
+  #routedAt = 0;
   #leadingRepliesSeen = 0;
   #stream: ShardStream | null = null;
   #isRemote = false;
@@ -164,7 +165,7 @@ export class ShardChannel {
     const stream = this.#stream;
     while (stream !== null && this.#sent < this.#calls.length) {
       const call = this.#calls.at(this.#sent) as ForwardedCall;
-      if (this.#hasTurnedBack && call.routedAt !== null && !call.isInDoubt) {
+      if (this.#turnedBack !== 'none' && call.routedAt !== null && !call.isInDoubt) {
         if (this.#sent > 0) return;
         this.#turnBack(this.#calls.shift());
         continue;
@@ -190,14 +191,13 @@ export class ShardChannel {
       stream.write(call.request);
       this.#sent++;
       if (call.kind === 'read') this.#sentReads++;
-      if (call.readsSeveralSlots && call.routedAt !== 0) this.#wideRead = call;
+      if (call.isWideRead) this.#wideRead = call;
     }
   }
 
   /** The owner has taken a new table, while no call was unanswered. */
   routedAnew(): void {
-    if (this.#hasTurnedBack && this.#stream !== null) this.#routedAt = null;
-    this.#hasTurnedBack = false;
+    this.#turnedBack = 'none';
   }
 
   /** Lets the guest finish what it has begun, and continues with a new one. */
@@ -377,7 +377,9 @@ export class ShardChannel {
       this.lostWrites.leftWithGuest();
       this.#owner.publisher?.outcomeUnknown();
     }
-    if (call.sequence === 0) return type === '@' ? this.#turnBack(call) : call.answer(reply);
+    const isEarly = this.#turnedBack === 'wide' && call.kind === 'read' && call.routedAt !== null;
+    if (type === '@' || isEarly) return this.#turnBack(call);
+    if (call.sequence === 0) return call.answer(reply);
     this.#answeredSequence = call.sequence;
     if (reply === turnedBackReceipt) return this.#turnBack(call);
     if (type === '$') call.answer(contentOf(reply));
@@ -387,7 +389,7 @@ export class ShardChannel {
   }
 
   #turnBack(call: ForwardedCall): void {
-    this.#hasTurnedBack = true;
+    if (this.#turnedBack !== 'wide') this.#turnedBack = call.isWideRead ? 'wide' : 'some';
     // Its wait has ended in the log without an element, as its withdrawal would have done.
     if (call.replyIfDropped !== null) call.answer(call.replyIfDropped);
     else if (call.onTurnedBack !== null) call.onTurnedBack();

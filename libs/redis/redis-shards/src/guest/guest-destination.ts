@@ -22,18 +22,12 @@ export class GuestDestination extends Destination {
 
   /** The slots that the next command sees. Null: all that the shard has. */
   #narrowedTo: SlotRanges | null = null;
-  readonly #turnBacks = {
-    hasAny: false,
-    command: (): void => {
-      this.#turnBacks.hasAny = true;
-      this.session.reply.raw(turnedBackReply);
-    },
-    action: (action: () => void): void => action(),
-  };
 
   constructor(session: Session) {
     super(session);
-    session.turnBacks = this.#turnBacks;
+    // The client's process keeps the order, so nothing waits here.
+    const command = () => session.reply.raw(turnedBackReply);
+    session.turnBacks = { hasAny: false, command, action: (action) => action() };
     session.epoch = 0;
   }
 
@@ -44,11 +38,6 @@ export class GuestDestination extends Destination {
     this.#ticket = ticket;
     this.session.isRetry = ticket?.isRetry === true;
     this.#serialBefore = this.session.isRetry ? serialBefore : Infinity;
-  }
-
-  routeAt(epoch: number): void {
-    this.session.epoch = epoch;
-    this.#turnBacks.hasAny = false;
   }
 
   narrowTo(slots: SlotRanges): void {

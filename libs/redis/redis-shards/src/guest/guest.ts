@@ -66,7 +66,7 @@ export class GuestSession extends Session {
         return;
       }
       case guestRequest.epoch:
-        return this.destination.routeAt(Number(first));
+        return void (this.epoch = Number(first));
       case guestRequest.slots:
         return this.destination.narrowTo(parseSlots(first) ?? []);
       case guestRequest.hold:

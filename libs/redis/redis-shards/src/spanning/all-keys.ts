@@ -18,6 +18,7 @@ import {
   slotsText,
 } from '@kiwi/sharding';
 import type { SlotRange, SlotRanges, SlotTable } from '@kiwi/sharding';
+import { refusalOfCrossing } from '@kiwi/state-machine';
 import { guestRequest } from '../guest/guest-protocol.ts';
 import type { HeldShard } from '../guest/guest-protocol.ts';
 import { isError, slotsMoving } from '../replies.ts';
@@ -149,12 +150,16 @@ export const changeKeys: SpanningCommand = async (call) => {
   /** The reply of each shard that has not turned it back, with the slots that it had. */
   const done = new Map<number, { readonly reply: string; readonly slots: string }>();
   const replies = (count: number) => allShards(count).map((one) => done.get(one)?.reply ?? tooLong);
+  const partly = () => replyToChange(replies(Math.max(-1, ...done.keys()) + 2));
   let mayMove = channels.takeTable().highestEpoch > 0;
   for await (const known of tablesOf(call)) {
     const table = mayMove ? await holdMoves(call, known) : known;
     if (typeof table === 'string' && done.size === 0) return table;
-    if (table === null) continue;
     if (typeof table === 'string') break;
+    if (table === null || table.undecided.length > 0) continue;
+    // A database that has been pinned meanwhile must get no keys outside shard 0.
+    const crossing = refusalOfCrossing(table.pinned, 0, call.command.info, call.args);
+    if (crossing !== null && table.count > 1) return done.size > 0 ? partly() : `-${crossing}\r\n`;
     // A slot that has gone from one kind of shard to the other would meet it twice, or never.
     const slotsOf = (shard: number) => slotsText(table.slotsOf(shard));
     if ([...done].some(([shard, { slots }]) => slots !== slotsOf(shard))) break;
@@ -167,7 +172,7 @@ export const changeKeys: SpanningCommand = async (call) => {
     if (shards.every((shard) => done.has(shard))) return replyToChange(replies(table.count));
     mayMove = true;
   }
-  return replyToChange([...replies(Math.max(-1, ...done.keys()) + 1), tooLong]);
+  return partly();
 };
 
 /** The table once no slot is moving. Null: one still is. A text is the error of a shard. */

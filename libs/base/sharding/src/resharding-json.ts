@@ -81,7 +81,7 @@ export interface ReshardProgress {
 export interface ReshardRequest {
   readonly shards: number;
   readonly dry_run?: boolean;
-  /** Overrides the refusals `mixed_calls` and `feed_groups`, and no other. */
+  /** Overrides the refusals `mixed_calls`, `feed_groups` and `evictions`, and no other. */
   readonly force?: boolean;
   /** Lets the heavy slots of shards that go away move. */
   readonly allow_pause?: boolean;
@@ -109,6 +109,7 @@ export interface ReshardRefusal {
     | 'no_shards'
     | 'machines'
     | 'room'
+    | 'evictions'
     | 'mixed_calls'
     | 'heavy_slots'
     | 'following'

@@ -1,6 +1,8 @@
 export { isUnknownCall } from './control/shard-calls.ts';
 export { Gossip } from './gossip.ts';
 export { pendingMoves, targetsRoute, shardRoutes } from './shard-routes.ts';
+export { reshardingRoutes } from './resharding/resharding-routes.ts';
+export { withoutShards } from './resharding/without-shards.ts';
 export type { ProcessMessage, StartMessage, SupervisorMessage } from './process-messages.ts';
 export { ShardNode } from './shard-node.ts';
 export { steadyMs, handOverRetryMs } from './shard-leader.ts';

@@ -1,6 +1,8 @@
 import type { Condition } from '@kiwi/admin-api';
+import type { Keyspace } from '@kiwi/keyspace';
 import type { Certificates, ClusterSecrets } from '@kiwi/listener';
 import type { PeerWatch } from '@kiwi/membership';
+import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { Coordinator } from '@kiwi/coordinator';
@@ -14,6 +16,8 @@ export interface MemberComponents {
   /** The id of the member's group, which survives a restart. It is empty until it is known. */
   readonly transport: { readonly clusterId: string };
   readonly pinning: ClusterPinning;
+  readonly keyspace: Keyspace;
+  readonly audit: Pick<AuditLog, 'record'>;
   readonly peerWatch: PeerWatch;
   readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;

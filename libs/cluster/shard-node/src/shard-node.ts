@@ -44,6 +44,7 @@ import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
 import { MachineMemory } from './room/machine-memory.ts';
 import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
+import { ClusterResharding, reshardingCalls } from './resharding/cluster-resharding.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { readUsers, UsersCopy } from './users-copy.ts';
 
@@ -73,6 +74,7 @@ export class ShardNode implements ShardNetwork {
   readonly memory: MachineMemory;
   readonly room: ShardRoom;
   readonly admin: MachineAdmin;
+  readonly resharding: ClusterResharding;
   /** Only the process of shard 0 speaks for its machine. */
   readonly machineReadiness: MachineReadiness | null;
   /** Resolves when the member must stop, because its log has other pinned databases. */
@@ -152,6 +154,7 @@ export class ShardNode implements ShardNetwork {
     this.feedMoves = new FeedMoves(this.peers, this.slots);
     this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers);
+    this.resharding = new ClusterResharding(this, clock, moveLimits.heavyBytes);
     this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
     // A machine that joins has guessed how its cluster was founded.
     if (file.map.machines.length === 0) {
@@ -222,6 +225,7 @@ export class ShardNode implements ShardNetwork {
     this.#member = { components, leader };
     this.member.began();
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
+    this.resharding.use(components);
     this.routing.serve(components.redis.context);
     this.#moves.use(components);
     setParameters(components.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
@@ -245,6 +249,7 @@ export class ShardNode implements ShardNetwork {
     if (this.isServing !== wasServing) this.routing.servingChanged();
     this.routing.tick();
     this.#moves.tick();
+    this.resharding.tick();
     this.#member?.leader.tick();
     this.#components.pinning.changer.tick();
   }
@@ -324,6 +329,10 @@ export class ShardNode implements ShardNetwork {
 
   readonly #calls: Omit<ShardCalls, keyof SlotService['calls']> = {
     gossip: (map) => this.peers.merge(map),
+    ...reshardingCalls(
+      () => this.#components,
+      () => this.resharding,
+    ),
     describe: () => {
       const { map, isIdle, peers } = this;
       return {

@@ -213,6 +213,7 @@ export class KiwiStateMachine implements StateMachine {
     this.resharding = new Resharding({
       ...sources,
       followed: this.followed,
+      pinned: this.pinned,
       shardCount: () => this.slots.count,
     });
     this.replicaOf = replicaOf(this);

@@ -13,7 +13,7 @@ export { createAdminApi, deferredAdminApi } from './create-admin-api.ts';
 export type { AttachedAdminApi } from './create-admin-api.ts';
 export { statusJson } from './status-json.ts';
 export { ClusterAdmin } from './cluster/cluster-admin.ts';
-export { ClusterError } from './cluster/cluster-error.ts';
+export { ClusterError, clusterErrorReason } from './cluster/cluster-error.ts';
 export type {
   CheckpointOffer,
   CheckpointPiece,

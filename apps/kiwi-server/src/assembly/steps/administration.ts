@@ -5,7 +5,14 @@ import { release } from '@kiwi/kernel';
 import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
 import { AdminView, ConsoleView } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
-import { ClusterPinning, pinningRoutes, shardRoutes, targetsRoute } from '@kiwi/shard-node';
+import {
+  ClusterPinning,
+  pinningRoutes,
+  reshardingRoutes,
+  shardRoutes,
+  targetsRoute,
+  withoutShards,
+} from '@kiwi/shard-node';
 import { logFeatures } from '@kiwi/state-machine';
 import type { NodeContext } from '../node-context.ts';
 import type { ConsensusComponents } from './consensus.ts';
@@ -84,6 +91,7 @@ export async function assembleAdministration(
     routes: [
       ...console.routes,
       ...pinningRoutes(pinning),
+      ...reshardingRoutes(shard?.resharding.port ?? withoutShards(components.keyspace, pinning)),
       ...(shard === null
         ? []
         : [...shardRoutes(shard.peers), targetsRoute(shard.peers, server.adminPort)]),

@@ -16,12 +16,18 @@ import { feedId, feedOutlines, shardFeeds } from './feed-messages.ts';
 import { anyValue, checked, empty } from './json-shape.ts';
 import type { Shape } from './json-shape.ts';
 import * as moves from './move-messages.ts';
+import * as resharding from './resharding-messages.ts';
 import { pinnedOffer, pinnedReceipt, pinnedState, pinOutcome, pinRequest } from './pin-messages.ts';
 import { memberRoom, roomRequest } from './room-messages.ts';
 
 /** The service `Control` of `proto/kiwi/shard/v1/control.proto`, which explains each call. */
 export const controlService = {
   gossip: { request: clusterMap, response: clusterMap },
+  reshard: { request: resharding.reshardOrder, response: resharding.reshardResult },
+  setIntake: { request: resharding.intake, response: empty },
+  countShards: { request: resharding.shardCount, response: empty },
+  surveySlots: { request: resharding.surveyRequest, response: resharding.survey },
+  listReplicas: { request: empty, response: stringList },
   describe: { request: empty, response: description },
   addMachine: { request: stringValue, response: addedMachine },
   takeStep: { request: rebalancingStep, response: clusterMap },

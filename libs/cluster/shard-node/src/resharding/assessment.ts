@@ -10,7 +10,7 @@ import type {
   SlotTable,
 } from '@kiwi/sharding';
 import { heavySlotsOf, sizeTransfers } from './transfer-sizes.ts';
-import type { SizedTransfers, Surveyor } from './transfer-sizes.ts';
+import type { Surveyor } from './transfer-sizes.ts';
 
 export interface MixedCalls {
   readonly calls: readonly ReshardMixedCall[];
@@ -21,13 +21,21 @@ export interface MixedCalls {
   readonly obstacles: readonly string[];
 }
 
+interface Forecast {
+  readonly obstacles: readonly string[];
+  /** The limits that would make a shard evict keys. */
+  readonly evictions: readonly string[];
+  /** The processes whose room is unknown. */
+  readonly unanswered: readonly string[];
+}
+
 /** Who knows what speaks against a change. Each text says what to do. */
 export interface AssessmentHost {
   readonly survey: Surveyor;
   /** The address of the Redis that the cluster follows, or null. */
   followed(): string | null;
   machineObstacles(count: number): Promise<readonly string[]>;
-  roomObstacles(count: number, sized: SizedTransfers): Promise<readonly string[]>;
+  forecast(transfers: readonly ReshardTransfer[]): Promise<Forecast>;
   /** The addresses of the Redis replicas and exports that read from the cluster. */
   replicas(): Promise<readonly string[]>;
   mixedCalls(): Promise<MixedCalls>;
@@ -63,9 +71,10 @@ export async function assess(
       : [],
   );
   const isReachable = machines.length === 0 && silent.length === 0;
+  const room = isReachable ? await host.forecast(sized.transfers) : null;
   const refusals = [
     ...refusalsOf('machines', machines.length > 0 ? machines : silent),
-    ...refusalsOf('room', isReachable ? await host.roomObstacles(to, sized) : []),
+    ...(room === null ? [] : roomRefusals(room, request)),
     ...refusalsOf('following', followingTexts(host.followed())),
     ...refusalsOf('replicas', replicaTexts(replicas)),
     ...refusalsOf('heavy_slots', request.allow_pause === true ? [] : heavyTexts(heavy)),
@@ -125,6 +134,16 @@ export function mixedRefusals(mixed: MixedCalls, { force }: ReshardRequest): Res
   return [
     ...refusalsOf('machines', mixed.obstacles),
     ...refusalsOf('mixed_calls', force === true ? [] : texts),
+  ];
+}
+
+function roomRefusals(room: Forecast, { force }: ReshardRequest): ReshardRefusal[] {
+  const unknown = `The free memory of ${listed(room.unanswered)} is unknown. Repeat the command when all processes answer.`;
+  const evictions = room.evictions.map((text) => `${text} With --force, it evicts keys instead.`);
+  return [
+    ...refusalsOf('machines', room.unanswered.length === 0 ? [] : [unknown]),
+    ...refusalsOf('room', room.obstacles),
+    ...refusalsOf('evictions', force === true ? [] : evictions),
   ];
 }
 

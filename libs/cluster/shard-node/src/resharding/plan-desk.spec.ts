@@ -64,6 +64,13 @@ describe('a refusal', () => {
     expect(await codesOf(cluster, { force: true })).toEqual(['machines']);
   });
 
+  it('for too little room can be overridden only where keys are evicted', async () => {
+    const cluster = filled();
+    cluster.findings.room = { obstacles: ['No disk.'], evictions: ['No memory.'], unanswered: [] };
+    expect(await codesOf(cluster, {})).toEqual(['room', 'evictions']);
+    expect(await codesOf(cluster, { force: true })).toEqual(['room']);
+  });
+
   it('names a shard that does not answer, and a followed Redis', async () => {
     const cluster = new ConductedCluster(3);
     cluster.down.add(2);

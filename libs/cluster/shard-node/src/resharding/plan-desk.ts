@@ -118,6 +118,6 @@ export class PlanDesk implements ReshardingPort {
 function busy(): ClusterError {
   return new ClusterError(
     'change_in_progress',
-    'another change has come first; repeat the request',
+    'another change of the shards or the pinned databases has come first; repeat the request',
   );
 }

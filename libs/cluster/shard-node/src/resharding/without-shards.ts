@@ -7,12 +7,12 @@ import type { ReshardingPort } from './resharding-routes.ts';
 import { sizeOf } from './slot-survey.ts';
 
 /** A node without shards cannot change their number, but it says how to get there. */
-export function withoutShards(node: {
-  readonly keyspace: Keyspace;
-  readonly pinning: Pick<AssessmentHost, 'mixedCalls'>;
-}): ReshardingPort {
+export function withoutShards(
+  keyspace: Keyspace,
+  pinning: Pick<AssessmentHost, 'mixedCalls'>,
+): ReshardingPort {
   const progress = () => {
-    const shards = [shareOf(SlotTable.founding(1), 0, sizeOf(node.keyspace))];
+    const shards = [shareOf(SlotTable.founding(1), 0, sizeOf(keyspace))];
     return Promise.resolve({ change: null, shards });
   };
   return {
@@ -21,7 +21,7 @@ export function withoutShards(node: {
     async start(request) {
       const { shards } = request;
       if (shards === 1) return answerOf(nothingFor(1, 1), request);
-      const mixed = await node.pinning.mixedCalls();
+      const mixed = await pinning.mixedCalls();
       const message = `This node runs one process, and each shard needs its own. Restart each node in turn with cluster.shards = ${shards} (--shards ${shards}), which moves nothing. Several nodes also need cluster.secret_file. Then repeat the command.`;
       const refusals = [{ code: 'no_shards', message } as const, ...mixedRefusals(mixed, request)];
       return answerOf({ ...nothingFor(1, shards), ...mixedPart(mixed), refusals }, request);

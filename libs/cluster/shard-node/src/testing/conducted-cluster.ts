@@ -37,6 +37,7 @@ export class ConductedCluster {
   readonly findings = {
     heavy: [] as SlotRanges,
     machines: [] as string[],
+    room: { obstacles: [] as string[], evictions: [] as string[], unanswered: [] },
     mixed: { calls: [], unanswered: [], countedForMs: 0, obstacles: [] } as MixedCalls,
   };
   /** How many groups have been founded since the start. */
@@ -143,7 +144,8 @@ export class ConductedCluster {
       followed: () => this.#group(0).machine.followed.state?.host ?? null,
       machineObstacles: async () => findings.machines,
       mixedCalls: async () => findings.mixed,
-      ...{ roomObstacles: async () => [], feedsWithGroups: async () => [] },
+      forecast: async () => findings.room,
+      feedsWithGroups: async () => [],
       replicas: async () => [],
     };
     return host;

@@ -43,6 +43,13 @@ it.each([
   sample('EFFECTS e 5', all.effectsFrame, { id: 'e', durationMs: 5 }),
   sample('PIN founding 0 3', all.pinFrame, { isFounding: true, databases: [0, 3] }),
   sample('PIN always 1', all.pinFrame, { isFounding: false, databases: [1] }),
+  sample('PLAN 1 2 3 pause 4 5-6', all.planFrame, {
+    ...{ serial: 1, from: 2, to: 3, allowsPause: true, slots: 4, heavy: [{ first: 5, last: 6 }] },
+  }),
+  sample('PHASE 1 moving', all.phaseFrame, { serial: 1, phase: 'moving' }),
+  sample('INUSE 1 2 3', all.inUseFrame, { serial: 1, count: 2, after: 3 }),
+  sample('PROGRESS 1 2 3 ', all.progressFrame, { serial: 1, keys: 2, bytes: 3, heavy: [] }),
+  sample('INTAKE 1 open', all.intakeFrame, { serial: 1, isOpen: true }),
   sample('LINK l f', all.linkFrame, { link, fault: 'f' }),
   sample('HALT l f', all.haltFrame, { link, fault: 'f' }),
   sample('RESYNC l r', all.resyncFrame, { link, replicationId }),

@@ -23,7 +23,7 @@ const planPhase: Field<PlanPhase> = {
   write: (phase) => phase,
 };
 
-/** Begins a change of the number of shards, unless the cluster follows a Redis. */
+/** Begins a change of the number of shards, unless the cluster follows a Redis or pins. */
 export const planFrame = new FrameKind({
   name: 'KIWI.PLAN',
   fields: {

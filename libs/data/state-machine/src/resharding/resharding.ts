@@ -9,6 +9,7 @@ export interface ReshardingHost {
   readonly keyspace: Keyspace;
   readonly executor: Pick<Executor, 'nowMs' | 'exclusionOf'>;
   readonly followed: { readonly isFollowing: boolean };
+  readonly pinned: { readonly isChanging: boolean };
   /** The number of shards in use. */
   shardCount(): number;
 }
@@ -55,8 +56,8 @@ export class Resharding {
 
   /** Begins a plan, which replaces a running one. */
   begin(serial: number, order: PlanOrder): void {
-    const { followed, executor } = this.#host;
-    if (serial !== this.serial || followed.isFollowing) return;
+    const { followed, pinned, executor } = this.#host;
+    if (serial !== this.serial || followed.isFollowing || pinned.isChanging) return;
     const times = { startedMs: executor.nowMs, phaseMs: executor.nowMs, movingMs: 0 };
     this.#advance({ ...order, ...times, id: serial + 1, phase: 'clearing', keys: 0, bytes: 0 });
   }

@@ -2,10 +2,10 @@ import type { Logger } from '@kiwi/kernel';
 import { auditEvents } from './log-event-table.ts';
 
 /** The number of shards before and after. */
-interface ShardChange {
+type ShardChange = {
   readonly from: number;
   readonly to: number;
-}
+};
 
 /** The audited events and the fields recorded for each. */
 export interface AuditEvents {

@@ -1,0 +1,107 @@
+import { withTimeout } from '@kiwi/kernel';
+import type { Clock } from '@kiwi/kernel';
+import { reachReadPoint } from '@kiwi/redis-server';
+import type { EncodedFrame } from '@kiwi/state-machine';
+import type { FeedMoves } from '../feeds/feed-moves.ts';
+import type { ShardGroups } from '../groups/shard-groups.ts';
+import type { MemberComponents } from '../member-components.ts';
+import type { KnownSlots } from '../moving/known-slots.ts';
+import type { ShardRoom } from '../room/shard-room.ts';
+import { callTimeoutMs } from '../shard-peers.ts';
+import type { ShardPeers } from '../shard-peers.ts';
+import type { AssessmentHost } from './assessment.ts';
+import type { ConductedShards } from './conductor-host.ts';
+import type { DeskHost } from './plan-desk.ts';
+import { exactSurveyMs } from './slot-survey.ts';
+
+/** The parts of a process that outlive its member. */
+export interface ReshardingNode {
+  readonly index: number;
+  readonly peers: ShardPeers;
+  readonly slots: KnownSlots;
+  readonly groups: ShardGroups;
+  readonly feedMoves: FeedMoves;
+  readonly room: ShardRoom;
+}
+
+/** A source answers after a second, unless it copies a heavy slot. It then goes on by itself. */
+const moveTimeoutMs = 10_000;
+const quickSurveyTimeoutMs = 1_000;
+
+/** Logs a frame of a change of shards. It rejects if that takes long, or a member lacks it. */
+export async function commitFrame(
+  { coordinator }: Pick<MemberComponents, 'coordinator'>,
+  clock: Clock,
+  frame: EncodedFrame,
+): Promise<void> {
+  if (!coordinator.logFeatures.isSupported('movingSlots')) {
+    throw new Error('a member runs an earlier release');
+  }
+  await withTimeout(clock, callTimeoutMs, coordinator.commit(frame));
+}
+
+/** Connects the conductor and its desk to a member of shard 0, and to the other processes. */
+export function leaderHost(
+  node: ReshardingNode,
+  member: MemberComponents,
+  clock: Clock,
+  waiting: () => string | null,
+): DeskHost {
+  const { raft, coordinator, audit } = member;
+  return {
+    ...{ clock, waiting, slots: node.slots, groups: node.groups, feeds: node.feedMoves },
+    ...findingsOf(node, member),
+    shards: shardsOf(node, member),
+    log: {
+      state: coordinator.stateMachine.resharding,
+      isLeader: () => raft.role === 'leader',
+      nowMs: () => coordinator.clocks.now(),
+      commit: (frame) => commitFrame(member, clock, frame),
+    },
+    async catchUp() {
+      const failure = await withTimeout(clock, callTimeoutMs, reachReadPoint(coordinator));
+      if (failure !== null) throw new Error(failure);
+    },
+    onStarted: ({ from, to, allowsPause }, { force = false }, client) =>
+      audit.record('resharding_started', { client, from, to, force, allowsPause }),
+    onStopped: ({ from, to }, client) => audit.record('resharding_stopped', { client, from, to }),
+  };
+}
+
+function shardsOf({ peers, feedMoves }: ReshardingNode, member: MemberComponents): ConductedShards {
+  return {
+    stateOf: (shard) => peers.callLeader(shard, 'slotState', null),
+    async seed(shard, count, after) {
+      await member.pinning.seedPinned(shard);
+      await feedMoves.seed(shard);
+      await peers.callLeader(shard, 'countShards', { count, after });
+    },
+    async setIntake(shard, serial, isOpen) {
+      await peers.callLeader(shard, 'setIntake', { serial, isOpen });
+    },
+    move: ({ from, to, slots }, allowsPause) =>
+      peers.callLeader(from, 'moveSlots', { to, slots, allowsPause }, moveTimeoutMs),
+  };
+}
+
+function findingsOf(node: ReshardingNode, member: MemberComponents): AssessmentHost {
+  const { peers } = node;
+  const { followed } = member.coordinator.stateMachine;
+  return {
+    survey(shard, request) {
+      const timeoutMs = request.isExact ? exactSurveyMs + callTimeoutMs : quickSurveyTimeoutMs;
+      return peers.callLeader(shard, 'surveySlots', request, timeoutMs);
+    },
+    followed: () => followed.state && `${followed.state.host}:${followed.state.port}`,
+    machineObstacles: (count) => node.groups.obstacles(count),
+    forecast: (transfers) => node.room.forecast(transfers),
+    async replicas() {
+      // A process that does not answer is among the obstacles of the machines.
+      const ask = (one: ShardPeers['processes'][number]) =>
+        peers.call(one, 'listReplicas', null).catch(() => []);
+      return (await Promise.all(peers.processes.map(ask))).flat();
+    },
+    mixedCalls: () => member.pinning.mixedCalls(),
+    feedsWithGroups: () => node.feedMoves.feedsWithGroups(),
+  };
+}

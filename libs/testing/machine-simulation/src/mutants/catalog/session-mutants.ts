@@ -73,7 +73,7 @@ export const sessionMutants: readonly Mutant[] = [
     mistake: 'A write that took effect through a snapshot is reported as not executed.',
     scenario: writes.writeInSnapshot,
     file: timeOuts,
-    find: "operation.kind === 'write' ? replyLost : tooSlow",
+    find: "operation.kind === 'write' ? lost : tooSlow",
     replace: 'tooSlow',
   },
   {

@@ -18,6 +18,7 @@ import { feeds } from './feeds/feeds.ts';
 import { caching } from './listening/caching.ts';
 import { messages } from './listening/messages.ts';
 import { census } from './moving/census.ts';
+import { changingPins } from './moving/changing-pins.ts';
 import { clusterClients } from './moving/cluster-clients.ts';
 import { deepPipelines } from './moving/deep-pipelines.ts';
 import { allClients } from './operators/all-clients.ts';
@@ -61,6 +62,7 @@ export const allWorkloads: readonly Workload[] = [
   streams,
   feeds,
   census,
+  changingPins,
   clusterClients,
   deepPipelines,
 ];

@@ -22,8 +22,9 @@ export class SlotHistory {
   readonly #scheduler: Scheduler;
   readonly #periods: { readonly table: SlotTable; readonly untilMs: number }[] = [];
   readonly #listeners = new Set<(step: AppliedStep) => void>();
+  /** By shard: the times at which it has given up its last slot. */
+  readonly #emptiedMs = new Map<number, number[]>();
   #table: SlotTable;
-  #retiringFromMs = Infinity;
 
   /** @param shards the number with which the cluster is founded */
   constructor(scheduler: Scheduler, shards: number) {
@@ -39,9 +40,8 @@ export class SlotHistory {
   learn(shard: number, ownership: Ownership): void {
     const table = this.#table.with(shard, ownership);
     if (table === this.#table) return;
-    // The clock of the log may jump, so the wait for the retirement may take no time.
     if (this.#table.hasSlots(shard) && !table.hasSlots(shard))
-      this.#retiringFromMs = Math.min(this.#retiringFromMs, this.#scheduler.now);
+      this.#emptiedMs.set(shard, [...(this.#emptiedMs.get(shard) ?? []), this.#scheduler.now]);
     this.#periods.push({ table: this.#table, untilMs: this.#scheduler.now });
     this.#table = table;
   }
@@ -53,7 +53,13 @@ export class SlotHistory {
 
   /** The earliest time at which a shard may have been given up. It may be infinite. */
   get retiringFromMs(): number {
-    return this.#retiringFromMs;
+    // The clock of the log may jump, so the wait for the retirement may take no time.
+    return Math.min(...[...this.#emptiedMs.values()].flat());
+  }
+
+  /** The last time at which a shard with this index has given up its last slot, or else 0. */
+  lastOwnedMs(shard: number): number {
+    return this.#emptiedMs.get(shard)?.at(-1) ?? 0;
   }
 
   announce(step: AppliedStep): void {

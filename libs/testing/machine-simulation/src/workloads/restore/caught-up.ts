@@ -1,6 +1,7 @@
-import { BackupReader, shardTarget } from '@kiwi/backup';
+import { BackupReader, GroupBackups } from '@kiwi/backup';
+import type { GroupName } from '@kiwi/backup';
 import { KiwiError } from '@kiwi/kernel';
-import { allShards } from '@kiwi/sharding';
+import { allShards, generationOf } from '@kiwi/sharding';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
@@ -26,26 +27,53 @@ export interface CompleteBackup {
 export async function untilBackupCatchesUp(stage: Stage): Promise<CompleteBackup> {
   const { scheduler, backupStore, cluster, plan, random } = stage;
   const timeMs = startOfRun + scheduler.now;
-  const indexes = allShards(plan.shards).map(
-    (shard) => cluster.leaderOf(shard)?.server?.components.raft.status.appliedIndex ?? 0,
-  );
+  const inUse = allShards(cluster.slots.table.count).map((index) => {
+    const parts = cluster.leaderOf(index)?.server?.components;
+    const generation = generationOf(parts?.coordinator.node ?? 0);
+    return { index, generation, appliedIndex: parts?.raft.status.appliedIndex ?? 0 };
+  });
+  const isRetired = (group: GroupName) => inUse[group.index]?.generation !== group.generation;
   const end = Math.max(scheduler.now, backupStore.calmAt) + catchUpMs;
   for (; ; await scheduler.sleep(pollMs)) {
     const store = backupStore.copy(random.fork());
     const target = store.attach(new EventLoop(scheduler))(plan.backupTarget);
+    const backups = new GroupBackups(target, plan.shards);
     try {
       const times = await Promise.all(
-        indexes.map(async (index, shard) => {
-          const reader = await BackupReader.open(shardTarget(target, shard, plan.shards));
-          return gaplessFrom(reader, index, timeMs);
+        inUse.map(async (group) => {
+          const reader = await readerOf(backups, group);
+          if (reader === null) throw behind(`shard ${group.index} has no backup`);
+          return gaplessFrom(reader, group.appliedIndex, timeMs);
         }),
       );
+      const retired = plan.resharding === null ? [] : (await backups.list()).filter(isRetired);
+      for (const group of retired) times.push(await coveredFrom(stage, backups, group));
       return { store, gaplessFromMs: Math.max(...times) };
     } catch (error) {
-      const isEmpty = error instanceof KiwiError && error.code === 'KIWI_BACKUP_INCOMPLETE';
-      if (!isEmpty && !(error instanceof Violation)) throw error;
-      if (scheduler.now > end) throw isEmpty ? behind(error.message) : error;
+      if (!(error instanceof Violation) || scheduler.now > end) throw error;
     }
+  }
+}
+
+/** Returns null if the group has not stored enough for any restore. */
+export async function readerOf(backups: GroupBackups, group: GroupName): Promise<BackupReader | null> {
+  try {
+    return await BackupReader.open(backups.targetOf(group), undefined, group.generation > 0);
+  } catch (error) {
+    if (error instanceof KiwiError && error.code === 'KIWI_BACKUP_INCOMPLETE') return null;
+    throw error;
+  }
+}
+
+/** A retired group cannot catch up any more, but later moments do without it. */
+async function coveredFrom({ cluster }: Stage, backups: GroupBackups, group: GroupName) {
+  const neededUntilMs = startOfRun + cluster.slots.lastOwnedMs(group.index) + pollMs;
+  const reader = await readerOf(backups, group);
+  try {
+    return reader === null ? neededUntilMs : Math.min(neededUntilMs, gaplessFrom(reader, 0, neededUntilMs));
+  } catch (error) {
+    if (error instanceof Violation) return neededUntilMs;
+    throw error;
   }
 }
 

@@ -1,10 +1,17 @@
-import { describeCall, isAcknowledged, replyOf } from '../../clients/call.ts';
+import { describeCall, isAcknowledged, replyOf, violationBy } from '../../clients/call.ts';
 import type { Call } from '../../clients/call.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { SlotHistory } from '../../machines/slot-history.ts';
+import type { Plan } from '../../plan/plan.ts';
 
 /** The lists that the clients append to. With two or three shards, each shard has one at least. */
 export const journalKeys = ['{a}journal', '{b}journal', '{c}journal'];
+
+/** With further lists, a restore that loses a few slots, or has two copies of them, shows. */
+export function journalKeysOf({ resharding }: Plan): readonly string[] {
+  const further = resharding === null ? [] : [...'defghij'].map((tag) => `{${tag}}journal`);
+  return [...journalKeys, ...further];
+}
 
 /** The elements of each list. */
 export type Lists = ReadonlyMap<string, readonly string[]>;
@@ -24,12 +31,21 @@ export interface Bounds {
   readonly hasNoneAfter: number;
 }
 
-export async function readLists(client: SimulatedClient): Promise<Lists> {
+export async function readLists(client: SimulatedClient, plan: Plan): Promise<Lists> {
   const lists = new Map<string, string[]>();
-  for (const key of journalKeys) {
+  for (const key of journalKeysOf(plan)) {
     lists.set(key, replyOf(await client.insist(['LRANGE', key, '0', '-1'])) as string[]);
   }
   return lists;
+}
+
+/** Like `readLists`, for a cluster that nobody changes. It must also list each of them once. */
+export async function readRestoredLists(client: SimulatedClient, plan: Plan): Promise<Lists> {
+  const lists = await readLists(client, plan);
+  const listing = await client.insist(['KEYS', '*journal']);
+  const filled = [...lists.keys()].filter((key) => lists.get(key)?.length);
+  if ((replyOf(listing) as string[]).sort().join() === filled.join()) return lists;
+  throw violationBy('restore', `the lists are ${filled.join()}`, listing);
 }
 
 /** The complete history of the lists: who appended what and when, and their final content. */

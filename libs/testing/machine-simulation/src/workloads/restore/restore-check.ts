@@ -1,13 +1,13 @@
-import { BackupReader, shardTarget } from '@kiwi/backup';
+import { GroupBackups } from '@kiwi/backup';
 import { KiwiError } from '@kiwi/kernel';
 import type { RestoreResult } from '@kiwi/restore';
-import { allShards } from '@kiwi/sharding';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
 import { startOfRun } from '../../time/machine-clock.ts';
 import type { ClockError } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
+import { readerOf } from './caught-up.ts';
 import type { CompleteBackup } from './caught-up.ts';
 import { lastEffectMs } from './journal.ts';
 import type { Append, Bounds, Journal, Lists } from './journal.ts';
@@ -22,8 +22,10 @@ async function repeatedElements(
   const target = store.attach(new EventLoop(scheduler))(plan.backupTarget);
   const firstIndexes = new Map<string, number>();
   const repeated = new Set<string>();
-  for (const shard of allShards(plan.shards)) {
-    const reader = await BackupReader.open(shardTarget(target, shard, plan.shards));
+  const backups = new GroupBackups(target, plan.shards);
+  for (const group of await backups.list()) {
+    const reader = await readerOf(backups, group);
+    if (reader === null) continue;
     const pieces = await Promise.all(reader.catalog.log.map((piece) => reader.entriesOf(piece)));
     for (const { index, data } of pieces.flat()) {
       const text = Buffer.from(data).toString('latin1');
@@ -50,7 +52,7 @@ const clockMarginMs = 2_500;
 
 /** The refusals that docs/backup.md describes, for a moment that the backup does not have. */
 const lacksMoment =
-  /no backup in|no checkpoint yet|does not reach back|log is incomplete|complete only up to|clock was set back|has no command/;
+  /no backup in|no checkpoint yet|does not reach back|log is incomplete|complete only up to|clock was set back|has no command|do not fit together|of which there is no backup/;
 const unbounded: Bounds = { hasAllBefore: () => -Infinity, hasNoneAfter: Infinity };
 
 /** Restores moments of a backup, and compares each with the history. */

@@ -6,7 +6,7 @@ import type { Stage } from '../../stage/stage.ts';
 import type { MachineClock } from '../../time/machine-clock.ts';
 import type { RunningWorkload, Workload } from '../workload.ts';
 import { untilBackupCatchesUp } from './caught-up.ts';
-import { Journal, journalKeys, readLists } from './journal.ts';
+import { Journal, journalKeysOf, readLists } from './journal.ts';
 import type { Append } from './journal.ts';
 import { RestoreCheck } from './restore-check.ts';
 import type { EarlierBackup } from './restore-check.ts';
@@ -60,7 +60,7 @@ class RunningRestore implements RunningWorkload {
   async check(): Promise<void> {
     const stage = this.#stage;
     const backup = await untilBackupCatchesUp(stage);
-    const final = await withClient(stage, 'restore-reader', {}, readLists);
+    const final = await withClient(stage, 'restore-reader', {}, (client) => readLists(client, stage.plan));
     const journal = new Journal(this.#appends, final, stage.cluster.slots);
     const clockErrors = [...this.#clocks].flatMap(({ errors }) => errors);
     const check = new RestoreCheck(stage, journal, clockErrors);
@@ -73,7 +73,8 @@ class RunningRestore implements RunningWorkload {
   }
 
   async #append(client: SimulatedClient): Promise<void> {
-    const { random } = this.#stage;
+    const { random, plan } = this.#stage;
+    const journalKeys = journalKeysOf(plan);
     const draw = (): string[] =>
       Array.from({ length: random.pick([1, 1, 2, 3]) }, () => `e${++this.#elements}`);
     if (random.chance(0.3)) {

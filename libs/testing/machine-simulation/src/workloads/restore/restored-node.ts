@@ -10,7 +10,7 @@ import { SimulatedNetwork } from '../../network/simulated-network.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { untilServing } from '../../stage/waiting.ts';
 import { EventLoop } from '../../time/event-loop.ts';
-import { readLists } from './journal.ts';
+import { readRestoredLists } from './journal.ts';
 import type { Lists } from './journal.ts';
 
 export type Wish = Pick<RestoreOptions, 'point' | 'orEarlier'>;
@@ -22,7 +22,7 @@ export async function restoreAndRead(
   wish: Wish,
   shards = outer.random.pick([outer.plan.shards, 1, 1, 1, 1, 2]),
 ): Promise<{ result: RestoreResult; lists: Lists }> {
-  const [result, lists] = await withRestored(outer, store, wish, shards, readLists);
+  const [result, lists] = await withRestored(outer, store, wish, shards, (client) => readRestoredLists(client, outer.plan));
   return { result, lists };
 }
 

@@ -36,6 +36,7 @@ export function processWorld(
     },
     processView: processView(machine.host, machine.heapLimitBytes),
     ...(plan.disk !== null && { runLimits: plan.disk.limits }),
+    ...(plan.resharding !== null && { moveLimits: plan.resharding.limits }),
     startThread: null,
     stopSignal: process.stopSignal,
     watchLoading: () => ({ exceeded: new Promise(() => undefined), stop: () => undefined }),

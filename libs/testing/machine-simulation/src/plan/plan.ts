@@ -1,5 +1,6 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { DiskSettings } from '@kiwi/keyspace';
+import type { MoveLimits } from '@kiwi/shard-node';
 
 /** How the members of a run keep their data on disk. */
 interface DiskPlan {
@@ -34,6 +35,8 @@ function drawDiskPlan(random: SeededRandom): DiskPlan | null {
 interface ReshardingPlan {
   /** The most processes that a machine gets. */
   readonly shardsMax: number;
+  /** With these, a few dozen keys need many moves, each with several pieces. */
+  readonly limits: MoveLimits;
 }
 
 /** Null for a run that keeps its shards. */
@@ -47,7 +50,13 @@ function drawReshardingPlan(
   const shardsMax = random.pick(
     machines === 1 ? [3, 4, 5] : machines === 3 ? [2, 3, 3] : [2, 2, 3],
   );
-  return { shardsMax: Math.max(shardsMax, shards) };
+  const limits = {
+    keysMax: random.pick([2, 5, 12, 2_000]),
+    bytesMax: random.pick([2 ** 12, 2 ** 20]),
+    pieceBytes: random.pick([256, 1_024, 16_384]),
+    heavyBytes: random.pick([2 ** 13, 2 ** 26]),
+  };
+  return { shardsMax: Math.max(shardsMax, shards), limits };
 }
 
 /** Settings by their flags without the dashes, such as `{ 'node-id': 1 }`. */

@@ -17,7 +17,7 @@ export async function setProcesses(stage: Stage, count: number): Promise<void> {
 
 /** Resolves when the cluster has accepted the change. The first steps may be over by then. */
 export function beginResharding(stage: Stage, shards: number): Promise<void> {
-  return new Resharder(stage).start({ shards, force: true, allow_pause: true });
+  return new Resharder(stage).start(shards);
 }
 
 /** Resolves when all slots have moved. Emptied shards are retired two minutes later. */

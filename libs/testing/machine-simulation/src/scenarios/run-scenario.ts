@@ -1,4 +1,5 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
+import type { MoveLimits } from '@kiwi/shard-node';
 import type { Settings } from '../plan/plan.ts';
 import { drawPlan } from '../plan/plan.ts';
 import { createStage } from '../run/create-stage.ts';
@@ -13,6 +14,8 @@ export interface ScenarioOptions {
   readonly machines?: number;
   /** Further settings of all machines. */
   readonly settings?: Readonly<Settings>;
+  /** Small limits make a change need many moves, or a move many pieces. */
+  readonly moveLimits?: MoveLimits;
   /** Whether the story starts the machines itself. */
   readonly startsMachines?: boolean;
   /** Receives the lines of the trace. */
@@ -60,6 +63,7 @@ function stageFor({
   shards = 1,
   machines = 3,
   settings: further = {},
+  moveLimits,
   onLine,
 }: ScenarioOptions): Stage {
   const random = new SeededRandom(1);
@@ -82,7 +86,8 @@ function stageFor({
     settings,
     disk: null,
   };
-  return createStage(plan, random, { onLine });
+  const resharding = moveLimits === undefined ? null : { shardsMax: shards, limits: moveLimits };
+  return createStage({ ...plan, resharding }, random, { onLine });
 }
 
 async function perform<T>(

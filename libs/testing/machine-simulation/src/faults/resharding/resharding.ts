@@ -27,11 +27,11 @@ export const resharding: Fault = {
     if (plan.quietMs < receiptsKeptMs) return;
     // Only such a long run lets the other faults meet the retirement of shards.
     const resharder = new Resharder(stage);
-    if (plan.shards === 1) await change(resharder, shardsMaxOf(stage));
+    if (plan.shards === 1) await resharder.start(shardsMaxOf(stage));
     await resharder.untilMoved();
     const startMs = troubleFromMs + random.between(0, plan.troubleMs / 2) - receiptsKeptMs;
     await scheduler.sleep(Math.max(0, startMs - scheduler.now));
-    await change(resharder, random.integer(1, stage.cluster.slots.table.count - 1));
+    await resharder.start(random.integer(1, stage.cluster.slots.table.count - 1));
   },
 
   async inflict(stage) {
@@ -66,16 +66,11 @@ async function reshard(stage: Stage): Promise<void> {
     if (count > processCountOf(stage)) await setProcesses(stage, () => count);
     if (count > processCountOf(stage)) return;
     if (random.chance(0.2)) await resharder.look(count);
-    await change(resharder, count);
+    await resharder.start(count);
     await scheduler.sleep(random.exponential(random.pick([20, 200, 1_000])));
   } while (random.chance(0.2));
   if (random.chance(0.2)) await resharder.stop();
   else if (random.chance(0.7)) await resharder.untilMoved();
-}
-
-function change(resharder: Resharder, shards: number): Promise<void> {
-  // The workloads divide commands, and a slot may become heavy at any time.
-  return resharder.start({ shards, force: true, allow_pause: true });
 }
 
 /** Gives up the processes that no shard needs. */

@@ -24,6 +24,16 @@ it.each(inSoak(cases, sample))(
   180_000,
 );
 
+/** The ports of the recorded cluster are too close to each other for shards. */
+const alone = cases.filter(({ kind }) => ['one', 'users', 'leveldb', 'disk'].includes(kind));
+
+it.each(inSoak(alone, alone.slice(-1)))(
+  'what release $number wrote without shards is complete with them: $kind',
+  ({ number, kind }) =>
+    expect(checkData(recordOf(number), kind, 2, ['--shards=2'])).resolves.toBeUndefined(),
+  180_000,
+);
+
 it('the check notices data that differ from their record', async () => {
   const record = mkdtempSync(join(tmpdir(), 'kiwi-record-'));
   try {

@@ -56,8 +56,14 @@ const starts = ['as recorded', 'after writes', 'after a checkpoint'] as const;
  * Opens recorded data with this build. Rejects unless every node gives the recorded answers.
  *
  * @param startCount how many of the three starts to try
+ * @param flags further flags of the nodes
  */
-export function checkData(record: string, kind: Kind, startCount = 3): Promise<void> {
+export function checkData(
+  record: string,
+  kind: Kind,
+  startCount = 3,
+  flags: readonly string[] = [],
+): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     const expected = readState(stateOf(record, kind));
     await succeeds(runProgram('tar', ['xzf', archiveOf(record, kind), '-C', folder]));
@@ -65,7 +71,7 @@ export function checkData(record: string, kind: Kind, startCount = 3): Promise<v
     if (isBackup(kind)) {
       await succeeds(runKiwi('restore', join(folder, kind), `--data-dir=${directory}`));
     }
-    const cluster = await storedCluster(kind, directory);
+    const cluster = await storedCluster(kind, directory, flags);
     try {
       for (const [i, start] of starts.slice(0, startCount).entries()) {
         await cluster.launch();

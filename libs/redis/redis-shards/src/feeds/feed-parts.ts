@@ -53,6 +53,8 @@ export class FeedParts {
         // The shard that has failed may be retired.
         if (network.count !== count) this.shards = allShards(network.count);
         if (this.shards === shards || attempt === attemptsMax) throw error;
+        // A channel gives up early on a shard that its table lacks, and late on a retired one.
+        if (this.shards.length !== network.count) await network.tableAfter(network.table);
       }
     }
   }

@@ -99,7 +99,7 @@ export const readerWithOldTable: Scenario = {
 export const listenersOfChangingShards: Scenario = {
   machines: 1,
   shards: 3,
-  settings: { 'server-notify-keyspace-events': 'E$' },
+  settings: { 'notify-keyspace-events': 'E$' },
   async story(stage) {
     const heard = [0, 2].map(() => [] as unknown[]);
     for (const [i, texts] of heard.entries()) {
@@ -108,7 +108,7 @@ export const listenersOfChangingShards: Scenario = {
       await subscriber.demand(['SUBSCRIBE', '__keyevent@0__:set']);
       await subscriber.demand(['SSUBSCRIBE', 'news']);
     }
-    const clients = await Promise.all(stage.cluster.processes.map((one) => clientAt(stage, one)));
+    const clients = await Promise.all([0, 1, 2].map((i) => clientAt(stage, processOf(stage, i))));
     const [writer] = clients as [SimulatedClient];
     // The log of the first shard 2 gets further than that of the second.
     for (let i = 0; i < 100; i++) await setAll(stage, writer);

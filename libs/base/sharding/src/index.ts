@@ -29,7 +29,7 @@ export { foundingOwnership } from './ownership.ts';
 export type { Ownership } from './ownership.ts';
 export { isSamePinned, parsePinned, pinnedText } from './pinned-databases.ts';
 export type { PinnedList } from './pinned-databases.ts';
-export { foundersFor, foundingMap, Placement, plannedMoves, strandedShards } from './placement.ts';
+export { foundersFor, foundingMap, plannedMoves, strandedShards } from './placement.ts';
 export type { RebalancingStep } from './rebalancing.ts';
 export type {
   HeavySlot,

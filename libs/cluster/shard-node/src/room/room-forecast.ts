@@ -1,4 +1,4 @@
-import { machineOf, Placement } from '@kiwi/sharding';
+import { foundersFor, machineOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import type { MemberRoom } from '../control/room-messages.ts';
 import { sumOf } from './memory-shares.ts';
@@ -96,16 +96,11 @@ export function processName(machine: number, shard: number): string {
 
 /** Where these shards have their members, or will get them when they are founded. */
 function placesOf(map: ClusterMap, shards: readonly number[]): Omit<Member, 'room'>[] {
-  const placement = new Placement(map);
-  return shards.flatMap((shard) => {
-    let machines = map.shards[shard]?.members.map(({ id }) => machineOf(id)) ?? [];
-    if (machines.length === 0) {
-      for (let voter = 0; voter < map.replicas; voter++) {
-        const move = placement.bestMove([shard]);
-        if (move?.from === null) placement.apply(move);
-      }
-      machines = [...(placement.voters[shard] ?? [])];
-    }
-    return [...new Set(machines)].map((machine) => ({ machine, shard }));
-  });
+  const voters = [
+    ...map.shards.map(({ members }) => members.map(({ id }) => machineOf(id))),
+    ...foundersFor(map, Math.max(0, ...shards) + 1),
+  ];
+  return shards.flatMap((shard) =>
+    [...new Set(voters[shard])].map((machine) => ({ machine, shard })),
+  );
 }

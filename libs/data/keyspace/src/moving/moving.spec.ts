@@ -96,22 +96,34 @@ describe('the pieces of slots', () => {
     copy(source, 100, new MovingMember(0));
   });
 
-  it('build a list on disk without holding it in memory', () => {
-    const source = memberWith((db) => {
-      const list = new ListValue();
-      for (const i of numbers(4000)) list.pushLast(String(i).padEnd(1000));
-      db.put('list', list);
-    }, 0);
-    const target = new MovingMember(0);
-    for (const piece of slotPieces(source.keyspace, everySlot)) {
-      stagePiece(target.keyspace, piece);
-      for (const { keyspace } of [source, target]) {
-        keyspace.settle();
-        expect(keyspace.heapBytes).toBeLessThan(1_500_000);
+  const large = {
+    list: (list = new ListValue()) => [list, (text: string) => list.pushLast(text)] as const,
+    hash: (hash = new HashValue()) =>
+      [hash, (text: string) => hash.set(text.trim(), text)] as const,
+    set: (set = new SetValue()) => [set, (text: string) => set.add(text)] as const,
+    stream: (stream = new StreamValue()) =>
+      [
+        stream,
+        (text: string) => stream.append({ ms: Number(text) + 1, seq: 0 }, ['f', text], 0),
+      ] as const,
+  };
+
+  it.each(['list', 'hash', 'set', 'stream'] as const)(
+    'carry a %s between disks without holding it in memory',
+    (type) => {
+      const [value, add] = large[type]();
+      for (const i of numbers(3000)) add(String(i).padEnd(1000));
+      const [source, target] = [memberWith((db) => db.put('large', value), 0), new MovingMember(0)];
+      for (const piece of slotPieces(source.keyspace, everySlot)) {
+        stagePiece(target.keyspace, piece);
+        for (const { keyspace } of [source, target]) {
+          keyspace.settle();
+          expect(keyspace.heapBytes).toBeLessThan(1_500_000);
+        }
       }
-    }
-    expect(target.db.lookupLength('list', 'list')).toBe(4000);
-  });
+      expect(target.db.lookupLength('large', type)).toBe(3000);
+    },
+  );
 
   it('cover only their range, and neither unmoved databases nor feeds', () => {
     const source = new MovingMember();
@@ -131,6 +143,14 @@ describe('the pieces of slots', () => {
     pieces.next();
     source.keyspace.flushAll();
     expect(() => pieces.next()).toThrow('Slot 15495 has changed');
+  });
+
+  it('end with an error if a value shrinks', () => {
+    const source = memberWith((db) => db.put('a', HashValue.of(numbers(600).map(String))));
+    const pieces = slotPieces(source.keyspace, everySlot, 1000);
+    pieces.next();
+    (source.db.lookupForWrite('a') as HashValue).delete('598');
+    expect(() => [...pieces]).toThrow('has changed while');
   });
 
   it('are refused if they are malformed or out of turn', () => {

@@ -79,6 +79,7 @@ export class ConsistentCut {
       if (timeMs >= first.route.completeMs) throw fault;
       const earlier: ShardCut | KiwiError = await ShardCut.at(first.log, { type: 'time', timeMs });
       if (earlier instanceof KiwiError || !first.endsAfter(earlier)) throw fault;
+      earlier.route = { ...earlier.route, isShort: true };
       first = earlier;
     }
   }

@@ -20,7 +20,7 @@ export interface Route extends RestorePlan {
   readonly command: FoundCommand | null;
   /** It is known to have all writes up to this time. Infinity if an entry names the moment. */
   readonly completeMs: number;
-  /** Whether that is before the wanted time, which the user has accepted. */
+  /** Whether that is before the wanted moment. The user has accepted it, or a move demands it. */
   readonly isShort: boolean;
 }
 

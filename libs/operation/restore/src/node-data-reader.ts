@@ -4,7 +4,7 @@ import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { dataFiles } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
-import { release, silentLogger } from '@kiwi/kernel';
+import { operationError, release, silentLogger } from '@kiwi/kernel';
 import { describeCheckpoint } from '@kiwi/keyspace';
 import type { Entry, LogIndex, LogStorage } from '@kiwi/raft-core';
 import { entryTimeMs } from '@kiwi/state-machine';
@@ -64,6 +64,13 @@ export class NodeDataReader implements RestoreSource {
       const meta = current === null ? null : decodeCheckpointMeta(current.meta);
       const timeMs = current === null ? 0 : describeCheckpoint(current.header).appliedMs;
       const { index = 0, term = 0 } = meta?.snapshot ?? {};
+      if (firstIndex > index + 1) {
+        await checkpoints.close();
+        throw operationError(
+          `${directory} lacks the checkpoint that its log follows. If the node was just getting ` +
+            'shards, start and stop it once. Otherwise restore a backup.',
+        );
+      }
       return new NodeDataReader(disk, checkpoints, log, meta?.clusterId || '(unknown)', {
         checkpoints: [{ index, term, timeMs }],
         log: await piecesOf(log, Math.max(firstIndex, index + 1), lastIndex, timeMs),

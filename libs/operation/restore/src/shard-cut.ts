@@ -72,10 +72,11 @@ export class ShardCut {
   }
 
   #endBefore({ index, timeMs }: { index: number; timeMs: number }): void {
-    const { command, completeMs, isShort } = this.route;
+    const { command } = this.route;
+    const completeMs = Math.min(this.route.completeMs, timeMs - 1);
     try {
       const route = routeTo(this.log.source, index - 1);
-      this.route = { ...route, command, isShort, completeMs: Math.min(completeMs, timeMs - 1) };
+      this.route = { ...route, command, completeMs, isShort: true };
     } catch (error) {
       if (!(error instanceof KiwiError)) throw error;
       const why = 'Slots were moving, and the other shards fit only an earlier state of this one. ';

@@ -1,5 +1,4 @@
 import { describe, expect, it } from '@jest/globals';
-import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { execFrame, onceArguments } from '@kiwi/state-machine';
 import type { EncodedFrame } from '@kiwi/state-machine';
@@ -8,7 +7,8 @@ import { restorePointOf } from './restore-point.ts';
 import { BackedUpCluster } from './testing/backed-up-cluster.ts';
 import { restoredKeys } from './testing/restored-keys.ts';
 
-const slotOfB = { first: keySlot('b'), last: keySlot('b') };
+/** What was routed at this epoch of the first shard may use `c`, but not `b`. */
+const frozenEpoch = 1;
 
 function forwarded(isRetry: boolean, call: string): EncodedFrame {
   const args = onceArguments({
@@ -23,7 +23,7 @@ async function afterMove() {
   const cluster = await BackedUpCluster.found(2);
   const [one, two] = [cluster.shard(0), cluster.shard(1)];
   one.log('SET b 1', 'SET c 1');
-  expect([...one.move(two, slotOfB)]).toContain('DROP');
+  one.moveKey(two, 'b');
   const before = async (words: string) => {
     await cluster.copy();
     const point = restorePointOf({ before: words });
@@ -40,14 +40,14 @@ describe('--before', () => {
   ])('passes over %s that was turned back', async (_, entries) => {
     const { one, two, before } = await afterMove();
     two.log('SET b 2', 'DEL b');
-    for (const entry of entries) one.logAt(0, ...entry);
+    for (const entry of entries) one.logAt(frozenEpoch, ...entry);
     expect(await before('DEL b')).toEqual({ b: '2', c: '1' });
   });
 
   it('does so long after the move too, and finds the command beside it', async () => {
     const { one, before } = await afterMove();
     await one.checkpoint();
-    one.logAt(0, 'SET c 2', 'DEL b', 'DEL c', 'DEL b');
+    one.logAt(frozenEpoch, 'SET c 2', 'DEL b', 'DEL c', 'DEL b');
     await expect(before('DEL b')).rejects.toThrow('The stored log has no command DEL b.');
     expect(await before('DEL')).toEqual({ b: '1', c: '2' });
   });
@@ -55,7 +55,7 @@ describe('--before', () => {
   it('does not run the command that it undoes', async () => {
     const { one, before } = await afterMove();
     const script = "while(true)do(redis.call)('INCR',KEYS[1])end";
-    one.logAt(0, `EVAL ${script} 1 c`);
+    one.logAt(frozenEpoch, `EVAL ${script} 1 c`);
     expect(one.machine.isPaused).toBe(true);
     expect(await before('EVAL')).toEqual({ b: '1', c: '1' });
   });
@@ -64,7 +64,7 @@ describe('--before', () => {
     const { cluster, one, two, before } = await afterMove();
     one.log('FLUSHALL');
     cluster.nowMs += 100;
-    one.logAt(0, 'FLUSHALL');
+    one.logAt(frozenEpoch, 'FLUSHALL');
     two.log('FLUSHALL');
     expect(await before('FLUSHALL')).toEqual({ b: '1', c: '1' });
   });
@@ -72,7 +72,7 @@ describe('--before', () => {
   it('takes the positions of --dry-run, which lists only what has run', async () => {
     const { cluster, one, before } = await afterMove();
     const three = await cluster.grow();
-    expect([...one.move(three, { first: keySlot('c'), last: keySlot('c') })]).toContain('DROP');
+    one.moveKey(three, 'c');
     three.logAt(0, 'FLUSHDB');
     three.log('SET c 2', 'FLUSHDB');
     await cluster.copy();

@@ -1,6 +1,8 @@
 import { BackupReader } from '@kiwi/backup';
 import type { GroupBackups, StoredCheckpoint } from '@kiwi/backup';
+import { StorageError } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
+import type { Groups } from '@kiwi/sharding';
 import { stateBefore } from '../restore-source.ts';
 import { generationAt } from '../slot-state.ts';
 
@@ -9,13 +11,20 @@ import { generationAt } from '../slot-state.ts';
  * restore reads them, because it takes its groups from shard 0.
  */
 export async function removeRetiredBackups(backups: GroupBackups, clock: Clock): Promise<void> {
-  const target = backups.targetOf({ index: 0, generation: 0 });
-  const first = await BackupReader.open(target, { clock });
-  const { groups } = await stateBefore(first, first.catalog.checkpoints[0] as StoredCheckpoint);
+  // A lost checkpoint must not stop the backup. The retention removes it in the end.
+  const groups = await oldestGroups(backups, clock).catch((error: unknown) => {
+    if (error instanceof StorageError) return null;
+    throw error;
+  });
   if (groups === null) return;
   for (const group of await backups.list()) {
     const wasFounded = group.generation <= groups.generation;
     const isRetired = wasFounded && generationAt({ groups }, group.index) !== group.generation;
     if (isRetired) await backups.remove(group);
   }
+}
+
+async function oldestGroups(backups: GroupBackups, clock: Clock): Promise<Groups | null> {
+  const first = await BackupReader.open(backups.targetOf({ index: 0, generation: 0 }), { clock });
+  return (await stateBefore(first, first.catalog.checkpoints[0] as StoredCheckpoint)).groups;
 }

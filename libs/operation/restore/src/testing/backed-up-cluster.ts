@@ -4,10 +4,12 @@ import { CheckpointStore } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { memoryDisk } from '@kiwi/data-directory';
 import { realClock, release } from '@kiwi/kernel';
+import { keySlot } from '@kiwi/keyspace';
 import { foundingSnapshot } from '@kiwi/raft-core';
 import type { Entry } from '@kiwi/raft-core';
 import { loadLua } from '@kiwi/scripting/node';
 import { allShards } from '@kiwi/sharding';
+import type { SlotRange } from '@kiwi/sharding';
 import {
   countFrame,
   encodeFeaturesEntry,
@@ -23,6 +25,8 @@ import { realRestoreWorld } from '../restore-world.ts';
 import type { RestoreWorld } from '../restore-world.ts';
 
 const dayMs = 86_400_000;
+
+export const slotOf = (key: string): SlotRange => ({ first: keySlot(key), last: keySlot(key) });
 
 /** A group with one member, whose log a spec writes. Each entry takes 10 ms. */
 export class BackedUpShard extends ShardMember {
@@ -74,6 +78,11 @@ export class BackedUpShard extends ShardMember {
   override applyEntry(data: Buffer): void {
     super.applyEntry(data);
     this.#log.push({ index: this.machine.appliedIndex, term: 1, kind: 'command', data });
+  }
+
+  /** Moves the slot of a key to another shard. */
+  moveKey(target: ShardMember, key: string): void {
+    Array.from(this.move(target, slotOf(key)));
   }
 
   /** Copies the log and a new checkpoint. */
@@ -162,6 +171,12 @@ export class BackedUpCluster {
 
   async copy(): Promise<void> {
     for (const shard of this.shards) await shard.copy();
+  }
+
+  /** Every shard is then known to have all earlier moments. */
+  async copyLater(): Promise<void> {
+    this.nowMs += 10_000;
+    await this.copy();
   }
 
   get #generation(): number {

@@ -54,3 +54,15 @@ function* valuesOf({ databases }: Keyspace): Generator<[db: number, key: string,
     }
   }
 }
+
+/** The strings that a restore into one shard has. */
+export async function restoredValues(
+  { world }: { readonly world: RestoreWorld },
+  options: Partial<RestoreOptions> = {},
+): Promise<RestoredKeys['values']> {
+  return (await restoredKeys(world, { shards: 1, ...options })).values;
+}
+
+export function at(timeMs: number, more: Partial<RestoreOptions> = {}): Partial<RestoreOptions> {
+  return { point: { type: 'time', timeMs }, ...more };
+}

@@ -45,7 +45,10 @@ export class PinnedAgreement {
 
   isInForce({ pinned, slots }: LoggedState): boolean {
     const { map } = this.#peers;
-    const isAsFounded = slots.epoch === 0 && map.shards[this.#shard]?.generation === undefined && this.#shard < foundingCountOf(map);
+    const isAsFounded =
+      slots.epoch === 0 &&
+      map.shards[this.#shard]?.generation === undefined &&
+      this.#shard < foundingCountOf(map);
     return !isAsFounded || !isPinnedBySetting(map) || isSamePinned(pinned.list, this.#configured);
   }
 

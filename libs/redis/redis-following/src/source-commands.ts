@@ -22,8 +22,8 @@ import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 const ignored = new Set(['ping', 'replconf', 'script']);
 
 /**
- * Turns commands that a Redis replicates into steps for the log, as far as they concern the slots of
- * this shard. No slot moves while the shard follows a Redis.
+ * Turns commands that a Redis replicates into steps for the log, as far as they concern the slots
+ * of this shard. No slot moves while the shard follows a Redis.
  */
 export class SourceCommands {
   readonly #machine: Pick<StateView, 'commands' | 'followed' | 'slots'>;

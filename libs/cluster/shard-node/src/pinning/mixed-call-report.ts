@@ -40,10 +40,12 @@ export function mixedCallReport(
       );
     }
   }
-  const calls = [...sums.values()].map(({ scope, otherDatabase: _, ...call }) => ({
-    ...call,
-    isCuredByPinning: scope === 'slots',
-  }));
+  const calls = [...sums.values()].map(
+    ({ database, command, refused, divided, lastMs, scope }) => ({
+      ...{ database, command, refused, divided, lastMs },
+      isCuredByPinning: scope === 'slots',
+    }),
+  );
   return {
     calls: calls.sort((a, b) => b.refused - a.refused || b.divided - a.divided),
     unanswered: unanswered.map((id) => `node ${id}`),

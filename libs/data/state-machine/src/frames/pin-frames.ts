@@ -108,7 +108,7 @@ function refusalOfKeys({ keyspace }: WritableState, database: number): PinRefusa
   return (keyspace.databases[database]?.size ?? 0) > 0 ? 'keys' : null;
 }
 
-/** A feed has a part in each shard or is whole, and a link to a Redis keeps the keys of its shard. */
+/** The list decides whether a feed has parts, and which keys a shard takes from a Redis. */
 function refusalOf(state: WritableState, wanted: PinnedList): PinRefusal {
   const { keyspace, pinned, followed, slots } = state;
   if (followed.isFollowing) return 'following';

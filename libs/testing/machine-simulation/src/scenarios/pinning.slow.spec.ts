@@ -134,7 +134,8 @@ it(
   () =>
     runScenario({ settings: { [setting]: '1' } }, async (stage) => {
       const [first, second, third] = machinesOf(stage);
-      const report = () => first.processes.find(({ shard }) => shard === 0)?.server?.components.pinning.mixedCalls();
+      const report = () =>
+        first.processes.find(({ shard }) => shard === 0)?.server?.components.pinning.mixedCalls();
       await stage.scheduler.sleep(1_000);
       for (const db of [1, 2, 3, 4]) await run(stage, second.address, db, ...setBoth, 'COPY a b');
       await run(stage, third.address, 4, 'COPY a b');

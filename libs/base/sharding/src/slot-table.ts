@@ -45,7 +45,7 @@ export class SlotTable {
     this.undecided = [...new Set(used.flatMap(({ pinned }) => pinned))].filter((db) =>
       used.some(({ pinned }) => !pinned.includes(db)),
     );
-    const claimed = unionOf(...shards.map((one) => one?.slots ?? []));
+    const claimed = unionOf(shards.flatMap((one) => one?.slots ?? []));
     const isAnyFrozen = shards.some((one) => one !== undefined && one.frozen.length > 0);
     this.isSettled = !isAnyFrozen && slotCountOf(claimed) === slotCount;
   }

@@ -9,6 +9,7 @@ const benchmarks = {
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   checkpoints: ['latency/checkpoints.mjs', 'what checkpoints add to that latency'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
+  reshard: ['reshard/main.mjs', 'from two shards to four under load, beside Redis and Valkey'],
   feeds: ['feeds/main.mjs', 'what a change feed costs its writers and readers'],
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],

@@ -18,15 +18,20 @@ export const shardTimeoutMs = 2_000;
 /** Time for a member from which the others hear nothing. */
 const failedMemberTimeoutMs = 300;
 
-/** Asks the node at `target` for the members, and then all of them at once. */
-export async function viewCluster(target: Target): Promise<ClusterView> {
+/**
+ * Asks the node at `target` for the members, and then all of them at once.
+ * @param hasShards whether some member runs with shards. The one at `target` may not do so yet.
+ */
+export async function viewCluster(target: Target, hasShards = false): Promise<ClusterView> {
   const asked = await new AdminClient(target, 5_000).status();
   const members = await Promise.all(
     asked.members.map(async (member) => {
       // The target's own address may differ from the one that the members use.
-      if (member.node_id === asked.node_id) return viewMember(member, target, asked);
+      if (member.node_id === asked.node_id) return viewMember(member, target, asked, hasShards);
       const targets = memberTargets(target, asked, member.address);
-      const views = await Promise.all(targets.map((one) => viewMember(member, one, asked)));
+      const views = await Promise.all(
+        targets.map((one) => viewMember(member, one, asked, hasShards)),
+      );
       return views.find(({ status }) => status !== null) ?? (views[0] as MemberView);
     }),
   );
@@ -43,12 +48,16 @@ export async function viewCluster(target: Target): Promise<ClusterView> {
   };
 }
 
-async function viewMember(member: Member, target: Target, asked: NodeStatus): Promise<MemberView> {
+async function viewMember(
+  member: Member,
+  target: Target,
+  asked: NodeStatus,
+  hasShards: boolean,
+): Promise<MemberView> {
   const silent = { member, status: null, readiness: null, metrics: null, refusal: null };
   // The look-up would probably hang here too, and a process cannot end before its look-ups.
   const hasBadName = asked.lookups?.some(({ name }) => member.address.startsWith(`${name}:`));
   if (member.health !== 'healthy' && hasBadName === true) return silent;
-  const hasShards = asked.shard !== undefined;
   const timeoutMs = hasShards ? shardTimeoutMs : memberTimeoutMs;
   const client = new AdminClient(
     target,

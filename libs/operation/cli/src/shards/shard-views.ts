@@ -59,7 +59,7 @@ async function viewShard(cluster: ShardedCluster, shard: number): Promise<ShardV
 
 function viewGroup(cluster: ShardedCluster, shard: number): Promise<ClusterView | null> {
   return findVoter(cluster, shard)
-    .then(viewCluster)
+    .then((voter) => viewCluster(voter, true))
     .catch((error: unknown) => {
       if (error instanceof UnreachableError) return null;
       throw error;

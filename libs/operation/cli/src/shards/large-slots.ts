@@ -2,16 +2,18 @@ import { hasSlot } from '@kiwi/sharding';
 import { unlessFailed } from '../cli-error.ts';
 import { shardTimeoutMs } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
-import { findVoter, rangesOf } from './shard-layout.ts';
+import type { Target } from '../node/target.ts';
+import { findVoter, rangesOf, targetsOf } from './shard-layout.ts';
 import type { ShardedCluster, ShardLayout } from './shard-layout.ts';
 
-const figures = ['key-count', 'memory-bytes'] as const;
+type Figure = 'key-count' | 'memory-bytes' | 'cpu-usec';
+type Owner = ShardLayout['shards'][number];
 
-/** The slot that has the highest value of a figure of CLUSTER SLOT-STATS in its shard. */
+/** The slot that has the highest value of a figure of CLUSTER SLOT-STATS at one member. */
 export interface LargeSlot {
   readonly shard: number;
   readonly slot: number;
-  readonly figure: (typeof figures)[number];
+  readonly figure: Figure;
   readonly value: number;
 }
 
@@ -28,19 +30,33 @@ export async function examineSlots(cluster: ShardedCluster): Promise<SlotReport>
   const client = new AdminClient(cluster.target, shardTimeoutMs);
   const [pinned, ...largest] = await Promise.all([
     unlessFailed(client.get<{ pinned_databases: number[] }>('/cluster/pinned')),
-    ...owners.map((one) => unlessFailed(largestIn(cluster, one))),
+    ...owners.flatMap((one) => questionsTo(cluster, one)).map(unlessFailed),
   ]);
   const hasPinned = pinned?.pinned_databases.length !== 0;
   return { largest: largest.flatMap((slots) => slots ?? []), hasPinned };
 }
 
-async function largestIn(
-  cluster: ShardedCluster,
-  owner: ShardLayout['shards'][number],
+/** All members have the same keys, but each measures only the commands of its own clients. */
+function questionsTo(cluster: ShardedCluster, owner: Owner): Promise<LargeSlot[]>[] {
+  const members = cluster.layout.machines
+    .filter(({ id }) => owner.members.some(({ machine }) => machine === id))
+    .flatMap((machine) => targetsOf(cluster, machine, owner.shard));
+  return [
+    findVoter(cluster, owner.shard).then((voter) =>
+      largestAt(voter, owner, ['key-count', 'memory-bytes']),
+    ),
+    ...members.map((member) => largestAt(member, owner, ['cpu-usec'])),
+  ];
+}
+
+async function largestAt(
+  member: Target,
+  owner: Owner,
+  figures: readonly Figure[],
 ): Promise<LargeSlot[]> {
   const { shard } = owner;
   const commands = figures.map((one) => ['CLUSTER', 'SLOT-STATS', 'ORDERBY', one, 'LIMIT', '1']);
-  const client = new AdminClient(await findVoter(cluster, shard), shardTimeoutMs);
+  const client = new AdminClient(member, shardTimeoutMs);
   const { replies } = await client.post<{ replies: unknown[] }>('/console/commands', { commands });
   return figures.flatMap((figure, i) => {
     const reply = replies[i];

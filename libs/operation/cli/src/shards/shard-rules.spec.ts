@@ -116,6 +116,15 @@ describe('kiwi status and kiwi doctor with shards', () => {
     expect(findings).toEqual([expect.stringContaining('Shard 1 runs 6000 commands per second')]);
   });
 
+  it('name the busiest slot of a hot shard', () => {
+    const slots = [7000, 7001].map(
+      (slot) => ({ shard: 1, slot, figure: 'cpu-usec', value: slot }) as const,
+    );
+    expect(look({ loads: [100, 2_000, 100], slots }).findings).toEqual([
+      expect.stringContaining('Slot 7001 has been its busiest.'),
+    ]);
+  });
+
   it('show a move that is under way', () => {
     const { status, findings } = look({ isMoving: true });
     expect(status).toContain('Rebalancing: shard 2 gets a copy on machine 4, with a lag of 400');

@@ -41,20 +41,24 @@ export function changeFindings({ resharding }: ClusterSummary): Finding[] {
 
 /** The shards and slots that have far more than their share. */
 export function shareFindings(summary: ClusterSummary, slots: SlotReport): Finding[] {
-  return [...hotFindings(summary), ...sizeFindings(summary, slots)];
+  return [...hotFindings(summary, slots), ...sizeFindings(summary, slots)];
 }
 
-function hotFindings({ shards }: ClusterSummary): Finding[] {
+function hotFindings({ shards }: ClusterSummary, { largest }: SlotReport): Finding[] {
   return shards
     .filter(({ is_hot }) => is_hot)
-    .map(({ shard, commands_per_second }) =>
-      warning(
+    .map(({ shard, commands_per_second }) => {
+      const [busiest] = largest
+        .filter((one) => one.shard === shard && one.figure === 'cpu-usec' && one.value > 0)
+        .sort((a, b) => b.value - a.value);
+      const slot = busiest === undefined ? '' : ` Slot ${busiest.slot} has been its busiest.`;
+      return warning(
         'hot_shard',
-        `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.`,
-        'It reaches its limit first, and more shards do not spread one slot.',
-        'Look for a busy key or a widely used hash tag, with MONITOR, and split it.',
-      ),
-    );
+        `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.${slot}`,
+        'The shard reaches its limit first, and more shards do not spread one slot.',
+        '"CLUSTER SLOT-STATS ORDERBY CPU-USEC" shows the busy slots, and MONITOR their keys. Split such a key or hash tag.',
+      );
+    });
 }
 
 function sizeFindings({ resharding }: ClusterSummary, slots: SlotReport): Finding[] {

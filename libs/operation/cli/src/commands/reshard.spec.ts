@@ -110,7 +110,7 @@ describe('kiwi reshard', () => {
     expect(stderr.split('\n')).toEqual([
       'The change from 1 to 2 shards moves 8192 slots with 500 keys (1.0 MiB).',
       'Preparing the shards',
-      '25 %, about 12 s left: moved 2048 of 8192 slots (2048 keys, 0.3 MiB)',
+      '25 %, about 12 s left: moved 2048 of 8192 slots, 6144 keys (0.8 MiB) to go',
       '',
     ]);
     expect(stdout).toMatch(

@@ -39,8 +39,8 @@ export function progressText({ phase, moved, left, left_ms }: ReshardChange): st
   if (phase === 'retiring') return `All slots have moved. Retiring the empty shards${time}`;
   const slots = moved.slots + left.slots;
   const percent = Math.floor((100 * moved.slots) / (slots || 1));
-  const amount = `${counted(moved.keys, 'key')}, ${sizeText(moved.bytes)}`;
-  return `${percent} %${time}: moved ${moved.slots} of ${counted(slots, 'slot')} (${amount})`;
+  const amount = `${counted(left.keys, 'key')} (${sizeText(left.bytes)})`;
+  return `${percent} %${time}: moved ${moved.slots} of ${counted(slots, 'slot')}, ${amount} to go`;
 }
 
 export function wayOn({ from, to }: ReshardChange): string {
@@ -81,7 +81,7 @@ function endingOf({ change, shards }: ReshardProgress): string {
   if (change.phase === 'done') {
     return `The change ${fromTo(change)} is complete. It has moved ${moved} in ${durationText(change.elapsed_ms)}.`;
   }
-  return `The change ${fromTo(change)} was stopped after ${moved}.\n${wayOn(change)}`;
+  return `The change ${fromTo(change)} was stopped after ${counted(slots, 'slot')}.\n${wayOn(change)}`;
 }
 
 function nextSteps(layout: ShardLayout, { from, to }: ReshardChange): string[] {

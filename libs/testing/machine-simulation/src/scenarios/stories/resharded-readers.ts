@@ -1,5 +1,6 @@
 // Readers of feeds and other listeners while the number of shards changes.
 import assert from 'node:assert/strict';
+import { allShards } from '@kiwi/sharding';
 import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
@@ -43,25 +44,28 @@ async function expectAfter(client: SimulatedClient, id: string, expected: string
   assert.equal(found, expected, `a reader at ${id} gets [${found}], not [${expected}]`);
 }
 
-/** Readers wait through every change, and get each write once. One that stays behind is told. */
+/** Waiting readers and a group get each write once. A reader that stays behind is told. */
 export const readersOfChangingShards: Scenario = {
   machines: 1,
   async story(stage) {
     await setProcesses(stage, 3);
     const writer = await clientAt(stage, processOf(stage, 0));
     await expectReply(writer, 'FEED CREATE f', 'OK');
+    await expectReply(writer, 'XGROUP CREATE __feed__:f g $', 'OK');
     const start = await positionAt(writer);
     const readers = [0, 2].map((shard) => {
       const read: string[] = [];
-      void clientAt(stage, processOf(stage, shard)).then(async (client) => {
-        for (let id = '$'; ;) {
-          const call = await client.send(['XREAD', 'BLOCK', '0', 'STREAMS', '__feed__:f', id]);
-          const records = recordsOf(call);
-          if (records.length === 0) return read.push(JSON.stringify(call.outcome));
-          read.push(...records.map(({ key }) => key));
-          id = records.at(-1)?.id ?? id;
-        }
-      });
+      void clientAt(stage, processOf(stage, shard), { patienceMs: 600_000 }).then(
+        async (client) => {
+          for (let id = '$'; ;) {
+            const call = await client.send(['XREAD', 'BLOCK', '0', 'STREAMS', '__feed__:f', id]);
+            const records = recordsOf(call);
+            if (records.length === 0) return read.push(JSON.stringify(call.outcome));
+            read.push(...records.map(({ key }) => key));
+            id = records.at(-1)?.id ?? id;
+          }
+        },
+      );
       return read;
     });
     for (const [round, shards] of [3, 2, 1, 2].entries()) {
@@ -70,6 +74,14 @@ export const readersOfChangingShards: Scenario = {
       await stage.scheduler.sleep(200);
       for (const read of readers) assert.equal(read.splice(0).join(), keys.join());
       await expectAfter(writer, start, round === 0 ? keys.join() : 'TRIMMED');
+      const streams = shards === 1 ? [''] : allShards(shards).map((shard) => `:${shard}`);
+      const taken: string[] = [];
+      for (const part of streams) {
+        const read = `XREADGROUP GROUP g c NOACK STREAMS __feed__:f${part} >`.split(' ');
+        const call = await (shards === 1 ? writer.transaction([read]) : writer.send(read));
+        taken.push(...recordsOf(call).map(({ key }) => key));
+      }
+      assert.deepEqual(taken.sort(), keys, `the group gets [${taken.join()}]`);
     }
   },
 };

@@ -10,8 +10,8 @@ const linkPreface = '\x01kiwi-shards/1 ';
 export const otherPinned = 'it has cluster.pinned_databases = ';
 
 /**
- * Release 1.0 refuses further words in a greeting, but it does not read the nonce. So later releases
- * append these marks to that, each behind a plus sign.
+ * Release 1.0 refuses further words in a greeting, but it does not read the nonce. So later
+ * releases append these marks to that, each behind a plus sign.
  */
 const marks = { reshards: 'reshards', joins: 'joins', logsPins: 'logs-pins' };
 

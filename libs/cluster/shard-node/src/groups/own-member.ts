@@ -46,7 +46,7 @@ export class OwnMember {
     return memberConfiguration(this.#start, this.#peers.map, this.#id);
   }
 
-  /** Where the member looks for its group while it has no leader. One that only forwards has none. */
+  /** Where a member without a leader looks for its group. One that only forwards has none. */
   get seeds(): string[] {
     const { shard, file } = this.#start;
     const { members } = this.#peers.recordOf(shard);

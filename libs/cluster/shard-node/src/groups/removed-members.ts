@@ -2,8 +2,8 @@ import type { Membership } from '@kiwi/raft-core';
 import { generationOf, machineOf, newestPerMachine } from '@kiwi/sharding';
 
 /**
- * The removed members of a group, for its record in the map. A cluster that began without shards may
- * once have had a node 1004. Machine 4 must not take that for its own removal, and delete its data.
+ * The removed members of a group, for its record in the map. A cluster that began without shards
+ * may have had a node 1004. Machine 4 must not take that for its own removal, and delete its data.
  */
 export function removedOf({ members, removed = [] }: Membership): number[] {
   const present = members.map(({ id }) => Number(id));

@@ -12,8 +12,8 @@ import { memberDirectory, mismatch, storedMemberIds } from './machine-file.ts';
 import type { MachineFile } from './machine-file.ts';
 
 // A node without shards becomes its machine's member of shard 0 in three steps: the file of the
-// machine is written, the log moves, and the other files follow. The second step decides. Before it,
-// every release can still run the directory without shards. After it, each start does the third.
+// machine is written, the log moves, and the other files follow. The second step decides. Before
+// it, every release can still run the directory without shards. Later, each start does the third.
 
 /** These belong to the machine, and all other files to its member. */
 const ofMachine: readonly string[] = [

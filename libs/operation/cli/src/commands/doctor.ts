@@ -9,6 +9,7 @@ import { findShards } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
 import { examineShards } from '../shards/shard-rules.ts';
 import type { ShardsReport } from '../shards/shard-rules.ts';
+import { summarize } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
 
 /** Says what is wrong with a cluster. Returns the exit code: 0 when nothing is. */
@@ -25,12 +26,10 @@ export async function runDoctor(target: Target, print: Print): Promise<number> {
 }
 
 async function reportOf(cluster: ShardedCluster): Promise<ShardsReport> {
-  const [views, resharding, slots] = await Promise.all([
-    viewShards(cluster),
-    askProgress(cluster),
-    examineSlots(cluster),
-  ]);
-  return { layout: cluster.layout, views, resharding, slots };
+  const { layout } = cluster;
+  const [views, resharding] = await Promise.all([viewShards(cluster), askProgress(cluster)]);
+  const slots = await examineSlots(cluster, summarize(layout, views, resharding));
+  return { layout, views, resharding, slots };
 }
 
 function describe({ severity, what, why, advice }: Finding): string {

@@ -27,11 +27,13 @@ export class ProgressDisplay {
     if (waiting !== null && waiting !== this.#waiting) this.tell(`The change waits: ${waiting}`);
     this.#waiting = waiting;
     const [text, atMs, shown] = [progressText(change), this.#clock.now(), this.#shown];
+    // The time that is left to retire shards is exact, so one line is enough.
+    const isDue = phase === 'moving' && text !== shown.text && atMs - shown.atMs >= lineEveryMs;
     if (this.#output.isTTY === true) {
       // A line that wraps could not be erased.
       this.#output.write(eraseLine + text.slice(0, (this.#output.columns || 80) - 1));
       this.#isLineOpen = true;
-    } else if (phase !== shown.phase || (text !== shown.text && atMs - shown.atMs >= lineEveryMs)) {
+    } else if (phase !== shown.phase || isDue) {
       this.#shown = { phase, text, atMs };
       this.tell(text);
     }

@@ -3,10 +3,20 @@ import { unlessFailed } from '../cli-error.ts';
 import { shardTimeoutMs } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
+import { sizeText } from '../output.ts';
+import { isUneven } from '../reshard/change-text.ts';
 import { findVoter, rangesOf, targetsOf } from './shard-layout.ts';
 import type { ShardedCluster, ShardLayout } from './shard-layout.ts';
+import type { ClusterSummary } from './shard-summary.ts';
 
 type Figure = 'key-count' | 'memory-bytes' | 'cpu-usec';
+
+/** Less than `min` does no harm, however little the others have. */
+export const amounts = [
+  { figure: 'memory-bytes', field: 'bytes', min: 64 * 2 ** 20, text: sizeText },
+  { figure: 'key-count', field: 'keys', min: 100_000, text: (keys: number) => `${keys} keys` },
+] as const;
+
 type Owner = ShardLayout['shards'][number];
 
 /** The slot that has the highest value of a figure of CLUSTER SLOT-STATS at one member. */
@@ -24,28 +34,42 @@ export interface SlotReport {
   readonly hasPinned: boolean;
 }
 
-export async function examineSlots(cluster: ShardedCluster): Promise<SlotReport> {
+export async function examineSlots(
+  cluster: ShardedCluster,
+  summary: ClusterSummary,
+): Promise<SlotReport> {
   const owners = cluster.layout.shards.filter((one) => rangesOf(one).length > 0);
   if (owners.length < 2) return { largest: [], hasPinned: false };
   const client = new AdminClient(cluster.target, shardTimeoutMs);
   const [pinned, ...largest] = await Promise.all([
     unlessFailed(client.get<{ pinned_databases: number[] }>('/cluster/pinned')),
-    ...owners.flatMap((one) => questionsTo(cluster, one)).map(unlessFailed),
+    ...owners.flatMap((one) => questionsTo(cluster, one, summary)).map(unlessFailed),
   ]);
   const hasPinned = pinned?.pinned_databases.length !== 0;
   return { largest: largest.flatMap((slots) => slots ?? []), hasPinned };
 }
 
-/** All members have the same keys, but each measures only the commands of its own clients. */
-function questionsTo(cluster: ShardedCluster, owner: Owner): Promise<LargeSlot[]>[] {
+/** Clients wait while a member sorts its slots, so it is asked only where a finding may follow. */
+function questionsTo(
+  cluster: ShardedCluster,
+  owner: Owner,
+  { shards, resharding }: ClusterSummary,
+): Promise<LargeSlot[]>[] {
+  const { shard } = owner;
+  const share = resharding === null || isUneven(resharding) ? null : resharding.shards[shard];
+  const sizes = amounts
+    .filter(({ field, min }) => (share?.[field] ?? 0) >= min)
+    .map(({ figure }) => figure);
+  // All members have the same keys, but each measures only the commands of its own clients.
   const members = cluster.layout.machines
     .filter(({ id }) => owner.members.some(({ machine }) => machine === id))
-    .flatMap((machine) => targetsOf(cluster, machine, owner.shard));
+    .flatMap((machine) => targetsOf(cluster, machine, shard));
+  const ofSizes = async () => largestAt(await findVoter(cluster, shard), owner, sizes);
   return [
-    findVoter(cluster, owner.shard).then((voter) =>
-      largestAt(voter, owner, ['key-count', 'memory-bytes']),
+    ...(sizes.length > 0 ? [ofSizes()] : []),
+    ...(shards[shard]?.is_hot === true ? members : []).map((one) =>
+      largestAt(one, owner, ['cpu-usec']),
     ),
-    ...members.map((member) => largestAt(member, owner, ['cpu-usec'])),
   ];
 }
 

@@ -1,15 +1,9 @@
 import type { Finding } from '@kiwi/admin-api/health';
 import { outliers } from '@kiwi/sharding';
-import { sizeText } from '../output.ts';
 import { fromTo, isHalfDone, isRunning, isUneven, wayOn } from '../reshard/change-text.ts';
+import { amounts } from './large-slots.ts';
 import type { LargeSlot, SlotReport } from './large-slots.ts';
 import type { ClusterSummary } from './shard-summary.ts';
-
-/** Less than `min` does no harm, however little the others have. */
-const amounts = [
-  { figure: 'memory-bytes', field: 'bytes', min: 64 * 2 ** 20, text: sizeText },
-  { figure: 'key-count', field: 'keys', min: 100_000, text: (keys: number) => `${keys} keys` },
-] as const;
 
 /** A shard has at least 64 slots, so this is over six times the share of one. */
 const largeSlotShare = 0.1;

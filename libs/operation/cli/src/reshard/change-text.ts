@@ -76,12 +76,12 @@ export function outcomeText(progress: ReshardProgress, layout: ShardLayout | nul
 function endingOf({ change, shards }: ReshardProgress): string {
   if (change === null)
     return `No change is running. The cluster has ${counted(shards.length, 'shard')}.`;
-  const { slots, keys, bytes } = change.moved;
-  const moved = `${counted(slots, 'slot')} with ${counted(keys, 'key')} (${sizeText(bytes)})`;
+  // The count of moved keys is too low after a crash.
+  const moved = counted(change.moved.slots, 'slot');
   if (change.phase === 'done') {
     return `The change ${fromTo(change)} is complete. It has moved ${moved} in ${durationText(change.elapsed_ms)}.`;
   }
-  return `The change ${fromTo(change)} was stopped after ${counted(slots, 'slot')}.\n${wayOn(change)}`;
+  return `The change ${fromTo(change)} was stopped after ${moved}.\n${wayOn(change)}`;
 }
 
 function nextSteps(layout: ShardLayout, { from, to }: ReshardChange): string[] {

@@ -19,6 +19,7 @@ export function roundOf(seed, isShort) {
     feeds: [`${e2e}/feeds-main.js --kills=${size(10, 1)} --shards=${shards}`],
     fill: [`${e2e}/fill-main.js --first=${seed * 10} --seeds=${size(10, 1)}`],
     rebalance: [`${e2e}/rebalance-main.js --seed=${seed}`],
+    reshard: [`${e2e}/reshard-main.js ${size('--kills=2', '--shards=2 --kills=1 --keys=20000')}`],
     upgrade: size([1, 4], [shards]).map(
       (count) => `${e2e}/upgrade-main.js --shards=${count} --seed=${seed}`,
     ),

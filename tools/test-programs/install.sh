@@ -41,6 +41,7 @@ from_conda_forge redis-server-7.2 redis-server 7.2.4
 from_conda_forge redis-server-8.8 redis-server 8.8.0
 from_conda_forge valkey-server-9.1 valkey-server 9.1
 from_conda_forge grpcurl grpcurl 1
+from_conda_forge go go 1.26
 
 # Node.js on an emulated arm64 processor, for the determinism test.
 if ! has node-arm64; then

@@ -1,11 +1,11 @@
+import type { Outcome } from '../harness/outcome.ts';
+
 /** A record as a reader has got it. Its value is the number of the write. */
 export interface SeenRecord {
   readonly id: string;
   readonly key: string;
   readonly value: string;
 }
-
-export type Outcome = 'acknowledged' | 'refused' | 'unknown';
 
 export interface Faults {
   /** Acknowledged writes without a record. */

@@ -10,7 +10,7 @@ import type { QueueKind } from './queue-kind.ts';
 import { QueueRun } from './queue-run.ts';
 import type { QueueResult } from './queue-run.ts';
 
-const allKinds: readonly QueueKind[] = [plain, bullmq, sidekiq, celery, rq];
+export const allKinds: readonly QueueKind[] = [plain, bullmq, sidekiq, celery, rq];
 
 const allNames = allKinds.map(({ name }) => name).join(',');
 
@@ -41,7 +41,7 @@ function kindNamed(name: string): QueueKind {
   return kind;
 }
 
-const pinnedDatabase = 1;
+export const pinnedDatabase = 1;
 /** Otherwise every restart would replay all the scripts since the soak began. */
 const checkpointFlag = '--checkpoint-log-bytes=262144';
 /** A node returns at any time up to this, so before or after the others have given up on it. */
@@ -84,12 +84,7 @@ export async function soakQueues(
       print(`rolling restart ${number}`);
     }
     for (let number = 1; number <= kills; number++) print(await killOne(number, cluster, runs));
-    const results = await Promise.all(runs.map((run) => run.finish()));
-    for (const { kind, missing } of results) {
-      for (const job of missing) print(`${kind.name} ${job.name} ${job.cause}: ${job.reason}`);
-    }
-    for (const result of results) print(summaryOf(result));
-    hasPassed = results.every((result) => faultsOf(result) === 0);
+    hasPassed = await finishQueues(runs, print);
     return hasPassed;
   } finally {
     await Promise.all(runs.map((run) => run.stop()));
@@ -133,6 +128,19 @@ async function killOne(
   await victim.ready(timeoutMs);
   await Promise.all(runs.map((run) => run.working()));
   return `kill ${number}: node ${node}, ${victim === leader ? 'the leader' : 'a follower'}`;
+}
+
+/** Resolves with whether a kill explains every missing job and every worker that has ended. */
+export async function finishQueues(
+  runs: readonly QueueRun[],
+  print: (line: string) => void,
+): Promise<boolean> {
+  const results = await Promise.all(runs.map((run) => run.finish()));
+  for (const { kind, missing } of results) {
+    for (const job of missing) print(`${kind.name} ${job.name} ${job.cause}: ${job.reason}`);
+  }
+  for (const result of results) print(summaryOf(result));
+  return results.every((result) => faultsOf(result) === 0);
 }
 
 /** Where nothing retries, a job that runs twice went to two workers. */

@@ -20,7 +20,7 @@ export class SlotTable {
   /** The number of shards in use: those that have slots, may get some, or are not retired yet. */
   readonly count: number;
   readonly pinned: PinnedList;
-  /** The databases that are being pinned or unpinned, so that the shards differ about them. */
+  /** The databases that shard 0 has not pinned but another has, because a change is open. */
   readonly undecided: PinnedList;
   /** Whether every slot has an owner that takes writes. */
   readonly isSettled: boolean;
@@ -42,8 +42,8 @@ export class SlotTable {
     }
     this.#entries = entries;
     const used = shards.slice(0, this.count).filter((ownership) => ownership !== undefined);
-    this.undecided = [...new Set(used.flatMap(({ pinned }) => pinned))].filter((db) =>
-      used.some(({ pinned }) => !pinned.includes(db)),
+    this.undecided = [...new Set(used.flatMap(({ pinned }) => pinned))].filter(
+      (db) => !this.pinned.includes(db),
     );
     const claimed = unionOf(shards.flatMap((one) => one?.slots ?? []));
     const isAnyFrozen = shards.some((one) => one !== undefined && one.frozen.length > 0);

@@ -7,6 +7,7 @@ export const programs = [
   'chromium',
   'curl',
   'gcc',
+  'go',
   'grpcurl',
   'moto_server',
   'node-arm64',

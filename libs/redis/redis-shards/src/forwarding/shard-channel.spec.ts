@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { environmentOf, Publisher } from '@kiwi/redis-server';
 import type { StreamListener } from '@kiwi/sharding';
-import { encodeNotice, guestNotice } from '../guest/guest-protocol.ts';
+import { encodeNotice, guestNotice, turnedBackReply } from '../guest/guest-protocol.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { ShardChannel } from './shard-channel.ts';
@@ -97,6 +97,18 @@ it('a write to a lost machine is repeated with the same ticket and the count bef
   expect(shard.received()).toBe(`@ticket ${sender} 1 1 1 100 A`);
   shard.answer('$4\r\n:1\r\n\r\n');
   expect(call.reply).toBe(':1\r\n');
+});
+
+it.each([
+  { isRemote: false, reply: turnedBackReply },
+  { isRemote: true, reply: '$0\r\n\r\n' },
+])('a write is turned back even if $reply arrives in pieces', ({ isRemote, reply }) => {
+  const shard = channelTo(isRemote);
+  const call = shard.send('write', 'A');
+  call.onTurnedBack = jest.fn();
+  for (const byte of reply) shard.answer(byte);
+  expect(call.onTurnedBack).toHaveBeenCalledTimes(1);
+  expect(call.reply).toBeNull();
 });
 
 it('a wait counts as withdrawn only if its shard has not served it first', async () => {

@@ -55,9 +55,6 @@ export const serialAgeMsMax = 10_000;
 /** A read that is slow enough makes each member look lost, and must not go round forever. */
 const silencesMax = 3;
 
-/** The reply to a write with a ticket that was turned back; see `onceCommand`. */
-const turnedBackReceipt = '$0\r\n\r\n';
-
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs' | 'count'>;
 type Environment = Pick<ServerEnvironment, 'clock' | 'random'>;
 
@@ -360,7 +357,7 @@ export class ShardChannel {
 
   #received(reply: RawReply): void {
     const type = typeOf(reply);
-    if (type === '@' && reply !== turnedBackReply) return this.#noticed(contentOf(reply));
+    if (type === '@' && textOf(reply) !== turnedBackReply) return this.#noticed(contentOf(reply));
     const onPrepared = this.#onPrepared;
     if (onPrepared !== null) {
       this.#onPrepared = null;
@@ -381,8 +378,10 @@ export class ShardChannel {
     if (type === '@' || isEarly) return this.#turnBack(call);
     if (call.sequence === 0) return call.answer(reply);
     this.#answeredSequence = call.sequence;
-    if (reply === turnedBackReceipt) return this.#turnBack(call);
-    if (type === '$') call.answer(contentOf(reply));
+    const receipt = type === '$' ? contentOf(reply) : null;
+    // An empty receipt says that the write was turned back; see `onceCommand`.
+    if (receipt === '') return this.#turnBack(call);
+    if (receipt !== null) call.answer(receipt);
     // This member has refused the call, which says nothing about the earlier attempt.
     else call.answer(call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
     if (call.isInDoubt && type !== '$') this.#owner.publisher?.outcomeUnknown();

@@ -52,6 +52,18 @@ it('a shard that is down delays only its own slots, and the conductor says so', 
   expectEven(cluster, 4);
 });
 
+it('moves whose answers are lost count as progress', async () => {
+  const cluster = await planned(1, 4);
+  cluster.losesAnswers = true;
+  const leader = cluster.newLeader();
+  await cluster.conduct(
+    leader,
+    () => leader.conductor.waiting !== null || !cluster.state.isRunning,
+  );
+  expect(cluster.time.now()).toBeGreaterThan(2 * stalledMs);
+  expectEven(cluster, 4);
+});
+
 describe('a slot that has become heavy', () => {
   const heavy = [{ first: 9000, last: 9000 }];
 

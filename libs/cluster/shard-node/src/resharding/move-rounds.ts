@@ -1,8 +1,9 @@
-import { messageOf } from '@kiwi/kernel';
+import { messageOf, sumOf } from '@kiwi/kernel';
 import {
   differenceOf,
   parallelTransfers,
   plannedTransfers,
+  slotCountOf,
   slotsText,
   unionOf,
 } from '@kiwi/sharding';
@@ -28,6 +29,7 @@ export class MoveRounds {
   /** The round in which a pair of shards has failed. It lets the others go first. */
   readonly #failedIn = new Map<string, number>();
   #round = 0;
+  #slotsLeft = 0;
 
   constructor(host: ConductorHost) {
     this.#host = host;
@@ -41,6 +43,10 @@ export class MoveRounds {
     const { slots, log } = this.#host;
     const states = await learnStates(this.#host);
     const transfers = plannedTransfers(slots.table, plan.to, plan.heavy);
+    // A request that has failed may have moved slots first.
+    const slotsLeft = slotCountOf(transfers.flatMap((transfer) => transfer.slots));
+    const hasMoved = slotsLeft < this.#slotsLeft;
+    this.#slotsLeft = slotsLeft;
     const rank = (transfer: Transfer) => this.#failedIn.get(pairOf(transfer)) ?? 0;
     const possible = transfers
       .filter(({ from, to }) => !states.failures.has(from) && !states.failures.has(to))
@@ -52,13 +58,14 @@ export class MoveRounds {
     this.#round++;
     const moves = parallelTransfers(possible).map((transfer) => this.#move(transfer, plan));
     const outcomes = await Promise.all(moves);
-    const sum = (name: 'keys' | 'bytes') => outcomes.reduce((all, one) => all + one[name], 0);
+    const [keys, bytes] = [sumOf(outcomes, (one) => one.keys), sumOf(outcomes, (one) => one.bytes)];
     const heavy = differenceOf(unionOf(...outcomes.map((one) => one.heavy)), plan.heavy);
-    if (sum('keys') > 0 || heavy.length > 0) {
-      await log.commit(progressFrame.of({ serial, keys: sum('keys'), bytes: sum('bytes'), heavy }));
+    if (keys > 0 || heavy.length > 0) {
+      await log.commit(progressFrame.of({ serial, keys, bytes, heavy }));
     }
-    if (heavy.length > 0 || outcomes.some(({ failure }) => failure === null)) return true;
-    throw new Error(outcomes[0]?.failure ?? '');
+    const failures = outcomes.flatMap(({ failure }) => failure ?? []);
+    if (hasMoved || heavy.length > 0 || failures.length < outcomes.length) return true;
+    throw new Error(failures[0]);
   }
 
   async #move(transfer: Transfer, plan: Plan): Promise<Outcome> {

@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import { allShards, intersectionOf, plannedTransfers, slotCountOf } from '@kiwi/sharding';
 import type {
   ReshardAmount,
@@ -45,7 +46,7 @@ export async function progressOf(view: PlanView, survey: Surveyor): Promise<Resh
     shareOf(table, shard, answer instanceof Error ? null : answer.total),
   );
   if (plan === null) return { change: null, shards };
-  const left = amountOf((name) => transfers.reduce((sum, one) => sum + one[name], 0));
+  const left = amountOf((name) => sumOf(transfers, (one) => one[name]));
   return { change: { ...changeOf(plan, left, view), heavy_slots: heavySlots }, shards };
 }
 

@@ -40,6 +40,8 @@ export class ConductedCluster {
     room: { obstacles: [] as string[], evictions: [] as string[], unanswered: [] },
     mixed: { calls: [], unanswered: [], countedForMs: 0, obstacles: [] } as MixedCalls,
   };
+  /** Whether the answers to moves are lost. */
+  losesAnswers = false;
   /** How many groups have been founded since the start. */
   foundings = 0;
   readonly #foundingCount: number;
@@ -129,7 +131,12 @@ export class ConductedCluster {
           }),
         setIntake: (shard, serial, isOpen) =>
           call(() => this.#log(shard, intakeFrame.of({ serial, isOpen }))),
-        move: (transfer, allowsPause) => call(() => this.#move(transfer, allowsPause)),
+        move: async (transfer, allowsPause) => {
+          const moved = await call(() => this.#move(transfer, allowsPause));
+          if (!this.losesAnswers) return moved;
+          await time.sleep(2_000);
+          throw new Error('it did not answer in time');
+        },
       },
       groups: {
         found: (count) => call(() => this.#found(count)),

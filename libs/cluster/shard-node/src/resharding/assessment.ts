@@ -188,7 +188,7 @@ function heavyTexts(heavy: readonly HeavySlot[]): string[] {
   );
   if (pauses.length === 0) return [];
   return [
-    `These heavy slots must move, and their writes would pause for about that long: ${listed(pauses)}. Make them smaller, or pass --allow-pause.`,
+    `These heavy slots must move, and their writes would pause for about that long: ${listed(pauses)}. A write that waits longer than a request may take gets -CLUSTERDOWN. Make the slots smaller, or pass --allow-pause.`,
   ];
 }
 

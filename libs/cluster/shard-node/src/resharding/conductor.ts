@@ -41,7 +41,9 @@ export class Conductor {
   /** Why the plan has made no progress for some seconds, or null. */
   get waiting(): string | null {
     if (!this.#isActive || this.#host.clock.now() - this.#progressMs < stalledMs) return null;
-    return this.#failure ?? 'a step takes long';
+    const { plan } = this.#host.log.state;
+    const mayCopy = plan?.phase === 'moving' && plan.allowsPause;
+    return this.#failure ?? `a step takes long${mayCopy ? ', such as that of a heavy slot' : ''}`;
   }
 
   /** Call it a few times a second. */

@@ -24,8 +24,9 @@ export interface ReshardingNode {
   readonly room: ShardRoom;
 }
 
-/** A source answers after a second, unless it copies a heavy slot. It then goes on by itself. */
+/** A source answers after a second or two. If the call ends first, it goes on by itself. */
 const moveTimeoutMs = 10_000;
+const heavyMoveTimeoutMs = 60_000;
 const quickSurveyTimeoutMs = 1_000;
 
 /** Logs a frame of a change of shards. It rejects if that takes long, or a member lacks it. */
@@ -79,8 +80,10 @@ function shardsOf({ peers, feedMoves }: ReshardingNode, member: MemberComponents
     async setIntake(shard, serial, isOpen) {
       await peers.callLeader(shard, 'setIntake', { serial, isOpen });
     },
-    move: ({ from, to, slots }, allowsPause) =>
-      peers.callLeader(from, 'moveSlots', { to, slots, allowsPause }, moveTimeoutMs),
+    move({ from, to, slots }, allowsPause) {
+      const timeoutMs = allowsPause ? heavyMoveTimeoutMs : moveTimeoutMs;
+      return peers.callLeader(from, 'moveSlots', { to, slots, allowsPause }, timeoutMs);
+    },
   };
 }
 

@@ -5,8 +5,8 @@ import type { Survey, SurveyRequest } from '../control/resharding-messages.ts';
 /** Asks the leader of a shard. */
 export type Surveyor = (shard: number, request: SurveyRequest) => Promise<Survey>;
 
-/** A heavy slot is copied at about this rate. */
-const copiedBytesPerMs = 32 * 1024;
+/** A cautious guess of the rate at which a heavy slot is copied. */
+const copiedBytesPerMs = 16 * 1024;
 
 export interface SizedTransfers {
   /** Those of a shard that has not answered have no keys. */

@@ -27,9 +27,18 @@ it('the frames of an earlier phase have no effect', () => {
   begin(3, serial);
   enter('done', serial);
   shard.log(frames.inUseFrame.of({ serial, count: 4, after: 9 }));
-  shard.log(frames.progressFrame.of({ serial, keys: 1, bytes: 1, heavy: [] }));
   shard.log(frames.intakeFrame.of({ serial, isOpen: true }));
   expect({ ...shard.machine.save(), origins: [] }).toEqual({ ...before, origins: [] });
+});
+
+it('a plan counts the moves that were in flight at its stop, and none of an earlier plan', () => {
+  begin(3);
+  begin(4);
+  enter('stopping');
+  for (const serial of [1, 2]) {
+    shard.log(frames.progressFrame.of({ serial, keys: 10 * serial, bytes: 1, heavy: [] }));
+  }
+  expect(state().plan?.keys).toBe(20);
 });
 
 it('a plan that has ended does not go on', () => {

@@ -73,7 +73,8 @@ export class Resharding {
   /** Adds what has moved, and the heavy slots that the moves have met. */
   count(serial: number, keys: number, bytes: number, heavy: SlotRanges): void {
     const { plan } = this;
-    if (plan === null || !this.isCurrent(serial)) return;
+    // The moves that are in flight at a stop belong to an earlier phase of the same plan.
+    if (plan === null || !this.isRunning || serial < plan.id) return;
     const sums = { keys: plan.keys + keys, bytes: plan.bytes + bytes };
     this.#state = { ...this.#state, plan: { ...plan, ...sums, heavy: unionOf(plan.heavy, heavy) } };
   }

@@ -1,6 +1,7 @@
 import type { Clock } from '@kiwi/kernel';
 import type { Ownership, SlotTable, Transfer } from '@kiwi/sharding';
 import type { EncodedFrame, StateView } from '@kiwi/state-machine';
+import type { MovedSlots } from '../control/move-messages.ts';
 
 /** The log of shard 0, as one of its members sees it. */
 export interface PlanLog {
@@ -10,14 +11,6 @@ export interface PlanLog {
   nowMs(): number;
   /** Resolves when the frame is applied here. After a rejection, it may still be applied. */
   commit(frame: EncodedFrame): Promise<void>;
-}
-
-export interface MovedSlots {
-  readonly ownership: Ownership;
-  readonly keys: number;
-  readonly bytes: number;
-  /** The slots that were left alone because of their size. */
-  readonly heavy: readonly number[];
 }
 
 /** What the conductor asks of the leaders of the shards. Each call can be repeated. */

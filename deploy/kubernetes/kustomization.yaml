@@ -1,6 +1,6 @@
 # The cluster of kiwi.yaml with four shards. Create the secrets and set the image there, then:
 #   kubectl apply -k deploy/kubernetes
-# For more shards, raise KIWI_SHARDS and the resources, apply, and run "kiwi reshard".
+# For more shards, raise KIWI_SHARDS, add resources and ports, apply, and run "kiwi reshard".
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [kiwi.yaml]

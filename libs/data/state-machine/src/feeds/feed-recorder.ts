@@ -11,7 +11,9 @@ import type {
   KeyObserver,
   Keyspace,
 } from '@kiwi/keyspace';
-import type { OwnedSlots } from '../moves/owned-slots.ts';
+import type { Ownership, Shard } from '@kiwi/sharding';
+
+type OwnShard = Pick<Shard, 'index'> & Pick<Ownership, 'slots'>;
 
 interface ChangedKey {
   readonly db: number;
@@ -46,7 +48,7 @@ const valueBytesPerWork = 16;
 export class FeedRecorder implements KeyObserver {
   readonly #keyspace: Keyspace;
   readonly #room: Room;
-  readonly #shard: Pick<OwnedSlots, 'index' | 'slots'>;
+  readonly #shard: OwnShard;
   #changed: ChangedKey[] = [];
   #bytesUntilSorting = bytesBeforeSorting;
   /** The feeds for which the step has changed more keys than fit into memory. */
@@ -57,7 +59,7 @@ export class FeedRecorder implements KeyObserver {
   #reset: number[] = [];
   #unpaidWork = 0;
 
-  constructor(keyspace: Keyspace, room: Room, shard: Pick<OwnedSlots, 'index' | 'slots'>) {
+  constructor(keyspace: Keyspace, room: Room, shard: OwnShard) {
     this.#shard = shard;
     this.#room = room;
     this.#keyspace = keyspace;

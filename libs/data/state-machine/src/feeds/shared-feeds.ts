@@ -8,12 +8,12 @@
  * - Before a part goes, shard 0 has its last id in the floor for readers of the whole feed.
  */
 import type { Keyspace } from '@kiwi/keyspace';
-import type { OwnedSlots } from '../moves/owned-slots.ts';
+import type { Ownership } from '@kiwi/sharding';
 import type { FeedOutlines } from './feed-outline.ts';
 
 interface Shard {
   readonly keyspace: Pick<Keyspace, 'feeds'>;
-  readonly slots: Pick<OwnedSlots, 'epoch' | 'slots'>;
+  readonly slots: Pick<Ownership, 'epoch' | 'slots'>;
 }
 
 /**

@@ -197,7 +197,7 @@ export class SlotMover {
         await this.#commit(dropFrame.of({ number: move.number, after: target.epoch }));
       }
     }
-    for (const stray of slots.strays) await this.#passOn(stray);
+    for (const stray of slots.strays) if (!(await this.#passOn(stray))) break;
   }
 
   #tellTarget({ to, number, basis, clockMs, phase }: OutgoingMove): Promise<Ownership> {
@@ -209,23 +209,27 @@ export class SlotMover {
     return peers.callLeader(to, 'activateMove', { from, number, after, ...clocks });
   }
 
-  /** A stale table only costs a hop, because the receiver passes it on in turn. */
-  async #passOn({ db, args, address }: Stray): Promise<void> {
+  /**
+   * Passes on the first stray, and returns false if its owner is not known yet. A stale table only
+   * costs a hop, because the receiver passes it on in turn.
+   */
+  async #passOn({ db, args, address }: Stray): Promise<boolean> {
     const { coordinator, known, peers } = this.#host;
     const slots = this.#slots;
     if (address === null) {
       const { table } = known;
       const slot = slotOfCall(coordinator.stateMachine.commands.commandOf(args), args);
       const to = slots.pinned.includes(db) ? 0 : table.ownerOf(slot);
-      if (to === slots.index && !slots.isOpenIn(db, slot, true)) return;
+      if (to === slots.index && !slots.isOpenIn(db, slot, true)) return false;
       await this.#commit(addressFrame.of({ to, epoch: slots.epoch, after: table.epochOf(to) }));
     }
     const [first] = slots.strays;
-    if (!first?.address) return;
+    if (!first?.address) return true;
     const { to, number } = first.address;
     const stray = { from: slots.index, number, db: first.db, args: first.args };
     const receiver = await peers.callLeader(to, 'receiveStray', stray);
     await this.#commit(forgetFrame.of({ number, after: receiver.epoch }));
+    return true;
   }
 
   /** Nobody may read the keys while a long script has paused. */

@@ -441,11 +441,11 @@ export class KiwiStateMachine implements StateMachine {
     this.#recording.beginEntry();
     const formerMs = this.executor.nowMs;
     // A move cannot go on before the clock is set, so its keys must not hold that up.
-    if (timestampMs < formerMs) this.moves.clockGoesBack();
-    this.#expireDue(expiredPerClockEntryMax, timestampMs < formerMs);
+    const goesBack = timestampMs < formerMs && this.moves.clockGoesBack();
+    this.#expireDue(expiredPerClockEntryMax, goesBack);
     const isNothingDue =
       this.followed.isFollowing || (this.keyspace.nextDeadline() ?? Infinity) > formerMs;
-    if (isNothingDue && timestampMs < formerMs) this.executor.setClock(timestampMs);
+    if (isNothingDue && goesBack) this.executor.setClock(timestampMs);
     this.waiters.timed.resetAll();
     if (this.waiters.hasReady) this.waits.serveReady();
   }

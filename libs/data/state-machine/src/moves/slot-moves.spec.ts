@@ -107,6 +107,16 @@ describe('a move', () => {
     expect([source.slots.outgoing?.phase, isStored(source)]).toEqual(['cancelled', false]);
   });
 
+  it('lets none of many released keys expire at the source when its clock is set back', () => {
+    source.log(...Array.from({ length: 3000 }, (_, i) => `SET {${key}}${i} 1 PX 10`));
+    upTo('RELEASE');
+    source.nowMs += 60_000;
+    source.log(`SET ${neighbour} late`);
+    for (let i = 0; i < 2; i++) source.applyEntry(encodeClockEntry(source.nowMs - 60_000));
+    expect(source.keyspace.clock.appliedMs).toBe(source.nowMs - 60_000);
+    expect(source.keyspace.databases[0]?.expiryCounts.keys).toBe(0);
+  });
+
   it('does not begin while moves are held', () => {
     source.log(frames.holdFrame.of({}));
     upTo('FREEZE');

@@ -179,8 +179,9 @@ export class SlotMoves {
   /**
    * The log's clock is about to be set back, so all due keys must go first, also those of a move.
    * That would spoil a copy in progress, so the move ends if this shard can still end it.
+   * Returns false while keys are left that belong to another shard.
    */
-  clockGoesBack(): void {
+  clockGoesBack(): boolean {
     const slots = this.#slots;
     this.cancel();
     if (slots.incoming?.phase === 'staging') {
@@ -189,8 +190,8 @@ export class SlotMoves {
     // The keys that have left must not expire here too, or feeds would tell it twice.
     const { outgoing, incoming } = slots;
     const left = incoming?.phase === 'discarding' ? incoming : outgoing;
-    if (left !== null && left.phase !== 'cancelled') dropSlots(this.#host.keyspace, left);
     slots.heldUntilMs = 0;
+    return left === null || left.phase === 'cancelled' || dropSlots(this.#host.keyspace, left);
   }
 
   #mayBegin(epoch: number): boolean {

@@ -140,9 +140,12 @@ export class SlotMover {
     ]);
     await scripts.begin(consent);
     const [basis, { epoch }] = [consent.ownership.epoch, this.#slots];
-    await this.#commit(freezeFrame.of({ to, basis, epoch, ...range }));
+    // A former leader may plan the same move. Only one may copy it, since their pieces differ.
+    let isOwn = false;
+    await this.#commit(freezeFrame.of({ to, basis, epoch, ...range }, 0, (is) => (isOwn = is)));
     const move = this.#slots.outgoing;
-    if (move?.basis !== basis || move.to !== to) throw new Error('a client has held back the move');
+    if (!isOwn || move?.basis !== basis || move.to !== to)
+      throw new Error('a client has held back the move');
     try {
       // A script may have run for these slots up to the moment of their freezing.
       await scripts.update();

@@ -24,10 +24,12 @@ export const scriptsFrame = new FrameKind({
   },
 });
 
+/** It tells whether it has begun a move. */
 export const freezeFrame = new FrameKind({
   name: 'KIWI.FREEZE',
   fields: { to: wholeNumber, basis: wholeNumber, epoch: wholeNumber, ...range },
-  apply: ({ moves }, { to, basis, epoch, ...slots }) => moves.freeze(to, basis, epoch, slots),
+  apply: ({ moves }, { to, basis, epoch, ...slots }, { tell }: Place<boolean>) =>
+    tell(moves.freeze(to, basis, epoch, slots)),
 });
 
 /** It tells whether the piece is staged. */

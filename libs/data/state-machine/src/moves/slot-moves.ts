@@ -72,16 +72,20 @@ export class SlotMoves {
     this.#slots = host.slots;
   }
 
-  /** @param epoch the source's own, for which the move was planned */
-  freeze(to: number, basis: number, epoch: number, range: SlotRange): void {
+  /**
+   * Returns whether this very step has begun a move.
+   * @param epoch the source's own, for which the move was planned
+   */
+  freeze(to: number, basis: number, epoch: number, range: SlotRange): boolean {
     const slots = this.#slots;
     const isOwned = range.first <= range.last && differenceOf([range], slots.slots).length === 0;
-    if (!this.#mayBegin(epoch) || !isOwned || slots.isAlone || to === slots.index) return;
+    if (!this.#mayBegin(epoch) || !isOwned || slots.isAlone || to === slots.index) return false;
     const number = slots.nextEpoch(basis);
     slots.outgoing = { ...rangeOf(range), to, number, basis, clockMs: 0, phase: 'frozen' };
     slots.follow(to, basis);
     slots.raise(basis, range);
     this.#host.waits.endWaitsOf(this.#keysOf(range));
+    return true;
   }
 
   /** Returns whether the piece is staged, now or from before. */

@@ -10,4 +10,4 @@ export { GroupBackups } from './target/group-backups.ts';
 export type { GroupName } from './target/group-backups.ts';
 export { openTarget } from './target/open-target.ts';
 export type { StoreAccess } from './target/open-target.ts';
-export { readShardCount, shardTarget } from './target/shard-target.ts';
+export { readShardCount } from './target/shard-target.ts';

@@ -6,7 +6,8 @@ import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeSkipEntry } from '@kiwi/state-machine';
 import { batchEntry } from '@kiwi/state-machine/testing';
-import { readAhead, RestoredState } from './restored-state.ts';
+import { readAhead } from './read-ahead.ts';
+import { RestoredState } from './restored-state.ts';
 
 const entryOf = (index: number, data: Buffer): Entry => ({ index, term: 1, kind: 'command', data });
 

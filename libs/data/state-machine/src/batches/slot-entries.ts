@@ -15,8 +15,8 @@ const names = new Set(
 const nameBytesMax = Math.max(...[...names, putBackFrame.name].map(({ length }) => length));
 
 /**
- * Whether an entry can change the slots of a shard that has no open move and no stray, or the groups
- * of the cluster. It only looks for the names of such frames, so a client's value may pass for one.
+ * Whether an entry can change the slots of a shard that has no open move and no stray, or the
+ * groups of the cluster. It only looks for the names of frames, so a value may pass for one.
  *
  * @param epoch of the shard. Above 0, an element that is put back may become a stray.
  */

@@ -38,7 +38,7 @@ export interface SeedReport {
 /** Runs one seed. A thread can run only one at a time, because it claims all uncaught errors. */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedReport> {
   const random = new SeededRandom(seed);
-  const drawnPlan = drawPlan(random.fork(), options.faults?.includes(resharding.name) ?? false);
+  const drawnPlan = drawPlan(random.fork(), options.faults?.includes(resharding.name));
   const some = <T extends Choice>(
     all: readonly T[],
     sizes: number[],

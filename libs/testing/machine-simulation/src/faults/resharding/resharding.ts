@@ -4,6 +4,7 @@ import type { Cluster } from '../../machines/cluster.ts';
 import { operate } from '../../operator/operator.ts';
 import { phaseOf, Resharder } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
+import { nextStep } from '../../stage/waiting.ts';
 import type { Fault } from '../fault.ts';
 import { addBallast } from './ballast.ts';
 
@@ -20,7 +21,7 @@ export const resharding: Fault = {
     const { plan, random, scheduler } = stage;
     const troubleFromMs = scheduler.now + plan.quietMs;
     // Clients have commands in flight when the next move begins.
-    const share = random.pick([0.05, 0.2]);
+    const share = random.pick([0.02, 0.1]);
     stage.cluster.slots.onStep(() => random.chance(share) && scheduler.after(0, stage.stir));
     await addBallast(stage);
     if (plan.shards < shardsMaxOf(stage)) await setProcesses(stage, () => shardsMaxOf(stage));
@@ -53,7 +54,8 @@ async function reshard(stage: Stage): Promise<void> {
   const { cluster, plan, random, scheduler, faults } = stage;
   const resharder = new Resharder(stage);
   if (phaseOf(stage) === 'retiring' && plan.quietMs > 0) return;
-  if (faults.calmFromMs === Infinity && random.chance(0.2)) return lowerProcesses(stage);
+  const hasShrunk = cluster.slots.retiringFromMs < Infinity && phaseOf(stage) === 'none';
+  if (hasShrunk && faults.calmFromMs === Infinity && random.chance(0.3)) return lowerProcesses(stage);
   const drawCount = (): number => {
     const present = allShards(cluster.groups).filter((one) => cluster.slots.table.hasSlots(one));
     const counts = allShards(shardsMaxOf(stage)).map((shard) => shard + 1);
@@ -67,7 +69,8 @@ async function reshard(stage: Stage): Promise<void> {
     if (count > processCountOf(stage)) return;
     if (random.chance(0.2)) await resharder.look(count);
     await resharder.start(count);
-    await scheduler.sleep(random.exponential(random.pick([20, 200, 1_000])));
+    if (random.chance(0.8)) await nextStep(stage, 'RELEASE', plan.requestTimeoutMs);
+    await scheduler.sleep(random.exponential(random.pick([20, 200])));
   } while (random.chance(0.2));
   if (random.chance(0.2)) await resharder.stop();
   else if (random.chance(0.7)) await resharder.untilMoved();

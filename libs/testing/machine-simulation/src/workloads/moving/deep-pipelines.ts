@@ -10,7 +10,7 @@ import type { Workload } from '../workload.ts';
 
 const name = 'deep-pipelines';
 /** Each command costs real time on every member. */
-const commandsMax = 1_500;
+const commandsMax = 600;
 const swap = `local old = redis.call('GET', KEYS[1]) redis.call('SET', KEYS[1], ARGV[1]) return old`;
 
 type Values = Map<string, string>;
@@ -65,7 +65,7 @@ class KeyOwner {
     const gapMs = random.pick([0.3, 1, 4]);
     for (let part = 0; part < 40 && client.connection !== null; part++) {
       const hasReserve = this.#commandsLeft > 0;
-      if (part > 0 && !(hasReserve && (isMoving() || random.chance(0.6)))) break;
+      if (part > 0 && !(hasReserve && (isMoving() || random.chance(0.3)))) break;
       const length = hasReserve && isMoving() ? random.pick([1, 3, 6, 30]) : random.integer(1, 3);
       if (isMoving()) this.#commandsLeft -= length;
       for (const step of Array.from({ length }, () => this.#drawStep()))

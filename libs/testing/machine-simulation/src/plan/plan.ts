@@ -50,11 +50,13 @@ function drawReshardingPlan(
   const shardsMax = random.pick(
     machines === 1 ? [3, 4, 5] : machines === 3 ? [2, 3, 3] : [2, 2, 3],
   );
+  const bytesMax = random.pick([2 ** 12, 2 ** 20]);
   const limits = {
-    keysMax: random.pick([2, 5, 12, 2_000]),
-    bytesMax: random.pick([2 ** 12, 2 ** 20]),
-    pieceBytes: random.pick([256, 1_024, 16_384]),
-    heavyBytes: random.pick([2 ** 13, 2 ** 26]),
+    keysMax: random.pick([4, 12, 40, 2_000]),
+    bytesMax,
+    pieceBytes: random.pick([512, 2_048, 32_768]),
+    // Only a single slot can exceed this.
+    heavyBytes: bytesMax * random.pick([2, 64]),
   };
   return { shardsMax: Math.max(shardsMax, shards), limits };
 }

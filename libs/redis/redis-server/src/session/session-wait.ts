@@ -88,7 +88,9 @@ export class SessionWait {
 
 /** Whether this process has not heard of the cluster for the time-out of a request. */
 export function isStranded({ coordinator, shards }: Session['context']): boolean {
-  if (shards === null || shards.isServing) return coordinator.isStranded;
+  // No client depends on a group that is not in use, and a new one has no leader at first.
+  if (shards === null || (shards.isServing && shards.index < shards.count))
+    return coordinator.isStranded;
   // A process that only forwards has no leader, but asks shard 0 for the users every second.
   return shards.users.failingMs >= coordinator.requestTimeoutMs;
 }

@@ -6,9 +6,9 @@ beforeAll(build, timeoutMs);
 it(
   'whole machines keep every promise in a few cheap seeds',
   async () => {
-    // They have one shard, shards with a forwarder, and restores.
-    const output = await machines('--seed=317,282,409', '--workers=1');
-    expect(output).toMatch(/^seeds=3 operations=\d{3,} violations=0$/m);
+    // They have one shard, shards with a forwarder, restores, and a resharding.
+    const output = await machines('--seed=831,553,828,310', '--workers=1');
+    expect(output).toMatch(/^seeds=4 operations=\d{3,} violations=0$/m);
     expect(output).toContain('a history is linearizable');
   },
   timeoutMs,

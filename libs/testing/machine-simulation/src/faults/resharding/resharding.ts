@@ -55,7 +55,8 @@ async function reshard(stage: Stage): Promise<void> {
   const resharder = new Resharder(stage);
   if (phaseOf(stage) === 'retiring' && plan.quietMs > 0) return;
   const hasShrunk = cluster.slots.retiringFromMs < Infinity && phaseOf(stage) === 'none';
-  if (hasShrunk && faults.calmFromMs === Infinity && random.chance(0.3)) return lowerProcesses(stage);
+  if (hasShrunk && faults.calmFromMs === Infinity && random.chance(0.3))
+    return lowerProcesses(stage);
   const drawCount = (): number => {
     const present = allShards(cluster.groups).filter((one) => cluster.slots.table.hasSlots(one));
     const counts = allShards(shardsMaxOf(stage)).map((shard) => shard + 1);

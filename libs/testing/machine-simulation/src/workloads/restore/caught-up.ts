@@ -56,7 +56,10 @@ export async function untilBackupCatchesUp(stage: Stage): Promise<CompleteBackup
 }
 
 /** Returns null if the group has not stored enough for any restore. */
-export async function readerOf(backups: GroupBackups, group: GroupName): Promise<BackupReader | null> {
+export async function readerOf(
+  backups: GroupBackups,
+  group: GroupName,
+): Promise<BackupReader | null> {
   try {
     return await BackupReader.open(backups.targetOf(group), undefined, group.generation > 0);
   } catch (error) {
@@ -70,7 +73,9 @@ async function coveredFrom({ cluster }: Stage, backups: GroupBackups, group: Gro
   const neededUntilMs = startOfRun + cluster.slots.lastOwnedMs(group.index) + pollMs;
   const reader = await readerOf(backups, group);
   try {
-    return reader === null ? neededUntilMs : Math.min(neededUntilMs, gaplessFrom(reader, 0, neededUntilMs));
+    return reader === null
+      ? neededUntilMs
+      : Math.min(neededUntilMs, gaplessFrom(reader, 0, neededUntilMs));
   } catch (error) {
     if (error instanceof Violation) return neededUntilMs;
     throw error;

@@ -60,7 +60,9 @@ class RunningRestore implements RunningWorkload {
   async check(): Promise<void> {
     const stage = this.#stage;
     const backup = await untilBackupCatchesUp(stage);
-    const final = await withClient(stage, 'restore-reader', {}, (client) => readLists(client, stage.plan));
+    const final = await withClient(stage, 'restore-reader', {}, (client) =>
+      readLists(client, stage.plan),
+    );
     const journal = new Journal(this.#appends, final, stage.cluster.slots);
     const clockErrors = [...this.#clocks].flatMap(({ errors }) => errors);
     const check = new RestoreCheck(stage, journal, clockErrors);

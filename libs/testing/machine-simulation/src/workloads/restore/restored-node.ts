@@ -22,7 +22,9 @@ export async function restoreAndRead(
   wish: Wish,
   shards = outer.random.pick([outer.plan.shards, 1, 1, 1, 1, 2]),
 ): Promise<{ result: RestoreResult; lists: Lists }> {
-  const [result, lists] = await withRestored(outer, store, wish, shards, (client) => readRestoredLists(client, outer.plan));
+  const [result, lists] = await withRestored(outer, store, wish, shards, (client) =>
+    readRestoredLists(client, outer.plan),
+  );
   return { result, lists };
 }
 

@@ -1,4 +1,4 @@
-import { machinesOf } from '@kiwi/sharding';
+import { machinesOf, processCountOf } from '@kiwi/sharding';
 import { replyOf, violationBy } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Turn } from '../../clients/client-group.ts';
@@ -54,11 +54,18 @@ export const allClients: Workload = {
   },
 };
 
-/** The clients of a machine that is joining or was removed are not those of the cluster. */
+/**
+ * The clients of a machine that is joining or was removed are not those of the cluster. A node
+ * without shards knows only its own, and a further process counts once it has been announced.
+ */
 function isKnownEverywhere({ cluster }: Stage, address: string): boolean {
+  if (!cluster.machines.every(({ hasSupervisor }) => hasSupervisor)) return false;
   const machine = cluster.machines.find(({ addresses }) => addresses.includes(address));
+  const shard = machine?.addresses.indexOf(address) ?? 0;
   return cluster.processes.every(({ server }) => {
     const map = server?.components.shard?.map;
-    return map === undefined || machinesOf(map).some(({ id }) => id === machine?.id);
+    if (map === undefined) return true;
+    const known = machinesOf(map).find(({ id }) => id === machine?.id);
+    return known !== undefined && shard < processCountOf(map, known);
   });
 }

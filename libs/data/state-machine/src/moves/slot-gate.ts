@@ -96,7 +96,7 @@ export class SlotGate {
       else {
         for (const slot of slotsOfCall(command, args)) used.add(slot);
         isWhole ||= command.wholeDatabases !== undefined;
-        isOpaque ||= command.runsScript === true;
+        isOpaque ||= isScriptCall(command);
       }
     }
     const hasKeys = used.size > 0 || hasKeysOutsideSlots;
@@ -120,8 +120,13 @@ export class SlotGate {
   }
 }
 
+/** EVAL_RO and its kin are not logged, so they lack `runsScript`. But they too declare keys. */
+function isScriptCall({ runsScript, group, keys }: DataCommand): boolean {
+  return runsScript === true || (group === 'scripting' && keys.length > 0);
+}
+
 /** Feeds, scripts and functions stay in their shard, whatever slots it has. */
 function belongsToShard(command: DataCommand, args: readonly string[]): boolean {
-  if (command.group === 'scripting') return command.runsScript !== true;
+  if (command.group === 'scripting') return !isScriptCall(command);
   return command.name.startsWith('feed|') || feedKeysOf(command, args).length > 0;
 }

@@ -15,7 +15,7 @@ export const listCount = 500;
 const pauseMs = 10;
 const programs = fileURLToPath(new URL('../../reshard-programs/', import.meta.url));
 
-export interface Pushing {
+interface Pushing {
   readonly cluster: KiwiCluster;
   /** The name of a list is this and a number below `listCount`. */
   readonly prefix: string;

@@ -3,7 +3,7 @@ import type { MixedCount } from '@kiwi/redis-shards';
 import type { PinnedList, ReshardMixedCall } from '@kiwi/sharding';
 import type { Reports } from './machine-reports.ts';
 
-export interface MixedCall extends ReshardMixedCall {
+interface MixedCall extends ReshardMixedCall {
   /** The time of the last such call, in Unix ms. */
   readonly lastMs: number;
   /** Whether it works with several shards once its database is pinned. */

@@ -4,7 +4,7 @@ import type { EncodedFrame, StateView } from '@kiwi/state-machine';
 import type { MovedSlots } from '../control/move-messages.ts';
 
 /** The log of shard 0, as one of its members sees it. */
-export interface PlanLog {
+interface PlanLog {
   readonly state: Pick<StateView['resharding'], 'serial' | 'plan' | 'isRunning'>;
   isLeader(): boolean;
   /** The time that the leader gives to entries, in Unix ms. */

@@ -6,7 +6,7 @@ import type { CliEnvironment } from '../cli-environment.ts';
 import { CliError } from '../cli-error.ts';
 import type { Target } from '../node/target.ts';
 import type { Print } from '../output.ts';
-import { fromTo, isRunning, outcomeText } from '../reshard/change-text.ts';
+import { fromTo, isRunning, outcomeText } from '../shards/change-text.ts';
 import { planText } from '../reshard/plan-text.ts';
 import { ProgressDisplay } from '../reshard/progress-display.ts';
 import { ReshardClient } from '../reshard/reshard-client.ts';

@@ -1,7 +1,7 @@
 import { counted, sumOf } from '@kiwi/kernel';
 import type { HeavySlot, ReshardAnswer } from '@kiwi/sharding';
 import { sizeText, table } from '../output.ts';
-import { durationText, fromTo } from './change-text.ts';
+import { durationText, fromTo } from '../shards/change-text.ts';
 
 /** What a change moves, and what stands in its way. Only a dry run lists each transfer. */
 export function planText(answer: ReshardAnswer): string {

@@ -1,7 +1,7 @@
 import type { Clock } from '@kiwi/kernel';
 import type { ReshardChange } from '@kiwi/sharding';
 import type { Output } from '../output.ts';
-import { progressText } from './change-text.ts';
+import { progressText } from '../shards/change-text.ts';
 
 /** A file or a pipe gets a line this often. */
 const lineEveryMs = 5_000;

@@ -4,7 +4,7 @@ import { shardTimeoutMs } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { sizeText } from '../output.ts';
-import { isUneven } from '../reshard/change-text.ts';
+import { isUneven } from './change-text.ts';
 import { findVoter, rangesOf, targetsOf } from './shard-layout.ts';
 import type { ShardedCluster, ShardLayout } from './shard-layout.ts';
 import type { ClusterSummary } from './shard-summary.ts';

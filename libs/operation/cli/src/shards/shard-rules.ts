@@ -1,7 +1,7 @@
 import { examine, isAlive } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
 import type { ReshardProgress } from '@kiwi/sharding';
-import { isRunning } from '../reshard/change-text.ts';
+import { isRunning } from './change-text.ts';
 import type { ShardLayout } from './shard-layout.ts';
 import { summarize } from './shard-summary.ts';
 import type { ClusterSummary } from './shard-summary.ts';

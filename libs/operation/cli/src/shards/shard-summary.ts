@@ -3,7 +3,7 @@ import { counted, sumOf } from '@kiwi/kernel';
 import { hotShards } from '@kiwi/sharding';
 import type { ReshardProgress } from '@kiwi/sharding';
 import { sizeText, table } from '../output.ts';
-import { changeLines, isUneven } from '../reshard/change-text.ts';
+import { changeLines, isUneven } from './change-text.ts';
 import { rangesOf } from './shard-layout.ts';
 import type { ShardLayout, ShardMove } from './shard-layout.ts';
 import type { ProcessView, ShardView } from './shard-views.ts';

@@ -1,6 +1,6 @@
 import type { Finding } from '@kiwi/admin-api/health';
 import { outliers } from '@kiwi/sharding';
-import { fromTo, isHalfDone, isRunning, isUneven, wayOn } from '../reshard/change-text.ts';
+import { fromTo, isHalfDone, isRunning, isUneven, wayOn } from './change-text.ts';
 import { amounts } from './large-slots.ts';
 import type { LargeSlot, SlotReport } from './large-slots.ts';
 import type { ClusterSummary } from './shard-summary.ts';

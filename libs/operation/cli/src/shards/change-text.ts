@@ -1,8 +1,8 @@
 import { counted } from '@kiwi/kernel';
 import type { ReshardChange, ReshardProgress } from '@kiwi/sharding';
 import { sizeText, table } from '../output.ts';
-import { processCounts, rangesText } from '../shards/shard-layout.ts';
-import type { ShardLayout } from '../shards/shard-layout.ts';
+import { processCounts, rangesText } from './shard-layout.ts';
+import type { ShardLayout } from './shard-layout.ts';
 
 export function isRunning(change: ReshardChange | null): boolean {
   return change !== null && change.phase !== 'done' && change.phase !== 'stopped';

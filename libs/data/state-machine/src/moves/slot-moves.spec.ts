@@ -59,6 +59,17 @@ describe('a move', () => {
     ]);
   });
 
+  it.each(['EVAL_RO', 'EVALSHA_RO', 'FCALL_RO'])('turns %s back once it has released', (call) => {
+    const { gate, commands } = source.machine;
+    const args = [call, 'script', '1', key];
+    const isAdmitted = () =>
+      gate.admitsReads([{ command: commands.commandOf(args), args, db: 0 }], source.slots.epoch);
+    upTo('FREEZE');
+    expect(isAdmitted()).toBe(true);
+    upTo('RELEASE');
+    expect(isAdmitted()).toBe(false);
+  });
+
   it('ignores each of its frames when that comes again', () => {
     const members = [source, target];
     const logged: [ShardMember, readonly (string | EncodedFrame)[]][] = [];

@@ -6,6 +6,10 @@ import { feedMutants } from './catalog/feed-mutants.ts';
 import { forwardingMutants, pinnedMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { messageMutants } from './catalog/message-mutants.ts';
+import { gateMutants } from './catalog/gate-mutants.ts';
+import { moveMutants } from './catalog/move-mutants.ts';
+import { movedBackupMutants } from './catalog/moved-backup-mutants.ts';
+import { movedClientMutants } from './catalog/moved-client-mutants.ts';
 import { reshardedReaderMutants } from './catalog/resharded-reader-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
@@ -21,6 +25,10 @@ export const allMutants: readonly Mutant[] = [
   pinnedMutants,
   waitingMutants,
   feedMutants,
+  gateMutants,
+  moveMutants,
+  movedClientMutants,
+  movedBackupMutants,
   reshardedReaderMutants,
   backupMutants,
   memberMutants,

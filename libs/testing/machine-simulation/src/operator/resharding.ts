@@ -57,7 +57,7 @@ export class Resharder {
       () => (answer.kind === 'done' ? null : `${JSON.stringify(request)} fails: ${answer.text}`),
       async () => {
         answer = await this.#ask('POST', request);
-        if (!answer.text.includes('"code":"heavy_slots"')) return;
+        if (!/"code":\s*"heavy_slots"/.test(answer.text)) return;
         this.#stage.reached('a heavy slot needs permission');
         request = { ...request, allow_pause: true };
       },

@@ -18,6 +18,9 @@ import { pathOf, watchDecisions } from './rare-paths.ts';
 /** Longer values are cut, so that a line stays readable. */
 const valueLengthMax = 300;
 
+/** The HTTP server measures `duration_ms` in real time, so it differs between two runs. */
+const hiddenFields = ['component', 'audit', 'shard', 'duration_ms'];
+
 /** A line of the trace: the true time in seconds, who acts, and what happens. */
 function traceLine(nowMs: number, actor: string, text: string): string {
   return `${(nowMs / 1000).toFixed(4).padStart(9)} ${actor.padEnd(12)} ${text}`;
@@ -25,7 +28,7 @@ function traceLine(nowMs: number, actor: string, text: string): string {
 
 function describeRecord({ level, event, fields }: LogRecord): string {
   const shown = Object.entries(fields)
-    .filter(([name]) => !['component', 'audit', 'shard'].includes(name))
+    .filter(([name]) => !hiddenFields.includes(name))
     .map(([name, value]) => `${name}=${describeValue(value).slice(0, valueLengthMax)}`);
   return [level.toUpperCase(), event, ...shown].join(' ');
 }

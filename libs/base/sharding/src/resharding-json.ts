@@ -1,6 +1,6 @@
 import type { SlotRanges } from './slot-ranges.ts';
 
-// The JSON of `/cluster/reshard`. Errors have the body of all routes: `{ error: { code, message } }`.
+// The JSON of `/cluster/reshard`. Errors have the same body as in all routes.
 
 /**
  * - `preparing`: new shards are founded, and no slot moves yet.

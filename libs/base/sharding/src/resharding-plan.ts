@@ -50,7 +50,7 @@ export function parallelTransfers(transfers: readonly Transfer[]): Transfer[] {
   );
 }
 
-/** How many slots each shard has beyond its share. The odd slots stay with shards that have them. */
+/** How many slots each shard has beyond its share. The odd slots stay where they are. */
 function surplusesOf(sizes: readonly number[], count: number): number[] {
   const share = Math.floor(slotCount / count);
   const hasMore = (shard: number) => Number((sizes[shard] as number) > share);

@@ -45,7 +45,7 @@ export const defaultMoveLimits: MoveLimits = {
 const requestMs = 1_000;
 /** One entry of the target takes this many pieces. */
 const piecesPerCall = 4;
-/** A copy is cancelled after this time without progress. Each failure doubles it, up to the limit. */
+/** A copy is cancelled after this time without progress. Each failure doubles it. */
 const patienceMs = 1_000;
 const patienceMsMax = 16_000;
 

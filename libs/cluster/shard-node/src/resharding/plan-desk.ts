@@ -22,7 +22,7 @@ export interface DeskHost extends ConductorHost, AssessmentHost {
   onStopped(plan: Plan, client: string): void;
 }
 
-/** Answers operators in the leader of shard 0. It logs their orders, which the conductor follows. */
+/** Answers operators in the leader of shard 0. It logs their orders for the conductor. */
 export class PlanDesk implements ReshardingPort {
   readonly #host: DeskHost;
 

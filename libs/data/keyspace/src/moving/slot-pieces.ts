@@ -22,9 +22,9 @@ const itemShare = 1 / 8;
 type Pieces = Generator<string, void, undefined>;
 
 /**
- * The keys of some slots as byte strings of up to about `pieceBytes`, which `stagePiece` takes in this
- * order. Overdue keys and fields are among them. Anything but these slots may change between two
- * pieces. If it notices that they have changed, it throws an Error.
+ * The keys of some slots as byte strings of up to about `pieceBytes`, which `stagePiece` takes in
+ * this order. Overdue keys and fields are among them. Anything but these slots may change between
+ * two pieces. If it notices that they have changed, it throws an Error.
  */
 export function* slotPieces(
   keyspace: Keyspace,

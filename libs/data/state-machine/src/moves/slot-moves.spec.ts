@@ -182,9 +182,9 @@ describe('the gate', () => {
   it('remembers a slot that has left for longer than its list of changes', () => {
     const { epoch } = source.slots;
     upTo('DROP');
-    for (const _ of target.move(source, range));
+    Array.from(target.move(source, range));
     for (let first = 0; first < 40; first++)
-      for (const _ of source.move(target, { first, last: first }));
+      Array.from(source.move(target, { first, last: first }));
     source.logAt(epoch, `SET ${key} late`);
     expect([turnedBack, source.read(`GET ${key}`)]).toEqual([1, bulk('1')]);
   });

@@ -48,7 +48,7 @@ interface Setting extends ReshardFlags {
 /** Runs the command against two machines, which take these steps together. Pauses take no time. */
 async function run(shards: string | undefined, steps: readonly Step[], setting: Setting = {}) {
   const [left, addresses, requests] = [[...steps], [] as string[], [] as string[]];
-  let interrupt = (_signal: string): void => undefined;
+  let interrupt: (signal: string) => void = () => undefined;
   for (const machine of [1, 2]) {
     const server = createServer((request, response) => {
       const send = (status: number, body: unknown) =>

@@ -30,7 +30,14 @@ export async function restoredKeys(
     const place = { directory: join(member, dataFiles.checkpoint), fileSystem: world.disk };
     const files = await CheckpointStorage.open({ ...place, release });
     const state = new RestoredState(files, { index, count }, world);
-    await state.replay({ entries: async function* () {} }, { log: [], cut: () => [] });
+    await state.replay(
+      {
+        entries: async function* () {
+          yield* [];
+        },
+      },
+      { log: [], cut: () => [] },
+    );
     const { epoch, groups } = state.slotState;
     if (epoch > 0 || groups !== null) throw new Error(`Shard ${index} has a history.`);
     for (const [db, key, value] of valuesOf(state.keyspace)) {

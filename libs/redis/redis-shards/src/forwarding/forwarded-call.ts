@@ -54,7 +54,7 @@ export class ForwardedCall extends OrderedCall {
   silences = 0;
   /** The epoch of its shard in the table by which it was routed. Null if no table was used. */
   routedAt: number | null = null;
-  /** Whether it reads several slots, so that it may be turned back while later calls for some pass. */
+  /** Whether it reads several slots, so it may be turned back while later calls for some pass. */
   isWideRead = false;
   /** How many replies come before the one that counts. */
   leadingReplies = 0;

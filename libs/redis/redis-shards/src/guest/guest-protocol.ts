@@ -7,8 +7,8 @@ import { describedUser } from '@kiwi/state-machine';
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack` and `feedPage` have a
- * reply.
+ * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack` and `feedPage`
+ * have a reply.
  */
 export const guestRequest = {
   /** `GuestState` as JSON. */

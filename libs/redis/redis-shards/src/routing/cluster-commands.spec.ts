@@ -40,7 +40,7 @@ async function startWith(groups: number, count: number, ...claims: string[]) {
     const slots = parseSlots(text) ?? [];
     return known.with(shard, { epoch: 1, slots, frozen: [], count, pinned: [] });
   }, SlotTable.founding(1));
-  Object.assign(context.shards ?? {}, { map, table });
+  Object.defineProperties(context.shards, { map: { value: map }, table: { value: table } });
   const ranges = async () =>
     ((await ask('CLUSTER SLOTS')) as [number, number, unknown[]][]).map(([first, last, leader]) => [
       first,

@@ -1,6 +1,6 @@
 /**
  * Sends the commands again that their shard has turned back, because their slots have moved or are
- * frozen; see `SlotGate` in `@kiwi/state-machine`. A command that the table holds back waits here too.
+ * frozen; see `SlotGate` in `@kiwi/state-machine`. What the table holds back waits here too.
  *
  * Steps:
  *

@@ -1,7 +1,10 @@
 import type { Division } from '../division/division.ts';
 import type { TransactionDivision } from '../division/transaction-division.ts';
 
-/** The index of a shard, one of the three below, the subcalls of a divided call, or a route of redis-server. */
+/**
+ * The index of a shard, one of the three below, the subcalls of a divided call, or a route of
+ * redis-server.
+ */
 export type ShardRoute = number | Division | TransactionDivision;
 /** Where a command goes, or an error line. */
 export type Route = ShardRoute | string;

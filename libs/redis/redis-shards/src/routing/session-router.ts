@@ -4,7 +4,7 @@
  * Steps:
  *
  * 1. `place` finds the route: from the `Placement` of the command's keys, or from its name if it
- *    has none. All keys of pinned databases count as one slot of shard 0, which every port forwards.
+ *    has none. All keys of pinned databases count as one slot of shard 0, at every port.
  * 2. A command for the shard of this process runs here, as on a node without shards.
  * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
  *    batch of independent keys, such as MGET, becomes one call for each of its shards

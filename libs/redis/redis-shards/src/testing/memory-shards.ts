@@ -59,7 +59,7 @@ export class MemoryShards {
     return this.server(shard).redis.context.coordinator;
   }
 
-  /** Moves slots, or that of a key, to a shard. It pauses after each frame, with the frame's name. */
+  /** Moves slots, or that of a key, to a shard. It yields the name of each frame. */
   async *move(moved: string | SlotRange, from: number, to: number): AsyncGenerator<string, void> {
     const [source, target] = [this.coordinator(from), this.coordinator(to)];
     const range =

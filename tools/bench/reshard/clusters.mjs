@@ -87,6 +87,7 @@ async function redisCluster(name, program, directory, cleanup, migrate) {
   const stop = () => Promise.all(servers.map((server) => server.kill()));
   cleanup(stop);
   await Promise.all(servers.map((server) => server.start(['PING'])));
+  for (const [i, port] of ports.entries()) await call(port, 'CLUSTER', 'SET-CONFIG-EPOCH', i + 1);
   await call(ports[0], 'CLUSTER', 'ADDSLOTSRANGE', 0, 8191);
   await call(ports[1], 'CLUSTER', 'ADDSLOTSRANGE', 8192, 16_383);
   for (const i of [1, 2, 3])
@@ -100,10 +101,10 @@ async function redisCluster(name, program, directory, cleanup, migrate) {
     prepare: () => undefined,
     async reshard() {
       await Promise.all(transfers.map((transfer) => migrate(ports, transfer)));
-      await until(
-        async () => (await infos()).every((info) => /size:4/.test(info)),
-        'The migration',
-      );
+      // Other nodes may hear of it much later, which must not count.
+      const isOwned = async ({ to, first, last }) =>
+        new RegExp(`myself.* ${first}-${last}`).test(await call(ports[to], 'CLUSTER', 'NODES'));
+      for (const transfer of transfers) await until(() => isOwned(transfer), 'The migration');
     },
     stop,
   };

@@ -35,7 +35,7 @@ export interface MoveLimits {
 }
 
 export const defaultMoveLimits: MoveLimits = {
-  keysMax: 2_000,
+  keysMax: 1_000,
   bytesMax: 2 ** 20,
   pieceBytes: 160 * 1024,
   heavyBytes: 64 * 2 ** 20,
@@ -117,12 +117,12 @@ export class SlotMover {
     return work().finally(() => (this.#isWorking = false));
   }
 
-  /** While clients are at work, they get as much time as a move has taken. */
+  /** While clients are at work, they get three times as long as a move has taken. */
   async #paced(work: () => Promise<void>): Promise<void> {
     const host = this.#host;
     const [startMs, commands] = [host.clock.now(), host.commandCount()];
     await work();
-    const restMs = Math.min(requestMs, host.clock.now() - startMs);
+    const restMs = Math.min(requestMs, 3 * (host.clock.now() - startMs));
     if (host.commandCount() !== commands) await pause(host.clock, restMs);
   }
 

@@ -8,12 +8,13 @@ import type { SlotRanges } from '@kiwi/sharding';
  * turned back, and its sender asks others for the rest.
  */
 export function narrowedRead(
-  { wholeDatabases: _, ...command }: DataCommand,
+  command: DataCommand,
   wanted: SlotRanges,
   owned: { readonly slots: SlotRanges },
 ): DataCommand {
   return {
     ...command,
+    wholeDatabases: undefined,
     handler(context, args, reply) {
       const { keyspace } = context;
       const { shownSlots } = keyspace;

@@ -12,9 +12,10 @@ export function narrowedRead(
   wanted: SlotRanges,
   owned: { readonly slots: SlotRanges },
 ): DataCommand {
+  const narrowed = { ...command };
+  delete narrowed.wholeDatabases;
   return {
-    ...command,
-    wholeDatabases: undefined,
+    ...narrowed,
     handler(context, args, reply) {
       const { keyspace } = context;
       const { shownSlots } = keyspace;

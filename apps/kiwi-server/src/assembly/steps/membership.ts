@@ -66,7 +66,7 @@ export async function assembleMembership(
   });
 
   const lastAddress = await LastAddress.open(configuration.dataDirectory, world.disk);
-  if (data.isNew) await lastAddress.note(self.address);
+  if (data.isNew) await lastAddress.note(shard?.member.mustTellAddress ? '' : self.address);
   const returning = new ReturningMember({
     raft,
     remote,

@@ -41,6 +41,14 @@ export class OwnMember {
     return isAdoptedMember(this.#start, this.#nextId);
   }
 
+  /**
+   * Whether the newest member must check that the others know its address. The founders of a later
+   * group take each other's from settings and maps, which may be from before a machine has moved.
+   */
+  get mustTellAddress(): boolean {
+    return generationOf(this.#nextId) > 0;
+  }
+
   /** That of the running member, by the present map. */
   get configuration(): Configuration {
     return memberConfiguration(this.#start, this.#peers.map, this.#id);

@@ -63,6 +63,9 @@ export class Connection {
   #isOpen = true;
   #isSubscriber = false;
   #isReading = true;
+  #pausedMs = 0;
+  /** The start of the pause in which the node has ended the connection, if it has. */
+  #endedFromMs: number | null = null;
   #stopWaiting: Cancel | null = null;
 
   constructor(
@@ -119,6 +122,7 @@ export class Connection {
   /** Leaves the replies in the buffers of the network and of the node. */
   stopReading(): void {
     this.#isReading = false;
+    this.#pausedMs = this.#stage.scheduler.now;
     this.#socket.pause();
     this.#waitAnew();
   }
@@ -126,6 +130,7 @@ export class Connection {
   resumeReading(): void {
     if (!this.isOpen) return;
     this.#isReading = true;
+    if (!this.#socket.tcp.isPeerOpen) this.#endedFromMs ??= this.#pausedMs;
     this.#socket.resume();
     this.#waitAnew();
   }
@@ -224,7 +229,7 @@ export class Connection {
       this.#take(new ErrorReply(this.#droppedError), false);
     }
     if (this.isOpen && this.#listener.isDoomed !== true)
-      this.#disturb(this.#stage.scheduler.now, 'the node closed the connection');
+      this.#disturb(this.#endedFromMs ?? this.#stage.scheduler.now, 'the node closed the connection');
     this.close('the node closed the connection');
   }
 

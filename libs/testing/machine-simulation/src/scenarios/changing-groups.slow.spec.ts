@@ -2,12 +2,14 @@ import { expect, it } from '@jest/globals';
 import { storedMemberIds } from '@kiwi/data-directory';
 import { machinesOf, votersOf } from '@kiwi/sharding';
 import { withClient } from '../clients/simulated-client.ts';
+import { carryAway } from '../faults/members/member-changes.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
 import { Operator } from '../operator/operator.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually, untilServing } from '../stage/waiting.ts';
 import { clientAt, expectReply } from './cast.ts';
+import { reshard, setProcesses } from './resharding-cast.ts';
 import { runScenario } from './run-scenario.ts';
 
 const timeoutMs = 120_000;

@@ -5,6 +5,7 @@ import { withClient } from '../clients/simulated-client.ts';
 import { carryAway } from '../faults/members/member-changes.ts';
 import type { Machine } from '../machines/machine.ts';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
+import { unsettled } from '../operator/membership.ts';
 import { Operator } from '../operator/operator.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually, untilServing } from '../stage/waiting.ts';
@@ -205,6 +206,25 @@ it(
       expect(slots?.ownership.slots).toEqual([{ first: 8192, last: 16_383 }]);
       await restart(stage, joiner, 3);
       expect(nodeOf(processOf(joiner, 2)).count).toBe(2);
+    }),
+  timeoutMs,
+);
+
+it(
+  'the members of a new group learn the addresses of machines that have moved before',
+  () =>
+    runScenario({}, async (stage) => {
+      const { machines } = stage.cluster;
+      await setProcesses(stage, 2);
+      for (const machine of machines) {
+        await carryAway(stage, machine);
+        new Operator(stage).updateAddresses(machine);
+        machine.start();
+        await eventually(stage, () => unsettled(stage, machines));
+      }
+      await reshard(stage, 2);
+      await eventually(stage, () => unsettled(stage, machines));
+      await counterOn(stage)();
     }),
   timeoutMs,
 );

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { inSoak } from '@kiwi/test-needs';
 import { recordOf, releases } from './release-list.ts';
+import { isBackup } from './stored-cluster.ts';
 import { checkData, kindsIn } from './stored-data.ts';
 
 /** The oldest data need the most conversion, so they also start from a checkpoint of this build. */
@@ -25,12 +26,11 @@ it.each(inSoak(cases, sample))(
 );
 
 /** The ports of the recorded cluster are too close to each other for shards. */
-const alone = cases.filter(({ kind }) => ['one', 'users', 'leveldb', 'disk'].includes(kind));
+const alone = cases.filter(({ kind }) => kind !== 'three' && !isBackup(kind));
 
-it.each(inSoak(alone, alone.slice(-1)))(
-  'what release $number wrote without shards is complete with them: $kind',
-  ({ number, kind }) =>
-    expect(checkData(recordOf(number), kind, 2, ['--shards=2'])).resolves.toBeUndefined(),
+it.each(inSoak(alone, alone.slice(-2)))(
+  'what release $number wrote is complete after a change to four shards: $kind',
+  ({ number, kind }) => expect(checkData(recordOf(number), kind, 2, 4)).resolves.toBeUndefined(),
   180_000,
 );
 

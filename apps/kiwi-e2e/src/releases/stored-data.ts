@@ -7,6 +7,7 @@ import { withClient } from '../harness/ask.ts';
 import { runKiwi, runProgram } from '../harness/child-process.ts';
 import type { ProgramResult } from '../harness/child-process.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { operate } from '../shards/machines.ts';
 import { afterCheckpoint, beforeCheckpoint, questionsFor } from './sample-content.ts';
 import { isBackup, kindNamed, storedCluster } from './stored-cluster.ts';
 import type { Kind } from './stored-cluster.ts';
@@ -56,21 +57,22 @@ const starts = ['as recorded', 'after writes', 'after a checkpoint'] as const;
  * Opens recorded data with this build. Rejects unless every node gives the recorded answers.
  *
  * @param startCount how many of the three starts to try
- * @param flags further flags of the nodes
+ * @param shards the number of shards that the data get after the first start
  */
 export function checkData(
   record: string,
   kind: Kind,
   startCount = 3,
-  flags: readonly string[] = [],
+  shards?: number,
 ): Promise<void> {
   return inTemporaryFolder(async (folder) => {
-    const expected = readState(stateOf(record, kind));
+    let expected = readState(stateOf(record, kind));
     await succeeds(runProgram('tar', ['xzf', archiveOf(record, kind), '-C', folder]));
     const directory = join(folder, isBackup(kind) ? 'restored' : kind);
     if (isBackup(kind)) {
       await succeeds(runKiwi('restore', join(folder, kind), `--data-dir=${directory}`));
     }
+    const flags = shards === undefined ? [] : [`--shards=${shards}`];
     const cluster = await storedCluster(kind, directory, flags);
     try {
       for (const [i, start] of starts.slice(0, startCount).entries()) {
@@ -81,6 +83,13 @@ export function checkData(
           deepStrictEqual({ ...where, state }, { ...where, state: expected });
         }
         if (i === startCount - 1) break;
+        if (shards !== undefined) {
+          // The records of the kind `shards` have no feed, and cannot pin a database with keys.
+          if (kind !== 'shards') await operate(cluster.node(0), 'pin', '5');
+          await operate(cluster.node(0), 'reshard', String(shards), '--force');
+          // A digest covers the keys of one shard.
+          expected = expected.filter(({ ask }) => ask[1] !== 'DIGEST');
+        }
         await write(cluster.node(0), [
           ['SET', 'new', 'value'],
           ['DEL', 'new'],

@@ -49,7 +49,7 @@ export function reportClusterPorts({ server, cluster }: Configuration, logger: L
   const { port, isAutomatic } = server.clusterPort;
   if (port !== 0) {
     logger.info(`Cluster clients are sent to the ports ${port} to ${port + cluster.shards - 1}.`);
-  } else if (isAutomatic && server.mode === 'proxy') {
+  } else if (isAutomatic && server.mode === 'proxy' && cluster.shards > 1) {
     logger.warn(
       'This machine has no ports for cluster clients, so SCAN, KEYS and DBSIZE show them each key ' +
         'once per shard. Set server.cluster_port on every machine to a port that they can reach, ' +

@@ -229,7 +229,10 @@ export class Connection {
       this.#take(new ErrorReply(this.#droppedError), false);
     }
     if (this.isOpen && this.#listener.isDoomed !== true)
-      this.#disturb(this.#endedFromMs ?? this.#stage.scheduler.now, 'the node closed the connection');
+      this.#disturb(
+        this.#endedFromMs ?? this.#stage.scheduler.now,
+        'the node closed the connection',
+      );
     this.close('the node closed the connection');
   }
 

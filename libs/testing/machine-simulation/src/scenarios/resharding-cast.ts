@@ -1,5 +1,4 @@
 // What happens in the stories about moving slots.
-import type { Cancel } from '@kiwi/kernel';
 import type { MoveStep } from '../machines/slot-history.ts';
 import { Resharder } from '../operator/resharding.ts';
 import type { Stage } from '../stage/stage.ts';
@@ -36,15 +35,4 @@ export async function untilStep(stage: Stage, step: MoveStep, key?: string): Pro
   const shard = await nextStep(stage, step, stepMsMax, key);
   if (shard === null) throw new Violation('liveness', `no ${step} has come`);
   return shard;
-}
-
-/**
- * Pauses the other members of a shard until the result is called. Its leader then takes entries,
- * but commits none. After an election time-out, it steps down.
- */
-export function stallShard({ cluster }: Stage, shard: number): Cancel {
-  const leader = cluster.leaderOf(shard);
-  const others = cluster.processes.filter((one) => one.shard === shard && one !== leader);
-  for (const { loop } of others) loop.pause();
-  return () => others.forEach(({ loop }) => loop.resume());
 }

@@ -18,7 +18,7 @@ export const census: Workload = {
   suits: mayHaveShards,
   start(stage) {
     const group = new ClientGroup(stage, name);
-    const taker = new CensusTaker(stage, 'FLUSHDB');
+    const taker = new CensusTaker(stage);
     group.add((client) => taker.takeTurn(client), { protocol: 2, slowness: 0.5 });
     const probe = async (client: SimulatedClient) => void (await client.demand(['DBSIZE']));
     // The client checks each reply at once.
@@ -27,9 +27,8 @@ export const census: Workload = {
 };
 
 /** It uses two databases, and one command at a time. So it knows which keys they have. */
-export class CensusTaker {
+class CensusTaker {
   readonly #stage: Stage;
-  readonly #flush: 'FLUSHDB' | 'FLUSHALL';
   #database = databases.first;
   /** The keys that the database has, and those of the next one. */
   #keys = new Set<string>();
@@ -38,10 +37,8 @@ export class CensusTaker {
   readonly #doubtful = new Set<string>();
   #serial = 0;
 
-  /** @param flush FLUSHALL needs a cluster without other clients */
-  constructor(stage: Stage, flush: 'FLUSHDB' | 'FLUSHALL') {
+  constructor(stage: Stage) {
     this.#stage = stage;
-    this.#flush = flush;
   }
 
   async takeTurn(client: SimulatedClient): Promise<void> {
@@ -119,12 +116,12 @@ export class CensusTaker {
   async #replace(send: Send): Promise<void> {
     const isSwap = this.#stage.random.chance(0.4);
     const pair = [this.#database, this.#database + 1].map(String);
-    const { outcome } = await send(isSwap ? ['SWAPDB', ...pair] : [this.#flush]);
+    const { outcome } = await send(isSwap ? ['SWAPDB', ...pair] : ['FLUSHDB']);
     if (outcome.kind === 'refused') return;
     if (outcome.kind === 'unknown') this.#database += 2;
     else if (isSwap) return void ([this.#keys, this.#swapped] = [this.#swapped, this.#keys]);
     this.#keys = new Set();
-    if (outcome.kind === 'unknown' || this.#flush === 'FLUSHALL') this.#swapped = new Set();
+    if (outcome.kind === 'unknown') this.#swapped = new Set();
   }
 
   #judge(found: readonly string[], calls: readonly Call[]): void {

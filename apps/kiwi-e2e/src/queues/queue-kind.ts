@@ -37,6 +37,8 @@ export interface QueueKind {
   readonly records: readonly string[];
   /** Whether the library pushes or runs a job again when it does not know the outcome. */
   readonly retries: boolean;
+  /** Whether a worker may stop asking for jobs after it has lost its connection. */
+  readonly mayHang?: boolean;
   work(place: Place): Running;
   /** Pushes one job after the other, with names that begin with `prefix`. */
   produce(place: Place, prefix: string): Running;

@@ -13,6 +13,7 @@ import type { TapOptions } from './tap.ts';
 
 /** RQ waits up to a minute before it connects again, and BullMQ before it repeats a stalled job. */
 const patienceMs = 120_000;
+const hungMs = 45_000;
 const push = /push|eval/i;
 
 export interface QueueResult {
@@ -91,6 +92,25 @@ export class QueueRun {
         waitUntil(`${name} asks node ${node} for a job`, () => tap.unanswered > 0, patienceMs),
       ),
     ]);
+  }
+
+  /**
+   * Restarts the workers that have long stopped asking for jobs, although their node owes them no
+   * reply. A busy Celery does that after a lost connection (celery#8082). It counts as an exit.
+   */
+  async replaceHungWorkers(): Promise<void> {
+    for (const worker of this.#kind.mayHang === true ? this.#workers : []) {
+      const { node, tap } = worker;
+      if (performance.now() - tap.watchedAt < hungMs) continue;
+      const overdue = tap.overdue(1000);
+      this.#write(`at node ${node}: the worker hangs, and awaits ${JSON.stringify(overdue)}`);
+      if (overdue.length > 0) continue;
+      const place = this.#place(node, tap);
+      await worker.running.stop();
+      place.reports.exited();
+      tap.watchedAt = performance.now();
+      worker.running = this.#kind.work(place);
+    }
   }
 
   /** Unlike a kill, SIGTERM excuses nothing. */

@@ -7,6 +7,7 @@ import { jobsIn } from './queue-kind.ts';
 interface Exchange {
   request: string;
   reply: string;
+  sentAt: number;
 }
 
 export interface TapOptions {
@@ -26,6 +27,8 @@ export interface TapOptions {
  * also puts pushes, deliveries and kills into one order, because one thread sees them all.
  */
 export class Tap {
+  /** When the client has last sent a watched request. */
+  watchedAt = performance.now();
   readonly #options: TapOptions;
   readonly #server = createServer({ noDelay: true }, (client) => this.#pass(client));
   readonly #exchanges = new Map<Socket, Exchange>();
@@ -51,6 +54,14 @@ export class Tap {
     ).length;
   }
 
+  /** The requests of any kind that have had no reply for this long. */
+  overdue(ms: number): string[] {
+    return [...this.#exchanges.values()]
+      .filter(({ request, reply }) => request !== '' && reply === '')
+      .filter(({ sentAt }) => performance.now() - sentAt > ms)
+      .map(({ request }) => request);
+  }
+
   close(): void {
     this.#server.close();
     for (const client of this.#exchanges.keys()) client.destroy();
@@ -59,11 +70,13 @@ export class Tap {
   #pass(client: Socket): void {
     const { target, watched, onSent, onReceived } = this.#options;
     const node = connect({ port: target, host: '127.0.0.1', noDelay: true });
-    const exchange = { request: '', reply: '' };
+    const exchange = { request: '', reply: '', sentAt: 0 };
     this.#exchanges.set(client, exchange);
     client.on('data', (chunk) => {
       if (exchange.reply !== '') exchange.request = exchange.reply = '';
+      if (exchange.request === '') exchange.sentAt = performance.now();
       exchange.request += chunk.toString('latin1');
+      if (watched.test(exchange.request)) this.watchedAt = performance.now();
       if (watched.test(exchange.request)) jobsIn(exchange.request).forEach((job) => onSent?.(job));
       node.write(chunk);
     });

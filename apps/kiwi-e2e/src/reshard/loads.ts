@@ -58,7 +58,10 @@ export class Loads {
     await sleep(Math.random() * 2000);
     node.launch();
     await node.ready(patienceMs);
-    await this.working();
+    const working = this.working().then(() => true);
+    while (!(await Promise.race([working, sleep(2000).then(() => false)]))) {
+      for (const run of this.#queues) await run.replaceHungWorkers();
+    }
     this.#outages.push({ began, dead, ended: Date.now() });
   }
 

@@ -31,7 +31,8 @@ export async function soakResharding(options: ReshardSoakOptions, print: Print):
   const cluster = await KiwiCluster.prepared(3, [
     `--shards=${Math.max(...options.shards)}`,
     secretFlag,
-    '--checkpoint-log-bytes=1000000',
+    // Otherwise a restart would replay many scripts of the queues.
+    '--checkpoint-log-bytes=262144',
   ]);
   const loads = new Loads(cluster, options.pushers);
   // An exit cannot wait, but each of these calls sends its signals at once.

@@ -77,6 +77,7 @@ export const celery: QueueKind = {
   // Celery returns these jobs to the queue after an hour.
   records: ['unacked'],
   retries: true,
+  mayHang: true,
   work: (place) => {
     // Workers on one host need different names.
     const args = ['--app', 'celery_jobs', 'worker', '--hostname', `worker-${place.port}`];

@@ -1,8 +1,9 @@
+import { sumOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { slotCount } from '@kiwi/keyspace';
 import { allShards, foundingCountOf, machineOf, slotCountOf } from '@kiwi/sharding';
 import type { ClusterMap, SlotTable } from '@kiwi/sharding';
-import { budgetParts, memoryShares, reserveShare, sumOf } from './memory-shares.ts';
+import { budgetParts, memoryShares, reserveShare } from './memory-shares.ts';
 import type { MemoryClaim, MemoryShare } from './memory-shares.ts';
 
 /** By process. Null stands for one that has not loaded its data since the machine started. */

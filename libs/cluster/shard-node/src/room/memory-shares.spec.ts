@@ -1,10 +1,11 @@
+import { sumOf } from '@kiwi/kernel';
 import { describe, expect, it } from '@jest/globals';
 import { ManualClock, SeededRandom } from '@kiwi/kernel/testing';
 import { allSlots, SlotTable, tableOf } from '@kiwi/sharding';
 import { foundedMap } from '../testing/virtual-machines.ts';
 import { MachineMemory } from './machine-memory.ts';
 import type { MemoryClaims } from './machine-memory.ts';
-import { memoryShares, sumOf } from './memory-shares.ts';
+import { memoryShares } from './memory-shares.ts';
 
 const claim = (usedBytes: number, slots: number, wantedBytes = 0) => ({
   usedBytes,

@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import { slotCount } from '@kiwi/keyspace';
 
 /** What a process tells the others of its machine, through their supervisor. */
@@ -25,8 +26,6 @@ export const reserveShare = 1 / 32;
 const slotsMin = slotCount / 64;
 /** This share of a budget is divided equally, so that a shard without data can begin. */
 const equalShare = 1 / 16;
-
-export const sumOf = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
 
 /**
  * Divides the memory of a machine. Each process keeps what it uses, gets what it awaits if that is

@@ -1,7 +1,7 @@
+import { sumOf } from '@kiwi/kernel';
 import { foundersFor, machineOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import type { MemberRoom } from '../control/room-messages.ts';
-import { sumOf } from './memory-shares.ts';
 import { shortageText } from './shortage.ts';
 import type { Limit } from './shortage.ts';
 

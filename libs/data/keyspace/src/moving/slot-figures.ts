@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import type { Database } from '../database.ts';
 import { storedOf } from '../disk/stored-table.ts';
 import { entryEnd, isOnHeap, kindAt, longKey } from '../entries/entry.ts';
@@ -65,8 +66,6 @@ export function slotBytes({ movedDatabases }: Keyspace, slots: readonly number[]
     .map(({ contents }) => contents)
     .filter(({ counts }) => counts.keys > 0);
   const estimators = tables.map(estimatorOf);
-  const sumOf = <T>(all: readonly T[], of: (one: T) => number) =>
-    all.reduce((sum, one) => sum + of(one), 0);
   const rows = slots.map((slot) => ({
     slot,
     bytes: Math.round(sumOf(estimators, (of) => of(slot))),

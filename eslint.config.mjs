@@ -142,6 +142,8 @@ export default [
       'libs/data/keyspace/src/**/*.ts',
       'libs/data/rdb/src/**/*.ts',
       'libs/data/runs/src/**/*.ts',
+      'libs/data/search/src/**/*.ts',
+      'libs/base/wasm/src/**/*.ts',
       'libs/base/sharding/src/**/*.ts',
       'libs/data/commands/src/**/*.ts',
       'libs/data/scripting/src/**/*.ts',

@@ -1,0 +1,62 @@
+import type { Steps } from '@kiwi/keyspace';
+
+/** What the definition of a field says about its vectors. */
+export interface VectorShape {
+  readonly algorithm: 'FLAT' | 'HNSW';
+  readonly type: 'FLOAT32' | 'FLOAT64' | 'FLOAT16' | 'BFLOAT16' | 'INT8' | 'UINT8';
+  readonly dimensions: number;
+  readonly metric: 'COSINE' | 'IP' | 'L2';
+}
+
+/** A byte string in the field's type, or the numbers of a JSON array. Its length fits the field. */
+export type Vector = string | ArrayLike<number>;
+
+/** The documents that a query may find. They stay in the field until the query has ended. */
+export interface VectorFilter {
+  /** Their exact number. */
+  readonly size: number;
+  has(document: number): boolean;
+  /** Their numbers, in any order. The field asks only if they are few. */
+  list(): ArrayLike<number>;
+}
+
+/** Gives the vectors that were added for a document. It throws if the document has changed. */
+export type LoadVectors = (document: number) => readonly Vector[];
+
+export interface VectorQuery {
+  /** A byte string in the field's type. */
+  readonly vector: string;
+  readonly filter: VectorFilter;
+  readonly load: LoadVectors;
+}
+
+export interface Neighbour {
+  readonly document: number;
+  /** The distance of the document's nearest vector. It is never NaN. */
+  readonly distance: number;
+}
+
+/** The vectors of one field of an index. Documents may come and go between the steps of a query. */
+export interface VectorField {
+  /** The number of vectors. */
+  readonly size: number;
+  /** The bytes of memory that the field holds. */
+  readonly bytes: number;
+  add(document: number, vectors: readonly Vector[]): void;
+  /** Gives a document's space back at once. It does nothing if the document has no vector. */
+  remove(document: number): void;
+  /** Gives a document a number that is free. No query may be under way. */
+  renumber(from: number, to: number): void;
+  /** The nearest `count` documents and all that tie with the last, nearest first. */
+  nearest(query: VectorQuery, count: number): Steps<Neighbour[]>;
+  /** The documents whose distance is at most `radius`, by ascending number. */
+  within(query: VectorQuery, radius: number): Steps<Neighbour[]>;
+  /** Whether the field has enough vectors for a centre, and would use one. */
+  readonly wantsCentre: boolean;
+  /** Computes a centre for the log, as a byte string of four bytes for each dimension. */
+  proposeCentre(): Steps<string>;
+  /** Takes the logged centre. No query may start before the last step. */
+  setCentre(centre: string): Steps;
+  /** Gives all memory back. */
+  release(): void;
+}

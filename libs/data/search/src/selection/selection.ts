@@ -1,0 +1,66 @@
+import type { ReadonlyValue } from '@kiwi/keyspace';
+import type { SortKey } from '../documents/document.ts';
+import type { ParsedQuery } from '../query/query-tree.ts';
+
+export type Scorer = 'BM25STD' | 'TFIDF';
+
+/** The order of hits. Ties always sort by ascending key. */
+export type Order =
+  /** The highest score first, and then the nearest by the KNN clause, if there is one. */
+  | { readonly by: 'score' }
+  | { readonly by: 'key' }
+  /** By the position of any field. Documents without a value come last in both directions. */
+  | { readonly by: 'field'; readonly field: number; readonly isDescending: boolean }
+  /** By a `distanceName` of the query. Documents without that distance come last. */
+  | { readonly by: 'distance'; readonly name: string; readonly isDescending: boolean };
+
+/** Which documents a query wants, and in which order. It is plain data. */
+export interface Selection {
+  readonly query: ParsedQuery;
+  /** INKEYS. */
+  readonly keys: readonly string[] | null;
+  /** Null if nobody needs scores, which are then 0. */
+  readonly scorer: Scorer | null;
+  readonly order: Order;
+  /** How many of the first hits are wanted: offset and count of LIMIT together, or Infinity. */
+  readonly count: number;
+}
+
+/** What scores need to know of all documents. The figures of shards add up exactly. */
+export interface TermStatistics {
+  readonly documents: number;
+  /** The words in all their text fields, with repeats. */
+  readonly words: number;
+  /** For each term of the query, how many documents have it. */
+  readonly terms: readonly (readonly [term: string, documents: number])[];
+}
+
+export interface Hit {
+  readonly key: string;
+  readonly score: number;
+  /** The value of the field or the distance that the order names. Numbers may be infinite. */
+  readonly sortKey: SortKey | null;
+  /** In the order of `distanceNamesOf(query)`. Null if that clause does not match the document. */
+  readonly distances: readonly (number | null)[];
+}
+
+/** The result of one shard, or of all. Callers may extend the hits with what they have loaded. */
+export interface PartialResult<H extends Hit = Hit> {
+  /** The number of matches. With KNN, it is at most the clause's count. */
+  readonly total: number;
+  /** In the selection's order. With KNN, a shard gives all its neighbours, as any may remain. */
+  readonly hits: readonly H[];
+  /** The terms of each pattern, because their limit holds for all shards together. */
+  readonly expansions: readonly (readonly string[])[];
+}
+
+/** What a selection needs beside the index. */
+export interface SelectionInputs {
+  /** The sums of all shards. With null, the view's own figures count, which saves a round. */
+  readonly statistics: TermStatistics | null;
+  /**
+   * The value of a key of the view, for the originals of vectors and for sorting by a field that
+   * the index does not keep. It must throw if the value has changed since the pin.
+   */
+  readonly valueOf: (key: string) => ReadonlyValue;
+}

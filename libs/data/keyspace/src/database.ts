@@ -170,6 +170,11 @@ export class Database extends DatabaseReader {
     this.tell(key, 'signalled');
   }
 
+  /** Tells the observers that a move of slots is about to change a key. */
+  moving(key: string): void {
+    this.observers?.forEach((one) => one.keyMoved?.(this.index, key));
+  }
+
   /**
    * Sets the deadline (Unix milliseconds) of a visible key. Does nothing if the key does not exist.
    */

@@ -8,8 +8,8 @@ import type { Table } from '../table/table.ts';
 const droppedKeysMax = 2048;
 
 /**
- * Deletes a bounded number of keys in these slots, the same ones on every member. No observer and
- * no listener hears of it. Returns true if none is left.
+ * Deletes a bounded number of keys in these slots, the same ones on every member. Only `keyMoved`
+ * tells of it. Returns true if none is left.
  */
 export function dropSlots(keyspace: Keyspace, { first, last }: SlotRange): boolean {
   let left = droppedKeysMax;
@@ -24,6 +24,7 @@ export function dropSlots(keyspace: Keyspace, { first, last }: SlotRange): boole
       if (left === 0) return false;
       const keys = firstKeys(table, slot, left);
       for (const key of keys) {
+        database.moving(key);
         const hash = keyHash(key, table.hashSeed);
         if (!table.seek(slot, key, hash)) throw missing(slot);
         table.remove(slot, key, hash);

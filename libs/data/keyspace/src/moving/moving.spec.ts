@@ -191,6 +191,21 @@ describe('staging and dropping', () => {
     expect(keyspace.lookups).toMatchObject({ hits: 0, misses: 0 });
   });
 
+  it('tell `keyMoved` of each piece of a key that arrives, and of each key that leaves', () => {
+    const source = memberWith((db) => {
+      db.put('hash', HashValue.of(numbers(600).map(String)));
+      db.put('small', 1);
+    });
+    const target = memberWith(() => undefined);
+    const moved: string[] = [];
+    target.keyspace.addKeyObserver({ keyMoved: (db, key) => void moved.push(`${db} ${key}`) });
+    copy(source, 1000, target);
+    expect(moved.filter((one) => one === '0 hash').length).toBeGreaterThan(1);
+    expect(moved.splice(0)).toContain('0 small');
+    dropSlots(target.keyspace, everySlot);
+    expect(moved.sort()).toEqual(['0 hash', '0 small']);
+  });
+
   it('drop the same share of a large slot in memory and on disk', () => {
     const members = [null, 0].map((budget) =>
       memberWith(

@@ -15,8 +15,8 @@ import type { Piece } from './pieces.ts';
 import { runsOf } from './value-runs.ts';
 
 /**
- * Stores the next piece of `slotPieces`, in place of any keys with the same names. No observer and
- * no listener hears of it. Until the last piece, the slots may hold a part of a value, or a spool.
+ * Stores the next piece of `slotPieces`, in place of any keys with the same names. Only `keyMoved`
+ * tells of it. Until the last piece, the slots may hold a part of a value, or a spool.
  * It throws an Error if the piece is malformed or out of turn.
  */
 export function stagePiece(keyspace: Keyspace, text: string): void {
@@ -140,7 +140,9 @@ class Staging {
     if (this.#seek(key)) this.#table.remove(this.#slot, key, this.#hash);
   }
 
+  /** Every change of a key begins with this. */
   #seek(key: string): boolean {
+    this.#database.moving(key);
     this.#key = key;
     this.#slot = keySlot(key);
     this.#hash = keyHash(key, this.#table.hashSeed);

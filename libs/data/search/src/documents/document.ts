@@ -60,11 +60,8 @@ export interface GeoValue {
   readonly sortKey: string | null;
 }
 
-/**
- * As many finite numbers as its field has dimensions. Only FLOAT64 gives a Float64Array, because
- * all other types fit into a Float32Array exactly.
- */
-export type Vector = Float32Array | Float64Array;
+/** The bytes of a hash's field as they are, or the numbers of a JSON array. Its length fits. */
+export type Vector = string | ArrayLike<number>;
 
 export interface VectorValue {
   readonly type: 'VECTOR';

@@ -1,5 +1,4 @@
 import type { Position } from '@kiwi/datatypes';
-import type { Vector } from '../documents/document.ts';
 
 /**
  * A parsed query. It is plain data, in which fields are their positions in the definition. The
@@ -17,7 +16,8 @@ export interface KnnClause {
   readonly field: number;
   /** It may be 0. */
   readonly count: number;
-  readonly vector: Vector;
+  /** Bytes in the field's element type. Their length fits. */
+  readonly vector: string;
   /** The name after AS or $YIELD_DISTANCE_AS, or else `__v_score` for the field `v`. */
   readonly distanceName: string;
 }
@@ -113,7 +113,8 @@ export interface VectorRangeNode {
   readonly kind: 'vectorRange';
   readonly field: number;
   readonly radius: number;
-  readonly vector: Vector;
+  /** Bytes in the field's element type. Their length fits. */
+  readonly vector: string;
   /** The name after $YIELD_DISTANCE_AS. No two clauses of a query have the same. */
   readonly distanceName: string | null;
 }

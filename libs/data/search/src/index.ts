@@ -1,1 +1,8 @@
-export {};
+export type {
+  Answer,
+  CursorOptions,
+  Query,
+  QueryKind,
+  ShardContent,
+  ShardResult,
+} from './queries/query.ts';

@@ -1,0 +1,59 @@
+import type { ReadonlyValue, Steps } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
+import type { IndexView } from '../index/index-view.ts';
+import type { TermStatistics } from '../selection/selection.ts';
+
+export type QueryKind = 'search' | 'aggregate' | 'hybrid';
+
+/**
+ * A parsed FT.SEARCH, FT.AGGREGATE or FT.HYBRID. It never changes, so each stage may run any number
+ * of times, and may be abandoned at any step. Each may throw a `CommandError`.
+ */
+export interface Query {
+  /** TIMEOUT in milliseconds, or null. 0 means that the client sets no limit. */
+  readonly timeoutMs: number | null;
+  /** WITHCURSOR, or null. */
+  readonly cursor: CursorOptions | null;
+  /** Whether scores depend on the documents of other shards. */
+  readonly needsStatistics: boolean;
+  /** The first round with shards. `sumOfStatistics` adds the results up. */
+  statistics(view: IndexView): Steps<TermStatistics>;
+  /** @param statistics the sums of all shards, or null if this shard is the only one */
+  partial(shard: ShardContent, statistics: TermStatistics | null): Steps<ShardResult>;
+  /** Uses up the results of all shards, which may come in any order. */
+  finish(results: readonly ShardResult[]): Steps<Answer>;
+}
+
+export interface CursorOptions {
+  /** COUNT: the rows of a page, unless FT.CURSOR READ names another number. */
+  readonly count: number;
+  /** MAXIDLE in milliseconds, or null. */
+  readonly idleMs: number | null;
+}
+
+/** What a query reads in one shard. */
+export interface ShardContent {
+  readonly view: IndexView;
+  /** The value of a key of the view. It must throw if the value has changed since the pin. */
+  readonly valueOf: (key: string) => ReadonlyValue;
+  /** Announces up to 128 keys for `valueOf`, so that their values can come from disk meanwhile. */
+  readonly prefetch?: (keys: readonly string[]) => Steps;
+}
+
+/**
+ * What one shard contributes. Only the query knows its form. It consists of arrays, plain objects,
+ * byte strings, booleans, null, and numbers, which may be infinite, NaN or -0.
+ */
+export type ShardResult = object;
+
+/** A complete result. It refers to no view and no value, so a cursor can keep it. */
+export interface Answer {
+  readonly rowCount: number;
+  /** An estimate of its memory, which is also roughly the most that its reply takes. */
+  readonly bytes: number;
+  /**
+   * Writes one reply, with the rows from `start` to before `end`, which are all by default. For a
+   * cursor, the caller writes `array(2)` before it and the cursor's number after it.
+   */
+  write(reply: ReplySink, start?: number, end?: number): Steps;
+}

@@ -8,6 +8,7 @@ import { areSlotRanges } from '@kiwi/sharding';
 import {
   areStoredGroups,
   isLogFeature,
+  isStoredCatalog,
   isStoredResharding,
   scriptKinds,
   uploadBytesMax,
@@ -106,6 +107,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     resharding: meta.resharding,
     receipts: meta.receipts,
     feeds: meta.feeds,
+    catalog: meta.catalog,
     features: unlessEmpty(meta.features),
     skipped: unlessEmpty(meta.skipped),
   };
@@ -178,6 +180,7 @@ export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
     resharding: decodeResharding(value['resharding']),
     receipts: decodeReceipts(value['receipts']),
     feeds: decodeFeeds(value['feeds']),
+    catalog: decodeCatalog(value['catalog']),
     features: format < formatVersionWithFeatures ? [] : decodeFeatures(value['features'], release),
   };
 }
@@ -250,6 +253,12 @@ function decodeResharding(value: unknown): StoredResharding | null {
   if (value === undefined) return null;
   if (isStoredResharding(value)) return value;
   throw corrupt('has no valid change of shards');
+}
+
+function decodeCatalog(value: unknown): StoredState['catalog'] {
+  if (value === undefined) return null;
+  if (isStoredCatalog(value)) return value;
+  throw corrupt('has no valid definitions of indexes');
 }
 
 function decodeReceipts(value: unknown): StoredReceipts | null {

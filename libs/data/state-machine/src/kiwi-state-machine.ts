@@ -42,6 +42,7 @@ import { FeedRecorder } from './feeds/feed-recorder.ts';
 import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import type { FrameSource } from './frames/frame-source.ts';
+import { IndexCatalog } from './indexes/index-catalog.ts';
 import { AppliedSequences } from './applied-sequences.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
 import { SlotGate } from './moves/slot-gate.ts';
@@ -136,6 +137,8 @@ export class KiwiStateMachine implements StateMachine {
   /** The Redis that the cluster follows. */
   readonly followed: FollowedData;
   readonly resharding: Resharding;
+  /** The definitions of the search indexes. */
+  readonly catalog: IndexCatalog;
   /** The logged command REPLICAOF. */
   readonly replicaOf: DataCommand;
   /** The receipts of the writes that other machines have forwarded to this shard. */
@@ -182,6 +185,8 @@ export class KiwiStateMachine implements StateMachine {
       this.watches.breakThoseOf(() => true);
       this.keyspace.feeds.renameParts();
     });
+    const isCopy = (options.scripts?.shard?.index ?? 0) !== 0;
+    this.catalog = new IndexCatalog({ keyspace: this.keyspace, features: this.features, isCopy });
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args));
     this.scripts = options.scripts ?? null;
@@ -274,6 +279,7 @@ export class KiwiStateMachine implements StateMachine {
       room: this.executor.room.stored(),
       taken: this.taken.stored(),
       feeds: this.keyspace.feeds.stored(),
+      catalog: this.catalog.stored(),
     };
   }
 
@@ -309,6 +315,7 @@ export class KiwiStateMachine implements StateMachine {
       room: () => this.executor.room.replaceWith(state.room),
       taken: () => this.taken.replaceWith(state.taken),
       feeds: () => this.keyspace.feeds.replaceWith(state.feeds),
+      catalog: () => this.catalog.replaceWith(state.catalog),
     };
     for (const load of Object.values(loaders)) load();
     if (wasPaused) this.onPause();

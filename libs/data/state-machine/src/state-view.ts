@@ -93,6 +93,7 @@ export interface StateView
   readonly gate: View<Machine['gate'], 'isOpenAt' | 'admitsReads'>;
   readonly effects: Figures<Machine['effects'], never, 'onBytes' | 'onMoved'>;
   readonly resharding: Figures<Machine['resharding'], 'plan' | 'mayRetire'>;
+  readonly catalog: Figures<Machine['catalog'], 'current' | 'find' | 'onChanged'>;
   readonly skips: Figures<
     Machine['skips'],
     'list' | 'awaited' | 'request' | 'decided' | 'giveUp',

@@ -12,7 +12,7 @@ const run = { node: 1, incarnation: 2 };
 
 /** No part is empty. */
 const state: StoredState = {
-  features: ['secondRevision', 'pinnedDatabases'],
+  features: ['secondRevision', 'pinnedDatabases', 'indexes'],
   skipped: ['7-0-00c0ffee'],
   users: [{ name: 'ann', rules: ['on'], selectors: [] }],
   uploads: [{ ...run, upload: 3, bytes: Buffer.from('abcd'), receivedBytes: 2 }],
@@ -45,6 +45,11 @@ const state: StoredState = {
   taken: {
     serial: 11,
     pops: [{ ...run, forwarder: 0, serial: 11, db: 0, name: 'pop', putBack: ['LPUSH', 'a', 'b'] }],
+  },
+  catalog: {
+    version: 3,
+    indexes: [{ name: 'users', serial: 1, args: ['SCHEMA', 'a', 'TAG'], centres: [['v', 'c']] }],
+    aliases: [['people', 'users']],
   },
   feeds: {
     clock: [12, 13],

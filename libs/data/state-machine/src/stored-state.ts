@@ -5,6 +5,7 @@ import type { Groups, PinnedList } from '@kiwi/sharding';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
+import type { StoredCatalog } from './indexes/stored-catalog.ts';
 import type { StoredRoom } from './memory/logged-room.ts';
 import type { StoredSlots } from './moves/stored-slots.ts';
 import type { StoredResharding } from './resharding/plan.ts';
@@ -52,6 +53,8 @@ export interface StoredState {
   readonly room: StoredRoom | null;
   /** Null until the first feed. */
   readonly feeds: StoredFeeds | null;
+  /** Null until the first search index. */
+  readonly catalog: StoredCatalog | null;
 }
 
 /** The state before the first entry. */
@@ -76,4 +79,5 @@ export const emptyState = {
   taken: null,
   room: null,
   feeds: null,
+  catalog: null,
 } as const satisfies StoredState;

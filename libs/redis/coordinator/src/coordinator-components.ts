@@ -76,10 +76,10 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 
   const timeOuts = new TimeOuts(features);
-  const { scripts, users } = foundation.stateMachine;
+  const { scripts, users, catalog } = foundation.stateMachine;
   const comparison = new StateComparison({
     ...foundation,
-    digestFrom: (from) => digestStep({ keyspace: options.keyspace, scripts, users }, from),
+    digestFrom: (from) => digestStep({ keyspace: options.keyspace, scripts, users, catalog }, from),
   });
   lanes.link.beforeAppend(() => roomLogging.beforeBatch());
   return { ...features, timeOuts, comparison, roomLogging };

@@ -81,7 +81,7 @@ export function refusalOf(args: readonly string[]): string | null {
 const others = `
   hotkeys|get hotkeys|help hotkeys|reset hotkeys|start hotkeys|stop
   json.debug|help json.debug|memory
-  @array @cms @cuckoo @search @tdigest @timeseries @topk @vectorset
+  @array @cms @cuckoo @tdigest @timeseries @topk @vectorset
 `;
 
 /** The commands by which the modules for search and time series talk within a cluster. */

@@ -23,8 +23,8 @@ export interface ShardGroups {
 
 const patienceMs = 5_000;
 const lookMs = 100;
-/** Each group decides for itself whether it needs the limits of size. */
-const neededFeatures = logFeatures.filter((feature) => feature !== 'sizeLimits');
+/** Each group decides for itself whether it needs the limits of size, and indexes come later. */
+const neededFeatures = logFeatures.filter((one) => one !== 'sizeLimits' && one !== 'indexes');
 
 /**
  * Logs the groups in shard 0, whose members enter them into the map. Each process then starts or

@@ -27,6 +27,7 @@ export const categories = [
   'scripting',
   'json',
   'bloom',
+  'search',
 ] as const;
 
 function isCategory(name: string): boolean {

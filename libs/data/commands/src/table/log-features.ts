@@ -22,6 +22,7 @@
  * - `fourthRevision`: the rules of `revision.fourth`.
  * - `fifthRevision`: the rules of `revision.fifth`.
  * - `movingSlots`: the frames that change the number of shards and move slots (`moves/`).
+ * - `indexes`: the definitions of search indexes (`indexes/`). The first definition enables it.
  */
 export const logFeatures = [
   'clock',
@@ -40,6 +41,7 @@ export const logFeatures = [
   'fourthRevision',
   'fifthRevision',
   'movingSlots',
+  'indexes',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -10,6 +10,7 @@ import {
   visitContent,
 } from '@kiwi/keyspace';
 import type { ContentCursor, HeldKey, Keyspace } from '@kiwi/keyspace';
+import type { IndexCatalog } from '../indexes/index-catalog.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import { ContentHash, workPerWindow } from './content-hash.ts';
 import { Passes } from './passes.ts';
@@ -23,7 +24,7 @@ export function digestVersionAt({ type, pass }: DigestCursor): number {
   return workFrom(type, pass) === workPerStep ? 1 : 2;
 }
 
-/** The state is digested in areas: the slots, then the scripts, then the users. */
+/** The state is digested in areas: the slots, the scripts with the indexes, then the users. */
 const scriptsArea = slotCount;
 const usersArea = slotCount + 1;
 export const areaCount = slotCount + 2;
@@ -98,6 +99,7 @@ export interface DigestedState {
   readonly keyspace: Keyspace;
   readonly scripts: Pick<ScriptEngine, 'list'> | null;
   readonly users: Pick<Users, 'all'>;
+  readonly catalog?: Pick<IndexCatalog, 'current'>;
 }
 
 export interface DigestStep {
@@ -212,7 +214,7 @@ function digestKey(
 
 /** Digests scripts and libraries, or users. Checkpoints keep the order of their lists. */
 function digestRecords(state: DigestedState, from: DigestCursor, hash: ContentHash) {
-  const scripts = from.area === scriptsArea ? (state.scripts?.list() ?? []) : [];
+  const scripts = from.area === scriptsArea ? definitionsOf(state) : [];
   const users = from.area === scriptsArea ? [] : state.users.all;
   let { place, pass } = from;
   while (place < scripts.length + users.length) {
@@ -223,4 +225,12 @@ function digestRecords(state: DigestedState, from: DigestCursor, hash: ContentHa
     [place, pass] = hash.needsAnotherPass ? [place, pass + 1] : [place + 1, 0];
   }
   return null;
+}
+
+/** The catalog has no area of its own, because earlier releases would not know its number. */
+function definitionsOf({ scripts, catalog }: DigestedState): { kind: string; source: string }[] {
+  const { version = 0, indexes = [], aliases = [] } = catalog?.current ?? {};
+  const parts = version === 0 ? [] : [[version, aliases], ...indexes];
+  const ofCatalog = parts.map((part) => ({ kind: 'index', source: JSON.stringify(part) }));
+  return [...(scripts?.list() ?? []), ...ofCatalog];
 }

@@ -3,6 +3,7 @@ export * from './cluster-frames.ts';
 export * from './feed-frames.ts';
 export * from './following-frames.ts';
 export * from './group-frames.ts';
+export * from './index-frames.ts';
 export * from './memory-frames.ts';
 export * from './move-frames.ts';
 export * from './pin-frames.ts';

@@ -3,6 +3,7 @@ import type { ClusterIdentity } from '../cluster-identity.ts';
 import type { EffectStream } from '../effects/effect-stream.ts';
 import type { Executor } from '../executor.ts';
 import type { FollowedData } from '../following/followed-data.ts';
+import type { IndexCatalog } from '../indexes/index-catalog.ts';
 import type { OwnedSlots } from '../moves/owned-slots.ts';
 import type { SlotGate } from '../moves/slot-gate.ts';
 import type { SlotMoves } from '../moves/slot-moves.ts';
@@ -38,6 +39,7 @@ export interface WritableState {
   readonly resharding: Resharding;
   readonly effects: EffectStream;
   readonly followed: FollowedData;
+  readonly catalog: IndexCatalog;
   prolongEffects(id: string, durationMs: number): void;
   useShards(count: number, after: number): void;
   endEffects(): void;

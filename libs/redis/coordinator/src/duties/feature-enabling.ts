@@ -51,6 +51,7 @@ export class FeatureEnabling {
     const { consensus, stateMachine, clocks } = this.#host;
     if (!consensus.isLeader) return;
     const isMissing = (feature: LogFeature): boolean =>
+      feature !== 'indexes' &&
       (feature !== 'sizeLimits' || this.#isOnDisk || this.#isAnotherOnDisk) &&
       !stateMachine.features.has(feature) &&
       !this.#appended.includes(feature);

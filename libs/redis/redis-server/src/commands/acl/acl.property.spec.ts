@@ -15,7 +15,7 @@ const command = fc.constantFrom(
   ...['get', 'set', 'SET', 'config', 'config|get', 'client|list', 'xgroup|create', 'select|0'],
   ...['object', 'object|encoding', 'sort', 'mget', 'nothing', 'config|nothing', 'memory|usage'],
 );
-const ofRedis = categories.filter((name) => name !== 'json' && name !== 'bloom');
+const ofRedis = categories.filter((name) => !['json', 'bloom', 'search'].includes(name));
 const category = fc.constantFrom(...ofRedis, 'ALL', 'Read', 'nothing');
 const keyPrefix = fc.constantFrom('~', '%R~', '%W~', '%RW~', '%rw~', '%X~');
 const selectorRule = fc.oneof(

@@ -1,1 +1,41 @@
-export {};
+export { encodeModule, readUnsigned, unsigned } from './encoder.ts';
+export type { FunctionBody } from './encoder.ts';
+export {
+  add,
+  and,
+  call,
+  constant,
+  copyMemory,
+  countLeadingZeros,
+  doubleConstant,
+  doublesDiffer,
+  drop,
+  finish,
+  get,
+  getGlobal,
+  growMemory,
+  isAbove,
+  isAtMost,
+  isBelow,
+  isEqual,
+  isZero,
+  load,
+  loadByte,
+  loadDouble,
+  loop,
+  memoryPages,
+  or,
+  repeat,
+  select,
+  set,
+  shiftLeft,
+  shiftRight,
+  store,
+  storeDouble,
+  subtract,
+  tee,
+  when,
+} from './instructions.ts';
+export { f32x4, i8x16, i16x8, i32x4, v128 } from './simd.ts';
+export { webAssembly } from './web-assembly.ts';
+export type { WasmImports, WasmMemory, WasmModule, WasmTable } from './web-assembly.ts';

@@ -9,5 +9,5 @@ export { FunctionLibraryError, ScriptSyntaxError, ScriptVm } from './vm/script-v
 export type { CompiledScript, FunctionLibrary, ScriptVmOptions } from './vm/script-vm.ts';
 export type { LuaRevision, ScriptCall } from './vm/script-call.ts';
 export { budgetSpent } from './runtime/work-budget.ts';
-export type { WasmModule } from './wasm/web-assembly.ts';
+export type { WasmModule } from '@kiwi/wasm';
 export { sha1 } from './runtime/sha1.ts';

@@ -1,4 +1,3 @@
-import type { Insertion } from '../wasm/insert-code.ts';
 import {
   and,
   call,
@@ -17,7 +16,8 @@ import {
   storeDouble,
   tee,
   when,
-} from '../wasm/instructions.ts';
+} from '@kiwi/wasm';
+import type { Insertion } from '../wasm/insert-code.ts';
 import { luaType } from './lua-api.ts';
 import { luaFunctions, mailbox, numberFormatAddress, stateOffsets, typeAt } from './lua-layout.ts';
 import { oneNan } from './one-nan.ts';

@@ -1,4 +1,4 @@
-import type { WasmMemory, WasmTable } from '../wasm/web-assembly.ts';
+import type { WasmMemory, WasmTable } from '@kiwi/wasm';
 
 /** The address of a `lua_State`. */
 export type LuaStatePointer = number;

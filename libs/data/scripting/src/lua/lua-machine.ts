@@ -1,9 +1,9 @@
+import { webAssembly } from '@kiwi/wasm';
+import type { WasmModule } from '@kiwi/wasm';
 import { arenaHeaderBytes, encodeAllocator, limitAt } from '../wasm/allocator.ts';
 import { creditAddress, loopCreditAddress } from '../wasm/credit.ts';
 import { wrapHostFunctions } from '../wasm/host-functions.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
-import { webAssembly } from '../wasm/web-assembly.ts';
-import type { WasmModule } from '../wasm/web-assembly.ts';
 import { countMask, garbage, luaType } from './lua-api.ts';
 import type { LuaApi, LuaStatePointer } from './lua-api.ts';
 import {

@@ -1,5 +1,5 @@
 import { byteString } from '@kiwi/resp-protocol';
-import type { WasmMemory } from '../wasm/web-assembly.ts';
+import type { WasmMemory } from '@kiwi/wasm';
 
 /** Buffer's own methods, which its types do not mention. */
 type Latin1Buffer = Buffer & {

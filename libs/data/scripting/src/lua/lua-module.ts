@@ -1,10 +1,9 @@
 // eslint-disable-next-line no-restricted-imports -- a checksum is a pure function
 import { crc32 } from 'node:zlib';
+import { constant, finish, get, getGlobal, isEqual, subtract, webAssembly, when } from '@kiwi/wasm';
+import type { WasmModule } from '@kiwi/wasm';
 import { insertCode, onlyPositionOf } from '../wasm/insert-code.ts';
 import type { Insertion } from '../wasm/insert-code.ts';
-import { constant, finish, get, getGlobal, isEqual, subtract, when } from '../wasm/instructions.ts';
-import { webAssembly } from '../wasm/web-assembly.ts';
-import type { WasmModule } from '../wasm/web-assembly.ts';
 import { corrections } from './corrections.ts';
 import { importedFunctions, luaFunctions } from './lua-layout.ts';
 import { metering } from './metering.ts';

@@ -1,14 +1,6 @@
+import { call, constant, get, load, shiftLeft, shiftRight, subtract } from '@kiwi/wasm';
 import { loopCreditAddress, takeCredit } from '../wasm/credit.ts';
 import type { Insertion } from '../wasm/insert-code.ts';
-import {
-  call,
-  constant,
-  get,
-  load,
-  shiftLeft,
-  shiftRight,
-  subtract,
-} from '../wasm/instructions.ts';
 import type { LuaStatePointer } from './lua-api.ts';
 import { functionCount, luaFunctions, stateOffsets } from './lua-layout.ts';
 

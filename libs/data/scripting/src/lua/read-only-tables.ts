@@ -1,5 +1,5 @@
+import { and, call, constant, get, loadByte, when } from '@kiwi/wasm';
 import type { Insertion } from '../wasm/insert-code.ts';
-import { and, call, constant, get, loadByte, when } from '../wasm/instructions.ts';
 import { luaFunctions, markedAt, readOnlyErrorAddress } from './lua-layout.ts';
 
 export const readOnlyError = 'Attempt to modify a readonly table';

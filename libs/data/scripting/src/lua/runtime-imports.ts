@@ -1,5 +1,5 @@
-import { webAssembly } from '../wasm/web-assembly.ts';
-import type { WasmImports, WasmModule } from '../wasm/web-assembly.ts';
+import { webAssembly } from '@kiwi/wasm';
+import type { WasmImports, WasmModule } from '@kiwi/wasm';
 import type { LuaApi } from './lua-api.ts';
 
 /** Thrown to unwind the C stack, where C would call `longjmp`. */

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import type { WasmModule } from '@kiwi/wasm';
 import { compileLua } from '../lua/lua-module.ts';
-import type { WasmModule } from '../wasm/web-assembly.ts';
 
 /** A module has no state, so the nodes of one process share it. */
 let compiled: WasmModule | undefined;

@@ -1,3 +1,5 @@
+import { webAssembly } from '@kiwi/wasm';
+import type { WasmModule } from '@kiwi/wasm';
 import { baseFunctions } from '../libraries/base-library.ts';
 import { bitLibrary } from '../libraries/bit-library.ts';
 import { toCInt, toCLong } from '../libraries/c-integers.ts';
@@ -27,8 +29,6 @@ import {
   workInterval,
 } from '../runtime/work-budget.ts';
 import type { HostFunction } from '../wasm/host-functions.ts';
-import { webAssembly } from '../wasm/web-assembly.ts';
-import type { WasmModule } from '../wasm/web-assembly.ts';
 import { FunctionRegistration } from './function-registration.ts';
 import {
   LaterGlobals,

@@ -1,11 +1,11 @@
 import { NameMap } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import type { WasmModule } from '@kiwi/wasm';
 import { compileChunk } from '../libraries/base-library.ts';
 import { arraySettingName } from '../libraries/json/json-settings.ts';
 import { globalsIndex, luaType } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { MemoryImage } from '../lua/lua-memory.ts';
-import type { WasmModule } from '../wasm/web-assembly.ts';
 import { DeferredReply } from './deferred-reply.ts';
 import type { FunctionInfo } from './function-registration.ts';
 import { Sandbox } from './sandbox.ts';

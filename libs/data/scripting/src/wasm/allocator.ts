@@ -1,5 +1,3 @@
-import { takeCredit } from './credit.ts';
-import { encodeModule } from './encoder.ts';
 import {
   add,
   and,
@@ -7,6 +5,7 @@ import {
   constant,
   copyMemory,
   countLeadingZeros,
+  encodeModule,
   finish,
   get,
   growMemory,
@@ -24,7 +23,8 @@ import {
   subtract,
   tee,
   when,
-} from './instructions.ts';
+} from '@kiwi/wasm';
+import { takeCredit } from './credit.ts';
 
 /**
  * The memory allocator of a Lua state (`lua_Alloc`), as WebAssembly.

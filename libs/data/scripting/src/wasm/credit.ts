@@ -1,4 +1,4 @@
-import { constant, isBelow, load, store, subtract, when } from './instructions.ts';
+import { constant, isBelow, load, store, subtract, when } from '@kiwi/wasm';
 
 /**
  * Where the credit of a script is: the bytes that it may still copy, hash, compare or look through

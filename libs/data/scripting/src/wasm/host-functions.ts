@@ -1,5 +1,4 @@
-import { webAssembly } from './web-assembly.ts';
-import { encodeModule } from './encoder.ts';
+import { encodeModule, webAssembly } from '@kiwi/wasm';
 
 /** A C function of Lua (`lua_CFunction`): takes the state and returns its number of results. */
 export type HostFunction = (state: number) => number;

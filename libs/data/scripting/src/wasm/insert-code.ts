@@ -1,5 +1,4 @@
-import { readUnsigned, unsigned } from './encoder.ts';
-import { loop } from './instructions.ts';
+import { loop, readUnsigned, unsigned } from '@kiwi/wasm';
 
 const branchTable = 0x0e;
 const [singleConstant, doubleConstant] = [0x43, 0x44];

@@ -17,6 +17,8 @@ export const call = (index: number): number[] => [0x10, ...unsigned(index)];
 export const when = (...body: number[][]): number[] => [0x04, 0x40, ...body.flat(), 0x0b];
 /** The beginning of a loop without a result. */
 export const loop = [0x03, 0x40];
+/** Runs the body, and again as long as it leaves a value other than 0. */
+export const repeat = (...body: number[][]): number[] => [...loop, ...body.flat(), 0x0d, 0, 0x0b];
 export const isZero = [0x45];
 export const isEqual = [0x46];
 export const isBelow = [0x48];
@@ -27,6 +29,7 @@ export const countLeadingZeros = [0x67];
 export const add = [0x6a];
 export const subtract = [0x6b];
 export const and = [0x71];
+export const or = [0x72];
 export const shiftLeft = [0x74];
 export const shiftRight = [0x76];
 export const drop = [0x1a];

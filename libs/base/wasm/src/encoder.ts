@@ -1,7 +1,7 @@
 /** Emits WebAssembly modules (WebAssembly Core Specification, chapter 5, "Binary Format"). */
 
-/** The value type of all parameters, results and locals here. */
-const i32 = 0x7f;
+/** The value types. All parameters and results here are `i32`. */
+const [i32, v128] = [0x7f, 0x7b];
 
 /** A function type: numbers of `i32` parameters and results. */
 interface Signature {
@@ -9,10 +9,12 @@ interface Signature {
   readonly results: number;
 }
 
-interface FunctionBody {
+export interface FunctionBody {
   readonly signature: Signature;
   /** Number of `i32` locals in addition to the parameters. */
   readonly locals: number;
+  /** Number of `v128` locals, which follow the others. */
+  readonly vectorLocals?: number;
   readonly code: readonly number[];
 }
 
@@ -102,8 +104,11 @@ export function encodeModule(parts: ModuleParts): Uint8Array<ArrayBuffer> {
     functionKind,
     ...unsigned(type),
   ]);
-  const bodies = functions.map(({ locals, code }) => {
-    const declared = locals === 0 ? [] : [[...unsigned(locals), i32]];
+  const bodies = functions.map(({ locals, vectorLocals = 0, code }) => {
+    const declared = [
+      ...(locals === 0 ? [] : [[...unsigned(locals), i32]]),
+      ...(vectorLocals === 0 ? [] : [[...unsigned(vectorLocals), v128]]),
+    ];
     const body = [...vector(declared), ...code, 0x0b];
     return [...unsigned(body.length), ...body];
   });

@@ -29,6 +29,8 @@ interface WebAssemblyApi {
     new (bytes: Uint8Array): WasmModule;
     imports(module: WasmModule): readonly WasmImport[];
   };
+  /** Both sizes count pages of 64 KiB. */
+  readonly Memory: new (pages: { initial: number; maximum?: number }) => WasmMemory;
   /** The class of traps. */
   readonly RuntimeError: new () => Error;
   readonly Instance: new (

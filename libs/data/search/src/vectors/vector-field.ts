@@ -1,20 +1,12 @@
 import type { Steps } from '@kiwi/keyspace';
-
-/** What the definition of a field says about its vectors. */
-export interface VectorShape {
-  readonly algorithm: 'FLAT' | 'HNSW';
-  readonly type: 'FLOAT32' | 'FLOAT64' | 'FLOAT16' | 'BFLOAT16' | 'INT8' | 'UINT8';
-  readonly dimensions: number;
-  readonly metric: 'COSINE' | 'IP' | 'L2';
-}
-
-/** A byte string in the field's type, or the numbers of a JSON array. Its length fits the field. */
-export type Vector = string | ArrayLike<number>;
+import type { Vector } from '../documents/document.ts';
 
 /** The documents that a query may find. They stay in the field until the query has ended. */
 export interface VectorFilter {
   /** Their exact number. */
   readonly size: number;
+  /** The number of all documents that the query sees, selected or not. */
+  readonly among: number;
   has(document: number): boolean;
   /** Their numbers, in any order. The field asks only if they are few. */
   list(): ArrayLike<number>;
@@ -24,8 +16,7 @@ export interface VectorFilter {
 export type LoadVectors = (document: number) => readonly Vector[];
 
 export interface VectorQuery {
-  /** A byte string in the field's type. */
-  readonly vector: string;
+  readonly vector: Vector;
   readonly filter: VectorFilter;
   readonly load: LoadVectors;
 }
@@ -55,7 +46,7 @@ export interface VectorField {
   readonly wantsCentre: boolean;
   /** Computes a centre for the log, as a byte string of four bytes for each dimension. */
   proposeCentre(): Steps<string>;
-  /** Takes the logged centre. No query may start before the last step. */
+  /** Takes the logged centre. From the first step on, queries use it and help with the rest. */
   setCentre(centre: string): Steps;
   /** Gives all memory back. */
   release(): void;

@@ -1,0 +1,166 @@
+import type { Steps } from '@kiwi/keyspace';
+import type { DistanceMetric } from '../definition/index-definition.ts';
+import { copyOf, largestOfQuery } from './byte-copy.ts';
+import type { ByteCopy } from './byte-copy.ts';
+import type { Rows } from './rows.ts';
+import {
+  errorWord,
+  listAt,
+  normWord,
+  productsAt,
+  queryAt,
+  rowsPerCall,
+  scaleWord,
+} from './segment.ts';
+import type { Segment } from './segment.ts';
+import type { Effort, Shortlist } from './shortlist.ts';
+import type { VectorFilter } from './vector-field.ts';
+
+/** More than the relative error of two floats, such as a squared norm or a rounded distance. */
+const rounding = 2.5e-7;
+
+/** Compares a query with the 8-bit copies, and offers bounds that hold for the true distances. */
+export class ByteScan {
+  readonly #rows: Rows;
+  readonly #metric: DistanceMetric;
+  readonly #effort: Effort;
+  readonly #integers: Int8Array;
+  readonly #query: ByteCopy;
+  /** The documents of the rows that wait for the next call of the kernel, all in one segment. */
+  readonly #waiting: number[] = new Array<number>(rowsPerCall).fill(0);
+  #waitingCount = 0;
+  #segment: Segment | null = null;
+
+  constructor(
+    rows: Rows,
+    metric: DistanceMetric,
+    vector: Float64Array,
+    work: Float64Array,
+    effort: Effort,
+  ) {
+    const { width } = rows.layout;
+    const integers = new Int16Array(width);
+    this.#rows = rows;
+    this.#metric = metric;
+    this.#effort = effort;
+    this.#query = copyOf(vector, metric, work, integers, largestOfQuery(width));
+    this.#integers = new Int8Array(integers.buffer);
+  }
+
+  /** Whether the query has a direction and a magnitude that floats can hold. */
+  get isOrdinary(): boolean {
+    return this.#query.scale > 0;
+  }
+
+  *ofFilter(filter: VectorFilter, shortlist: Shortlist): Steps {
+    const rows = this.#rows;
+    if (filter.size < rows.size / 10) return yield* this.ofDocuments(filter.list(), shortlist);
+    for (let end = rows.size; end > 0;) {
+      const start = Math.max(0, end - rowsPerCall);
+      this.#scanRows(start, end, filter, shortlist);
+      if (this.#effort.isStepOver(5 * rowsPerCall)) yield;
+      end = Math.min(start, rows.size);
+    }
+  }
+
+  *ofDocuments(documents: ArrayLike<number>, shortlist: Shortlist): Steps {
+    for (let start = 0; start < documents.length; start += rowsPerCall) {
+      const end = Math.min(start + rowsPerCall, documents.length);
+      this.#scanDocuments(documents, start, end, shortlist);
+      // These rows lie apart, so each waits for memory.
+      if (this.#effort.isStepOver(60 * rowsPerCall)) yield;
+    }
+  }
+
+  #scanRows(start: number, end: number, filter: VectorFilter, shortlist: Shortlist): void {
+    for (let row = start; row < end; row++) {
+      const document = this.#rows.documentOf(row);
+      if (filter.has(document)) this.#add(row, document, shortlist);
+    }
+    this.#flush(shortlist);
+  }
+
+  #scanDocuments(
+    documents: ArrayLike<number>,
+    start: number,
+    end: number,
+    shortlist: Shortlist,
+  ): void {
+    for (let at = start; at < end; at++) {
+      const document = documents[at] as number;
+      const first = this.#rows.firstRowOf(document);
+      if (first >= 0) this.#add(first, document, shortlist);
+      const further = this.#rows.furtherRowsOf(document);
+      if (further !== undefined) for (const row of further) this.#add(row, document, shortlist);
+    }
+    this.#flush(shortlist);
+  }
+
+  #add(row: number, document: number, shortlist: Shortlist): void {
+    let segment = this.#segment;
+    const isFull = this.#waitingCount === rowsPerCall;
+    if (segment === null || row < segment.first || row >= segment.end || isFull) {
+      this.#flush(shortlist);
+      segment = this.#segment = this.#rows.segmentOf(row);
+    }
+    segment.words[(listAt >> 2) + this.#waitingCount] = segment.rowAt(row);
+    this.#waiting[this.#waitingCount++] = document;
+  }
+
+  #flush(shortlist: Shortlist): void {
+    const segment = this.#segment;
+    if (segment === null) return;
+    const count = this.#waitingCount;
+    const { width } = segment.layout;
+    this.#segment = null;
+    this.#waitingCount = 0;
+    segment.present(this.#integers);
+    segment.kernels.multiply(listAt, listAt + 4 * count, productsAt, queryAt, width);
+    this.#effort.add(count * (10 + (width >> 3)));
+    if (this.#metric === 'IP') this.#offerProducts(segment, count, shortlist);
+    else this.#offerDifferences(segment, count, shortlist);
+  }
+
+  /** By Cauchy and Schwarz, the product is off by at most each error times the other length. */
+  #offerProducts({ words, floats, layout }: Segment, count: number, shortlist: Shortlist): void {
+    const query = this.#query;
+    const reach = (query.norm + query.error) * (1 + 2 * rounding);
+    for (let at = 0; at < count; at++) {
+      const word = ((words[(listAt >> 2) + at] as number) + layout.width) >> 2;
+      const scale = (floats[word + scaleWord] as number) * query.scale;
+      const norm = floats[word + normWord] as number;
+      const distance = 1 - scale * (words[(productsAt >> 2) + at] as number);
+      const margin =
+        (norm + (floats[word + errorWord] as number)) * reach - norm * query.norm + rounding;
+      if (distance - margin > shortlist.limit.value) continue;
+      shortlist.offer(this.#waiting[at] as number, distance - margin, distance + margin);
+    }
+  }
+
+  /** By the triangle inequality, the length of the difference is off by at most both errors. */
+  #offerDifferences({ words, floats, layout }: Segment, count: number, shortlist: Shortlist): void {
+    const query = this.#query;
+    const isCosine = this.#metric === 'COSINE';
+    const share = isCosine ? 0.5 : 1;
+    // What a cosine loses by cancellation, or a float by underflow.
+    const lost = isCosine ? 1e-10 : 1e-44;
+    for (let at = 0; at < count; at++) {
+      const word = ((words[(listAt >> 2) + at] as number) + layout.width) >> 2;
+      const scale = (floats[word + scaleWord] as number) * query.scale;
+      const norm = floats[word + normWord] as number;
+      const error = (floats[word + errorWord] as number) + query.error;
+      const squares = norm * norm + query.norm * query.norm;
+      const squared = squares - 2 * scale * (words[(productsAt >> 2) + at] as number);
+      const least = squared - rounding * squares;
+      const near = least > error * error ? Math.sqrt(least) - error : 0;
+      const lower = near * near * share * (1 - rounding) - lost;
+      if (lower > shortlist.limit.value) continue;
+      const far = Math.sqrt(squared + rounding * squares) + error;
+      shortlist.offer(
+        this.#waiting[at] as number,
+        lower,
+        far * far * share * (1 + rounding) + lost,
+      );
+    }
+  }
+}

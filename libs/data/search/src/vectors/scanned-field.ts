@@ -1,0 +1,140 @@
+import type { Steps } from '@kiwi/keyspace';
+import type { Vector } from '../documents/document.ts';
+import { writeRow } from './byte-copy.ts';
+import { decodeCentre, meanOf, vectorsForCentre } from './centre.ts';
+import { inPrecisionOf } from './distance.ts';
+import type { VectorShape } from './distance.ts';
+import { VectorDecoder } from './elements.ts';
+import { Heap } from './heap.ts';
+import { dimensionsPerRound } from './kernels.ts';
+import { Rows, segmentSizes } from './rows.ts';
+import type { SegmentSizes } from './rows.ts';
+import { Layout } from './segment.ts';
+import { Effort, heapWork } from './shortlist.ts';
+import { Sketcher } from './sketcher.ts';
+import type { Neighbour, VectorField, VectorQuery } from './vector-field.ts';
+import { VectorSearch } from './vector-search.ts';
+
+/** Fewer bits say too little about a vector, and the exact scan of so few bytes is fast. */
+const dimensionsForBits = 64;
+
+class ScannedField implements VectorField {
+  readonly #shape: VectorShape;
+  readonly #rows: Rows;
+  readonly #decoder: VectorDecoder;
+  readonly #work: Float64Array;
+  #centre: string | null = null;
+  #sketcher: Sketcher | null = null;
+  /** The rows below this one may still lack their bits for the centre. */
+  #unsketched = 0;
+
+  constructor(shape: VectorShape, sizes: SegmentSizes) {
+    const width = Math.ceil(shape.dimensions / dimensionsPerRound) * dimensionsPerRound;
+    const hasBits = shape.algorithm === 'HNSW' && shape.dimensions >= dimensionsForBits;
+    this.#shape = shape;
+    this.#rows = new Rows(new Layout(width, hasBits), sizes);
+    this.#decoder = new VectorDecoder(shape.elementType, shape.dimensions);
+    this.#work = new Float64Array(width);
+  }
+
+  get size(): number {
+    return this.#rows.size;
+  }
+
+  get bytes(): number {
+    // The decoder has two arrays of this size, and a sketcher four.
+    return this.#rows.bytes + this.#work.byteLength * (this.#sketcher === null ? 3 : 7);
+  }
+
+  get wantsCentre(): boolean {
+    return (
+      this.#centre === null && this.#rows.layout.blockBytes > 0 && this.size >= vectorsForCentre
+    );
+  }
+
+  add(document: number, vectors: readonly Vector[]): void {
+    for (const original of vectors) {
+      const vector = this.#decoder.decode(original);
+      const row = this.#rows.append(document);
+      const segment = this.#rows.segmentOf(row);
+      writeRow(segment, row, vector, this.#shape.metric, this.#work);
+      this.#sketcher?.sketchRow(segment, row, this.#work);
+    }
+  }
+
+  remove(document: number): void {
+    this.#rows.remove(document);
+    this.#unsketched = Math.min(this.#unsketched, this.size);
+  }
+
+  renumber(from: number, to: number): void {
+    this.#rows.renumber(from, to);
+  }
+
+  *nearest(query: VectorQuery, count: number): Steps<Neighbour[]> {
+    if (count === 0) return [];
+    for (;;) {
+      const search = new VectorSearch(this.#shape, this.#rows, this.#decoder, query);
+      const sketcher = this.#sketcher;
+      if (sketcher === null || !search.gainsFromBits(count)) {
+        return yield* search.exactly({ count, radius: Infinity });
+      }
+      if (this.#unsketched > 0) yield* this.#sketchRest();
+      const found = yield* search.byBits(sketcher, count);
+      // Another centre has changed the bits under the scan.
+      if (sketcher === this.#sketcher) return found;
+    }
+  }
+
+  *within(query: VectorQuery, radius: number): Steps<Neighbour[]> {
+    const goal = { count: Infinity, radius: inPrecisionOf(this.#shape, radius) };
+    const found = yield* new VectorSearch(this.#shape, this.#rows, this.#decoder, query).exactly(
+      goal,
+    );
+    const [byNumber, effort] = [new Heap(), new Effort()];
+    for (const [at, { document }] of found.entries()) {
+      byNumber.push(document, at);
+      if (effort.isStepOver(heapWork)) yield;
+    }
+    const sorted: Neighbour[] = [];
+    while (byNumber.size > 0) {
+      sorted.push(found[byNumber.pop()] as Neighbour);
+      if (effort.isStepOver(heapWork)) yield;
+    }
+    return sorted;
+  }
+
+  proposeCentre(): Steps<string> {
+    return meanOf(this.#rows, this.#shape.dimensions);
+  }
+
+  *setCentre(centre: string): Steps {
+    const { width, blockBytes } = this.#rows.layout;
+    if (centre !== this.#centre) {
+      // Without a usable centre, the scan stays exact.
+      const numbers = blockBytes > 0 ? decodeCentre(centre, this.#shape.dimensions, width) : null;
+      this.#centre = centre;
+      this.#sketcher = numbers === null ? null : new Sketcher(numbers, this.#shape.metric);
+      this.#unsketched = numbers === null ? 0 : this.size;
+    }
+    yield* this.#sketchRest();
+  }
+
+  release(): void {
+    this.#rows.clear();
+    this.#unsketched = 0;
+  }
+
+  *#sketchRest(): Steps {
+    const effort = new Effort();
+    while (this.#unsketched > 0) {
+      const row = --this.#unsketched;
+      this.#sketcher?.sketchRow(this.#rows.segmentOf(row), row, this.#work);
+      if (effort.isStepOver(20 * this.#work.length)) yield;
+    }
+  }
+}
+
+export function createVectorField(shape: VectorShape, sizes = segmentSizes): VectorField {
+  return new ScannedField(shape, sizes);
+}

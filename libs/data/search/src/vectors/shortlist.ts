@@ -1,0 +1,104 @@
+import type { Steps } from '@kiwi/keyspace';
+import { Heap } from './heap.ts';
+
+/** What a query looks for: the best `count` documents within `radius`. One of them is infinite. */
+export interface Goal {
+  readonly count: number;
+  readonly radius: number;
+}
+
+/** Counts the work of a query, in about nanoseconds, and says when a step is over. */
+export class Effort {
+  #spent = 0;
+
+  add(work: number): void {
+    this.#spent += work;
+  }
+
+  isStepOver(work: number): boolean {
+    this.#spent += work;
+    if (this.#spent < 200_000) return false;
+    this.#spent = 0;
+    return true;
+  }
+}
+
+/** The work of putting a document into a heap, or of taking it out. */
+export const heapWork = 80;
+
+/** A set of the numbers below a limit. */
+export class Marks {
+  readonly #bits: Uint8Array;
+
+  constructor(limit: number) {
+    this.#bits = new Uint8Array((limit >>> 3) + 1);
+  }
+
+  /** Adds a number, and returns whether it is new. */
+  add(number: number): boolean {
+    const before = this.#bits[number >>> 3] as number;
+    const after = before | (1 << (number & 7));
+    this.#bits[number >>> 3] = after;
+    return before !== after;
+  }
+}
+
+/** The distance beyond which nothing can reach a goal, given the documents so far. */
+export class Limit {
+  value: number;
+  readonly #count: number;
+  /** The best distances, negated. */
+  readonly #best = new Heap();
+
+  constructor({ count, radius }: Goal) {
+    this.value = radius;
+    this.#count = count;
+  }
+
+  /** Notes a further document that is at most so far away. */
+  note(distance: number): void {
+    if (this.#count === Infinity || !(distance < this.value)) return;
+    const best = this.#best;
+    if (best.size < this.#count) best.push(-distance, 0);
+    else best.replaceTop(-distance, 0);
+    if (best.size === this.#count) this.value = -best.topKey;
+  }
+}
+
+/**
+ * Collects the documents that may still reach a goal, from bounds on their distances. A document
+ * may be offered several times, for several vectors or because its row has moved.
+ */
+export class Shortlist {
+  readonly limit: Limit;
+  readonly #effort: Effort;
+  readonly #counted: Marks;
+  readonly #documents: number[] = [];
+  readonly #lowerBounds: number[] = [];
+
+  constructor(goal: Goal, documentLimit: number, effort: Effort) {
+    this.limit = new Limit(goal);
+    this.#effort = effort;
+    this.#counted = new Marks(documentLimit);
+  }
+
+  offer(document: number, lower: number, upper: number): void {
+    if (lower > this.limit.value) return;
+    this.#documents.push(document);
+    this.#lowerBounds.push(lower);
+    this.#effort.add(heapWork);
+    if (upper < this.limit.value && this.#counted.add(document)) this.limit.note(upper);
+  }
+
+  /** The documents by their lower bounds, with repeats. */
+  *ranked(): Steps<Heap> {
+    const heap = new Heap();
+    for (let at = 0; at < this.#documents.length; at++) {
+      const lower = this.#lowerBounds[at] as number;
+      if (lower > this.limit.value) continue;
+      heap.push(lower, this.#documents[at] as number);
+      if (this.#effort.isStepOver(heapWork)) yield;
+    }
+    return heap;
+  }
+}

@@ -4,6 +4,9 @@ export { defaultEncodingLimits } from './table/encoding-limits.ts';
 export { encodingOf } from './table/value-types.ts';
 export type { EncodingLimits } from './table/encoding-limits.ts';
 export { memoryUsage } from './generic/memory/memory-usage.ts';
+export { unitArgument } from './geo/geo-arguments.ts';
+export { jsonPathOf, jsonValuesAt } from './json/path/read-path.ts';
+export type { JsonPath } from './json/path/json-path.ts';
 export { globMatch } from './table/glob-match.ts';
 export {
   integerArgument,

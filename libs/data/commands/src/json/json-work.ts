@@ -32,6 +32,11 @@ const tooMuchWork = new CommandError(
   `ERR the JSON command needs more than ${unitsMax} units of work; use a narrower path`,
 );
 
+/** What parsing and following a path are charged to. */
+export type PathWork = Pick<JsonWork, 'charge' | 'paidPatterns' | 'followsRedis88'> & {
+  readonly memory: Pick<JsonMemory, 'hold' | 'heldBytes'>;
+};
+
 /** Counts the work of one command. The count depends on the content of documents alone. */
 export class JsonWork {
   used = 0;

@@ -8,7 +8,7 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import { units } from '../json-work.ts';
-import type { JsonWork } from '../json-work.ts';
+import type { PathWork } from '../json-work.ts';
 import type { Comparison } from './json-path.ts';
 import { matchesPattern } from './pattern.ts';
 
@@ -21,7 +21,7 @@ export function compares(
   lefts: readonly JsonNode[],
   rights: readonly JsonNode[],
   isRightLiteral: boolean,
-  work: JsonWork,
+  work: PathWork,
 ): boolean {
   if (operator === '!=') return !compares('==', lefts, rights, isRightLiteral, work);
   return lefts.some((left) =>
@@ -44,7 +44,7 @@ export function compares(
  *
  * @param isStrict whether an integer differs from every float
  */
-export function isEqual(a: JsonNode, b: JsonNode, isStrict: boolean, work: JsonWork): boolean {
+export function isEqual(a: JsonNode, b: JsonNode, isStrict: boolean, work: PathWork): boolean {
   work.charge(units.value);
   if (isJsonNumber(a) && isJsonNumber(b)) {
     return (!isStrict || isJsonInteger(a) === isJsonInteger(b)) && orderOf(a, b, work) === 0;
@@ -73,7 +73,7 @@ export function isEqual(a: JsonNode, b: JsonNode, isStrict: boolean, work: JsonW
 }
 
 /** Negative if `a` comes first. Null for values that have no order. */
-function orderOf(a: JsonNode, b: JsonNode, work: JsonWork): number | null {
+function orderOf(a: JsonNode, b: JsonNode, work: PathWork): number | null {
   if (isJsonNumber(a) && isJsonNumber(b)) return sign(numericValue(a), numericValue(b));
   if (typeof a === 'string' && typeof b === 'string') {
     work.charge(a.length + b.length);

@@ -1,6 +1,6 @@
 import { escapeJsonString, parseJson, unshared } from '@kiwi/datatypes';
 import { CommandError } from '../../table/command-error.ts';
-import type { JsonWork } from '../json-work.ts';
+import type { PathWork } from '../json-work.ts';
 import type { Comparison, Condition, JsonPath, Selector, Step, Term } from './json-path.ts';
 
 const pathBytesMax = 65_536;
@@ -28,7 +28,7 @@ const cache = new Map<string, JsonPath>();
 let cacheBytes = 0;
 
 /** Parses a JSONPath or a path of the older syntax. */
-export function parsePath(text: string, work: JsonWork): JsonPath {
+export function parsePath(text: string, work: PathWork): JsonPath {
   if (text.length > pathBytesMax) {
     throw new CommandError(`ERR a JSON path may have up to ${pathBytesMax} bytes`);
   }

@@ -1,7 +1,7 @@
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { unescapeJsonString, unshared } from '@kiwi/datatypes';
 import { CommandError } from '../../table/command-error.ts';
-import type { JsonWork, Program } from '../json-work.ts';
+import type { PathWork, Program } from '../json-work.ts';
 
 const patternBytesMax = 1024;
 /** The engine refuses more repetitions, also as the product of nested ones. */
@@ -28,7 +28,7 @@ export function matchesPattern(
   text: string,
   pattern: string,
   isInPath: boolean,
-  work: JsonWork,
+  work: PathWork,
 ): boolean {
   if (pattern.length > patternBytesMax) {
     throw new CommandError(`ERR a regular expression may have up to ${patternBytesMax} bytes`);

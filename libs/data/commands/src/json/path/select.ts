@@ -2,17 +2,17 @@ import { isJsonContainer, JsonArray, JsonObject } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import { bytes } from '../json-memory.ts';
 import { units } from '../json-work.ts';
-import type { JsonWork } from '../json-work.ts';
+import type { PathWork } from '../json-work.ts';
 import { compares } from './comparison.ts';
 import type { Condition, Match, Selector, Step, Term } from './json-path.ts';
 
 /** The values that the steps of a path lead to. A value comes once for each way to it. */
-export function select(root: JsonNode, steps: readonly Step[], work: JsonWork): Match[] {
+export function select(root: JsonNode, steps: readonly Step[], work: PathWork): Match[] {
   return new Selection(root, work).follow(root, steps);
 }
 
 /** The position of a member, or -1. */
-export function positionOf(object: JsonObject, name: string, work: JsonWork): number {
+export function positionOf(object: JsonObject, name: string, work: PathWork): number {
   work.charge(units.search(object.size) * (1 + units.text(name.length >>> 3)));
   return object.positionOf(name);
 }
@@ -24,9 +24,9 @@ export function clampedPosition(index: number, size: number): number {
 
 class Selection {
   private readonly root: JsonNode;
-  private readonly work: JsonWork;
+  private readonly work: PathWork;
 
-  constructor(root: JsonNode, work: JsonWork) {
+  constructor(root: JsonNode, work: PathWork) {
     this.root = root;
     this.work = work;
   }

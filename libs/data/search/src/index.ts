@@ -6,3 +6,10 @@ export type {
   ShardContent,
   ShardResult,
 } from './queries/query.ts';
+export { argumentsOfInfo } from './definition/arguments-of-info.ts';
+export { argumentsOf } from './definition/definition-arguments.ts';
+export { describeDefinition, describedPairs } from './definition/describe-definition.ts';
+export { coversKey } from './definition/index-definition.ts';
+export type { IndexDefinition } from './definition/index-definition.ts';
+export { alteredArguments, parseDefinition } from './definition/parse-definition.ts';
+export { readDocument } from './documents/read-document.ts';

@@ -1,3 +1,5 @@
+import { defaultStopWords } from '../text/stop-words.ts';
+
 /** What FT.CREATE and FT.ALTER have said about an index. All strings are byte strings. */
 export interface IndexDefinition {
   readonly name: string;
@@ -83,4 +85,9 @@ export function fieldNamed(definition: IndexDefinition, name: string): Field | u
 /** Whether the key has one of the prefixes of the index. */
 export function coversKey(definition: IndexDefinition, key: string): boolean {
   return definition.prefixes.some((prefix) => key.startsWith(prefix));
+}
+
+/** The words that the index leaves out. */
+export function stopWordsOf(definition: IndexDefinition): ReadonlySet<string> {
+  return definition.stopWords ?? defaultStopWords;
 }

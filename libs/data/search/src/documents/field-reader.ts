@@ -1,0 +1,132 @@
+import { isOnMap, parseDouble } from '@kiwi/datatypes';
+import type { Position } from '@kiwi/datatypes';
+import type { Field, TagField, TextField } from '../definition/index-definition.ts';
+import { documentBytesMax, fieldValuesMax } from '../limits.ts';
+import { foldCase } from '../text/fold-case.ts';
+import { splitWords } from '../text/split-words.ts';
+import type { FieldValue, TagValue, TextValue, Vector } from './document.ts';
+import { Fault, tooManyValues } from './fault.ts';
+import type { Item } from './json-items.ts';
+import { faultOfVector } from './vector-fault.ts';
+
+/** The distance between the values of one JSON path, so that no phrase spans two. */
+const positionsBetweenValues = 100;
+/** Anything longer is no number and no place. */
+const numberBytesMax = 400;
+
+const tooLarge = new Fault(`the document has more than ${documentBytesMax} bytes of text and tags`);
+
+// Reasons do not quote values, because FT.INFO and the log show them.
+const notANumber = new Fault('the value is not a number');
+const notAPlace = new Fault('the value is not a place on the map, given as longitude,latitude');
+
+/** Turns the values of the fields of one document into what an index keeps. Throws a `Fault`. */
+export class FieldReader {
+  private readonly stopWords: ReadonlySet<string>;
+  private position = 0;
+  private bytes = 0;
+
+  constructor(stopWords: ReadonlySet<string>) {
+    this.stopWords = stopWords;
+  }
+
+  /** @param items strings, except for the numbers and vectors of JSON */
+  read(field: Field, items: readonly Item[]): FieldValue {
+    const texts = items as readonly string[];
+    switch (field.type) {
+      case 'TEXT':
+        return this.readText(field, texts);
+      case 'TAG':
+        return this.readTags(field, texts);
+      case 'NUMERIC': {
+        const numbers = items.map((it) => (typeof it === 'number' ? it : numberOf(it as string)));
+        return { type: 'NUMERIC', numbers, sortKey: numbers[0] ?? null };
+      }
+      case 'GEO':
+        return { type: 'GEO', points: texts.map(placeOf), sortKey: texts[0] ?? null };
+      case 'VECTOR': {
+        const vectors = items as readonly Vector[];
+        for (const vector of vectors) {
+          const fault = faultOfVector(field, vector);
+          if (fault !== null) throw new Fault(fault);
+        }
+        return { type: 'VECTOR', vectors, sortKey: null };
+      }
+    }
+  }
+
+  private readText(field: TextField, texts: readonly string[]): TextValue {
+    const words: string[] = [];
+    const positions: number[] = [];
+    for (const text of texts) {
+      this.count(text);
+      if (!field.isIndexed) break;
+      if (words.length > 0) this.position += positionsBetweenValues - 1;
+      if (text === '' && field.indexesEmpty) words.push('');
+      else splitWords(text, this.stopWords, words);
+      while (positions.length < words.length) positions.push(++this.position);
+    }
+    return { type: 'TEXT', words, positions, sortKey: sortKeyOf(field, texts[0]) };
+  }
+
+  private readTags(field: TagField, texts: readonly string[]): TagValue {
+    const { separator, isCaseSensitive, indexesEmpty } = field;
+    const tags: string[] = [];
+    const add = (tag: string): void => {
+      if (tags.length === fieldValuesMax) throw tooManyValues(fieldValuesMax);
+      if (tag !== '' || indexesEmpty) tags.push(isCaseSensitive ? tag : foldCase(tag));
+    };
+    for (const text of texts) {
+      this.count(text);
+      if (!field.isIndexed) break;
+      if (separator === '') add(text);
+      else forEachPiece(text, separator, add);
+    }
+    return {
+      type: 'TAG',
+      tags: tags.length > 1 ? [...new Set(tags)] : tags,
+      sortKey: isCaseSensitive ? (texts[0] ?? null) : sortKeyOf(field, texts[0]),
+    };
+  }
+
+  private count(text: string): void {
+    if ((this.bytes += text.length) > documentBytesMax) throw tooLarge;
+  }
+}
+
+function sortKeyOf(field: Field, text: string | undefined): string | null {
+  if (text === undefined) return null;
+  return field.isSortable && !field.isUnnormalized ? foldCase(text) : text;
+}
+
+/** Visits the pieces between the separators, without the blanks around them. */
+function forEachPiece(text: string, separator: string, visit: (piece: string) => void): void {
+  for (let start = 0; start <= text.length;) {
+    const found = text.indexOf(separator, start);
+    const next = found < 0 ? text.length : found;
+    let end = next;
+    while (start < end && isBlank(text.charCodeAt(start))) start++;
+    while (end > start && isBlank(text.charCodeAt(end - 1))) end--;
+    visit(text.slice(start, end));
+    start = next + 1;
+  }
+}
+
+/** `trim` would also take 0xa0, which ends characters such as `à`. */
+function isBlank(byte: number): boolean {
+  return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
+}
+
+function numberOf(text: string): number {
+  const number = text.length > numberBytesMax ? null : parseDouble(text);
+  if (number === null) throw notANumber;
+  return number;
+}
+
+function placeOf(text: string): Position {
+  const parts = text.length > numberBytesMax ? null : /^ *([^ ,]+)[ ,]+([^ ,]+) *$/.exec(text);
+  const longitude = parseDouble(parts?.[1] ?? '');
+  const latitude = parseDouble(parts?.[2] ?? '');
+  if (longitude === null || latitude === null || !isOnMap({ longitude, latitude })) throw notAPlace;
+  return { longitude, latitude };
+}

@@ -1,0 +1,1 @@
+export { jsonPathOf, jsonValuesAt } from '@kiwi/commands';

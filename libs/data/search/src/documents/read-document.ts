@@ -1,0 +1,65 @@
+import { CommandError } from '@kiwi/commands';
+import type { ReadonlyValue, ValueOfType } from '@kiwi/keyspace';
+import { stopWordsOf } from '../definition/index-definition.ts';
+import type { Field, IndexDefinition } from '../definition/index-definition.ts';
+import { quoted } from '../text/quoted.ts';
+import type { Document, FieldValue, Unindexable } from './document.ts';
+import { Fault } from './fault.ts';
+import { FieldReader } from './field-reader.ts';
+import { jsonItemsOf } from './json-items.ts';
+
+type Source = ValueOfType<'hash' | 'ReJSON-RL'>;
+
+/** What an index keeps of a key's value. It is null if the index is for the other type of key. */
+export function readDocument(
+  definition: IndexDefinition,
+  value: ReadonlyValue,
+): Document | Unindexable | null {
+  if (!isSource(definition, value)) return null;
+  const reader = new FieldReader(stopWordsOf(definition));
+  const values: (FieldValue | null)[] = [];
+  for (const field of definition.fields) {
+    try {
+      values.push(valueOf(field, value, reader));
+    } catch (error) {
+      const reason = `Field ${quoted(field.name)}: ${reasonOf(error)}`;
+      return { kind: 'unindexable', field: field.position, reason };
+    }
+  }
+  return { kind: 'document', values };
+}
+
+/** One field of a value, such as its vectors. It is null if it is missing or cannot be indexed. */
+export function readField(
+  definition: IndexDefinition,
+  field: Field,
+  value: ReadonlyValue,
+): FieldValue | null {
+  if (!isSource(definition, value)) return null;
+  try {
+    return valueOf(field, value, new FieldReader(stopWordsOf(definition)));
+  } catch (error) {
+    reasonOf(error);
+    return null;
+  }
+}
+
+function isSource({ keyType }: IndexDefinition, value: ReadonlyValue): value is Source {
+  return typeof value === 'object' && value.type === (keyType === 'HASH' ? 'hash' : 'ReJSON-RL');
+}
+
+function valueOf(field: Field, source: Source, reader: FieldReader): FieldValue | null {
+  if (source.type === 'hash') {
+    const text = source.get(field.identifier);
+    return text === undefined ? null : reader.read(field, [text]);
+  }
+  const items = jsonItemsOf(source.root, field);
+  return items === null ? null : reader.read(field, items);
+}
+
+/** Throws the error again unless the content has caused it. */
+function reasonOf(error: unknown): string {
+  if (error instanceof Fault) return error.reason;
+  if (error instanceof CommandError) return error.message.replace(/^ERR /, '');
+  throw error;
+}

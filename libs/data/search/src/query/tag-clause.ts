@@ -1,0 +1,66 @@
+import type { TagField } from '../definition/index-definition.ts';
+import { queryTagsMax } from '../limits.ts';
+import { foldCase } from '../text/fold-case.ts';
+import { affixPattern } from './text-clauses.ts';
+import type { QueryScanner } from './query-scanner.ts';
+import type { Pattern, TagNode } from './query-tree.ts';
+
+/** These have a meaning elsewhere, so that taking them as they are would hide a mistake. */
+const reserved = '{}|*$%()"';
+
+/** Reads what follows `@field:{`, with the closing brace. */
+export function readTags(scanner: QueryScanner, field: TagField): TagNode {
+  const tags = new Set<string>();
+  const patterns: Pattern[] = [];
+  const folded = (text: string) => (field.isCaseSensitive ? text : foldCase(text));
+  do {
+    scanner.skipBlanks();
+    const start = scanner.at;
+    if (scanner.isAtWildcard) {
+      scanner.at++;
+      patterns.push(
+        scanner.counted({ kind: 'wildcard', text: folded(scanner.quotedText()) }, start),
+      );
+      continue;
+    }
+    const isOpenBefore = scanner.acceptHere('*');
+    const text = folded(readTag(scanner));
+    const pattern = affixPattern(text, isOpenBefore, scanner.acceptHere('*'));
+    if (pattern !== null) patterns.push(scanner.counted(pattern, start));
+    else if (text === '' && !field.indexesEmpty) throw scanner.emptyError(start);
+    else if (tags.add(text).size > queryTagsMax) {
+      throw scanner.error(`a clause may have up to ${queryTagsMax} tags`, start);
+    }
+  } while (scanner.accept('|'));
+  if (!scanner.accept('}')) {
+    throw scanner.error('expected | or }; a backslash makes punctuation a part of a tag');
+  }
+  return { kind: 'tag', field: field.position, tags: [...tags], patterns };
+}
+
+function readTag(scanner: QueryScanner): string {
+  const { next, text } = scanner;
+  if (next === '$') return scanner.parameter();
+  if (next === '"' || next === "'") return withoutEscapes(scanner.quotedText());
+  const words: string[] = [];
+  for (;;) {
+    const start = scanner.at;
+    let end = start;
+    while (text.charCodeAt(end) > 0x20 && !reserved.includes(text.charAt(end))) {
+      end += text[end] === '\\' && end + 1 < text.length ? 2 : 1;
+    }
+    if (end === start) break;
+    words.push(withoutEscapes(text.slice(start, end)));
+    scanner.at = end;
+    // A star after a blank does not make a prefix.
+    if (scanner.next === '*') break;
+    if (scanner.skipBlanks() === '*') throw scanner.error('expected a tag before the star');
+  }
+  if (words.length === 0) throw scanner.error('expected a tag');
+  return words.join(' ');
+}
+
+/** Documents have no escapes in their tags, so a backslash before a letter stands for itself. */
+function withoutEscapes(text: string): string {
+  return text.includes('\\') ? text.replace(/\\([^A-Za-z0-9\x80-\xff])/g, '$1') : text;
+}

@@ -207,6 +207,8 @@ const inMemory: Readonly<Record<string, Shape>> = {
 
   ...jsonArray('integers', 50_000, 2000, String),
   ...jsonArray('floats', 20_000, 700, (i) => `${i}.${i % 2}`),
+  ...jsonArray('embeddings', 40_000, 1536, (i) => `${(i + 0.3) / 7}`),
+  ...jsonArray('single floats', 60_000, 1536, (i) => `${i}.5`),
   ...jsonArray('strings', 15_000, 400, (i) => `"${text(i, 20)}"`),
   ...jsonArray('long strings', 400, 4, (i) => `"${text(i, 5000)}"`),
   ...jsonArray('objects', 2000, 60, (i) => `{"name":"${text(i)}","tags":[${i},null]}`),

@@ -1,10 +1,12 @@
 import { arrayBytes, heapNumberBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import type { JsonArray, JsonNode, JsonObject } from './json-node.ts';
 import { WholeFloat } from './json-number.ts';
+import { floatAt, packFloats, unpackFloats } from './packed-floats.ts';
 
 /** The most items that a tree has at one level. A change copies one such list per level. */
 const fanOut = 64;
 const nodesPerRun = fanOut * fanOut;
+const noItems: readonly Item[] = [];
 
 /** An item that takes more memory is a part of its own in checkpoints. */
 export const inlineBytesMax = 4096;
@@ -61,22 +63,26 @@ export abstract class ItemTree {
     return this.itemDepth + 1;
   }
 
+  /** The number of its items. */
+  get width(): number {
+    return this.items.length;
+  }
+
   get hasChunks(): boolean {
     return this.items[0] instanceof Chunk;
   }
 
   /** The node at a position that exists. */
   nodeAt(position: number): JsonNode {
+    const { items } = this;
+    let chunk = items[0];
+    if (!(chunk instanceof Chunk)) return nodeOf(items[position] as Item);
     let rest = position;
-    let { items } = this;
-    for (let chunk = items[0]; chunk instanceof Chunk; chunk = items[0]) {
-      for (let i = 1; rest >= chunk.length; i++) {
-        rest -= chunk.length;
-        chunk = items[i] as Chunk;
-      }
-      ({ items } = chunk);
+    for (let i = 1; rest >= chunk.length; i++) {
+      rest -= chunk.length;
+      chunk = items[i] as Chunk;
     }
-    return nodeOf(items[rest] as Item);
+    return chunk.nodeAt(rest);
   }
 
   /** Visits all nodes in order. Unlike {@link nodes}, it needs no memory for a long sequence. */
@@ -132,6 +138,43 @@ export class Chunk extends ItemTree {
   override get depth(): number {
     return this.itemDepth;
   }
+}
+
+/** A chunk of numbers, as in an embedding. It has the figures that its items would have. */
+class FloatChunk extends Chunk {
+  readonly packed: string;
+
+  constructor(packed: string, figures: Figures) {
+    super(noItems, figures);
+    this.packed = packed;
+  }
+
+  override get items(): readonly Item[] {
+    return unpackFloats(this.packed, this.length);
+  }
+
+  override get width(): number {
+    return this.length;
+  }
+
+  override get hasChunks(): boolean {
+    return false;
+  }
+
+  override nodeAt(position: number): JsonNode {
+    return floatAt(this.packed, this.length, position);
+  }
+}
+
+export function chunkOf(items: readonly Item[]): Chunk {
+  const packed = packFloats(items);
+  return packed === null ? new Chunk(items) : new FloatChunk(packed, figuresOf(items));
+}
+
+/** How much less memory than `bytesOf` says an item takes on this node, without its own items. */
+export function savedBytesOf(item: Item): number {
+  if (!(item instanceof FloatChunk)) return 0;
+  return item.itemBytes - placeBytes - objectBytes(5) - stringBytes(item.packed.length);
 }
 
 export interface Figures {
@@ -241,7 +284,7 @@ function chunksOf(items: readonly Item[]): Chunk[] {
   const size = Math.ceil(items.length / Math.ceil(items.length / fanOut));
   const chunks: Chunk[] = [];
   for (let at = 0; at < items.length; at += size) {
-    chunks.push(new Chunk(items.slice(at, at + size)));
+    chunks.push(chunkOf(items.slice(at, at + size)));
   }
   return chunks;
 }
@@ -269,6 +312,6 @@ function splice(items: readonly Item[], start: number, end: number, added: Item[
 /** Small neighbours merge, so that removals cannot leave a tree of nearly empty chunks. */
 function append(chunks: Chunk[], chunk: Chunk): void {
   const last = chunks.at(-1);
-  if (last === undefined || last.items.length + chunk.items.length > fanOut / 2) chunks.push(chunk);
+  if (last === undefined || last.width + chunk.width > fanOut / 2) chunks.push(chunk);
   else chunks[chunks.length - 1] = new Chunk(last.items.concat(chunk.items));
 }

@@ -3,7 +3,16 @@ import { PartList } from '../part/part-list.ts';
 import type { NumberedPart } from '../part/part-list.ts';
 import type { Part, PartOwner, PartTracker } from '../part/part.ts';
 import { formatJson } from './format-json.ts';
-import { bytesOf, Chunk, inlineBytesMax, itemOf, ItemTree, LongString } from './item-tree.ts';
+import {
+  bytesOf,
+  Chunk,
+  chunkOf,
+  inlineBytesMax,
+  itemOf,
+  ItemTree,
+  LongString,
+  savedBytesOf,
+} from './item-tree.ts';
 import type { Item } from './item-tree.ts';
 import { JsonError } from './json-limits.ts';
 import { JsonArray, JsonObject } from './json-node.ts';
@@ -43,6 +52,7 @@ export class JsonParts {
   readonly list: PartList;
   readonly #byItem = new Map<Item, JsonPart>();
   #nextId = 1;
+  #savedBytes = 0;
 
   /** @param document its own part 0, which refers to the root */
   constructor(document: PartOwner & NumberedPart, tracker: PartTracker) {
@@ -51,15 +61,16 @@ export class JsonParts {
     this.list.add(document);
   }
 
-  /** The memory beside the items. */
+  /** The memory beside the items, less what packed floats save. */
   get heapBytes(): number {
     const { count } = this.list;
     return (
-      objectBytes(3) +
+      objectBytes(4) +
       objectBytes(6) +
       mapBytes(count) +
       grownArrayBytes(count) +
-      count * objectBytes(6)
+      count * objectBytes(6) -
+      this.#savedBytes
     );
   }
 
@@ -81,6 +92,7 @@ export class JsonParts {
     // A cut may capture the part now, which needs the ids of the parts below it.
     this.list.remove(part);
     this.#byItem.delete(item);
+    this.#savedBytes -= savedBytesIn(part.item);
     if (item instanceof ItemTree) for (const inner of item.items) this.release(inner);
   }
 
@@ -88,6 +100,7 @@ export class JsonParts {
     const part: JsonPart = { index: 0, epoch: 0, captured: null, id, item, references };
     this.#nextId = Math.max(this.#nextId, id + 1);
     this.#byItem.set(item, part);
+    this.#savedBytes += savedBytesIn(item);
     this.list.add(part);
   }
 
@@ -109,6 +122,14 @@ export class JsonParts {
 function isLarge(item: Item): boolean {
   if (typeof item !== 'object') return false;
   return bytesOf(item) > inlineBytesMax || (item instanceof Chunk && item.hasChunks);
+}
+
+/** It looks no deeper than a change does anyway, so short arrays count as if they were not packed. */
+function savedBytesIn(item: LargeItem): number {
+  if (item instanceof LongString || !item.hasChunks) return 0;
+  let bytes = 0;
+  for (const chunk of item.items) bytes += savedBytesOf(chunk);
+  return bytes;
 }
 
 function kindOf(tree: ItemTree): number {
@@ -189,7 +210,7 @@ function treeOf(kind: number, items: readonly Item[]): LargeItem {
 function inlineItem(text: string, isChunk: boolean): Item {
   try {
     const node = parseJson(text);
-    return isChunk && node instanceof JsonArray ? new Chunk(node.nodes()) : itemOf(node);
+    return isChunk && node instanceof JsonArray ? chunkOf(node.nodes()) : itemOf(node);
   } catch (error) {
     throw error instanceof JsonError ? new RangeError(error.message) : error;
   }

@@ -61,7 +61,7 @@ export async function restoreGroup(
     job.memoryBytes === null ? null : job.memoryBytes / (others.length === 0 ? 1 : 2);
   const directory = await NewDataDirectory.create(path, job.world);
   try {
-    // Functions are the same in all shards, and the users of shard 0 stay in shard 0.
+    // Functions are the same in all shards, and users and indexes stay in shard 0.
     const { state, files, owned } = await load(first, directory.checkpointDirectory, memoryBytes);
     let { timeMs, loss, feeds } = state;
     const pinnedDatabases =
@@ -83,7 +83,7 @@ export async function restoreGroup(
     job.feedMark ??= state.newFeedMark(job.world.random.bytes(4).readUInt32LE());
     state.restartFeeds(feeds, target, job.world.clock.wallClock(), job.feedMark);
     const { clusterId } = directory;
-    const snapshot = await state.saveFor(clusterId, members);
+    const snapshot = await state.saveFor(clusterId, members, target.index);
     await files.close();
     await directory.finish(snapshot);
     const index = count === 1 ? state.index : null;

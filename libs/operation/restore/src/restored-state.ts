@@ -19,6 +19,7 @@ import {
   ScriptEngine,
   slotOfCall,
 } from '@kiwi/state-machine';
+import type { StoredCatalog } from '@kiwi/state-machine';
 import type { Route } from './locate.ts';
 import { readAhead } from './read-ahead.ts';
 import type { RestoreSource } from './restore-source.ts';
@@ -120,6 +121,10 @@ export class RestoredState {
 
   set pinnedDatabases(list: PinnedList) {
     this.#stateMachine.pinned.replaceWith(list);
+  }
+
+  get catalog(): StoredCatalog {
+    return this.#stateMachine.catalog.current;
   }
 
   get slotState(): SlotState {
@@ -311,12 +316,21 @@ export class RestoredState {
   }
 
   /**
-   * Writes the state as the first checkpoint of a new cluster. It keeps data, scripts, users and
-   * feeds, but nothing about the clients, nodes and replication of the old cluster.
+   * Writes the state as the first checkpoint of a new cluster. It keeps data, scripts, users, feeds
+   * and indexes, but nothing about the clients, nodes and replication of the old cluster.
+   *
+   * @param shard its index in the new cluster
    */
-  async saveFor(clusterId: string, members: readonly NewMember[]): Promise<SnapshotMeta> {
-    const { scripts, users, features, skipped, pinnedDatabases, feeds } = this.#stateMachine.save();
-    const kept = { scripts, users, features, skipped, pinnedDatabases, feeds };
+  async saveFor(
+    clusterId: string,
+    members: readonly NewMember[],
+    shard = 0,
+  ): Promise<SnapshotMeta> {
+    const state = this.#stateMachine.save();
+    const { scripts, users, features, skipped, pinnedDatabases, feeds } = state;
+    // An old copy may be from a later moment than shard 0, which would then never replace it.
+    const catalog = shard === 0 ? state.catalog : null;
+    const kept = { scripts, users, features, skipped, pinnedDatabases, feeds, catalog };
     this.#stateMachine.load(this.#index, { ...emptyState, ...kept, clusterId });
     const snapshot = foundingSnapshot(this.#index, Math.max(1, this.#term), members);
     await this.#store.save(snapshot);

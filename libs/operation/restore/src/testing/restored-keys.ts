@@ -14,6 +14,8 @@ export interface RestoredKeys {
   readonly result: RestoreResult;
   /** The strings by key, with the database before the keys outside database 0. */
   readonly values: Readonly<Record<string, string>>;
+  /** The names of the search indexes in each shard. */
+  readonly indexes: readonly (readonly string[])[];
 }
 
 /** @throws Error when a new shard is not as it is founded, or has a key of another one */
@@ -25,6 +27,7 @@ export async function restoredKeys(
   const result = await restoreBackup({ backup: '/backup', directory, world, ...options });
   const { shards: count, pinnedDatabases } = result;
   const values: Record<string, string> = {};
+  const indexes: string[][] = [];
   for (const index of allShards(count)) {
     const member = count === 1 ? directory : memberDirectory(directory, index, 1);
     const place = { directory: join(member, dataFiles.checkpoint), fileSystem: world.disk };
@@ -45,10 +48,11 @@ export async function restoredKeys(
       if (owner !== index) throw new Error(`Shard ${index} has the key ${key}.`);
       values[db === 0 ? key : `${db}:${key}`] = value;
     }
+    indexes.push(state.catalog.indexes.map(({ name }) => name));
     await files.close();
   }
   await world.disk.removeAll(directory);
-  return { result, values };
+  return { result, values, indexes };
 }
 
 function* valuesOf({ databases }: Keyspace): Generator<[db: number, key: string, value: string]> {

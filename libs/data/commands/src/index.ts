@@ -47,8 +47,17 @@ export {
   lackingDataOfCall,
   lackingDataOfRecord,
   lackingTypeOf,
+  storedIndexes,
 } from './replicated/lacking-data.ts';
 export type { LackingData } from './replicated/lacking-data.ts';
+export {
+  definitionsAux,
+  definitionsIn,
+  definitionsNotice,
+  definitionsText,
+  textOfNotice,
+} from './replicated/index-definitions.ts';
+export type { IndexDefinitions } from './replicated/index-definitions.ts';
 export { LeftOutKeys } from './replicated/left-out-keys.ts';
 export type { LeftOutKey } from './replicated/left-out-keys.ts';
 export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replicated-commands.ts';

@@ -13,3 +13,6 @@ export { coversKey } from './definition/index-definition.ts';
 export type { IndexDefinition } from './definition/index-definition.ts';
 export { alteredArguments, parseDefinition } from './definition/parse-definition.ts';
 export { readDocument } from './documents/read-document.ts';
+export { askForIndexes } from './transfer/ask-for-indexes.ts';
+export type { Ask } from './transfer/ask-for-indexes.ts';
+export { CarriedIndexes } from './transfer/carried-indexes.ts';

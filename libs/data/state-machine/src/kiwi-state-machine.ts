@@ -42,6 +42,7 @@ import { FeedRecorder } from './feeds/feed-recorder.ts';
 import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
 import type { FrameSource } from './frames/frame-source.ts';
+import { defineIndexes } from './indexes/define-indexes.ts';
 import { IndexCatalog } from './indexes/index-catalog.ts';
 import { AppliedSequences } from './applied-sequences.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
@@ -226,6 +227,7 @@ export class KiwiStateMachine implements StateMachine {
       this.replicaOf,
       this.once,
       this.fence,
+      defineIndexes(this),
       feedPage,
       ...replicatedCommands,
     ]);

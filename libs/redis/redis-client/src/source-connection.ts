@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { Timers } from '@kiwi/kernel';
-import { encodeCommand } from '@kiwi/resp-protocol';
+import { encodeCommand, ReplyDecoder } from '@kiwi/resp-protocol';
+import type { Reply } from '@kiwi/resp-protocol';
 import type { Dial, Endpoint } from './connect.ts';
 
 /** Redis sends something at least every ten seconds. */
@@ -8,6 +9,7 @@ const silenceMaxMs = 60_000;
 const silence = 'it sent nothing for a minute';
 /** Lines are replies and announcements. */
 const lineBytesMax = 64 * 1024;
+const replyBytesMax = 16 * 1024 * 1024;
 const lineFeed = 0x0a;
 
 /** A connection to a Redis that sends lines first, then data. It is read only as fast as used. */
@@ -55,6 +57,20 @@ export class SourceConnection {
   ask(...args: readonly string[]): Promise<string> {
     this.send(...args);
     return this.line();
+  }
+
+  /** Sends a command and returns its whole reply. Nothing else may be on its way. */
+  async call(...args: readonly string[]): Promise<Reply> {
+    this.send(...args);
+    const decoder = new ReplyDecoder();
+    for (let bytes = 0; bytes <= replyBytesMax;) {
+      const chunk = await this.chunk();
+      bytes += chunk.length;
+      decoder.feed(chunk);
+      const reply = decoder.next();
+      if (reply) return reply;
+    }
+    throw new Error('it sent a reply without an end');
   }
 
   /** The next line that is not empty. While Redis prepares an answer, it sends empty ones. */

@@ -1,5 +1,6 @@
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import type { EncodedFrame, StreamPosition } from '@kiwi/state-machine';
+import type { FollowedIndexes } from './followed-indexes.ts';
 import { PermanentError } from './permanent-error.ts';
 import type { SourceCommands } from './source-commands.ts';
 
@@ -20,6 +21,7 @@ export interface StreamPiece {
 export class CommandStream {
   readonly #parser = new RequestParser(replayRequestLimits);
   readonly #commands: SourceCommands;
+  readonly #indexes: FollowedIndexes;
   /** The offset after everything that was fed. */
   #fed: number;
   #database: number;
@@ -27,8 +29,13 @@ export class CommandStream {
   #bytes = 0;
   #isInTransaction = false;
 
-  constructor(commands: SourceCommands, { offset, database }: StreamPosition) {
+  constructor(
+    commands: SourceCommands,
+    indexes: FollowedIndexes,
+    { offset, database }: StreamPosition,
+  ) {
     this.#commands = commands;
+    this.#indexes = indexes;
     this.#fed = offset;
     this.#database = database;
   }
@@ -67,12 +74,18 @@ export class CommandStream {
     else {
       const { frame, frameStart, frameEnd, inline } = this.#parser;
       const bytes = inline ? null : frame.subarray(frameStart, frameEnd);
-      const step = this.#commands.step(args, this.#database, bytes);
-      if (step !== null) this.#steps.push(step);
-      this.#bytes += step?.frame.length ?? 0;
+      const ofIndexes = this.#indexes.follow(args, this.#database);
+      if (ofIndexes === null) this.#add(this.#commands.step(args, this.#database, bytes));
+      else for (const step of ofIndexes) this.#add(step);
       if (this.#bytes > transactionBytesMax)
         throw new PermanentError('it sent a transaction above 512 MB');
     }
     return name === 'REPLCONF' && /^getack$/i.test(args[1] ?? '');
+  }
+
+  #add(step: EncodedFrame | null): void {
+    if (step === null) return;
+    this.#steps.push(step);
+    this.#bytes += step.frame.length;
   }
 }

@@ -1,10 +1,11 @@
-import { lackingDataOfRecord } from '@kiwi/commands';
+import { definitionsAux, lackingDataOfRecord } from '@kiwi/commands';
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { addingCalls, decodeValue, payloadOf, RdbParser } from '@kiwi/rdb';
 import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { SourceConnection } from '@kiwi/redis-client';
 import type { EncodedFrame } from '@kiwi/state-machine';
+import type { FollowedIndexes } from './followed-indexes.ts';
 import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 import type { PieceQueue } from './piece-queue.ts';
 import type { SourceCommands } from './source-commands.ts';
@@ -12,6 +13,16 @@ import type { SourceCommands } from './source-commands.ts';
 const pieceBytes = 256 * 1024;
 const pieceSteps = 1000;
 const markBytes = 40;
+/** The name under which the search module of Redis stores its indexes. */
+const searchModule = 'ft_index0';
+
+export interface SnapshotHost {
+  readonly commands: SourceCommands;
+  readonly indexes: FollowedIndexes;
+  /** Asks the Redis for its indexes on another connection. */
+  readonly askForIndexes: () => Promise<readonly EncodedFrame[]>;
+  readonly logger: Logger;
+}
 
 /**
  * Reads the RDB file that a Redis sends for a full resynchronization, and submits its content. What
@@ -20,9 +31,8 @@ const markBytes = 40;
  */
 export async function loadSnapshot(
   connection: SourceConnection,
-  commands: SourceCommands,
   pieces: PieceQueue,
-  logger: Logger,
+  host: SnapshotHost,
 ): Promise<number> {
   const announced = await connection.line();
   // Either the length, or a mark that follows a file of unknown length.
@@ -48,9 +58,12 @@ export async function loadSnapshot(
       if (record.kind === 'aux' && record.name === 'repl-stream-db') {
         database = Math.max(0, Number(record.value));
       }
-      for (const step of lasting(() => stepsOf(record, commands))) {
+      const hasIndexes =
+        record.kind === 'module' && record.module === searchModule && record.key === null;
+      const made = hasIndexes ? await host.askForIndexes() : lasting(() => stepsOf(record, host));
+      for (const step of made) {
         if (step === null && record.kind === 'module' && record.key === null) {
-          logger.warn('module_data_ignored', { module: record.module });
+          host.logger.warn('module_data_ignored', { module: record.module });
         }
         if (step === null) continue;
         steps.push(step);
@@ -68,7 +81,8 @@ export async function loadSnapshot(
 }
 
 /** The first piece of a large value creates its key. Nobody reads it before the file has ended. */
-function stepsOf(record: RdbRecord, commands: SourceCommands): (EncodedFrame | null)[] {
+function stepsOf(record: RdbRecord, { commands, indexes }: SnapshotHost): (EncodedFrame | null)[] {
+  if (record.kind === 'aux' && record.name === definitionsAux) return indexes.read(record.value);
   if (record.kind !== 'key' || (record.piece ?? 'first') === 'first') {
     return [stepOf(record, commands)];
   }

@@ -1,4 +1,5 @@
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
+import { storedIndexes } from '@kiwi/commands';
 import { until } from '@kiwi/redis-server/testing';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { plainReply } from '@kiwi/resp-protocol/testing';
@@ -20,11 +21,16 @@ function recordOf(module: string, key: string | null): string {
 }
 
 /** Follows a server that sends these records and commands, until it has all or halts. */
-async function follow(records: readonly string[], lines: readonly string[], skips = 'no') {
+async function follow(
+  records: readonly string[],
+  lines: readonly string[],
+  skips = 'no',
+  replies = {},
+) {
   const body = Buffer.from(`${records.join('')}ff${'00'.repeat(8)}`, 'hex');
   const file = Buffer.concat([Buffer.from('REDIS0012'), body]);
   const stream = lines.map((line) => encodeCommand(line.split(' ')).toString('latin1')).join('');
-  const redis = await PartialRedis.start(file, file.length, stream);
+  const redis = await PartialRedis.start(file, file.length, stream, replies);
   const server = await startFollower();
   const client = await server.connect();
   cleanups.push(
@@ -37,7 +43,7 @@ async function follow(records: readonly string[], lines: readonly string[], skip
   await ask(`REPLICAOF 127.0.0.1 ${redis.port}`);
   const end = new RegExp(`master_repl_offset:${100 + stream.length}\\r|data_missing`);
   await until(async () => end.test(String(await ask('INFO replication'))));
-  return ask;
+  return Object.assign(ask, { catalog: server.redis.context.coordinator.stateMachine.catalog });
 }
 
 it('applies the commands of JSON and Bloom filters', async () => {
@@ -62,7 +68,13 @@ it("reads the CBOR of Redis 8.8, and applies JSON.MSET by Redis's rules", async 
 it.each([
   [[recordOf('TSDB-TYPE', 't')], [], 'a time series in the key "t"'],
   [[recordOf('graphdata', 'g')], [], 'data of the module graphdata in the key "g"'],
-  [[recordOf('ft_index0', null)], [], 'a search index'],
+  [[recordOf('Vk-Search', null)], [], storedIndexes],
+  [
+    [recordOf('ft_index0', null)],
+    [],
+    `${storedIndexes} (it refused FT._LIST: ERR unknown command)`,
+  ],
+  [[], ['FT.SYNUPDATE i g a b'], 'the effect of FT.SYNUPDATE'],
   [[], ['CF.ADD c x'], 'a cuckoo filter in the key "c"'],
 ])('halts at %s %s, or goes on without it', async (records, lines, what) => {
   const halted = await follow(records, lines);
@@ -81,4 +93,67 @@ it('does not make a new filter of the later items of one that was left out', asy
 it('halts at a write that needs the deadline of a key that was left out', async () => {
   const kiwi = await follow([], ['TS.ADD t 1 1', 'PEXPIRE t 9000', 'SET t v KEEPTTL'], 'yes');
   expect(await kiwi('INFO')).toMatch(/link_fault:its SET of the key "t" .* was left out/);
+});
+
+describe('the search indexes of the Redis', () => {
+  type Nested = string | readonly Nested[];
+  const resp = (value: Nested): string =>
+    typeof value === 'string' ? `+${value}\r\n` : `*${value.length}\r\n${value.map(resp).join('')}`;
+  const infoOf = (...definition: readonly Nested[]) =>
+    resp([
+      ...['index_name', 'old', 'index_options', []],
+      'index_definition',
+      ['key_type', 'HASH', 'prefixes', ['p:'], 'default_score', '1', ...definition],
+      ...['attributes', [['identifier', 'a', 'attribute', 'a', 'type', 'NUMERIC']]],
+    ]);
+  const replies = {
+    'FT._LIST': resp(['old']),
+    'FT.INFO old': infoOf(),
+    'FT.ALIASLIST old': resp(['alias']),
+  };
+  const stored = [recordOf('ft_index0', null)];
+
+  it('are asked for, and then follow its commands', async () => {
+    const { catalog } = await follow(
+      stored,
+      [
+        // The answers of the Redis have included these two.
+        ...['FT._CREATEIFNX old SCHEMA z TAG', 'FT._ALTERIFNX old SCHEMA ADD a NUMERIC'],
+        ...['FT._ALTERIFNX alias SCHEMA ADD b TAG', 'FT._CREATEIFNX new SCHEMA c TEXT'],
+        ...['FT._CREATEIFNX gone SCHEMA d TEXT', 'FT._ALIASADDIFNX also gone'],
+        ...['FT.ALIASUPDATE other new', 'FT._DROPINDEXIFX gone _FORCEKEEPDOCS'],
+      ],
+      'no',
+      replies,
+    );
+    const { indexes, aliases } = catalog.current;
+    expect(indexes.map(({ name, args }) => `${name} ${args.join(' ')}`)).toEqual([
+      expect.stringMatching(/^old .*PREFIX 1 p: .*SCHEMA a NUMERIC b TAG/),
+      'new SCHEMA c TEXT',
+    ]);
+    expect(Object.fromEntries(aliases)).toEqual({ alias: 'old', other: 'new' });
+  });
+
+  it('do not return after a flush', async () => {
+    const lines = ['FLUSHALL', 'FT._CREATEIFNX new SCHEMA c TEXT'];
+    const { catalog } = await follow(stored, lines, 'no', replies);
+    expect(catalog.current).toMatchObject({ indexes: [{ name: 'new' }], aliases: [] });
+  });
+
+  it.each([
+    ['FILTER', [], { ...replies, 'FT.INFO old': infoOf('filter', '@a>1') }],
+    ['GEOSHAPE', ['FT._ALTERIFNX old SCHEMA ADD g GEOSHAPE'], replies],
+  ])('halt the link with %s, or are left out', async (feature, lines, answers) => {
+    const named = `the search index "old" with a feature \\(.*${feature}`;
+    const halted = await follow(stored, lines, 'no', answers);
+    expect(await halted('INFO')).toMatch(new RegExp(`link_fault:it has ${named}`));
+    const kiwi = await follow(stored, lines, 'yes', answers);
+    expect(await kiwi('INFO')).toMatch(new RegExp(`kiwi_left_out:${named}`));
+    expect(kiwi.catalog.current.indexes).toEqual([]);
+  });
+
+  it('halt the link if one is dropped with its documents in a single command', async () => {
+    const kiwi = await follow(stored, ['FT._DROPINDEXIFX old DD'], 'yes', replies);
+    expect(await kiwi('INFO')).toContain('link_fault:it sent the command "FT._DROPINDEXIFX"');
+  });
 });

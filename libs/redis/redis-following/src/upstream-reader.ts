@@ -2,15 +2,16 @@ import type { ConnectionOptions } from 'node:tls';
 import { repeat } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { logIn, LoginError, SourceConnection } from '@kiwi/redis-client';
-import type { Dial } from '@kiwi/redis-client';
+import type { Dial, Endpoint } from '@kiwi/redis-client';
 import type { ServerSettings, Shards } from '@kiwi/redis-server';
 import { mergedStreamId } from '@kiwi/redis-shards';
 import type { Coordinator } from '@kiwi/coordinator';
 import { resyncFrame, syncedFrame } from '@kiwi/state-machine';
-import type { StoredFollowing, StreamPosition } from '@kiwi/state-machine';
+import type { EncodedFrame, StoredFollowing, StreamPosition } from '@kiwi/state-machine';
 import { CommandStream } from './command-stream.ts';
+import { FollowedIndexes } from './followed-indexes.ts';
 import { loadSnapshot } from './full-resync.ts';
-import { PermanentError } from './permanent-error.ts';
+import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 import { PieceQueue } from './piece-queue.ts';
 import { SourceCommands } from './source-commands.ts';
 
@@ -45,6 +46,7 @@ export interface UpstreamReaderOptions {
 export class UpstreamReader {
   readonly #options: UpstreamReaderOptions;
   readonly #commands: SourceCommands;
+  readonly #indexes: FollowedIndexes;
   readonly #id: string;
   readonly #signal: AbortSignal;
   /** Why a piece was not applied whole. Nothing is acknowledged after that. */
@@ -55,6 +57,11 @@ export class UpstreamReader {
     this.#options = options;
     const { coordinator, settings } = options;
     this.#commands = new SourceCommands(coordinator.stateMachine, settings);
+    this.#indexes = new FollowedIndexes({
+      stateMachine: coordinator.stateMachine,
+      logFeatures: coordinator.logFeatures,
+      stepWithout: (lacking) => this.#commands.stepWithout(lacking, 0),
+    });
     this.#id = id;
     this.#signal = signal;
   }
@@ -63,18 +70,17 @@ export class UpstreamReader {
   async run(state: StoredFollowing): Promise<never> {
     const { logger, settings, tls, clock } = this.#options;
     const { host, port } = state;
-    const connection = await SourceConnection.open(
-      this.#options,
-      { host, port, tls },
-      this.#signal,
-    );
+    const endpoint = { host, port, tls };
+    const connection = await SourceConnection.open(this.#options, endpoint, this.#signal);
     const stopAcknowledging = repeat(clock, acknowledgeMs, () => this.#acknowledge(connection));
     try {
       const known = state.data === 'complete' && state.loss === undefined ? state : null;
       const continuation = await startReplication(connection, settings, known);
       const { isFull, offset, replicationId } = continuation;
       logger.info('following', { host, port, isFull, offset });
-      const database = isFull ? await this.#loadAll(connection, replicationId) : state.database;
+      const database = isFull
+        ? await this.#loadAll(connection, endpoint, replicationId)
+        : state.database;
       return await this.#stream(connection, { ...continuation, database });
     } catch (error) {
       // The connection may have ended before the failure could close it.
@@ -85,7 +91,11 @@ export class UpstreamReader {
     }
   }
 
-  async #loadAll(connection: SourceConnection, replicationId: string): Promise<number> {
+  async #loadAll(
+    connection: SourceConnection,
+    endpoint: Endpoint,
+    replicationId: string,
+  ): Promise<number> {
     const { followed, stateMachine } = this.#options.coordinator;
     const { shards } = this.#options;
     if (shards !== null && replicationId === mergedStreamId(shards)) {
@@ -96,8 +106,26 @@ export class UpstreamReader {
     if (state?.link === this.#id && state.data !== 'partial') {
       throw new PermanentError('it belongs to this cluster');
     }
-    const pieces = this.#pieces(connection, 0);
-    return loadSnapshot(connection, this.#commands, pieces, this.#options.logger);
+    this.#indexes.clear();
+    return loadSnapshot(connection, this.#pieces(connection, 0), {
+      ...{ commands: this.#commands, indexes: this.#indexes, logger: this.#options.logger },
+      askForIndexes: () => this.#askForIndexes(endpoint),
+    });
+  }
+
+  async #askForIndexes(endpoint: Endpoint): Promise<readonly EncodedFrame[]> {
+    const connection = await SourceConnection.open(this.#options, endpoint, this.#signal);
+    try {
+      await logInAsReplica(connection, this.#options.settings);
+      const asked = await this.#indexes.ask((...args) => connection.call(...args));
+      if (asked.mayLackAliases) this.#options.logger.warn('aliases_unknown', {});
+      return asked.steps;
+    } catch (error) {
+      // Each new full copy costs the Redis a fork.
+      throw error instanceof UnfinishedUpgrade ? new PermanentError(error.message) : error;
+    } finally {
+      connection.close();
+    }
   }
 
   async #stream(
@@ -108,7 +136,7 @@ export class UpstreamReader {
     const position = { replicationId, offset, database };
     await coordinator.followed.change(syncedFrame.of({ link: this.#id, ...position }));
     this.#acknowledge(connection);
-    const stream = new CommandStream(this.#commands, position);
+    const stream = new CommandStream(this.#commands, this.#indexes, position);
     const pieces = this.#pieces(connection, offset);
     for (;;) {
       stream.feed(await connection.chunk());

@@ -13,10 +13,13 @@ export interface LackingType {
   readonly commands: RegExp;
 }
 
-/** Indexes belong to no key. */
+/** An RDB file holds indexes in a format that only their module knows. */
+export const storedIndexes = "search indexes in their module's own format";
+
+/** Indexes belong to no key. Those who can carry a definition over ask no further here. */
 const searchIndexes: LackingType = {
-  what: 'a search index',
-  plural: 'search indexes',
+  what: storedIndexes,
+  plural: 'this command of search',
   modules: ['ft_index0', 'Vk-Search'],
   commands: /^_?ft\./,
 };
@@ -118,7 +121,10 @@ export function lackingDataOfCall(args: readonly string[]): LackingData | null {
   // Most calls need no search.
   const type = /^(?:ar|v)|\./.test(name) ? lackingTypeOf(name) : undefined;
   if (type === undefined) return null;
-  if (type === searchIndexes) return changesDocuments(args) ? null : { what: type.what, keys: [] };
+  if (type === searchIndexes) {
+    const what = `the effect of ${name.toUpperCase().slice(0, shownKeyBytesMax)}`;
+    return changesDocuments(args) ? null : { what, keys: [] };
+  }
   const keys = name === 'ts.madd' ? args.filter((_, i) => i % 3 === 1) : args.slice(1, 2);
   return { what: type.what, keys };
 }

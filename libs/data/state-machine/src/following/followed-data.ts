@@ -64,11 +64,6 @@ export class FollowedData {
     return this.state !== null;
   }
 
-  /** Whether a change is refused now, because it does not come from the followed Redis. */
-  get refusesWrites(): boolean {
-    return this.#host.executor.refusalOf !== null;
-  }
-
   /** Why a client's command must not run on the present data, as an error line. Null: it may. */
   refusalOf(command: DataCommand, args: readonly string[]): string | null {
     const { flags, runsScript } = command;

@@ -2,6 +2,7 @@
 // may be an alias, except where an alias is set.
 import { EntryFormatError } from '../entry/batch-header.ts';
 import type { CatalogOutcome } from '../indexes/catalog-outcome.ts';
+import { announced } from '../indexes/define-indexes.ts';
 import type { IndexCatalog } from '../indexes/index-catalog.ts';
 import { isStoredCatalog } from '../indexes/stored-catalog.ts';
 import type { StoredCatalog } from '../indexes/stored-catalog.ts';
@@ -11,15 +12,12 @@ import { FrameKind } from './frame-kind.ts';
 import type { Place } from './frame-kind.ts';
 import type { WritableState } from './writable-state.ts';
 
-/** A change that a client asks for, or the Redis that the cluster follows. */
+/** A change that a client asks for. */
 function asked<Values>(change: (catalog: IndexCatalog, values: Values) => CatalogOutcome) {
-  return (
-    { catalog, followed }: WritableState,
-    values: Values,
-    { tell }: Place<CatalogOutcome>,
-  ) => {
-    if (catalog.isCopy) tell('copy');
-    else tell(followed.refusesWrites ? 'following' : change(catalog, values));
+  return (state: WritableState, values: Values, { tell }: Place<CatalogOutcome>) => {
+    if (state.catalog.isCopy) tell('copy');
+    else if (state.followed.isFollowing) tell('following');
+    else tell(announced(state, change(state.catalog, values)));
   };
 }
 

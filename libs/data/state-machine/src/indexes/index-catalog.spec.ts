@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { definitionsText } from '@kiwi/commands';
 import { Keyspace } from '@kiwi/keyspace';
 import { loadLua } from '@kiwi/scripting/node';
 import { digestStep, startOf } from '../digest/digest-step.ts';
@@ -110,10 +111,24 @@ describe('the catalog of indexes', () => {
     member.machine.followed.begin('redis', 6379);
     member.log(linkFrame.of({ link, fault: '' }), resyncFrame.of({ link, replicationId: 'r' }));
     const piece = followedFrame.of({ count: 1, from: 0, to: 1, database: 0, link });
-    member.log(piece, create('theirs'), create('refused'));
+    const theirs = definitionsText({ indexes: [{ name: 'theirs', args }], aliases: [] });
+    member.log(piece, `DEFINEINDEXES ${theirs}`, create('refused'));
     member.log(centreFrame.of({ name: 'theirs', serial: 3, field: 'v', centre: 'c' }));
+    member.machine.catalog.define(member.machine.catalog.current);
     expect(member.machine.catalog.current.indexes).toMatchObject([
       { name: 'theirs', centres: [['v', 'c']] },
+    ]);
+  });
+
+  it('reaches replicas as a PING, which every Redis accepts', () => {
+    const member = new ShardMember(loadLua);
+    member.machine.prolongEffects('stream', Number.MAX_SAFE_INTEGER);
+    let stream = '';
+    member.machine.effects.onBytes = (bytes) => (stream += bytes.toString('latin1'));
+    member.log(create('i'), create('i'));
+    expect(stream.split('\r\n').filter((line) => /^[^*$]/.test(line))).toEqual([
+      ...['SELECT', '0', 'PING'],
+      'kiwi-indexes:{"indexes":[{"name":"i","args":["SCHEMA","a","TAG"]}],"aliases":[]}',
     ]);
   });
 

@@ -1,3 +1,4 @@
+import type { IndexDefinitions } from '@kiwi/commands';
 import type { KeyObserver, Keyspace } from '@kiwi/keyspace';
 import type { EnabledFeatures } from '../enabled-features.ts';
 import type { CatalogOutcome } from './catalog-outcome.ts';
@@ -107,6 +108,22 @@ export class IndexCatalog {
   deleteAlias(alias: string): CatalogOutcome {
     const aliases = this.#aliasesWithout(alias);
     return aliases.length === this.#current.aliases.length ? 'noAlias' : this.#commit({ aliases });
+  }
+
+  /** Replaces all definitions. An index with the same arguments stays, and is not built again. */
+  define({ indexes, aliases }: IndexDefinitions): CatalogOutcome {
+    if (this.isCopy) return 'copy';
+    if (indexes.length > catalogLimits.indexes) return 'manyIndexes';
+    if (aliases.length > catalogLimits.aliases) return 'manyAliases';
+    const names = [...indexes.map(({ name }) => name), ...aliases.map(([alias]) => alias)];
+    if (names.some((name) => name.length > catalogLimits.nameBytes)) return 'longName';
+    const serial = this.version + 1;
+    const stored = indexes.map(({ name, args }): StoredIndex => {
+      const index = this.find(name);
+      const isSame = index?.name === name && JSON.stringify(index.args) === JSON.stringify(args);
+      return isSame ? index : { name, serial, args, centres: [] };
+    });
+    return this.#grow({ indexes: stored, aliases });
   }
 
   /** Takes the catalog of shard 0, unless this shard has that version or a later one. */

@@ -340,6 +340,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     warn: {
       not_following: 'The link to that Redis failed. The leader tries again every second.',
       module_data_ignored: 'The full copy held data of a module that belong to no key.',
+      aliases_unknown:
+        'That Redis has search indexes, but cannot list their aliases. Add them after the takeover.',
     },
     info: {
       following:

@@ -1,5 +1,5 @@
 import { counted } from '@kiwi/kernel';
-import { exportData } from '@kiwi/migration';
+import { exportData, indexCommands } from '@kiwi/migration';
 import type { CliEnvironment } from '../cli-environment.ts';
 import type { NodeOptions } from '../node/named-node.ts';
 import { kiwiPassword, withPassword } from '../node/password.ts';
@@ -25,7 +25,7 @@ export async function runExport(
   const startMs = performance.now();
   let written = 0;
   const progress = setInterval(() => stderr.write(`${counted(written, 'key')}\n`), progressMs);
-  const { keys, bytes, index, incompleteStreams, moduleKeys } = await exportData({
+  const { keys, bytes, index, incompleteStreams, moduleKeys, definitions } = await exportData({
     source,
     file,
     dataDirectory: flags.dataDir,
@@ -38,6 +38,11 @@ export async function runExport(
   stdout.write(
     `Exported ${counted(keys, 'key')} to ${file} (${bytes} bytes) in ${seconds} s${moment}.\n`,
   );
+  const commands = definitions === null ? [] : indexCommands(definitions);
+  if (commands.length > 0) {
+    stdout.write('Only Kiwi reads the search indexes in the file. Send this to another server:\n');
+    for (const command of commands) stdout.write(`  ${command}\n`);
+  }
   if (moduleKeys.count > 0) {
     stderr.write(
       `${moduleKeys.count} of the keys ${moduleKeys.count === 1 ? 'holds' : 'hold'} JSON or Bloom filters, such as ` +

@@ -1,4 +1,5 @@
 import { open, rename, rm } from 'node:fs/promises';
+import { definitionsAux, definitionsIn } from '@kiwi/commands';
 import { messageOf, operationError } from '@kiwi/kernel';
 import { incompleteStreamAux, moduleType, RdbParser } from '@kiwi/rdb';
 import { connect, hostAndPort, SourceConnection } from '@kiwi/redis-client';
@@ -24,6 +25,7 @@ export async function downloadRdb(
     let keys = 0;
     const incompleteStreams: string[] = [];
     const moduleKeys = new ModuleKeys();
+    let definitions: WrittenFile['definitions'] = null;
     try {
       while (!parser.isDone) {
         const chunk = await connection.chunk();
@@ -34,6 +36,8 @@ export async function downloadRdb(
           if (record.kind === 'key' && (record.piece ?? 'last') === 'last') keys++;
           else if (record.kind === 'aux' && record.name === incompleteStreamAux) {
             incompleteStreams.push(record.value);
+          } else if (record.kind === 'aux' && record.name === definitionsAux) {
+            definitions = definitionsIn(record.value);
           }
         }
         onKeys(keys);
@@ -43,7 +47,7 @@ export async function downloadRdb(
       await file.close();
     }
     await rename(unfinished, path);
-    return { keys, bytes: parser.offset, incompleteStreams, moduleKeys };
+    return { keys, bytes: parser.offset, incompleteStreams, moduleKeys, definitions };
   } catch (error) {
     await rm(unfinished, { force: true });
     const from = hostAndPort(address);

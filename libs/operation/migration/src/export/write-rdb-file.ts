@@ -1,6 +1,8 @@
 import { open, rename, rm } from 'node:fs/promises';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
+import { definitionsAux, definitionsText } from '@kiwi/commands';
+import type { IndexDefinitions } from '@kiwi/commands';
 import { operationError } from '@kiwi/kernel';
 import { databaseCount, LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
 import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
@@ -21,6 +23,8 @@ export interface WrittenFile {
   /** The keys of the streams that lack what Redis 7 cannot hold. */
   readonly incompleteStreams: readonly string[];
   readonly moduleKeys: ModuleKeys;
+  /** The search indexes, which only Kiwi reads from the file. Null if there never were any. */
+  readonly definitions: IndexDefinitions | null;
 }
 
 /**
@@ -40,7 +44,7 @@ export async function writeRdbFile(
   const file = await open(unfinished, 'w');
   const pages = checkpoint.openPages();
   try {
-    const { snapshot, scripts, following, slots, pinnedDatabases } = decodeCheckpointMeta(
+    const { snapshot, scripts, following, slots, pinnedDatabases, catalog } = decodeCheckpointMeta(
       current.meta,
     );
     if (following?.data === 'partial') {
@@ -56,6 +60,7 @@ export async function writeRdbFile(
     writer.aux('kiwi-log-index', String(snapshot.index));
     if (slots !== null) writer.aux(slotsAux, slotsText(slots.slots));
     if (pinnedDatabases.length > 0) writer.aux(pinnedAux, pinnedDatabases.join());
+    if (catalog !== null) writer.aux(definitionsAux, definitionsText(catalog));
     for (const { kind, source } of scripts) if (kind === 'library') writer.function(source);
     const writePiece = async () => {
       await file.appendFile(writer.take());
@@ -69,7 +74,8 @@ export async function writeRdbFile(
     await file.close();
     await rename(unfinished, path);
     const { incompleteStreams } = writer;
-    return { keys, bytes: size, index: snapshot.index, incompleteStreams, moduleKeys };
+    const content = { keys, incompleteStreams, moduleKeys, definitions: catalog };
+    return { ...content, bytes: size, index: snapshot.index };
   } catch (error) {
     await file.close();
     await rm(unfinished, { force: true });

@@ -1,4 +1,4 @@
-import { describeLacking } from '@kiwi/commands';
+import { describeLacking, storedIndexes } from '@kiwi/commands';
 import type { LackingData } from '@kiwi/commands';
 import { counted } from '@kiwi/kernel';
 
@@ -18,6 +18,8 @@ interface Skipped {
 /** Counts what was imported, and what was not and why. */
 export class ImportSummary {
   imported = 0;
+  /** The search indexes that were created. */
+  indexes = 0;
   /** How long the import has taken. */
   seconds = 0;
   /** Keys whose deadline has passed. Nothing is lost with them. */
@@ -49,6 +51,9 @@ export class ImportSummary {
     const lines = [
       `Imported ${counted(this.imported, 'key')} in ${seconds.toFixed(1)} s (${perSecond} per second).`,
     ];
+    if (this.indexes > 0) {
+      lines.push(`Created ${this.indexes} search ${this.indexes === 1 ? 'index' : 'indexes'}.`);
+    }
     if (expired > 0) {
       lines.push(
         `Left out ${counted(expired, 'key')} that ${expired === 1 ? 'has' : 'have'} expired.`,
@@ -80,7 +85,9 @@ function linesOf(title: string, reasons: ReadonlyMap<string, Skipped>): string[]
 
 /** Says why an import stops at data of a type that Kiwi lacks. */
 export function lackingText(lacking: LackingData): string {
-  return `${describeLacking(lacking)}, which Kiwi lacks. --skip-unsupported goes on without such data.`;
+  const text = `${describeLacking(lacking)}, which Kiwi lacks. --skip-unsupported goes on without such data.`;
+  if (lacking.what !== storedIndexes) return text;
+  return `${text} Then send FT.CREATE yourself, or import the running server, which can describe them.`;
 }
 
 /** Quotes and shortens a key for a message, because keys can be binary. */

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { lackingDataOfRecord } from '@kiwi/commands';
-import type { LackingData } from '@kiwi/commands';
+import { definitionsAux, lackingDataOfRecord } from '@kiwi/commands';
+import type { IndexDefinitions, LackingData } from '@kiwi/commands';
 import { stringBytesMax } from '@kiwi/datatypes';
 import { StorageError, operationError } from '@kiwi/kernel';
 import { databaseCount } from '@kiwi/keyspace';
@@ -8,9 +8,11 @@ import { decodeValue, payloadOf, writeFunctionPayload } from '@kiwi/rdb';
 import type { RdbKey } from '@kiwi/rdb';
 import { damaged, keyExists, lackingText, nameOf } from './import-summary.ts';
 import type { ImportSummary } from './import-summary.ts';
+import { IndexRestorer } from './index-restorer.ts';
 import type { LineConnection } from './line-connection.ts';
 import { PieceRestorer } from './piece-restorer.ts';
 import type { Deletion, ImportRecord } from './sources/import-source.ts';
+import { indexesIn } from './sources/source-indexes.ts';
 
 export interface RestoreOptions {
   /** Replace keys that exist. */
@@ -34,7 +36,7 @@ const reasons: readonly (readonly [start: string, reason: string])[] = [
   ['-ERR Bad data format', damaged],
 ];
 
-/** Creates the keys and functions of a source in a running Kiwi. */
+/** Creates the keys, functions and search indexes of a source in a running Kiwi. */
 export async function restoreKeys(
   batches: AsyncIterable<Iterable<ImportRecord>>,
   connection: LineConnection,
@@ -69,6 +71,7 @@ async function restoreAll(
 
 class Restorer {
   readonly pieces: PieceRestorer;
+  readonly #indexes: IndexRestorer;
   readonly #connection: LineConnection;
   readonly #options: RestoreOptions;
   readonly #startMs = performance.now();
@@ -80,6 +83,7 @@ class Restorer {
   constructor(connection: LineConnection, options: RestoreOptions) {
     this.#connection = connection;
     this.#options = options;
+    this.#indexes = new IndexRestorer(connection, options);
     const onRefusal = (line: string, name: string) => this.#refuse(line, name);
     this.pieces = new PieceRestorer(connection, { ...options, onRefusal });
   }
@@ -93,6 +97,9 @@ class Restorer {
     if (record.kind === 'key') return this.#restoreKey(record);
     if (record.kind === 'deletion') return this.#delete(record);
     if (record.kind === 'function') return this.#restoreFunction(record.source);
+    if (record.kind === 'indexes') return this.#restoreIndexes(record);
+    if (record.kind === 'aux' && record.name === definitionsAux)
+      return this.#restoreAux(record.value);
     const { summary } = this.#options;
     if (record.kind === 'note') summary.notes.add(record.text);
     else if (record.kind === 'omission') summary.skip(record.reason, record.name);
@@ -199,6 +206,15 @@ class Restorer {
         summary.skip(`Kiwi refused the library of functions: ${line.slice(1)}`, name);
       } else if (line !== '+OK') this.#refuse(line, name);
     });
+  }
+
+  async #restoreIndexes(definitions: IndexDefinitions): Promise<void> {
+    if (this.#database !== 0) await this.#select(0);
+    await this.#indexes.restore(definitions);
+  }
+
+  async #restoreAux(text: string): Promise<void> {
+    for (const record of indexesIn(text)) await this.restore(record);
   }
 
   /** Waits for the reply. Otherwise keys could get into the wrong database. */

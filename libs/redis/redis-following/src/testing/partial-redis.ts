@@ -10,15 +10,25 @@ export class PartialRedis {
     this.#server = server;
   }
 
-  /** @param stream what it replicates after the file */
-  static async start(file: Buffer, sentBytes: number, stream = ''): Promise<PartialRedis> {
+  /**
+   * @param stream what it replicates after the file
+   * @param replies the encoded replies to further calls, by their words
+   */
+  static async start(
+    file: Buffer,
+    sentBytes: number,
+    stream = '',
+    replies: Readonly<Record<string, string>> = {},
+  ): Promise<PartialRedis> {
     const server = createServer((socket) => {
       const parser = new RequestParser();
       socket.on('error', () => undefined);
       socket.on('data', (chunk) => {
         parser.feed(chunk);
         for (let args = parser.next(); args !== null; args = parser.next()) {
-          if (args[0] === 'PING') socket.write('+PONG\r\n');
+          const reply = replies[args.join(' ')];
+          if (reply !== undefined) socket.write(reply);
+          else if (args[0] === 'PING') socket.write('+PONG\r\n');
           else if (args[0] === 'PSYNC') {
             socket.write(`+FULLRESYNC ${'a'.repeat(40)} 100\r\n\n\n$${file.length}\r\n`);
             socket.write(file.subarray(0, sentBytes));

@@ -69,6 +69,7 @@ export async function appendOnlySource(
       what,
       keys: key === null ? [] : [key],
     }));
+    yield [{ kind: 'indexes', ...replay.indexes.definitions }];
     yield* readRdbInBatches(rdbFile(), new RdbParser({ splitsValues: true }));
   }
 

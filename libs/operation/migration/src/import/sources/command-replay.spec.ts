@@ -111,7 +111,7 @@ describe('An append-only file with a type that Kiwi lacks', () => {
     ['TS.ADD k 1 1', 'a time series in the key "k"'],
     ['CF.ADD k v', 'a cuckoo filter in the key "k"'],
     ['BF.INSERT k SEED s ITEMS a', 'a Bloom filter of Valkey in the key "k"'],
-    ['FT.CREATE index SCHEMA a TEXT', 'a search index'],
+    ['FT.SYNUPDATE index group a b', 'the effect of FT.SYNUPDATE'],
   ])('is refused at %s', (line, what) => {
     expect(() => replayOf([fileOf(line)])).toThrow(
       `it holds ${what}, which Kiwi lacks. --skip-unsupported`,
@@ -136,7 +136,7 @@ describe('An append-only file with a type that Kiwi lacks', () => {
     ['CLUSTER FLUSHSLOT 7629', '0:s'],
     ['TRIMSLOTS RANGES 1 0 5000', '-0:k'],
     ['TS.MADD a 1 1 b 1 1', '0:s -0:a -0:b -0:k'],
-    ['FT.CREATE i SCHEMA a TEXT', '0:s -0:k -0:null'],
+    ['FT.SYNUPDATE i g a b', '0:s -0:k -0:null'],
   ])('goes on without it through %s', (lines, keys) => {
     expect(keysOf(skipping(`SET s v ; ARSET k 0 v ; ${lines}`)).join(' ')).toBe(keys);
   });
@@ -202,4 +202,11 @@ describe('An append-only file with scripts', () => {
   ])('is refused at %s', (line, reason) => {
     expect(() => replayOf([fileOf(line)])).toThrow(reason);
   });
+});
+
+it('keeps the search indexes that the file has at its end', () => {
+  const lines = ['FT._CREATEIFNX a SCHEMA f TAG', 'FLUSHALL', 'FT._CREATEIFNX b SCHEMA f TAG'];
+  expect(replayOf([fileOf(...lines)]).indexes.definitions.indexes).toEqual([
+    { name: 'b', args: ['SCHEMA', 'f', 'TAG'] },
+  ]);
 });

@@ -4,6 +4,7 @@ import {
   CommandTable,
   dataCommands,
   defaultEncodingLimits,
+  definitionsAux,
   lackingDataOfCall,
   lackingDataOfRecord,
   leaveOut,
@@ -18,6 +19,7 @@ import type { Database } from '@kiwi/keyspace';
 import { addingCalls, decodeValue, RdbParser, readFunctionPayload } from '@kiwi/rdb';
 import type { RdbRecord } from '@kiwi/rdb';
 import { NullReply, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
+import { CarriedIndexes } from '@kiwi/search';
 import { lackingText, nameOf } from '../import-summary.ts';
 import type { ImportRecord } from './import-source.ts';
 import { ScriptReplay } from './script-replay.ts';
@@ -45,6 +47,7 @@ export class CommandReplay {
   readonly leftOut: ImportRecord[] = [];
   /** The keys of types that Kiwi lacks. */
   readonly lackingKeys = new LeftOutKeys();
+  readonly indexes = new CarriedIndexes((lacking) => this.#leaveOut(lacking, 0));
   readonly #skipsUnsupported: boolean;
   readonly #table = new CommandTable([...dataCommands, ...replicatedCommands]);
   readonly #scripts = new ScriptReplay(
@@ -129,6 +132,7 @@ export class CommandReplay {
   #load(record: RdbRecord, file: string): void {
     if (record.kind === 'function') this.#addFunctions(record.source);
     if (record.kind === 'aux' && record.name === 'lua') this.#scripts.load(record.value);
+    if (record.kind === 'aux' && record.name === definitionsAux) this.indexes.read(record.value);
     const lacking = lackingDataOfRecord(record);
     if (lacking === null && record.kind === 'module') this.leftOut.push(record);
     if (lacking !== null) {
@@ -189,6 +193,7 @@ export class CommandReplay {
     if (name === 'function') return this.#changeFunctions(args);
     if (name === 'publish' || name === 'spublish' || name === 'ping') return;
     const db = this.#context.db.index;
+    if (this.indexes.follow(args, db)) return;
     const lacking = lackingDataOfCall(args);
     if (lacking !== null) return this.#leaveOut(lacking, db);
     const call = `the command ${args.slice(0, 2).join(' ').slice(0, 60)}`;

@@ -8,6 +8,7 @@ import { ChangedKeys } from './changed-keys.ts';
 import { databaseSizes, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
 import type { ImportRecord, ImportSource } from './import-source.ts';
 import { scannedSource } from './running-redis-source.ts';
+import { readIndexes } from './source-indexes.ts';
 
 type Batches = AsyncGenerator<readonly ImportRecord[], void, undefined>;
 
@@ -67,6 +68,8 @@ export class FollowedRedisSource implements ImportSource {
 
   async *#all(): Batches {
     const swaps = await this.#swaps();
+    // Kiwi builds the indexes while the keys arrive, so they are ready at the end.
+    yield (await readIndexes(this.#redis)).filter(({ kind }) => kind !== 'omission');
     for await (const records of this.#firstCopy.batches) yield this.#noted([...records]);
     this.#phase = 'following';
     while (this.#phase === 'following') {
@@ -74,9 +77,10 @@ export class FollowedRedisSource implements ImportSource {
       await pause(roundPauseMs);
     }
     yield* this.#copyChanges();
-    // Redis reports no changes of consumer groups and functions.
+    // Redis reports no changes of consumer groups, functions and indexes.
     yield* this.#copy([...this.#streams]);
     yield await readFunctions(this.#redis);
+    yield await readIndexes(this.#redis);
     const endMs = performance.now() + finishMsMax;
     while ((yield* this.#copyChanges()) > 0) {
       if (performance.now() > endMs) throw operationError('Clients still write to the source.');

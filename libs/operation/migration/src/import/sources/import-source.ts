@@ -1,4 +1,4 @@
-import type { LackingData } from '@kiwi/commands';
+import type { IndexDefinitions, LackingData } from '@kiwi/commands';
 import { operationError } from '@kiwi/kernel';
 import type { RdbRecord } from '@kiwi/rdb';
 
@@ -23,12 +23,17 @@ interface Note {
   readonly text: string;
 }
 
-/** Data of a type that Kiwi lacks, which an append-only file holds at its end. */
+/** Data that Kiwi lacks, and for which an RDB file has no record. */
 interface Lacking extends LackingData {
   readonly kind: 'lacking';
 }
 
-export type ImportRecord = RdbRecord | Lacking | Deletion | Omission | Note;
+/** All search indexes of the source. They replace those of an earlier record. */
+interface Indexes extends IndexDefinitions {
+  readonly kind: 'indexes';
+}
+
+export type ImportRecord = RdbRecord | Indexes | Lacking | Deletion | Omission | Note;
 
 /** How to read files. */
 export interface FileOptions {

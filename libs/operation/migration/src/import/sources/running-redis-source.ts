@@ -4,6 +4,7 @@ import { RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
 import { databaseSizes, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
 import type { ImportRecord, ImportSource } from './import-source.ts';
+import { readIndexes } from './source-indexes.ts';
 
 /** SCAN repeats only keys of its last steps, so the names need not pile up. */
 const rememberedKeysMax = 1_000_000;
@@ -16,13 +17,14 @@ export async function runningRedisSource(address: ServerAddress): Promise<Import
     throw error;
   });
   async function* batches(): AsyncGenerator<Iterable<ImportRecord>, void, undefined> {
+    yield await readIndexes(redis);
     yield await readFunctions(redis);
     yield* keys.batches;
   }
   return { ...keys, batches: batches() };
 }
 
-/** The keys of a server, without its functions. */
+/** The keys of a server, without its functions and indexes. */
 export async function scannedSource(redis: RedisClient): Promise<ImportSource> {
   const sizes = await databaseSizes(redis);
   const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);

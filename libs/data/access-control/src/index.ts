@@ -5,7 +5,7 @@ export {
   detailedDenialText,
 } from './check/access-check.ts';
 export { categories, commandRuleCheck } from './check/command-rule-check.ts';
-export type { Denial, FeedPrefixOf } from './check/access-check.ts';
+export type { Denial, FeedPrefixOf, PrefixCall } from './check/access-check.ts';
 export {
   formatUserFile,
   parseUserFile,

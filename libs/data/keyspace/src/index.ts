@@ -52,6 +52,7 @@ export type { Steps } from './pages/steps.ts';
 export type { ContentCursor, ContentText, ContentVisitor } from './types/content-visitor.ts';
 export { heldKeys, nextFilledSlot } from './held-keys.ts';
 export type { HeldKey } from './held-keys.ts';
+export { heldPage, heldValue } from './held-value.ts';
 export { visitContent } from './types/value-types.ts';
 export { isForeignId, isRecordId, markAfter } from './feeds/feed-clock.ts';
 export type { FeedId } from './feeds/feed-clock.ts';

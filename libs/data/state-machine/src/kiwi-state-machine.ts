@@ -195,6 +195,7 @@ export class KiwiStateMachine implements StateMachine {
       options.scripts.onPublished = (publication) => this.onPublished(publication);
       options.scripts.users = this.users;
       options.scripts.slots = this.slots;
+      options.scripts.hasSearch = () => this.features.has('indexes');
     }
     this.userCommands = new UserCommands(this.users, this.scripts);
     this.#local = options.local;

@@ -37,6 +37,8 @@ interface AdminViewOptions {
   readonly metrics: KiwiMetrics;
   readonly clock: Clock;
   readonly clocks: Clocks;
+  /** Says what else keeps a node that has caught up from being ready. */
+  readonly obstacle?: () => string | null;
   readonly areWritesStuck: () => boolean;
   readonly differences: () => readonly Difference[];
   /** Why the last attempt of this node to join a cluster was rejected, or null. */
@@ -189,8 +191,13 @@ export class AdminView implements AdminPort {
     if (suspended !== null) return { ok: false, reason: suspended.message };
     if (areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };
     const asked = raft.readIndex().then(
-      // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
-      (): Condition => ({ ok: true, reason: null, warnings: clocks.warnings }),
+      (): Condition => {
+        const reason = this.#options.obstacle?.() ?? null;
+        // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
+        return reason === null
+          ? { ok: true, reason, warnings: clocks.warnings }
+          : { ok: false, reason };
+      },
       (error: Error): Condition => ({ ok: false, reason: error.message }),
     );
     const late: Condition = { ok: false, reason: 'no read point was confirmed in time' };

@@ -1,4 +1,4 @@
-import type { Coordinator } from '@kiwi/coordinator';
+import type { ServerContext } from './session/server-context.ts';
 
 /** The release of Redis whose replies and error texts Kiwi follows where releases differ. */
 const redisVersion = '7.2.4';
@@ -21,9 +21,16 @@ const upgraded: Announcement = {
   ],
 };
 
+const withSearch: Announcement = {
+  ...upgraded,
+  modules: [...upgraded.modules, { name: 'search', version: 80400 }],
+};
+
 const upgrading: Announcement = { version: redisVersion, modules: [] };
 
 /** A node announces the newer commands only when its cluster accepts them. */
-export function announcementOf({ logFeatures }: Coordinator): Announcement {
-  return logFeatures.isSupported('secondRevision') ? upgraded : upgrading;
+export function announcementOf({ coordinator, extension }: ServerContext): Announcement {
+  const { logFeatures } = coordinator;
+  if (!logFeatures.isSupported('secondRevision')) return upgrading;
+  return extension !== null && logFeatures.isSupported('indexes') ? withSearch : upgraded;
 }

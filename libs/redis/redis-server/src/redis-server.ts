@@ -15,6 +15,7 @@ import type { ClientSocket } from './connection/socket-connection.ts';
 import { createAccessControl } from './create-access-control.ts';
 import { environmentOf } from './environment/server-environment.ts';
 import type { ServerEnvironment } from './environment/server-environment.ts';
+import type { Extension } from './extension.ts';
 import { limitReached, PendingConnections } from './listener/pending-connections.ts';
 import { ClientStateMemory } from './memory/client-state-memory.ts';
 import { MemoryReport, ServerMemory } from './memory/server-memory.ts';
@@ -37,6 +38,7 @@ import type { CallWatches } from './session/call-watches.ts';
 import type { PortKind } from './session/client.ts';
 import { CommandRegistry } from './session/command-registry.ts';
 import type { Audit, ServerContext } from './session/server-context.ts';
+import type { SessionCommand } from './session/session-command.ts';
 import { SessionRegistry } from './session/session-registry.ts';
 import { isStranded } from './session/session-wait.ts';
 import { Session } from './session/session.ts';
@@ -92,6 +94,11 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly watches?: CallWatches | null;
   /** Without it, this node brings no data from a followed Redis. */
   readonly followerFor?: (context: ServerContext) => Follower;
+  /** Without it, this node has no search. */
+  readonly extension?: {
+    readonly commands: readonly SessionCommand[];
+    readonly create: (context: ServerContext) => Extension;
+  };
   /**
    * It is called at most once, for SHUTDOWN. The process should then stop as for a signal. Without
    * it, SHUTDOWN is rejected.
@@ -139,7 +146,7 @@ export class RedisServer {
     coordinator.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
     const commands = new CommandRegistry(
       [...dataCommands, ...(stateMachine.scripts?.commands ?? [])],
-      sessionCommands,
+      [...sessionCommands, ...(options.extension?.commands ?? [])],
     );
     const watches = (this.#watches = options.watches ?? null);
     for (const command of commands.all) {
@@ -167,7 +174,7 @@ export class RedisServer {
       settings,
       () => memory.otherBytes,
       options.memoryCapacity,
-      () => clientState.heapBytes,
+      () => memory.otherHeapBytes,
     );
     stateMachine.onPublished = (publication) => {
       const { running } = coordinator;
@@ -192,6 +199,7 @@ export class RedisServer {
     }
     this.context = {
       ...environment,
+      extension: null,
       clock,
       coordinator,
       keyspace,
@@ -229,6 +237,9 @@ export class RedisServer {
       memory,
       audit: options.audit ?? { ...noAudit },
     };
+    const extension = (memory.extension = options.extension?.create(this.context) ?? null);
+    Object.assign(this.context, { extension });
+    coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
     this.#follower = options.followerFor?.(this.context) ?? null;
   }
 
@@ -242,6 +253,7 @@ export class RedisServer {
       this.context.statistics.rates.sample();
       this.context.pubsub.tick();
       this.#watches?.tick();
+      this.context.extension?.tick();
       this.context.sentinelMaster.lookAtMembers();
       this.context.access.catchUp.begin();
       this.#closeIdle();
@@ -325,6 +337,7 @@ export class RedisServer {
   /** Stops, and leaves the connections to a server that has this one as its `predecessor`. */
   handOver(successor: RedisServer): void {
     this.#stopTimers();
+    this.context.extension?.stop();
     // The events were those of the member that has left.
     this.context.statistics.latency.reset([]);
     for (const session of this.context.sessions) session.moveTo(successor.context);
@@ -374,6 +387,7 @@ export class RedisServer {
     await this.#withdrawWaits(timeoutMs, isBusy);
     for (const session of sessions) session.destroy();
     this.context.pendingConnections.close();
+    this.context.extension?.stop();
     this.context.clock.stop();
   }
 

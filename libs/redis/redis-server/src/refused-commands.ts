@@ -11,6 +11,10 @@ const epochs = 'the epoch of a Kiwi cluster is the term of Raft, which only elec
 const failover = 'use FAILOVER or RAFT.TRANSFER_LEADER to move leadership';
 const masters = 'the only master is the leader, which the members elect';
 const slotMoves = 'kiwi reshard moves the slots of a Kiwi cluster (docs/shards.md)';
+const documents =
+  'indexes follow the keys, so use HSET, JSON.SET, DEL and the commands that read them';
+const words = 'Kiwi has no synonyms, suggestions or spelling correction';
+const plans = 'Kiwi shows no plans or profiles of queries; SLOWLOG shows the slow ones';
 const storage = 'Raft stores the members in its log';
 
 /**
@@ -52,6 +56,25 @@ export const refusedCommands: Readonly<Record<string, string>> = {
   'sentinel|remove': masters,
   'sentinel|reset': masters,
   'sentinel|set': masters,
+  'ft.add': documents,
+  'ft.del': documents,
+  'ft.get': documents,
+  'ft.mget': documents,
+  'ft.config': 'search has no settings; give DIALECT and TIMEOUT with each query',
+  'ft.dictadd': words,
+  'ft.dictdel': words,
+  'ft.dictdump': words,
+  'ft.spellcheck': words,
+  'ft.sugadd': words,
+  'ft.sugdel': words,
+  'ft.sugget': words,
+  'ft.suglen': words,
+  'ft.synadd': words,
+  'ft.syndump': words,
+  'ft.synupdate': words,
+  'ft.explain': plans,
+  'ft.explaincli': plans,
+  'ft.profile': plans,
 };
 
 /** Whether Redis has a command with this full name in lower case, but Kiwi does not. */
@@ -65,7 +88,7 @@ function isRefusedCommand(fullName: string): boolean {
  */
 export function refusalOf(args: readonly string[]): string | null {
   const name = (args[0] as string).toLowerCase();
-  const type = lackingTypeOf(name);
+  const type = name.startsWith('ft.') ? undefined : lackingTypeOf(name);
   if (type !== undefined && /^[\w.]{1,40}$/.test(name)) {
     // Clients that probe for a module look for Redis's first words.
     return `ERR unknown command '${args[0]}': Kiwi lacks ${type.plural}`;

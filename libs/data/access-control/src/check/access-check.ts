@@ -98,6 +98,15 @@ interface KeyUse {
 /** The prefix of the feed that a key names, or null if there is no such feed. */
 export type FeedPrefixOf = (key: string) => string | null;
 
+/** A call that may use every key of database 0 that has one of these prefixes. */
+export interface PrefixCall {
+  readonly command: CommandInfo;
+  readonly args: readonly string[];
+  readonly prefixes: readonly string[];
+  /** Whether it also changes these keys. */
+  readonly writes: boolean;
+}
+
 interface Refusal extends Denial {
   /** The position of the denied key or channel in the call. */
   readonly position: number;
@@ -133,6 +142,20 @@ export class AccessCheck {
         this.#deniedCommand(selector, command, args, db) ??
         deniedKey(selector, (keys ??= feedsOf(command, args, feeds) ?? keysOf(command, args))) ??
         deniedChannel(selector, command, args);
+      if (found === null) return null;
+      if (denial === null || isMoreRelevant(found, denial)) denial = found;
+    }
+    return denial;
+  }
+
+  /** Works like {@link denialOf}. One selector must allow the command and all prefixes. */
+  prefixDenialOf(user: User, { command, args, prefixes, writes }: PrefixCall): Denial | null {
+    if (user.isUnrestricted) return null;
+    const access = keyAccess.read | (writes ? keyAccess.write : 0);
+    const keys = prefixes.map((prefix) => ({ key: `${prefix}*`, access, prefix }));
+    let denial: Refusal | null = null;
+    for (const selector of user.selectors) {
+      const found = this.#deniedCommand(selector, command, args, 0) ?? deniedKey(selector, keys);
       if (found === null) return null;
       if (denial === null || isMoreRelevant(found, denial)) denial = found;
     }

@@ -120,6 +120,7 @@ export type CommandGroup =
   | 'geo'
   | 'bf'
   | 'json'
+  | 'search'
   | 'scripting'
   | 'sentinel';
 

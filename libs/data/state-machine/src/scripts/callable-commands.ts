@@ -39,7 +39,8 @@ export class CallableCommands {
 
   #learn(args: readonly string[]): CallableCommand | undefined {
     const info = this.#table().resolve(args);
-    if (info === undefined) return undefined;
+    // Not every reader of a log has search, and old logs have calls that did not know it.
+    if (info === undefined || info.group === 'search') return undefined;
     const known = this.#known.get(info.name);
     if (known !== undefined) return known;
     const command = describe(info);

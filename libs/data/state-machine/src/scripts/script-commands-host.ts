@@ -24,6 +24,8 @@ import { readOnlyReplica } from './callable-commands.ts';
 import type { CallableCommand, CallableCommands } from './callable-commands.ts';
 import { scriptInfo, waitAofArguments, waitArguments } from './script-info.ts';
 
+const noSearch =
+  'ERR This Redis command is not allowed from script, because each member builds its indexes in its own time. Use MULTI';
 const notAllowed = 'ERR This Redis command is not allowed from script';
 const differsByMember = `${notAllowed}: every member of the cluster runs the script, and they could get different replies`;
 
@@ -54,6 +56,8 @@ export interface ScriptCommandsOptions {
   readonly isMemoryFull: boolean;
   /** Whether writes are refused, because the cluster follows a Redis. */
   readonly isReplica: boolean;
+  /** Whether the log has ever had an index. */
+  readonly hasSearch: boolean;
   readonly publish: (publication: Publication) => void;
   readonly log: (level: number, text: string) => void;
   readonly observer: ScriptCallObserver | null;
@@ -99,7 +103,8 @@ export class ScriptCommandsHost implements ScriptHost {
   call(args: readonly string[], reply: ScriptReply): void {
     const command = this.#resolve(args);
     if (command === undefined) {
-      reply.error('ERR Unknown Redis command called from script');
+      const isSearch = this.#options.hasSearch && /^ft\./i.test(args[0] as string);
+      reply.error(isSearch ? noSearch : 'ERR Unknown Redis command called from script');
       return;
     }
     const refusal = this.#refusalOf(command, args);

@@ -90,6 +90,7 @@ export class ScriptEngine {
   users: Users | null = null;
   /** The keys that scripts may use. Null: all. */
   slots: ScriptSlots | null = null;
+  hasSearch = (): boolean => false;
   /** The user whose permissions apply to the running script. Null: no restrictions. */
   #user: User | null = null;
   readonly #publish = (publication: Publication): void => this.onPublished(publication);
@@ -257,6 +258,7 @@ export class ScriptEngine {
       isReadOnly: writesNothing,
       isMemoryFull,
       isReplica: this.isReplica,
+      hasSearch: this.hasSearch(),
       observer: this.#observer,
       publish: this.#publish,
       log: this.#options.onLog ?? ignore,

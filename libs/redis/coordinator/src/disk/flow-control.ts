@@ -21,9 +21,11 @@ export interface FlowControlHost extends Host<'clock' | 'keyspace' | 'consensus'
 /**
  * Keeps writes to the pace of the members' disks. A commit does not wait for apply, and followers
  * miss more keys than the leader, whose reads warm its cache. So a member whose data are on disk
- * tells the leader while it is behind. Members in memory and earlier releases never do.
+ * tells the leader while it is behind. So does one whose search indexes are behind.
  */
 export class FlowControl {
+  /** For how long something else on this node has been behind the writes. */
+  otherLagMs = (): number => 0;
   readonly #host: FlowControlHost;
   /** The commit indexes that this node has not applied yet, and since when it knows them. */
   #unapplied: { readonly index: LogIndex; readonly sinceMs: number }[] = [];
@@ -68,10 +70,9 @@ export class FlowControl {
 
   /** Call it ten times a second. */
   refresh(): void {
-    if (this.#host.keyspace.disk !== null) {
-      this.#measureLag();
-      this.#readDue();
-    } else this.#isBehind = false;
+    const isOnDisk = this.#host.keyspace.disk !== null;
+    this.#report(Math.max(isOnDisk ? this.#applyLagMs() : 0, this.otherLagMs()));
+    if (isOnDisk) this.#readDue();
     for (const member of this.#behindUntilMs.keys()) {
       if (this.hasCaughtUp(member)) this.#behindUntilMs.delete(member);
     }
@@ -85,8 +86,8 @@ export class FlowControl {
     return 2 * voters.filter(({ id }) => this.hasCaughtUp(id)).length > voters.length;
   }
 
-  #measureLag(): void {
-    const { consensus, clock, peers } = this.#host;
+  #applyLagMs(): number {
+    const { consensus, clock } = this.#host;
     const { commitIndex, appliedIndex } = consensus.raft.status;
     const nowMs = clock.now();
     const unapplied = this.#unapplied.filter(({ index }) => index > appliedIndex);
@@ -96,11 +97,16 @@ export class FlowControl {
       unapplied.push({ index: commitIndex, sinceMs: nowMs });
     }
     this.#unapplied = unapplied;
-    const lagMs = nowMs - (unapplied[0]?.sinceMs ?? nowMs);
+    return nowMs - (unapplied[0]?.sinceMs ?? nowMs);
+  }
+
+  #report(lagMs: number): void {
+    const { consensus, peers } = this.#host;
     const wasBehind = this.#isBehind;
     this.#isBehind = lagMs > lagMaxMs;
     const { leader, isLeader } = consensus;
     if (leader === null || isLeader || !(wasBehind || this.#isBehind)) return;
+    const { appliedIndex } = consensus.raft.status;
     peers.send(leader, peerMessageKind.applyLag, encodeNumbers(appliedIndex, lagMs));
   }
 

@@ -3,6 +3,7 @@ import type { Logger } from '@kiwi/kernel';
 import { isUnreadable, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { DiskSettings, Keyspace, ValueType } from '@kiwi/keyspace';
 import type { ProcessView } from '../environment/process-view.ts';
+import type { Extension } from '../extension.ts';
 import type { Backlog } from '../replication/backlog.ts';
 import type { ClientStateMemory } from './client-state-memory.ts';
 
@@ -12,6 +13,9 @@ const connectionBytes = 6 * 1024;
 const startupBytesMax = 36 * 1024 * 1024;
 /** About this much of a connection's output is in parts that are too short to leave the heap. */
 const outputHeapBytesMax = 2 * 1024 * 1024;
+
+/** Indexes count against the budget, but the cache always keeps this share of it. */
+const cacheShareMin = 1 / 4;
 
 /** Says how much data may stay in memory, while the server needs so much for other things. */
 export type DiskSettingsOf = (otherBytes: number) => DiskSettings;
@@ -34,6 +38,7 @@ export class ServerMemory {
   readonly startupBytes: number;
   /** Scripts, users, subscriptions and whatever else clients create besides data. */
   readonly clientState: ClientStateMemory;
+  extension: Pick<Extension, 'bytes' | 'heapBytes'> | null = null;
   readonly #sources: MemorySources;
   #isHeapTight = false;
 
@@ -59,7 +64,15 @@ export class ServerMemory {
   /** Call it after a change of the settings, and once a second, because shards come and go. */
   refreshBudget(): void {
     if (this.#sources.diskSettingsOf === null) return;
-    this.#sources.keyspace.diskSettings = this.#sources.diskSettingsOf(this.otherBytes);
+    const { indexBytes } = this;
+    const settings = this.#sources.diskSettingsOf(this.otherBytes - indexBytes);
+    const cached = (bytes: number) =>
+      Math.floor(Math.max(bytes - indexBytes, bytes * cacheShareMin));
+    this.#sources.keyspace.diskSettings = {
+      ...settings,
+      memoryBytes: settings.memoryBytes === null ? null : cached(settings.memoryBytes),
+      defaultBytes: cached(settings.defaultBytes),
+    };
     if (this.#isHeapTight || this.#sources.keyspace.disk === null) return;
     // Large values pass through the heap all the time, and their garbage would exceed the budget.
     this.#isHeapTight = true;
@@ -85,10 +98,20 @@ export class ServerMemory {
     return this.#sources.backlog.end - this.#sources.backlog.start;
   }
 
+  /** The search indexes, with their noted keys and cursors. */
+  get indexBytes(): number {
+    return this.extension?.bytes ?? 0;
+  }
+
   /** Everything except the data. */
   get otherBytes(): number {
-    const { startupBytes, clientBytes, logBytes, backlogBytes, clientState } = this;
-    return startupBytes + clientBytes + clientState.bytes + logBytes + backlogBytes;
+    const { startupBytes, clientBytes, logBytes, backlogBytes, clientState, indexBytes } = this;
+    return startupBytes + clientBytes + clientState.bytes + logBytes + backlogBytes + indexBytes;
+  }
+
+  /** The part of that which shares the capacity of the heap with the data. */
+  get otherHeapBytes(): number {
+    return this.clientState.heapBytes + (this.extension?.heapBytes ?? 0);
   }
 
   /** All memory in use. The figures for log and connections may be a tenth of a second old. */

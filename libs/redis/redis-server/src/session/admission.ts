@@ -91,7 +91,8 @@ export class Admission {
       if (busyError !== null) return busyError;
     }
     if (command.data !== null) return this.#refusalOfData(command, args);
-    const { logged, logFeature = logged && 'users' } = command.session ?? {};
+    const { logged, logFeature = logged && 'users', usesData } = command.session ?? {};
+    if (usesData === true && session.isMonitor) return monitorError;
     if (logFeature === undefined) return null;
     return this.#refusalOfLogged(logFeature) ?? refusalOfMemory(session, command, args);
   }
@@ -177,7 +178,8 @@ class PresentUsers {
       );
     }
     // With shards, a process admits nobody before it has the users.
-    if (catchUp.isDone || shards !== null || whileBusy || (data === null && !isLogged)) return null;
+    if (catchUp.isDone || shards !== null || whileBusy) return null;
+    if (data === null && !isLogged && own?.usesData !== true) return null;
     const mayLag = node.members.length > 1 || node.appliedIndex < node.lastIndex;
     return mayLag ? this.#wait(() => catchUp.run()) : null;
   }

@@ -40,6 +40,8 @@ export type HeldBy =
 export class InputGate {
   /** What later commands must wait for. */
   barrier: Barrier | null = null;
+  /** The client has ended its side. Its earlier commands still run. */
+  hasClientEnded = false;
   readonly #session: Session;
   readonly #output: SessionOutput;
   readonly #pendingLimit: PendingLimit;

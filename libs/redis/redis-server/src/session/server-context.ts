@@ -3,6 +3,7 @@ import type { Keyspace } from '@kiwi/keyspace';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { AccessControl } from '../access/access-control.ts';
 import type { ServerEnvironment } from '../environment/server-environment.ts';
+import type { Extension } from '../extension.ts';
 import type { PendingConnections } from '../listener/pending-connections.ts';
 import type { ServerMemory } from '../memory/server-memory.ts';
 import type { NodeView } from '../node-view.ts';
@@ -44,6 +45,8 @@ export interface ServerContext extends ServerEnvironment {
   readonly statistics: ServerStatistics;
   readonly observer: CommandObserver;
   readonly memory: ServerMemory;
+  /** It is null on a server without search. */
+  readonly extension: Extension | null;
   /** It is null in a cluster with one shard. */
   readonly shards: Shards | null;
   readonly node: NodeView;

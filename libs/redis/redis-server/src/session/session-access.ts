@@ -1,5 +1,5 @@
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
-import type { Denial, FeedPrefixOf, User } from '@kiwi/access-control';
+import type { Denial, FeedPrefixOf, PrefixCall, User } from '@kiwi/access-control';
 import { feedKeysOf } from '@kiwi/commands';
 import { CheckedFeeds } from './checked-feeds.ts';
 import { clientLine } from './client-line.ts';
@@ -104,6 +104,14 @@ export class SessionAccess {
     if (denial === null) return check.optionDenialOf(this.#user, command.info, args, db);
     this.#denied(denial);
     return `NOPERM ${denialText(denial, this.#user, command.info)}`;
+  }
+
+  /** The same for a call that shows or deletes any key of database 0 with these prefixes. */
+  refusalOfPrefixes(call: PrefixCall): string | null {
+    const denial = this.#session.context.access.check.prefixDenialOf(this.#user, call);
+    if (denial === null) return null;
+    this.#denied(denial, this.#session.transactions.isRunning);
+    return `NOPERM ${denialText(denial, this.#user, call.command)}`;
   }
 
   /** The same for a call that was allowed when it was queued in a transaction. */

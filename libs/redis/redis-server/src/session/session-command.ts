@@ -19,6 +19,8 @@ export interface SessionCommand<Sender = Session> extends CommandInfo {
    * session that keeps the order, not to `session.reply`.
    */
   readonly atOnce?: boolean;
+  /** Shows or changes data, so it is admitted like a data command. */
+  readonly usesData?: boolean;
   /** Allowed on a RESP2 connection with subscriptions. */
   readonly inSubscribedMode?: boolean;
   /** Runs immediately between MULTI and EXEC instead of being queued. */
@@ -39,18 +41,19 @@ export interface SessionCommand<Sender = Session> extends CommandInfo {
 /** A command that neither changes its connection nor looks into it. */
 export type ServerCommand = SessionCommand<Client>;
 
-/** Runs a session command now. It writes its reply. */
+/** Runs a session command now, or `run` in its place. It writes its reply. */
 export function executeSessionCommand(
   session: Session,
   command: SessionCommand,
   args: readonly string[],
+  run = command.run,
 ): void {
   const { reply } = session;
   const mark = reply.mark();
   const { observer } = session.context;
   observer.begin(command, args, reply);
   try {
-    command.run(session, args);
+    run.call(command, session, args);
     if (session.tracking !== null) trackingEnded(session, command);
   } catch (error) {
     reply.rewind(mark);

@@ -26,8 +26,6 @@ export class SessionInput {
   #held: string[] | null = null;
   /** Whether reading from the connection is paused. */
   #paused = false;
-  /** The client has ended its side. Its earlier commands still run. */
-  #ended = false;
 
   constructor(session: Session, connection: Connection, pendingLimit: PendingLimit) {
     this.#session = session;
@@ -65,7 +63,7 @@ export class SessionInput {
   ended(): void {
     // A waiting command must not remove any data, because nobody is left to receive it.
     if (this.#session.waitsForClient) this.#session.destroy();
-    this.#ended = true;
+    this.#session.gate.hasClientEnded = true;
     this.process();
   }
 
@@ -81,12 +79,12 @@ export class SessionInput {
     this.#unfinished.changed(this.#parser.unfinishedBytes);
     if (heldBy === null) {
       this.#resume();
-      if (this.#ended) this.#session.end();
+      if (this.#session.gate.hasClientEnded) this.#session.end();
     } else if (this.#readsOnWhileWaiting()) this.#resume();
     else if (heldBy !== 'closing') this.#pause();
     this.#session.output.flush();
     // The command was held until after the client had left, as on a node that catches up.
-    if (this.#ended && this.#session.isBlocked) this.#session.destroy();
+    if (this.#session.gate.hasClientEnded && this.#session.isBlocked) this.#session.destroy();
   }
 
   /** Returns false when there is no complete command. */
@@ -134,7 +132,9 @@ export class SessionInput {
    * client has disconnected.
    */
   #readsOnWhileWaiting(): boolean {
-    return this.#session.waitsForClient && this.#parser.buffered <= blockedInputBytesMax;
+    const { waitsForClient, gate } = this.#session;
+    const waits = waitsForClient || gate.barrier === 'laterReply';
+    return waits && this.#parser.buffered <= blockedInputBytesMax;
   }
 
   #pause(): void {

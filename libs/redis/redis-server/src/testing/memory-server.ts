@@ -28,6 +28,7 @@ export interface MemoryServerOptions extends Pick<
   | 'followerFor'
   | 'memoryCapacity'
   | 'watches'
+  | 'extension'
 > {
   /** Replaces parts of the real environment, for the server and for its replica. */
   readonly environment?: Partial<ServerEnvironment>;

@@ -84,7 +84,7 @@ function describe(session: Session): void {
   const clusterMode = redisMode(context, session.mode) === 'cluster';
   writeMap(reply, {
     server: 'redis',
-    version: announcementOf(context.coordinator).version,
+    version: announcementOf(context).version,
     proto: reply.protocol,
     id: session.id,
     mode: clusterMode ? 'cluster' : 'standalone',

@@ -6,7 +6,7 @@ import { writeMap } from '../reply-fields.ts';
 
 /** Writes the modules as MODULE LIST and HELLO show them. */
 export function writeModules({ context, reply }: Client): void {
-  const { modules } = announcementOf(context.coordinator);
+  const { modules } = announcementOf(context);
   reply.array(modules.length);
   for (const { name, version } of modules) {
     writeMap(reply, { name, ver: version, path: '', args: () => reply.array(0) });
@@ -19,7 +19,7 @@ const list: ServerCommand = {
   arity: 2,
   flags: ['admin', 'noscript'],
   since: '4.0.0',
-  summary: 'Names the modules of Redis whose types are built in: JSON and Bloom filters.',
+  summary: 'Names the modules of Redis that are built in: JSON, Bloom filters and search.',
   tips: ['nondeterministic_output_order'],
   run: writeModules,
 };

@@ -9,7 +9,7 @@ export function serverFields(context: ServerContext, { mode }: Client): InfoFiel
   const { settings, node, process } = context;
   const uptimeS = Math.floor((context.clock.wallClock() - context.statistics.startedMs) / 1000);
   return [
-    ['redis_version', announcementOf(context.coordinator).version],
+    ['redis_version', announcementOf(context).version],
     // Redis shows these values when it was not built from its repository.
     ['redis_git_sha1', '00000000'],
     ['redis_git_dirty', 0],
@@ -33,8 +33,8 @@ export function serverFields(context: ServerContext, { mode }: Client): InfoFiel
 }
 
 /** Returns the fields of INFO modules. */
-export function moduleFields({ coordinator }: ServerContext): InfoFields {
-  return announcementOf(coordinator).modules.map(({ name, version }) => [
+export function moduleFields(context: ServerContext): InfoFields {
+  return announcementOf(context).modules.map(({ name, version }) => [
     'module',
     `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
   ]);

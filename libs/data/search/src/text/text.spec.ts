@@ -1,0 +1,92 @@
+import { describe, expect, it } from '@jest/globals';
+import fc from 'fast-check';
+import { foldCase, upperCase } from './fold-case.ts';
+import { letterPairs } from './letter-cases.ts';
+import { quoted } from './quoted.ts';
+import { splitWords } from './split-words.ts';
+import { stemOf, stemOfSought } from './stem.ts';
+import { defaultStopWords } from './stop-words.ts';
+
+const bytes = (text: string) => Buffer.from(text).toString('latin1');
+
+function wordsOf(text: string): string[] {
+  const words: string[] = [];
+  splitWords(bytes(text), defaultStopWords, words);
+  return words.map((word) => Buffer.from(word, 'latin1').toString());
+}
+
+describe('splitting a text', () => {
+  it.each([
+    ['Hello,  World!', ['hello', 'world']],
+    ['users.u-1', ['users', 'u', '1']],
+    ['users\\.u\\-1', ['users.u-1']],
+    ['snake_case a/b|c?d', ['snake_case', 'b', 'c', 'd']],
+    ['one\ntwo\tthree\r\nfour\0five', ['one', 'two', 'three', 'four', 'five']],
+    ['back\\\\slash end\\', ['back\\slash', 'end']],
+    ['The King AND I', ['king', 'i']],
+    ['VOILÀ Привет 東京', ['voilà', 'привет', '東京']],
+    [' ... ', []],
+  ])('splits %j', (text, words) => {
+    expect(wordsOf(text)).toEqual(words);
+  });
+});
+
+describe('folding case', () => {
+  it('agrees with Node.js on every capital letter of its table', () => {
+    const pairs = [...letterPairs()];
+    expect(pairs).toHaveLength(1407);
+    for (const [capital] of pairs) {
+      const letter = String.fromCodePoint(capital);
+      const [small = ''] = letter.toLowerCase();
+      expect(foldCase(bytes(letter))).toBe(bytes(small));
+    }
+  });
+
+  it('leaves letters alone that Unicode has added since', () => {
+    expect(foldCase(bytes('\u{10d50}\ua7cb'))).toBe(bytes('\u{10d50}\ua7cb'));
+  });
+
+  it('folds both small sigmas alike', () => {
+    expect(foldCase(bytes('ΟΔΟΣ'))).toBe(foldCase(bytes('οδος')));
+  });
+
+  it('keeps bytes that are not UTF-8', () => {
+    expect(foldCase('\xc4A\xff\xd0')).toBe('\xc4a\xff\xd0');
+    expect(upperCase('\xe4a\xff')).toBe('\xe4A\xff');
+  });
+
+  it('changes nothing the second time', () => {
+    fc.assert(
+      fc.property(fc.string({ unit: 'binary' }), (text) => {
+        const folded = foldCase(bytes(text));
+        expect(foldCase(folded)).toBe(folded);
+      }),
+    );
+  });
+
+  it('makes capitals', () => {
+    expect(upperCase(bytes('straße åω kiwi'))).toBe(bytes('STRAßE ÅΩ KIWI'));
+  });
+});
+
+describe('stemming', () => {
+  it('gives the forms of a word one stem', () => {
+    expect(['runs', 'running', 'kings', 'flies'].map(stemOf)).toEqual([
+      'run',
+      'run',
+      'king',
+      'fli',
+    ]);
+  });
+
+  it('stems short words only in queries', () => {
+    expect([stemOf('fly'), stemOfSought('fly')]).toEqual(['fly', 'fli']);
+  });
+});
+
+describe('quoting for an error', () => {
+  it('gives short and valid UTF-8 without control characters', () => {
+    expect(quoted('a\r\nb\xff')).toBe(bytes('`a  b\ufffd`'));
+    expect(quoted(bytes(`a${'é'.repeat(100)}`))).toBe(bytes(`\`a${'é'.repeat(23)}\ufffd...\``));
+  });
+});

@@ -4,7 +4,7 @@ import type { ReadonlyValue } from '@kiwi/keyspace';
 import type { Field } from '../definition/index-definition.ts';
 import { parseDefinition } from '../definition/parse-definition.ts';
 import { documentBytesMax, fieldValuesMax } from '../limits.ts';
-import { readDocument, readField } from './read-document.ts';
+import { readDocument, readSortKey } from './read-document.ts';
 
 const bytes = (text: string) => Buffer.from(text).toString('latin1');
 const define = (line: string) => parseDefinition('idx', line.split(' '));
@@ -80,7 +80,7 @@ describe('a hash as a document', () => {
   it('gives a single field, whatever is wrong with the others', () => {
     const definition = define('SCHEMA a NUMERIC b NUMERIC');
     const hash = HashValue.of(['a', 'x', 'b', '2']);
-    const read = (field: Field) => readField(definition, field, hash)?.sortKey ?? null;
+    const read = (field: Field) => readSortKey(definition, field, hash);
     expect(definition.fields.map(read)).toEqual([null, 2]);
   });
 });

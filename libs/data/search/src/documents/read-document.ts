@@ -3,7 +3,7 @@ import type { ReadonlyValue, ValueOfType } from '@kiwi/keyspace';
 import { stopWordsOf } from '../definition/index-definition.ts';
 import type { Field, IndexDefinition } from '../definition/index-definition.ts';
 import { quoted } from '../text/quoted.ts';
-import type { Document, FieldValue, Unindexable } from './document.ts';
+import type { Document, FieldValue, SortKey, Unindexable } from './document.ts';
 import { Fault } from './fault.ts';
 import { FieldReader } from './field-reader.ts';
 import { jsonItemsOf } from './json-items.ts';
@@ -42,6 +42,15 @@ export function readField(
     reasonOf(error);
     return null;
   }
+}
+
+/** The sort key of a field. It is quicker than {@link readField}, because it splits no text. */
+export function readSortKey(
+  definition: IndexDefinition,
+  field: Field,
+  value: ReadonlyValue,
+): SortKey | null {
+  return readField(definition, { ...field, isIndexed: false }, value)?.sortKey ?? null;
 }
 
 function isSource({ keyType }: IndexDefinition, value: ReadonlyValue): value is Source {

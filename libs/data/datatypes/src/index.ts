@@ -113,6 +113,7 @@ export { lookUp } from './map/look-up.ts';
 export { NameMap, NameSet } from './map/name-map.ts';
 export type { ReadonlyNameSet } from './map/name-map.ts';
 export {
+  bufferBytes,
   grownArrayBytes,
   mapBytes,
   mapEntryBytes,

@@ -16,3 +16,8 @@ export { readDocument } from './documents/read-document.ts';
 export { askForIndexes } from './transfer/ask-for-indexes.ts';
 export type { Ask } from './transfer/ask-for-indexes.ts';
 export { CarriedIndexes } from './transfer/carried-indexes.ts';
+export type { HiddenKeys, IndexView } from './index/index-view.ts';
+export { SearchIndex } from './index/search-index.ts';
+export type { TermStatistics } from './selection/selection.ts';
+export { sumOfStatistics } from './selection/statistics.ts';
+export { mergeTagValues, tagValuesOf } from './selection/tag-values.ts';

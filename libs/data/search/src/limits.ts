@@ -24,3 +24,12 @@ export const queryTagsMax = 65_536;
 /** The prefixes, suffixes, infixes, wildcards and fuzzy words in a query. */
 export const queryPatternsMax = 256;
 export const patternBytesMax = 512;
+
+/** The words and tags that all patterns of a query may match together, in all shards. */
+export const expandedTermsMax = 20_000;
+
+/** The tags in a reply of FT.TAGVALS. */
+export const tagValuesMax = 1_000_000;
+
+/** SORTBY compares this many bytes of a text. */
+export const sortedBytesMax = 4096;

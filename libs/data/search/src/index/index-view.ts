@@ -1,4 +1,9 @@
+import type { Steps } from '@kiwi/keyspace';
 import type { IndexDefinition } from '../definition/index-definition.ts';
+import type { Bitset } from '../tables/bitset.ts';
+import type { DocumentSet } from '../tables/document-set.ts';
+import { Pace } from '../tables/pace.ts';
+import type { IndexTables } from './index-tables.ts';
 
 /** Keys that count nowhere: neither in results, nor in totals, statistics or expansions. */
 export interface HiddenKeys {
@@ -8,15 +13,103 @@ export interface HiddenKeys {
   readonly isSlotHidden?: (slot: number) => boolean;
 }
 
-/** One version of an index, without the hidden keys. Later updates do not change it. */
-export interface IndexView {
-  readonly definition: IndexDefinition;
-  /** The number of documents. */
-  readonly size: number;
-  /** The number of keys that cannot be indexed. */
-  readonly failures: number;
-  /** Whether the view sees the key, and no update of it has ended since the pin. */
-  isUnchanged(key: string): boolean;
-  /** Lets the index drop what only this view sees. A second call does nothing. */
+/** What an index hands to a view. The two sets belong to the view. */
+interface PinnedVersion {
+  readonly documents: Bitset;
+  readonly failures: Bitset;
+  readonly words: number;
+  /** The documents that have been replaced or removed since the pin. */
+  retired(): Iterable<number>;
   release(): void;
+}
+
+/** One version of an index, without the hidden keys. Later updates do not change it. */
+export class IndexView {
+  readonly tables: IndexTables;
+  /** The numbers of the documents that the view sees. */
+  readonly documents: Bitset;
+  /** The words in all their text fields, with repeats. */
+  words: number;
+  private readonly version: PinnedVersion;
+  private readonly end: number;
+
+  constructor(tables: IndexTables, version: PinnedVersion) {
+    this.tables = tables;
+    this.version = version;
+    this.documents = version.documents;
+    this.words = version.words;
+    this.end = tables.numbers.end;
+  }
+
+  get definition(): IndexDefinition {
+    return this.tables.definition;
+  }
+
+  /** The number of documents. */
+  get size(): number {
+    return this.documents.size;
+  }
+
+  /** The number of keys that cannot be indexed. */
+  get failures(): number {
+    return this.version.failures.size;
+  }
+
+  /** Whether the view sees the key, and no update of it has ended since the pin. */
+  isUnchanged(key: string): boolean {
+    return this.documents.has(this.tables.keys.find(key));
+  }
+
+  /** Lets the index drop what only this view sees. A second call does nothing. */
+  release(): void {
+    this.version.release();
+  }
+
+  /** An empty set for documents of this view. */
+  takeSet(): DocumentSet {
+    return this.tables.spareSets.take(this.end);
+  }
+
+  giveBack(set: DocumentSet | null): void {
+    if (set !== null) this.tables.spareSets.giveBack(set);
+  }
+
+  /** Calls `visit` with the number that each key had at the pin, and perhaps with later ones. */
+  *visitKeys(keys: Iterable<string>, pace: Pace, visit: (document: number) => void): Steps {
+    const { tables, documents, version } = this;
+    const unknown = new Set<string>();
+    for (const key of keys) {
+      const document = tables.keys.find(key);
+      if (documents.has(document) || version.failures.has(document)) visit(document);
+      else if (this.hasRetired()) unknown.add(key);
+      if (pace.isDue(200 + key.length)) yield;
+    }
+    if (unknown.size === 0) return;
+    for (const document of version.retired()) {
+      if (unknown.has(tables.keyOf(document))) visit(document);
+      if (pace.isDue(200)) yield;
+    }
+  }
+
+  *hide({ keys, isSlotHidden }: HiddenKeys): Steps {
+    const pace = new Pace();
+    if (keys !== undefined) yield* this.visitKeys(keys, pace, (number) => this.remove(number));
+    if (isSlotHidden === undefined) return;
+    for (const set of [this.documents, this.version.failures]) {
+      for (let document = set.next(0); document > 0; document = set.next(document + 1)) {
+        if (isSlotHidden(this.tables.slots.get(document))) this.remove(document);
+        if (pace.isDue(30)) yield;
+      }
+    }
+  }
+
+  private hasRetired(): boolean {
+    return this.version.retired()[Symbol.iterator]().next().done !== true;
+  }
+
+  private remove(document: number): void {
+    if (this.documents.has(document)) this.words -= this.tables.text.lengths.get(document);
+    this.documents.delete(document);
+    this.version.failures.delete(document);
+  }
 }

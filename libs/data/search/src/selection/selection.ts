@@ -1,4 +1,4 @@
-import type { ReadonlyValue } from '@kiwi/keyspace';
+import type { ReadonlyValue, Steps } from '@kiwi/keyspace';
 import type { SortKey } from '../documents/document.ts';
 import type { ParsedQuery } from '../query/query-tree.ts';
 
@@ -63,4 +63,6 @@ export interface SelectionInputs {
    * the index does not keep. It must throw if the value has changed since the pin.
    */
   readonly valueOf: (key: string) => ReadonlyValue;
+  /** Brings values from the disk, so that `valueOf` need not wait for them. */
+  readonly prefetch?: ((keys: readonly string[]) => Steps) | undefined;
 }

@@ -1,0 +1,70 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { describe, expect, it } from '@jest/globals';
+import { finish } from '@kiwi/keyspace';
+import { readDocument } from '../documents/read-document.ts';
+import { Dice } from '../testing/dice.ts';
+import { hashOf, SampleIndex } from '../testing/sample-index.ts';
+import { SearchIndex } from './search-index.ts';
+
+function memoryInUse(): { heap: number; all: number } {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  // V8 frees array buffers in the background, and the next collection waits for that.
+  for (let i = 0; i < 3; i++) collect();
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return { heap: heapUsed, all: heapUsed + arrayBuffers };
+}
+
+const wordsOf = (dice: Dice, count: number) =>
+  dice.list(count, count, () => `w${dice.below(1 + dice.below(30_000))}ing`).join(' ');
+
+type Shape = [string, string, number, (i: number, dice: Dice) => Record<string, string>];
+
+const shapes: Shape[] = [
+  ['short texts', 'a TEXT SORTABLE', 40_000, (_, dice) => ({ a: wordsOf(dice, 10) })],
+  ['long texts', 'a TEXT NOSTEM', 200, (_, dice) => ({ a: wordsOf(dice, 5000) })],
+  ['tags', 'a TAG b TAG', 100_000, (i) => ({ a: `identifier:${i}`, b: `x${i % 7},y${i % 100}` })],
+  [
+    'numbers and places',
+    'a NUMERIC b GEO',
+    100_000,
+    (i, dice) => ({ a: `${i}`, b: `${dice.below(1800) / 10},${dice.below(800) / 10}` }),
+  ],
+];
+
+describe('the memory of an index', () => {
+  it.each(shapes)(
+    'with %s is as it says, off the heap, and returns',
+    (_, schema, count, make) => {
+      const { definition } = new SampleIndex(schema);
+      const dice = new Dice(1);
+      const write = (index: SearchIndex, i: number, isDeleted = false) => {
+        const content = isDeleted ? null : readDocument(definition, hashOf(make(i, dice)));
+        finish(index.update(`document:${i}`, content));
+        if (index.needsCompaction) finish(index.compact());
+      };
+      // Compiled code takes heap too.
+      const warm = new SearchIndex(definition, 1);
+      for (let i = 0; i < count / 5; i++) write(warm, i % (count / 20));
+      const before = memoryInUse();
+      const index = new SearchIndex(definition, 1);
+      const expectTruth = () => {
+        const { heap, all } = memoryInUse();
+        expect(Math.abs(index.bytes - (all - before.all))).toBeLessThan(
+          0.05 * index.bytes + 500_000,
+        );
+        expect(heap - before.heap).toBeLessThan(0.1 * index.bytes + 500_000);
+        return index.bytes;
+      };
+      for (let i = 0; i < count; i++) write(index, i);
+      const full = expectTruth();
+      for (let i = 0; i < count; i++) if (i % 4 !== 0) write(index, i, true);
+      expect(expectTruth()).toBeLessThan(0.75 * full);
+      for (let i = 0; i < count; i += 4) write(index, i, true);
+      expect(expectTruth()).toBeLessThan(1_500_000);
+      expect(warm.size).toBe(count / 20);
+    },
+    60_000,
+  );
+});

@@ -1,0 +1,58 @@
+import { CommandError } from '@kiwi/commands';
+import type { Steps } from '@kiwi/keyspace';
+import type { IndexView } from '../index/index-view.ts';
+import { countBits } from '../index/text-index.ts';
+import type { Vocabulary } from '../index/vocabulary.ts';
+import { expandedTermsMax } from '../limits.ts';
+import { matcherOf } from '../query/pattern-matcher.ts';
+import type { Pattern } from '../query/query-tree.ts';
+import type { Pace } from '../tables/pace.ts';
+import type { PostingsVisitor } from '../tables/postings.ts';
+import { compareTexts, sorted } from '../tables/sorting.ts';
+
+export const tooManyTerms = new CommandError(
+  `ERR The patterns of the query match more than ${expandedTermsMax} words or tags. ` +
+    'Use longer or fewer patterns.',
+);
+
+/** Which terms are wanted. */
+interface TermSearch {
+  readonly vocabulary: Vocabulary;
+  /** Null stands for all terms. */
+  readonly pattern: Pattern | null;
+  /** For words: 1 at the positions of the fields in which they count. Null for tags. */
+  readonly fields: Uint8Array | null;
+  /** The search ends as soon as it has more terms than this. */
+  readonly limit: number;
+}
+
+/**
+ * The terms that fit a pattern and that a document of the view has, sorted. The vocabulary has
+ * others too, which depend on its history and so must not count for a limit.
+ */
+export function* liveTerms(view: IndexView, search: TermSearch, pace: Pace): Steps<string[]> {
+  const { vocabulary, pattern, fields, limit } = search;
+  const fits = pattern === null ? null : matcherOf(pattern);
+  const isSlow = pattern?.kind === 'fuzzy' || pattern?.kind === 'wildcard';
+  const byteWork = isSlow ? 10 + pattern.text.length : 1;
+  const findsLive = liveFinder(view, fields);
+  const found: string[] = [];
+  for (const term of vocabulary.candidates(pattern)) {
+    const text = vocabulary.textOf(term);
+    if ((fits?.(text) ?? true) && (yield* vocabulary.postings.scan(term, pace, findsLive))) {
+      if (found.push(text) > limit) return found;
+    }
+    if (pace.isDue(150 + byteWork * text.length)) yield;
+  }
+  return yield* sorted(found, compareTexts, pace);
+}
+
+function liveFinder({ documents }: IndexView, fields: Uint8Array | null): PostingsVisitor {
+  return (words, from, to) => {
+    for (let at = from; at < to; at += fields === null ? 1 : 2) {
+      if (!documents.has(words[at] as number)) continue;
+      if (fields === null || fields[(words[at + 1] as number) >>> countBits] === 1) return true;
+    }
+    return false;
+  };
+}

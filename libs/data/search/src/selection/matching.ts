@@ -1,0 +1,95 @@
+import type { Steps } from '@kiwi/keyspace';
+import { Bitset } from '../tables/bitset.ts';
+import type { DocumentSet } from '../tables/document-set.ts';
+import { visitScope } from './evaluation.ts';
+import type { Evaluation, Scope } from './evaluation.ts';
+import { collectNumbers, collectTags, collectWord } from './leaves.ts';
+import { inRange } from './neighbours.ts';
+import type { AndClause, Clause } from './plan.ts';
+import { collectClose } from './proximity.ts';
+
+/** The documents of a scope that match a clause, in a new set whose values mean nothing. */
+export function* matchesOf(run: Evaluation, clause: Clause, scope: Scope): Steps<DocumentSet> {
+  const matches = run.view.takeSet();
+  yield* collect(run, clause, scope, matches);
+  return matches;
+}
+
+export function matchesAll(clause: Clause): boolean {
+  if (clause.kind === 'weighted') return matchesAll(clause.child);
+  return clause.kind === 'all' || clause.kind === 'optional';
+}
+
+function* collect(run: Evaluation, clause: Clause, scope: Scope, into: DocumentSet): Steps {
+  if (run.pace.isDue(500)) yield;
+  switch (clause.kind) {
+    case 'all':
+    case 'optional':
+      return yield* addAll(run, scope, into);
+    case 'and':
+      return yield* collectAnd(run, clause, scope, into);
+    case 'or':
+      for (const child of clause.children) yield* collect(run, child, scope, into);
+      return;
+    case 'not': {
+      const excluded = yield* matchesOf(run, clause.child, scope);
+      yield* visitScope(run, scope, 20, (document) => {
+        if (!excluded.has(document)) into.add(document);
+      });
+      return run.view.giveBack(excluded);
+    }
+    case 'weighted':
+      return yield* collect(run, clause.child, scope, into);
+    case 'words':
+      for (const word of clause.words) yield* collectWord(run, word, scope, into);
+      return;
+    case 'tags':
+      return yield* collectTags(run, clause, scope, into);
+    case 'numbers':
+      return yield* collectNumbers(run, clause, scope, into);
+    case 'missing':
+      return yield* visitScope(run, scope, 15, (document) => {
+        if (clause.documents.has(document)) into.add(document);
+      });
+    case 'range': {
+      const found = yield* inRange(run, clause.node, scope);
+      yield* addAll(run, found, into);
+      if (clause.node.distanceName === null) run.view.giveBack(found);
+      else clause.distances = found;
+    }
+  }
+}
+
+/** Each child narrows the scope of the next, and the rarest begins. */
+function* collectAnd(run: Evaluation, clause: AndClause, scope: Scope, into: DocumentSet): Steps {
+  const { view } = run;
+  const { proximity, keepsMatches } = clause;
+  const children = clause.children.filter((child) => !matchesAll(child));
+  children.sort((a, b) => (a.estimate === b.estimate ? 0 : a.estimate - b.estimate));
+  const last = proximity === null ? children.pop() : undefined;
+  let left = scope;
+  for (const child of children) {
+    if (left?.size === 0) break;
+    const narrowed = yield* matchesOf(run, child, left);
+    if (left !== scope) view.giveBack(left);
+    left = narrowed;
+  }
+  const found = keepsMatches ? view.takeSet() : into;
+  if (left?.size !== 0) {
+    if (last !== undefined) yield* collect(run, last, left, found);
+    else if (proximity === null || left === null) yield* addAll(run, left, found);
+    else yield* collectClose(run, clause.children, proximity, left, found);
+  }
+  if (left !== scope) view.giveBack(left);
+  if (!keepsMatches) return;
+  const matches = (clause.matches = new Bitset());
+  yield* visitScope(run, found, 30, (document) => {
+    matches.add(document);
+    into.add(document);
+  });
+  view.giveBack(found);
+}
+
+function addAll(run: Evaluation, scope: Scope, into: DocumentSet): Steps {
+  return visitScope(run, scope, 15, (document) => void into.add(document));
+}

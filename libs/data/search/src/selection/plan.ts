@@ -1,0 +1,89 @@
+import type { NumberIndex } from '../index/number-index.ts';
+import type { TagIndex } from '../index/tag-index.ts';
+import type { VectorRangeNode } from '../query/query-tree.ts';
+import type { Bitset } from '../tables/bitset.ts';
+import type { DocumentSet } from '../tables/document-set.ts';
+
+/** A node of a query whose words, tags and fields are looked up in one view. */
+export type Clause = {
+  /** About how many documents it matches. It decides the order of work, and never a result. */
+  readonly estimate: number;
+} & (
+  | { readonly kind: 'all' }
+  | AndClause
+  /** Without children, it matches nothing. */
+  | { readonly kind: 'or'; readonly children: readonly Clause[] }
+  | { readonly kind: 'not'; readonly child: Clause }
+  | { readonly kind: 'optional'; readonly child: Clause }
+  | { readonly kind: 'weighted'; readonly weight: number; readonly child: Clause }
+  | WordsClause
+  | TagsClause
+  | NumbersClause
+  | { readonly kind: 'missing'; readonly documents: Bitset }
+  | RangeClause
+);
+
+export interface AndClause {
+  readonly kind: 'and';
+  readonly children: readonly Clause[];
+  /** Null if positions do not matter. */
+  readonly proximity: Proximity | null;
+  /** Whether a proximity above needs `matches`, to know whether the words of this clause count. */
+  readonly keepsMatches: boolean;
+  matches: Bitset | null;
+}
+
+export interface Proximity {
+  /** It may be Infinity. */
+  readonly slop: number;
+  readonly inOrder: boolean;
+}
+
+/** One term of the vocabulary, and the fields in which it counts: 1 at their positions. */
+export interface WordForm {
+  readonly term: number;
+  readonly fields: Uint8Array;
+}
+
+/** The forms of a word, which score as one term. */
+export interface Word {
+  /** Its name in `TermStatistics`. */
+  readonly name: string;
+  readonly forms: readonly WordForm[];
+}
+
+export interface WordsClause {
+  readonly kind: 'words';
+  /** One word, or those of a pattern in the order of their bytes. */
+  readonly words: readonly Word[];
+}
+
+export interface TagsClause {
+  readonly kind: 'tags';
+  readonly index: TagIndex;
+  readonly terms: ReadonlySet<number>;
+}
+
+export interface NumbersClause {
+  readonly kind: 'numbers';
+  readonly index: NumberIndex;
+  readonly min: number;
+  readonly max: number;
+  /** The test for the numbers from `min` to `max`, or null if all of them match. */
+  readonly accepts: ((number: number) => boolean) | null;
+}
+
+export interface RangeClause {
+  readonly kind: 'range';
+  readonly node: VectorRangeNode;
+  /** The matches with their distances, as far as they were computed. Only for a named distance. */
+  distances: DocumentSet | null;
+}
+
+export interface Plan {
+  readonly root: Clause;
+  /** The terms of each pattern, in the order of the query. */
+  readonly expansions: readonly (readonly string[])[];
+  /** The ranges with a named distance. */
+  readonly ranges: readonly RangeClause[];
+}

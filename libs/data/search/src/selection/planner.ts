@@ -1,0 +1,197 @@
+import type { Steps } from '@kiwi/keyspace';
+import type { IndexView } from '../index/index-view.ts';
+import type { NumberIndex } from '../index/number-index.ts';
+import { circleOf } from '../index/places.ts';
+import type { TagIndex } from '../index/tag-index.ts';
+import type { Vocabulary } from '../index/vocabulary.ts';
+import { expandedTermsMax } from '../limits.ts';
+import type {
+  AndNode,
+  ExpansionNode,
+  GeoNode,
+  NumericNode,
+  Pattern,
+  QueryNode,
+  TagNode,
+  WordNode,
+} from '../query/query-tree.ts';
+import type { Bitset } from '../tables/bitset.ts';
+import type { Pace } from '../tables/pace.ts';
+import { liveTerms, tooManyTerms } from './expansion.ts';
+import type { Clause, Plan, RangeClause, Word, WordForm } from './plan.ts';
+
+/** Where a node stands: outside of any proximity, as a part that one needs, or as a choice in it. */
+type Role = 'free' | 'needed' | 'choice';
+
+/**
+ * Looks up all terms of a query. It expands every pattern, also one that the evaluation will not
+ * reach, so that an error depends on the content and not on the order of work.
+ */
+export function* planOf(view: IndexView, root: QueryNode, pace: Pace): Steps<Plan> {
+  const planner = new Planner(view, pace);
+  const { expansions, ranges } = planner;
+  return { root: yield* planner.clauseOf(root, 'free'), expansions, ranges };
+}
+
+class Planner {
+  readonly expansions: string[][] = [];
+  readonly ranges: RangeClause[] = [];
+  private readonly view: IndexView;
+  private readonly pace: Pace;
+  private termsLeft = expandedTermsMax;
+  /** Numbers the words and patterns of the query, for the names of their terms. */
+  private textNodes = 0;
+
+  constructor(view: IndexView, pace: Pace) {
+    this.view = view;
+    this.pace = pace;
+  }
+
+  *clauseOf(node: QueryNode, role: Role): Steps<Clause> {
+    const { view } = this;
+    if (this.pace.isDue(1000)) yield;
+    switch (node.kind) {
+      case 'all':
+        return { kind: 'all', estimate: view.size };
+      case 'none':
+        return { kind: 'or', children: [], estimate: 0 };
+      case 'and':
+        return yield* this.and(node, role);
+      case 'or': {
+        const children = yield* this.clausesOf(node.children, role === 'free' ? role : 'choice');
+        return { kind: 'or', children, estimate: children.reduce((n, c) => n + c.estimate, 0) };
+      }
+      case 'not':
+      case 'optional':
+        return {
+          kind: node.kind,
+          child: yield* this.clauseOf(node.child, 'free'),
+          estimate: view.size,
+        };
+      case 'weighted': {
+        const child = yield* this.clauseOf(node.child, role);
+        return { kind: 'weighted', weight: node.weight, child, estimate: child.estimate };
+      }
+      case 'word':
+        return this.wordsClause([this.word(node)]);
+      case 'expansion':
+        return this.wordsClause(yield* this.expandedWords(node));
+      case 'tag':
+        return yield* this.tags(node);
+      case 'numeric':
+      case 'geo':
+        return this.numbers(node);
+      case 'missing': {
+        const documents = view.tables.field(node.field).missing as Bitset;
+        return { kind: 'missing', documents, estimate: documents.size };
+      }
+      case 'vectorRange': {
+        // A range is the dearest test, so it comes last and gets the fewest candidates.
+        const clause = { kind: 'range', node, distances: null, estimate: Infinity } as const;
+        if (node.distanceName !== null) this.ranges.push(clause);
+        return clause;
+      }
+    }
+  }
+
+  private *clausesOf(nodes: readonly QueryNode[], role: Role): Steps<Clause[]> {
+    const clauses: Clause[] = [];
+    for (const node of nodes) clauses.push(yield* this.clauseOf(node, role));
+    return clauses;
+  }
+
+  private *and({ children: nodes, slop, inOrder }: AndNode, role: Role): Steps<Clause> {
+    const proximity = slop === null && !inOrder ? null : { slop: slop ?? Infinity, inOrder };
+    const isFree = proximity === null && role === 'free';
+    const children = yield* this.clausesOf(nodes, isFree ? 'free' : 'needed');
+    const estimate = children.reduce((least, child) => Math.min(least, child.estimate), Infinity);
+    const keepsMatches = role === 'choice';
+    return { kind: 'and', children, proximity, keepsMatches, matches: null, estimate };
+  }
+
+  private word({ word, stem, fields }: WordNode): Word {
+    const { vocabulary, families } = this.view.tables.text;
+    const exact = vocabulary.find(word);
+    const forms: WordForm[] = exact === 0 ? [] : [{ term: exact, fields: this.maskOf(fields) }];
+    const others = stem === null ? [] : [vocabulary.find(stem), ...families.termsOf(stem)];
+    let stemmed: Uint8Array | undefined;
+    for (const term of others) {
+      if (term === 0 || term === exact) continue;
+      stemmed ??= this.maskOf(fields.filter((position) => this.isStemmed(position)));
+      forms.push({ term, fields: stemmed });
+    }
+    return { name: `${this.textNodes++}:${word}`, forms };
+  }
+
+  private *expandedWords({ pattern, fields: positions }: ExpansionNode): Steps<Word[]> {
+    const { vocabulary } = this.view.tables.text;
+    const fields = this.maskOf(positions);
+    const start = `${this.textNodes++}:`;
+    const words: Word[] = [];
+    for (const text of yield* this.expand(vocabulary, pattern, fields)) {
+      words.push({ name: start + text, forms: [{ term: vocabulary.find(text), fields }] });
+      if (this.pace.isDue(300 + text.length)) yield;
+    }
+    return words;
+  }
+
+  private wordsClause(words: readonly Word[]): Clause {
+    const { postings } = this.view.tables.text.vocabulary;
+    let estimate = 0;
+    for (const { forms } of words)
+      for (const { term } of forms) estimate += postings.estimate(term);
+    return { kind: 'words', words, estimate };
+  }
+
+  private *tags({ field, tags, patterns }: TagNode): Steps<Clause> {
+    const index = this.view.tables.field(field).tags as TagIndex;
+    const { vocabulary } = index;
+    const lists = [tags];
+    for (const pattern of patterns) lists.push(yield* this.expand(vocabulary, pattern, null));
+    const terms = new Set<number>();
+    let estimate = 0;
+    for (const list of lists) {
+      for (const tag of list) {
+        const term = vocabulary.find(tag);
+        if (term !== 0) terms.add(term);
+        estimate += vocabulary.postings.estimate(term);
+        if (this.pace.isDue(300 + tag.length)) yield;
+      }
+    }
+    return { kind: 'tags', index, terms, estimate };
+  }
+
+  private numbers(node: NumericNode | GeoNode): Clause {
+    const index = this.view.tables.field(node.field).numbers as NumberIndex;
+    const { min, max, accepts } =
+      node.kind === 'geo' ? circleOf(node.centre, node.radiusMeters) : rangeOf(node);
+    return { kind: 'numbers', index, min, max, accepts, estimate: index.pairs.estimate(min, max) };
+  }
+
+  private *expand(vocabulary: Vocabulary, pattern: Pattern, fields: Uint8Array | null) {
+    const search = { vocabulary, pattern, fields, limit: this.termsLeft };
+    const terms = yield* liveTerms(this.view, search, this.pace);
+    this.termsLeft -= terms.length;
+    if (this.termsLeft < 0) throw tooManyTerms;
+    this.expansions.push(terms);
+    return terms;
+  }
+
+  private maskOf(positions: readonly number[]): Uint8Array {
+    const mask = new Uint8Array(this.view.definition.fields.length);
+    for (const position of positions) mask[position] = 1;
+    this.pace.spend(20 * positions.length);
+    return mask;
+  }
+
+  private isStemmed(position: number): boolean {
+    const field = this.view.definition.fields[position];
+    return field?.type === 'TEXT' && field.isStemmed;
+  }
+}
+
+function rangeOf({ min, max, excludesMin, excludesMax }: NumericNode) {
+  const accepts = (number: number) =>
+    !(excludesMin && number === min) && !(excludesMax && number === max);
+  return { min, max, accepts: excludesMin || excludesMax ? accepts : null };
+}

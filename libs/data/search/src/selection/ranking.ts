@@ -1,0 +1,108 @@
+import type { Steps } from '@kiwi/keyspace';
+import type { SortKey } from '../documents/document.ts';
+import type { IndexView } from '../index/index-view.ts';
+import { shortened } from '../index/sort-keys.ts';
+import type { DocumentSet } from '../tables/document-set.ts';
+import { distanceNamesOf } from './distance-names.ts';
+import type { Evaluation } from './evaluation.ts';
+import { compareSortKeys } from './hit-order.ts';
+import { valueIn } from './matches.ts';
+import type { Matches } from './matches.ts';
+import { loadField } from './neighbours.ts';
+import type { Selection } from './selection.ts';
+
+/** The order of `hitOrderOf` for the places of the matches, so that only the best become hits. */
+export interface Ranking {
+  /** Negative if the first comes first. It is 0 for a tie, which the keys decide. */
+  readonly compare: (a: number, b: number) => number;
+  readonly sortKeyAt: (place: number) => SortKey | null;
+  /** For a field that the index does not keep. Only loaded places may be compared. */
+  readonly loader?: SortKeyLoader;
+}
+
+export function rankingOf(run: Evaluation, selection: Selection, matches: Matches): Ranking {
+  const { order, query } = selection;
+  const { documents, values } = matches.set;
+  const distanceAt = (number: number) => (place: number) =>
+    valueIn(matches.distances[number] as DocumentSet, documents[place] as number);
+  if (order.by === 'key') return { compare: () => 0, sortKeyAt: () => null };
+  if (order.by === 'distance') {
+    return bySortKey(distanceAt(distanceNamesOf(query).indexOf(order.name)), order.isDescending);
+  }
+  if (order.by === 'field') return byField(run, documents, order.field, order.isDescending);
+  const tie = query.knn === null ? null : bySortKey(distanceAt(0), false).compare;
+  const compare = (a: number, b: number) =>
+    values[a] === values[b] ? (tie?.(a, b) ?? 0) : (values[b] as number) - (values[a] as number);
+  return { compare, sortKeyAt: () => null };
+}
+
+/** The sort key of a document in a field that is NUMERIC or SORTABLE, and otherwise null. */
+export function keptSortKey(view: IndexView, position: number, document: number): SortKey | null {
+  const { numbers, sortKeys } = view.tables.field(position);
+  if (view.definition.fields[position]?.type !== 'NUMERIC') return sortKeys?.get(document) ?? null;
+  return numbers?.withAny.has(document) === true ? numbers.firsts.get(document) : null;
+}
+
+function bySortKey(sortKeyAt: Ranking['sortKeyAt'], isDescending: boolean): Ranking {
+  return {
+    compare: (a, b) => compareSortKeys(sortKeyAt(a), sortKeyAt(b), isDescending),
+    sortKeyAt,
+  };
+}
+
+function byField(run: Evaluation, documents: Int32Array, position: number, isDescending: boolean) {
+  const { view } = run;
+  const { numbers, sortKeys } = view.tables.field(position);
+  const type = view.definition.fields[position]?.type;
+  const kept = type === 'NUMERIC' ? numbers : sortKeys;
+  if (kept === null) {
+    if (type === 'VECTOR') return bySortKey(() => null, isDescending);
+    const loader = new SortKeyLoader(run, documents, position);
+    return { ...bySortKey((place) => loader.keyAt(place), isDescending), loader };
+  }
+  const sign = isDescending ? -1 : 1;
+  const compare = (placeA: number, placeB: number) => {
+    const a = documents[placeA] as number;
+    const b = documents[placeB] as number;
+    const hasA = kept.withAny.has(a);
+    if (hasA !== kept.withAny.has(b)) return hasA ? -1 : 1;
+    return sign * kept.compare(a, b);
+  };
+  const sortKeyAt = (place: number) => keptSortKey(view, position, documents[place] as number);
+  return { compare, sortKeyAt };
+}
+
+/** Reads sort keys from the values, and holds only those that may still be among the best. */
+class SortKeyLoader {
+  private readonly run: Evaluation;
+  private readonly documents: Int32Array;
+  private readonly position: number;
+  private readonly keys: (SortKey | null)[] = [];
+
+  constructor(run: Evaluation, documents: Int32Array, position: number) {
+    this.run = run;
+    this.documents = documents;
+    this.position = position;
+  }
+
+  keyAt(place: number): SortKey | null {
+    return this.keys[place] ?? null;
+  }
+
+  /** Loads the next places up to but not including `to`. */
+  *load(to: number): Steps {
+    const { run, keys } = this;
+    const documents = [...this.documents.subarray(keys.length, to)];
+    const { prefetch } = run.inputs;
+    if (prefetch !== undefined) yield* prefetch(documents.map((one) => run.view.tables.keyOf(one)));
+    for (const document of documents) {
+      const key = loadField(run, document, this.position)?.sortKey ?? null;
+      keys.push(shortened(key));
+      if (run.pace.isDue(3000 + (typeof key === 'string' ? 20 * key.length : 0))) yield;
+    }
+  }
+
+  forget(place: number): void {
+    this.keys[place] = null;
+  }
+}

@@ -1,0 +1,76 @@
+import type { Steps } from '@kiwi/keyspace';
+import type { IndexView } from '../index/index-view.ts';
+import { BestNumbers } from '../tables/best-numbers.ts';
+import { Pace } from '../tables/pace.ts';
+import { sorted } from '../tables/sorting.ts';
+import type { Evaluation } from './evaluation.ts';
+import { filtered, findMatches, giveMatchesBack, hitAt } from './matches.ts';
+import type { Matches } from './matches.ts';
+import { planOf } from './planner.ts';
+import { rankingOf } from './ranking.ts';
+import type { Hit, PartialResult, Selection, SelectionInputs } from './selection.ts';
+
+/** Matches are ranked, and their sort keys loaded, in batches of this length. */
+const batchLength = 128;
+
+/** One shard's part of a result. */
+export function* select(
+  view: IndexView,
+  selection: Selection,
+  inputs: SelectionInputs,
+): Steps<PartialResult> {
+  const run = { view, inputs, pace: new Pace() };
+  const plan = yield* planOf(view, selection.query.root, run.pace);
+  const { expansions } = plan;
+  const count = selection.query.knn === null ? selection.count : Infinity;
+  if (count === 0) {
+    const scope = yield* filtered(run, selection, plan);
+    const total = (scope ?? view).size;
+    view.giveBack(scope);
+    return { total, hits: [], expansions };
+  }
+  const matches = yield* findMatches(run, selection, plan);
+  const result = {
+    total: matches.set.size,
+    hits: yield* bestOf(run, selection, matches, count),
+    expansions,
+  };
+  giveMatchesBack(run, matches);
+  return result;
+}
+
+function* bestOf(
+  run: Evaluation,
+  selection: Selection,
+  matches: Matches,
+  count: number,
+): Steps<Hit[]> {
+  const { view, pace } = run;
+  const { documents, size } = matches.set;
+  const { texts } = view.tables.keys;
+  const { compare: byOrder, sortKeyAt, loader } = rankingOf(run, selection, matches);
+  const compare = (a: number, b: number) =>
+    byOrder(a, b) || texts.compare(documents[a] as number, documents[b] as number);
+  const best = new BestNumbers(count, compare);
+  const replacementWork = 100 * (32 - Math.clz32(Math.min(count, size)));
+  for (let from = 0; from < size; from += batchLength) {
+    const to = Math.min(size, from + batchLength);
+    if (loader !== undefined) yield* loader.load(to);
+    let work = 0;
+    for (let place = from; place < to; place++) {
+      if (count >= size) best.numbers.push(place);
+      else {
+        const out = best.offer(place);
+        if (out >= 0) loader?.forget(out);
+        work += out === place ? 40 : replacementWork;
+      }
+    }
+    if (pace.isDue(500 + work)) yield;
+  }
+  const hits: Hit[] = [];
+  for (const place of yield* sorted(best.numbers, compare, pace)) {
+    hits.push(hitAt(run, matches, place, sortKeyAt(place)));
+    if (pace.isDue(400)) yield;
+  }
+  return hits;
+}

@@ -1,0 +1,1 @@
+export { naiveSelect } from './naive-scan.ts';

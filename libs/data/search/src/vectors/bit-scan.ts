@@ -1,9 +1,12 @@
 import type { Steps } from '@kiwi/keyspace';
+import { heapWork } from './effort.ts';
+import type { Effort } from './effort.ts';
 import { recordWords, rowsPerBlock } from './kernels.ts';
+import { Marks } from './marks.ts';
 import type { Rows } from './rows.ts';
 import { blocksPerCall, queryAt, recordsAt } from './segment.ts';
-import { heapWork, Marks, Shortlist } from './shortlist.ts';
-import type { Effort, Goal } from './shortlist.ts';
+import { Shortlist } from './shortlist.ts';
+import type { Goal } from './shortlist.ts';
 import type { SketchedQuery } from './sketcher.ts';
 import type { VectorFilter } from './vector-field.ts';
 
@@ -36,7 +39,7 @@ export class BitScan {
     const documents: number[] = [];
     for (let end = rows.size; end > 0;) {
       const start = this.#scanBefore(end, shortlist, documents);
-      if (this.#effort.isStepOver((end - start) * (1 + rows.layout.width / 128))) yield;
+      if (this.#effort.isStepOver((end - start) * (1 + (rows.layout.width >> 7)))) yield;
       end = Math.min(start, rows.size);
     }
     const ranked = yield* shortlist.ranked();
@@ -56,7 +59,9 @@ export class BitScan {
 
   /** Scans some rows before `end`, and returns the first of them. */
   #scanBefore(end: number, shortlist: Shortlist, unestimated: number[]): number {
-    const segment = this.#rows.segmentOf(end - 1);
+    const rows = this.#rows;
+    const filter = this.#filter;
+    const segment = rows.segmentOf(end - 1);
     const { words, floats, layout } = segment;
     const start = Math.max(
       segment.first,
@@ -79,14 +84,15 @@ export class BitScan {
         const lane = 31 - Math.clz32(near);
         near ^= 1 << lane;
         if (first + lane >= end) continue;
-        const document = this.#rows.documentOf(first + lane);
+        const document = rows.documentOf(first + lane);
+        if (!filter.has(document)) continue;
         const estimate = floats[record + lane] as number;
-        this.#effort.add(10);
-        if (!this.#filter.has(document)) continue;
         if (Number.isNaN(estimate)) unestimated.push(document);
         else shortlist.offer(document, estimate, estimate);
       }
     }
+    // A record names up to 16 rows.
+    this.#effort.add(recordsEnd - recordsAt);
     return start;
   }
 }

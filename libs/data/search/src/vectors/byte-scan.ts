@@ -2,6 +2,7 @@ import type { Steps } from '@kiwi/keyspace';
 import type { DistanceMetric } from '../definition/index-definition.ts';
 import { copyOf, largestOfQuery } from './byte-copy.ts';
 import type { ByteCopy } from './byte-copy.ts';
+import type { Effort } from './effort.ts';
 import type { Rows } from './rows.ts';
 import {
   errorWord,
@@ -13,7 +14,7 @@ import {
   scaleWord,
 } from './segment.ts';
 import type { Segment } from './segment.ts';
-import type { Effort, Shortlist } from './shortlist.ts';
+import type { Shortlist } from './shortlist.ts';
 import type { VectorFilter } from './vector-field.ts';
 
 /** More than the relative error of two floats, such as a squared norm or a rounded distance. */
@@ -56,8 +57,7 @@ export class ByteScan {
     const rows = this.#rows;
     if (filter.size < rows.size / 10) return yield* this.ofDocuments(filter.list(), shortlist);
     for (let end = rows.size; end > 0;) {
-      const start = Math.max(0, end - rowsPerCall);
-      this.#scanRows(start, end, filter, shortlist);
+      const start = this.#scanBefore(end, filter, shortlist);
       if (this.#effort.isStepOver(5 * rowsPerCall)) yield;
       end = Math.min(start, rows.size);
     }
@@ -72,12 +72,23 @@ export class ByteScan {
     }
   }
 
-  #scanRows(start: number, end: number, filter: VectorFilter, shortlist: Shortlist): void {
-    for (let row = start; row < end; row++) {
-      const document = this.#rows.documentOf(row);
-      if (filter.has(document)) this.#add(row, document, shortlist);
+  /** Scans some rows before `end`, and returns the first of them. */
+  #scanBefore(end: number, filter: VectorFilter, shortlist: Shortlist): number {
+    const rows = this.#rows;
+    const waiting = this.#waiting;
+    const segment = rows.segmentOf(end - 1);
+    const { words } = segment;
+    const { rowBytes } = segment.layout;
+    const start = Math.max(segment.first, end - rowsPerCall);
+    let count = 0;
+    for (let row = start, address = segment.rowAt(start); row < end; row++, address += rowBytes) {
+      const document = rows.documentOf(row);
+      if (!filter.has(document)) continue;
+      words[(listAt >> 2) + count] = address;
+      waiting[count++] = document;
     }
-    this.#flush(shortlist);
+    if (count > 0) this.#compare(segment, count, shortlist);
+    return start;
   }
 
   #scanDocuments(
@@ -108,12 +119,13 @@ export class ByteScan {
   }
 
   #flush(shortlist: Shortlist): void {
-    const segment = this.#segment;
-    if (segment === null) return;
-    const count = this.#waitingCount;
-    const { width } = segment.layout;
+    if (this.#segment !== null) this.#compare(this.#segment, this.#waitingCount, shortlist);
     this.#segment = null;
     this.#waitingCount = 0;
+  }
+
+  #compare(segment: Segment, count: number, shortlist: Shortlist): void {
+    const { width } = segment.layout;
     segment.present(this.#integers);
     segment.kernels.multiply(listAt, listAt + 4 * count, productsAt, queryAt, width);
     this.#effort.add(count * (10 + (width >> 3)));
@@ -139,28 +151,28 @@ export class ByteScan {
 
   /** By the triangle inequality, the length of the difference is off by at most both errors. */
   #offerDifferences({ words, floats, layout }: Segment, count: number, shortlist: Shortlist): void {
-    const query = this.#query;
+    const { scale: queryScale, norm: queryNorm, error: queryError } = this.#query;
+    const { width } = layout;
     const isCosine = this.#metric === 'COSINE';
     const share = isCosine ? 0.5 : 1;
     // What a cosine loses by cancellation, or a float by underflow.
     const lost = isCosine ? 1e-10 : 1e-44;
+    // The longest difference within the limit. It spares most rows their square roots.
+    const longest = Math.sqrt(((shortlist.limit.value + lost) / share) * (1 + 2 * rounding));
     for (let at = 0; at < count; at++) {
-      const word = ((words[(listAt >> 2) + at] as number) + layout.width) >> 2;
-      const scale = (floats[word + scaleWord] as number) * query.scale;
+      const word = ((words[(listAt >> 2) + at] as number) + width) >> 2;
+      const scale = (floats[word + scaleWord] as number) * queryScale;
       const norm = floats[word + normWord] as number;
-      const error = (floats[word + errorWord] as number) + query.error;
-      const squares = norm * norm + query.norm * query.norm;
+      const error = (floats[word + errorWord] as number) + queryError;
+      const squares = norm * norm + queryNorm * queryNorm;
       const squared = squares - 2 * scale * (words[(productsAt >> 2) + at] as number);
       const least = squared - rounding * squares;
+      if (least > (longest + error) * (longest + error)) continue;
       const near = least > error * error ? Math.sqrt(least) - error : 0;
-      const lower = near * near * share * (1 - rounding) - lost;
-      if (lower > shortlist.limit.value) continue;
       const far = Math.sqrt(squared + rounding * squares) + error;
-      shortlist.offer(
-        this.#waiting[at] as number,
-        lower,
-        far * far * share * (1 + rounding) + lost,
-      );
+      const lower = near * near * share * (1 - rounding) - lost;
+      const upper = far * far * share * (1 + rounding) + lost;
+      shortlist.offer(this.#waiting[at] as number, lower, upper);
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { Steps } from '@kiwi/keyspace';
 import { readRow } from './byte-copy.ts';
+import { Effort } from './effort.ts';
 import type { Rows } from './rows.ts';
-import { Effort } from './shortlist.ts';
 
 /** A field asks for a centre when it has this many vectors, and the mean of as many is enough. */
 export const vectorsForCentre = 10_000;

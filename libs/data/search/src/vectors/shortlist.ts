@@ -1,46 +1,13 @@
 import type { Steps } from '@kiwi/keyspace';
+import { heapWork } from './effort.ts';
+import type { Effort } from './effort.ts';
 import { Heap } from './heap.ts';
+import { Marks } from './marks.ts';
 
 /** What a query looks for: the best `count` documents within `radius`. One of them is infinite. */
 export interface Goal {
   readonly count: number;
   readonly radius: number;
-}
-
-/** Counts the work of a query, in about nanoseconds, and says when a step is over. */
-export class Effort {
-  #spent = 0;
-
-  add(work: number): void {
-    this.#spent += work;
-  }
-
-  isStepOver(work: number): boolean {
-    this.#spent += work;
-    if (this.#spent < 200_000) return false;
-    this.#spent = 0;
-    return true;
-  }
-}
-
-/** The work of putting a document into a heap, or of taking it out. */
-export const heapWork = 80;
-
-/** A set of the numbers below a limit. */
-export class Marks {
-  readonly #bits: Uint8Array;
-
-  constructor(limit: number) {
-    this.#bits = new Uint8Array((limit >>> 3) + 1);
-  }
-
-  /** Adds a number, and returns whether it is new. */
-  add(number: number): boolean {
-    const before = this.#bits[number >>> 3] as number;
-    const after = before | (1 << (number & 7));
-    this.#bits[number >>> 3] = after;
-    return before !== after;
-  }
 }
 
 /** The distance beyond which nothing can reach a goal, given the documents so far. */

@@ -111,20 +111,6 @@ export class Rows {
     this.#shrink();
   }
 
-  renumber(from: number, to: number): void {
-    const first = this.firstRowOf(from);
-    if (first < 0) return;
-    this.#firstRows = withRoomFor(to, this.#firstRows);
-    this.#firstRows[from] = 0;
-    this.#firstRows[to] = first + 1;
-    this.#documents[first] = to;
-    const further = this.#furtherRows.get(from);
-    if (further === undefined) return;
-    this.#furtherRows.delete(from);
-    this.#furtherRows.set(to, further);
-    for (const row of further) this.#documents[row] = to;
-  }
-
   clear(): void {
     this.#segments.length = this.#size = this.#touched = this.#furtherCount = 0;
     this.#documents = this.#firstRows = new Int32Array(0);

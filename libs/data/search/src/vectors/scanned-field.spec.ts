@@ -118,18 +118,6 @@ describe('the exact scan', () => {
 });
 
 describe('a vector field', () => {
-  it('finds a document under its new number', () => {
-    const model = new ModelledField(flat('L2', 1));
-    model.add(7, [5], [1]);
-    model.add(8, [2]);
-    model.field.renumber(7, 0);
-    model.originals.set(0, [[5], [1]]);
-    model.remove(7);
-    expect(model.nearest(model.query([0]), 1)).toEqual([{ document: 0, distance: 1 }]);
-    model.remove(0);
-    expect(model.field.size).toBe(1);
-  });
-
   it('reuses the space of removed vectors, and gives it back', () => {
     const field = createVectorField(flat('IP', 1024));
     const vector = '\0'.repeat(4096);

@@ -67,10 +67,6 @@ class ScannedField implements VectorField {
     this.#unsketched = Math.min(this.#unsketched, this.size);
   }
 
-  renumber(from: number, to: number): void {
-    this.#rows.renumber(from, to);
-  }
-
   *nearest(query: VectorQuery, count: number): Steps<Neighbour[]> {
     if (count === 0) return [];
     for (;;) {

@@ -36,8 +36,6 @@ export interface VectorField {
   add(document: number, vectors: readonly Vector[]): void;
   /** Gives a document's space back at once. It does nothing if the document has no vector. */
   remove(document: number): void;
-  /** Gives a document a number that is free. No query may be under way. */
-  renumber(from: number, to: number): void;
   /** The nearest `count` documents and all that tie with the last, nearest first. */
   nearest(query: VectorQuery, count: number): Steps<Neighbour[]>;
   /** The documents whose distance is at most `radius`, by ascending number. */

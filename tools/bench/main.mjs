@@ -11,6 +11,7 @@ const benchmarks = {
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
   reshard: ['reshard/main.mjs', 'from two shards to four under load, beside Redis and Valkey'],
   feeds: ['feeds/main.mjs', 'what a change feed costs its writers and readers'],
+  search: ['search/main.mjs', 'vector queries and indexes, beside Redis and faiss'],
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   disk: ['disk/main.mjs', 'data larger than memory, beside Kvrocks'],

@@ -7,7 +7,7 @@ import { versionOf } from './environment.mjs';
 import { say } from './program.mjs';
 
 /** Outside the repository, whose tools would take a second workspace for a part of their own. */
-const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kiwi-bench');
+export const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kiwi-bench');
 
 export const buildHelp =
   'A build is a git revision or a built checkout. With "+tuned" at its end, Node.js gets the flags\n' +

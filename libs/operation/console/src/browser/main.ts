@@ -3,6 +3,7 @@ import { KeyBrowser } from './keys/key-browser.ts';
 import { LiveStream } from './live/live-stream.ts';
 import type { Verdict } from './live/verdict.ts';
 import { Overview } from './overview/overview.ts';
+import { SearchView } from './search/search-view.ts';
 import { ShardsOverview } from './shards/shards-overview.ts';
 import { button, byId, element, setText } from './view/dom.ts';
 import { duration } from './view/format.ts';
@@ -16,10 +17,11 @@ interface LiveView {
   show(update: StreamUpdate): Verdict;
 }
 
-/** The page: one live stream, and two views of which the address bar chooses one. */
+/** The page: one live stream, and three views of which the address bar chooses one. */
 class Page {
   readonly #overview: LiveView;
   readonly #keys: KeyBrowser;
+  readonly #search = new SearchView();
   #lastMs: number | null = null;
 
   constructor(session: ConsoleSession) {
@@ -38,13 +40,14 @@ class Page {
   }
 
   #route(): void {
-    const showsKeys = location.hash.startsWith('#/keys');
-    const view = showsKeys ? this.#keys.root : this.#overview.root;
-    document.body.dataset['view'] = showsKeys ? 'keys' : 'overview';
-    if (!view.isConnected) content.replaceChildren(view);
-    if (showsKeys) this.#keys.show();
+    const name = (['keys', 'search'] as const).find((one) => location.hash.startsWith(`#/${one}`));
+    const view = name && { keys: this.#keys, search: this.#search }[name];
+    const { root } = view ?? this.#overview;
+    document.body.dataset['view'] = name ?? 'overview';
+    if (!root.isConnected) content.replaceChildren(root);
+    view?.show();
     for (const link of document.querySelectorAll('#views a')) {
-      const isCurrent = (link.getAttribute('href') === '#/keys') === showsKeys;
+      const isCurrent = link.getAttribute('href') === `#/${name ?? ''}`;
       if (isCurrent) link.setAttribute('aria-current', 'page');
       else link.removeAttribute('aria-current');
     }

@@ -113,6 +113,7 @@ tests:
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '900x200' }
       - { series: 'kiwi_backup_lost_files{job="kiwi",instance="a"}', values: '3x200' }
       - { series: 'kiwi_following_data_missing{job="kiwi",instance="a"}', values: '1x200' }
+      - { series: 'kiwi_index_failed{job="kiwi",instance="a",index="i"}', values: '1x200' }
       - {
           series: 'kiwi_certificate_expiry_timestamp_seconds{job="kiwi",instance="a"}',
           values: '900000x200',
@@ -156,6 +157,7 @@ tests:
           - { labels: '{alertname="KiwiBackupFails"}', value: 1 }
           - { labels: '{alertname="KiwiBackupLostFiles"}', value: 1 }
           - { labels: '{alertname="KiwiFollowingLacksData"}', value: 1 }
+          - { labels: '{alertname="KiwiIndexFailed"}', value: 1 }
           - { labels: '{alertname="KiwiCertificateExpires"}', value: 1 }
           - { labels: '{alertname="KiwiCertificateRefused"}', value: 1 }
           - { labels: '{alertname="KiwiCertificateKept"}', value: 1 }

@@ -233,6 +233,13 @@ groups:
           summary: '{{ $labels.instance }} lacks data of the Redis that it follows.'
           description: A takeover would lose them. INFO replication gives the reason.
 
+      - alert: KiwiIndexFailed
+        expr: kiwi_index_failed == 1
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} has lost the search index {{ $labels.index }}.'
+          description: Queries through it get an error. kiwi doctor gives the reason.
+
       - alert: KiwiCertificateExpires
         expr: >-
           min without (shard) (label_replace(

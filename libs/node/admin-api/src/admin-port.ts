@@ -1,3 +1,4 @@
+import type { IndexSample } from '@kiwi/observability';
 import type { NameTrouble } from '@kiwi/kernel/names';
 import type { ClusterAnswer, ClusterRequest } from './cluster/cluster-request.ts';
 
@@ -84,6 +85,8 @@ export interface NodeStatus {
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;
+  /** The search indexes as this node has them. Undefined when there are none. */
+  readonly indexes?: readonly IndexSample[];
   /** Undefined without `cluster.preferred_leaders`. */
   readonly leaderPreference?: {
     readonly preferred: readonly number[];

@@ -37,6 +37,14 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
     ...(status.leaderPreference !== undefined && { leader_preference: status.leaderPreference }),
     ...(status.lookups !== undefined && { lookups: status.lookups }),
+    ...(status.indexes !== undefined && {
+      indexes: status.indexes.map(
+        ({ name, state, progress, documents, failures, bytes, fault }) => ({
+          ...{ name, state, backfill_ratio: progress, documents },
+          ...{ unindexed_documents: failures, bytes, fault },
+        }),
+      ),
+    }),
     ...(status.differences !== undefined && {
       differences: status.differences.map(({ nodeId, area, index, isOutvoted }) => ({
         node_id: nodeId,

@@ -23,6 +23,7 @@ export type {
   DataSample,
   FeedSample,
   FollowingSample,
+  IndexSample,
   LogSample,
   MetricsSource,
   DiskHealthSample,

@@ -10,7 +10,7 @@ import { KiwiError, release, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
 import type { ClusterView, LeaderPreference } from '@kiwi/membership';
-import type { KiwiMetrics } from '@kiwi/observability';
+import type { IndexSample, KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { Clocks, Difference } from '@kiwi/coordinator';
 import type { ShardNode } from '@kiwi/shard-node';
@@ -41,6 +41,7 @@ interface AdminViewOptions {
   readonly obstacle?: () => string | null;
   readonly areWritesStuck: () => boolean;
   readonly differences: () => readonly Difference[];
+  readonly indexes?: () => readonly IndexSample[];
   /** Why the last attempt of this node to join a cluster was rejected, or null. */
   readonly joinRefusal: () => string | null;
 }
@@ -73,6 +74,7 @@ export class AdminView implements AdminPort {
   status(): NodeStatus {
     const { nodeId, view, shard, clustered, clock, diskWatch, names } = this.#options;
     const lookups = names.troubles;
+    const indexes = this.#options.indexes?.() ?? [];
     const raft = this.#options.raft.status;
     const commitTerm = this.#options.raft.termAt(raft.commitIndex);
     const differences = this.#options.differences().map(({ member, ...rest }) => ({
@@ -98,6 +100,7 @@ export class AdminView implements AdminPort {
       ...diskWatch?.status,
       ...this.#options.preference.status,
       ...(lookups.length > 0 && { lookups }),
+      ...(indexes.length > 0 && { indexes }),
     };
   }
 

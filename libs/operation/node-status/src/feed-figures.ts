@@ -1,12 +1,11 @@
-import { createHash } from 'node:crypto';
 import type { Clock } from '@kiwi/kernel';
 import { isUnreadable, summarizeFeed } from '@kiwi/keyspace';
 import type { Feed, Keyspace } from '@kiwi/keyspace';
 import type { FeedSample } from '@kiwi/observability';
+import { labelOf } from './name-label.ts';
 
 /** Clients can create any number of groups, and each would be a series. */
 const groupsMax = 10;
-const nameLengthMax = 64;
 /** Counting a group's lag may read the whole feed, so it gets this share of the time at most. */
 const timeShare = 0.02;
 
@@ -49,14 +48,4 @@ function sampleOf(feed: Feed): FeedSample {
     .slice(0, groupsMax)
     .map((group) => ({ name: labelOf(group.name), lag: group.lag, isTrimmed: group.isTrimmed }));
   return { name, records, bytes, groupCount: groups.length, groups: furthestBehind };
-}
-
-/** A name may be any bytes. Its label is short, harmless in a terminal, and as distinct. */
-function labelOf(name: string): string {
-  const label = name
-    .slice(0, nameLengthMax + 1)
-    .replace(/[^\w.:@/-]/g, (byte) => `%${Buffer.from(byte, 'latin1').toString('hex')}`);
-  if (label.length <= nameLengthMax) return label;
-  const digest = createHash('sha256').update(name, 'latin1').digest('hex').slice(0, 8);
-  return `${label.slice(0, nameLengthMax - digest.length - 1)}~${digest}`;
 }

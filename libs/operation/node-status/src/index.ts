@@ -7,3 +7,4 @@ export { PersistenceReport } from './persistence-report.ts';
 export { auditRecovery, logRaftEvents } from './raft-events.ts';
 export { raftParameters, RedisNodeView } from './redis-node-view.ts';
 export { ServerMetrics } from './server-metrics.ts';
+export { indexFigures } from './index-figures.ts';

@@ -20,6 +20,7 @@ import type {
   DataSample,
   FeedSample,
   FollowingSample,
+  IndexSample,
   LogSample,
   MetricsSource,
   PersistenceSample,
@@ -36,6 +37,7 @@ import type { ShardNode } from '@kiwi/shard-node';
 import { slotCountOf } from '@kiwi/sharding';
 import type { DiskWatch } from './disk-watch.ts';
 import { FeedFigures } from './feed-figures.ts';
+import { indexFigures } from './index-figures.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
 /** The components that provide figures for a scrape. */
@@ -240,6 +242,10 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
     const { keyspace, coordinator } = server.context;
     const isPaused = () => coordinator.stateMachine.isPaused;
     return (this.#feeds ??= new FeedFigures({ feeds: keyspace.feeds, isPaused }, clock)).sample();
+  }
+
+  indexes(): readonly IndexSample[] {
+    return indexFigures(this.#attached().server);
   }
 
   /** One process of each machine reports them, because planning takes time in a large cluster. */

@@ -3,7 +3,7 @@ import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
 import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
-import { AdminView, ConsoleView } from '@kiwi/node-status';
+import { AdminView, ConsoleView, indexFigures } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
 import {
   ClusterPinning,
@@ -150,6 +150,7 @@ function createAdminView(
     clocks: coordinator.clocks,
     areWritesStuck: () => coordinator.areWritesStuck,
     differences: () => coordinator.comparison.differences,
+    indexes: () => indexFigures(components.redis),
     joinRefusal: () => joiner.refusal,
   });
 }

@@ -34,6 +34,18 @@ export interface NodeStatus {
     readonly obstacle: string | null;
   };
   readonly lookups?: readonly NameTrouble[];
+  readonly indexes?: readonly IndexState[];
+}
+
+/** A search index on one member. */
+export interface IndexState {
+  readonly name: string;
+  readonly state: string;
+  readonly backfill_ratio: number;
+  readonly documents: number;
+  readonly unindexed_documents: number;
+  readonly bytes: number;
+  readonly fault: string | null;
 }
 
 /** A member whose data differs from the others'. */

@@ -188,3 +188,18 @@ describe('kiwi doctor', () => {
     expect(codesOf(cluster(5, { 3: { isSilent: true } }))).toEqual(['member_silent']);
   });
 });
+
+it('names a search index that has failed on a member', () => {
+  const sizes = { backfill_ratio: 1, documents: 0, unindexed_documents: 0, bytes: 0 };
+  const indexes = [
+    { ...sizes, name: 'fine', state: 'ready', fault: null },
+    { ...sizes, name: 'users', state: 'failed', fault: 'no memory' },
+  ];
+  const findings = examine(cluster(3, { 2: { status: { indexes } } }), 0);
+  expect(findings.filter(({ code }) => code === 'index_failed')).toMatchObject([
+    {
+      what: 'Member 2 (a:2) has lost the search index users.',
+      why: expect.stringMatching(/no memory$/),
+    },
+  ]);
+});

@@ -6,6 +6,7 @@ import { consensusFindings, differenceFindings } from './consensus-rules.ts';
 import { damageFindings, storageFindings } from './storage-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
+import { indexFinding } from './index-rules.ts';
 import { memberFindings } from './member-rules.ts';
 
 /** Checks a cluster at a moment in Unix milliseconds. The most serious findings come first. */
@@ -29,6 +30,7 @@ function ofMembers(view: Members, nowMs: number, lag: (one: MemberView) => numbe
     ...damageFindings(view),
     ...view.members.flatMap((one) => memberFindings(one, lag(one))),
     ...view.members.flatMap(storageFindings),
+    ...view.members.map(indexFinding),
     ...followingFindings(view),
     ...backupFindings(view),
     ...accessFindings(view, nowMs),

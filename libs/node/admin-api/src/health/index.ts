@@ -1,5 +1,5 @@
 export { metricsOf } from './answers.ts';
-export type { Member, Metrics, NodeStatus, Readiness } from './answers.ts';
+export type { IndexState, Member, Metrics, NodeStatus, Readiness } from './answers.ts';
 export {
   backupStateOf,
   differencesOf,

@@ -56,7 +56,7 @@ export class KiwiMetrics {
     return this.#registry.metrics();
   }
 
-  /** The gauges and counters, without those of feeds and shards, which take time to collect. */
+  /** The gauges and counters, without those of feeds, indexes and shards, which take long. */
   *figures(): Generator<readonly [name: string, labels: string, value: number]> {
     const sample = this.#takeQuickly();
     for (const { name, type, read } of metricTable) {
@@ -73,7 +73,12 @@ export class KiwiMetrics {
 
   #take(): MetricsSample {
     const source = this.#source;
-    return { ...this.#takeQuickly(), feeds: source.feeds?.(), shards: source.shards?.() };
+    return {
+      ...this.#takeQuickly(),
+      feeds: source.feeds?.(),
+      indexes: source.indexes?.(),
+      shards: source.shards?.(),
+    };
   }
 
   #takeQuickly(): MetricsSample {
@@ -91,6 +96,7 @@ export class KiwiMetrics {
       data: this.#source.data?.(),
       storage: this.#source.storage?.(),
       feeds: undefined,
+      indexes: undefined,
       shards: undefined,
     };
   }

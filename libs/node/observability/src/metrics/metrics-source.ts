@@ -225,6 +225,22 @@ export interface StorageSample {
   readonly writtenBytes: number;
 }
 
+/** A search index as this node has it. With shards, that is the part of one shard. */
+export interface IndexSample {
+  readonly name: string;
+  readonly state: 'building' | 'ready' | 'failed';
+  /** The share of the keys that its backfill has seen, from 0 to 1. */
+  readonly progress: number;
+  readonly documents: number;
+  /** The keys whose values could not be indexed. */
+  readonly failures: number;
+  readonly bytes: number;
+  /** The keys that have changed, and wait to be indexed. */
+  readonly notedKeys: number;
+  /** Why it has failed, or null. */
+  readonly fault: string | null;
+}
+
 /** A change feed, or its part in this shard. */
 export interface FeedSample {
   readonly name: string;
@@ -282,6 +298,8 @@ export interface MetricsSource {
   storage?(): StorageSample | null;
   /** Omitted by a source without data. Then there are no such series. */
   feeds?(): readonly FeedSample[];
+  /** Omitted by a source without data. Then there are no such series. */
+  indexes?(): readonly IndexSample[];
   /** Null or omitted without shards. Then there are no such series. */
   shards?(): ShardsSample | null;
 }

@@ -12,6 +12,7 @@ import type { BackupState, ClusterView, MemberView, Metrics } from '@kiwi/admin-
 import { counted } from '@kiwi/kernel';
 import { storageTable, viewCluster } from '../cluster-view.ts';
 import { feedsOf, feedTable } from '../feed-view.ts';
+import { indexesOf, indexTable } from '../index-view.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 import type { Print } from '../output.ts';
@@ -29,8 +30,14 @@ export async function showStatus(target: Target, print: Print): Promise<void> {
   if (sharded !== null) return showShards(sharded, print);
   const view = await viewCluster(target);
   const backup = backupStateOf(view);
-  print({ ...statusJson(view, backup), ...feedsJson([view]) }, () =>
-    [headline(view), memberTables(view), feedTable([view]) ?? [], `Backup: ${backupText(backup)}`]
+  print({ ...statusJson(view, backup), ...contentJson([view]) }, () =>
+    [
+      headline(view),
+      memberTables(view),
+      feedTable([view]) ?? [],
+      indexTable([view]) ?? [],
+      `Backup: ${backupText(backup)}`,
+    ]
       .flat()
       .join('\n\n'),
   );
@@ -48,22 +55,25 @@ async function showShards(cluster: ShardedCluster, print: Print): Promise<void> 
     if (!view) return `${title}: no voter answers`;
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;
   });
-  print({ machines: layout.machines, ...summaryJson(summary), shards, ...feedsJson(groups) }, () =>
-    [
-      summaryLines(summary).join('\n'),
-      summaryTable(summary),
-      machineTable(layout),
-      feedTable(groups) ?? [],
-      sections,
-    ]
-      .flat()
-      .join('\n\n'),
+  print(
+    { machines: layout.machines, ...summaryJson(summary), shards, ...contentJson(groups) },
+    () =>
+      [
+        summaryLines(summary).join('\n'),
+        summaryTable(summary),
+        machineTable(layout),
+        feedTable(groups) ?? [],
+        indexTable(groups) ?? [],
+        sections,
+      ]
+        .flat()
+        .join('\n\n'),
   );
 }
 
-function feedsJson(shards: readonly (ClusterView | null)[]): object {
-  const feeds = feedsOf(shards);
-  return feeds.length === 0 ? {} : { feeds };
+function contentJson(shards: readonly (ClusterView | null)[]): object {
+  const [feeds, indexes] = [feedsOf(shards), indexesOf(shards)];
+  return { ...(feeds.length > 0 && { feeds }), ...(indexes.length > 0 && { indexes }) };
 }
 
 function headline({ status, members }: ClusterView): string {

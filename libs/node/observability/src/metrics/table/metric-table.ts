@@ -1,4 +1,5 @@
 import { feedMetrics } from './feed-metrics.ts';
+import { indexMetrics } from './index-metrics.ts';
 import { numbersOf, ofRaft } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 import { persistenceMetrics, storageMetrics } from './persistence-metrics.ts';
@@ -43,5 +44,6 @@ export const metricTable: readonly MetricDefinition[] = [
   ...storageMetrics,
   ...serviceMetrics,
   ...feedMetrics,
+  ...indexMetrics,
   ...shardMetrics,
 ];

@@ -21,3 +21,4 @@ export { SearchIndex } from './index/search-index.ts';
 export type { TermStatistics } from './selection/selection.ts';
 export { sumOfStatistics } from './selection/statistics.ts';
 export { mergeTagValues, tagValuesOf } from './selection/tag-values.ts';
+export { queryOf } from './dispatch/query-of.ts';

@@ -33,3 +33,45 @@ export const tagValuesMax = 1_000_000;
 
 /** SORTBY compares this many bytes of a text. */
 export const sortedBytesMax = 4096;
+
+/** The rows of a result, with those that the offset of LIMIT skips. */
+export const resultRowsMax = 1_000_000;
+
+/** The estimated memory of a result, and of the rows or groups of each step before it. */
+export const resultBytesMax = 128 * 2 ** 20;
+
+/** The keys after INKEYS. */
+export const inKeysMax = 100_000;
+
+/** The arguments after PARAMS, RETURN, LOAD and the like. */
+export const listedArgumentsMax = 8192;
+
+/** The properties of a row, and the fields after RETURN. */
+export const columnsMax = 1024;
+
+/** The steps of FT.AGGREGATE or FT.HYBRID, and the FILTER and GEOFILTER options of FT.SEARCH. */
+export const pipelineStepsMax = 64;
+
+/** The properties of GROUPBY or SORTBY, and the reducers of GROUPBY. */
+export const groupFieldsMax = 64;
+
+/** The groups of one row whose properties are lists. */
+export const groupsPerRowMax = 1024;
+
+/** The text of an expression of APPLY or FILTER. */
+export const expressionBytesMax = 64 * 1024;
+
+/** Its values, signs, calls and parentheses. */
+export const expressionTermsMax = 1024;
+
+/** Their nesting. */
+export const expressionDepthMax = 64;
+
+/** The values that an expression reads and builds for one row. */
+export const expressionReadBytesMax = 8 * 2 ** 20;
+
+/** A string that a function builds. */
+export const builtStringBytesMax = 2 ** 20;
+
+/** WINDOW of FT.HYBRID. */
+export const hybridWindowMax = 100_000;

@@ -21,7 +21,7 @@ export interface Query {
   /** @param statistics the sums of all shards, or null if this shard is the only one */
   partial(shard: ShardContent, statistics: TermStatistics | null): Steps<ShardResult>;
   /** Uses up the results of all shards, which may come in any order. */
-  finish(results: readonly ShardResult[]): Steps<Answer>;
+  finish(results: readonly ShardResult[], host?: FinishingHost): Steps<Answer>;
 }
 
 export interface CursorOptions {
@@ -31,9 +31,25 @@ export interface CursorOptions {
   readonly idleMs: number | null;
 }
 
+/** The node that runs a stage. */
+export interface Host {
+  /**
+   * Hears how much memory the stage holds in all, whenever that has grown by a mebibyte. It throws
+   * if the node cannot spare as much.
+   */
+  readonly hold?: (bytes: number) => void;
+}
+
+export interface FinishingHost extends Host {
+  /** How long the command has taken, which FT.HYBRID reports. */
+  readonly elapsedMs?: number;
+}
+
 /** What a query reads in one shard. */
-export interface ShardContent {
+export interface ShardContent extends Host {
   readonly view: IndexView;
+  /** Whether `finish` gets no other result. Then the query loads only what it will return. */
+  readonly isAlone?: boolean;
   /** The value of a key of the view. It must throw if the value has changed since the pin. */
   readonly valueOf: (key: string) => ReadonlyValue;
   /** Announces up to 128 keys for `valueOf`, so that their values can come from disk meanwhile. */
@@ -42,7 +58,7 @@ export interface ShardContent {
 
 /**
  * What one shard contributes. Only the query knows its form. It consists of arrays, plain objects,
- * byte strings, booleans, null, and numbers, which may be infinite, NaN or -0.
+ * Maps, byte strings, booleans, null, and numbers, which may be infinite, NaN or -0.
  */
 export type ShardResult = object;
 

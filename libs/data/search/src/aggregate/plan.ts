@@ -1,0 +1,181 @@
+import { CommandError } from '@kiwi/commands';
+import { isTrue } from '../expressions/evaluation.ts';
+import { parseExpression } from '../expressions/parse-expression.ts';
+import type { Budget } from '../queries/budget.ts';
+import type { Layout, Row } from '../rows/row.ts';
+import { quoted } from '../text/quoted.ts';
+import { Arrangement } from './collector.ts';
+import type { Collector } from './collector.ts';
+import { Grouping } from './grouping.ts';
+import type { Step } from './pipeline-steps.ts';
+import { pickedPropertyOf, reducerOf } from './reducer-calls.ts';
+import type { SortField } from './row-order.ts';
+import { Scope } from './scope.ts';
+import type { DocumentScope, FieldLoad } from './scope.ts';
+
+/** APPLY or FILTER. It returns whether the row goes on. */
+type RowStep = (row: Row, budget: Budget) => boolean;
+
+/** Steps that take one row at a time, and the collector behind them. */
+export interface Segment {
+  readonly steps: readonly RowStep[];
+  readonly collector: Collector;
+  /** The number of cells that its rows need. */
+  readonly width: number;
+  /** False if it gets just the rows that an earlier LIMIT has left, so that total stays. */
+  readonly setsTotal: boolean;
+}
+
+/** A pipeline. The shards can run its first segment, each on its own documents. */
+export interface Plan {
+  readonly segments: readonly [Segment, ...Segment[]];
+  /** What the first segment needs of every document. */
+  readonly earlyLoads: readonly FieldLoad[];
+  /** What only the rows that remain after it need. */
+  readonly lateLoads: readonly FieldLoad[];
+  readonly layout: Layout;
+}
+
+/** SORTBY without MAX or LIMIT gives this many rows, as in Redis. */
+const sortedRowsDefault = 10;
+
+/** @param isPaged with a cursor, SORTBY keeps all rows by default */
+export function planOf(steps: readonly Step[], documents: DocumentScope, isPaged: boolean): Plan {
+  const builder = new PlanBuilder(documents, isPaged);
+  steps.forEach((step, i) => builder.add(step, steps.slice(i + 1)));
+  return builder.finish();
+}
+
+type StepOf<Kind> = Extract<Step, { kind: Kind }>;
+
+class PlanBuilder {
+  readonly #documents: DocumentScope;
+  readonly #isPaged: boolean;
+  readonly #segments: Segment[] = [];
+  #earlyCells: ReadonlySet<number> | null = null;
+  #scope: Scope;
+  #steps: RowStep[] = [];
+  #setsTotal = true;
+  /** A SORTBY that waits for its LIMIT. The steps between them do not depend on the order. */
+  #sortFields: readonly SortField[] | null = null;
+  /** A LIMIT before SORTBY applies after it, as in Redis. */
+  #limit: StepOf<'limit'> | null = null;
+
+  constructor(documents: DocumentScope, isPaged: boolean) {
+    this.#scope = this.#documents = documents;
+    this.#isPaged = isPaged;
+  }
+
+  add(step: Step, later: readonly Step[]): void {
+    const group = later.findIndex(({ kind }) => kind === 'group');
+    const beforeGroup = (group < 0 ? later : later.slice(0, group)).map(({ kind }) => kind);
+    switch (step.kind) {
+      case 'load':
+        return this.#load(step);
+      case 'apply':
+        return this.#apply(step);
+      case 'filter':
+        return this.#filter(step);
+      case 'group':
+        return this.#group(step);
+      case 'sort':
+        if (beforeGroup.includes('sort')) {
+          throw new CommandError('ERR SORTBY comes twice: name all properties in one SORTBY');
+        }
+        return this.#sort(step, beforeGroup.includes('limit'), group < 0);
+      case 'limit':
+        if (!beforeGroup.includes('sort')) return this.#arrange(step.offset, step.count);
+        if (this.#limit !== null) throw new CommandError('ERR LIMIT comes twice before SORTBY');
+        this.#limit = step;
+    }
+  }
+
+  finish(): Plan {
+    if (this.#segments.length === 0 || this.#steps.length > 0) this.#arrange(0, Infinity);
+    const segments = this.#segments as [Segment, ...Segment[]];
+    const { loads, usedCells } = this.#documents;
+    const isEarly = ({ cell }: FieldLoad) => this.#earlyCells?.has(cell) === true;
+    const isShown = this.#scope === this.#documents;
+    return {
+      segments,
+      earlyLoads: loads.filter(isEarly),
+      lateLoads: loads.filter((load) => !isEarly(load) && (isShown || usedCells.has(load.cell))),
+      layout: this.#scope.layout,
+    };
+  }
+
+  #load({ fields }: StepOf<'load'>): void {
+    if (this.#scope !== this.#documents) throw new CommandError('ERR LOAD cannot follow GROUPBY');
+    if (fields === null) this.#documents.loadAll();
+    for (const field of fields ?? []) this.#documents.load(field);
+  }
+
+  #expressionOf(text: string) {
+    return parseExpression(text, (name) => this.#scope.column(name, 'expression').cell);
+  }
+
+  #apply({ expression, name }: StepOf<'apply'>): void {
+    const evaluate = this.#expressionOf(expression);
+    const cell = this.#scope.add(name, false);
+    this.#steps.push((row, budget) => {
+      row[cell] = evaluate(row, budget);
+      return true;
+    });
+  }
+
+  #filter({ expression }: StepOf<'filter'>): void {
+    const evaluate = this.#expressionOf(expression);
+    this.#steps.push((row, budget) => isTrue(evaluate(row, budget)));
+    this.#setsTotal = true;
+  }
+
+  #group({ names, calls }: StepOf<'group'>): void {
+    const [before, after] = [this.#scope, new Scope()];
+    const columnOf = (name: string) => before.column(name, 'step');
+    const add = (name: string, isExact: boolean) => {
+      if (after.has(name)) throw new CommandError(`ERR GROUPBY names ${quoted(name)} twice`);
+      after.add(name, isExact);
+    };
+    const columns = names.map(columnOf);
+    for (const { name, isExact } of columns) add(name, isExact);
+    const reducers = calls.map((call) => {
+      const reducer = reducerOf(call, (name) => columnOf(name).cell);
+      const picked = pickedPropertyOf(call);
+      add(call.name, picked !== null && columnOf(picked).isExact);
+      return reducer;
+    });
+    const cells = columns.map(({ cell }) => cell);
+    this.#setsTotal = true;
+    this.#close(new Grouping(cells, reducers));
+    this.#scope = after;
+  }
+
+  #sort({ fields, max }: StepOf<'sort'>, isLimitedLater: boolean, isLast: boolean): void {
+    this.#sortFields = fields.map(({ name, isDescending }) => ({
+      cell: this.#scope.column(name, 'step').cell,
+      isDescending,
+    }));
+    const limit = this.#limit;
+    this.#limit = null;
+    if (limit !== null) {
+      const left = Math.max(0, (max ?? Infinity) - limit.offset);
+      this.#arrange(limit.offset, Math.min(limit.count, left));
+    } else if (max !== null) this.#arrange(0, max);
+    else if (!isLimitedLater) {
+      this.#arrange(0, isLast && !this.#isPaged ? sortedRowsDefault : Infinity);
+    }
+  }
+
+  #arrange(offset: number, count: number): void {
+    this.#close(new Arrangement(this.#sortFields ?? [], offset, count));
+    this.#sortFields = null;
+  }
+
+  #close(collector: Collector): void {
+    const [steps, setsTotal] = [this.#steps, this.#setsTotal];
+    this.#segments.push({ steps, collector, width: this.#scope.width, setsTotal });
+    this.#earlyCells ??= new Set(this.#documents.usedCells);
+    this.#steps = [];
+    this.#setsTotal = false;
+  }
+}

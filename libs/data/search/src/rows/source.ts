@@ -1,0 +1,97 @@
+import { jsonPathOf, jsonValuesAt } from '@kiwi/commands';
+import type { JsonPath } from '@kiwi/commands';
+import {
+  formatJson,
+  isJsonContainer,
+  JsonArray,
+  JsonSizeError,
+  numericValue,
+  parseDouble,
+  unescapeJsonString,
+  unshared,
+} from '@kiwi/datatypes';
+import type { JsonNode, ReadonlyHashValue, ReadonlyJsonValue } from '@kiwi/datatypes';
+import type { ReadonlyValue } from '@kiwi/keyspace';
+import { fieldNamed } from '../definition/index-definition.ts';
+import type { Field, IndexDefinition } from '../definition/index-definition.ts';
+import { readField } from '../documents/read-document.ts';
+import { resultBytesMax } from '../limits.ts';
+import type { Budget } from '../queries/budget.ts';
+import { absent, bytesOfCell } from './value.ts';
+import type { Cell } from './value.ts';
+
+/** Reads one cell from a document. */
+export type Source = (value: ReadonlyValue, budget: Budget) => Cell;
+
+export interface Reading {
+  /** Whether a NUMERIC field gives a number, and not its stored text. */
+  readonly isTyped: boolean;
+  /** From dialect 3 on, a JSON path gives an array of all its matches, and not the first. */
+  readonly dialect: number;
+}
+
+/** The source for the name of a field of the index, a field of a hash, or a JSON path. */
+export function sourceOf(definition: IndexDefinition, name: string, reading: Reading): Source {
+  const field = fieldNamed(definition, name);
+  const identifier = field?.identifier ?? name;
+  const isNumber = reading.isTyped && field?.type === 'NUMERIC';
+  if (definition.keyType === 'HASH') return hashField(identifier, isNumber);
+  if (field === undefined && !name.startsWith('$')) return () => absent;
+  return jsonPath(jsonPathOf(identifier), isNumber, reading.dialect >= 3);
+}
+
+/** The value that the index sorts by. */
+export function sortKeySource(definition: IndexDefinition, field: Field): Source {
+  return (value) => {
+    const sortKey = readField(definition, field, value)?.sortKey ?? absent;
+    return typeof sortKey === 'string' ? unshared(sortKey) : sortKey;
+  };
+}
+
+/** All fields and values of a hash, in turn. */
+export const wholeHash: Source = (value, budget) => {
+  const items: string[] = [];
+  let bytes = 0;
+  (value as ReadonlyHashValue).forEach((text, field) => {
+    items.push(field, text);
+    // The hash may be larger than memory.
+    bytes += bytesOfCell(field) + bytesOfCell(text);
+    if (bytes > resultBytesMax) budget.hold(bytes);
+  });
+  return items;
+};
+
+function hashField(name: string, isNumber: boolean): Source {
+  return (value) => {
+    const text = (value as ReadonlyHashValue).get(name);
+    if (text === undefined) return absent;
+    // A slice would keep the whole hash alive, which the budget does not count.
+    return (isNumber ? parseDouble(text) : null) ?? unshared(text);
+  };
+}
+
+function jsonPath(path: JsonPath, isNumber: boolean, givesAll: boolean): Source {
+  return (value, budget) => {
+    const nodes = jsonValuesAt((value as ReadonlyJsonValue).root, path);
+    budget.spend(nodes.length);
+    if (nodes.length === 0) return absent;
+    const node = givesAll ? JsonArray.of(nodes) : (nodes[0] as JsonNode);
+    if (node === null) return null;
+    if (typeof node === 'string') return unshared(unescapeJsonString(node));
+    if (typeof node === 'boolean') return Number(node);
+    if (isJsonContainer(node)) return jsonText(node, budget);
+    const number = numericValue(node);
+    return typeof number === 'bigint' && !isNumber ? String(number) : Number(number);
+  };
+}
+
+function jsonText(node: JsonNode, budget: Budget): string {
+  try {
+    const text = formatJson(node, null, resultBytesMax);
+    budget.spend(text.length >>> 2);
+    return unshared(text);
+  } catch (error) {
+    if (error instanceof JsonSizeError) budget.hold(Infinity);
+    throw error;
+  }
+}

@@ -1,0 +1,141 @@
+import { formatDouble } from '@kiwi/datatypes';
+import type { Steps } from '@kiwi/keyspace';
+import type { ReplySink } from '@kiwi/resp-protocol';
+import type { IndexDefinition } from '../definition/index-definition.ts';
+import type { SortKey } from '../documents/document.ts';
+import type { IndexView } from '../index/index-view.ts';
+import { Budget, checkRowCount } from '../queries/budget.ts';
+import type { Answer, Host, Query, ShardContent, ShardResult } from '../queries/query.ts';
+import { bytesOfHit, loadHits } from '../rows/loaded-hits.ts';
+import type { LoadedHit, RowPlan } from '../rows/loaded-hits.ts';
+import type { Layout } from '../rows/row.ts';
+import { formatExact } from '../rows/value.ts';
+import {
+  beginResults,
+  bytesOfNames,
+  endResult,
+  endResults,
+  RowWriter,
+} from '../rows/write-rows.ts';
+import { mergeResults } from '../selection/merge.ts';
+import { select } from '../selection/select.ts';
+import type { PartialResult, TermStatistics } from '../selection/selection.ts';
+import { needsStatistics, statisticsOf } from '../selection/statistics.ts';
+import { returnedFieldsOf } from './returned-fields.ts';
+import { parseSearch } from './search-request.ts';
+import type { SearchRequest } from './search-request.ts';
+
+interface SearchResult extends PartialResult<LoadedHit> {
+  /** Whether these are the hits of the reply already. */
+  readonly isPage: boolean;
+}
+
+/** FT.SEARCH. */
+export class SearchQuery implements Query {
+  readonly cursor = null;
+  readonly #request: SearchRequest;
+  readonly #fields: RowPlan & Layout;
+
+  constructor(definition: IndexDefinition, args: readonly string[]) {
+    this.#request = parseSearch(definition, args);
+    this.#fields = returnedFieldsOf(definition, this.#request);
+  }
+
+  get timeoutMs(): number | null {
+    return this.#request.timeoutMs;
+  }
+
+  get needsStatistics(): boolean {
+    return needsStatistics(this.#request.selection);
+  }
+
+  statistics(view: IndexView): Steps<TermStatistics> {
+    return statisticsOf(view, this.#request.selection);
+  }
+
+  *partial(shard: ShardContent, statistics: TermStatistics | null): Steps<SearchResult> {
+    const inputs = { ...shard, statistics };
+    const found = yield* select(shard.view, this.#request.selection, inputs);
+    const isPage = shard.isAlone === true;
+    const { total, hits, expansions } = isPage ? yield* this.#pageOf([found]) : found;
+    const loaded = yield* loadHits(hits, this.#fields, shard, new Budget(shard));
+    return { total, hits: loaded, expansions, isPage };
+  }
+
+  *finish(shardResults: readonly ShardResult[], host?: Host): Steps<Answer> {
+    const results = shardResults as readonly SearchResult[];
+    const { total, hits } = results[0]?.isPage ? results[0] : yield* this.#pageOf(results);
+    const budget = new Budget(host);
+    const nameBytes = bytesOfNames(this.#fields);
+    for (const hit of hits) {
+      budget.hold(bytesOfHit(hit) + nameBytes);
+      if (budget.isDueAfter(1 + hit.row.length)) yield;
+    }
+    return {
+      rowCount: hits.length,
+      bytes: budget.bytes,
+      write: (reply, start, end) => {
+        const page = hits.slice(start, end);
+        return reply.protocol === 2
+          ? this.#write2(reply, total, page)
+          : this.#write3(reply, total, page);
+      },
+    };
+  }
+
+  *#pageOf<Result extends PartialResult>(
+    results: readonly Result[],
+  ): Steps<PartialResult<Result['hits'][number]>> {
+    const { selection, offset } = this.#request;
+    const merged = yield* mergeResults<Result['hits'][number]>(selection, [...results]);
+    checkRowCount(merged.hits.length);
+    return offset === 0 ? merged : { ...merged, hits: merged.hits.slice(offset) };
+  }
+
+  *#write2(reply: ReplySink, total: number, hits: readonly LoadedHit[]): Steps {
+    const { hasContent, withScores, withSortKeys } = this.#request;
+    const writer = new RowWriter(reply, this.#fields);
+    reply.array(
+      1 + hits.length * (1 + Number(withScores) + Number(withSortKeys) + Number(hasContent)),
+    );
+    reply.integer(total);
+    for (const hit of hits) {
+      reply.bulk(hit.key);
+      if (withScores) reply.double(formatDouble(hit.score));
+      if (withSortKeys) reply.bulkOrNull(markedSortKey(hit.sortKey));
+      if (hasContent) yield* writer.fields(hit.row);
+      if (writer.isDue) yield;
+    }
+  }
+
+  *#write3(reply: ReplySink, total: number, hits: readonly LoadedHit[]): Steps {
+    const { hasContent, withScores, withSortKeys } = this.#request;
+    const writer = new RowWriter(reply, this.#fields);
+    beginResults(reply, hits.length);
+    for (const hit of hits) {
+      reply.map(2 + Number(withScores) + Number(withSortKeys) + Number(hasContent));
+      reply.simple('id');
+      reply.bulk(hit.key);
+      if (withScores) {
+        reply.simple('score');
+        reply.double(formatDouble(hit.score));
+      }
+      if (withSortKeys) {
+        reply.simple('sortkey');
+        reply.bulkOrNull(markedSortKey(hit.sortKey));
+      }
+      if (hasContent) {
+        reply.simple('extra_attributes');
+        yield* writer.fields(hit.row);
+      }
+      endResult(reply);
+      if (writer.isDue) yield;
+    }
+    endResults(reply, total);
+  }
+}
+
+function markedSortKey(sortKey: SortKey | null): string | null {
+  if (sortKey === null) return null;
+  return typeof sortKey === 'number' ? `#${formatExact(sortKey)}` : `$${sortKey}`;
+}

@@ -2,17 +2,6 @@ import { rowsPerBlock } from './kernels.ts';
 import { Segment } from './segment.ts';
 import type { Layout } from './segment.ts';
 
-/** Bounds on the bytes of rows in a segment. */
-export interface SegmentSizes {
-  readonly first: number;
-  /** The first segment is copied into larger ones up to this size. Then further segments follow. */
-  readonly copied: number;
-  readonly largest: number;
-}
-
-/** A memory takes gigabytes of addresses, so a field has few. A copy must take about 1 ms at most. */
-export const segmentSizes: SegmentSizes = { first: 48 << 10, copied: 3 << 20, largest: 256 << 20 };
-
 function withRoomFor(index: number, numbers: Int32Array): Int32Array {
   if (index < numbers.length) return numbers;
   const larger = new Int32Array(Math.max(16, Math.ceil(1.5 * index)));
@@ -27,7 +16,6 @@ function withRoomFor(index: number, numbers: Int32Array): Int32Array {
  */
 export class Rows {
   readonly layout: Layout;
-  readonly #sizes: SegmentSizes;
   readonly #segments: Segment[] = [];
   #size = 0;
   /** The rows that have ever been used in the present segments. The rest takes no memory yet. */
@@ -38,9 +26,8 @@ export class Rows {
   readonly #furtherRows = new Map<number, Set<number>>();
   #furtherCount = 0;
 
-  constructor(layout: Layout, sizes: SegmentSizes) {
+  constructor(layout: Layout) {
     this.layout = layout;
-    this.#sizes = sizes;
   }
 
   get size(): number {
@@ -126,7 +113,7 @@ export class Rows {
   }
 
   #grow(): void {
-    const { first, copied, largest } = this.#sizes;
+    const { first, copied, largest } = this.layout.sizes;
     const bytes = this.#size * this.layout.bytesPerRow;
     const [only] = this.#segments;
     if (only !== undefined && this.#segments.length === 1 && 2 * bytes <= copied) {
@@ -145,7 +132,7 @@ export class Rows {
       segments.pop();
     }
     const only = segments[0] as Segment;
-    const rows = Math.max(2 * this.#size + rowsPerBlock, this.#sizes.first / bytesPerRow);
+    const rows = Math.max(2 * this.#size + rowsPerBlock, this.layout.sizes.first / bytesPerRow);
     if (segments.length === 1 && 3 * rows < only.capacity) {
       segments[0] = only.resized(rows * bytesPerRow, this.#size);
     }

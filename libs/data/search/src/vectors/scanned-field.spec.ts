@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { finish } from '@kiwi/keyspace';
 import type { VectorShape } from './distance.ts';
 import { createVectorField } from './scanned-field.ts';
+import { segmentSizes } from './segment.ts';
 import { ModelledField, noise, ordered } from './testing/modelled-field.ts';
 
 const metrics = ['COSINE', 'IP', 'L2'] as const;
@@ -132,6 +133,22 @@ describe('a vector field', () => {
     expect(field.bytes).toBe(bytes);
     for (let document = 10; document < 8000; document++) field.remove(document);
     expect(field.bytes).toBeLessThan(bytes / 25);
+  });
+
+  it('needs no WebAssembly memory while it is small, of which a process gets about 13,000', () => {
+    const sizes = { ...segmentSizes, first: 0 };
+    const fields = Array.from({ length: 14_000 }, () => createVectorField(flat('L2', 2), sizes));
+    for (const field of fields) field.add(0, [[1, 2]]);
+    expect(fields.every(({ size }) => size === 1)).toBe(true);
+  });
+
+  it('fails a query, and gives no part of its result, if it is released meanwhile', () => {
+    const model = new ModelledField(flat('L2', 1));
+    for (let document = 0; document < 500; document++) model.add(document, [1]);
+    const steps = model.field.nearest(model.query([0]), 1);
+    expect(steps.next().done).toBe(false);
+    model.field.release();
+    expect(() => finish(steps)).toThrow('released');
   });
 
   it('refuses a vector of another length, and stays as it was', () => {

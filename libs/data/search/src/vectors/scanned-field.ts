@@ -8,9 +8,9 @@ import { Effort, heapWork } from './effort.ts';
 import { VectorDecoder } from './elements.ts';
 import { Heap } from './heap.ts';
 import { dimensionsPerRound } from './kernels.ts';
-import { Rows, segmentSizes } from './rows.ts';
-import type { SegmentSizes } from './rows.ts';
-import { Layout } from './segment.ts';
+import { Rows } from './rows.ts';
+import { Layout, segmentSizes } from './segment.ts';
+import type { SegmentSizes } from './segment.ts';
 import { Sketcher } from './sketcher.ts';
 import type { Neighbour, VectorField, VectorQuery } from './vector-field.ts';
 import { VectorSearch } from './vector-search.ts';
@@ -27,12 +27,13 @@ class ScannedField implements VectorField {
   #sketcher: Sketcher | null = null;
   /** The rows below this one may still lack their bits for the centre. */
   #unsketched = 0;
+  #isReleased = false;
 
   constructor(shape: VectorShape, sizes: SegmentSizes) {
     const width = Math.ceil(shape.dimensions / dimensionsPerRound) * dimensionsPerRound;
     const hasBits = shape.algorithm === 'HNSW' && shape.dimensions >= dimensionsForBits;
     this.#shape = shape;
-    this.#rows = new Rows(new Layout(width, hasBits), sizes);
+    this.#rows = new Rows(new Layout(width, hasBits, sizes));
     this.#decoder = new VectorDecoder(shape.elementType, shape.dimensions);
     this.#work = new Float64Array(width);
   }
@@ -73,12 +74,12 @@ class ScannedField implements VectorField {
       const search = new VectorSearch(this.#shape, this.#rows, this.#decoder, query);
       const sketcher = this.#sketcher;
       if (sketcher === null || !search.gainsFromBits(count)) {
-        return yield* search.exactly({ count, radius: Infinity });
+        return this.#complete(yield* search.exactly({ count, radius: Infinity }));
       }
       if (this.#unsketched > 0) yield* this.#sketchRest();
       const found = yield* search.byBits(sketcher, count);
       // Another centre has changed the bits under the scan.
-      if (sketcher === this.#sketcher) return found;
+      if (sketcher === this.#sketcher) return this.#complete(found);
     }
   }
 
@@ -97,7 +98,7 @@ class ScannedField implements VectorField {
       sorted.push(found[byNumber.pop()] as Neighbour);
       if (effort.isStepOver(heapWork)) yield;
     }
-    return sorted;
+    return this.#complete(sorted);
   }
 
   proposeCentre(): Steps<string> {
@@ -119,6 +120,13 @@ class ScannedField implements VectorField {
   release(): void {
     this.#rows.clear();
     this.#unsketched = 0;
+    this.#isReleased = true;
+  }
+
+  /** A scan ends early if its rows go, and must not pass that off as a result. */
+  #complete(found: Neighbour[]): Neighbour[] {
+    if (this.#isReleased) throw new Error('a vector field was released during a query');
+    return found;
   }
 
   *#sketchRest(): Steps {

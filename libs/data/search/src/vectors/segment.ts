@@ -1,6 +1,6 @@
-import { webAssembly } from '@kiwi/wasm';
-import { kernelsOn, recordWords, rowsPerBlock } from './kernels.ts';
+import { recordWords, rowsPerBlock } from './kernels.ts';
 import type { Kernels } from './kernels.ts';
+import { ownMemory, plainMemory } from './memories.ts';
 
 /** The most rows that one call of `multiply` gets, and the most blocks for one of `estimate`. */
 export const [rowsPerCall, blocksPerCall] = [128, 32];
@@ -14,7 +14,23 @@ export const productsAt = listAt + 4 * rowsPerCall;
 export const recordsAt = productsAt + 4 * rowsPerCall;
 export const queryAt = recordsAt + 4 * recordWords * blocksPerCall;
 
-const pageBytes = 65_536;
+/** Bounds on the bytes of rows in a segment. */
+export interface SegmentSizes {
+  readonly first: number;
+  /** A segment up to this size needs no WebAssembly memory of its own. */
+  readonly plain: number;
+  /** The first segment is copied into larger ones up to this size. Then further segments follow. */
+  readonly copied: number;
+  readonly largest: number;
+}
+
+/** A memory takes gigabytes of addresses, so a field has few. A copy must take about 1 ms at most. */
+export const segmentSizes: SegmentSizes = {
+  first: 12 << 10,
+  plain: 1 << 20,
+  copied: 3 << 20,
+  largest: 256 << 20,
+};
 
 /** The sizes in the segments of one field. */
 export class Layout {
@@ -24,8 +40,10 @@ export class Layout {
   /** It is 0 if the field keeps no bits. */
   readonly blockBytes: number;
   readonly blocksAt: number;
+  readonly sizes: SegmentSizes;
 
-  constructor(width: number, hasBits: boolean) {
+  constructor(width: number, hasBits: boolean, sizes: SegmentSizes) {
+    this.sizes = sizes;
     this.width = width;
     this.rowBytes = width + 16;
     this.blockBytes = hasBits ? rowsPerBlock * (width / 8 + 8) : 0;
@@ -38,10 +56,7 @@ export class Layout {
   }
 }
 
-/**
- * Consecutive rows in a WebAssembly memory of their own. It never grows, because growing detaches a
- * buffer, after which V8 checks each access to every typed array of the process.
- */
+/** Consecutive rows in a memory of their own. */
 export class Segment {
   readonly layout: Layout;
   /** The number of its first row in the field. */
@@ -61,9 +76,10 @@ export class Segment {
     this.first = first;
     this.capacity = blocks * rowsPerBlock;
     this.#rowsAt = layout.blocksAt + blocks * layout.blockBytes;
-    const pages = Math.ceil((this.#rowsAt + this.capacity * layout.rowBytes) / pageBytes);
-    const memory = new webAssembly.Memory({ initial: pages, maximum: pages });
-    this.kernels = kernelsOn(memory);
+    const size = this.#rowsAt + this.capacity * layout.rowBytes;
+    const memory =
+      bytes <= layout.sizes.plain ? plainMemory(size, layout.blocksAt) : ownMemory(size);
+    this.kernels = memory.kernels;
     this.bytes = new Int8Array(memory.buffer);
     this.words = new Int32Array(memory.buffer);
     this.floats = new Float32Array(memory.buffer);

@@ -46,6 +46,6 @@ export interface VectorField {
   proposeCentre(): Steps<string>;
   /** Takes the logged centre. From the first step on, queries use it and help with the rest. */
   setCentre(centre: string): Steps;
-  /** Gives all memory back. */
+  /** Gives all memory back. Queries fail from then on. */
   release(): void;
 }

@@ -31,7 +31,12 @@ export class ModelledField {
 
   constructor(shape: VectorShape, segmentBytes = 2048) {
     this.#shape = shape;
-    const sizes = { first: 512, copied: segmentBytes, largest: 4 * segmentBytes };
+    const sizes = {
+      first: 512,
+      plain: 1 << 14,
+      copied: segmentBytes,
+      largest: 4 * segmentBytes,
+    };
     this.field = createVectorField(shape, sizes);
   }
 

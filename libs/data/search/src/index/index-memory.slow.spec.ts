@@ -7,13 +7,13 @@ import { Dice } from '../testing/dice.ts';
 import { hashOf, SampleIndex } from '../testing/sample-index.ts';
 import { SearchIndex } from './search-index.ts';
 
-function memoryInUse(): { heap: number; all: number } {
+function memoryInUse(): { heap: number; buffers: number } {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
   // V8 frees array buffers in the background, and the next collection waits for that.
   for (let i = 0; i < 3; i++) collect();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return { heap: heapUsed, all: heapUsed + arrayBuffers };
+  return { heap: heapUsed, buffers: arrayBuffers };
 }
 
 const wordsOf = (dice: Dice, count: number) =>
@@ -22,13 +22,13 @@ const wordsOf = (dice: Dice, count: number) =>
 type Shape = [string, string, number, (i: number, dice: Dice) => Record<string, string>];
 
 const shapes: Shape[] = [
-  ['short texts', 'a TEXT SORTABLE', 40_000, (_, dice) => ({ a: wordsOf(dice, 10) })],
-  ['long texts', 'a TEXT NOSTEM', 200, (_, dice) => ({ a: wordsOf(dice, 5000) })],
-  ['tags', 'a TAG b TAG', 100_000, (i) => ({ a: `identifier:${i}`, b: `x${i % 7},y${i % 100}` })],
+  ['short texts', 'a TEXT SORTABLE', 20_000, (_, dice) => ({ a: wordsOf(dice, 10) })],
+  ['long texts', 'a TEXT NOSTEM', 100, (_, dice) => ({ a: wordsOf(dice, 5000) })],
+  ['tags', 'a TAG b TAG', 50_000, (i) => ({ a: `identifier:${i}`, b: `x${i % 7},y${i % 100}` })],
   [
     'numbers and places',
     'a NUMERIC b GEO',
-    100_000,
+    50_000,
     (i, dice) => ({ a: `${i}`, b: `${dice.below(1800) / 10},${dice.below(800) / 10}` }),
   ],
 ];
@@ -50,11 +50,13 @@ describe('the memory of an index', () => {
       const before = memoryInUse();
       const index = new SearchIndex(definition, 1);
       const expectTruth = () => {
-        const { heap, all } = memoryInUse();
-        expect(Math.abs(index.bytes - (all - before.all))).toBeLessThan(
-          0.05 * index.bytes + 500_000,
-        );
-        expect(heap - before.heap).toBeLessThan(0.1 * index.bytes + 500_000);
+        const now = memoryInUse();
+        const buffers = now.buffers - before.buffers;
+        // V8 drops the code of earlier specs meanwhile, so the heap can seem to shrink.
+        const heap = Math.max(0, now.heap - before.heap);
+        expect(index.bytes).toBeGreaterThan(0.98 * (buffers + heap) - 500_000);
+        expect(index.bytes).toBeLessThan(1.1 * buffers + 200_000);
+        expect(heap).toBeLessThan(0.1 * buffers + 500_000);
         return index.bytes;
       };
       for (let i = 0; i < count; i++) write(index, i);

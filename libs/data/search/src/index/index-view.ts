@@ -1,7 +1,7 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { IndexDefinition } from '../definition/index-definition.ts';
 import type { Bitset } from '../tables/bitset.ts';
-import type { DocumentSet } from '../tables/document-set.ts';
+
 import { Pace } from '../tables/pace.ts';
 import type { IndexTables } from './index-tables.ts';
 
@@ -30,8 +30,9 @@ export class IndexView {
   readonly documents: Bitset;
   /** The words in all their text fields, with repeats. */
   words: number;
+  /** Their numbers are below this one. */
+  readonly end: number;
   private readonly version: PinnedVersion;
-  private readonly end: number;
 
   constructor(tables: IndexTables, version: PinnedVersion) {
     this.tables = tables;
@@ -63,15 +64,6 @@ export class IndexView {
   /** Lets the index drop what only this view sees. A second call does nothing. */
   release(): void {
     this.version.release();
-  }
-
-  /** An empty set for documents of this view. */
-  takeSet(): DocumentSet {
-    return this.tables.spareSets.take(this.end);
-  }
-
-  giveBack(set: DocumentSet | null): void {
-    if (set !== null) this.tables.spareSets.giveBack(set);
   }
 
   /** Calls `visit` with the number that each key had at the pin, and perhaps with later ones. */

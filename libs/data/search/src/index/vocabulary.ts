@@ -1,9 +1,11 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { Pattern } from '../query/query-tree.ts';
 import type { Bitset } from '../tables/bitset.ts';
+import { Column } from '../tables/column.ts';
 import { Dictionary } from '../tables/dictionary.ts';
 import { NumberPool } from '../tables/number-pool.ts';
 import { OrderedPairs } from '../tables/ordered-pairs.ts';
+import { pieceLength } from '../tables/pace.ts';
 import type { Pace } from '../tables/pace.ts';
 import { Postings } from '../tables/postings.ts';
 import { leadOf } from '../tables/sorting.ts';
@@ -25,6 +27,8 @@ export class Vocabulary {
   private readonly numbers = new NumberPool();
   /** The terms by their first bytes, for prefixes. */
   private readonly leads = new OrderedPairs();
+  /** Which bytes each term has, by `lettersOf`. Most terms fail a pattern by this alone. */
+  private readonly letters = new Column();
   private readonly listener: TermListener | null;
 
   constructor(seed: number, entryWidth: number, listener: TermListener | null = null) {
@@ -34,7 +38,8 @@ export class Vocabulary {
   }
 
   get bytes(): number {
-    return this.postings.bytes + this.dictionary.bytes + this.numbers.bytes + this.leads.bytes;
+    const { postings, dictionary, numbers, leads, letters } = this;
+    return postings.bytes + dictionary.bytes + numbers.bytes + leads.bytes + letters.bytes;
   }
 
   /** The number of a term, or 0. */
@@ -53,19 +58,23 @@ export class Vocabulary {
     const term = this.numbers.take();
     this.dictionary.add(term, text);
     this.leads.add(leadOf(text), term);
+    this.letters.set(term, lettersOf(text));
     this.listener?.added(term, text);
     pace.spend(2000);
     return term;
   }
 
-  /** The terms that may fit a pattern, or all. A term that stays comes once. */
-  *candidates(pattern: Pattern | null): Generator<number, void, undefined> {
+  /** The terms that may fit a pattern, or all, in batches. A term that stays comes once. */
+  *candidates(pattern: Pattern | null): Generator<Iterable<number>, void, undefined> {
     if (pattern?.kind === 'prefix') {
       const runs = this.leads.runs(leadOf(pattern.text), leadOf(pattern.text, 255));
-      for (const { ids, from, to } of runs) yield* ids.slice(from, to);
-    } else {
-      for (let term = this.numbers.next(1); term > 0; term = this.numbers.next(term + 1))
-        yield term;
+      for (const { ids, from, to } of runs) yield ids.slice(from, to);
+      return;
+    }
+    const needed = pattern === null || pattern.kind === 'wildcard' ? 0 : lettersOf(pattern.text);
+    const spared = pattern?.kind === 'fuzzy' ? pattern.distance : 0;
+    for (let from = 1; from < this.numbers.end; from += pieceLength) {
+      yield this.withLetters(from, Math.min(this.numbers.end, from + pieceLength), needed, spared);
     }
   }
 
@@ -80,10 +89,32 @@ export class Vocabulary {
         this.listener?.removed(term, text);
         this.leads.remove(leadOf(text), term);
         this.dictionary.remove(term);
+        this.letters.set(term, 0);
         numbers.giveBack(term);
         pace.spend(2000 + text.length);
       }
       if (pace.isDue(0)) yield;
     }
   }
+
+  /** The terms in a range of numbers that lack at most `spared` of the needed letters. */
+  private withLetters(from: number, to: number, needed: number, spared: number): number[] {
+    const terms: number[] = [];
+    for (let term = from; term < to; term++) {
+      let lacking = needed & ~this.letters.get(term);
+      for (let i = 0; i < spared; i++) lacking &= lacking - 1;
+      if (lacking === 0 && this.numbers.has(term)) terms.push(term);
+    }
+    return terms;
+  }
+}
+
+/** One of 32 bits for each ASCII character of a text. A bit that is lacking costs an edit. */
+function lettersOf(text: string): number {
+  let letters = 0;
+  for (let i = 0; i < text.length; i++) {
+    const byte = text.charCodeAt(i);
+    if (byte < 0x80) letters |= 1 << byte;
+  }
+  return letters;
 }

@@ -1,15 +1,59 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { IndexView } from '../index/index-view.ts';
+import { spareSetsMax } from '../tables/document-set.ts';
 import type { DocumentSet } from '../tables/document-set.ts';
-import { pieceLength } from '../tables/pace.ts';
-import type { Pace } from '../tables/pace.ts';
+import { Pace, pieceLength } from '../tables/pace.ts';
 import type { SelectionInputs } from './selection.ts';
 
+/** A set with all documents takes this many bytes for each. */
+const setBytesPerDocument = 18;
+
+/** A hit with a short key, and its place in the lists that sort it. */
+const hitBytes = 150;
+
+const reportedBytesMin = 1024 * 1024;
+
 /** What all parts of one selection share. */
-export interface Evaluation {
+export class Evaluation {
   readonly view: IndexView;
   readonly inputs: SelectionInputs;
-  readonly pace: Pace;
+  readonly pace = new Pace();
+  private sets = 0;
+  private bytesOfHits = 0;
+  private reportedBytes = 0;
+
+  constructor(view: IndexView, inputs: SelectionInputs) {
+    this.view = view;
+    this.inputs = inputs;
+  }
+
+  /** An empty set for documents of the view. */
+  takeSet(): DocumentSet {
+    this.sets++;
+    this.report();
+    return this.view.tables.spareSets.take(this.view.end);
+  }
+
+  giveBack(set: DocumentSet | null): void {
+    if (set === null) return;
+    this.sets--;
+    this.view.tables.spareSets.giveBack(set);
+  }
+
+  /** Asks the node for the memory of further hits, and of the texts in them. */
+  holdHits(count: number, textBytes: number): void {
+    this.bytesOfHits += hitBytes * count + textBytes;
+    this.report();
+  }
+
+  /** The index counts its spare sets itself. A deeply nested query needs more. */
+  private report(): void {
+    const further = Math.max(0, this.sets - spareSetsMax);
+    const bytes = this.bytesOfHits + further * setBytesPerDocument * this.view.end;
+    if (bytes < this.reportedBytes + reportedBytesMin) return;
+    this.reportedBytes = bytes;
+    this.inputs.hold?.(bytes);
+  }
 }
 
 /** The documents that are still in question. Null stands for all of the view. */

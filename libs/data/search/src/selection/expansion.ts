@@ -37,12 +37,15 @@ export function* liveTerms(view: IndexView, search: TermSearch, pace: Pace): Ste
   const byteWork = isSlow ? 10 + pattern.text.length : 1;
   const findsLive = liveFinder(view, fields);
   const found: string[] = [];
-  for (const term of vocabulary.candidates(pattern)) {
-    const text = vocabulary.textOf(term);
-    if ((fits?.(text) ?? true) && (yield* vocabulary.postings.scan(term, pace, findsLive))) {
-      if (found.push(text) > limit) return found;
+  for (const terms of vocabulary.candidates(pattern)) {
+    for (const term of terms) {
+      const text = vocabulary.textOf(term);
+      if ((fits?.(text) ?? true) && (yield* vocabulary.postings.scan(term, pace, findsLive))) {
+        if (found.push(text) > limit) return found;
+      }
+      if (pace.isDue(150 + byteWork * text.length)) yield;
     }
-    if (pace.isDue(150 + byteWork * text.length)) yield;
+    if (pace.isDue(10_000)) yield;
   }
   return yield* sorted(found, compareTexts, pace);
 }

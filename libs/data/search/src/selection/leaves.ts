@@ -14,7 +14,7 @@ interface Estimated {
 
 /** Also adds the word's weighted frequency in each document to its value in the set. */
 export function* collectWord(
-  { view, pace }: Omit<Evaluation, 'inputs'>,
+  { view, pace }: Pick<Evaluation, 'view' | 'pace'>,
   word: Word,
   scope: Scope,
   into: DocumentSet,

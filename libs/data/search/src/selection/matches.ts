@@ -6,7 +6,7 @@ import type { Evaluation, Scope } from './evaluation.ts';
 import { matchesAll, matchesOf } from './matching.ts';
 import { inRange, nearestOf } from './neighbours.ts';
 import type { Plan, RangeClause } from './plan.ts';
-import { isScored, Scoring } from './scoring.ts';
+import { isAnyWord, isScored, Scoring } from './scoring.ts';
 import type { Hit, Selection } from './selection.ts';
 
 /** All documents that a selection finds in one view, in no order. */
@@ -22,24 +22,30 @@ export function* filtered(run: Evaluation, { keys }: Selection, { root }: Plan):
   const { view, pace } = run;
   let scope: Scope = null;
   if (keys !== null) {
-    const named = (scope = view.takeSet());
+    const named = (scope = run.takeSet());
     yield* view.visitKeys(keys, pace, (document) => {
       if (view.documents.has(document)) named.add(document);
     });
   }
   if (matchesAll(root)) return scope;
   const matches = yield* matchesOf(run, root, scope);
-  view.giveBack(scope);
+  run.giveBack(scope);
   return matches;
 }
 
 export function* findMatches(run: Evaluation, selection: Selection, plan: Plan): Steps<Matches> {
   const { view } = run;
-  const { query, scorer } = selection;
+  const { query, scorer, keys } = selection;
+  if (scorer !== null && keys === null && query.knn === null && isAnyWord(plan.root)) {
+    // The scoring reads all postings that the matching would.
+    const set = run.takeSet();
+    yield* new Scoring(run, scorer, set).add(plan.root, null, false, view.definition.score);
+    return { set, distances: [] };
+  }
   const scope = yield* filtered(run, selection, plan);
   const nearest = query.knn === null ? null : yield* nearestOf(run, query.knn, scope);
   const set = nearest === null && scope !== null ? scope : yield* copyOf(run, nearest);
-  if (set !== scope) view.giveBack(scope);
+  if (set !== scope) run.giveBack(scope);
   set.values.fill(0, 0, set.size);
   if (scorer !== null && isScored(plan.root)) {
     yield* new Scoring(run, scorer, set).add(plan.root, set, true, view.definition.score);
@@ -49,8 +55,8 @@ export function* findMatches(run: Evaluation, selection: Selection, plan: Plan):
   return { set, distances };
 }
 
-export function giveMatchesBack({ view }: Evaluation, { set, distances }: Matches): void {
-  for (const one of [set, ...distances]) view.giveBack(one);
+export function giveMatchesBack(run: Evaluation, { set, distances }: Matches): void {
+  for (const one of [set, ...distances]) run.giveBack(one);
 }
 
 /** The hit for the match at a place of the set. */
@@ -74,7 +80,7 @@ export function valueIn(set: DocumentSet, document: number): number | null {
 }
 
 function* copyOf(run: Evaluation, scope: Scope): Steps<DocumentSet> {
-  const copy = run.view.takeSet();
+  const copy = run.takeSet();
   yield* visitScope(run, scope, 15, (document) => void copy.add(document));
   return copy;
 }

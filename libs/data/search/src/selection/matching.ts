@@ -10,7 +10,7 @@ import { collectClose } from './proximity.ts';
 
 /** The documents of a scope that match a clause, in a new set whose values mean nothing. */
 export function* matchesOf(run: Evaluation, clause: Clause, scope: Scope): Steps<DocumentSet> {
-  const matches = run.view.takeSet();
+  const matches = run.takeSet();
   yield* collect(run, clause, scope, matches);
   return matches;
 }
@@ -36,7 +36,7 @@ function* collect(run: Evaluation, clause: Clause, scope: Scope, into: DocumentS
       yield* visitScope(run, scope, 20, (document) => {
         if (!excluded.has(document)) into.add(document);
       });
-      return run.view.giveBack(excluded);
+      return run.giveBack(excluded);
     }
     case 'weighted':
       return yield* collect(run, clause.child, scope, into);
@@ -54,7 +54,7 @@ function* collect(run: Evaluation, clause: Clause, scope: Scope, into: DocumentS
     case 'range': {
       const found = yield* inRange(run, clause.node, scope);
       yield* addAll(run, found, into);
-      if (clause.node.distanceName === null) run.view.giveBack(found);
+      if (clause.node.distanceName === null) run.giveBack(found);
       else clause.distances = found;
     }
   }
@@ -62,7 +62,6 @@ function* collect(run: Evaluation, clause: Clause, scope: Scope, into: DocumentS
 
 /** Each child narrows the scope of the next, and the rarest begins. */
 function* collectAnd(run: Evaluation, clause: AndClause, scope: Scope, into: DocumentSet): Steps {
-  const { view } = run;
   const { proximity, keepsMatches } = clause;
   const children = clause.children.filter((child) => !matchesAll(child));
   children.sort((a, b) => (a.estimate === b.estimate ? 0 : a.estimate - b.estimate));
@@ -71,23 +70,23 @@ function* collectAnd(run: Evaluation, clause: AndClause, scope: Scope, into: Doc
   for (const child of children) {
     if (left?.size === 0) break;
     const narrowed = yield* matchesOf(run, child, left);
-    if (left !== scope) view.giveBack(left);
+    if (left !== scope) run.giveBack(left);
     left = narrowed;
   }
-  const found = keepsMatches ? view.takeSet() : into;
+  const found = keepsMatches ? run.takeSet() : into;
   if (left?.size !== 0) {
     if (last !== undefined) yield* collect(run, last, left, found);
     else if (proximity === null || left === null) yield* addAll(run, left, found);
     else yield* collectClose(run, clause.children, proximity, left, found);
   }
-  if (left !== scope) view.giveBack(left);
+  if (left !== scope) run.giveBack(left);
   if (!keepsMatches) return;
   const matches = (clause.matches = new Bitset());
   yield* visitScope(run, found, 30, (document) => {
     matches.add(document);
     into.add(document);
   });
-  view.giveBack(found);
+  run.giveBack(found);
 }
 
 function addAll(run: Evaluation, scope: Scope, into: DocumentSet): Steps {

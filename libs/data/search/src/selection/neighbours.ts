@@ -1,6 +1,6 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { Field } from '../definition/index-definition.ts';
-import type { FieldValue } from '../documents/document.ts';
+
 import { readField } from '../documents/read-document.ts';
 import type { KnnClause, VectorRangeNode } from '../query/query-tree.ts';
 import type { DocumentSet } from '../tables/document-set.ts';
@@ -26,20 +26,15 @@ export function* inRange(run: Evaluation, node: VectorRangeNode, scope: Scope): 
   return yield* setOf(run, found);
 }
 
-/** Reads a field from the value of a document's key. */
-export function loadField(run: Evaluation, document: number, position: number): FieldValue | null {
-  const { definition, tables } = run.view;
-  const value = run.inputs.valueOf(tables.keyOf(document));
-  return readField(definition, definition.fields[position] as Field, value);
-}
-
 function vectorsOf({ view }: Evaluation, { field }: KnnClause | VectorRangeNode): VectorField {
   return view.tables.field(field).vectors as VectorField;
 }
 
 function queryOf(run: Evaluation, clause: KnnClause | VectorRangeNode, scope: Scope): VectorQuery {
+  const { definition, tables } = run.view;
+  const field = definition.fields[clause.field] as Field;
   const load = (document: number) => {
-    const value = loadField(run, document, clause.field);
+    const value = readField(definition, field, run.inputs.valueOf(tables.keyOf(document)));
     if (value?.type !== 'VECTOR') throw new Error('A key has lost the vector that its index has.');
     return value.vectors;
   };
@@ -60,12 +55,12 @@ function filterOf({ view }: Evaluation, scope: Scope): VectorFilter {
   return { size: view.size, among: view.size, has: (document) => documents.has(document), list };
 }
 
-function* setOf({ view, pace }: Evaluation, neighbours: readonly Neighbour[]): Steps<DocumentSet> {
-  const set = view.takeSet();
+function* setOf(run: Evaluation, neighbours: readonly Neighbour[]): Steps<DocumentSet> {
+  const set = run.takeSet();
   for (const { document, distance } of neighbours) {
     const place = set.add(document);
     set.values[place] = distance;
-    if (pace.isDue(30)) yield;
+    if (run.pace.isDue(30)) yield;
   }
   return set;
 }

@@ -1,5 +1,7 @@
 import type { Steps } from '@kiwi/keyspace';
+import type { Field } from '../definition/index-definition.ts';
 import type { SortKey } from '../documents/document.ts';
+import { readSortKey } from '../documents/read-document.ts';
 import type { IndexView } from '../index/index-view.ts';
 import { shortened } from '../index/sort-keys.ts';
 import type { DocumentSet } from '../tables/document-set.ts';
@@ -8,7 +10,7 @@ import type { Evaluation } from './evaluation.ts';
 import { compareSortKeys } from './hit-order.ts';
 import { valueIn } from './matches.ts';
 import type { Matches } from './matches.ts';
-import { loadField } from './neighbours.ts';
+
 import type { Selection } from './selection.ts';
 
 /** The order of `hitOrderOf` for the places of the matches, so that only the best become hits. */
@@ -91,18 +93,28 @@ class SortKeyLoader {
 
   /** Loads the next places up to but not including `to`. */
   *load(to: number): Steps {
-    const { run, keys } = this;
-    const documents = [...this.documents.subarray(keys.length, to)];
-    const { prefetch } = run.inputs;
-    if (prefetch !== undefined) yield* prefetch(documents.map((one) => run.view.tables.keyOf(one)));
-    for (const document of documents) {
-      const key = loadField(run, document, this.position)?.sortKey ?? null;
-      keys.push(shortened(key));
-      if (run.pace.isDue(3000 + (typeof key === 'string' ? 20 * key.length : 0))) yield;
+    const { view, inputs, pace } = this.run;
+    const { definition, tables } = view;
+    const field = definition.fields[this.position] as Field;
+    const keys = Array.from(this.documents.subarray(this.keys.length, to), (one) =>
+      tables.keyOf(one),
+    );
+    if (inputs.prefetch !== undefined) yield* inputs.prefetch(keys);
+    for (const key of keys) {
+      const sortKey = readSortKey(definition, field, inputs.valueOf(key));
+      this.keys.push(shortened(sortKey));
+      this.run.holdHits(0, this.bytesAt(this.keys.length - 1));
+      if (pace.isDue(3000 + (typeof sortKey === 'string' ? sortKey.length : 0))) yield;
     }
   }
 
   forget(place: number): void {
+    this.run.holdHits(0, -this.bytesAt(place));
     this.keys[place] = null;
+  }
+
+  private bytesAt(place: number): number {
+    const key = this.keys[place];
+    return typeof key === 'string' ? key.length : 0;
   }
 }

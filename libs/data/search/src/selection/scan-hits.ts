@@ -1,7 +1,8 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { SortKey } from '../documents/document.ts';
 import type { IndexView } from '../index/index-view.ts';
-import { Pace } from '../tables/pace.ts';
+
+import { Evaluation } from './evaluation.ts';
 import { findMatches, giveMatchesBack, hitAt } from './matches.ts';
 import { planOf } from './planner.ts';
 import { keptSortKey } from './ranking.ts';
@@ -26,7 +27,7 @@ export function* scanHits(
   fields: readonly number[],
   take: (hits: readonly ScannedHit[]) => Steps,
 ): Steps<PartialResult> {
-  const run = { view, inputs, pace: new Pace() };
+  const run = new Evaluation(view, inputs);
   const plan = yield* planOf(view, selection.query.root, run.pace);
   const matches = yield* findMatches(run, selection, plan);
   const { documents, size } = matches.set;

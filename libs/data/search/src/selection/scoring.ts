@@ -1,7 +1,7 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { DocumentSet } from '../tables/document-set.ts';
 import { pieceLength } from '../tables/pace.ts';
-import type { Evaluation } from './evaluation.ts';
+import type { Evaluation, Scope } from './evaluation.ts';
 import { collectWord } from './leaves.ts';
 import { matchesOf } from './matching.ts';
 import type { Clause, Word } from './plan.ts';
@@ -13,6 +13,12 @@ export function isScored(clause: Clause): boolean {
   if (clause.kind === 'not') return false;
   if ('children' in clause) return clause.children.some(isScored);
   return 'child' in clause ? isScored(clause.child) : clause.kind === 'words';
+}
+
+/** Whether a clause matches exactly the documents that get a score from one of its words. */
+export function isAnyWord(clause: Clause): boolean {
+  if (clause.kind === 'or') return clause.children.every(isAnyWord);
+  return clause.kind === 'weighted' ? isAnyWord(clause.child) : clause.kind === 'words';
 }
 
 /**
@@ -38,27 +44,27 @@ export class Scoring {
     this.having = inputs.statistics === null ? null : new Map(inputs.statistics.terms);
   }
 
-  /** Scores the candidates that match the clause. `isMatched` says that all of them do. */
-  *add(clause: Clause, candidates: DocumentSet, isMatched: boolean, weight: number): Steps {
-    if (candidates.size === 0) return;
+  /** Scores the candidates that match the clause, and adds them to the matches if they are new. */
+  *add(clause: Clause, candidates: Scope, allMatch: boolean, weight: number): Steps {
+    if (candidates?.size === 0) return;
     if (clause.kind === 'words') {
       for (const word of clause.words) yield* this.addWord(word, candidates, weight);
     } else if (clause.kind === 'weighted') {
-      yield* this.add(clause.child, candidates, isMatched, weight * clause.weight);
+      yield* this.add(clause.child, candidates, allMatch, weight * clause.weight);
     } else if (clause.kind === 'optional') {
       yield* this.add(clause.child, candidates, false, weight);
     } else if (clause.kind === 'or') {
       for (const child of clause.children) yield* this.add(child, candidates, false, weight);
     } else if (clause.kind === 'and' && isScored(clause)) {
-      const matched = isMatched ? candidates : yield* matchesOf(this.run, clause, candidates);
+      const matched = allMatch ? candidates : yield* matchesOf(this.run, clause, candidates);
       for (const child of clause.children) yield* this.add(child, matched, true, weight);
-      if (!isMatched) this.run.view.giveBack(matched);
+      if (!allMatch) this.run.giveBack(matched);
     }
   }
 
-  private *addWord(word: Word, candidates: DocumentSet, weight: number): Steps {
+  private *addWord(word: Word, candidates: Scope, weight: number): Steps {
     const { run, having } = this;
-    const found = run.view.takeSet();
+    const found = run.takeSet();
     yield* collectWord(run, word, having === null ? null : candidates, found);
     const documents = having === null ? found.size : (having.get(word.name) ?? 0);
     const worth = weight * rarityOf(this.scorer, this.documents, documents);
@@ -67,29 +73,24 @@ export class Scoring {
       this.addShares(found, from, to, candidates, worth);
       if (run.pace.isDue(25 * (to - from))) yield;
     }
-    run.view.giveBack(found);
+    run.giveBack(found);
     if (run.pace.isDue(300)) yield;
   }
 
-  private addShares(
-    found: DocumentSet,
-    from: number,
-    to: number,
-    only: DocumentSet,
-    worth: number,
-  ) {
+  private addShares(found: DocumentSet, from: number, to: number, only: Scope, worth: number) {
     const { matches, averageLength } = this;
     const { lengths, peaks } = this.run.view.tables.text;
     const isBm25 = this.scorer === 'BM25STD';
     for (let at = from; at < to; at++) {
       const document = found.documents[at] as number;
-      if (!only.has(document)) continue;
+      if (only?.has(document) === false) continue;
       const frequency = found.values[at] as number;
       const share = isBm25
         ? bm25Share(frequency, lengths.get(document), averageLength)
         : tfidfShare(frequency, peaks.get(document));
+      const place = matches.add(document);
       // Absurd weights can give 0 times infinity, and NaN has no place in an order.
-      (matches.values[matches.placeOf(document)] as number) += worth * share || 0;
+      (matches.values[place] as number) += worth * share || 0;
     }
   }
 }

@@ -123,6 +123,29 @@ describe('the limit of patterns', () => {
   });
 });
 
+describe('a selection', () => {
+  it('asks for the memory of many hits and of a deep query, but not for that of a plain one', () => {
+    const index = new SampleIndex('n NUMERIC');
+    for (let n = 0; n < 8000; n++) index.set(`k${n}`, { n: `${n}` });
+    const view = index.pin().views[0] as IndexView;
+    const heldFor = (query: string, count: number) => {
+      let held = 0;
+      const inputs = {
+        statistics: null,
+        valueOf: () => hashOf({}),
+        hold: (bytes: number) => (held = bytes),
+      };
+      finish(select(view, index.selectionOf(query, { count }), inputs));
+      return held;
+    };
+    expect(heldFor('@n:[0 +inf] -@n:[5 9]', 10)).toBe(0);
+    expect(heldFor('*', Infinity)).toBeGreaterThan(1_000_000);
+    expect(heldFor(`${'-(@n:[0 +inf] '.repeat(20)}@n:[1 1]${')'.repeat(20)}`, 10)).toBeGreaterThan(
+      4_000_000,
+    );
+  });
+});
+
 describe('a scan of hits', () => {
   it('hands over every match once, with the sort keys of the pin', () => {
     const index = new SampleIndex('n NUMERIC t TAG SORTABLE');

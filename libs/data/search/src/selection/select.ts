@@ -1,9 +1,9 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { IndexView } from '../index/index-view.ts';
 import { BestNumbers } from '../tables/best-numbers.ts';
-import { Pace } from '../tables/pace.ts';
+
 import { sorted } from '../tables/sorting.ts';
-import type { Evaluation } from './evaluation.ts';
+import { Evaluation } from './evaluation.ts';
 import { filtered, findMatches, giveMatchesBack, hitAt } from './matches.ts';
 import type { Matches } from './matches.ts';
 import { planOf } from './planner.ts';
@@ -19,14 +19,14 @@ export function* select(
   selection: Selection,
   inputs: SelectionInputs,
 ): Steps<PartialResult> {
-  const run = { view, inputs, pace: new Pace() };
+  const run = new Evaluation(view, inputs);
   const plan = yield* planOf(view, selection.query.root, run.pace);
   const { expansions } = plan;
   const count = selection.query.knn === null ? selection.count : Infinity;
   if (count === 0) {
     const scope = yield* filtered(run, selection, plan);
     const total = (scope ?? view).size;
-    view.giveBack(scope);
+    run.giveBack(scope);
     return { total, hits: [], expansions };
   }
   const matches = yield* findMatches(run, selection, plan);
@@ -51,6 +51,7 @@ function* bestOf(
   const { compare: byOrder, sortKeyAt, loader } = rankingOf(run, selection, matches);
   const compare = (a: number, b: number) =>
     byOrder(a, b) || texts.compare(documents[a] as number, documents[b] as number);
+  run.holdHits(Math.min(count, size), 0);
   const best = new BestNumbers(count, compare);
   const replacementWork = 100 * (32 - Math.clz32(Math.min(count, size)));
   for (let from = 0; from < size; from += batchLength) {
@@ -69,7 +70,10 @@ function* bestOf(
   }
   const hits: Hit[] = [];
   for (const place of yield* sorted(best.numbers, compare, pace)) {
-    hits.push(hitAt(run, matches, place, sortKeyAt(place)));
+    const hit = hitAt(run, matches, place, sortKeyAt(place));
+    hits.push(hit);
+    const isCopied = loader === undefined && typeof hit.sortKey === 'string';
+    run.holdHits(0, hit.key.length + (isCopied ? hit.sortKey.length : 0));
     if (pace.isDue(400)) yield;
   }
   return hits;

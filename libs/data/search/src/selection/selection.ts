@@ -65,4 +65,6 @@ export interface SelectionInputs {
   readonly valueOf: (key: string) => ReadonlyValue;
   /** Brings values from the disk, so that `valueOf` need not wait for them. */
   readonly prefetch?: ((keys: readonly string[]) => Steps) | undefined;
+  /** Hears how many bytes the selection holds, as they grow. It may throw to end it. */
+  readonly hold?: ((bytes: number) => void) | undefined;
 }

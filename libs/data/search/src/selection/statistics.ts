@@ -16,13 +16,14 @@ export function needsStatistics({ scorer, query, count }: Selection): boolean {
 /** One shard's part of the statistics. */
 export function* statisticsOf(view: IndexView, selection: Selection): Steps<TermStatistics> {
   const pace = new Pace();
+  const { spareSets } = view.tables;
   const { root } = yield* planOf(view, selection.query.root, pace);
   const terms: [string, number][] = [];
   for (const word of scoredWordsOf(root)) {
-    const found = view.takeSet();
+    const found = spareSets.take(view.end);
     yield* collectWord({ view, pace }, word, null, found);
     terms.push([word.name, found.size]);
-    view.giveBack(found);
+    spareSets.giveBack(found);
     if (pace.isDue(300)) yield;
   }
   return { documents: view.size, words: view.words, terms };

@@ -47,9 +47,7 @@ export class Blobs {
 
   /** Sets `page`, and returns the index of the blob's first word there. Valid until a change. */
   open(id: number): number {
-    const length = this.lengths.get(id);
-    if (length === 0) return 0;
-    return this.openCell(this.shelves[sizeClassOf(length)] as Shelf, this.cells.get(id)) + 1;
+    return this.openOfLength(id, this.lengths.get(id));
   }
 
   /** Keeps as much of the content as fits. New bytes are undefined. The length 0 removes a blob. */
@@ -100,12 +98,12 @@ export class Blobs {
 
   /** Negative if the first blob sorts before the second, by their bytes. */
   compare(first: number, second: number): number {
-    const a = 4 * this.open(first);
-    const aBytes = this.page.bytes;
-    const b = 4 * this.open(second);
-    const bBytes = this.page.bytes;
     const aLength = this.lengths.get(first);
+    const a = 4 * this.openOfLength(first, aLength);
+    const aBytes = this.page.bytes;
     const bLength = this.lengths.get(second);
+    const b = 4 * this.openOfLength(second, bLength);
+    const bBytes = this.page.bytes;
     const shared = Math.min(aLength, bLength);
     for (let i = 0; i < shared; i++) {
       const difference = (aBytes[a + i] as number) - (bBytes[b + i] as number);
@@ -113,6 +111,11 @@ export class Blobs {
       if (i === loopLength) return aBytes.compare(bBytes, b, b + bLength, a, a + aLength);
     }
     return aLength - bLength;
+  }
+
+  private openOfLength(id: number, length: number): number {
+    if (length === 0) return 0;
+    return this.openCell(this.shelves[sizeClassOf(length)] as Shelf, this.cells.get(id)) + 1;
   }
 
   private openCell(shelf: Shelf, cell: number): number {

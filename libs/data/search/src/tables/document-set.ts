@@ -2,11 +2,8 @@ import { bufferBytes } from '@kiwi/datatypes';
 
 const firstLength = 256;
 
-/** A set keeps lists up to this length for the next query. */
-const keptLengthMax = 16_384;
-
 /** Most queries need no more sets at a time. */
-const spareSetsMax = 4;
+export const spareSetsMax = 3;
 
 /**
  * The documents that a query has found, in the order of their addition, each with a number such as
@@ -59,15 +56,12 @@ export class DocumentSet {
     if (size > places.length >>> 4) places.fill(0);
     else for (let i = 0; i < size; i++) places[documents[i] as number] = 0;
     this.size = 0;
-    if (documents.length <= keptLengthMax) return;
-    this.documents = new Int32Array(firstLength);
-    this.values = new Float64Array(firstLength);
   }
 
   private grow(): void {
     const { documents, values } = this;
-    // Memory that nobody writes to costs nothing, but a copy of a long list would be a pause.
-    const length = this.size < keptLengthMax ? 4 * this.size : this.places.length;
+    // The last step is a long one, because a copy of a nearly full list would be a pause.
+    const length = 16 * this.size < this.end ? 4 * this.size : this.end;
     this.documents = new Int32Array(length);
     this.documents.set(documents);
     this.values = new Float64Array(length);
@@ -75,7 +69,7 @@ export class DocumentSet {
   }
 }
 
-/** Keeps a few empty sets, because each is as large as the index. */
+/** Keeps a few empty sets, because large allocations make V8 collect all its garbage. */
 export class SpareSets {
   private sets: DocumentSet[] = [];
 

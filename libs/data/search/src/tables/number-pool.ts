@@ -15,6 +15,10 @@ export class NumberPool {
     return this.taken.bytes;
   }
 
+  has(number: number): boolean {
+    return this.taken.has(number);
+  }
+
   /** The lowest taken number from this one on, or -1. */
   next(from: number): number {
     return from > this.highest ? -1 : this.taken.next(from);

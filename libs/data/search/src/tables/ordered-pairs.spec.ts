@@ -30,9 +30,9 @@ describe('ordered pairs', () => {
     const pairs = new OrderedPairs();
     const empty = pairs.bytes;
     for (let id = 0; id < 20_000; id++) pairs.add(id, id);
-    expect(pairs.bytes).toBeLessThan(14 * 20_000);
+    expect(pairs.bytes).toBeLessThan(15 * 20_000);
     for (let id = 0; id < 20_000; id++) if (id % 10 !== 0) pairs.remove(id, id);
-    expect(pairs.bytes).toBeLessThan(25 * 2000);
+    expect(pairs.bytes).toBeLessThan(30 * 2000);
     for (let id = 0; id < 20_000; id += 10) pairs.remove(id, id);
     expect(pairs.bytes).toBe(empty);
   });

@@ -3,8 +3,8 @@ import type { Steps } from '@kiwi/keyspace';
 import type { Bitset } from './bitset.ts';
 import type { Pace } from './pace.ts';
 
-const leafLength = 512;
-const leafBytes = 60 + bufferBytes(8 * leafLength) + bufferBytes(4 * leafLength);
+const leafLength = 256;
+const leafBytes = 80 + bufferBytes(8 * leafLength) + bufferBytes(4 * leafLength);
 
 interface Leaf {
   readonly values: Float64Array;
@@ -24,6 +24,8 @@ interface Run {
 export class OrderedPairs {
   /** None is empty. */
   private readonly leaves: Leaf[] = [];
+  /** For each leaf, a value and a number that none of its pairs is before, in one flat list. */
+  private readonly bounds: number[] = [];
 
   get bytes(): number {
     return 100 + leafBytes * this.leaves.length;
@@ -31,7 +33,7 @@ export class OrderedPairs {
 
   add(value: number, id: number): void {
     const { leaves } = this;
-    if (leaves.length === 0) leaves.push(newLeaf());
+    if (leaves.length === 0) this.insert(0, newLeaf(), -Infinity, 0);
     const number = this.leafOf(value, id);
     let leaf = leaves[number] as Leaf;
     let at = placeOf(leaf, value, id);
@@ -41,8 +43,9 @@ export class OrderedPairs {
       const kept = at === leafLength && number === leaves.length - 1 ? at : leafLength / 2;
       const upper = newLeaf();
       moveTail(leaf, kept, upper);
-      leaves.splice(number + 1, 0, upper);
-      if (at >= kept) [leaf, at] = [upper, at - kept];
+      if (upper.size === 0) this.insert(number + 1, upper, value, id);
+      else this.insert(number + 1, upper, upper.values[0] as number, upper.ids[0] as number);
+      if (at > kept || upper.size === 0) [leaf, at] = [upper, at - kept];
     }
     leaf.values.copyWithin(at + 1, at, leaf.size);
     leaf.ids.copyWithin(at + 1, at, leaf.size);
@@ -99,17 +102,22 @@ export class OrderedPairs {
     }
   }
 
-  /** The last leaf that begins at or before a pair, or else the first. */
+  /** The last leaf whose bound is not after a pair, or else the first. */
   private leafOf(value: number, id: number): number {
     let low = 0;
     for (let high = this.leaves.length - 1; low < high;) {
       const middle = (low + high + 1) >>> 1;
-      const { values, ids } = this.leaves[middle] as Leaf;
-      const first = values[0] as number;
-      if (first < value || (first === value && (ids[0] as number) <= id)) low = middle;
+      const bound = this.bounds[2 * middle] as number;
+      if (bound < value || (bound === value && (this.bounds[2 * middle + 1] as number) <= id))
+        low = middle;
       else high = middle - 1;
     }
     return low;
+  }
+
+  private insert(number: number, leaf: Leaf, value: number, id: number): void {
+    this.leaves.splice(number, 0, leaf);
+    this.bounds.splice(2 * number, 0, value, id);
   }
 
   /** Removes a leaf that is empty, or whose pairs fit well into the one before. */
@@ -121,6 +129,7 @@ export class OrderedPairs {
       moveTail(leaf, 0, before);
     }
     this.leaves.splice(number, 1);
+    this.bounds.splice(2 * number, 2);
     return true;
   }
 }

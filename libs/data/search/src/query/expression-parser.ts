@@ -3,6 +3,7 @@ import { fieldNamed } from '../definition/index-definition.ts';
 import type { Field, TextField } from '../definition/index-definition.ts';
 import { queryNestingMax } from '../limits.ts';
 import { quoted } from '../text/quoted.ts';
+import { isWordByte } from '../text/split-words.ts';
 import { withAttributes } from './attributes.ts';
 import type { QueryScanner } from './query-scanner.ts';
 import type { QueryNode } from './query-tree.ts';
@@ -191,9 +192,11 @@ export class ExpressionParser {
     }
   }
 
-  /** Whether the `'` here opens no phrase. */
+  /** Whether the `'` here opens no phrase. Otherwise `don't | can't` would have one. */
   private isApostrophe(): boolean {
-    return this.isFirstDialect || this.scanner.closingQuote(this.scanner.at) < 0;
+    const { text, at } = this.scanner;
+    const followsWord = isWordByte(text.charCodeAt(at - 1));
+    return this.isFirstDialect || followsWord || this.scanner.closingQuote(at) < 0;
   }
 
   private isAtEnd(): boolean {

@@ -104,7 +104,7 @@ describe('a query', () => {
     ['The', 'none'],
     ['the X -of (a | y)', 'and(x y)'],
     ['x.y, z!', 'and(x y z)'],
-    ["don't", 'and(don t)'],
+    ["don't | can't", 'or(and(don t) and(can t))'],
     ['users\\.u\\-1', 'users.u-1'],
     ['x-y', 'and(x not(y))'],
     ['-20 1.5 -\\20', 'and(-20 1.5 not(20))'],

@@ -1,1 +1,0 @@
-export { jsonPathOf, jsonValuesAt } from '@kiwi/commands';

@@ -1,4 +1,5 @@
 import { dataCommands, parseSyntax } from '@kiwi/commands';
+import { searchCommands } from '@kiwi/redis-search';
 import { refusedCommands, sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptEngine } from '@kiwi/state-machine';
@@ -17,6 +18,7 @@ const titles = {
   geo: 'Geospatial indexes',
   json: 'JSON',
   bf: 'Bloom filters',
+  search: 'Search',
   pubsub: 'Pub/sub',
   transactions: 'Transactions',
   scripting: 'Scripts and functions',
@@ -40,7 +42,7 @@ function callsOf(command) {
 
 export function commandTables() {
   const scripts = new ScriptEngine({ lua: loadLua, commands: () => null });
-  const commands = [...dataCommands, ...scripts.commands, ...sessionCommands]
+  const commands = [...dataCommands, ...scripts.commands, ...sessionCommands, ...searchCommands]
     .flatMap(callsOf)
     .filter(({ name }) => !Object.hasOwn(refusedCommands, name))
     .sort((a, b) => (a.name < b.name ? -1 : 1));

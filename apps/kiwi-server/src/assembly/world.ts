@@ -10,6 +10,7 @@ import { realNetwork } from '@kiwi/listener';
 import type { Network } from '@kiwi/listener';
 import { processFacts } from '@kiwi/process-limits';
 import type { ProcessFacts } from '@kiwi/process-limits';
+import type { SearchPace } from '@kiwi/redis-search';
 import { realProcess } from '@kiwi/redis-server';
 import type { ProcessView } from '@kiwi/redis-server';
 import type { MoveLimits } from '@kiwi/shard-node';
@@ -29,6 +30,8 @@ export interface World {
   readonly runLimits?: NonNullable<DiskSettings['limits']>;
   /** The same for the moves of slots. */
   readonly moveLimits?: MoveLimits;
+  /** The same for the slices of search. */
+  readonly searchPace?: SearchPace;
   /** With null, the node has no watchdog, which reports a command that blocks it. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }

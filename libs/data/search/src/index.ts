@@ -9,10 +9,12 @@ export type {
 export { argumentsOfInfo } from './definition/arguments-of-info.ts';
 export { argumentsOf } from './definition/definition-arguments.ts';
 export { describeDefinition, describedPairs } from './definition/describe-definition.ts';
-export { coversKey } from './definition/index-definition.ts';
-export type { IndexDefinition } from './definition/index-definition.ts';
+export { coversKey, fieldNamed } from './definition/index-definition.ts';
+export type { Field, IndexDefinition } from './definition/index-definition.ts';
 export { alteredArguments, parseDefinition } from './definition/parse-definition.ts';
+export type { Document } from './documents/document.ts';
 export { readDocument } from './documents/read-document.ts';
+export { parseQuery } from './query/parse-query.ts';
 export { askForIndexes } from './transfer/ask-for-indexes.ts';
 export type { Ask } from './transfer/ask-for-indexes.ts';
 export { CarriedIndexes } from './transfer/carried-indexes.ts';

@@ -1,1 +1,3 @@
-export {};
+export type { SearchPace } from './calls/slices.ts';
+export { searchCommands } from './commands/search-commands.ts';
+export { searchExtension } from './node-search.ts';

@@ -148,6 +148,7 @@ function createAdminView(
     }),
     clock: world.clock,
     clocks: coordinator.clocks,
+    obstacle: () => components.redis.context.extension?.obstacle ?? null,
     areWritesStuck: () => coordinator.areWritesStuck,
     differences: () => coordinator.comparison.differences,
     indexes: () => indexFigures(components.redis),

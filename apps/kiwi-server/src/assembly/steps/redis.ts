@@ -8,6 +8,7 @@ import { raftParameters, RedisNodeView } from '@kiwi/node-status';
 import { diskSettings } from '@kiwi/process-limits';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { UpstreamLink } from '@kiwi/redis-following';
+import { searchExtension } from '@kiwi/redis-search';
 import { RedisServer } from '@kiwi/redis-server';
 import type { PubSubPeers, ServerSettings } from '@kiwi/redis-server';
 import { openMixedCalls } from '@kiwi/shard-node';
@@ -88,6 +89,7 @@ export async function assembleRedis(
       world.disk,
       resolve(configuration.machineDirectory, dataFiles.configuredUsers),
     ),
+    extension: searchExtension({ pace: world.searchPace }),
     followerFor: (context) =>
       new UpstreamLink({
         ...context,

@@ -262,6 +262,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     error: {
       command_failed:
         'A bug in a command that is not logged. The client got `-ERR internal error`.',
+      index_failed:
+        'This node has given a search index up, and will build it again. Its queries get `reason` meanwhile.',
       http_request_failed: 'A bug in an HTTP route. The client got status 500.',
     },
     warn: {
@@ -276,6 +278,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     info: {
       memory_limits: 'The memory limits of this node, at startup.',
       memory_available: 'There is room for writes again.',
+      index_built: 'A search index has all keys, and answers queries.',
       config_set: 'A client changed these parameters.',
       config_rewritten: 'A client wrote the changed parameters to the configuration file.',
       debug_log: 'A client sent DEBUG LOG with this message.',

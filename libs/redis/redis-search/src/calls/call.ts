@@ -1,0 +1,80 @@
+import { CommandError } from '@kiwi/commands';
+import type { Clock } from '@kiwi/kernel';
+import type { Session } from '@kiwi/redis-server';
+import { serverLimits } from '../limits.ts';
+import type { Task } from './task.ts';
+
+/** Clients look for this text of RediSearch. */
+const timedOut = new CommandError('Timeout limit was reached');
+const abandoned = new CommandError('ERR The client has left');
+
+export interface CallOptions {
+  /** It is null for work that another process has asked for, or the node itself. */
+  readonly session?: Session | null;
+  /** Whether nobody waits for the result any more. */
+  readonly isCancelled?: () => boolean;
+}
+
+/** One run of a command, and the reasons to end it early. */
+export class Call {
+  readonly session: Session | null;
+  /** Whether it runs within EXEC. Its task must not wait then, and has its read point. */
+  readonly isImmediate: boolean;
+  /** The time of its slices. */
+  workMs = 0;
+  /** Whether it goes on without its client, because it has begun to change something. */
+  isCommitted = false;
+  /** Whether it has deleted keys, so that no later error may deny that. */
+  hasDeleted = false;
+  /** The leader's clock at its read point, in Unix ms. Keys that are due by then must not count. */
+  readMs = 0;
+  /** The memory of its results so far. */
+  heldBytes = 0;
+  readonly #clock: Clock;
+  readonly #isCancelled: (() => boolean) | undefined;
+  readonly #startedMs: number;
+  #timeoutMs = 0;
+  #wait: { readonly endMs: number; readonly error: () => CommandError } | null = null;
+
+  constructor(clock: Clock, { session = null, isCancelled }: CallOptions, isImmediate: boolean) {
+    this.#clock = clock;
+    this.session = session;
+    this.#isCancelled = isCancelled;
+    this.isImmediate = isImmediate;
+    this.#startedMs = clock.now();
+  }
+
+  get ageMs(): number {
+    return this.#clock.now() - this.#startedMs;
+  }
+
+  /** TIMEOUT. It counts from the start of the call. With null or 0, there is no limit. */
+  limitTime(timeoutMs: number | null): void {
+    this.#timeoutMs = timeoutMs ?? 0;
+  }
+
+  /** Runs a task that ends with this error at the call's TIMEOUT, or else at `defaultMs`. */
+  *waitingAtMost<T>(defaultMs: number, error: () => CommandError, task: Task<T>): Task<T> {
+    const endMs =
+      this.#timeoutMs > 0 ? this.#startedMs + this.#timeoutMs : this.#clock.now() + defaultMs;
+    this.#wait = { endMs, error };
+    try {
+      return yield* task;
+    } finally {
+      this.#wait = null;
+    }
+  }
+
+  /** Why the call must end now, or null. */
+  interruption(nowMs: number): CommandError | null {
+    if (this.isCommitted) return null;
+    const { session } = this;
+    const ageMs = nowMs - this.#startedMs;
+    // A client may end its side and still read, but one that has died looks the same.
+    if (session?.gate.hasClientEnded === true && ageMs > serverLimits.leftClientMs)
+      session.destroy();
+    if (session?.closed === true || this.#isCancelled?.() === true) return abandoned;
+    if (this.#wait !== null && nowMs >= this.#wait.endMs) return this.#wait.error();
+    return this.#timeoutMs > 0 && ageMs >= this.#timeoutMs ? timedOut : null;
+  }
+}

@@ -1,0 +1,127 @@
+import { CommandError } from '@kiwi/commands';
+import type { CommandInfo } from '@kiwi/commands';
+import { replyAfterWork } from '@kiwi/redis-server';
+import type { Extension, Session, SessionCommand } from '@kiwi/redis-server';
+import type { ReplySink } from '@kiwi/resp-protocol';
+import type { Call } from '../calls/call.ts';
+import type { Calls } from '../calls/calls.ts';
+import type { Task } from '../calls/task.ts';
+import { indexChanged, targetOf } from '../corpus/corpus.ts';
+import type { Corpus, Target } from '../corpus/corpus.ts';
+import type { Cursors } from '../cursors/cursors.ts';
+
+/** What commands use of the search of their node. */
+export interface SearchParts extends Extension {
+  readonly calls: Calls;
+  readonly corpus: Corpus;
+  readonly openCursors: Cursors;
+}
+
+/** One call of a command by a client. */
+export interface Request {
+  readonly command: CommandInfo;
+  readonly args: readonly string[];
+  readonly session: Session;
+  readonly call: Call;
+  readonly search: SearchParts;
+}
+
+/** Writes the one reply of a call. */
+export type Reply = (reply: ReplySink & { raw(encoded: string): void }) => void;
+
+export const ok: Reply = (reply) => reply.ok();
+
+type Details = Omit<CommandInfo, 'group' | 'keys' | 'subcommands'>;
+
+/** What the commands have in common that only read, and those that change definitions. */
+export const reading = {
+  flags: ['readonly', 'noscript'],
+  categories: ['read', 'slow', 'search'],
+} as const;
+export const changing = {
+  flags: ['write', 'noscript', 'no_multi'],
+  categories: ['write', 'slow', 'search'],
+  complexity: 'O(1)',
+} as const;
+
+/** A command begins again this often while its index is being changed. */
+const attemptsMax = 8;
+
+/**
+ * Defines a command whose work is a task. It waits for the earlier commands of its connection, and
+ * later ones wait for it. Within EXEC, it runs at once.
+ */
+export function searchCommand(
+  details: Details,
+  handle: (request: Request) => Task<Reply>,
+): SessionCommand {
+  const command: SessionCommand = {
+    ...details,
+    group: 'search',
+    keys: [],
+    barrier: true,
+    usesData: true,
+    logFeature: 'indexes',
+    run(session, args) {
+      const search = session.context.extension as SearchParts;
+      const taskOf = (call: Call) => repeated(handle, { command, args, session, call, search });
+      if (session.transactions.isRunning) {
+        const { appliedIndex } = session.context.coordinator.stateMachine;
+        return search.calls.runNow(taskOf, { session }, appliedIndex)(session.reply);
+      }
+      let call: Call;
+      const work = search.calls
+        .run((own) => taskOf((call = own)), { session })
+        .then(
+          (write) => ({ ms: call.workMs, write: ({ reply }: Session) => write(reply) }),
+          (error: unknown) => ({
+            ms: call.workMs,
+            write: () => {
+              throw error;
+            },
+          }),
+        );
+      replyAfterWork(session, command, args, work);
+    },
+  };
+  return command;
+}
+
+function* repeated(handle: (request: Request) => Task<Reply>, request: Request): Task<Reply> {
+  for (let attempts = 1; ; attempts++) {
+    try {
+      return yield* handle(request);
+    } catch (error) {
+      if (error !== indexChanged || attempts === attemptsMax) throw error;
+    }
+  }
+}
+
+/** Clients look for these texts of RediSearch 2: the first from queries, the second from the rest. */
+export const noSuchIndex = (name: string): CommandError =>
+  new CommandError(`${name.slice(0, 128)}: no such index`);
+export const unknownIndex = (): CommandError => new CommandError('Unknown index name');
+
+/** Finds the index of the first argument, as of a read point, if the user may use it. */
+export function* namedIndex(
+  request: Request,
+  missing: (name: string) => CommandError,
+): Task<Target> {
+  const name = request.args[1] as string;
+  const stored = (yield* request.search.corpus.catalog(request.call)).find(name);
+  if (stored === undefined) throw missing(name);
+  const target = targetOf(stored, name);
+  checkAccess(request, target.definition.prefixes);
+  return target;
+}
+
+/** A user needs all keys of an index, because counts and scores would tell of the others. */
+export function checkAccess(
+  { session, command, args }: Request,
+  prefixes: readonly string[],
+  writes = false,
+): void {
+  if (session.access.isFree) return;
+  const refusal = session.access.refusalOfPrefixes({ command, args, prefixes, writes });
+  if (refusal !== null) throw new CommandError(refusal);
+}

@@ -1,0 +1,13 @@
+import type { SessionCommand } from '@kiwi/redis-server';
+import { cursorCommand } from './cursor-commands.ts';
+import { definitionCommands } from './definition-commands.ts';
+import { infoCommand } from './info-command.ts';
+import { queryCommands } from './query-commands.ts';
+
+/** All FT.* commands. They run only on a server with `searchExtension`. */
+export const searchCommands: readonly SessionCommand[] = [
+  ...definitionCommands,
+  ...queryCommands,
+  infoCommand,
+  cursorCommand,
+];

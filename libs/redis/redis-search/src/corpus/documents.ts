@@ -1,0 +1,50 @@
+import { allOf, prefetchWithValue } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
+import { coversKey, readDocument } from '@kiwi/search';
+import type { IndexDefinition } from '@kiwi/search';
+import type { Task } from '../calls/task.ts';
+import { pageOfKeys } from '../upkeep/backfill.ts';
+import { indexedDatabase, sightOf } from '../upkeep/definitions.ts';
+
+/** A batch becomes one log entry. */
+const batchKeys = 512;
+const batchBytes = 256 * 1024;
+
+/**
+ * Hands the keys that are documents of an index to `take`, in batches. It walks the keys and needs
+ * no index, so it also serves one that does not fit into memory.
+ */
+export function* walkDocuments(
+  keyspace: Keyspace,
+  definition: IndexDefinition,
+  take: (keys: readonly string[]) => Task,
+): Task {
+  const valueOf = (key: string) =>
+    sightOf(keyspace, definition, key, keyspace.clock.appliedMs).value;
+  let [batch, bytes, cursor] = [[] as string[], 0, 0];
+  function* handOver(): Task {
+    // Another kind of value may have taken the name since.
+    const keys = batch.filter((key) => valueOf(key) !== null);
+    [batch, bytes] = [[], 0];
+    if (keys.length > 0) yield* take(keys);
+  }
+  do {
+    const page = yield* pageOfKeys(keyspace, cursor);
+    const keys = page.keys.filter((key) => coversKey(definition, key));
+    const reads = keys
+      .slice(0, keyspace.disk?.records.prefetchesMax ?? 0)
+      .map((key) => prefetchWithValue(indexedDatabase(keyspace), key));
+    yield allOf(reads.filter((read) => read !== null)) ?? undefined;
+    for (const key of keys) {
+      const value = valueOf(key);
+      if (value !== null && readDocument(definition, value)?.kind === 'document') {
+        batch.push(key);
+        bytes += key.length;
+      }
+      if (batch.length >= batchKeys || bytes >= batchBytes) yield* handOver();
+      yield;
+    }
+    cursor = page.next;
+  } while (cursor !== 0);
+  yield* handOver();
+}

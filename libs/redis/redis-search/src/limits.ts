@@ -1,0 +1,25 @@
+const mebibyte = 1024 * 1024;
+
+/** The limits of one node. The engine has those of definitions, queries and results. */
+export const serverLimits = {
+  /** The queries that may be halfway at the same time. Further ones wait for their turn. */
+  runningQueries: 16,
+  /** A query starts again this often, if a document that it loads has changed. */
+  slicedAttempts: 2,
+  /** The work of its last attempt, or of the queries of one log entry, during which all else waits. */
+  unpausedMs: 250,
+  /** The same in steps, for a clock that stands still while code runs. */
+  unpausedSteps: 200_000,
+  /** A query in MULTI gets this much, whatever the others of its entry have used. */
+  unpausedMsMin: 5,
+  /** A query ends after this time if its client has ended its side of the connection. */
+  leftClientMs: 1_000,
+  /** With more changed keys, an index forgets them and begins a new backfill. */
+  notedKeys: 8_000_000,
+  cursors: 1_024,
+  /** The memory of all cursors, and its share of the heap's capacity. */
+  cursorBytes: 256 * mebibyte,
+  cursorHeapShare: 1 / 8,
+  /** An unread cursor ends after this time, or after a shorter MAXIDLE. */
+  cursorIdleMs: 300_000,
+} as const;

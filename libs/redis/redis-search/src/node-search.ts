@@ -1,0 +1,95 @@
+import { sumOf } from '@kiwi/kernel';
+import type { IndexStatus, RedisServerOptions, ServerContext } from '@kiwi/redis-server';
+import { Calls } from './calls/calls.ts';
+import { Slices } from './calls/slices.ts';
+import type { SearchPace } from './calls/slices.ts';
+import type { SearchParts } from './commands/search-command.ts';
+import { searchCommands } from './commands/search-commands.ts';
+import type { Corpus } from './corpus/corpus.ts';
+import { LocalCorpus } from './corpus/local-corpus.ts';
+import { Cursors } from './cursors/cursors.ts';
+import { Centres } from './upkeep/centres.ts';
+import { statusOf } from './upkeep/index-set.ts';
+import { Upkeep } from './upkeep/upkeep.ts';
+
+export interface SearchOptions {
+  readonly pace?: SearchPace | undefined;
+  /** By default, commands see only this node. */
+  readonly corpusOf?:
+    | ((local: LocalCorpus, context: ServerContext, calls: Calls) => Corpus)
+    | undefined;
+}
+
+/** The option `extension` of a `RedisServer` that has search. */
+export function searchExtension(
+  options: SearchOptions = {},
+): NonNullable<RedisServerOptions['extension']> {
+  return { commands: searchCommands, create: (context) => new NodeSearch(context, options) };
+}
+
+/** The indexes, queries and cursors of one node. */
+class NodeSearch implements SearchParts {
+  readonly calls: Calls;
+  readonly corpus: Corpus;
+  readonly openCursors: Cursors;
+  readonly #context: ServerContext;
+  readonly #upkeep: Upkeep;
+  readonly #centres: Centres;
+
+  constructor(context: ServerContext, { pace, corpusOf }: SearchOptions) {
+    const { clock, coordinator, persistence } = context;
+    const slices = new Slices({
+      clock,
+      pace,
+      isBlocked: () => coordinator.stateMachine.isPaused || persistence.loading !== null,
+      isUrgent: () => this.#upkeep.isUrgent,
+    });
+    this.#context = context;
+    this.#upkeep = new Upkeep(context, slices);
+    this.calls = new Calls(clock, slices, () => {
+      const { heapBytes, totalBytes } = coordinator.memory.workingRoom(context.memory.otherBytes);
+      return Math.min(heapBytes, totalBytes);
+    });
+    this.openCursors = new Cursors(context);
+    this.#centres = new Centres(context, this.#upkeep, this.calls);
+    const local = new LocalCorpus(context, this.#upkeep, this.calls);
+    this.corpus = corpusOf?.(local, context, this.calls) ?? local;
+  }
+
+  get bytes(): number {
+    return this.openCursors.bytes + sumOf(this.#upkeep.indexes.builds, ({ bytes }) => bytes);
+  }
+
+  get heapBytes(): number {
+    return this.openCursors.bytes + sumOf(this.#upkeep.indexes.builds, (live) => live.heapBytes);
+  }
+
+  get lagMs(): number {
+    return this.#upkeep.lagMs;
+  }
+
+  get obstacle(): string | null {
+    return this.#upkeep.isRestoring() ? 'the search indexes are being built' : null;
+  }
+
+  get cursors(): number {
+    return this.openCursors.size;
+  }
+
+  indexes(): readonly IndexStatus[] {
+    return this.#upkeep.indexes.all.map(statusOf);
+  }
+
+  tick(): void {
+    this.openCursors.expire();
+    this.#upkeep.indexes.retry();
+    this.#centres.look();
+    // Nobody may have asked, and an index from now on must not count as one from the start.
+    if (this.#context.access.catchUp.isDone) this.#upkeep.isRestoring();
+  }
+
+  stop(): void {
+    this.calls.stop();
+    this.#upkeep.stop();
+  }
+}

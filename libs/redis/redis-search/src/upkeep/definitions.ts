@@ -1,0 +1,57 @@
+import { VisibleHash } from '@kiwi/datatypes';
+import { heldValue } from '@kiwi/keyspace';
+import type { Database, Keyspace, ReadonlyValue } from '@kiwi/keyspace';
+import { parseDefinition } from '@kiwi/search';
+import type { IndexDefinition } from '@kiwi/search';
+import type { StoredIndex } from '@kiwi/state-machine';
+
+const parsed = new WeakMap<StoredIndex['args'], IndexDefinition>();
+
+/** Throws a `CommandError` if this release does not understand the definition. */
+export function definitionOf({ name, args }: StoredIndex): IndexDefinition {
+  let definition = parsed.get(args);
+  if (definition?.name !== name) parsed.set(args, (definition = parseDefinition(name, args)));
+  return definition;
+}
+
+/** Indexes cover database 0. */
+export function indexedDatabase({ databases }: Keyspace): Database {
+  return databases[0] as Database;
+}
+
+/** What an index sees of a key at one time. */
+export interface Sight {
+  /** It is null if the key is missing, has another type, or is due. */
+  readonly value: ReadonlyValue | null;
+  /** The sight may change at this time without a write. It is Infinity without a deadline. */
+  readonly untilMs: number;
+  /** Whether a deadline hides something that the log has not deleted yet. */
+  readonly hidesAny: boolean;
+}
+
+const nothing: Sight = { value: null, untilMs: Infinity, hidesAny: false };
+const overdue: Sight = { ...nothing, hidesAny: true };
+
+/** @param isCached whether a value from disk stays in memory */
+export function sightOf(
+  keyspace: Keyspace,
+  { keyType }: IndexDefinition,
+  key: string,
+  timeMs: number,
+  isCached = false,
+): Sight {
+  const type = keyType === 'HASH' ? 'hash' : 'ReJSON-RL';
+  const held = heldValue(indexedDatabase(keyspace), key, type, isCached);
+  if (held === null) return nothing;
+  const { value } = held;
+  const untilMs = held.deadlineMs ?? Infinity;
+  if (untilMs <= timeMs) return overdue;
+  if (typeof value !== 'object' || value.type !== 'hash')
+    return { value, untilMs, hidesAny: false };
+  if (value.firstDeadline > timeMs) {
+    return { value, untilMs: Math.min(untilMs, value.firstDeadline), hidesAny: false };
+  }
+  const visible = new VisibleHash(value, timeMs);
+  // A hash tells only its first deadline, so the next one may be at any time.
+  return visible.size === 0 ? overdue : { value: visible, untilMs: timeMs + 1, hidesAny: true };
+}

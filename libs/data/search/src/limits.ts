@@ -31,6 +31,12 @@ export const expandedTermsMax = 20_000;
 /** The tags in a reply of FT.TAGVALS. */
 export const tagValuesMax = 1_000_000;
 
+/** The bytes of those words and tags, or of these tags. */
+export const termBytesMax = 64 * 2 ** 20;
+
+/** The length of a wildcard pattern times that of a word. A word is tested without a pause. */
+export const wildcardWorkMax = 2 ** 24;
+
 /** SORTBY compares this many bytes of a text. */
 export const sortedBytesMax = 4096;
 

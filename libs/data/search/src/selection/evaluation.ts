@@ -8,9 +8,6 @@ import type { SelectionInputs } from './selection.ts';
 /** A set with all documents takes this many bytes for each. */
 const setBytesPerDocument = 18;
 
-/** A hit with a short key, and its place in the lists that sort it. */
-const hitBytes = 150;
-
 const reportedBytesMin = 1024 * 1024;
 
 /** What all parts of one selection share. */
@@ -19,7 +16,7 @@ export class Evaluation {
   readonly inputs: SelectionInputs;
   readonly pace = new Pace();
   private sets = 0;
-  private bytesOfHits = 0;
+  private heldBytes = 0;
   private reportedBytes = 0;
 
   constructor(view: IndexView, inputs: SelectionInputs) {
@@ -40,16 +37,16 @@ export class Evaluation {
     this.view.tables.spareSets.giveBack(set);
   }
 
-  /** Asks the node for the memory of further hits, and of the texts in them. */
-  holdHits(count: number, textBytes: number): void {
-    this.bytesOfHits += hitBytes * count + textBytes;
+  /** Asks the node for further memory, or with a negative number gives some back. */
+  hold(bytes: number): void {
+    this.heldBytes += bytes;
     this.report();
   }
 
   /** The index counts its spare sets itself. A deeply nested query needs more. */
   private report(): void {
     const further = Math.max(0, this.sets - spareSetsMax);
-    const bytes = this.bytesOfHits + further * setBytesPerDocument * this.view.end;
+    const bytes = this.heldBytes + further * setBytesPerDocument * this.view.end;
     if (bytes < this.reportedBytes + reportedBytesMin) return;
     this.reportedBytes = bytes;
     this.inputs.hold?.(bytes);

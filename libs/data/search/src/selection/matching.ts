@@ -86,6 +86,7 @@ function* collectAnd(run: Evaluation, clause: AndClause, scope: Scope, into: Doc
     matches.add(document);
     into.add(document);
   });
+  run.hold(matches.bytes);
   run.giveBack(found);
 }
 

@@ -1,11 +1,11 @@
 import type { Steps } from '@kiwi/keyspace';
-import { expandedTermsMax } from '../limits.ts';
+
 import { Pace } from '../tables/pace.ts';
 import { merged, sorted } from '../tables/sorting.ts';
-import { tooManyTerms } from './expansion.ts';
+
 import { compareNeighbours, hitOrderOf } from './hit-order.ts';
 import type { Hit, PartialResult, Selection } from './selection.ts';
-import { unionOf } from './tag-values.ts';
+import { TermBudget } from './term-budget.ts';
 
 /** The result that one index of all the shards' documents would give. */
 export function* mergeResults<H extends Hit>(
@@ -30,12 +30,10 @@ export function* mergeResults<H extends Hit>(
 function* mergeExpansions(parts: readonly PartialResult[], pace: Pace): Steps<string[][]> {
   const expansions: string[][] = [];
   const patterns = Math.max(0, ...parts.map((part) => part.expansions.length));
-  for (let pattern = 0, terms = 0; pattern < patterns; pattern++) {
+  const budget = new TermBudget('patterns');
+  for (let pattern = 0; pattern < patterns; pattern++) {
     const lists = parts.map((part) => part.expansions[pattern] ?? []);
-    const union = yield* unionOf(lists, pace);
-    terms += union.length;
-    if (terms > expandedTermsMax) throw tooManyTerms;
-    expansions.push(union);
+    expansions.push(yield* budget.unite(lists, pace));
   }
   return expansions;
 }

@@ -4,7 +4,7 @@ import type { NumberIndex } from '../index/number-index.ts';
 import { circleOf } from '../index/places.ts';
 import type { TagIndex } from '../index/tag-index.ts';
 import type { Vocabulary } from '../index/vocabulary.ts';
-import { expandedTermsMax } from '../limits.ts';
+
 import type {
   AndNode,
   ExpansionNode,
@@ -17,8 +17,9 @@ import type {
 } from '../query/query-tree.ts';
 import type { Bitset } from '../tables/bitset.ts';
 import type { Pace } from '../tables/pace.ts';
-import { liveTerms, tooManyTerms } from './expansion.ts';
+import { liveTerms } from './expansion.ts';
 import type { Clause, Plan, RangeClause, Word, WordForm } from './plan.ts';
+import { TermBudget } from './term-budget.ts';
 
 /** Where a node stands: outside of any proximity, as a part that one needs, or as a choice in it. */
 type Role = 'free' | 'needed' | 'choice';
@@ -38,7 +39,7 @@ class Planner {
   readonly ranges: RangeClause[] = [];
   private readonly view: IndexView;
   private readonly pace: Pace;
-  private termsLeft = expandedTermsMax;
+  private readonly budget = new TermBudget('patterns');
   /** Numbers the words and patterns of the query, for the names of their terms. */
   private textNodes = 0;
 
@@ -169,10 +170,8 @@ class Planner {
   }
 
   private *expand(vocabulary: Vocabulary, pattern: Pattern, fields: Uint8Array | null) {
-    const search = { vocabulary, pattern, fields, limit: this.termsLeft };
+    const search = { vocabulary, pattern, fields, budget: this.budget };
     const terms = yield* liveTerms(this.view, search, this.pace);
-    this.termsLeft -= terms.length;
-    if (this.termsLeft < 0) throw tooManyTerms;
     this.expansions.push(terms);
     return terms;
   }

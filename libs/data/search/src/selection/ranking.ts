@@ -103,13 +103,13 @@ class SortKeyLoader {
     for (const key of keys) {
       const sortKey = readSortKey(definition, field, inputs.valueOf(key));
       this.keys.push(shortened(sortKey));
-      this.run.holdHits(0, this.bytesAt(this.keys.length - 1));
+      this.run.hold(this.bytesAt(this.keys.length - 1));
       if (pace.isDue(3000 + (typeof sortKey === 'string' ? sortKey.length : 0))) yield;
     }
   }
 
   forget(place: number): void {
-    this.run.holdHits(0, -this.bytesAt(place));
+    this.run.hold(-this.bytesAt(place));
     this.keys[place] = null;
   }
 

@@ -1,12 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
+import type { CommandError } from '@kiwi/commands';
 import { finish } from '@kiwi/keyspace';
 import { expandedTermsMax, sortedBytesMax } from '../limits.ts';
 import type { IndexView } from '../index/index-view.ts';
 import { hashOf, SampleIndex } from '../testing/sample-index.ts';
-import { tooManyTerms } from './expansion.ts';
+
 import { scanHits } from './scan-hits.ts';
 import type { ScannedHit } from './scan-hits.ts';
 import { select } from './select.ts';
+import { mergeTagValues } from './tag-values.ts';
 
 const texts = (...all: string[]) => Object.fromEntries(all.map((text) => [text, { text }]));
 
@@ -116,10 +118,31 @@ describe('the limit of patterns', () => {
       d: { text: 'prefix' },
     };
     const index = new SampleIndex('text TEXT NOSTEM', hashes, shards);
-    expect(thrownBy(() => index.search('nothing pre*'))).toBe(tooManyTerms);
+    expect(thrownBy(() => index.search('nothing pre*'))).toMatch(
+      `more than ${expandedTermsMax} words`,
+    );
     expect(index.search('pre*', { scorer: null }, { keys: ['d'] }).total).toBe(3);
     index.set('d', null);
     expect(index.search('pre*', { scorer: null }).total).toBe(3);
+  });
+});
+
+describe('a huge tag', () => {
+  it('refuses a wildcard pattern that could take seconds, but only while a document has it', () => {
+    const index = new SampleIndex('t TAG', { a: { t: 'a'.repeat(100_000) }, b: { t: 'b' } });
+    const query = `@t:{w'*${'a'.repeat(400)}b'}`;
+    expect(thrownBy(() => index.search(query))).toMatch('too long for this wildcard');
+    expect(index.keysOf("@t:{w'*a?a'}")).toEqual(['a']);
+    index.set('a', null);
+    expect(index.keysOf(query)).toEqual([]);
+  });
+
+  it('counts with its bytes in the tag values of all shards', () => {
+    const tags = Array.from({ length: 65 }, (_, i) => `${100 + i}`.padEnd(2 ** 20));
+    expect(finish(mergeTagValues([tags.slice(0, 40), tags.slice(20, 64)]))).toHaveLength(64);
+    expect(thrownBy(() => finish(mergeTagValues([tags.slice(0, 40), tags.slice(20)])))).toMatch(
+      '64 MiB',
+    );
   });
 });
 
@@ -175,6 +198,6 @@ function thrownBy(action: () => unknown): unknown {
   try {
     return action();
   } catch (error) {
-    return error;
+    return (error as CommandError).message;
   }
 }

@@ -13,6 +13,9 @@ import type { Hit, PartialResult, Selection, SelectionInputs } from './selection
 /** Matches are ranked, and their sort keys loaded, in batches of this length. */
 const batchLength = 128;
 
+/** A hit without its texts, and its place in the lists that sort it. */
+const hitBytes = 150;
+
 /** One shard's part of a result. */
 export function* select(
   view: IndexView,
@@ -51,7 +54,7 @@ function* bestOf(
   const { compare: byOrder, sortKeyAt, loader } = rankingOf(run, selection, matches);
   const compare = (a: number, b: number) =>
     byOrder(a, b) || texts.compare(documents[a] as number, documents[b] as number);
-  run.holdHits(Math.min(count, size), 0);
+  run.hold(hitBytes * Math.min(count, size));
   const best = new BestNumbers(count, compare);
   const replacementWork = 100 * (32 - Math.clz32(Math.min(count, size)));
   for (let from = 0; from < size; from += batchLength) {
@@ -73,7 +76,7 @@ function* bestOf(
     const hit = hitAt(run, matches, place, sortKeyAt(place));
     hits.push(hit);
     const isCopied = loader === undefined && typeof hit.sortKey === 'string';
-    run.holdHits(0, hit.key.length + (isCopied ? hit.sortKey.length : 0));
+    run.hold(hit.key.length + (isCopied ? hit.sortKey.length : 0));
     if (pace.isDue(400)) yield;
   }
   return hits;

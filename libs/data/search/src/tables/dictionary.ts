@@ -3,9 +3,6 @@ import { Column } from './column.ts';
 
 const { imul } = Math;
 
-/** Of a longer text, only this many bytes at each end are hashed. */
-const hashedBytesMax = 4096;
-
 /**
  * Finds the number of a byte string. Its owner chooses the numbers, from 1 on. It uses linear
  * hashing, which splits or joins one bucket at a time, so it never pauses to rehash.
@@ -99,12 +96,8 @@ function highestBit(number: number): number {
 
 /** FNV-1a with a seed, and MurmurHash3's final mixing. */
 function hashOf(text: string, seed: number): number {
-  const { length } = text;
-  let hash = seed ^ length;
-  for (let i = 0; i < length; i++) {
-    if (i === hashedBytesMax) i = Math.max(i, length - hashedBytesMax);
-    hash = imul(hash ^ text.charCodeAt(i), 0x01000193);
-  }
+  let hash = seed;
+  for (let i = 0; i < text.length; i++) hash = imul(hash ^ text.charCodeAt(i), 0x01000193);
   hash = imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return hash ^ (hash >>> 16);

@@ -6,12 +6,14 @@ import { Corpus, embeddedDocuments } from './corpus.mjs';
 import { redisWithGraph } from './graph.mjs';
 import { measureOutside, measureWaits } from './others.mjs';
 import { measureSize } from './sizes.mjs';
+import { measureWords } from './words.mjs';
 
 const parts = {
   prepare: (_, { options, directory, cleanup }) =>
     redisWithGraph(new Corpus(options.documents), join(directory, 'prepare'), cleanup),
   small: (card, tools) => measureSize(Math.round(0.3 * tools.options.documents), card, tools),
   medium: (card, tools) => measureSize(tools.options.documents, card, tools),
+  words: measureWords,
   outside: measureOutside,
   waits: (card, tools) => measureWaits(1, card, tools),
   cluster: (card, tools) => measureWaits(3, card, tools),

@@ -28,6 +28,7 @@ export class Link implements StreamCarrier {
   #write: ((frames: string) => void) | null = null;
   #unflushed: LinkStream[] = [];
   #output = '';
+  #echoes = '';
   #isFlushDue = false;
   #lastId = 0;
   #lastIdSeen = 0;
@@ -45,7 +46,7 @@ export class Link implements StreamCarrier {
       signal: (kind, id, amount) => {
         if (kind === frameKind.openSession) onStream(this.#add(id), 'session');
         else if (kind === frameKind.openCall) onStream(this.#add(id), 'call');
-        else if (kind === frameKind.probe) this.send(frameHeader(frameKind.echo, 0, 0));
+        else if (kind === frameKind.probe) this.#echo();
         else if (kind === frameKind.echo) for (const done of this.#probes.shift() ?? []) done();
         else this.#streams.get(id)?.signalled(kind, amount);
       },
@@ -120,6 +121,12 @@ export class Link implements StreamCarrier {
     this.send(frameHeader(frameKind.probe, 0, 0));
   }
 
+  /** An echo leaves last in its turn, so it confirms nothing of a stream that is aborted in it. */
+  #echo(): void {
+    this.#echoes += frameHeader(frameKind.echo, 0, 0);
+    this.#schedule();
+  }
+
   #add(id: number): LinkStream {
     const stream = new LinkStream(id, this);
     this.#streams.set(id, stream);
@@ -142,6 +149,8 @@ export class Link implements StreamCarrier {
     for (const stream of this.#unflushed) stream.flush();
     this.#unflushed = [];
     this.#isFlushDue = false;
+    this.#output += this.#echoes;
+    this.#echoes = '';
     this.#writeOutput();
   }
 

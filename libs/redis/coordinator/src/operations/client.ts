@@ -73,6 +73,8 @@ export interface CoordinatorClient {
    * wait for the same at any later time.
    */
   waitBegan?(args: readonly string[]): void;
+  /** Without it, the reply to a blocking pop counts as sent once it is written. */
+  readonly wait?: { whenSent(settle: (isSent: boolean) => void): void };
   /** It is null or undefined for a client that is connected to this process. */
   readonly forwarder?: Forwarder | null;
   /**

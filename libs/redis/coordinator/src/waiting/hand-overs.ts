@@ -21,7 +21,9 @@ export interface HandOversHost extends Host<'stateMachine' | 'logFeatures'> {
 export class HandOvers {
   readonly #host: HandOversHost;
   /** The names of the pops whose clients have their replies, until the log is told. */
-  readonly #delivered: string[] = [];
+  #delivered: string[] = [];
+  /** They stay for one more `refresh`, because a forwarder may find that its client has gone. */
+  #deliveredBefore: string[] = [];
   /** This node has settled its pops up to this `Taken.serial`. */
   #seenSerial = 0;
 
@@ -33,10 +35,14 @@ export class HandOvers {
   add(client: CoordinatorClient, taken: Taken): void {
     const { name, serial, forwarder } = taken;
     this.#seenSerial = Math.max(this.#seenSerial, serial);
+    const settle = (isSent: boolean): void => {
+      if (!isSent) this.#putBack(taken);
+      else if (name !== '') this.#delivered.push(name);
+    };
     if (client.closed === true) this.#putBack(taken);
-    else if (name === '') return;
-    else if (forwarder === 0) this.#delivered.push(name);
-    else client.forwarder?.whenDelivered(() => this.#delivered.push(name));
+    else if (forwarder !== 0) client.forwarder?.whenDelivered(() => settle(true));
+    else if (client.wait === undefined) settle(true);
+    else client.wait.whenSent(settle);
   }
 
   /** Call it after a snapshot has replaced the state. Nobody has the replies of skipped pops. */
@@ -52,10 +58,11 @@ export class HandOvers {
 
   /** Call it ten times a second. */
   refresh(): void {
-    while (this.#delivered.length > 0) {
-      const names = this.#delivered.splice(-namesPerFrameMax);
+    while (this.#deliveredBefore.length > 0) {
+      const names = this.#deliveredBefore.splice(-namesPerFrameMax);
       this.#host.log.insistOn(deliveredFrame.of({ names }));
     }
+    [this.#deliveredBefore, this.#delivered] = [this.#delivered, []];
   }
 
   /** Returns the elements of a pop for a forwarder that has lost the reply. The client gets OK. */

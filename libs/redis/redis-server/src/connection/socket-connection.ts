@@ -24,6 +24,7 @@ export class SocketConnection implements Connection {
   readonly localAddress: string;
   readonly #socket: ClientSocket;
   readonly #direct: DirectWrites;
+  #closed: (() => void) | null = null;
 
   /** @param unixSocket the path of the Unix socket; null for TCP */
   constructor(socket: ClientSocket, unixSocket: string | null) {
@@ -42,9 +43,10 @@ export class SocketConnection implements Connection {
     const socket = this.#socket;
     receive(socket, received);
     socket.on('drain', drained);
-    socket.on('error', () => socket.destroy());
+    this.#closed = closed;
+    socket.on('error', () => this.destroy());
     socket.on('end', ended);
-    socket.on('close', closed);
+    socket.on('close', () => this.#reportClosed());
     socket.resume();
   }
 
@@ -72,5 +74,13 @@ export class SocketConnection implements Connection {
 
   destroy(): void {
     this.#socket.destroy();
+    // The socket reports it only after this turn, whose replies would count as sent.
+    queueMicrotask(() => this.#reportClosed());
+  }
+
+  #reportClosed(): void {
+    const closed = this.#closed;
+    this.#closed = null;
+    closed?.();
   }
 }

@@ -1,4 +1,5 @@
 import type { RegisteredCommand } from './command-registry.ts';
+import { PopReply } from './pop-reply.ts';
 import type { Session } from './session.ts';
 
 /** Ends a wait at a shutdown. Like the errors of an outage, it becomes a closed connection. */
@@ -21,6 +22,7 @@ export class SessionWait {
   #sentMs = 0;
   #mayWithdraw = false;
   #isDropped = false;
+  #popReply: PopReply | null = null;
 
   constructor(session: Session) {
     this.#session = session;
@@ -34,6 +36,11 @@ export class SessionWait {
   /** The time since the client's last command that may wait was sent. */
   get waitedMs(): number {
     return this.#session.context.clock.now() - this.#sentMs;
+  }
+
+  /** Whether a pop has its reply, which must stay at least until the end of this turn. */
+  get hasPopReply(): boolean {
+    return this.#popReply !== null;
   }
 
   /** While the node stops: sets the session's barrier if the command asks for a job. */
@@ -52,6 +59,25 @@ export class SessionWait {
   /** The command has found nothing and waits, perhaps not for the first time. */
   began(): void {
     this.#mayWithdraw = true;
+  }
+
+  /** A pop has its reply. `settle` hears whether that leaves before the connection closes. */
+  whenSent(settle: (isSent: boolean) => void): void {
+    if (!this.#session.isBlocked) return settle(true);
+    this.#popReply = new PopReply(this.#session, settle);
+  }
+
+  /** The command has its reply. Returns false if that must stay for another turn. */
+  releasesReply(): boolean {
+    if (this.#popReply?.leaves() === false) return false;
+    this.#popReply = null;
+    return true;
+  }
+
+  /** The connection has closed. */
+  closed(): void {
+    this.#popReply?.closed();
+    this.#popReply = null;
   }
 
   /** Ends the wait through the log. An element that comes first still reaches the client. */

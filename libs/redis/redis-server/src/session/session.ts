@@ -309,11 +309,12 @@ export class Session implements Client, CoordinatorClient {
   /** Closes the connection at once, without running the rest of its input. */
   abort(): void {
     this.#closing = true;
-    this.#connection.destroy();
+    this.destroy();
   }
 
-  /** Closes the connection at once. */
+  /** Closes the connection at once. No further output counts as sent. */
   destroy(): void {
+    this.#closed = true;
     this.#connection.destroy();
   }
 
@@ -384,7 +385,10 @@ export class Session implements Client, CoordinatorClient {
       return;
     }
     this.destination.deliver?.();
-    if (this.blocked !== null && this.unanswered === 0) this.#unblocked(this.blocked.command);
+    if (this.blocked !== null && this.unanswered === 0) {
+      if (!this.wait.releasesReply()) return;
+      this.#unblocked(this.blocked.command);
+    }
     this.endSkipping();
     // Output first: unread output must be counted before more commands run.
     this.output.flush();
@@ -486,6 +490,7 @@ export class Session implements Client, CoordinatorClient {
     this.#closing = true;
     this.#input.closed();
     this.access.closed();
+    this.wait.closed();
     this.output.discard();
     if (this.postponed !== null) this.context.coordinator.takePostponed(this);
     this.transactions.reset();

@@ -268,7 +268,8 @@ export class SessionChannels implements ChannelOwner {
     const hasPipelineEnded = this.order.deliver();
     this.resume();
     if (channel.receivedBytes > unthrottledBytesMax) this.#throttle(channel);
-    if (hasPipelineEnded || session.reply.length > gatheredBytesMax) session.settled();
+    if (session.wait.hasPopReply) session.context.clock.atEndOfTurn(() => session.settled());
+    else if (hasPipelineEnded || session.reply.length > gatheredBytesMax) session.settled();
   }
 
   /** Other errors are counted by the guest that writes them. */
@@ -276,6 +277,10 @@ export class SessionChannels implements ChannelOwner {
     if (isInDoubt) this.publisher.outcomeUnknown();
     if (typeof reply !== 'string' || !reply.startsWith('-') || place === null) return;
     this.#session.context.statistics.countError(reply.slice(1));
+  }
+
+  popAnswered(settle: (isSent: boolean) => void): void {
+    this.#session.wait.whenSent(settle);
   }
 
   popLost(shard: number, guest: Fence | null, name: string): void {

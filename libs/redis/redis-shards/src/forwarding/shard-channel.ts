@@ -82,6 +82,8 @@ export interface ChannelOwner {
   guestLost(shard: number): void;
   /** The pop with this name may have taken elements. `guest` is null if it is not lost itself. */
   popLost?(shard: number, guest: Fence | null, name: string): void;
+  /** A pop has its reply. `settle` hears whether the client gets it. */
+  popAnswered?(settle: (isSent: boolean) => void): void;
   /** The call has not run, and must be routed again. */
   turnedBack?(shard: number, call: ForwardedCall): void;
   /** The channel has answered a call itself, because no guest has. */
@@ -376,6 +378,7 @@ export class ShardChannel {
     }
     const isEarly = this.#turnedBack === 'wide' && call.kind === 'read' && call.routedAt !== null;
     if (type === '@' || isEarly) return this.#turnBack(call);
+    if (call.popName !== '') this.#popAnswered(call.popName);
     if (call.sequence === 0) return call.answer(reply);
     this.#answeredSequence = call.sequence;
     const receipt = type === '$' ? contentOf(reply) : null;
@@ -385,6 +388,14 @@ export class ShardChannel {
     // This member has refused the call, which says nothing about the earlier attempt.
     else call.answer(call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
     if (call.isInDoubt && type !== '$') this.#owner.publisher?.outcomeUnknown();
+  }
+
+  #popAnswered(name: string): void {
+    this.#owner.popAnswered?.((isSent) => {
+      if (isSent) return;
+      this.#stream?.abort(true);
+      this.#owner.popLost?.(this.#shard, null, name);
+    });
   }
 
   #turnBack(call: ForwardedCall): void {

@@ -18,6 +18,7 @@ import { Writers } from './writers.ts';
 
 /** An entry deletes only so many overdue keys, so a record may come after its key is hidden. */
 const expiryLagMs = 10_000;
+const archivePauseMs = 2_000;
 
 /** Each change has one record, and readers, groups and copies miss none without being told. */
 export const feeds: Workload = {
@@ -43,18 +44,11 @@ export const feeds: Workload = {
     add(1, 2, () => (client) => readers.tryFloor(client));
     add(2, 1, () => (client) => groups.consume(client));
     add(1, 4, () => (client) => copies.take(client));
-    const mayShrink = stage.plan.resharding !== null;
-    if (mayShrink) add(1, 2, () => (client) => twins.archive((...args) => client.send(...args)));
-    const stop = async (): Promise<void> => {
-      await clients.stop();
-      if (!mayShrink) return;
-      await withClient(stage, 'feeds-archivist', {}, (client) =>
-        twins.archive((...args) => client.insist(...args)),
-      );
-    };
+    const stopArchive = stage.plan.resharding === null ? null : keepArchive(stage, twins);
 
     const check = () =>
       withClient(stage, 'feeds-reader', {}, async (client) => {
+        await stopArchive?.();
         const history = await finalHistory(stage, client, twins, writers.keys);
         writers.check(history.complete);
         readers.check(history, writers);
@@ -63,11 +57,29 @@ export const feeds: Workload = {
       });
     return running(stage, clients, {
       probe: (client, key) => probe(stage, client, key, twins),
-      stop,
       check,
     });
   },
 };
+
+/**
+ * The checks need every record, and a retired shard keeps its own for only two minutes. So this
+ * reader has no mishaps and no long pauses. Returns a function that stops it.
+ */
+function keepArchive(stage: Stage, twins: TwinFeeds): () => Promise<void> {
+  let isStopped = false;
+  const options = { patienceMs: stage.plan.requestTimeoutMs };
+  const reading = withClient(stage, 'feeds-archivist', options, async (client) => {
+    while (!isStopped) {
+      if (!(await twins.archive(client))) client.close();
+      await stage.scheduler.sleep(archivePauseMs);
+    }
+  }).catch((error: unknown) => stage.scheduler.abort(error));
+  return () => {
+    isStopped = true;
+    return reading;
+  };
+}
 
 /** Reads the feeds until their records give the data. Keys may still expire meanwhile. */
 async function finalHistory(

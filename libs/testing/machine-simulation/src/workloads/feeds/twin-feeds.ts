@@ -1,10 +1,17 @@
-import { isAcknowledged } from '../../clients/call.ts';
-import type { Call, Command } from '../../clients/call.ts';
-import type { SendOptions } from '../../clients/connection.ts';
+import { isAcknowledged, violationBy } from '../../clients/call.ts';
+import type { Command } from '../../clients/call.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { Violation } from '../../violation.ts';
-import { idIn, mayBeTrimmed, rankOf, recordsAfter, recordsOf, shifted } from './records.ts';
+import {
+  idIn,
+  mayBeTrimmed,
+  rankOf,
+  recordsAfter,
+  recordsOf,
+  shifted,
+  trimmedAt,
+} from './records.ts';
 import type { FeedRecord } from './records.ts';
 
 /** `complete` keeps all records, and `tiny` only the last few of the same. */
@@ -49,15 +56,17 @@ export class TwinFeeds {
     return true;
   }
 
-  /** Reads on from the last record. A reader that does so every few seconds misses none. */
-  async archive(send: (command: Command, options: SendOptions) => Promise<Call>): Promise<void> {
-    if (this.#created === 0) return;
+  /** Reads on from the last record. Returns false if a fault was in the way. */
+  async archive(client: SimulatedClient): Promise<boolean> {
+    if (this.#created === 0) return true;
     const last = this.#archive.at(-1)?.id;
-    const call = await send(
+    const call = await client.send(
       ['XRANGE', '__feed__:complete', last ? `(${last}` : '-', '+'],
       mayBeTrimmed,
     );
-    if (this.#archive.at(-1)?.id === last) this.#archive.push(...recordsOf(call));
+    if (trimmedAt(call) !== null) throw violationBy('feeds', 'a prompt reader has a gap', call);
+    this.#archive.push(...recordsOf(call));
+    return call.outcome.kind === 'reply';
   }
 
   async history(client: SimulatedClient): Promise<FeedHistory> {

@@ -57,6 +57,8 @@ export async function withRestored<T>(
     },
   }).finally(() => loop.end());
   machine.losePower();
+  // `kiwi restore` prints this setting in the command that starts the machine.
+  machine.settings['cluster-pinned-databases'] = result.pinnedDatabases.join();
   machine.start();
   await untilServing(stage);
   const found = await withClient(stage, 'restored-reader', {}, action);

@@ -154,7 +154,7 @@ export const hiccups: Fault = {
   },
 };
 
-async function hold(
+export async function hold(
   stage: Stage,
   processes: SimulatedProcess[],
   ms: number,

@@ -6,6 +6,7 @@ import { phaseOf, Resharder } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { nextStep } from '../../stage/waiting.ts';
 import type { Fault } from '../fault.ts';
+import { hold } from '../processes/crashes-and-pauses.ts';
 import { addBallast } from './ballast.ts';
 
 const attended = new WeakSet<Cluster>();
@@ -45,6 +46,7 @@ export const resharding: Fault = {
   subside: (stage) => new Resharder(stage).untilMoved(),
 
   async end(stage) {
+    if (stage.random.chance(0.85)) await suspendUntilRetirement(stage);
     await new Resharder(stage).untilOver();
     if (stage.random.chance(0.5)) await lowerProcesses(stage);
   },
@@ -75,6 +77,21 @@ async function reshard(stage: Stage): Promise<void> {
   } while (random.chance(0.2));
   if (random.chance(0.2)) await resharder.stop();
   else if (random.chance(0.7)) await resharder.untilMoved();
+}
+
+/**
+ * All machines stand still while emptied shards wait for their retirement. The clients have gone,
+ * and two minutes of heartbeats would take a third of the run's processor time.
+ */
+async function suspendUntilRetirement(stage: Stage): Promise<void> {
+  const { cluster, faults, scheduler } = stage;
+  if (phaseOf(stage) !== 'retiring') return;
+  const emptiedMs = Math.max(...allShards(cluster.groups).map((i) => cluster.slots.lastOwnedMs(i)));
+  const leftMs = emptiedMs + receiptsKeptMs - scheduler.now;
+  if (leftMs <= 0) return;
+  stage.reached('all machines are suspended');
+  faults.begun++;
+  await hold(stage, cluster.processes, leftMs);
 }
 
 /** Gives up the processes that no shard needs. */

@@ -15,6 +15,7 @@ import { checkKeyListing } from './key-listing.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkMembersAgree } from './members-agree.ts';
 import { checkMovesHaveEnded } from './moves-are-sound.ts';
+import { countMovesUnder } from './moves-under-workloads.ts';
 import { violationIn } from './violation-in.ts';
 
 export interface SeedOptions {
@@ -76,6 +77,7 @@ async function perform(
   for (const machine of stage.cluster.machines) machine.start();
   await untilServing(stage);
   for (const workload of workloads) running.set(workload.name, workload.start(forkStage(stage)));
+  const endCounting = countMovesUnder(stage, running);
   await Promise.all([stage.scheduler.sleep(stage.plan.quietMs), prepare(stage, faults)]);
   const isCalm = faults.length > 0 && faults.every(({ isUnnoticed }) => isUnnoticed);
   const endCalm = isCalm ? await beginCalm(stage) : null;
@@ -84,6 +86,7 @@ async function perform(
   for (const fault of faults) await fault.subside?.(forkStage(stage));
   endCalm?.();
   await checkLiveness(forkStage(stage), running);
+  endCounting();
   // A client whose machine has lost power sits out its command's time-out, and then its own.
   const boundMs = 2 * stage.plan.longestMs + 5 * recoveryMsOf(stage);
   for (const step of ['stop', 'check'] as const) {

@@ -94,8 +94,11 @@ export class SlotMover {
       const moved = { keys: 0, bytes: 0, heavy: [] as number[] };
       let left = intersectionOf(slots, this.#slots.slots);
       for (const endMs = clock.now() + requestMs; left.length > 0 && clock.now() < endMs;) {
-        await this.#untilReadable();
         const { first, last: lastMax } = left[0] as SlotRange;
+        await this.#untilReadable();
+        // Measuring walks through the keys, and would block on those that are on disk.
+        await prefetchSlots(keyspace, { first, last: lastMax }, limits.keysMax);
+        await this.#untilReadable();
         const { last, keys, bytes } = measureSlots(keyspace, first, lastMax, limits);
         left = differenceOf(left, [{ first, last }]);
         if (bytes > limits.heavyBytes && !allowsPause) moved.heavy.push(first);
@@ -132,12 +135,9 @@ export class SlotMover {
     bytes: number,
     scripts: ScriptCopy,
   ): Promise<void> {
-    const { peers, keyspace } = this.#host;
+    const { peers } = this.#host;
     const offer = { bytes, listsScripts: !scripts.hasBegun };
-    const [consent] = await Promise.all([
-      peers.callLeader(to, 'offerMove', offer),
-      prefetchSlots(keyspace, range),
-    ]);
+    const consent = await peers.callLeader(to, 'offerMove', offer);
     await scripts.begin(consent);
     const [basis, { epoch }] = [consent.ownership.epoch, this.#slots];
     // A former leader may plan the same move. Only one may copy it, since their pieces differ.

@@ -39,13 +39,22 @@ export function measureSlots(
   return { last, keys, bytes };
 }
 
-/** Reads the records of the keys in these slots, as far as the cache can keep them. */
-export function prefetchSlots(keyspace: Keyspace, { first, last }: SlotRange): Prefetch {
+/**
+ * Reads the records of the keys in these slots, as far as the cache can keep them.
+ * @param keysMax in each database, it ends with the slot that reaches this many keys
+ */
+export function prefetchSlots(
+  keyspace: Keyspace,
+  { first, last }: SlotRange,
+  keysMax = Infinity,
+): Prefetch {
   const reads: Promise<unknown>[] = [];
-  const end = slotPlace(last + 1);
   for (const { contents } of keyspace.movedDatabases) {
     const records = storedOf(contents)?.disk.records;
     if (records === undefined || contents.counts.nextFilledSlot(first) > last) continue;
+    let next = first;
+    for (let left = keysMax; next <= last && left > 0; next++) left -= contents.counts.inSlot(next);
+    const end = slotPlace(next);
     const keys = records.section(sectionsOf(contents.pages.id).keys);
     const read = prefetchScan(records, keys, slotPlace(first), '', ({ place }) => place < end);
     if (read !== null) reads.push(read);

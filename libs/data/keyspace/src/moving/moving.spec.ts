@@ -239,3 +239,21 @@ describe.each([null, 0])('the measure of slots, with the budget %p', (budget) =>
     expect(measure(0, 9, 1e6).bytes / 150_000).toBeCloseTo(1, 1);
   });
 });
+
+it('prefetches the slots that a move with so many keys can take, and no more', async () => {
+  const member = memberWith(
+    (db) => numbers(3000).forEach((i) => db.put(`k${i}`, 'x'.repeat(99))),
+    0,
+  );
+  await member.restart();
+  const { keyspace } = member;
+  const readsOf = (keysMax: number): number => {
+    const blocking = () => keyspace.disk?.records.statistics.blockingReads ?? 0;
+    const before = blocking();
+    measureSlots(keyspace, 0, everySlot.last, { keysMax, bytesMax: Infinity });
+    return blocking() - before;
+  };
+  await prefetchSlots(keyspace, everySlot, 300);
+  expect(readsOf(300)).toBe(0);
+  expect(readsOf(3000)).toBeGreaterThan(0);
+});

@@ -22,6 +22,8 @@ export class Device {
   /** Is added to each sync. */
   syncDelayMs = 0;
   stalledUntil = 0;
+  /** Only the writes to these files wait until this time. */
+  stalledWrites: { readonly paths: RegExp; readonly until: number } | null = null;
   /** The size that all files together may have. */
   bytesMax = Infinity;
   volumeBytes = 100 * 1024 ** 3;
@@ -64,12 +66,14 @@ export class Device {
     this.bytesMax = Infinity;
   }
 
-  drawLatencyMs({ kind }: DiskOperation): number {
+  drawLatencyMs({ kind, path }: DiskOperation): number {
+    const writes = kind === 'write' ? this.stalledWrites : null;
     const isSync = kind === 'sync' || kind === 'sync-directory';
     const meanMs = isSync ? this.#syncMs : 0.05;
     const stallMs = Math.max(
       isSync ? this.syncDelayMs : 0,
       this.stalledUntil - this.#scheduler.now,
+      writes?.paths.test(path) ? writes.until - this.#scheduler.now : 0,
     );
     return stallMs + (meanMs / 2 + this.random.exponential(meanMs / 2)) * this.slowness;
   }

@@ -84,6 +84,12 @@ export class SimulatedDisk {
     this.#device.stalledUntil = Math.max(this.#device.stalledUntil, until);
   }
 
+  /** Completes no write to such files for this time. */
+  stallWrites(fileKind: FileKind, durationMs: number): void {
+    const until = this.#scheduler.now + durationMs;
+    this.#device.stalledWrites = { paths: fileNames[fileKind], until };
+  }
+
   /** Makes the volume so small that a node keeps a reserve on it. Call it before the start. */
   shrinkTo(bytes: number): void {
     this.#device.volumeBytes = this.#device.bytesMax = bytes;

@@ -1,4 +1,5 @@
 import { backupMutants } from './catalog/backup-mutants.ts';
+import { changeMutants } from './catalog/change-mutants.ts';
 import { checkpointMutants, diskMutants } from './catalog/disk-mutants.ts';
 import { clockMutants, expiryMutants } from './catalog/time-mutants.ts';
 import { dataMutants, scriptMutants } from './catalog/data-mutants.ts';
@@ -27,6 +28,7 @@ export const allMutants: readonly Mutant[] = [
   feedMutants,
   gateMutants,
   moveMutants,
+  changeMutants,
   movedClientMutants,
   movedBackupMutants,
   reshardedReaderMutants,

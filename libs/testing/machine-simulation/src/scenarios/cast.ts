@@ -113,6 +113,13 @@ export async function checkpoint({ server }: SimulatedProcess): Promise<void> {
   await server?.components.raft.snapshot({ evenIfCurrent: true });
 }
 
+/** With `noMemory`, the keys have left memory afterwards. */
+export async function moveToDisk({ scheduler }: Stage, process: SimulatedProcess): Promise<void> {
+  await scheduler.sleep(200);
+  await checkpoint(process);
+  await scheduler.sleep(500);
+}
+
 /** For `beforeStart`: each member makes a checkpoint before the first write and the cluster id. */
 export function checkpointAtFounding({ cluster, scheduler }: Stage): void {
   const stop = cluster.onLog(({ event, process }) => {

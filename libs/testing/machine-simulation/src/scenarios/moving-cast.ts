@@ -79,3 +79,21 @@ export async function expectReplies(calls: readonly Promise<Call>[], expected: r
   const texts = [replies, expected].map((value) => JSON.stringify(value));
   assert.deepEqual(replies, expected, `the replies are ${texts.join(' instead of ')}`);
 }
+
+/**
+ * Lets the story decide what becomes of a process's control calls of one method. It can change the
+ * answer, lose it, or send the request late.
+ */
+export function interceptCalls(
+  { server }: SimulatedProcess,
+  method: string,
+  intercept: (send: () => Promise<unknown>, host: string) => Promise<unknown>,
+): void {
+  const transport = server?.components.shard?.transport;
+  assert.ok(transport !== undefined);
+  const call = transport.call.bind(transport);
+  transport.call = (address, name, ...rest) => {
+    const send = () => call(address, name, ...rest);
+    return name === method ? intercept(send, address.host) : send();
+  };
+}

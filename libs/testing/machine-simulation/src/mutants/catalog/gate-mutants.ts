@@ -119,4 +119,20 @@ export const gateMutants: readonly Mutant[] = [
     find: 'placement.redirectionOf(place)',
     replace: 'null',
   },
+  {
+    name: 'gate-open-for-flush-at-source',
+    mistake: 'A flush of one shard deletes frozen keys, whose copy brings them back.',
+    scenario: turnedBack.flushAtSource,
+    file: gateFile,
+    find: 'isLogged && slots.isMoving',
+    replace: 'isLogged && slots.incoming !== null',
+  },
+  {
+    name: 'gate-open-for-flush-at-target',
+    mistake: 'A flush of one shard deletes the keys that it has staged.',
+    scenario: turnedBack.flushAtTarget,
+    file: gateFile,
+    find: 'isLogged && slots.isMoving',
+    replace: 'isLogged && slots.outgoing !== null',
+  },
 ];

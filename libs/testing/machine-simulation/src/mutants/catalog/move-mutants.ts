@@ -1,4 +1,5 @@
 import * as moves from '../../scenarios/stories/moves.ts';
+import * as onDisk from '../../scenarios/stories/moves-on-disk.ts';
 import type { Mutant } from '../mutant.ts';
 
 const movesFile = 'libs/data/state-machine/src/moves/slot-moves.ts';
@@ -142,5 +143,29 @@ export const moveMutants: readonly Mutant[] = [
     file: 'libs/cluster/shard-node/src/moving/move-target.ts',
     find: 'if (refusal !== null) throw new Error(refusal);',
     replace: '',
+  },
+  {
+    name: 'move-begins-after-discard',
+    mistake: 'The target stages a first piece that arrives after DISCARD.',
+    scenario: moves.pieceAfterDiscard,
+    file: movesFile,
+    find: 'move === null && slots.epoch !== basis',
+    replace: 'move === null',
+  },
+  {
+    name: 'move-blocks-on-disk',
+    mistake: 'The source stands still while it reads the keys of a move from disk.',
+    scenario: onDisk.coldKeysMove,
+    file: moverFile,
+    find: 'await prefetchSlots(keyspace, { first, last: lastMax }, limits.keysMax);',
+    replace: '',
+  },
+  {
+    name: 'move-outruns-checkpoint',
+    mistake: 'The target applies pieces faster than its checkpoints write them.',
+    scenario: onDisk.targetWithSlowCheckpoint,
+    file: 'libs/data/state-machine/src/disk/disk-gate.ts',
+    find: 'cutPressure(disk) >= heldPressure',
+    replace: 'false',
   },
 ];

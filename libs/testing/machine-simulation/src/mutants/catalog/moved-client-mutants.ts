@@ -86,4 +86,12 @@ export const movedClientMutants: readonly Mutant[] = [
     find: 'this.isRunning ? this.#exclusionOf : null',
     replace: 'null',
   },
+  {
+    name: 'moved-job-returns-twice',
+    mistake: 'A job is put back again when the source repeats its call.',
+    scenario: clients.jobReturnsToMovedQueue,
+    file: 'libs/data/state-machine/src/moves/strays.ts',
+    find: 'number <= (slots.returned.get(from) ?? 0)',
+    replace: 'false',
+  },
 ];

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { replyOf } from '../../clients/call.ts';
 import { isOfStorage } from '../../faults/storage/damaged-runs.ts';
-import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { Operator } from '../../operator/operator.ts';
-import type { Stage } from '../../stage/stage.ts';
 import { eventually, untilServing } from '../../stage/waiting.ts';
 import {
   checkpoint,
@@ -11,16 +9,11 @@ import {
   clientAt,
   expectReply,
   keyOf,
+  moveToDisk,
   noMemory,
   restartFromCheckpoint,
 } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
-
-async function moveToDisk({ scheduler }: Stage, process: SimulatedProcess): Promise<void> {
-  await scheduler.sleep(200);
-  await checkpoint(process);
-  await scheduler.sleep(500);
-}
 
 export const deletedKeyOnDisk: Scenario = {
   machines: 1,

@@ -8,6 +8,7 @@ import {
   expectReplies,
   growing,
   holdEarlierMove,
+  interceptCalls,
   keepTable,
   moveUntil,
   movingCastOf,
@@ -70,7 +71,10 @@ export const watchedKeyReturns: Scenario = {
   },
 };
 
-/** A job whose worker has left returns to its queue, which is in another shard by then. */
+/**
+ * A job whose worker has left returns to its queue, which is in another shard by then. It returns
+ * once, although the first answer of that shard is lost.
+ */
 export const jobReturnsToMovedQueue: Scenario = {
   shards: 2,
   ...smallMoves,
@@ -82,6 +86,12 @@ export const jobReturnsToMovedQueue: Scenario = {
       ({ shard, machine }) => shard === 1 && !leading.includes(machine),
     ) as SimulatedProcess;
     const [producer, worker] = [await clientAt(stage, source), await clientAt(stage, follower)];
+    let answers = 0;
+    interceptCalls(source, 'receiveStray', async (send) => {
+      const answer = await send();
+      if (++answers === 1) throw new Error('the connection was lost');
+      return answer;
+    });
     const goOn = await holdEarlierMove(stage, producer);
     await expectReply(producer, 'LPUSH a job', 1);
     const heal = cut(stage, all, follower);

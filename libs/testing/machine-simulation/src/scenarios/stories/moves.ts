@@ -8,6 +8,7 @@ import { checkpoint, clientAt, expectReply } from '../cast.ts';
 import {
   endMoves,
   growing,
+  interceptCalls,
   moveUntil,
   movingCastOf,
   shrinking,
@@ -80,6 +81,30 @@ export const cancelledCopy: Scenario = {
     await expectReply(client, `DEL ${manyKeys.join(' ')}`, manyKeys.length);
     await endMoves(stage);
     await expectReply(client, 'DBSIZE', 0);
+  },
+};
+
+/** A first piece that arrives after the end of its move does not occupy the target for ever. */
+export const pieceAfterDiscard: Scenario = {
+  ...shrinking,
+  async story(stage) {
+    const { source, target } = await movingCastOf(stage);
+    const client = await clientAt(stage, source);
+    await expectReply(client, 'SET a 1', 'OK');
+    const late: (() => Promise<unknown>)[] = [];
+    interceptCalls(source, 'stagePieces', (send) => {
+      if (late.length > 0) return send();
+      late.push(send);
+      return Promise.reject(new Error('it did not answer in time'));
+    });
+    interceptCalls(source, 'discardMove', async (send) => {
+      const answer = await send();
+      await Promise.allSettled(late.map((sendLate) => sendLate()));
+      return answer;
+    });
+    await moveUntil(stage, 'CANCEL');
+    await within(stage, 5_000, 'the next move', untilStep(stage, 'ACTIVATE', 'a'));
+    await expectReply(await clientAt(stage, target), 'GET a', '1');
   },
 };
 

@@ -153,6 +153,41 @@ export const flushWhileFrozen: Scenario = {
   },
 };
 
+/** A cluster client's flush at the source ends the copy, so that no key returns with it. */
+export const flushAtSource: Scenario = {
+  ...shrinking,
+  settings: { 'server-mode': 'redirect' },
+  async story(stage) {
+    const { source, target } = await movingCastOf(stage);
+    const client = await clientAt(stage, source);
+    await expectReply(client, 'SET a 1', 'OK');
+    await moveUntil(stage, 'FREEZE');
+    target.loop.pause();
+    stage.scheduler.after(50, () => target.loop.resume());
+    await stage.scheduler.sleep(10);
+    await expectReply(client, 'FLUSHALL', 'OK');
+    await endMoves(stage);
+    await expectReply(await clientAt(stage, target), 'GET a', null);
+  },
+};
+
+/** A cluster client's flush at the target spares the staged keys, which the source still serves. */
+export const flushAtTarget: Scenario = {
+  ...shrinking,
+  settings: { 'server-mode': 'redirect' },
+  async story(stage) {
+    const { source, target } = await movingCastOf(stage);
+    const client = await clientAt(stage, target);
+    await expectReply(await clientAt(stage, source), 'SET a 1', 'OK');
+    await moveUntil(stage, 'PIECE');
+    source.loop.pause();
+    stage.scheduler.after(50, () => source.loop.resume());
+    await expectReply(client, 'FLUSHALL', 'OK');
+    assert.equal(stage.cluster.slots.ownerOf('a'), 0, 'the flush has met keys of another shard');
+    await endMoves(stage);
+  },
+};
+
 /** A cluster client is told the new owner of a slot for which its write has waited. */
 export const clusterClientMeetsMove: Scenario = {
   ...growing,

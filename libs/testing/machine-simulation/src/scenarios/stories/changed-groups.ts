@@ -1,0 +1,69 @@
+// Machines, maps and files that have not kept up with the groups of their cluster.
+import assert from 'node:assert/strict';
+import type { SimulatedProcess } from '../../machines/simulated-process.ts';
+import { Resharder } from '../../operator/resharding.ts';
+import { within } from '../../stage/waiting.ts';
+import { castOf, clientAt, expectReply, restartFromCheckpoint, withForwarder } from '../cast.ts';
+import { endMoves, growing, movingCastOf, shrinking } from '../moving-cast.ts';
+import { beginResharding, reshard, setProcesses } from '../resharding-cast.ts';
+import {
+  append,
+  before,
+  completeBackup,
+  expectRestore,
+  otherList,
+  push,
+  settings,
+} from '../restoring.ts';
+import type { Scenario } from '../run-scenario.ts';
+
+/** A machine that was down while a group was founded learns of it, even without a log of shard 0. */
+export const machineMissesFounding: Scenario = {
+  ...withForwarder,
+  async story(stage) {
+    await setProcesses(stage, 3);
+    const { leader, forwarder } = await castOf(stage);
+    const { machine } = forwarder;
+    await expectReply(await clientAt(stage, leader), 'SET a 1', 'OK');
+    stage.cluster.onLog(({ event }) => {
+      if (event === 'resharding_started') stage.scheduler.after(0, () => machine.kill());
+    });
+    await beginResharding(stage, 3);
+    await stage.scheduler.sleep(1_000);
+    machine.start();
+    await within(stage, 10_000, 'the change', endMoves(stage));
+    await expectReply(await clientAt(stage, forwarder), 'GET a', '1');
+  },
+};
+
+/** Late gossip about a retired group does not replace the later group with its index. */
+export const gossipOfRetiredGroup: Scenario = {
+  ...shrinking,
+  async story(stage) {
+    const { source } = await movingCastOf(stage);
+    const shardOf = ({ server }: SimulatedProcess) => server?.components.shard;
+    const former = shardOf(source)?.map;
+    assert.ok(former !== undefined);
+    await reshard(stage, 1);
+    await new Resharder(stage).untilOver();
+    await reshard(stage, 2);
+    const successor = stage.cluster.leaderOf(1) as SimulatedProcess;
+    const merged = shardOf(successor)?.peers.merge(former);
+    assert.ok(merged?.shards[1]?.generation !== undefined, 'the map has the retired group again');
+  },
+};
+
+/** The files of the machine and of its backup are still good after the cluster has grown. */
+export const filesOfGrownCluster: Scenario = {
+  ...growing,
+  settings,
+  async story(stage) {
+    const { source } = await movingCastOf(stage);
+    await reshard(stage, 2);
+    await endMoves(stage);
+    await restartFromCheckpoint(stage, source);
+    const client = await clientAt(stage, source);
+    for (const element of ['e1', 'e2']) await append(stage, client, element, otherList);
+    await expectRestore(stage, await completeBackup(stage), before(push('e2', otherList)), 'e1');
+  },
+};

@@ -37,14 +37,14 @@ describe('a query', () => {
     expect(await all([tagged, 'FT.SEARCH i *'])).toEqual([[0], [1, 'd:2', ['n', '1']]]);
   });
 
-  it('hides more due keys than an entry deletes', async () => {
-    const { ask, all, fill, time, info } = await start();
-    await fill(3000);
-    await all(Array.from({ length: 2999 }, (_, i) => `PEXPIRE d:${i} 10`));
+  it('hides due keys that the log has not deleted yet', async () => {
+    const { all, fill, time, info } = await start();
+    await fill(1000);
+    await all(Array.from({ length: 999 }, (_, i) => `PEXPIRE d:${i} 10`));
     await all([createIndex, countAll]);
     time.wallMs += 10;
-    expect(await all([listAll])).toEqual([[1, 'd:2999']]);
-    expect(await ask('DBSIZE')).toBeGreaterThan(1);
+    // The entry of EXEC runs before it deletes any key.
+    expect((await all(['MULTI', listAll, 'DBSIZE', 'EXEC']))[3]).toEqual([[1, 'd:999'], 1000]);
     expect(await info('i')).toMatchObject({ num_docs: 1 });
   });
 

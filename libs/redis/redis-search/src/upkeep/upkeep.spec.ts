@@ -73,27 +73,30 @@ describe('an index', () => {
     expect(matches).toBeGreaterThan(300);
   });
 
-  it('is built from data on disk without filling the cache', async () => {
-    const { ask, all, fill, context } = await start({ settings: { storageMemoryBytes: mebibyte } });
+  it('is built from data on disk without loading them into the cache', async () => {
+    const { ask, all, fill, context } = await start({ settings: { storageMemoryBytes: 0 } });
     await until(() => context.keyspace.disk !== null);
-    await fill(1000, (i) => `t x n ${i} padding ${'p'.repeat(i % 2 === 0 ? 20 : 6000)}`);
-    await ask('SET hot 1');
-    const cached = () =>
-      Array.from({ length: 1000 }, (_, i) => `d:${i}`).filter((key) =>
-        context.keyspace.databases[0]?.isInMemory(key),
-      );
-    const before = new Set(cached());
-    expect(await all([createIndex, countAll])).toEqual(['OK', [1000]]);
-    expect(cached().filter((key) => !before.has(key))).toEqual([]);
-    expect(context.keyspace.databases[0]?.isInMemory('hot')).toBe(true);
+    await fill(300, (i) => `t x n ${i} padding ${'p'.repeat(i % 2 === 0 ? 20 : 20_000)}`);
+    const keys = Array.from({ length: 300 }, (_, i) => `d:${i}`);
+    const cached = () => keys.filter((key) => context.keyspace.databases[0]?.isInMemory(key));
+    await until(() => cached().length === 0);
+    context.settings.storageMemoryBytes = 100 * mebibyte;
+    context.memory.refreshBudget();
+    expect(await all([createIndex, countAll])).toEqual(['OK', [300]]);
+    context.memory.refreshBudget();
+    expect(context.keyspace.disk?.budgetBytes).toBe(100 * mebibyte - context.memory.indexBytes);
+    expect(cached()).toEqual([]);
+    await ask(['FT.SEARCH', 'i', '@n:[6 7]']);
+    expect(cached()).toEqual(['d:6', 'd:7']);
   });
 
   it('counts as memory, fails alone if it does not fit, and recovers when there is room', async () => {
     const memoryCapacity = { heapBytes: Infinity, totalBytes: Infinity };
     const { ask, all, fill, context, search, info } = await start({ memoryCapacity });
-    await fill(4000, (i) => `t ${'x'.repeat(500)}${i}`);
+    await fill(1000, (i) => `t ${'x'.repeat(4000)}${i}`);
     const { memory, keyspace } = context;
     memoryCapacity.totalBytes = (keyspace.memoryBytes + memory.otherBytes + mebibyte) * (64 / 63);
+    console.log(memory.logBytes, memory.otherBytes, keyspace.memoryBytes); setTimeout(()=>console.log(memory.logBytes, memory.otherBytes, keyspace.memoryBytes, search.bytes),300);
     expect(await all([createIndex, countAll])).toEqual([
       'OK',
       expect.stringMatching(/^-OOM The index does not fit into the memory of this node/),
@@ -108,7 +111,7 @@ describe('an index', () => {
     memoryCapacity.totalBytes = Infinity;
     const otherBytes = memory.otherBytes;
     search.tick();
-    expect(await ask(countAll)).toEqual([4001]);
+    expect(await ask(countAll)).toEqual([1001]);
     expect(memory.otherBytes - otherBytes).toBeGreaterThan(mebibyte);
   });
 

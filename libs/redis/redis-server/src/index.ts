@@ -6,7 +6,7 @@ export type { Asker } from './commands/connection/client-filters.ts';
 export { clientLines, hasOnlyIds, killByFilters } from './commands/connection/client-list.ts';
 export { unblockedError, unblockForDistant } from './commands/connection/client-unblock.ts';
 export { digestOf as dataDigestOf } from './commands/debug/data-digest.ts';
-export { container } from './commands/definitions.ts';
+export { container, helpCommand } from './commands/definitions.ts';
 export { humanBytes, memoryFields, percent, ratio } from './commands/memory/memory-info.ts';
 export { countedShareOf } from './commands/pubsub/counted-share.ts';
 export { sectionText } from './commands/reply-fields.ts';

@@ -422,7 +422,8 @@ export class RedisServer {
     if (settings.timeoutS === 0) return;
     const oldest = this.context.clock.wallClock() - settings.timeoutS * 1000;
     for (const session of sessions) {
-      if (session.traffic.lastInputMs < oldest && !session.awaitsSomething) session.destroy();
+      const waits = session.awaitsSomething || session.gate.barrier === 'laterReply';
+      if (session.traffic.lastInputMs < oldest && !waits) session.destroy();
     }
   }
 }

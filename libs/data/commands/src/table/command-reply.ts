@@ -41,6 +41,7 @@ export function writeCommandList(
 const modulePrefixes: ReadonlyMap<string, string> = new Map([
   ['ReJSON', 'json.'],
   ['bf', 'bf.'],
+  ['search', 'ft.'],
 ]);
 
 function commandFilter(filter: readonly string[]): (command: CommandInfo) => boolean {

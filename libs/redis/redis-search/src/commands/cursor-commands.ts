@@ -1,6 +1,6 @@
 import { CommandError, integerArgument, syntaxError } from '@kiwi/commands';
 import type { Steps } from '@kiwi/keyspace';
-import { container } from '@kiwi/redis-server';
+import { container, helpCommand } from '@kiwi/redis-server';
 import type { SessionCommand } from '@kiwi/redis-server';
 import type { Answer, CursorOptions } from '@kiwi/search';
 import type { Target } from '../corpus/corpus.ts';
@@ -108,5 +108,15 @@ export const cursorCommand: SessionCommand = container({
   group: 'search',
   since: '1.1.0',
   summary: 'Commands about the cursors of FT.AGGREGATE.',
-  subcommands: [read, close],
+  subcommands: [
+    read,
+    close,
+    helpCommand(
+      { name: 'ft.cursor', group: 'search', categories: ['slow', 'search'] },
+      {
+        'READ <index> <cursor> [COUNT <count>]': 'Return the next rows.',
+        'DEL <index> <cursor>': 'Delete the cursor.',
+      },
+    ),
+  ],
 });

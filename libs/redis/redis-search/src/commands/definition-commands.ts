@@ -12,7 +12,7 @@ import {
   errorOfOutcome,
   unaliasFrame,
 } from '@kiwi/state-machine';
-import type { StoredIndex } from '@kiwi/state-machine';
+import type { CatalogOutcome, StoredIndex } from '@kiwi/state-machine';
 import type { Task } from '../calls/task.ts';
 import { indexChanged, targetOf } from '../corpus/corpus.ts';
 import type { FrameOf } from '../corpus/corpus.ts';
@@ -28,19 +28,22 @@ import {
 } from './search-command.ts';
 import type { Reply, Request } from './search-command.ts';
 
+function refusalOf(outcome: Exclude<CatalogOutcome, 'done'>): CommandError {
+  return new CommandError(errorOfOutcome(outcome) as string);
+}
+
 function* change(request: Request, frameOf: FrameOf): Task<Reply> {
   checkSize(request);
   const outcome = yield* request.search.corpus.change(request.call, frameOf);
   if (outcome === 'changed') throw indexChanged;
-  const line = errorOfOutcome(outcome);
-  if (line !== null) throw new CommandError(line);
+  if (outcome !== 'done') throw refusalOf(outcome);
   return ok;
 }
 
 /** Apply would refuse a definition that is too large, but only after every member has logged it. */
 function checkSize({ args }: Request): void {
   const isLarge = sumOf(args, (arg) => arg.length + 1) > catalogLimits.bytes;
-  if (isLarge) throw new CommandError(errorOfOutcome('full') as string);
+  if (isLarge) throw refusalOf('full');
 }
 
 function checkRoom({ session }: Request): void {
@@ -77,7 +80,8 @@ const create = searchCommand(
     if (session.db !== 0) throw new CommandError('Cannot create index on db != 0');
     checkAccess(request, parseDefinition(name, args).prefixes);
     // Programs create their indexes at each start, and must get this error from a full node too.
-    if ((yield* search.corpus.catalog(call)).find(name) === undefined) checkRoom(request);
+    if ((yield* search.corpus.catalog(call)).find(name) !== undefined) throw refusalOf('exists');
+    checkRoom(request);
     return yield* change(request, (told) => createIndexFrame.of({ name, args }, 0, told));
   },
 );
@@ -182,7 +186,7 @@ const aliasDelete = searchCommand(
   function* (request) {
     const alias = request.args[1] as string;
     const stored = (yield* request.search.corpus.catalog(request.call)).find(alias);
-    if (stored === undefined) throw new CommandError(errorOfOutcome('noAlias') as string);
+    if (stored === undefined) throw refusalOf('noAlias');
     checkAccess(request, prefixesOf(stored));
     return yield* change(request, (told) => unaliasFrame.of({ alias }, 0, told));
   },

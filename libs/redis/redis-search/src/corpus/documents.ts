@@ -1,10 +1,9 @@
-import { allOf, prefetchWithValue } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { coversKey, readDocument } from '@kiwi/search';
 import type { IndexDefinition } from '@kiwi/search';
 import type { Task } from '../calls/task.ts';
 import { pageOfKeys } from '../upkeep/backfill.ts';
-import { indexedDatabase, sightOf } from '../upkeep/definitions.ts';
+import { prefetchValues, sightOf } from '../upkeep/definitions.ts';
 
 /** A batch becomes one log entry. */
 const batchKeys = 512;
@@ -31,10 +30,7 @@ export function* walkDocuments(
   do {
     const page = yield* pageOfKeys(keyspace, cursor);
     const keys = page.keys.filter((key) => coversKey(definition, key));
-    const reads = keys
-      .slice(0, keyspace.disk?.records.prefetchesMax ?? 0)
-      .map((key) => prefetchWithValue(indexedDatabase(keyspace), key));
-    yield allOf(reads.filter((read) => read !== null)) ?? undefined;
+    yield prefetchValues(keyspace, keys) ?? undefined;
     for (const key of keys) {
       const value = valueOf(key);
       if (value !== null && readDocument(definition, value)?.kind === 'document') {

@@ -12,13 +12,23 @@ import { indexChanged } from './corpus.ts';
 import type { Catalog, Corpus, FrameOf, IndexFigures, Target } from './corpus.ts';
 import { walkDocuments } from './documents.ts';
 import { commit, readPoint, unlink } from './log-requests.ts';
+import type { Work } from './pinned-run.ts';
 import { Views } from './views.ts';
-import type { Narrow, Work } from './views.ts';
+import type { Narrow } from './views.ts';
 
 /** A read point, and how much its connection had received when the node asked for it. */
 interface KnownPoint {
   readonly bytesIn: number;
   readonly readMs: number;
+  readonly askedMs: number;
+}
+
+/** After a command that has waited, such as BLPOP, a query takes a new read point. */
+const sharedPointMs = 50;
+
+function* countsOf({ view }: ShardContent) {
+  yield;
+  return { documents: view.size, failures: view.failures };
 }
 
 /** The definitions and documents of this node. */
@@ -39,16 +49,18 @@ export class LocalCorpus implements Corpus {
    * because the writes between them are applied on this node before their replies.
    */
   *catalog(call: Call): Task<Catalog> {
-    const { coordinator, shards } = this.#context;
+    const { coordinator, shards, clock } = this.#context;
     if (call.isImmediate) return coordinator.stateMachine.catalog;
     const session = shards === null ? call.session : null;
     const bytesIn = session?.traffic.bytesIn ?? 0;
     const known = session === null ? undefined : this.#points.get(session);
-    if (known?.bytesIn === bytesIn) call.readMs = known.readMs;
-    else {
+    const askedMs = clock.now();
+    if (known?.bytesIn === bytesIn && askedMs - known.askedMs < sharedPointMs) {
+      call.readMs = known.readMs;
+    } else {
       call.readMs = yield* outcomeOf(readPoint(coordinator));
       if (session !== null && session.queryBufferBytes > 0) {
-        this.#points.set(session, { bytesIn, readMs: call.readMs });
+        this.#points.set(session, { bytesIn, readMs: call.readMs, askedMs });
       }
     }
     return coordinator.stateMachine.catalog;
@@ -67,8 +79,7 @@ export class LocalCorpus implements Corpus {
   }
 
   *results(call: Call, target: Target, query: Query): Task<ShardResult[]> {
-    const work = (content: ShardContent) => query.partial({ ...content, isAlone: true }, null);
-    return [yield* this.withView(call, target, work)];
+    return [yield* this.withView(call, target, (content) => query.partial(content, null))];
   }
 
   *figures(call: Call, target: Target, mayWait: boolean, narrow?: Narrow): Task<IndexFigures[]> {
@@ -81,11 +92,7 @@ export class LocalCorpus implements Corpus {
       return { documents: null, failures, lastFailure, bytes, progress, fault };
     };
     if (!mayWait && own().progress < 1) return [own()];
-    function* count({ view }: ShardContent) {
-      yield;
-      return { documents: view.size, failures: view.failures };
-    }
-    const counts = yield* this.withView(call, target, count, narrow);
+    const counts = yield* this.withView(call, target, countsOf, narrow);
     return [{ ...own(), ...counts, progress: 1, fault: null }];
   }
 

@@ -1,6 +1,6 @@
 import { VisibleHash } from '@kiwi/datatypes';
-import { heldValue } from '@kiwi/keyspace';
-import type { Database, Keyspace, ReadonlyValue } from '@kiwi/keyspace';
+import { allOf, heldValue, prefetchWithValue } from '@kiwi/keyspace';
+import type { Database, Keyspace, Prefetch, ReadonlyValue } from '@kiwi/keyspace';
 import { parseDefinition } from '@kiwi/search';
 import type { IndexDefinition } from '@kiwi/search';
 import type { StoredIndex } from '@kiwi/state-machine';
@@ -17,6 +17,15 @@ export function definitionOf({ name, args }: StoredIndex): IndexDefinition {
 /** Indexes cover database 0. */
 export function indexedDatabase({ databases }: Keyspace): Database {
   return databases[0] as Database;
+}
+
+/** Starts reading the values of these keys from disk, or of as many as the cache can keep. */
+export function prefetchValues(keyspace: Keyspace, keys: readonly string[]): Prefetch {
+  if (keyspace.disk === null) return null;
+  const reads = keys
+    .slice(0, keyspace.disk.records.prefetchesMax)
+    .map((key) => prefetchWithValue(indexedDatabase(keyspace), key));
+  return allOf(reads.filter((read) => read !== null));
 }
 
 /** What an index sees of a key at one time. */

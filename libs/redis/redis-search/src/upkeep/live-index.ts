@@ -1,12 +1,11 @@
 import { mapEntryBytes, NameSet, stringBytes, unshared } from '@kiwi/datatypes';
-import { allOf, prefetchWithValue } from '@kiwi/keyspace';
 import type { Keyspace, Prefetch, Steps } from '@kiwi/keyspace';
 import { fieldNamed, readDocument, SearchIndex } from '@kiwi/search';
 import type { IndexDefinition } from '@kiwi/search';
 import type { StoredIndex } from '@kiwi/state-machine';
 import { serverLimits } from '../limits.ts';
 import { Deadlines } from './deadlines.ts';
-import { definitionOf, indexedDatabase, sightOf } from './definitions.ts';
+import { definitionOf, prefetchValues, sightOf } from './definitions.ts';
 
 /** This many noted keys come from disk together. */
 const prefetchedKeys = 32;
@@ -153,11 +152,8 @@ export class LiveIndex {
     const keys = (this.#nextNoted ??= this.#noted[Symbol.iterator]());
     const wanted = Math.min(Math.max(1, count), this.#noted.size);
     while (this.#prefetched.length < wanted) this.#prefetched.push(keys.next().value as string);
-    if (disk === null) return;
-    const database = indexedDatabase(this.#keyspace);
-    const reads = this.#prefetched.map((key) => prefetchWithValue(database, key));
-    const all = allOf(reads.filter((read) => read !== null));
-    this.reading = all?.then(() => (this.reading = null)) ?? null;
+    const reads = prefetchValues(this.#keyspace, this.#prefetched);
+    this.reading = reads?.then(() => (this.reading = null)) ?? null;
   }
 }
 

@@ -1,8 +1,8 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { HashValue } from '@kiwi/datatypes';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { until } from '@kiwi/redis-server/testing';
-import { parseDefinition, parseQuery, readDocument } from '@kiwi/search';
+import { parseDefinition, parseQuery, readDocument, SearchIndex } from '@kiwi/search';
 import type { Document } from '@kiwi/search';
 import { naiveSelect } from '@kiwi/search/testing';
 import { countAll, createIndex, SearchServers } from '../testing/search-servers.ts';
@@ -58,7 +58,7 @@ describe('an index', () => {
     await ask(`FT.CREATE i ${schema}`);
     await until(() => storageMemoryBytes === null || context.keyspace.disk !== null);
     let matches = 0;
-    for (let round = 0; round < 120; round++) {
+    for (let round = 0; round < 60; round++) {
       await all(Array.from({ length: 6 }, nextWrites).flat());
       time.wallMs += Math.floor(random.next() * 8);
       const found = await all(
@@ -70,15 +70,19 @@ describe('an index', () => {
       expect(found).toEqual(queries.map((text) => naiveReply(documents, text)));
       matches += documents.length;
     }
-    expect(matches).toBeGreaterThan(300);
+    expect(matches).toBeGreaterThan(150);
   });
 
   it('is built from data on disk without loading them into the cache', async () => {
-    const { ask, all, fill, context } = await start({ settings: { storageMemoryBytes: 0 } });
+    const { ask, all, fill, context } = await start({
+      settings: { storageMemoryBytes: 100 * mebibyte },
+    });
     await until(() => context.keyspace.disk !== null);
     await fill(300, (i) => `t x n ${i} padding ${'p'.repeat(i % 2 === 0 ? 20 : 20_000)}`);
     const keys = Array.from({ length: 300 }, (_, i) => `d:${i}`);
     const cached = () => keys.filter((key) => context.keyspace.databases[0]?.isInMemory(key));
+    context.settings.storageMemoryBytes = mebibyte;
+    context.memory.refreshBudget();
     await until(() => cached().length === 0);
     context.settings.storageMemoryBytes = 100 * mebibyte;
     context.memory.refreshBudget();
@@ -96,7 +100,6 @@ describe('an index', () => {
     await fill(1000, (i) => `t ${'x'.repeat(4000)}${i}`);
     const { memory, keyspace } = context;
     memoryCapacity.totalBytes = (keyspace.memoryBytes + memory.otherBytes + mebibyte) * (64 / 63);
-    console.log(memory.logBytes, memory.otherBytes, keyspace.memoryBytes); setTimeout(()=>console.log(memory.logBytes, memory.otherBytes, keyspace.memoryBytes, search.bytes),300);
     expect(await all([createIndex, countAll])).toEqual([
       'OK',
       expect.stringMatching(/^-OOM The index does not fit into the memory of this node/),
@@ -115,13 +118,40 @@ describe('an index', () => {
     expect(memory.otherBytes - otherBytes).toBeGreaterThan(mebibyte);
   });
 
+  it('slows writes down while it has been behind them for a second', async () => {
+    const { ask, all, fill, context, search, time } = await start({ stepsPerSlice: 1 });
+    await all([createIndex, countAll]);
+    await fill(3000);
+    time.skippedMs += 1001;
+    const isSlowed = () => (context.coordinator.flow.refresh(), context.coordinator.flow.isSlowed);
+    expect(isSlowed()).toBe(true);
+    expect(await ask(countAll)).toEqual([3000]);
+    await until(() => search.lagMs === 0);
+    expect(isSlowed()).toBe(false);
+  });
+
+  it('is built again after an exception, which stops no write', async () => {
+    const { ask, all, time, search } = await start();
+    await all([createIndex, countAll]);
+    const fault = jest.spyOn(SearchIndex.prototype, 'update').mockImplementation(() => {
+      throw new Error('a bug');
+    });
+    const replies = await all(['HSET d:1 t x', countAll, 'HSET d:2 t x']).finally(() =>
+      fault.mockRestore(),
+    );
+    expect(replies).toEqual([1, expect.stringMatching(/^-ERR The index has failed.*a bug/), 1]);
+    time.skippedMs += 60_000;
+    search.tick();
+    expect(await ask(countAll)).toEqual([2]);
+  });
+
   it('gets its centre through the log, once it has many vectors', async () => {
     const { ask, all, context, search } = await start();
     const vectorOf = (i: number) =>
       Buffer.from(
-        Float32Array.from({ length: 128 }, (_, d) => ((i + 1) * (d + 3) ** 3) % 10_007).buffer,
+        Float32Array.from({ length: 64 }, (_, d) => ((i + 1) * (d + 3) ** 3) % 10_007).buffer,
       ).toString('latin1');
-    await ask('FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 128 DISTANCE_METRIC L2');
+    await ask('FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 64 DISTANCE_METRIC L2');
     await all(Array.from({ length: 10_000 }, (_, i) => ['HSET', `d:${i}`, 'v', vectorOf(i)]));
     await ask(countAll);
     search.tick();

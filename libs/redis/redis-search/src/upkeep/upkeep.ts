@@ -159,9 +159,13 @@ export class Upkeep implements Job {
   }
 
   readonly #note = (live: LiveIndex, key: string): void => {
-    if (live.isEnded) return;
-    live.note(key);
     this.#behindSinceMs ??= this.#context.clock.now();
+    this.#noteFound(live, key);
+  };
+
+  /** The keys of a backfill are no reason to slow writes down. */
+  readonly #noteFound = (live: LiveIndex, key: string): void => {
+    if (!live.isEnded) live.note(key);
     this.wake(live);
   };
 
@@ -236,7 +240,7 @@ export class Upkeep implements Job {
     if (indexes.length === 0) return null;
     for (const live of indexes) this.#noting.add(live);
     this.#observe();
-    const task = backfill(this.#context.keyspace, indexes, this.#note);
+    const task = backfill(this.#context.keyspace, indexes, this.#noteFound);
     return { indexes, task, isWaiting: false };
   }
 

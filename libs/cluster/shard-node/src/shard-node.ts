@@ -32,6 +32,7 @@ import { AdoptedMembers } from './groups/adopted-members.ts';
 import { FoundingAgreement } from './groups/founding-agreement.ts';
 import { OwnMember } from './groups/own-member.ts';
 import { LoggedGroups } from './groups/shard-groups.ts';
+import { CatalogCopies } from './indexes/catalog-copies.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import type { MemberComponents } from './member-components.ts';
@@ -70,6 +71,7 @@ export class ShardNode implements ShardNetwork {
   readonly isAdopted: boolean;
   readonly users: UsersCopy;
   readonly feedMoves: FeedMoves;
+  readonly catalogCopies: CatalogCopies;
   readonly #moves: SlotService;
   readonly memory: MachineMemory;
   readonly room: ShardRoom;
@@ -152,6 +154,7 @@ export class ShardNode implements ShardNetwork {
     this.#moves = new SlotService(this, clock, logger, moveLimits);
     const calls: ShardCalls = { ...this.#calls, ...this.#moves.calls };
     this.feedMoves = new FeedMoves(this.peers, this.slots);
+    this.catalogCopies = new CatalogCopies(this, clock);
     this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers);
     this.resharding = new ClusterResharding(this, clock, moveLimits.heavyBytes);
@@ -228,6 +231,7 @@ export class ShardNode implements ShardNetwork {
     this.resharding.use(components);
     this.routing.serve(components.redis.context);
     this.#moves.use(components);
+    this.catalogCopies.use(components.coordinator);
     setParameters(components.redis.context, ['CONFIG', 'SET', ...this.#firstParameters]);
     this.#firstParameters = [];
   }
@@ -249,6 +253,7 @@ export class ShardNode implements ShardNetwork {
     if (this.isServing !== wasServing) this.routing.servingChanged();
     this.routing.tick();
     this.#moves.tick();
+    this.catalogCopies.tick();
     this.resharding.tick();
     this.#member?.leader.tick();
     this.#components.pinning.changer.tick();
@@ -371,6 +376,7 @@ export class ShardNode implements ShardNetwork {
     reportMixing: () => this.#components.pinning.report(),
     refreshUsers: () => this.users.refresh(),
     ...feedCalls(this, () => this.#components),
+    copyCatalog: (offer) => this.catalogCopies.adopt(offer),
     checkReadiness: async () => {
       const { ok, reason } = await this.#components.adminView.ready();
       return ok ? null : (reason ?? '');

@@ -1,3 +1,4 @@
+import { catalogOffer, catalogVersion } from './catalog-messages.ts';
 import {
   addedMachine,
   answer,
@@ -41,6 +42,7 @@ export const controlService = {
   raiseFeedClock: { request: feedId, response: empty },
   keepFloors: { request: feedOutlines, response: empty },
   attachListeners: { request: ownership, response: errorLine },
+  copyCatalog: { request: catalogOffer, response: catalogVersion },
   measureRoom: { request: roomRequest, response: memberRoom },
   setParameters: { request: stringList, response: empty },
   checkReadiness: { request: empty, response: errorLine },

@@ -4,6 +4,7 @@ import { reachReadPoint } from '@kiwi/redis-server';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { FeedMoves } from '../feeds/feed-moves.ts';
 import type { ShardGroups } from '../groups/shard-groups.ts';
+import type { CatalogCopies } from '../indexes/catalog-copies.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { KnownSlots } from '../moving/known-slots.ts';
 import type { ShardRoom } from '../room/shard-room.ts';
@@ -21,6 +22,7 @@ export interface ReshardingNode {
   readonly slots: KnownSlots;
   readonly groups: ShardGroups;
   readonly feedMoves: FeedMoves;
+  readonly catalogCopies: CatalogCopies;
   readonly room: ShardRoom;
 }
 
@@ -69,12 +71,14 @@ export function leaderHost(
   };
 }
 
-function shardsOf({ peers, feedMoves }: ReshardingNode, member: MemberComponents): ConductedShards {
+function shardsOf(node: ReshardingNode, member: MemberComponents): ConductedShards {
+  const { peers, feedMoves, catalogCopies } = node;
   return {
     stateOf: (shard) => peers.callLeader(shard, 'slotState', null),
     async seed(shard, count, after) {
       await member.pinning.seedPinned(shard);
       await feedMoves.seed(shard);
+      await catalogCopies.give(shard);
       await peers.callLeader(shard, 'countShards', { count, after });
     },
     async setIntake(shard, serial, isOpen) {

@@ -361,6 +361,11 @@ export class Coordinator implements LocalBatches {
     this.#components.log.submit(client, [frame, { action: write }], { onlyReads: true });
   }
 
+  /** The same for a frame that the client must take for a write, if its outcome is unknown. */
+  changeFor(client: CoordinatorClient, frame: EncodedFrame, write: LocalAction): void {
+    this.#components.log.submit(client, [frame, { action: write }]);
+  }
+
   framesOf(sequence: number): FrameSource {
     const { clock, observer, reads, turn, writes } = this.#components;
     const batch = writes.applied(sequence);

@@ -16,6 +16,8 @@ export const serverLimits = {
   leftClientMs: 1_000,
   /** With more changed keys, an index forgets them and begins a new backfill. */
   notedKeys: 8_000_000,
+  /** What the shards may send for one round of a query. */
+  travellingBytes: 128 * mebibyte,
   cursors: 1_024,
   /** The memory of all cursors, and its share of the heap's capacity. */
   cursorBytes: 256 * mebibyte,

@@ -1,5 +1,6 @@
 import { sumOf } from '@kiwi/kernel';
-import type { IndexStatus, RedisServerOptions, ServerContext } from '@kiwi/redis-server';
+import type { IndexStatus, RedisServerOptions, ServerContext, Session } from '@kiwi/redis-server';
+import type { ShardedExtension } from '@kiwi/redis-shards';
 import { Calls } from './calls/calls.ts';
 import { Slices } from './calls/slices.ts';
 import type { SearchPace } from './calls/slices.ts';
@@ -8,35 +9,38 @@ import { searchCommands } from './commands/search-commands.ts';
 import type { Corpus } from './corpus/corpus.ts';
 import { LocalCorpus } from './corpus/local-corpus.ts';
 import { Cursors } from './cursors/cursors.ts';
+import { ShardAnswers } from './shards/shard-answers.ts';
+import { ShardedCorpus } from './shards/sharded-corpus.ts';
 import { Centres } from './upkeep/centres.ts';
 import { statusOf } from './upkeep/index-set.ts';
 import { Upkeep } from './upkeep/upkeep.ts';
 
 export interface SearchOptions {
   readonly pace?: SearchPace | undefined;
-  /** By default, commands see only this node. */
-  readonly corpusOf?:
-    | ((local: LocalCorpus, context: ServerContext, calls: Calls) => Corpus)
-    | undefined;
 }
 
 /** The option `extension` of a `RedisServer` that has search. */
 export function searchExtension(
   options: SearchOptions = {},
 ): NonNullable<RedisServerOptions['extension']> {
-  return { commands: searchCommands, create: (context) => new NodeSearch(context, options) };
+  return {
+    commands: searchCommands,
+    create: (context, predecessor) =>
+      new NodeSearch(context, options, predecessor as NodeSearch | null),
+  };
 }
 
 /** The indexes, queries and cursors of one node. */
-class NodeSearch implements SearchParts {
+class NodeSearch implements SearchParts, ShardedExtension {
   readonly calls: Calls;
   readonly corpus: Corpus;
   readonly openCursors: Cursors;
   readonly #context: ServerContext;
   readonly #upkeep: Upkeep;
   readonly #centres: Centres;
+  readonly #answers: ShardAnswers;
 
-  constructor(context: ServerContext, { pace, corpusOf }: SearchOptions) {
+  constructor(context: ServerContext, { pace }: SearchOptions, predecessor: NodeSearch | null) {
     const { clock, coordinator, persistence } = context;
     const slices = new Slices({
       clock,
@@ -50,10 +54,12 @@ class NodeSearch implements SearchParts {
       const { heapBytes, totalBytes } = coordinator.memory.workingRoom(context.memory.otherBytes);
       return Math.min(heapBytes, totalBytes);
     });
-    this.openCursors = new Cursors(context);
+    this.openCursors = predecessor?.openCursors ?? new Cursors(context);
     this.#centres = new Centres(context, this.#upkeep, this.calls);
     const local = new LocalCorpus(context, this.#upkeep, this.calls);
-    this.corpus = corpusOf?.(local, context, this.calls) ?? local;
+    const hasShards = context.shards !== null;
+    this.corpus = hasShards ? new ShardedCorpus(context, local, this.calls) : local;
+    this.#answers = new ShardAnswers(context, local, this.calls);
   }
 
   get bytes(): number {
@@ -80,6 +86,10 @@ class NodeSearch implements SearchParts {
     return this.#upkeep.indexes.all.map(statusOf);
   }
 
+  answerProcess(guest: Session, request: string): void {
+    this.#answers.answer(guest, request);
+  }
+
   tick(): void {
     this.openCursors.expire();
     this.#upkeep.indexes.retry();
@@ -89,7 +99,8 @@ class NodeSearch implements SearchParts {
   }
 
   stop(): void {
-    this.calls.stop();
+    // With shards, the calls of clients do not need this member, and outlive it with their process.
+    this.calls.stop(this.#context.shards !== null);
     this.#upkeep.stop();
   }
 }

@@ -97,7 +97,7 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   /** Without it, this node has no search. */
   readonly extension?: {
     readonly commands: readonly SessionCommand[];
-    readonly create: (context: ServerContext) => Extension;
+    readonly create: (context: ServerContext, predecessor: Extension | null) => Extension;
   };
   /**
    * It is called at most once, for SHUTDOWN. The process should then stop as for a signal. Without
@@ -237,7 +237,9 @@ export class RedisServer {
       memory,
       audit: options.audit ?? { ...noAudit },
     };
-    const extension = (memory.extension = options.extension?.create(this.context) ?? null);
+    const extension =
+      options.extension?.create(this.context, predecessor?.extension ?? null) ?? null;
+    memory.extension = extension;
     Object.assign(this.context, { extension });
     coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
     this.#follower = options.followerFor?.(this.context) ?? null;

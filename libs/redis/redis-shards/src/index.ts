@@ -1,10 +1,13 @@
 export { serialAgeMsMax } from './forwarding/shard-channel.ts';
+export type { ShardedExtension } from './guest/guest-protocol.ts';
 export { MixedCalls } from './mixing/mixed-calls.ts';
 export { addCount, areMixedCounts } from './mixing/mixed-counts.ts';
 export type { MixedCount, MixedCounts } from './mixing/mixed-counts.ts';
 export { breaksWith } from './mixing/mixing.ts';
 export type { ProcessName } from './process-name.ts';
+export { reachOf } from './routing/session-router.ts';
 export type { Answer, Question, ShardNetwork } from './shard-network.ts';
 export { ShardSessions } from './shard-sessions.ts';
 export { mergedStreamId } from './spanning/merged-stream.ts';
+export type { ShardReach } from './spanning/shard-reach.ts';
 export { answerQuestion } from './totals/answer-question.ts';

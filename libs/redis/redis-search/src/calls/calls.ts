@@ -80,9 +80,12 @@ export class Calls {
     };
   }
 
-  /** Ends all calls. */
-  stop(): void {
-    for (const run of this.#runs) run.interrupt(run.call.isCommitted ? stoppedMidway : stopping);
+  /** Ends all calls, or all but those of clients that are still connected. */
+  stop(sparesClients: boolean): void {
+    for (const run of this.#runs) {
+      if (sparesClients && run.call.session?.closed === false) continue;
+      run.interrupt(run.call.isCommitted ? stoppedMidway : stopping);
+    }
   }
 
   #lookLater(): void {

@@ -57,6 +57,18 @@ export class GuestDestination extends Destination {
     else coordinator.commitFor(session, holdFrame.of({}), write);
   }
 
+  /** Handles `guestRequest.unlink`. */
+  unlink(keys: readonly string[]): void {
+    const { session } = this;
+    const { coordinator, commands } = session.context;
+    const args = ['UNLINK', ...keys];
+    if (this.#ticket === null) {
+      const [command, frame] = [commands.find('unlink')?.data as DataCommand, encodeCommand(args)];
+      coordinator.write(session, command, args, 0, frame, 0, frame.length);
+    } else this.#writeOnce(this.#ticket, [args], null, 0);
+    this.setTicket(null);
+  }
+
   override execute(command: RegisteredCommand, args: string[], route: number): void {
     super.execute(command, args, route);
     if (command.data !== null || command.info.name === 'exec') this.setTicket(null);
@@ -106,6 +118,7 @@ export class GuestDestination extends Destination {
     ticket: Ticket,
     calls: readonly (readonly string[])[],
     transaction: { readonly watcher: number | null } | null = null,
+    db = this.session.db,
   ): void {
     const { session } = this;
     const { coordinator } = session.context;
@@ -118,6 +131,6 @@ export class GuestDestination extends Destination {
       transaction: transaction && { node, incarnation, ...transaction },
     });
     const frame = encodeCommand(args);
-    coordinator.write(session, stateMachine.once, args, session.db, frame, 0, frame.length);
+    coordinator.write(session, stateMachine.once, args, db, frame, 0, frame.length);
   }
 }

@@ -1,5 +1,5 @@
 import { countedShareOf } from '@kiwi/redis-server';
-import type { CountedShare, Session, TrackingOptions } from '@kiwi/redis-server';
+import type { CountedShare, Extension, Session, TrackingOptions } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { Ownership } from '@kiwi/sharding';
 import { describedUser } from '@kiwi/state-machine';
@@ -7,8 +7,8 @@ import { describedUser } from '@kiwi/state-machine';
 /**
  * A client's commands for another shard run in a session there, its guest. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack` and `feedPage`
- * have a reply.
+ * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack`, `feedPage`,
+ * `extension` and `unlink` have a reply.
  */
 export const guestRequest = {
   /** `GuestState` as JSON. */
@@ -52,7 +52,17 @@ export const guestRequest = {
   feedPage: '@feedPage',
   /** Names of feeds, each with an id. One `guestNotice.feedNews` follows when any has more. */
   feedNews: '@feedNews',
+  /** A request for `ShardedExtension.answerProcess`. */
+  extension: '@extension',
+  /** As UNLINK in database 0, whatever the user may do. */
+  unlink: '@unlink',
 } as const;
+
+/** What the extension of a server with shards has in addition. */
+export interface ShardedExtension extends Extension {
+  /** Writes one reply to a request of `ShardReach.ask`: a bulk string or an error. */
+  answerProcess(guest: Session, request: string): void;
+}
 
 export interface HeldShard {
   readonly ownership: Ownership;

@@ -11,7 +11,7 @@ import { GuestDestination } from './guest-destination.ts';
 import { GuestFeeds } from './guest-feeds.ts';
 import { GuestMessages, GuestPublisher, GuestTracking, notify } from './guest-messages.ts';
 import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
-import type { GuestState } from './guest-protocol.ts';
+import type { GuestState, ShardedExtension } from './guest-protocol.ts';
 
 /** The session in this shard of a client that is connected to another process. */
 export class GuestSession extends Session {
@@ -116,6 +116,10 @@ export class GuestSession extends Session {
         return (this.#feeds ??= new GuestFeeds(this)).page(JSON.parse(first) as string[], rest);
       case guestRequest.feedNews:
         return (this.#feeds ??= new GuestFeeds(this)).listen([first, ...rest]);
+      case guestRequest.extension:
+        return (this.context.extension as ShardedExtension).answerProcess(this, first);
+      case guestRequest.unlink:
+        return this.destination.unlink([first, ...rest]);
       default:
         return false;
     }

@@ -7,6 +7,7 @@ import type { PinnedList } from '@kiwi/sharding';
 import { commonSlot, databasesOf, noSlot, severalSlots, slotOfCall } from '@kiwi/state-machine';
 import { kindOfTransaction } from '../division/transaction-division.ts';
 import { placeOfFeeds } from '../routing/feed-route.ts';
+import { isOfExtension } from '../routing/route.ts';
 import { spanningCommandOf } from '../spanning/spanning-commands.ts';
 
 /** A kind of call that works with one shard, and that several may refuse or divide. */
@@ -77,7 +78,8 @@ export function findInTransaction(session: Session, found: Found): void {
     const where = `${info.name} in a transaction`;
     if (info.name === 'select') db = selectedDatabase(args[1]) ?? db;
     else findCrossing(db, info, args, info.name, found);
-    if (info.keys.length === 0) {
+    if (isOfExtension(info)) found(within(0, where));
+    else if (info.keys.length === 0) {
       const isSpanning = info.name !== 'info' && spanningCommandOf(info.name, false) !== undefined;
       if (isSpanning) found(ofAllShards(db, info, where));
     } else if (feedKeysOf(info, args).length > 0) found(within(db, 'a feed in a transaction'));

@@ -11,7 +11,7 @@ import type { SessionChannels } from '../forwarding/session-channels.ts';
 import { guestRequest } from '../guest/guest-protocol.ts';
 
 /** The connection commands that a guest can run for its client. */
-const portable = /^(?:ping|echo|time|info|select|unwatch|s?publish|pubsub\|.*)$/;
+const portable = /^(?:ping|echo|time|info|select|unwatch|s?publish|pubsub\|.*|ft\.\w+)$/;
 
 /** The error line for a transaction that no guest can run. Null for any other. */
 export function refusalOfGuest(commands: readonly QueuedCommand[]): string | null {

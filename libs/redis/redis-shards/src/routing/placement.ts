@@ -29,6 +29,7 @@ import {
   crossSlotInTransaction,
   crossSlotSeries,
   crossSlotUndivided,
+  isOfExtension,
   needsAllShards,
   spanning,
 } from './route.ts';
@@ -183,6 +184,7 @@ export class Placement {
       const { command, args } = call;
       const { data, info } = command;
       if (info.name === 'select') db = selectedDatabase(args[1]) ?? db;
+      if (isOfExtension(info)) return pinned.includes(0) ? pinnedSlot : severalSlots;
       if (data === null) return noSlot;
       if (this.#isUndecided(call, db)) return closed;
       // The cluster may have had one shard when the command was queued.

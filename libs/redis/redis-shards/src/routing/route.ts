@@ -1,3 +1,4 @@
+import type { CommandInfo } from '@kiwi/commands';
 import type { Division } from '../division/division.ts';
 import type { TransactionDivision } from '../division/transaction-division.ts';
 
@@ -15,6 +16,9 @@ export const spanning = -4;
 export const closed = -5;
 /** The client's watched keys have moved, and so count as changed. */
 export const watchLost = -6;
+
+/** Whether the server's `Extension` has the command. These cover database 0 of all shards. */
+export const isOfExtension = ({ group }: CommandInfo): boolean => group === 'search';
 
 /** The refusals begin with Redis's text, because clients compare that. */
 const notOneSlot = "CROSSSLOT Keys in request don't hash to the same slot.";

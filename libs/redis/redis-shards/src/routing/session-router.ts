@@ -37,6 +37,7 @@ import { TransactionDivision } from '../division/transaction-division.ts';
 import type { ReplyOrder } from '../forwarding/reply-order.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
 import type { ShardNetwork } from '../shard-network.ts';
+import { ShardReach } from '../spanning/shard-reach.ts';
 import { runSpanning } from '../spanning/spanning-commands.ts';
 import type { ClusterFigures } from '../totals/cluster-figures.ts';
 import { unblockDistant } from '../totals/question.ts';
@@ -44,7 +45,13 @@ import { CallSender } from './call-sender.ts';
 import { Placement } from './placement.ts';
 import type { Place } from './placement.ts';
 import { Retries } from './retries.ts';
-import { closed, crossSlotInTransaction, needsAllShards, spanning } from './route.ts';
+import {
+  closed,
+  crossSlotInTransaction,
+  isOfExtension,
+  needsAllShards,
+  spanning,
+} from './route.ts';
 import type { Route, ShardRoute } from './route.ts';
 import { SentScripts } from './sent-scripts.ts';
 import { TransactionRouter } from './transaction-router.ts';
@@ -191,7 +198,7 @@ export class SessionRouter extends Destination {
   override execute(command: RegisteredCommand, args: string[], route: ShardRoute): void {
     const { data, info } = command;
     const { session, sender } = this;
-    if (route === here) super.execute(command, args, route);
+    if (route === here || isOfExtension(info)) super.execute(command, args, here);
     else if (route === spanning) runSpanning(session, this, command, args);
     else if (data === null && info.name === 'exec') this.transactions.execute(route);
     else if (data === null && info.name === 'watch') this.transactions.watch(route as number, args);
@@ -291,6 +298,7 @@ export class SessionRouter extends Destination {
     if (name === 'exec') return this.transactions.routeOfExec();
     if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
     if (independent.has(name)) return here;
+    if (isOfExtension(command.info)) return this.#routeOfExtension(name);
     // A guest would not know that its client expects a replica.
     if (name === 'role' && this.session.portKind === 'replica') return this.whenAnswered(here);
     if (this.placement.spans(name)) {
@@ -308,6 +316,23 @@ export class SessionRouter extends Destination {
     this.channels.stateChanged();
     return this.whenAnswered(here);
   }
+
+  /** It runs in this process, whether or not that has data, and asks the shards itself. */
+  #routeOfExtension(name: string): Route {
+    const { session } = this;
+    if (session.isMonitor) return this.whenAnswered(here);
+    if (session.transactions.isOpen) {
+      return this.placement.pinned.includes(0) ? spanning : needsAllShards(name);
+    }
+    const { coordinator } = session.context;
+    const busy = coordinator.longScripts.running && coordinator.busyErrorFor(session);
+    return busy ?? this.whenAnswered(spanning);
+  }
+}
+
+/** For the running command of a client of a server with shards. */
+export function reachOf(session: Session): ShardReach {
+  return new ShardReach(session, (session.destination as SessionRouter).channels);
 }
 
 function frameOf(args: readonly string[], parser: RequestParser): string | Buffer {

@@ -1,0 +1,55 @@
+// What a client's process asks its guests. Releases must agree on these, so add and never change.
+import type { TermStatistics } from '@kiwi/search';
+import type { SlotRanges } from '@kiwi/sharding';
+import type { StoredIndex } from '@kiwi/state-machine';
+import type { QueryRequest } from '../corpus/corpus.ts';
+
+/** Tells the definitions of an index apart. */
+export interface IndexStamp {
+  readonly name: string;
+  readonly serial: number;
+  readonly centres: number;
+}
+
+export function stampOf({ name, serial, centres }: StoredIndex): IndexStamp {
+  return { name, serial, centres: centres.length };
+}
+
+/** Work on the documents of some slots. */
+export type Job =
+  | { readonly type: 'statistics'; readonly query: QueryRequest }
+  | { readonly type: 'results'; readonly query: QueryRequest; readonly sums: TermStatistics | null }
+  /** The same in a shard that has all slots. Any other covers none. */
+  | { readonly type: 'onlyResult'; readonly query: QueryRequest }
+  | { readonly type: 'figures'; readonly mayWait: boolean }
+  | { readonly type: 'tagValues'; readonly field: number };
+
+export interface AboutIndex {
+  readonly index: IndexStamp;
+  /** A version of the catalog that has this index. A shard with an earlier copy waits for it. */
+  readonly version: number;
+}
+
+export type Message =
+  /** For shard 0. The answer is a `StoredCatalog`, or null if it still has this version. */
+  | { readonly type: 'catalog'; readonly version: number }
+  /** For shard 0. The answer is a `CatalogOutcome`. */
+  | { readonly type: 'change'; readonly frame: readonly string[] }
+  /** The answer is null, or an error if the shard could not log a copy of the catalog. */
+  | { readonly type: 'support' }
+  /** The answer is a `Part`. */
+  | (AboutIndex & { readonly type: 'job'; readonly job: Job; readonly wanted: SlotRanges })
+  /** The answer is a `DocumentPage`, or null if the shard lacks the slot of this cursor of SCAN. */
+  | (AboutIndex & { readonly type: 'documents'; readonly cursor: number });
+
+/** The result of a job for those of the wanted slots that the shard had. It is null for none. */
+export interface Part<T = unknown> {
+  readonly covered: SlotRanges;
+  readonly result: T | null;
+}
+
+export interface DocumentPage {
+  readonly keys: readonly string[];
+  /** It is 0 behind the last slot. */
+  readonly next: number;
+}

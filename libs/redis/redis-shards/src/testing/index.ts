@@ -1,0 +1,1 @@
+export { MemoryShards } from './memory-shards.ts';

@@ -74,8 +74,8 @@ export async function measureWords(card, { options, directory, cleanup }) {
     await withClient(server.port, (client) => client.call('FT.CREATE', 'words', ...schema));
     const framesOf = (n) => [frame(...writes[i](`doc:${n}`), ...fieldsOf(n))];
     await fill({ port: server.port, to: size, framesOf, clients: 1 });
-    await searchable(server.port, 'words', size);
   }
+  await searchable(ownPort, 'words', size);
 
   card.section(`The best 10 of ${grouped(size)} texts, against RediSearch 1.2.2`);
   const compare = async (name, queries, more) => {

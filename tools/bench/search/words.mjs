@@ -10,11 +10,14 @@ import { grouped, say } from '../common/program.mjs';
 import { atMost, microseconds, ratio } from '../common/scorecard.mjs';
 import { Server } from '../common/server.mjs';
 import { sum } from '../common/statistics.mjs';
-import { medianOf, ratioOf, takeTurns } from '../common/turns.mjs';
+import { measure, medianOf, ratioOf, takeTurns } from '../common/turns.mjs';
 import { Corpus, folder, queryCount } from './corpus.mjs';
 import { searchable } from './indexes.mjs';
 
 const schema = 'SCHEMA text TEXT tag TAG rank NUMERIC SORTABLE'.split(' ');
+
+/** V8 needs more queries to compile their long path than `takeTurns` sends. */
+const warmingQueries = 5_000;
 
 /** The stop words of more than three letters. */
 const stopWords = new Set('into such that their then there these they this will with'.split(' '));
@@ -78,20 +81,22 @@ export async function measureWords(card, { options, directory, cleanup }) {
   await searchable(ownPort, 'words', size);
 
   card.section(`The best 10 of ${grouped(size)} texts, against RediSearch 1.2.2`);
-  const compare = async (name, queries, more) => {
+  const compare = async (name, queries, more, clients) => {
     const frames = queries.map((args) => frame('FT.SEARCH', 'words', ...args, ...more));
     function* commandsOf() {
       for (;;) yield* frames;
     }
-    const loads = servers.map((server) => ({ server, commandsOf, clients: 1, depth: 1 }));
+    const loads = servers.map((server) => ({ server, commandsOf, clients, depth: 1 }));
+    await measure({ ...loads[0], count: warmingQueries });
     const runs = await takeTurns(loads, options);
     const value = ratioOf(...runs, 'microseconds');
     const cells = runs.map((one) => microseconds(medianOf(one, 'microseconds')));
     card.add([name, ...cells, ratio(value)], atMost(value, 0.5));
   };
   for (const [name, queries] of Object.entries(loadsOf(corpus, size))) {
-    await compare(name, queries, []);
-    await compare('  with NOCONTENT', queries, ['NOCONTENT']);
+    await compare(name, queries, [], 1);
+    await compare('  with NOCONTENT', queries, ['NOCONTENT'], 1);
+    await compare('  from 20 clients', queries, [], 20);
     const totals = await Promise.all(servers.map((server) => averageTotal(server, queries)));
     card.add(['  matches', ...totals.map((total) => total.toFixed(1))]);
   }

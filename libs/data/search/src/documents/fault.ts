@@ -1,3 +1,5 @@
+import { documentBytesMax, fieldValuesMax } from '../limits.ts';
+
 /** Says why a value cannot be indexed. It is thrown, and has no stack trace. */
 export class Fault {
   readonly reason: string;
@@ -7,6 +9,5 @@ export class Fault {
   }
 }
 
-export function tooManyValues(max: number): Fault {
-  return new Fault(`it has more than ${max} values`);
-}
+export const tooManyValues = new Fault(`it has more than ${fieldValuesMax} values`);
+export const tooLarge = new Fault(`the document has more than ${documentBytesMax} bytes to index`);

@@ -5,7 +5,8 @@ import { documentBytesMax, fieldValuesMax } from '../limits.ts';
 import { foldCase } from '../text/fold-case.ts';
 import { splitWords } from '../text/split-words.ts';
 import type { FieldValue, TagValue, TextValue, Vector } from './document.ts';
-import { Fault, tooManyValues } from './fault.ts';
+import { Fault, tooLarge, tooManyValues } from './fault.ts';
+import { bytesOfItem } from './json-items.ts';
 import type { Item } from './json-items.ts';
 import { faultOfVector } from './vector-fault.ts';
 
@@ -13,8 +14,6 @@ import { faultOfVector } from './vector-fault.ts';
 const positionsBetweenValues = 100;
 /** Anything longer is no number and no place. */
 const numberBytesMax = 400;
-
-const tooLarge = new Fault(`the document has more than ${documentBytesMax} bytes of text and tags`);
 
 // Reasons do not quote values, because FT.INFO and the log show them.
 const notANumber = new Fault('the value is not a number');
@@ -32,6 +31,8 @@ export class FieldReader {
 
   /** @param items strings, except for the numbers and vectors of JSON */
   read(field: Field, items: readonly Item[]): FieldValue {
+    for (const item of items) this.bytes += bytesOfItem(item);
+    if (this.bytes > documentBytesMax) throw tooLarge;
     const texts = items as readonly string[];
     switch (field.type) {
       case 'TEXT':
@@ -58,9 +59,7 @@ export class FieldReader {
   private readText(field: TextField, texts: readonly string[]): TextValue {
     const words: string[] = [];
     const positions: number[] = [];
-    for (const text of texts) {
-      this.count(text);
-      if (!field.isIndexed) break;
+    for (const text of field.isIndexed ? texts : []) {
       if (words.length > 0) this.position += positionsBetweenValues - 1;
       if (text === '' && field.indexesEmpty) words.push('');
       else splitWords(text, this.stopWords, words);
@@ -73,12 +72,10 @@ export class FieldReader {
     const { separator, isCaseSensitive, indexesEmpty } = field;
     const tags: string[] = [];
     const add = (tag: string): void => {
-      if (tags.length === fieldValuesMax) throw tooManyValues(fieldValuesMax);
+      if (tags.length === fieldValuesMax) throw tooManyValues;
       if (tag !== '' || indexesEmpty) tags.push(isCaseSensitive ? tag : foldCase(tag));
     };
-    for (const text of texts) {
-      this.count(text);
-      if (!field.isIndexed) break;
+    for (const text of field.isIndexed ? texts : []) {
       if (separator === '') add(text);
       else forEachPiece(text, separator, add);
     }
@@ -87,10 +84,6 @@ export class FieldReader {
       tags: tags.length > 1 ? [...new Set(tags)] : tags,
       sortKey: isCaseSensitive ? (texts[0] ?? null) : sortKeyOf(field, texts[0]),
     };
-  }
-
-  private count(text: string): void {
-    if ((this.bytes += text.length) > documentBytesMax) throw tooLarge;
   }
 }
 

@@ -8,29 +8,38 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import type { Field, VectorFieldDefinition } from '../definition/index-definition.ts';
-import { fieldValuesMax, vectorNumbersMax } from '../limits.ts';
+import { documentBytesMax, fieldValuesMax } from '../limits.ts';
 import type { Vector } from './document.ts';
-import { Fault, tooManyValues } from './fault.ts';
+import { Fault, tooLarge, tooManyValues } from './fault.ts';
 
 /** One of the values of a field, before it is split or parsed. */
 export type Item = string | number | Vector;
+
+/** What an item counts towards the limit of its document. */
+export function bytesOfItem(item: Item): number {
+  if (typeof item === 'string') return Math.max(item.length, 4);
+  return 4 * (typeof item === 'number' ? 1 : item.length);
+}
 
 /**
  * The values that the path of a field selects, with those in its arrays and without nulls: numbers
  * for NUMERIC, vectors for VECTOR, and otherwise strings. The result is null for a missing field.
  */
 export function jsonItemsOf(root: JsonNode, field: Field): Item[] | null {
-  const itemsMax =
-    field.type === 'VECTOR' ? Math.floor(vectorNumbersMax / field.dimensions) : fieldValuesMax;
+  let bytes = 0;
   let items: Item[] | null = null;
   for (const match of jsonValuesAt(root, jsonPathOf(field.identifier))) {
     if (match === null) continue;
     const found = (items ??= []);
     const add = (node: JsonNode): void => {
-      if (node !== null) found.push(itemOf(node, field));
+      if (node === null) return;
+      const item = itemOf(node, field);
+      // A path can repeat a large value, so this cannot wait until all are copied.
+      if ((bytes += bytesOfItem(item)) > documentBytesMax) throw tooLarge;
+      found.push(item);
     };
     const isList = match instanceof JsonArray && !(field.type === 'VECTOR' && isVector(match));
-    if (found.length + (isList ? match.size : 1) > itemsMax) throw tooManyValues(itemsMax);
+    if (found.length + (isList ? match.size : 1) > fieldValuesMax) throw tooManyValues;
     if (isList) match.forEachValue(add);
     else add(match);
   }

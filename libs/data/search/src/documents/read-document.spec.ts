@@ -68,7 +68,7 @@ describe('a hash as a document', () => {
   });
 
   it('has limits', () => {
-    expect(inHash('TEXT', 'a'.repeat(documentBytesMax + 1))).toContain('bytes of text');
+    expect(inHash('TEXT', 'a'.repeat(documentBytesMax + 1))).toContain('bytes to index');
     expect(inHash('TAG', 'a,'.repeat(fieldValuesMax + 1))).toContain('values');
   });
 
@@ -126,6 +126,12 @@ describe('a JSON value as a document', () => {
     [vector('INT8'), '[1,128]', 'does not fit INT8'],
   ])('cannot read %s from %s', (type, json, reason) => {
     expect(inJson(type, json)).toContain(reason);
+  });
+
+  it('cannot grow by giving one value to many fields', () => {
+    const fields = Array.from({ length: 20 }, (_, i) => `$.f AS f${i} NUMERIC`).join(' ');
+    const value = JsonValue.parse(`{"f":[${'1,'.repeat(fieldValuesMax - 1)}1]}`);
+    expect(outcome(`ON JSON SCHEMA ${fields}`, value)).toContain('bytes to index');
   });
 
   it('cannot be indexed if its path takes too much work', () => {

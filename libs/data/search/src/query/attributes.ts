@@ -23,6 +23,7 @@ export function readAttributes(scanner: QueryScanner, readValue: (name: string) 
   if (!acceptArrow(scanner, '{')) return;
   while (!scanner.accept('}')) {
     const start = scanner.at;
+    scanner.countClauses(1);
     scanner.expect('$');
     const name = scanner.word('the name of an attribute');
     scanner.expect(':');

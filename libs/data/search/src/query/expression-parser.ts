@@ -127,6 +127,7 @@ export class ExpressionParser {
       return isMissing ? this.missing() : this.fieldClause();
     }
     if (!this.isFirstDialect || !isAtPlainWord(scanner)) return readText(scanner, scope);
+    // In dialect 1, plain words in a row are one operand.
     return this.sequence(
       () => {
         scanner.countClauses(1);

@@ -2,7 +2,13 @@ import { CommandError } from '@kiwi/commands';
 import { parseDouble } from '@kiwi/datatypes';
 import type { Field, FieldType, IndexDefinition } from '../definition/index-definition.ts';
 import { fieldNamed } from '../definition/index-definition.ts';
-import { queryBytesMax, queryClausesMax, queryPatternsMax, patternBytesMax } from '../limits.ts';
+import {
+  queryBytesMax,
+  queryClausesMax,
+  queryPatternsMax,
+  queryTagsMax,
+  patternBytesMax,
+} from '../limits.ts';
 import { quoted } from '../text/quoted.ts';
 import { endOfWord, isWordByte, unescaped } from '../text/split-words.ts';
 import type { Pattern, QueryOptions } from './query-tree.ts';
@@ -24,6 +30,7 @@ export class QueryScanner {
   readonly distanceNames = new Set<string>();
   private bytes: number;
   private clauses = 0;
+  private tags = 0;
   private patterns = 0;
 
   constructor(text: string, definition: IndexDefinition, options: QueryOptions) {
@@ -157,6 +164,10 @@ export class QueryScanner {
   countClauses(count: number): void {
     if ((this.clauses += count) <= queryClausesMax) return;
     throw this.error(`a query may have up to ${queryClausesMax} words and clauses`);
+  }
+
+  countTag(): void {
+    if (++this.tags > queryTagsMax) throw this.error(`a query may have up to ${queryTagsMax} tags`);
   }
 
   /** Returns the pattern that began at `start`, if it is within the limits. */

@@ -1,5 +1,4 @@
 import type { TagField } from '../definition/index-definition.ts';
-import { queryTagsMax } from '../limits.ts';
 import { foldCase } from '../text/fold-case.ts';
 import { affixPattern } from './text-clauses.ts';
 import type { QueryScanner } from './query-scanner.ts';
@@ -16,6 +15,7 @@ export function readTags(scanner: QueryScanner, field: TagField): TagNode {
   do {
     scanner.skipBlanks();
     const start = scanner.at;
+    scanner.countTag();
     if (scanner.isAtWildcard) {
       scanner.at++;
       patterns.push(
@@ -28,9 +28,7 @@ export function readTags(scanner: QueryScanner, field: TagField): TagNode {
     const pattern = affixPattern(text, isOpenBefore, scanner.acceptHere('*'));
     if (pattern !== null) patterns.push(scanner.counted(pattern, start));
     else if (text === '' && !field.indexesEmpty) throw scanner.emptyError(start);
-    else if (tags.add(text).size > queryTagsMax) {
-      throw scanner.error(`a clause may have up to ${queryTagsMax} tags`, start);
-    }
+    else tags.add(text);
   } while (scanner.accept('|'));
   if (!scanner.accept('}')) {
     throw scanner.error('expected | or }; a backslash makes punctuation a part of a tag');

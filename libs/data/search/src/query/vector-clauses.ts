@@ -32,6 +32,7 @@ export function readKnn(scanner: QueryScanner): UnnamedKnn {
   };
   while (!scanner.accept(']')) {
     const start = scanner.at;
+    scanner.countClauses(1);
     const name = scanner.word('an option of KNN, or ]');
     const folded = foldCase(name);
     const option = readVectorOption(

@@ -1,5 +1,5 @@
 /**
- * The capital letters of Unicode 14 beyond ASCII. The tables of Node.js change between its releases,
+ * The capital letters of Unicode 14 beyond ASCII. Node.js changes its tables between releases,
  * and all members must fold alike. `c0-d6:e0` says that the code points from c0 to d6 have their
  * small letters from e0 on. With `/`, only every second code point is a capital.
  */

@@ -10,7 +10,7 @@ export function stemOf(word: string): string {
   return word.length < stemmedBytesMin ? word : stemOfSought(word);
 }
 
-/** The stem that a folded word in a query looks for. Short words have one too: `fly` finds `flies`. */
+/** The stem of a folded word in a query. Short words have one too: `fly` finds `flies`. */
 export function stemOfSought(word: string): string {
   return word.length > stemmedBytesMax ? word : stem(word);
 }

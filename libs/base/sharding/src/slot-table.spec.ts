@@ -65,3 +65,7 @@ describe('a table of slots', () => {
     expect(table.with(0, claim(2, '0-8191', { pinned: [3] })).undecided).toEqual([]);
   });
 });
+
+it('a table has a highest epoch although it knows nothing of a shard in between', () => {
+  expect(SlotTable.founding(1).with(2, claim(7, '')).highestEpoch).toBe(7);
+});

@@ -82,7 +82,7 @@ export class SlotTable {
   }
 
   get highestEpoch(): number {
-    return Math.max(...this.#shards.map((ownership) => ownership?.epoch ?? 0));
+    return Math.max(...allShards(this.#shards.length).map((shard) => this.epochOf(shard)));
   }
 
   /** The owner of a slot. If no shard claims it, that is the last one that has. */

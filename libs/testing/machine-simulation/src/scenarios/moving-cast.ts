@@ -87,13 +87,13 @@ export async function expectReplies(calls: readonly Promise<Call>[], expected: r
 export function interceptCalls(
   { server }: SimulatedProcess,
   method: string,
-  intercept: (send: () => Promise<unknown>, host: string) => Promise<unknown>,
+  intercept: (send: () => Promise<unknown>, to: { host: string; port: number }) => Promise<unknown>,
 ): void {
   const transport = server?.components.shard?.transport;
   assert.ok(transport !== undefined);
   const call = transport.call.bind(transport);
   transport.call = (address, name, ...rest) => {
     const send = () => call(address, name, ...rest);
-    return name === method ? intercept(send, address.host) : send();
+    return name === method ? intercept(send, address) : send();
   };
 }

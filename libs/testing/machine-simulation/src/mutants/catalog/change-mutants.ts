@@ -86,6 +86,14 @@ export const changeMutants: readonly Mutant[] = [
     replace: 'other.shards.length !== own.shards.length',
   },
   {
+    name: 'change-stumbles-over-unknown-shard',
+    mistake: 'A table has no highest epoch while it knows a shard but not the one before.',
+    scenario: groups.laterShardIsReadyFirst,
+    file: 'libs/base/sharding/src/slot-table.ts',
+    find: 'allShards(this.#shards.length).map((shard) => this.epochOf(shard))',
+    replace: 'this.#shards.map((one) => one?.epoch ?? 0)',
+  },
+  {
     name: 'change-revives-retired-group',
     mistake: 'The record of a retired group replaces that of a later one.',
     scenario: groups.gossipOfRetiredGroup,

@@ -4,7 +4,7 @@ import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { Resharder } from '../../operator/resharding.ts';
 import { within } from '../../stage/waiting.ts';
 import { castOf, clientAt, expectReply, restartFromCheckpoint, withForwarder } from '../cast.ts';
-import { endMoves, growing, movingCastOf, shrinking } from '../moving-cast.ts';
+import { endMoves, growing, interceptCalls, movingCastOf, shrinking } from '../moving-cast.ts';
 import { beginResharding, reshard, setProcesses } from '../resharding-cast.ts';
 import {
   append,
@@ -33,6 +33,20 @@ export const machineMissesFounding: Scenario = {
     machine.start();
     await within(stage, 10_000, 'the change', endMoves(stage));
     await expectReply(await clientAt(stage, forwarder), 'GET a', '1');
+  },
+};
+
+/** A change goes on although the second of two new shards is ready before the first. */
+export const laterShardIsReadyFirst: Scenario = {
+  ...growing,
+  async story(stage) {
+    const { source, target } = await movingCastOf(stage);
+    let calls = 0;
+    interceptCalls(source, 'countShards', async (send, { host, port }) => {
+      if (`${host}:${port}` !== target.address || ++calls > 1) return send();
+      throw new Error('the connection was lost');
+    });
+    await within(stage, 5_000, 'the change', reshard(stage, 3));
   },
 };
 

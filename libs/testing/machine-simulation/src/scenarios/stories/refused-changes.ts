@@ -41,7 +41,7 @@ async function greet(stage: Stage, { address }: SimulatedProcess, line: string) 
 export const machineOfEarlierRelease: Scenario = {
   shards: 2,
   async story(stage, { leader, follower }) {
-    interceptCalls(leader, 'describe', async (send, host) => {
+    interceptCalls(leader, 'describe', async (send, { host }) => {
       const answer = (await send()) as { logFeatures: string[] };
       if (host !== follower.machine.host) return answer;
       return { ...answer, logFeatures: answer.logFeatures.filter((one) => one !== 'movingSlots') };

@@ -17,7 +17,7 @@ import {
 } from '../restoring.ts';
 import type { Scenario } from '../run-scenario.ts';
 
-/** A machine that was down while a group was founded learns of it, even without a log of shard 0. */
+/** A machine without a member of shard 0 learns of a group that was founded while it was down. */
 export const machineMissesFounding: Scenario = {
   ...withForwarder,
   async story(stage) {

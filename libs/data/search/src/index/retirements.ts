@@ -4,7 +4,7 @@ import { Column } from '../tables/column.ts';
 const ringLength = 0x800_0000;
 
 /** The moment of a view, as the number of documents that were retired before it. */
-export interface Pin {
+interface Pin {
   readonly retired: number;
 }
 

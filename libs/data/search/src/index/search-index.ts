@@ -88,7 +88,7 @@ export class SearchIndex {
     this.dropSome();
   }
 
-  /** The version at the first step. The caller must release it, or end these steps with `return`. */
+  /** The version at the first step. The caller must release it, or call `return` on the steps. */
   *pin(hidden: HiddenKeys = {}): Steps<IndexView> {
     if (this.isReleased) throw new Error('A released index cannot be pinned.');
     const { retirements } = this;

@@ -6,6 +6,7 @@ import type { Evaluation, Scope } from './evaluation.ts';
 import { matchesAll, matchesOf } from './matching.ts';
 import { inRange, nearestOf } from './neighbours.ts';
 import type { Plan, RangeClause } from './plan.ts';
+import { tfidfOfAll } from './scorers.ts';
 import { isAnyWord, isScored, Scoring } from './scoring.ts';
 import type { Hit, Selection } from './selection.ts';
 
@@ -49,6 +50,12 @@ export function* findMatches(run: Evaluation, selection: Selection, plan: Plan):
   set.values.fill(0, 0, set.size);
   if (scorer !== null && isScored(plan.root)) {
     yield* new Scoring(run, scorer, set).add(plan.root, set, true, view.definition.score);
+  }
+  if (scorer === 'TFIDF' && query.root.kind === 'all' && query.knn === null) {
+    const { peaks } = view.tables.text;
+    yield* visitScope(run, set, 20, (document) => {
+      set.values[set.placeOf(document)] = view.definition.score * tfidfOfAll(peaks.get(document));
+    });
   }
   const distances = nearest === null ? [] : [nearest];
   for (const range of plan.ranges) distances.push(yield* distancesOf(run, range, set));

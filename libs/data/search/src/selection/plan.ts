@@ -52,7 +52,7 @@ export interface Word {
   readonly forms: readonly WordForm[];
 }
 
-export interface WordsClause {
+interface WordsClause {
   readonly kind: 'words';
   /** One word, or those of a pattern in the order of their bytes. */
   readonly words: readonly Word[];

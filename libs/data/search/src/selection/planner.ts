@@ -21,7 +21,7 @@ import { liveTerms } from './expansion.ts';
 import type { Clause, Plan, RangeClause, Word, WordForm } from './plan.ts';
 import { TermBudget } from './term-budget.ts';
 
-/** Where a node stands: outside of any proximity, as a part that one needs, or as a choice in it. */
+/** Where a node stands: outside any proximity, as a part that one needs, or as a choice in it. */
 type Role = 'free' | 'needed' | 'choice';
 
 /**

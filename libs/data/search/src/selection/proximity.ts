@@ -1,5 +1,5 @@
 // Phrases, SLOP and INORDER. Each child of a clause stands for the positions of its words. The
-// clause needs one position of each, with at most `slop` other words between the first and the last.
+// clause needs one position of each, with at most `slop` other words between first and last.
 import type { Steps } from '@kiwi/keyspace';
 import type { Blobs } from '../tables/blobs.ts';
 import type { DocumentSet } from '../tables/document-set.ts';

@@ -14,7 +14,7 @@ import type { Matches } from './matches.ts';
 import type { Selection } from './selection.ts';
 
 /** The order of `hitOrderOf` for the places of the matches, so that only the best become hits. */
-export interface Ranking {
+interface Ranking {
   /** Negative if the first comes first. It is 0 for a tie, which the keys decide. */
   readonly compare: (a: number, b: number) => number;
   readonly sortKeyAt: (place: number) => SortKey | null;

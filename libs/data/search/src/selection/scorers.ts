@@ -11,8 +11,9 @@ export function rarityOf(scorer: Scorer, documents: number, having: number): num
   // The sums of shards can be older than a view, and then lack the word or all documents.
   const n = Math.max(1, having);
   const all = Math.max(n, documents);
-  if (scorer === 'TFIDF') return binaryLogarithm(1 + all / n);
-  return Math.LN2 * binaryLogarithm(1 + (all - n + 0.5) / (n + 0.5));
+  // Clients know TFIDF from Redis, whose scores show a whole number here.
+  if (scorer === 'TFIDF') return 31 - Math.clz32(1 + (all + 1) / n);
+  return logarithm(1 + (all - n + 0.5) / (n + 0.5));
 }
 
 export function averageLengthOf(documents: number, words: number): number {
@@ -29,13 +30,18 @@ export function tfidfShare(frequency: number, peak: number): number {
   return peak > 0 ? frequency / peak : 0;
 }
 
-/** For numbers from 1 on, by the series of 2 artanh. It is exact for powers of two. */
-function binaryLogarithm(value: number): number {
+/** What the query `*` earns with TFIDF: as much as one occurrence of a common word. */
+export function tfidfOfAll(peak: number): number {
+  return 1 / Math.max(1, peak);
+}
+
+/** The natural logarithm of a number from 1 on, by the series of 2 artanh.  */
+function logarithm(value: number): number {
   let halvings = 0;
   let scaled = value;
   for (; scaled > Math.SQRT2; scaled /= 2) halvings++;
   const ratio = (scaled - 1) / (scaled + 1);
   let series = 0;
   for (let odd = 25; odd > 0; odd -= 2) series = series * ratio * ratio + 1 / odd;
-  return halvings + (2 * ratio * series) / Math.LN2;
+  return halvings * Math.LN2 + 2 * ratio * series;
 }

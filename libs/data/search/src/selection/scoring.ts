@@ -71,7 +71,7 @@ export class Scoring {
     for (let from = 0; from < found.size; from += pieceLength) {
       const to = Math.min(found.size, from + pieceLength);
       this.addShares(found, from, to, candidates, worth);
-      if (run.pace.isDue(25 * (to - from))) yield;
+      if (run.pace.isDue(40 * (to - from))) yield;
     }
     run.giveBack(found);
     if (run.pace.isDue(300)) yield;

@@ -8,6 +8,7 @@ import { hashOf, SampleIndex } from '../testing/sample-index.ts';
 import { scanHits } from './scan-hits.ts';
 import type { ScannedHit } from './scan-hits.ts';
 import { select } from './select.ts';
+import type { Scorer } from './selection.ts';
 import { mergeTagValues } from './tag-values.ts';
 
 const texts = (...all: string[]) => Object.fromEntries(all.map((text) => [text, { text }]));
@@ -24,6 +25,17 @@ describe('scores', () => {
 
   it('follow TFIDF, relative to the most frequent word of the document', () => {
     expect(index().search('fox', { scorer: 'TFIDF' }).hits[0]?.score).toBe((2 * 3) / 4);
+  });
+
+  it('of * are 0, but with TFIDF those of one common word', () => {
+    const scoresOf = (scorer: Scorer) =>
+      index()
+        .search('*', { scorer })
+        .hits.map((hit) => hit.score);
+    expect([scoresOf('BM25STD'), scoresOf('TFIDF')]).toEqual([
+      [0, 0, 0],
+      [1, 1, 1 / 4],
+    ]);
   });
 
   it('rise with an optional word, which no document needs', () => {

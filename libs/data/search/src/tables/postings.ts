@@ -60,11 +60,11 @@ export class Postings {
     const length = this.tails.lengthOf(term) >>> 2;
     const from = this.tails.open(term);
     let isEnded = visit(this.tails.page.words, from, from + length);
-    if (pace.isDue(300 + 8 * length)) yield;
+    if (pace.isDue(300 + 15 * length)) yield;
     for (const block of blocks) {
       if (isEnded) break;
       isEnded = visit(block, 0, block.length);
-      if (pace.isDue(8 * block.length)) yield;
+      if (pace.isDue(15 * block.length)) yield;
     }
     return isEnded;
   }

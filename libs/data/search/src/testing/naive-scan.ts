@@ -5,7 +5,13 @@ import { fieldWeightsOf } from '../index/field-weights.ts';
 import { sortedBytesMax } from '../limits.ts';
 import { childrenOf } from '../query/query-tree.ts';
 import type { ParsedQuery, QueryNode, VectorRangeNode, WordNode } from '../query/query-tree.ts';
-import { averageLengthOf, bm25Share, rarityOf, tfidfShare } from '../selection/scorers.ts';
+import {
+  averageLengthOf,
+  bm25Share,
+  rarityOf,
+  tfidfOfAll,
+  tfidfShare,
+} from '../selection/scorers.ts';
 import type { Hit, Order, Scorer, Selection } from '../selection/selection.ts';
 import { NaiveDocument } from './naive-matching.ts';
 
@@ -36,7 +42,7 @@ export function naiveSelect(
     const distances = distancesOf(query, document);
     return {
       key: document.key,
-      score: scoring?.add(0, document, root, definition.score) ?? 0,
+      score: scoring?.scoreOf(document, query, definition.score) ?? 0,
       sortKey: sortKeyOf(order, document, distances),
       distances: [...distances.values()],
     };
@@ -65,8 +71,13 @@ class NaiveScoring {
     this.averageLength = averageLengthOf(all.length, sumOf(all.map(({ tokens }) => tokens.length)));
   }
 
+  scoreOf(document: NaiveDocument, { root, knn }: ParsedQuery, weight: number): number {
+    const isAll = this.scorer === 'TFIDF' && root.kind === 'all' && knn === null;
+    return isAll ? weight * tfidfOfAll(this.peakOf(document)) : this.add(0, document, root, weight);
+  }
+
   /** Adds the parts of a node's words to a score, one after the other. */
-  add(score: number, document: NaiveDocument, node: QueryNode, weight: number): number {
+  private add(score: number, document: NaiveDocument, node: QueryNode, weight: number): number {
     if (node.kind === 'not' || !document.matches(node)) return score;
     if (node.kind === 'word') {
       return score + (weight * this.rarityOf(node) * this.shareOf(document, node) || 0);
@@ -92,13 +103,18 @@ class NaiveScoring {
   }
 
   private shareOf(document: NaiveDocument, node: WordNode): number {
-    const { tokens } = document;
-    const frequencyOf = (some: typeof tokens) =>
-      sumOf(some.map(({ field }) => this.weights[field] as number));
-    const frequency = frequencyOf(document.tokensOf(node));
-    if (this.scorer === 'BM25STD') return bm25Share(frequency, tokens.length, this.averageLength);
-    const each = tokens.map(({ word }) => frequencyOf(tokens.filter((one) => one.word === word)));
-    return tfidfShare(frequency, Math.max(...each));
+    const frequency = this.frequencyOf(document.tokensOf(node));
+    if (this.scorer === 'TFIDF') return tfidfShare(frequency, this.peakOf(document));
+    return bm25Share(frequency, document.tokens.length, this.averageLength);
+  }
+
+  private peakOf({ tokens }: NaiveDocument): number {
+    const each = tokens.map(({ word }) => tokens.filter((one) => one.word === word));
+    return Math.max(0, ...each.map((same) => this.frequencyOf(same)));
+  }
+
+  private frequencyOf(tokens: NaiveDocument['tokens']): number {
+    return sumOf(tokens, ({ field }) => this.weights[field] as number);
   }
 }
 

@@ -37,6 +37,8 @@ export function processWorld(
     processView: processView(machine.host, machine.heapLimitBytes),
     ...(plan.disk !== null && { runLimits: plan.disk.limits }),
     ...(plan.resharding !== null && { moveLimits: plan.resharding.limits }),
+    // Short queries then meet writes between their slices.
+    searchPace: { stepsPerSlice: 8 },
     startThread: null,
     stopSignal: process.stopSignal,
     watchLoading: () => ({ exceeded: new Promise(() => undefined), stop: () => undefined }),

@@ -12,6 +12,7 @@ import { moveMutants } from './catalog/move-mutants.ts';
 import { movedBackupMutants } from './catalog/moved-backup-mutants.ts';
 import { movedClientMutants } from './catalog/moved-client-mutants.ts';
 import { reshardedReaderMutants } from './catalog/resharded-reader-mutants.ts';
+import { searchMutants } from './catalog/search-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
 import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
@@ -45,4 +46,5 @@ export const allMutants: readonly Mutant[] = [
   totalsMutants,
   messageMutants,
   checkpointMutants,
+  searchMutants,
 ].flat();

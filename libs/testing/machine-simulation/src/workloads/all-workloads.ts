@@ -22,6 +22,7 @@ import { changingPins } from './moving/changing-pins.ts';
 import { clusterClients } from './moving/cluster-clients.ts';
 import { deepPipelines } from './moving/deep-pipelines.ts';
 import { allClients } from './operators/all-clients.ts';
+import { search } from './search/search.ts';
 import { users } from './users/users.ts';
 import { queues } from './waiting/queues.ts';
 import { streamGroups, streams } from './waiting/streams.ts';
@@ -65,4 +66,5 @@ export const allWorkloads: readonly Workload[] = [
   changingPins,
   clusterClients,
   deepPipelines,
+  search,
 ];

@@ -12,6 +12,7 @@ import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { expectFeatureWaits, expectFeatureWorks, waitForSwitch } from './new-feature.ts';
+import { expectSearchWaits, expectSearchWorks } from './new-search.ts';
 
 /** The load runs this long before and after each change. */
 const loadMs = 1500;
@@ -85,16 +86,19 @@ export class UpgradeTest {
         await sleep(loadMs);
         await this.#replace(node, nemesis);
         await (isLast ? waitForSwitch(node) : expectFeatureWaits(node));
+        if (!isLast) await expectSearchWaits(node);
         await this.#expectWrites();
       });
     }
     await expectFeatureWorks(nodes);
+    await expectSearchWorks(nodes);
     await this.#round('restart of all', async (nemesis) => {
       await sleep(loadMs);
       await nemesis.kill(...nodes);
       await nemesis.heal();
     });
     await expectFeatureWorks(nodes);
+    await expectSearchWorks(nodes);
   }
 
   /** Not every operator stops a node gently, so some are killed. */

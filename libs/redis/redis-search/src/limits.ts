@@ -12,6 +12,8 @@ export const serverLimits = {
   unpausedSteps: 200_000,
   /** A query in MULTI gets this much, whatever the others of its entry have used. */
   unpausedMsMin: 5,
+  /** A query in MULTI finishes a backfill itself if database 0 has no more keys than this. */
+  keysBuiltInMulti: 2_048,
   /** A query ends after this time if its client has ended its side of the connection. */
   leftClientMs: 1_000,
   /** With more changed keys, an index forgets them and begins a new backfill. */

@@ -176,7 +176,10 @@ export class AccessCheck {
   /** Whether a user may run all commands of a category, at least on some keys. */
   allowsCategory(user: User, category: string): boolean {
     const all = this.#commands().list.flatMap((one) => [one, ...(one.subcommands ?? [])]);
-    const members = all.filter(({ categories }) => categories.includes(category));
+    // FT._LIST is administrative, but an operator without search is still an operator.
+    const members = all.filter(
+      ({ categories, group }) => categories.includes(category) && group !== 'search',
+    );
     return members.every((command) => this.allowsCommand(user, command));
   }
 

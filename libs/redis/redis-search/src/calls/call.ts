@@ -20,8 +20,6 @@ export class Call {
   readonly session: Session | null;
   /** Whether it runs within EXEC. Its task must not wait then, and has its read point. */
   readonly isImmediate: boolean;
-  /** The time of its slices. */
-  workMs = 0;
   /** Whether it goes on without its client, because it has begun to change something. */
   isCommitted = false;
   /** Whether it has deleted keys, so that no later error may deny that. */
@@ -34,6 +32,11 @@ export class Call {
   readonly #isCancelled: (() => boolean) | undefined;
   readonly #startedMs: number;
   #timeoutMs = 0;
+  #endedSlicesMs = 0;
+  /** When the running slice began, or null between two. */
+  #sliceMs: number | null = null;
+  /** The work that it has done for the index, and not for itself. */
+  #excusedMs = 0;
   #wait: { readonly endMs: number; readonly error: () => CommandError } | null = null;
 
   constructor(clock: Clock, { session = null, isCancelled }: CallOptions, isImmediate: boolean) {
@@ -48,20 +51,37 @@ export class Call {
     return this.#clock.now() - this.#startedMs;
   }
 
-  /** TIMEOUT. It counts from the start of the call. With null or 0, there is no limit. */
+  /** The time of its slices. */
+  get workMs(): number {
+    return this.#endedSlicesMs + (this.#sliceMs === null ? 0 : this.#clock.now() - this.#sliceMs);
+  }
+
+  sliceBegins(nowMs: number): void {
+    this.#sliceMs = nowMs;
+  }
+
+  sliceEnds(): void {
+    this.#endedSlicesMs = this.workMs;
+    this.#sliceMs = null;
+  }
+
+  /**
+   * TIMEOUT. It limits the query's own work, because in Redis the writes pay for indexing. With
+   * null or 0, there is no limit.
+   */
   limitTime(timeoutMs: number | null): void {
     this.#timeoutMs = timeoutMs ?? 0;
   }
 
-  /** Runs a task that ends with this error at the call's TIMEOUT, or else at `defaultMs`. */
+  /** Runs a task that ends with this error after `defaultMs`, or after a longer TIMEOUT. */
   *waitingAtMost<T>(defaultMs: number, error: () => CommandError, task: Task<T>): Task<T> {
-    const endMs =
-      this.#timeoutMs > 0 ? this.#startedMs + this.#timeoutMs : this.#clock.now() + defaultMs;
-    this.#wait = { endMs, error };
+    const { workMs } = this;
+    this.#wait = { endMs: this.#clock.now() + Math.max(defaultMs, this.#timeoutMs), error };
     try {
       return yield* task;
     } finally {
       this.#wait = null;
+      this.#excusedMs += this.workMs - workMs;
     }
   }
 
@@ -74,7 +94,9 @@ export class Call {
     if (session?.gate.hasClientEnded === true && ageMs > serverLimits.leftClientMs)
       session.destroy();
     if (session?.closed === true || this.#isCancelled?.() === true) return abandoned;
-    if (this.#wait !== null && nowMs >= this.#wait.endMs) return this.#wait.error();
-    return this.#timeoutMs > 0 && ageMs >= this.#timeoutMs ? timedOut : null;
+    if (this.#wait !== null) return nowMs >= this.#wait.endMs ? this.#wait.error() : null;
+    return this.#timeoutMs > 0 && this.workMs - this.#excusedMs >= this.#timeoutMs
+      ? timedOut
+      : null;
   }
 }

@@ -59,6 +59,7 @@ export class Calls {
     const limitMs = Math.max(unpausedMsMin, unpausedMs - this.#entry.workMs);
     const call = new Call(clock, options, true);
     const startedMs = clock.now();
+    call.sliceBegins(startedMs);
     try {
       return withoutPause(call, taskOf(call), { clock, limitMs, tooLong: tooLongInMulti });
     } finally {
@@ -134,9 +135,10 @@ class Run implements Job {
     const startedMs = this.#clock.now();
     const interruption = this.call.interruption(startedMs);
     if (interruption !== null) this.#thrown ??= { error: interruption };
+    this.call.sliceBegins(startedMs);
     let goesOn = this.#step();
     while (goesOn && !isOver()) goesOn = this.#step();
-    this.call.workMs += this.#clock.now() - startedMs;
+    this.call.sliceEnds();
     return goesOn;
   }
 

@@ -95,6 +95,7 @@ describe('the commands of search', () => {
     const { ask } = await start();
     expect(await ask('MODULE LIST')).toContainEqual(expect.arrayContaining(['search', 80400]));
     expect(await ask('INFO modules')).toContain('module:name=search,ver=80400');
+    expect(await ask('INFO search')).toContain('search_number_of_indexes:0');
     expect(JSON.stringify(await ask('HELLO'))).toContain('"search"');
     expect(JSON.stringify(await ask('COMMAND INFO ft.search'))).toContain('@search');
     expect(JSON.stringify(await ask('COMMAND DOCS ft.cursor'))).toContain('ft.cursor|read');

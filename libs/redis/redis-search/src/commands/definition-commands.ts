@@ -1,7 +1,8 @@
 import { CommandError, syntaxError } from '@kiwi/commands';
+import type { Step } from '@kiwi/coordinator';
 import { sumOf } from '@kiwi/kernel';
 import { refusalWhileFull } from '@kiwi/redis-server';
-import type { SessionCommand } from '@kiwi/redis-server';
+import type { Session, SessionCommand } from '@kiwi/redis-server';
 import { alteredArguments, parseDefinition } from '@kiwi/search';
 import {
   aliasFrame,
@@ -33,7 +34,7 @@ function refusalOf(outcome: Exclude<CatalogOutcome, 'done'>): CommandError {
 }
 
 function* change(request: Request, frameOf: FrameOf): Task<Reply> {
-  checkSize(request);
+  checkSize(request.args);
   const outcome = yield* request.search.corpus.change(request.call, frameOf);
   if (outcome === 'changed') throw indexChanged;
   if (outcome !== 'done') throw refusalOf(outcome);
@@ -41,7 +42,7 @@ function* change(request: Request, frameOf: FrameOf): Task<Reply> {
 }
 
 /** Apply would refuse a definition that is too large, but only after every member has logged it. */
-function checkSize({ args }: Request): void {
+function checkSize(args: readonly string[]): void {
   const isLarge = sumOf(args, (arg) => arg.length + 1) > catalogLimits.bytes;
   if (isLarge) throw refusalOf('full');
 }
@@ -65,10 +66,33 @@ const growing = { ...changing, flags: [...changing.flags, 'denyoom'] } as const;
 const schema =
   'field{identifier [AS alias] type(TEXT | TAG | NUMERIC | GEO | VECTOR) [option...]}...';
 
-const create = searchCommand(
+/** Returns the values of its frame. */
+function checkedCreation(session: Session, given: readonly string[], db: number) {
+  const [, name = '', ...args] = given;
+  if (db !== 0) throw new CommandError('Cannot create index on db != 0');
+  checkSize(given);
+  checkAccess({ session, command: create, args: given }, parseDefinition(name, args).prefixes);
+  return { name, args };
+}
+
+/** Unlike the other changes, it can be checked without the present definitions. */
+function creationInMulti(session: Session, args: readonly string[], db: number): Step {
+  try {
+    return createIndexFrame.of(checkedCreation(session, args, db), 0, (outcome, reply) =>
+      outcome === 'done' ? reply?.ok() : reply?.error(refusalOf(outcome).message),
+    );
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    return { action: () => session.reply.error(error.message) };
+  }
+}
+
+const create: SessionCommand = searchCommand(
   {
     ...growing,
     name: 'ft.create',
+    refusalInMulti: ({ context }) => (context.shards === null ? null : changing.refusalInMulti()),
+    stepInMulti: creationInMulti,
     arity: -5,
     since: '1.0.0',
     syntax: `index [ON type(HASH | JSON)] [PREFIX prefixes{count:integer prefix...}] [LANGUAGE language] [SCORE score:double] [STOPWORDS stopwords{count:integer [word...]}] SCHEMA ${schema}`,
@@ -76,9 +100,7 @@ const create = searchCommand(
   },
   function* (request) {
     const { session, search, call } = request;
-    const [, name = '', ...args] = request.args;
-    if (session.db !== 0) throw new CommandError('Cannot create index on db != 0');
-    checkAccess(request, parseDefinition(name, args).prefixes);
+    const { name, args } = checkedCreation(session, request.args, session.db);
     // Programs create their indexes at each start, and must get this error from a full node too.
     if ((yield* search.corpus.catalog(call)).find(name) !== undefined) throw refusalOf('exists');
     checkRoom(request);
@@ -196,6 +218,7 @@ const list = searchCommand(
   {
     ...reading,
     name: 'ft._list',
+    categories: ['admin', 'slow', 'search'],
     arity: 1,
     since: '2.0.0',
     complexity: 'O(N) in the number of indexes',

@@ -12,14 +12,21 @@ type Figure = bigint | number | string | null | { readonly [name: string]: Figur
 
 const mebibyte = 1024 * 1024;
 
-/** Clients expect these sizes of the parts of RediSearch, which Kiwi does not have. */
-const unknownSizes = Object.fromEntries(
-  `inverted_sz_mb vector_index_sz_mb offset_vectors_sz_mb doc_table_size_mb sortable_values_size_mb
-   key_table_size_mb records_per_doc_avg bytes_per_record_avg offsets_per_term_avg
-   offset_bits_per_record_avg`
-    .split(/\s+/)
-    .map((name) => [name, NaN]),
-);
+/** Clients expect these figures of the structures of RediSearch, which Kiwi does not have. */
+const foreignFigures = {
+  num_terms: 0n,
+  num_records: 0n,
+  inverted_sz_mb: 0,
+  vector_index_sz_mb: 0,
+  offset_vectors_sz_mb: 0,
+  doc_table_size_mb: 0,
+  sortable_values_size_mb: 0,
+  key_table_size_mb: 0,
+  records_per_doc_avg: 0,
+  bytes_per_record_avg: 0,
+  offsets_per_term_avg: 0,
+  offset_bits_per_record_avg: 0,
+};
 
 /**
  * Programs make their next key from `num_docs`, so a partial count would overwrite documents. The
@@ -29,6 +36,7 @@ export const infoCommand: SessionCommand = searchCommand(
   {
     ...reading,
     name: 'ft.info',
+    categories: ['search'],
     arity: -2,
     since: '1.0.0',
     complexity: 'O(1)',
@@ -67,7 +75,7 @@ function figuresOf(parts: readonly IndexFigures[]): Record<string, Figure> {
     num_docs: documents,
     max_doc_id: documents,
     total_index_memory_sz_mb: sumOf(parts, ({ bytes }) => bytes) / mebibyte,
-    ...unknownSizes,
+    ...foreignFigures,
     hash_indexing_failures: failures,
     indexing: isComplete ? 0n : 1n,
     percent_indexed: sumOf(parts, ({ progress }) => progress) / parts.length,
@@ -84,7 +92,7 @@ function writePairs(reply: ReplySink, figures: Readonly<Record<string, Figure>>)
   for (const [name, figure] of Object.entries(figures)) {
     reply.simple(name);
     if (typeof figure === 'bigint') reply.integer(figure);
-    else if (typeof figure === 'number') reply.double(String(figure).toLowerCase());
+    else if (typeof figure === 'number') reply.double(String(figure));
     else if (typeof figure === 'string' || figure === null) reply.bulkOrNull(figure);
     else {
       reply.map(Object.keys(figure).length);

@@ -31,7 +31,11 @@ export type Reply = (reply: ReplySink & { raw(encoded: string): void }) => void;
 
 export const ok: Reply = (reply) => reply.ok();
 
-type Details = Omit<CommandInfo, 'group' | 'keys' | 'subcommands'>;
+type Details = Omit<CommandInfo, 'group' | 'keys' | 'subcommands'> &
+  Pick<SessionCommand, 'refusalInMulti' | 'stepInMulti'>;
+
+const notInMulti =
+  'ERR Command not allowed inside a transaction. Change indexes outside MULTI. Only FT.CREATE can be inside, and only without shards';
 
 /** What the commands have in common that only read, and those that change definitions. */
 export const reading = {
@@ -39,9 +43,10 @@ export const reading = {
   categories: ['read', 'slow', 'search'],
 } as const;
 export const changing = {
-  flags: ['write', 'noscript', 'no_multi'],
+  flags: ['write', 'noscript'],
   categories: ['write', 'slow', 'search'],
   complexity: 'O(1)',
+  refusalInMulti: (): string | null => notInMulti,
 } as const;
 
 /** A command begins again this often while its index is being changed. */
@@ -117,7 +122,7 @@ export function* namedIndex(
 
 /** A user needs all keys of an index, because counts and scores would tell of the others. */
 export function checkAccess(
-  { session, command, args }: Request,
+  { session, command, args }: Pick<Request, 'session' | 'command' | 'args'>,
   prefixes: readonly string[],
   writes = false,
 ): void {

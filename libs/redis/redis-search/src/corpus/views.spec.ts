@@ -17,11 +17,12 @@ describe('a query', () => {
     expect(replies).toEqual(['OK', ...rounds.flatMap((i) => [1, [i]])]);
   });
 
-  it('sees the writes before it in MULTI, where definitions cannot change', async () => {
+  it('sees the writes before it in MULTI, where FT.CREATE is the only change of an index', async () => {
     const { all } = await start();
-    await all([createIndex, countAll]);
-    const replies = await all(['MULTI', 'HSET d:1 t x', listAll, 'DEL d:1', listAll, 'EXEC']);
-    expect(replies.at(-1)).toEqual([1, [1, 'd:1'], 1, [0]]);
+    const queued = ['HSET d:1 t x', createIndex, listAll, 'DEL d:1', listAll, createIndex];
+    const replies = await all(['MULTI', ...queued, 'SELECT 1', createIndex, 'EXEC']);
+    const refusals = ['-Index already exists', 'OK', '-Cannot create index on db != 0'];
+    expect(replies.at(-1)).toEqual([1, 'OK', [1, 'd:1'], 1, [0], ...refusals]);
     expect((await all(['MULTI', 'FT.DROPINDEX i', 'DISCARD']))[1]).toMatch(/not allowed inside/);
   });
 
@@ -49,15 +50,16 @@ describe('a query', () => {
   });
 
   it('waits for a backfill or fails, and never gives a part', async () => {
-    const { ask, all, fill, connect, info, search } = await start({ stepsPerSlice: 1 });
+    const { ask, all, fill, connect, info, search, time } = await start({ stepsPerSlice: 1 });
     await fill(4000);
     await ask(createIndex);
-    const waiting = (await connect()).ask(countAll);
-    const counting = (await connect()).info('i');
+    const waiting = (await connect()).ask(`${countAll} TIMEOUT 60000`);
+    const impatient = (await connect()).ask(countAll);
     expect(await info('i NOWAIT')).toMatchObject({ num_docs: null, indexing: 1 });
-    const [inMulti, late] = (await all(['MULTI', countAll, 'EXEC', `${countAll} TIMEOUT 1`])).slice(
-      2,
-    );
+    const [, , inMulti] = await all(['MULTI', countAll, 'EXEC']);
+    time.skippedMs += 30_000;
+    const late = await impatient;
+    const counting = info('i');
     const loading = expect.stringMatching(/^-LOADING The index is being built/);
     expect([inMulti, late]).toEqual([[loading], loading]);
     expect(search.obstacle).toMatch(/being built/);

@@ -6,6 +6,7 @@ import { Places } from '../calls/places.ts';
 import type { Task } from '../calls/task.ts';
 import { withoutPause } from '../calls/without-pause.ts';
 import { serverLimits } from '../limits.ts';
+import { indexedDatabase } from '../upkeep/definitions.ts';
 import { percentOf } from '../upkeep/index-set.ts';
 import type { LiveIndex } from '../upkeep/live-index.ts';
 import type { Upkeep } from '../upkeep/upkeep.ts';
@@ -87,9 +88,12 @@ export class Views {
     for (;;) {
       const live = this.#buildOf(target);
       if (this.#isCurrent(live)) return live;
-      if (!live.isBuilt) {
-        if (call.isImmediate) throw this.#lateError(target);
-        yield this.#upkeep.changed.next;
+      if (!live.isBuilt && !call.isImmediate) yield this.#upkeep.changed.next;
+      else if (!live.isBuilt) {
+        const { size } = indexedDatabase(this.#context.keyspace);
+        if (size > serverLimits.keysBuiltInMulti) throw this.#lateError(target);
+        this.#upkeep.hurry();
+        yield;
       } else {
         this.#upkeep.advance(live, !call.isImmediate);
         // After a pause there could be new keys each time.

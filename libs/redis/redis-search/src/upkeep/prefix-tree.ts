@@ -2,21 +2,31 @@
 const depthMax = 24;
 
 interface Branch<T> {
-  readonly next: Map<number, Branch<T>>;
+  /** The next bytes, and their branches. A search of so few is quicker than a `Map`. */
+  readonly bytes: number[];
+  readonly next: Branch<T>[];
   readonly ends: { readonly prefix: string; readonly item: T }[];
 }
 
-const newBranch = <T>(): Branch<T> => ({ next: new Map(), ends: [] });
+const newBranch = <T>(): Branch<T> => ({ bytes: [], next: [], ends: [] });
 
-/** Finds the prefixes of a key. Its cost does not depend on how many others there are. */
+function branchAt<T>({ bytes, next }: Branch<T>, byte: number): Branch<T> | undefined {
+  for (let i = 0; i < bytes.length; i++) if (bytes[i] === byte) return next[i];
+  return undefined;
+}
+
+/** Finds the prefixes of a key. Its cost hardly depends on how many others there are. */
 export class PrefixTree<T> {
   readonly #root = newBranch<T>();
 
   add(prefix: string, item: T): void {
     let branch = this.#root;
     for (let i = 0; i < Math.min(prefix.length, depthMax); i++) {
-      const next = branch.next.get(prefix.charCodeAt(i)) ?? newBranch<T>();
-      branch.next.set(prefix.charCodeAt(i), next);
+      let next = branchAt(branch, prefix.charCodeAt(i));
+      if (next === undefined) {
+        branch.bytes.push(prefix.charCodeAt(i));
+        branch.next.push((next = newBranch()));
+      }
       branch = next;
     }
     branch.ends.push({ prefix, item });
@@ -31,7 +41,7 @@ export class PrefixTree<T> {
         const { prefix, item } = ends[i] as Branch<T>['ends'][number];
         if (depth < depthMax || key.startsWith(prefix)) visit(item, key);
       }
-      branch = depth < key.length ? branch.next.get(key.charCodeAt(depth)) : undefined;
+      branch = depth < key.length ? branchAt(branch, key.charCodeAt(depth)) : undefined;
     }
   }
 }

@@ -16,6 +16,8 @@ const schema = 'PREFIX 2 d: e: SCHEMA t TAG n NUMERIC w TEXT';
 const definition = parseDefinition('i', schema.split(' '));
 const queries = ['*', '@t:{a|b}', '@n:[3 7] -@t:{c}', 'a|c'];
 
+const manyWrites = ['MULTI', ...Array.from({ length: 1000 }, (_, i) => `HSET d:${i} t x`), 'EXEC'];
+
 /** Every way in which a key can come, change or go. */
 function randomWrites(random: SeededRandom): () => Line[] {
   const below = (count: number) => Math.floor(random.next() * count);
@@ -119,15 +121,28 @@ describe('an index', () => {
   });
 
   it('slows writes down while it has been behind them for a second', async () => {
-    const { ask, all, fill, context, search, time } = await start({ stepsPerSlice: 1 });
+    const { ask, all, context, search, time } = await start({ stepsPerSlice: 1 });
     await all([createIndex, countAll]);
-    await fill(3000);
+    await all(manyWrites);
     time.skippedMs += 1001;
     const isSlowed = () => (context.coordinator.flow.refresh(), context.coordinator.flow.isSlowed);
     expect(isSlowed()).toBe(true);
-    expect(await ask(countAll)).toEqual([3000]);
+    expect(await ask(countAll)).toEqual([1000]);
     await until(() => search.lagMs === 0);
     expect(isSlowed()).toBe(false);
+  });
+
+  it('holds a connection that writes faster than it indexes, and no other', async () => {
+    const { ask, all, connect, search } = await start({ stepsPerSlice: 1 });
+    await all([createIndex, countAll]);
+    const other = await connect();
+    const notedAfter = async (reply: Promise<unknown>) => {
+      await reply;
+      return search.indexes()[0]?.notedKeys;
+    };
+    await all(manyWrites);
+    const noted = await Promise.all([ask('PING'), other.ask('PING')].map(notedAfter));
+    expect(noted.map((keys) => keys === 0)).toEqual([true, false]);
   });
 
   it('is built again after an exception, which stops no write', async () => {

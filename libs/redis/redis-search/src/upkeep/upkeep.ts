@@ -1,14 +1,18 @@
+import { sumOf } from '@kiwi/kernel';
 import type { KeyObserver } from '@kiwi/keyspace';
 import type { ServerContext } from '@kiwi/redis-server';
 import type { Job, Slices } from '../calls/slices.ts';
 import { Signal } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
 import { backfill, treeOf } from './backfill.ts';
+import { HeldWriters } from './held-writers.ts';
 import { IndexSet } from './index-set.ts';
 import type { LiveIndex } from './live-index.ts';
 
 /** Slices grow once noted keys have waited this long. */
 const urgentLagMs = 50;
+/** With more noted keys in one index, the pipelines that write them must wait. */
+const holdingKeys = 256;
 
 /** A backfill and its indexes. */
 interface Walk {
@@ -27,6 +31,7 @@ export class Upkeep implements Job {
   readonly changed = new Signal();
   readonly #context: ServerContext;
   readonly #slices: Slices;
+  readonly #writers: HeldWriters;
   readonly #unsubscribe: () => void;
   /** The builds whose backfill has begun. The others need no notes, as it will see every key. */
   readonly #noting = new Set<LiveIndex>();
@@ -74,6 +79,9 @@ export class Upkeep implements Job {
   constructor(context: ServerContext, slices: Slices) {
     this.#context = context;
     this.#slices = slices;
+    this.#writers = new HeldWriters(context, () =>
+      sumOf([...this.#noting], (live) => live.notedKeys),
+    );
     this.indexes = new IndexSet(context, () => this.#buildsChanged());
     const { catalog } = context.coordinator.stateMachine;
     this.#unsubscribe = catalog.onChanged(() => {
@@ -137,6 +145,12 @@ export class Upkeep implements Job {
     }
   }
 
+  /** Does one step of the backfill, even if that must block for the disk. */
+  hurry(): void {
+    if (this.#walk !== null) this.#walk.isWaiting = false;
+    this.#stepWalk();
+  }
+
   /** Makes the job run soon, and look at this build. */
   wake(live?: LiveIndex): void {
     if (live?.isEnded === false) this.#busy.add(live);
@@ -155,12 +169,14 @@ export class Upkeep implements Job {
   stop(): void {
     this.#isStopped = true;
     this.#unsubscribe();
+    this.#writers.release();
     this.indexes.follow([], false);
   }
 
   readonly #note = (live: LiveIndex, key: string): void => {
     this.#behindSinceMs ??= this.#context.clock.now();
     this.#noteFound(live, key);
+    if (live.notedKeys > holdingKeys) this.#writers.holdRunning();
   };
 
   /** The keys of a backfill are no reason to slow writes down. */
@@ -190,6 +206,7 @@ export class Upkeep implements Job {
     }
     if (isBehind) return hasWorked;
     this.#behindSinceMs = null;
+    this.#writers.release();
     return this.#stepWalk() || hasWorked;
   }
 

@@ -69,7 +69,10 @@ export class Admission {
     const { transactions, subscriptions, access } = session;
     if (!checkArity(command.info, args.length)) return wrongArity(command.info);
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
-    if (command.noMulti && transactions.isOpen) return notInTransaction;
+    if (command.noMulti && transactions.isOpen) {
+      const refusal = (command.session?.refusalInMulti ?? (() => notInTransaction))(session);
+      if (refusal !== null) return refusal;
+    }
     if (!access.isFree) {
       const feeds = session.destination.hasAllFeeds ? access.feedPrefixOf : 'later';
       const refusal = access.refusalOf(command, args, feeds);

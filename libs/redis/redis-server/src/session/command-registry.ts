@@ -21,7 +21,7 @@ export class RegisteredCommand extends CountedCommand {
   readonly blocking: boolean;
   /** Whether it is PUBLISH or SPUBLISH. */
   readonly publishes: boolean;
-  /** Whether it is refused between MULTI and EXEC. */
+  /** Whether it may be refused between MULTI and EXEC. */
   readonly noMulti: boolean;
   /** Whether it may use memory, so that it is rejected when no memory is left. */
   readonly denyOom: boolean;
@@ -40,7 +40,7 @@ export class RegisteredCommand extends CountedCommand {
     this.whileBusy = info.flags.includes('allow_busy');
     this.blocking = info.flags.includes('blocking');
     this.publishes = info.name === 'publish' || info.name === 'spublish';
-    this.noMulti = info.flags.includes('no_multi');
+    this.noMulti = info.flags.includes('no_multi') || this.session?.refusalInMulti !== undefined;
     this.denyOom = info.flags.includes('denyoom');
     this.unpackedBytesOf = this.data?.unpackedBytesOf;
     const subcommands = this.session?.subcommands ?? this.data?.subcommands;

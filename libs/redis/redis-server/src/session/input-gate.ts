@@ -14,6 +14,8 @@ export type Barrier =
   | 'shards'
   /** It would wait at a node that stops, and gets no reply before the connection closes. */
   | 'shutdown'
+  /** It has written more documents than the search indexes have taken. */
+  | 'indexing'
   /** CLIENT PAUSE holds it. */
   | 'clientPause';
 

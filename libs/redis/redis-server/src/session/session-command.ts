@@ -1,5 +1,6 @@
 import { CommandError } from '@kiwi/commands';
 import type { CommandInfo, DataCommand } from '@kiwi/commands';
+import type { Step } from '@kiwi/coordinator';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { LogFeature } from '@kiwi/state-machine';
 import type { Client } from './client.ts';
@@ -25,6 +26,10 @@ export interface SessionCommand<Sender = Session> extends CommandInfo {
   readonly inSubscribedMode?: boolean;
   /** Runs immediately between MULTI and EXEC instead of being queued. */
   readonly runsInTransaction?: boolean;
+  /** Says why it cannot be queued for EXEC, as an error line. Null if it can. */
+  readonly refusalInMulti?: (sender: Sender) => string | null;
+  /** What EXEC submits instead of `run`, such as a frame. It must write exactly one reply. */
+  readonly stepInMulti?: (sender: Sender, args: readonly string[], db: number) => Step;
   /** Only a container has subcommands. Some of them may read keys. */
   readonly subcommands?: readonly (SessionCommand<Sender> | DataCommand)[];
   /**

@@ -144,6 +144,7 @@ export class SessionTransactions {
     return queue.steps(session.db, {
       refuse: ({ command, args }, db) => this.#refusalInTransaction(command, args, db),
       logged: ({ command, args }) => loggedCallOf(session, command, args),
+      own: ({ command, args }, db) => command.session?.stepInMulti?.(session, args, db),
       run: ({ command, args }) => {
         this.isRunning = true;
         executeSessionCommand(session, command.session as SessionCommand, args);

@@ -26,6 +26,8 @@ export interface QueuedCommandRunner {
   refuse(queued: QueuedCommand, db: number): (() => void) | null;
   /** Returns the form in which the command enters the log; see `loggedCallOf`. */
   logged(queued: QueuedCommand): LoggedCall | null;
+  /** Returns the step of a connection command that has its own; see `stepInMulti`. */
+  own(queued: QueuedCommand, db: number): Step | undefined;
   /** Runs a connection command. */
   run(queued: QueuedCommand): void;
 }
@@ -88,7 +90,7 @@ export class TransactionQueue {
   /**
    * The steps of the transaction, each with its database. SELECT applies to the steps after it.
    */
-  steps(db: number, { refuse, logged, run }: QueuedCommandRunner): Step[] {
+  steps(db: number, { refuse, logged, own, run }: QueuedCommandRunner): Step[] {
     let current = db;
     return this.commands.map((queued) => {
       const { command, args, frame } = queued;
@@ -104,7 +106,7 @@ export class TransactionQueue {
       if (command.info.name === 'select') current = selectedDatabase(args[1]) ?? current;
       const action = () => run(queued);
       const publication = publicationOf(queued);
-      if (publication === null) return { action };
+      if (publication === null) return own(queued, current) ?? { action };
       return publishFrame.of(publication, current, action);
     });
   }

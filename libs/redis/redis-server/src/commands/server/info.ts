@@ -1,3 +1,4 @@
+import { sumOf } from '@kiwi/kernel';
 import { shownExpiring } from '@kiwi/keyspace';
 import { NameSet } from '@kiwi/datatypes';
 import type { NodeView } from '../../node-view.ts';
@@ -98,6 +99,18 @@ function keyspace(context: ServerContext): InfoFields {
     ]);
 }
 
+function search({ extension }: ServerContext): InfoFields {
+  const indexes = extension?.indexes() ?? [];
+  const countOf = (state: string) => indexes.filter((index) => index.state === state).length;
+  return [
+    ['search_number_of_indexes', indexes.length],
+    ['search_building_indexes', countOf('building')],
+    ['search_failed_indexes', countOf('failed')],
+    ['search_used_memory_indexes', Math.round(sumOf(indexes, ({ bytes }) => bytes))],
+    ['search_cursors', extension?.cursors ?? 0],
+  ];
+}
+
 const infoSections: readonly InfoSection[] = [
   { name: 'server', title: 'Server', byDefault: true, fields: serverFields },
   { name: 'clients', title: 'Clients', byDefault: true, fields: clientFields },
@@ -111,6 +124,7 @@ const infoSections: readonly InfoSection[] = [
   { name: 'commandstats', title: 'Commandstats', byDefault: false, fields: commandStatistics },
   { name: 'errorstats', title: 'Errorstats', byDefault: true, fields: errorStatistics },
   { name: 'latencystats', title: 'Latencystats', byDefault: false, fields: latencyStatistics },
+  { name: 'search', title: 'Search', byDefault: false, fields: search },
   { name: 'cluster', title: 'Cluster', byDefault: true, fields: cluster },
   { name: 'keyspace', title: 'Keyspace', byDefault: true, fields: keyspace },
 ];

@@ -4,7 +4,7 @@
  */
 export interface StoredIndex {
   readonly name: string;
-  /** The version of the catalog that has created or last altered it. A centre does not change it. */
+  /** The version of the catalog that has created or last altered it. A centre leaves it alone. */
   readonly serial: number;
   /** The arguments of FT.CREATE behind the name, with the fields that FT.ALTER has added. */
   readonly args: readonly string[];

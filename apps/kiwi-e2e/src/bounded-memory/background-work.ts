@@ -3,7 +3,8 @@ import type { ValueType } from '@kiwi/keyspace';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { waitUntil } from '../harness/wait-until.ts';
-import { callsOf } from './calls.ts';
+import { callsOf, forms } from './calls.ts';
+import { creations, queriesOf } from './indexes.ts';
 import {
   deathOf,
   patienceMs,
@@ -32,6 +33,9 @@ export function backgroundWork(type: ValueType, hasBudget: boolean): BackgroundW
       cause: (node, _, heap) => catchUp(node, heap, hasBudget ? smallNodeFlags : plainNodeFlags),
     },
   ];
+  if (type === 'hash' || type === 'ReJSON-RL') {
+    works.push({ name: 'search', cause: search(type === 'hash' ? 'hashes' : 'documents') });
+  }
   const cause = expire('HPEXPIREAT KEY DEADLINE FIELDS 1 f0', 'HEXISTS KEY f0');
   return type === 'hash' ? [...works, { name: 'expiry of fields', cause }] : works;
 }
@@ -71,6 +75,23 @@ async function record(node: KiwiProcess, databases: Databases, heap: number): Pr
   await send(node, 14, [
     ['XREAD', 'STREAMS', ...numbers.map((name) => `__feed__:${name}`), ...numbers.map(() => '0')],
   ]);
+}
+
+/** Each shape comes into database 0 in turn. An index is built, or fails, and then gets queries. */
+function search(index: string): BackgroundWork['cause'] {
+  return async (node, databases) => {
+    const created = await send(node, 0, creations);
+    if (!/^(\+OK|-OOM)/.test(created)) throw new Error(`the index was refused: ${created}`);
+    for (const db of databases.keys()) {
+      await send(node, 0, [['SWAPDB', '0', `${db}`]]);
+      const count = () => send(node, 0, [['FT.SEARCH', index, '*', 'LIMIT', '0', '0']]);
+      await until(node, 'the backfill ends', async () => !(await count()).startsWith('-LOADING'));
+      for (const query of queriesOf(index)) {
+        const calls = Array<typeof query>(4).fill(query);
+        await send(node, 0, [...calls, ...forms.multi(calls)]);
+      }
+    }
+  };
 }
 
 async function evict(node: KiwiProcess): Promise<void> {

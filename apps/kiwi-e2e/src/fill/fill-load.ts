@@ -6,6 +6,7 @@ import { casesByType, genericCases } from '../bounded-memory/command-cases.ts';
 import { keysOf, shapes, stepsToBuild } from '../bounded-memory/values.ts';
 import type { Command, Shape } from '../bounded-memory/values.ts';
 import type { FillPlan } from './fill-plan.ts';
+import { article, articleBytes, query } from './searched-keys.ts';
 
 /** The commands that one client sends at once. */
 export type Burst = readonly Command[];
@@ -40,6 +41,11 @@ export class FillLoad {
     this.#roomBytes = roomBytes;
   }
 
+  /** Indexes cover database 0. The oracle's commands run in the other of these two. */
+  get db(): number {
+    return this.#plan.hasIndexes ? 0 : 9;
+  }
+
   /** Adds keys of the plan's kind. The bursts of one stage may run at the same time. */
   growth(): Burst[][] {
     const dice = this.#dice;
@@ -53,7 +59,8 @@ export class FillLoad {
     const elements = isLarge
       ? Math.ceil(bytes / dice.pick([1, 2, 8]) / (elementBytes + overheadBytes.element))
       : dice.pick([1, 4, 20, 150]);
-    return this.#family(dice.pick(types), elements, elementBytes, bytes);
+    const stages = this.#family(dice.pick(types), elements, elementBytes, bytes);
+    return this.#plan.hasIndexes ? [...stages, this.#articles()] : stages;
   }
 
   /** Fills the heap where the plan's keys take little of it. */
@@ -92,7 +99,16 @@ export class FillLoad {
     // No command waits inside a transaction.
     const atOnce = (call: Command) =>
       call.some((word) => /^b[lrz]/i.test(word)) ? forms.multi([call]) : [call];
-    return [['SELECT', '0'], ...calls.flatMap(atOnce)];
+    return [['SELECT', `${9 - this.db}`], ...calls.flatMap(atOnce)];
+  }
+
+  #articles(): Burst[] {
+    const dice = this.#dice;
+    const length = Math.ceil(this.#roomBytes / roundsToFill / articleBytes / this.#plan.clients);
+    return Array.from({ length: this.#plan.clients }, () => [
+      ...Array.from({ length }, () => article(dice)),
+      ...dice.pick([forms.pipeline, forms.multi])([query(dice)]),
+    ]);
   }
 
   #family(type: ValueType, elements: number, elementBytes: number, bytes: number): Burst[][] {

@@ -13,6 +13,7 @@ export interface FillPlan {
   readonly maxmemory: string;
   readonly policy: string;
   readonly hasFeed: boolean;
+  readonly hasIndexes: boolean;
   /** Without checkpoints, a restart replays nearly everything. */
   readonly hasCheckpoints: boolean;
   readonly clients: number;
@@ -28,7 +29,11 @@ const engineFlags = ['--max-semi-space-size=2', '--single-threaded-gc', fullHeap
 const evictingPolicies = ['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'volatile-ttl'];
 
 /** @param dataMebibytes the memory of nodes with default settings, or null for small nodes */
-export function drawPlan(dice: SeededRandom, dataMebibytes: number | null): FillPlan {
+export function drawPlan(
+  dice: SeededRandom,
+  dataMebibytes: number | null,
+  hasIndexes: boolean,
+): FillPlan {
   const budgets = dice.pick([0, 0, 0, 0, 0, 0, 1, 3]);
   const plan: FillPlan = {
     // Small keys are outside the heap, so only a limit of the process lets them fill a node.
@@ -39,6 +44,7 @@ export function drawPlan(dice: SeededRandom, dataMebibytes: number | null): Fill
     maxmemory: budgets === 3 || dice.chance(0.1) ? '10mb' : '0',
     policy: dice.chance(0.25) ? dice.pick(evictingPolicies) : 'noeviction',
     hasFeed: dice.chance(0.3),
+    hasIndexes,
     hasCheckpoints: dice.chance(0.7),
     clients: dice.pick([1, 3, 8, 40]),
     types: dice.shuffled(valueTypes).slice(0, dice.pick([1, 2, valueTypes.length])),

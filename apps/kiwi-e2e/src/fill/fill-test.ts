@@ -11,11 +11,11 @@ import { FillLoad, roundsToFill } from './fill-load.ts';
 import type { Burst } from './fill-load.ts';
 import { describePlan, drawPlan, launchOf } from './fill-plan.ts';
 import type { FillPlan } from './fill-plan.ts';
+import { expectWholeIndexes, indexCreations } from './searched-keys.ts';
 
-/** The oracle's commands leave this database alone. */
-const db = 9;
 const roundsMax = 20 * roundsToFill;
 const roundsAtLimit = 2;
+const feedCreation = ['FEED', 'CREATE', 'all', 'MAXBYTES', '8gb', 'VALUES', '64kb'];
 
 export interface FillResult {
   /** The plan, and what the run has reached. */
@@ -26,7 +26,7 @@ export interface FillResult {
 /** Runs one seed. After a fault, it keeps the data, the nodes' output and a list of the bursts. */
 export async function fillCluster(seed: number, dataMebibytes: number | null): Promise<FillResult> {
   const dice = new SeededRandom(seed);
-  const plan = drawPlan(dice, dataMebibytes);
+  const plan = drawPlan(dice, dataMebibytes, seed % 3 === 1);
   const cluster = await KiwiCluster.prepared(3);
   const test = new FillTest(cluster.nodes, plan, dice);
   let fault = await test.run();
@@ -39,7 +39,14 @@ export async function fillCluster(seed: number, dataMebibytes: number | null): P
 }
 
 class FillTest {
-  readonly counts = { commands: 0, limit: 'none', usedMebibytes: 0, starts: 0, deleted: 0 };
+  readonly counts = {
+    commands: 0,
+    limit: 'none',
+    usedMebibytes: 0,
+    starts: 0,
+    deleted: 0,
+    lostIndexes: 0,
+  };
   readonly history: string[] = [];
   readonly #nodes: readonly KiwiProcess[];
   readonly #plan: FillPlan;
@@ -48,6 +55,7 @@ class FillTest {
   readonly #started = new Set<KiwiProcess>();
   #died: (reason: string) => void = () => undefined;
   #isOver = false;
+  #db = 0;
 
   constructor(nodes: readonly KiwiProcess[], plan: FillPlan, dice: SeededRandom) {
     this.#nodes = nodes;
@@ -71,7 +79,9 @@ class FillTest {
     const together = this.#dice.integer(1, 3);
     await this.#start(this.#nodes);
     const load = new FillLoad(this.#dice.fork(), this.#plan, await this.#roomBytes());
-    if (this.#plan.hasFeed) await this.#createFeed();
+    this.#db = load.db;
+    if (this.#plan.hasFeed) await this.#create([feedCreation]);
+    if (this.#plan.hasIndexes) await this.#create(indexCreations);
     for (let round = 0; round < roundsAtLimit; round++) {
       await this.#fill(load, round === 0 ? roundsToFill : 1);
       await this.#strain(load);
@@ -93,6 +103,7 @@ class FillTest {
     }
     await this.#strain(load);
     await expectEqualData(this.#nodes);
+    if (this.#plan.hasIndexes) this.counts.lostIndexes = await expectWholeIndexes(this.#nodes);
   }
 
   /** As in Redis, one script can take the data so far past `maxmemory` that half is too much. */
@@ -108,10 +119,11 @@ class FillTest {
     return figure('maxmemory') || figure('kiwi_keyspace_heap_bytes_max');
   }
 
-  async #createFeed(): Promise<void> {
-    const create = ['FEED', 'CREATE', 'all', 'MAXBYTES', '8gb', 'VALUES', '64kb'];
-    const reply = await send(this.#anyNode(), db, [create]);
-    if (!reply.startsWith('+OK')) throw new Error(`the feed was refused: ${reply}`);
+  async #create(creations: Burst): Promise<void> {
+    for (const call of creations) {
+      const reply = await send(this.#anyNode(), this.#db, [call]);
+      if (!reply.startsWith('+OK')) throw new Error(`${call[0]} was refused: ${reply}`);
+    }
   }
 
   /** Writes until the cluster refuses even a short string, or evicts keys. */
@@ -147,7 +159,7 @@ class FillTest {
         const node = this.#anyNode();
         const line = this.#note(node, describeBurst(burst));
         const startMs = Date.now();
-        const reply = await send(node, db, burst);
+        const reply = await send(node, this.#db, burst);
         this.history[line] +=
           ` -> ${Date.now() - startMs} ms ${JSON.stringify(reply.slice(0, 60))}`;
         this.counts.commands += burst.length;
@@ -187,7 +199,7 @@ class FillTest {
   }
 }
 
-const probe = (node: KiwiProcess) => send(node, db, [['SET', 'probe', 'x']]);
+const probe = (node: KiwiProcess) => send(node, 9, [['SET', 'probe', 'x']]);
 
 function describeBurst(burst: Burst): string {
   const calls = burst.slice(0, 2).map((args) => {

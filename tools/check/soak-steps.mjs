@@ -16,6 +16,7 @@ export function roundOf(seed, isShort) {
   return {
     crash: [`${e2e}/crash-main.js --rounds=${size(20, 1)} --seed=${seed}`],
     queues: [`${e2e}/queues-main.js --kills=${size(6, 1)} --shards=${shards}`],
+    agent: [`${e2e}/agent-main.js --kills=${size(8, 1)} --shards=${shards}`],
     feeds: [`${e2e}/feeds-main.js --kills=${size(10, 1)} --shards=${shards}`],
     fill: [`${e2e}/fill-main.js --first=${seed * 10} --seeds=${size(10, 1)}`],
     rebalance: [`${e2e}/rebalance-main.js --seed=${seed}`],

@@ -67,3 +67,13 @@ from_pypi() {
 from_pypi moto_server 'moto[s3]==5.2.7' flask flask-cors
 from_pypi celery 'celery[redis]==5.7.0' redis==8.2.1
 from_pypi rq rq==3.1.0 redis==8.2.1
+
+# LangGraph has no program of its own, so this one is the Python that can import it.
+if ! has langgraph-python; then
+  python3 -m venv "$prefix/lib/langgraph"
+  "$prefix/lib/langgraph/bin/pip" install --quiet langgraph==1.3.6 \
+    langgraph-checkpoint-redis==0.5.2 redisvl==0.30.0 redis==8.2.1
+  printf '#!/bin/sh\nexec %s "$@"\n' "$prefix/lib/langgraph/bin/python3" \
+    >"$prefix/bin/langgraph-python"
+  chmod +x "$prefix/bin/langgraph-python"
+fi

@@ -9,6 +9,7 @@ export const programs = [
   'gcc',
   'go',
   'grpcurl',
+  'langgraph-python',
   'moto_server',
   'node-arm64',
   'openssl',

@@ -35,7 +35,8 @@ def main(documents, queries, timed, *strides):
     truths = {}
     for stride in strides:
         index = index_of(data[::stride])
-        truths[stride] = (stride * index.search(asked, NEIGHBOURS)[1]).tolist()
+        found = stride * index.search(asked, min(NEIGHBOURS, index.ntotal))[1]
+        truths[stride] = found.tolist()
         if stride == 1:
             times = [seconds_per_query(index, asked[:timed]) for _ in range(ROUNDS)]
     ms = 1000 * statistics.median(times)

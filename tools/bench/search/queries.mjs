@@ -44,7 +44,7 @@ export async function compareQueries(sides, truths, { rounds, seconds }) {
   const loads = sides.map((side) => loadOf(side, truths.length));
   const recalls = [];
   for (const side of sides) recalls.push(await recallOf(side, truths, 3 * seconds));
-  await measure({ ...loads[0], count: warmingQueries, isOver: after(2 * seconds) });
+  await measure({ ...loads[0], count: warmingQueries, isOver: after(4 * seconds) });
   const times = sides.map(() => []);
   for (let round = 0; round < rounds; round++) {
     for (const [i, load] of inTurn(round, [...loads.entries()])) {

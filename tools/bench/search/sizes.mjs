@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { freePorts } from '../../cluster/free-ports.mjs';
-import { grouped, megabytes, seconds } from '../common/program.mjs';
+import { grouped, megabytes, pause, seconds } from '../common/program.mjs';
 import { infoField } from '../common/request.mjs';
 import { atLeast, atMost, milliseconds } from '../common/scorecard.mjs';
 import { Server } from '../common/server.mjs';
@@ -58,6 +58,9 @@ export async function measureSize(size, card, { options, directory, cleanup }) {
   card.add(['  their memory', megabytes(Number(await infoField(port, 'used_memory')))]);
   await backfill('near', 'tags and HNSW');
 
+  // The leader logs the centre within a second or two.
+  await pause(2_000);
+  await settle([kiwi], 30_000);
   await kiwi.stop();
   const begin = performance.now();
   await kiwi.start(['DBSIZE']);

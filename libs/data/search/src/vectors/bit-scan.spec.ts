@@ -54,14 +54,15 @@ describe('the bit scan', () => {
     });
   });
 
-  it('looks at far fewer documents than the exact scan', () => {
+  it('looks at fewer documents than the exact scan', () => {
     const vector = source(100, 0.5, 1);
     const model = filled('COSINE', vector, 6000);
-    const query = model.query(vector());
+    // The exact scan asks such a filter about every document.
+    const query = model.query(vector(), (document) => document % 4 > 0);
     let asked = 0;
     const has = (document: number): boolean => ++asked > 0 && query.filter.has(document);
     model.nearest({ ...query, filter: { ...query.filter, has } }, 10);
-    expect(asked).toBeLessThan(2000);
+    expect(asked).toBeLessThan(4000);
   });
 
   it('gives the same results whatever the order of writes, and whenever the centre came', () => {

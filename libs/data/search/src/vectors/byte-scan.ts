@@ -27,8 +27,8 @@ export class ByteScan {
   readonly #effort: Effort;
   readonly #integers: Int8Array;
   readonly #query: ByteCopy;
-  /** The documents of the rows that wait for the next call of the kernel, all in one segment. */
-  readonly #waiting: number[] = new Array<number>(rowsPerCall).fill(0);
+  readonly #filter: VectorFilter;
+  /** The rows in the list of `#segment`, which wait for the next call of the kernel. */
   #waitingCount = 0;
   #segment: Segment | null = null;
 
@@ -36,6 +36,7 @@ export class ByteScan {
     rows: Rows,
     metric: DistanceMetric,
     vector: Float64Array,
+    filter: VectorFilter,
     work: Float64Array,
     effort: Effort,
   ) {
@@ -43,6 +44,7 @@ export class ByteScan {
     const integers = new Int16Array(width);
     this.#rows = rows;
     this.#metric = metric;
+    this.#filter = filter;
     this.#effort = effort;
     this.#query = copyOf(vector, metric, work, integers, largestOfQuery(width));
     this.#integers = new Int8Array(integers.buffer);
@@ -53,11 +55,12 @@ export class ByteScan {
     return this.#query.scale > 0;
   }
 
-  *ofFilter(filter: VectorFilter, shortlist: Shortlist): Steps {
+  *ofFilter(shortlist: Shortlist): Steps {
+    const filter = this.#filter;
     const rows = this.#rows;
     if (filter.size < rows.size / 10) return yield* this.ofDocuments(filter.list(), shortlist);
     for (let end = rows.size; end > 0;) {
-      const start = this.#scanBefore(end, filter, shortlist);
+      const start = this.#scanBefore(end, shortlist);
       if (this.#effort.isStepOver(5 * rowsPerCall)) yield;
       end = Math.min(start, rows.size);
     }
@@ -73,19 +76,18 @@ export class ByteScan {
   }
 
   /** Scans some rows before `end`, and returns the first of them. */
-  #scanBefore(end: number, filter: VectorFilter, shortlist: Shortlist): number {
+  #scanBefore(end: number, shortlist: Shortlist): number {
     const rows = this.#rows;
-    const waiting = this.#waiting;
+    const filter = this.#filter;
+    // Such a filter is cheaper to ask only about the rows that turn out to be near.
+    const isBroad = filter.size > 0.8 * rows.size;
     const segment = rows.segmentOf(end - 1);
     const { words } = segment;
     const { rowBytes } = segment.layout;
     const start = Math.max(segment.first, end - rowsPerCall);
     let count = 0;
     for (let row = start, address = segment.rowAt(start); row < end; row++, address += rowBytes) {
-      const document = rows.documentOf(row);
-      if (!filter.has(document)) continue;
-      words[(listAt >> 2) + count] = address;
-      waiting[count++] = document;
+      if (isBroad || filter.has(rows.documentOf(row))) words[(listAt >> 2) + count++] = address;
     }
     if (count > 0) this.#compare(segment, count, shortlist);
     return start;
@@ -100,22 +102,21 @@ export class ByteScan {
     for (let at = start; at < end; at++) {
       const document = documents[at] as number;
       const first = this.#rows.firstRowOf(document);
-      if (first >= 0) this.#add(first, document, shortlist);
+      if (first >= 0) this.#add(first, shortlist);
       const further = this.#rows.furtherRowsOf(document);
-      if (further !== undefined) for (const row of further) this.#add(row, document, shortlist);
+      if (further !== undefined) for (const row of further) this.#add(row, shortlist);
     }
     this.#flush(shortlist);
   }
 
-  #add(row: number, document: number, shortlist: Shortlist): void {
+  #add(row: number, shortlist: Shortlist): void {
     let segment = this.#segment;
     const isFull = this.#waitingCount === rowsPerCall;
     if (segment === null || row < segment.first || row >= segment.end || isFull) {
       this.#flush(shortlist);
       segment = this.#segment = this.#rows.segmentOf(row);
     }
-    segment.words[(listAt >> 2) + this.#waitingCount] = segment.rowAt(row);
-    this.#waiting[this.#waitingCount++] = document;
+    segment.words[(listAt >> 2) + this.#waitingCount++] = segment.rowAt(row);
   }
 
   #flush(shortlist: Shortlist): void {
@@ -133,8 +134,15 @@ export class ByteScan {
     else this.#offerDifferences(segment, count, shortlist);
   }
 
+  #offer(segment: Segment, at: number, shortlist: Shortlist, lower: number, upper: number): void {
+    const row = segment.rowOf(segment.words[(listAt >> 2) + at] as number);
+    const document = this.#rows.documentOf(row);
+    if (this.#filter.has(document)) shortlist.offer(document, lower, upper);
+  }
+
   /** By Cauchy and Schwarz, the product is off by at most each error times the other length. */
-  #offerProducts({ words, floats, layout }: Segment, count: number, shortlist: Shortlist): void {
+  #offerProducts(segment: Segment, count: number, shortlist: Shortlist): void {
+    const { words, floats, layout } = segment;
     const query = this.#query;
     const reach = (query.norm + query.error) * (1 + 2 * rounding);
     for (let at = 0; at < count; at++) {
@@ -145,12 +153,13 @@ export class ByteScan {
       const margin =
         (norm + (floats[word + errorWord] as number)) * reach - norm * query.norm + rounding;
       if (distance - margin > shortlist.limit.value) continue;
-      shortlist.offer(this.#waiting[at] as number, distance - margin, distance + margin);
+      this.#offer(segment, at, shortlist, distance - margin, distance + margin);
     }
   }
 
   /** By the triangle inequality, the length of the difference is off by at most both errors. */
-  #offerDifferences({ words, floats, layout }: Segment, count: number, shortlist: Shortlist): void {
+  #offerDifferences(segment: Segment, count: number, shortlist: Shortlist): void {
+    const { words, floats, layout } = segment;
     const { scale: queryScale, norm: queryNorm, error: queryError } = this.#query;
     const { width } = layout;
     const isCosine = this.#metric === 'COSINE';
@@ -172,7 +181,7 @@ export class ByteScan {
       const far = Math.sqrt(squared + rounding * squares) + error;
       const lower = near * near * share * (1 - rounding) - lost;
       const upper = far * far * share * (1 + rounding) + lost;
-      shortlist.offer(this.#waiting[at] as number, lower, upper);
+      this.#offer(segment, at, shortlist, lower, upper);
     }
   }
 }

@@ -36,13 +36,13 @@ const cases = fc.record({
     size: 'max',
   }),
   count: fc.integer({ min: 1, max: 12 }),
-  every: fc.constantFrom(1, 1, 2, 15),
+  passing: fc.constantFrom(15, 14, 7, 1),
 });
 
 describe('the exact scan', () => {
   it('finds what a plain scan finds, for every type, metric and magnitude', () => {
     fc.assert(
-      fc.property(cases, ({ shape, seed, style, changes, count, every }) => {
+      fc.property(cases, ({ shape, seed, style, changes, count, passing }) => {
         const [next, sizes] = [noise(seed), magnitudes[shape.elementType]];
         const elements = {
           mixed: next,
@@ -60,7 +60,7 @@ describe('the exact scan', () => {
           model.remove(document);
           if (vectors > 0) model.add(document, ...Array.from({ length: vectors }, vector));
         }
-        const query = model.query(vector(), (document) => document % every === 0);
+        const query = model.query(vector(), (document) => document % 15 < passing);
         const nearest = model.plainNearest(query, count);
         expect(model.nearest(query, count)).toEqual(nearest);
         const within = finish(model.field.within(query, nearest.at(-1)?.distance ?? 1));

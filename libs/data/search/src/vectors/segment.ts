@@ -93,6 +93,11 @@ export class Segment {
     return this.#rowsAt + (row - this.first) * this.layout.rowBytes;
   }
 
+  /** The row at this address. */
+  rowOf(address: number): number {
+    return this.first + (address - this.#rowsAt) / this.layout.rowBytes;
+  }
+
   blockAt(row: number): number {
     const { blocksAt, blockBytes } = this.layout;
     return blocksAt + Math.floor((row - this.first) / rowsPerBlock) * blockBytes;

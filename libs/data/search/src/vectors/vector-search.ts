@@ -34,7 +34,14 @@ export class VectorSearch {
     this.#decoder = decoder;
     this.#vector = decoder.decode(query.vector).slice();
     this.#work = new Float64Array(rows.layout.width);
-    this.#bytes = new ByteScan(rows, shape.metric, this.#vector, this.#work, this.#effort);
+    this.#bytes = new ByteScan(
+      rows,
+      shape.metric,
+      this.#vector,
+      query.filter,
+      this.#work,
+      this.#effort,
+    );
   }
 
   /** Whether the bits are faster than the copies. Replies depend on it, so only content decides. */
@@ -45,7 +52,7 @@ export class VectorSearch {
 
   *exactly(goal: Goal): Steps<Neighbour[]> {
     const shortlist = new Shortlist(goal, this.#rows.documentLimit, this.#effort);
-    yield* this.#bytes.ofFilter(this.#query.filter, shortlist);
+    yield* this.#bytes.ofFilter(shortlist);
     return yield* this.#measure(shortlist, goal);
   }
 

@@ -124,7 +124,7 @@ function isLarge(item: Item): boolean {
   return bytesOf(item) > inlineBytesMax || (item instanceof Chunk && item.hasChunks);
 }
 
-/** It looks no deeper than a change does anyway, so short arrays count as if they were not packed. */
+/** It looks no deeper than a change does anyway, so short arrays count as unpacked. */
 function savedBytesIn(item: LargeItem): number {
   if (item instanceof LongString || !item.hasChunks) return 0;
   let bytes = 0;

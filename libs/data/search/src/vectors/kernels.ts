@@ -33,7 +33,7 @@ export const dimensionsPerRound = 32;
  */
 export const rowsPerBlock = 16;
 
-/** A record has 16 estimates as floats, a bit for each that is too large, and its block's address. */
+/** A record has 16 estimates as floats, a bit for each that is too large, and an address. */
 export const recordWords = 18;
 
 /** All arguments are addresses in the memory, except `width`, the padded number of dimensions. */

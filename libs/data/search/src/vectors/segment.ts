@@ -24,7 +24,7 @@ export interface SegmentSizes {
   readonly largest: number;
 }
 
-/** A memory takes gigabytes of addresses, so a field has few. A copy must take about 1 ms at most. */
+/** A memory takes gigabytes of addresses, so a field has few. A copy takes up to 1 ms. */
 export const segmentSizes: SegmentSizes = {
   first: 12 << 10,
   plain: 1 << 20,

@@ -2,7 +2,7 @@ import { withClient } from '../common/client.mjs';
 import { frame } from '../common/commands.mjs';
 import { inTurn, median, sum } from '../common/statistics.mjs';
 import { after } from '../common/command-load.mjs';
-import { measure } from '../common/turns.mjs';
+import { measure, settle } from '../common/turns.mjs';
 
 /** V8 has compiled the path of a query after about this many. */
 const warmingQueries = 4_000;
@@ -42,6 +42,7 @@ async function recallOf({ server, commandOf }, truths, seconds) {
  */
 export async function compareQueries(sides, truths, { rounds, seconds }) {
   const loads = sides.map((side) => loadOf(side, truths.length));
+  await settle([sides[0].server], 30_000);
   const recalls = [];
   for (const side of sides) recalls.push(await recallOf(side, truths, 3 * seconds));
   await measure({ ...loads[0], count: warmingQueries, isOver: after(4 * seconds) });

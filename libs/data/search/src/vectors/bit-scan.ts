@@ -10,7 +10,7 @@ import type { Goal } from './shortlist.ts';
 import type { SketchedQuery } from './sketcher.ts';
 import type { VectorFilter } from './vector-field.ts';
 
-export interface Candidates {
+interface Candidates {
   readonly documents: readonly number[];
   /** All other documents are estimated to be farther away than this. */
   readonly cut: number;

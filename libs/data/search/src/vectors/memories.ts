@@ -4,7 +4,7 @@ import type { Kernels } from './kernels.ts';
 
 const pageBytes = 65_536;
 
-export interface Memory {
+interface Memory {
   readonly buffer: ArrayBuffer;
   readonly kernels: Kernels;
 }

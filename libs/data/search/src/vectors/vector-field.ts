@@ -13,7 +13,7 @@ export interface VectorFilter {
 }
 
 /** Gives the vectors that were added for a document. It throws if the document has changed. */
-export type LoadVectors = (document: number) => readonly Vector[];
+type LoadVectors = (document: number) => readonly Vector[];
 
 export interface VectorQuery {
   readonly vector: Vector;

@@ -15,7 +15,7 @@ const patienceMs = 120_000;
 const stepsPerRun = 3;
 
 /** The errors after which an application starts its run again, as while a node has no leader. */
-const passingError = /ConnectionError|ClusterDownError|BusyLoadingError/;
+const passingError = /ConnectionError|TimeoutError|ClusterDownError|BusyLoadingError/;
 
 /** The LangGraph program. It ends when its input closes, and so with this process. */
 class Agent {

@@ -55,11 +55,11 @@ export interface TagField extends FieldBase {
   readonly hasSuffixTrie: boolean;
 }
 
-export interface NumericField extends FieldBase {
+interface NumericField extends FieldBase {
   readonly type: 'NUMERIC';
 }
 
-export interface GeoField extends FieldBase {
+interface GeoField extends FieldBase {
   readonly type: 'GEO';
 }
 

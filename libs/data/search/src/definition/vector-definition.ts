@@ -16,7 +16,7 @@ const elementTypes = Object.keys(elementBytes) as ElementType[];
 const metrics: readonly DistanceMetric[] = ['COSINE', 'IP', 'L2'];
 
 /** The options that tune Redis's structures. Kiwi has no use for them. */
-export const tuningOptions = {
+const tuningOptions = {
   FLAT: ['INITIAL_CAP', 'BLOCK_SIZE'],
   HNSW: ['INITIAL_CAP', 'BLOCK_SIZE', 'M', 'EF_CONSTRUCTION', 'EF_RUNTIME', 'EPSILON'],
 };

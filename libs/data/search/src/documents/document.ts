@@ -46,14 +46,14 @@ export interface TagValue {
   readonly sortKey: string | null;
 }
 
-export interface NumericValue {
+interface NumericValue {
   readonly type: 'NUMERIC';
   /** They may be infinite, but are never NaN. */
   readonly numbers: readonly number[];
   readonly sortKey: number | null;
 }
 
-export interface GeoValue {
+interface GeoValue {
   readonly type: 'GEO';
   /** Each passes `isOnMap`. */
   readonly points: readonly Position[];
@@ -63,7 +63,7 @@ export interface GeoValue {
 /** The bytes of a hash's field as they are, or the numbers of a JSON array. Its length fits. */
 export type Vector = string | ArrayLike<number>;
 
-export interface VectorValue {
+interface VectorValue {
   readonly type: 'VECTOR';
   /** A hash has exactly one. Of several, the nearest counts. */
   readonly vectors: readonly Vector[];

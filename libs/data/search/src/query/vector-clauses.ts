@@ -11,7 +11,7 @@ const effortOptions = ['ef_runtime', 'epsilon', 'batch_size', 'shard_k_ratio'];
 const policies = ['batches', 'adhoc_bf'];
 
 /** A clause whose distance may have no name yet. */
-export type UnnamedKnn = Omit<KnnClause, 'distanceName'> & { distanceName: string | null };
+type UnnamedKnn = Omit<KnnClause, 'distanceName'> & { distanceName: string | null };
 
 /** Reads what follows `=>[`, with the closing bracket. */
 export function readKnn(scanner: QueryScanner): UnnamedKnn {

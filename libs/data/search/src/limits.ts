@@ -70,8 +70,8 @@ export const expressionTermsMax = 1024;
 /** Their nesting. */
 export const expressionDepthMax = 64;
 
-/** The values that an expression reads and builds for one row. */
-export const expressionReadBytesMax = 8 * 2 ** 20;
+/** The values that APPLY, FILTER or GROUPBY reads and builds for one row. */
+export const rowEffortBytesMax = 8 * 2 ** 20;
 
 /** A string that a function builds. */
 export const builtStringBytesMax = 2 ** 20;

@@ -139,6 +139,8 @@ describe('FT.AGGREGATE', () => {
     const large = new QueriedIndex(schema);
     const text = 'x'.repeat(2 ** 20);
     for (let n = 0; n < 130; n++) large.write(`k${n}`, { n, text });
+    const reducers = Array.from({ length: 9 }, (_, i) => `REDUCE SUM 1 @text AS s${i}`).join(' ');
+    expect(large.ask('aggregate', `* LOAD 1 text GROUPBY 0 ${reducers}`)).toContain('up to 8 MiB');
     expect(large.ask('aggregate', '* LOAD *')).toContain('needs more than 128 MiB');
     expect(
       large.rows('* LOAD 1 text APPLY strlen(@text) AS l GROUPBY 1 @l REDUCE COUNT 0 AS c'),

@@ -2,10 +2,18 @@ import { CommandError } from '@kiwi/commands';
 import { NameMap } from '@kiwi/datatypes';
 import type { Steps } from '@kiwi/keyspace';
 import { sumOf } from '@kiwi/kernel';
+import { Effort } from '../expressions/evaluation.ts';
 import { groupsPerRowMax } from '../limits.ts';
 import type { Budget } from '../queries/budget.ts';
 import type { Row } from '../rows/row.ts';
-import { absent, bytesOfCells, compareCells, identityOf, isList } from '../rows/value.ts';
+import {
+  absent,
+  bytesOfCell,
+  bytesOfCells,
+  compareCells,
+  identityOf,
+  isList,
+} from '../rows/value.ts';
 import type { Cell, Scalar } from '../rows/value.ts';
 import { sorted } from '../tables/sorting.ts';
 import type { Collected, Collector } from './collector.ts';
@@ -29,9 +37,16 @@ const groupBytes = 160;
 export class Grouping implements Collector<Groups> {
   readonly #cells: readonly number[];
   readonly #reducers: readonly Reducer[];
+  readonly #reducedCells: readonly number[];
   readonly #bytes: number;
 
-  constructor(cells: readonly number[], reducers: readonly Reducer[]) {
+  /** @param reducedCells the cells that the reducers read, with repeats */
+  constructor(
+    cells: readonly number[],
+    reducers: readonly Reducer[],
+    reducedCells: readonly number[],
+  ) {
+    this.#reducedCells = reducedCells;
     this.#cells = cells;
     this.#reducers = reducers;
     this.#bytes = groupBytes + sumOf(reducers, (reducer) => reducer.bytes);
@@ -43,11 +58,17 @@ export class Grouping implements Collector<Groups> {
 
   add(groups: Groups, row: Row, budget: Budget): void {
     const cells = this.#cells.map((cell) => row[cell] as Cell);
-    if (!cells.some(isList)) return this.#addTo(groups, cells.map(scalarOf), row, budget);
-    // The row counts in every group, and nothing can pause in between.
-    const combinations = combinationsOf(cells);
-    if (combinations.length * bytesOfCells(row) > spreadBytesMax) throw tooManyGroups;
-    for (const values of combinations) this.#addTo(groups, values, row, budget);
+    const reducers = this.#reducers;
+    const reducedBytes = sumOf(this.#reducedCells, (cell) => bytesOfCell(row[cell] as Cell));
+    const effort = new Effort();
+    for (const values of cells.some(isList) ? combinationsOf(cells) : [cells.map(scalarOf)]) {
+      effort.spend(bytesOfCells(values) + reducedBytes);
+      const { states } = this.#groupOf(groups, values, budget);
+      for (let i = 0; i < reducers.length; i++) {
+        states[i] = (reducers[i] as Reducer).add(states[i], row, budget);
+      }
+      budget.spend(reducers.length);
+    }
   }
 
   *merge(groups: Groups, others: Groups, budget: Budget): Steps {
@@ -81,15 +102,6 @@ export class Grouping implements Collector<Groups> {
     return { rows, total: rows.length };
   }
 
-  #addTo(groups: Groups, values: readonly Scalar[], row: Row, budget: Budget): void {
-    const { states } = this.#groupOf(groups, values, budget);
-    const reducers = this.#reducers;
-    for (let i = 0; i < reducers.length; i++) {
-      states[i] = (reducers[i] as Reducer).add(states[i], row, budget);
-    }
-    budget.spend(reducers.length);
-  }
-
   #groupOf(groups: Groups, values: readonly Scalar[], budget: Budget): Group {
     const identity = values.map(identityOf).join('');
     budget.spend(2 + 2 * values.length + (identity.length >>> 6));
@@ -103,11 +115,8 @@ export class Grouping implements Collector<Groups> {
   }
 }
 
-/** What one row may bring into all of its groups together. */
-const spreadBytesMax = 2 ** 26;
-
 const tooManyGroups = new CommandError(
-  `ERR GROUPBY may put a row into up to ${groupsPerRowMax} groups, and a large row into fewer`,
+  `ERR GROUPBY may put a row into up to ${groupsPerRowMax} groups`,
 );
 
 function scalarOf(cell: Cell): Scalar {

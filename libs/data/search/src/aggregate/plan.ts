@@ -138,15 +138,21 @@ class PlanBuilder {
     };
     const columns = names.map(columnOf);
     for (const { name, isExact } of columns) add(name, isExact);
+    const reducedCells: number[] = [];
+    const reducedCellOf = (name: string) => {
+      const { cell } = columnOf(name);
+      reducedCells.push(cell);
+      return cell;
+    };
     const reducers = calls.map((call) => {
-      const reducer = reducerOf(call, (name) => columnOf(name).cell);
+      const reducer = reducerOf(call, reducedCellOf);
       const picked = pickedPropertyOf(call);
       add(call.name, picked !== null && columnOf(picked).isExact);
       return reducer;
     });
     const cells = columns.map(({ cell }) => cell);
     this.#setsTotal = true;
-    this.#close(new Grouping(cells, reducers));
+    this.#close(new Grouping(cells, reducers, reducedCells));
     this.#scope = after;
   }
 

@@ -3,9 +3,9 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { Budget } from '../queries/budget.ts';
 import type { Answer, Host } from '../queries/query.ts';
 import type { Layout, Row } from '../rows/row.ts';
-import { absent, bytesOfCells } from '../rows/value.ts';
+import { absent } from '../rows/value.ts';
 import type { Cell } from '../rows/value.ts';
-import { bytesOfNames, RowWriter } from '../rows/write-rows.ts';
+import { bytesOfAnswered, RowWriter } from '../rows/write-rows.ts';
 import type { Collected } from './collector.ts';
 import type { Segment } from './plan.ts';
 
@@ -60,9 +60,8 @@ export function* answerOf(
   host?: Host,
 ): Steps<Answer> {
   const budget = new Budget(host);
-  const nameBytes = bytesOfNames(layout);
   for (const row of rows) {
-    budget.hold(bytesOfCells(row) + nameBytes);
+    budget.hold(bytesOfAnswered(row, layout));
     if (budget.isDueAfter(1 + row.length)) yield;
   }
   return {

@@ -1,20 +1,20 @@
 import { CommandError } from '@kiwi/commands';
-import { builtStringBytesMax, expressionReadBytesMax } from '../limits.ts';
+import { builtStringBytesMax, rowEffortBytesMax } from '../limits.ts';
 import type { Row } from '../rows/row.ts';
 import { bytesOfCell, isList, numberOf } from '../rows/value.ts';
 import type { Value } from '../rows/value.ts';
 
 export type Evaluate = (row: Row, effort: Effort) => Value;
 
-/** An expression cannot pause, so this bounds what it does for one row. */
+/** A step of a pipeline cannot pause within a row, so this bounds what it does there. */
 export class Effort {
   bytes = 0;
 
   spend(bytes: number): void {
     this.bytes += bytes;
-    if (this.bytes <= expressionReadBytesMax) return;
+    if (this.bytes <= rowEffortBytesMax) return;
     throw new CommandError(
-      `ERR an expression may handle up to ${expressionReadBytesMax / 2 ** 20} MiB for one row`,
+      `ERR a step of a pipeline may handle up to ${rowEffortBytesMax / 2 ** 20} MiB for one row`,
     );
   }
 

@@ -72,15 +72,13 @@ function substring(text: string, offset: number, count: number): string {
 
 function format(pattern: string, values: readonly Value[], effort: Effort): string {
   effort.spend(characterEffort * pattern.length);
-  let [next, bytes] = [0, pattern.length];
+  let [next, bytes] = [0, 0];
   const text = pattern.replace(/%[^]?/g, (mark) => {
-    bytes -= mark.length;
     if (mark !== '%s' && mark !== '%%') throw new CommandError('ERR format knows only %s and %%');
     const value = mark === '%%' ? '%' : values[next++];
     if (value === undefined) throw new CommandError('ERR format has too few arguments');
     const piece = textOf(value, 'format') ?? '(null)';
-    bytes += piece.length;
-    checkBuiltLength(bytes - pattern.length);
+    checkBuiltLength((bytes += piece.length));
     return piece;
   });
   checkBuiltLength(text.length);

@@ -39,8 +39,9 @@ export function rowOfHit(hit: Hit, { width, hitCells }: RowPlan): Row {
   return row;
 }
 
-export function bytesOfHit(hit: LoadedHit): number {
-  return hitBytes + bytesOfCell(hit.sortKey) + bytesOfCells(hit.row);
+/** The memory of a hit without its row. */
+export function bytesOfHit(hit: Hit): number {
+  return hitBytes + bytesOfCell(hit.sortKey) + 8 * hit.distances.length;
 }
 
 export function* loadHits(
@@ -56,7 +57,7 @@ export function* loadHits(
     const withRow = { key, score, sortKey, distances, row: rowOfHit(hit, plan) };
     loaded.push(withRow);
     rows.push(withRow.row);
-    budget.hold(bytesOfHit(withRow));
+    budget.hold(bytesOfHit(hit) + bytesOfCells(withRow.row));
     if (budget.isDueAfter(2 + (plan.width >>> 2))) yield;
   }
   yield* loadRows(rows, plan.loads, shard, budget);

@@ -3,7 +3,7 @@ import type { Steps } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { Budget } from '../queries/budget.ts';
 import type { Layout, Row } from './row.ts';
-import { absent, formatExact, formatRounded, isList } from './value.ts';
+import { absent, bytesOfCell, bytesOfCells, formatExact, formatRounded, isList } from './value.ts';
 import type { Cell, Scalar } from './value.ts';
 
 const noItems: readonly string[] = [];
@@ -70,11 +70,11 @@ export class RowWriter {
   }
 }
 
-/** What the names of the columns add to the reply for each row. */
-export function bytesOfNames({ columns }: Layout): number {
-  let bytes = 0;
-  for (const { name } of columns) bytes += name.length;
-  return bytes;
+/** The memory of a row, or the size of its reply if that is larger. Columns may share a cell. */
+export function bytesOfAnswered(row: Row, { columns, hashCell }: Layout): number {
+  let bytes = hashCell === null ? 0 : bytesOfCell(row[hashCell] as Cell);
+  for (const { name, cell } of columns) bytes += name.length + bytesOfCell(row[cell] as Cell);
+  return Math.max(bytes, bytesOfCells(row));
 }
 
 /** The part of the RESP3 reply of FT.SEARCH and FT.AGGREGATE before its results. */

@@ -12,7 +12,7 @@ import type { Layout } from '../rows/row.ts';
 import { formatExact } from '../rows/value.ts';
 import {
   beginResults,
-  bytesOfNames,
+  bytesOfAnswered,
   endResult,
   endResults,
   RowWriter,
@@ -66,9 +66,8 @@ export class SearchQuery implements Query {
     const results = shardResults as readonly SearchResult[];
     const { total, hits } = results[0]?.isPage ? results[0] : yield* this.#pageOf(results);
     const budget = new Budget(host);
-    const nameBytes = bytesOfNames(this.#fields);
     for (const hit of hits) {
-      budget.hold(bytesOfHit(hit) + nameBytes);
+      budget.hold(bytesOfHit(hit) + bytesOfAnswered(hit.row, this.#fields));
       if (budget.isDueAfter(1 + hit.row.length)) yield;
     }
     return {

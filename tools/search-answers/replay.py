@@ -11,7 +11,6 @@ import argparse
 import collections
 import gzip
 import json
-import math
 import pickle
 import runpy
 import socket
@@ -87,22 +86,20 @@ def load(connection, data_sets, name, key_type, schema_type):
             sys.exit(f"{command} has failed: {reply}")
 
 
-def plain(value):
-    """A value in which numbers have six digits, and lists such as those of TOLIST are sorted."""
+def plain(name, value):
+    """A value without what Redis leaves to chance or to its processor."""
     if isinstance(value, list):
-        return sorted(map(plain, value), key=repr)
-    try:
-        number = float(value)
-        return "nan" if math.isnan(number) else float(f"{number:.6g}") + 0.0
-    except (TypeError, ValueError):
-        return value
+        return sorted(value, key=repr)
+    if name == b"$":
+        return json.dumps(json.loads(value), sort_keys=True)
+    if name.endswith(b"_score"):
+        # Redis rounds each step of a distance to 32 bits, so equal vectors are -2.4e-07 apart.
+        return round(float(value), 5) + 0.0
+    return b"nan" if value == b"-nan" else value
 
 
 def fields_of(row):
-    def value_of(name, value):
-        return json.dumps(json.loads(value), sort_keys=True) if name == b"$" else plain(value)
-
-    return sorted(((name, value_of(name, value)) for name, value in zip(row[::2], row[1::2])), key=repr)
+    return sorted(((name, plain(name, value)) for name, value in zip(row[::2], row[1::2])), key=repr)
 
 
 def comparable(command, reply):

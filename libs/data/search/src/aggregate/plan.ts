@@ -2,7 +2,7 @@ import { CommandError } from '@kiwi/commands';
 import { isTrue } from '../expressions/evaluation.ts';
 import { parseExpression } from '../expressions/parse-expression.ts';
 import type { Budget } from '../queries/budget.ts';
-import type { Layout, Row } from '../rows/row.ts';
+import type { Column, Layout, Row } from '../rows/row.ts';
 import { quoted } from '../text/quoted.ts';
 import { Arrangement } from './collector.ts';
 import type { Collector } from './collector.ts';
@@ -11,7 +11,7 @@ import type { Step } from './pipeline-steps.ts';
 import { pickedPropertyOf, reducerOf } from './reducer-calls.ts';
 import type { SortField } from './row-order.ts';
 import { Scope } from './scope.ts';
-import type { DocumentScope, FieldLoad } from './scope.ts';
+import type { DocumentScope, FieldLoad, Use } from './scope.ts';
 
 /** APPLY or FILTER. It returns whether the row goes on. */
 type RowStep = (row: Row, budget: Budget) => boolean;
@@ -110,8 +110,13 @@ class PlanBuilder {
     for (const field of fields ?? []) this.#documents.load(field);
   }
 
+  #columnOf(name: string, use: Use): Column {
+    const documents = this.#documents;
+    return this.#scope === documents ? documents.use(name, use) : this.#scope.column(name);
+  }
+
   #expressionOf(text: string) {
-    return parseExpression(text, (name) => this.#scope.column(name, 'expression').cell);
+    return parseExpression(text, (name) => this.#columnOf(name, 'expression').cell);
   }
 
   #apply({ expression, name }: StepOf<'apply'>): void {
@@ -130,8 +135,8 @@ class PlanBuilder {
   }
 
   #group({ names, calls }: StepOf<'group'>): void {
-    const [before, after] = [this.#scope, new Scope()];
-    const columnOf = (name: string) => before.column(name, 'step');
+    const after = new Scope();
+    const columnOf = (name: string) => this.#columnOf(name, 'step');
     const add = (name: string, isExact: boolean) => {
       if (after.has(name)) throw new CommandError(`ERR GROUPBY names ${quoted(name)} twice`);
       after.add(name, isExact);
@@ -158,7 +163,7 @@ class PlanBuilder {
 
   #sort({ fields, max }: StepOf<'sort'>, isLimitedLater: boolean, isLast: boolean): void {
     this.#sortFields = fields.map(({ name, isDescending }) => ({
-      cell: this.#scope.column(name, 'step').cell,
+      cell: this.#columnOf(name, 'step').cell,
       isDescending,
     }));
     const limit = this.#limit;

@@ -51,7 +51,7 @@ export function* runSegments(
 }
 
 /** Writes one reply with some rows of an answer. */
-export type WriteRows = (reply: ReplySink, page: Collected, writer: RowWriter) => Steps;
+type WriteRows = (reply: ReplySink, page: Collected, writer: RowWriter) => Steps;
 
 export function* answerOf(
   { rows, total }: Collected,

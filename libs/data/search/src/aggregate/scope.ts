@@ -14,7 +14,7 @@ import { firstFreeCell } from './row-order.ts';
 
 /** The properties of rows at one point of a pipeline. */
 export class Scope {
-  /** The number of cells so far. A cell is written once, so a property that changes gets another. */
+  /** The number of cells so far. Each is written once, so a changed property gets another. */
   width = firstFreeCell;
   protected hashCell: number | null = null;
   protected readonly columns = new NameMap<Column>();
@@ -34,8 +34,7 @@ export class Scope {
     return this.columns.has(name);
   }
 
-  /** A property that a step needs. */
-  column(name: string, _use: Use): Column {
+  column(name: string): Column {
     const column = this.columns.get(name);
     if (column !== undefined) return column;
     throw new CommandError(`ERR Property ${quoted(name)} not loaded nor in pipeline`);
@@ -77,9 +76,10 @@ export class DocumentScope extends Scope {
     this.#dialect = dialect;
   }
 
-  override column(name: string, use: Use): Column {
+  /** A property that a step needs. It may be one that no LOAD has named. */
+  use(name: string, use: Use): Column {
     if (!this.has(name)) this.#addUnloaded(name, use);
-    const column = super.column(name, use);
+    const column = this.column(name);
     this.usedCells.add(column.cell);
     return column;
   }

@@ -4,7 +4,7 @@ import { expectNumber, isTrue } from './evaluation.ts';
 import type { Evaluate } from './evaluation.ts';
 import { power } from './real-functions.ts';
 
-export interface Operator {
+interface Operator {
   /** A higher one binds more tightly. */
   readonly precedence: number;
   readonly bindsRight?: boolean;

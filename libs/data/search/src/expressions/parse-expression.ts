@@ -10,7 +10,7 @@ import type { Evaluate } from './evaluation.ts';
 import { functions } from './functions.ts';
 import { operators } from './operators.ts';
 
-export type Expression = (row: Row, budget: Budget) => Value;
+type Expression = (row: Row, budget: Budget) => Value;
 
 /** Gives the cell of a property, or throws. */
 type CellOf = (name: string) => number;

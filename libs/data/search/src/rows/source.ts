@@ -23,7 +23,7 @@ import type { Cell } from './value.ts';
 /** Reads one cell from a document. */
 export type Source = (value: ReadonlyValue, budget: Budget) => Cell;
 
-export interface Reading {
+interface Reading {
   /** Whether a NUMERIC field gives a number, and not its stored text. */
   readonly isTyped: boolean;
   /** From dialect 3 on, a JSON path gives an array of all its matches, and not the first. */

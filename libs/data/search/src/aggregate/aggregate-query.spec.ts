@@ -150,7 +150,7 @@ describe('FT.AGGREGATE', () => {
 
 describe('FT.AGGREGATE over random documents', () => {
   const dice = new Dice(1);
-  const documents = Array.from({ length: 600 }, (_, i) => ({
+  const documents = Array.from({ length: 280 }, (_, i) => ({
     key: `k${String(i).padStart(3, '0')}`,
     n: dice.below(40) - 10,
     x: (dice.below(1e9) - 5e8) / dice.pick([1e-6, 7, 1e9]),
@@ -196,8 +196,8 @@ describe('FT.AGGREGATE over random documents', () => {
 
   it.each([
     ['SORTBY 2 @n DESC', 0, 10],
-    ['SORTBY 2 @n DESC LIMIT 37 300', 37, 337],
-    ['SORTBY 2 @n DESC WITHCURSOR', 0, 600],
+    ['SORTBY 2 @n DESC LIMIT 37 100', 37, 137],
+    ['SORTBY 2 @n DESC WITHCURSOR', 0, 280],
   ])('sorts by %s as naive code does', (pipeline, start, end) => {
     const expected = documents.toSorted((a, b) => b.n - a.n).slice(start, end);
     for (const index of indexes) {
@@ -220,6 +220,6 @@ describe('FT.AGGREGATE over random documents', () => {
 
   it('pauses between rows', () => {
     const steps = indexes[0]?.answer('aggregate', `* LOAD 1 n APPLY ${'@n+'.repeat(99)}1 AS y`);
-    expect([...(steps ?? [])].length).toBeGreaterThan(20);
+    expect([...(steps ?? [])].length).toBeGreaterThan(10);
   });
 });

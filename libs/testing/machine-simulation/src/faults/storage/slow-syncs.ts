@@ -1,4 +1,5 @@
 import type { Cancel } from '@kiwi/kernel';
+import { cutPressure } from '@kiwi/keyspace';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
@@ -65,15 +66,28 @@ async function watchHandOver(stage: Stage, slow: SimulatedProcess): Promise<void
     while (scheduler.now - startedMs < lastsMs) {
       const sentMs = scheduler.now;
       // This goes through the log, and changes nothing that a workload sees.
-      await client.send(['DEL', key]);
+      const sent = client.send(['DEL', key]);
+      let isOutOfBudget = false;
+      const cancel = scheduler.after(quickMs, () => (isOutOfBudget = waitsForBudget(slow)));
+      await sent;
+      cancel();
       if (isAlone() && sentMs - startedMs > handOverMs) {
         if (cluster.leaderOf(slow.shard ?? 0) === slow) throw broken('leads with a slow disk');
-        if (scheduler.now - sentMs > quickMs) throw broken('lets its clients wait for its disk');
+        if (isOutOfBudget) stage.reached('a slow member waits for memory');
+        else if (scheduler.now - sentMs > quickMs)
+          throw broken('lets its clients wait for its disk');
         stage.reached('a slow leader has handed over');
       }
       await scheduler.sleep(pauseMs);
     }
   });
+}
+
+/** With data on disk, changes that exceed their share of the budget must wait for a checkpoint. */
+function waitsForBudget({ server }: SimulatedProcess): boolean {
+  if (!server) return false;
+  const { keyspace, coordinator } = server.components.redis.context;
+  return coordinator.stateMachine.diskGate?.isWaiting === true && cutPressure(keyspace.disk) >= 1;
 }
 
 /**

@@ -69,3 +69,9 @@ describe('a table of slots', () => {
 it('a table has a highest epoch although it knows nothing of a shard in between', () => {
   expect(SlotTable.founding(1).with(2, claim(7, '')).highestEpoch).toBe(7);
 });
+
+it('a retired shard has no slots, although the table never heard it give them up', () => {
+  const table = SlotTable.founding(2).with(0, claim(5, '0-16383', { count: 1 }));
+  expect(table.hasSlots(1)).toBe(false);
+  expect(table.with(0, claim(6, '0-16383', { count: 2 })).hasSlots(1)).toBe(false);
+});

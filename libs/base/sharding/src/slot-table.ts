@@ -61,7 +61,14 @@ export class SlotTable {
     if (ownership.epoch <= this.epochOf(shard)) return this;
     const shards = [...this.#shards];
     shards[shard] = ownership;
-    return new SlotTable(shards, this.#entries);
+    // A retired shard tells nothing any more, and a restarted process knows only its first slots.
+    const { count, epoch } = shards[0] as Ownership;
+    const present = shards.map((one, index) =>
+      one !== undefined && index >= count && one.epoch < epoch
+        ? { ...one, slots: [], frozen: [] }
+        : one,
+    );
+    return new SlotTable(present, this.#entries);
   }
 
   /** Returns this very table unless the map has news. */

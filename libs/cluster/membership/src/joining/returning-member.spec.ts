@@ -199,4 +199,12 @@ describe('a member that no leader contacts', () => {
     expect(await member.check()).toBe(true);
     expect(view.isMember).toBe(true);
   });
+
+  it('does not count as removed by a retired group, while its own is being founded', async () => {
+    status.commitIndex = 0;
+    const members = [{ nodeId: 7, address: 'one:1', isLeader: true, isSelf: true }];
+    answers.set('one:1', { nodeId: 7, members });
+    await member.check();
+    expect(view.isMember).toBe(true);
+  });
 });

@@ -112,7 +112,7 @@ export class ReturningMember {
     const { view, lastAddress, logger } = this.#options;
     const { id, address } = view.self;
     const leader = await this.#findLeader();
-    if (leader === null) return;
+    if (leader === null || this.#isOtherGroup(leader.identity)) return;
     const known = leader.identity.members.find(({ nodeId }) => nodeId === id);
     if (known === undefined) {
       if (view.isMember) {
@@ -122,6 +122,13 @@ export class ReturningMember {
     } else if (known.address !== address && lastAddress.address !== address) {
       await this.#askToBeMoved(leader.address);
     }
+  }
+
+  /** While a shard's group is being founded, a retired one may still answer at its addresses. */
+  #isOtherGroup({ members }: NodeIdentity): boolean {
+    const { raft, view } = this.#options;
+    const isStranger = ({ nodeId }: { nodeId: number }) => view.find(String(nodeId)) === null;
+    return raft.status.commitIndex === 0 && members.every(isStranger);
   }
 
   /** The leader that any of the others follows, if it answers. */

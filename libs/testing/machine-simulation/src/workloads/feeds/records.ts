@@ -30,7 +30,7 @@ export function recordsOf(call: Call): FeedRecord[] {
 /** The floor that the error TRIMMED names. Null for any other outcome. */
 export function trimmedAt(call: Call): string | null {
   const reply = replyOf(call);
-  return reply instanceof ErrorReply ? (reply.line.split(' ')[1] ?? null) : null;
+  return reply instanceof ErrorReply ? (/^TRIMMED (\S+)/.exec(reply.line)?.[1] ?? null) : null;
 }
 
 /** An id in the reply to FEED INFO. Null if there is no reply. */

@@ -6,8 +6,6 @@ export type {
   ShardContent,
   ShardResult,
 } from './queries/query.ts';
-export { argumentsOfInfo } from './definition/arguments-of-info.ts';
-export { argumentsOf } from './definition/definition-arguments.ts';
 export { describeDefinition, describedPairs } from './definition/describe-definition.ts';
 export { coversKey, fieldNamed } from './definition/index-definition.ts';
 export type { Field, IndexDefinition } from './definition/index-definition.ts';

@@ -96,18 +96,29 @@ export class Resharder {
       const { table } = cluster.slots;
       const obstacle = (): string | null => {
         if (wanted.includes(phaseOf(stage)) || cluster.slots.table !== table) return null;
-        const summary = cluster.leaderOf(0)?.server?.components.shard?.map.shards[0]?.resharding;
-        return `the change of shards stands still at ${JSON.stringify(summary)}`;
+        return `the change of shards stands still at ${JSON.stringify(summaryOf(stage))}`;
       };
       const keepingMs = wanted.includes('retiring') ? 0 : receiptsKeptMs;
-      await this.#operator.until(obstacle, undefined, keepingMs);
+      await this.#operator.until(obstacle, () => this.#allowPauseIfAsked(), keepingMs);
     }
+  }
+
+  /** A slot may become heavy after the change has begun. */
+  async #allowPauseIfAsked(): Promise<void> {
+    const summary = summaryOf(this.#stage);
+    if (summary?.waiting?.includes('--allow-pause') !== true) return;
+    this.#stage.reached('a slot has become heavy during a change');
+    await this.#ask('POST', { shards: summary.to, force: true, allow_pause: true });
   }
 
   #ask(method: string, request?: ReshardRequest): Promise<Answer> {
     const { cluster, random } = this.#stage;
     return this.#client.request(random.pick(cluster.addresses), method, route, request);
   }
+}
+
+function summaryOf({ cluster }: Stage) {
+  return cluster.leaderOf(0)?.server?.components.shard?.map.shards[0]?.resharding;
 }
 
 function unready({ name, processes, processCount }: Machine): string | null {

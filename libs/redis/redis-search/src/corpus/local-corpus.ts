@@ -100,18 +100,14 @@ export class LocalCorpus implements Corpus {
     return [yield* this.withView(call, target, ({ view }) => tagValuesOf(view, field), narrow)];
   }
 
-  /** @param remove deletes some keys. By default, this node logs an UNLINK. */
-  deleteDocuments(
-    call: Call,
-    { stored, definition }: Target,
-    remove = (keys: readonly string[]): Promise<unknown> => unlink(this.#context, keys),
-  ): Task {
-    const { keyspace, coordinator } = this.#context;
+  deleteDocuments(call: Call, { stored, definition }: Target): Task {
+    const context = this.#context;
+    const { keyspace, coordinator } = context;
     return walkDocuments(keyspace, definition, function* (keys) {
       const present = coordinator.stateMachine.catalog.find(stored.name);
       if (present?.serial !== stored.serial) throw indexChanged;
       call.isCommitted = true;
-      yield remove(keys);
+      yield unlink(context, keys);
       call.hasDeleted = true;
     });
   }

@@ -96,8 +96,9 @@ export class Upkeep implements Job {
     return this.#behindSinceMs === null ? 0 : this.#context.clock.now() - this.#behindSinceMs;
   }
 
+  /** A node that is restoring its indexes is not ready, so few clients mind longer slices. */
   get isUrgent(): boolean {
-    return this.lagMs > urgentLagMs;
+    return this.lagMs > urgentLagMs || (this.#isRestoring && this.#walk !== null);
   }
 
   /**

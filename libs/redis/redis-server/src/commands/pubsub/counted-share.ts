@@ -1,4 +1,5 @@
 import { keySlot } from '@kiwi/keyspace';
+import { hasClusterPorts } from '@kiwi/sharding';
 import type { CountedShare } from '../../session/client.ts';
 import type { Session } from '../../session/session.ts';
 
@@ -14,9 +15,11 @@ export function countedShareOf(session: Session): CountedShare {
     const isMaster = marksReplicas(session) ? !readOnly : context.coordinator.isLeader;
     return isMaster ? (context.shards?.index ?? 'all') : 'none';
   }
-  // Without shards, both kinds of client use one port. Only a cluster client sends READONLY, to
-  // the nodes that it takes for replicas.
-  const isReplica = readOnly && portKind === 'main' && context.shards === null;
+  // With one shard, both kinds of client may use one port. Only a cluster client sends READONLY,
+  // to the nodes that it takes for replicas.
+  const { shards } = context;
+  const sharesPort = shards === null || (shards.count === 1 && !hasClusterPorts(shards.map));
+  const isReplica = readOnly && portKind === 'main' && sharesPort;
   return isReplica && context.node.clustered ? 'none' : 'all';
 }
 

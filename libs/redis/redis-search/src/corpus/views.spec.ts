@@ -51,6 +51,8 @@ describe('a query', () => {
 
   it('waits for a backfill or fails, and never gives a part', async () => {
     const { ask, all, fill, connect, info, search, time } = await start({ stepsPerSlice: 1 });
+    // From its first tick on, a node takes no index for one of its start.
+    search.tick = () => undefined;
     await fill(4000);
     await ask(createIndex);
     const waiting = (await connect()).ask(`${countAll} TIMEOUT 60000`);

@@ -101,7 +101,13 @@ describe('an index', () => {
     const { ask, all, fill, context, search, info } = await start({ memoryCapacity });
     await fill(1000, (i) => `t ${'x'.repeat(4000)}${i}`);
     const { memory, keyspace } = context;
-    memoryCapacity.totalBytes = (keyspace.memoryBytes + memory.otherBytes + mebibyte) * (64 / 63);
+    // Once the node is ready, an index counts as new.
+    expect(search.obstacle).toBeNull();
+    // The figures of log and connections fall a moment after the writes.
+    const used = () => keyspace.memoryBytes + memory.otherBytes - memory.indexBytes;
+    let roomBytes = mebibyte;
+    const get = () => (used() + roomBytes) * (64 / 63);
+    Object.defineProperty(memoryCapacity, 'totalBytes', { get });
     expect(await all([createIndex, countAll])).toEqual([
       'OK',
       expect.stringMatching(/^-OOM The index does not fit into the memory of this node/),
@@ -113,11 +119,12 @@ describe('an index', () => {
       'OK',
     ]);
     expect(await ask('FT.SEARCH j * NOCONTENT')).toEqual([1, 'd:new']);
-    memoryCapacity.totalBytes = Infinity;
-    const otherBytes = memory.otherBytes;
+    roomBytes = Infinity;
+    const { indexBytes } = memory;
     search.tick();
     expect(await ask(countAll)).toEqual([1001]);
-    expect(memory.otherBytes - otherBytes).toBeGreaterThan(mebibyte);
+    expect(memory.indexBytes - indexBytes).toBeGreaterThan(mebibyte);
+    expect(memory.otherBytes).toBeGreaterThan(memory.indexBytes);
   });
 
   it('slows writes down while it has been behind them for a second', async () => {

@@ -23,6 +23,19 @@ describe('the subscribers that PUBSUB reports', () => {
     await server.stop();
   });
 
+  it('are none after READONLY in a cluster that has shrunk to one shard and one port', async () => {
+    const members = [memberView('1'), memberView('2')];
+    const shards = await MemoryShards.start(1, { view: { clustered: true, members } });
+    const server = shards.server(0);
+    Object.assign(server.redis.context.shards?.map ?? {}, { machines: [{ id: 1 }] });
+    const subscriber = await server.connect();
+    await subscriber.command('SUBSCRIBE', 'x');
+    expect(await ask(server, 'READONLY', 'PUBSUB NUMSUB x')).toEqual(['x', 0]);
+    expect(await ask(server, 'PUBSUB NUMSUB x')).toEqual(['x', 1]);
+    await subscriber.close();
+    await shards.stop();
+  });
+
   it('are those of its own slots at each master, and all for a plain client', async () => {
     const shards = await MemoryShards.start(2, { settings: { mode: 'redirect' } });
     const [first, second] = [shards.keyOf(0), shards.keyOf(1)];

@@ -50,8 +50,8 @@ export interface KeyObserver {
   /** A key, or a field of its hash, was deleted because it expired. */
   keyExpired?(db: number, key: string, field?: string): void;
   /**
-   * A key is about to arrive, grow or leave with its slot. For clients, nothing changes. It must not
-   * look up a key.
+   * A key is about to arrive, grow or leave with its slot. For clients, nothing changes. It must
+   * not look up a key.
    */
   keyMoved?(db: number, key: string): void;
   /** All keys of a database (null: of all databases) are about to be deleted. */

@@ -1,4 +1,3 @@
-import type { IndexSample } from '@kiwi/observability';
 import type { NameTrouble } from '@kiwi/kernel/names';
 import type { ClusterAnswer, ClusterRequest } from './cluster/cluster-request.ts';
 
@@ -86,7 +85,7 @@ export interface NodeStatus {
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;
   /** The search indexes as this node has them. Undefined when there are none. */
-  readonly indexes?: readonly IndexSample[];
+  readonly indexes?: readonly IndexReport[];
   /** Undefined without `cluster.preferred_leaders`. */
   readonly leaderPreference?: {
     readonly preferred: readonly number[];
@@ -122,4 +121,15 @@ export interface MemberStatus {
   readonly roundTripMs: number | null;
   readonly isLeader: boolean;
   readonly isSelf: boolean;
+}
+
+/** What the status says of one search index. */
+interface IndexReport {
+  readonly name: string;
+  readonly state: string;
+  readonly progress: number;
+  readonly documents: number;
+  readonly failures: number;
+  readonly bytes: number;
+  readonly fault: string | null;
 }

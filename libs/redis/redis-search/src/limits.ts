@@ -6,7 +6,7 @@ export const serverLimits = {
   runningQueries: 16,
   /** A query starts again this often, if a document that it loads has changed. */
   slicedAttempts: 2,
-  /** The work of its last attempt, or of the queries of one log entry, during which all else waits. */
+  /** How long all else may wait for its last attempt, or for the queries of one log entry. */
   unpausedMs: 250,
   /** The same in steps, for a clock that stands still while code runs. */
   unpausedSteps: 200_000,

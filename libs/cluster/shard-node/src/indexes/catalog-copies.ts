@@ -1,7 +1,7 @@
 /**
  * Shard 0 decides the definitions of the search indexes, and its leader gives the other shards
- * copies for their logs. A copy takes effect only if its version is higher. So any member of shard 0
- * may send one at any time, and a new leader needs to know nothing of what an earlier one has done.
+ * copies for their logs. A copy takes effect only if its version is higher. So any member of
+ * shard 0 may send one at any time, and a new leader need not know what an earlier one has done.
  */
 import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf } from '@kiwi/kernel';

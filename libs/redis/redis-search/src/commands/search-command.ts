@@ -102,7 +102,7 @@ function* repeated(handle: (request: Request) => Task<Reply>, request: Request):
   }
 }
 
-/** Clients look for these texts of RediSearch 2: the first from queries, the second from the rest. */
+/** Clients look for these texts of RediSearch 2: the first from queries, the second otherwise. */
 export const noSuchIndex = (name: string): CommandError =>
   new CommandError(`${name.slice(0, 128)}: no such index`);
 export const unknownIndex = (): CommandError => new CommandError('Unknown index name');

@@ -24,7 +24,6 @@ const noArguments = [''];
 
 function request(submit: (client: OwnRequest) => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- it is for a client
     submit(new OwnRequest((line) => (line === null ? resolve() : reject(new CommandError(line)))));
   });
 }
@@ -35,7 +34,6 @@ export function readPoint(coordinator: Coordinator): Promise<number> {
     // The handler resolves, because a reply would take until the end of the turn.
     const command: DataCommand = { ...anyQuery, handler: ({ nowMs }) => resolve(nowMs) };
     const failed = (line: string | null): void => {
-      // eslint-disable-next-line @typescript-eslint/prefer-promise-reject-errors -- it is for a client
       if (line !== null) reject(new CommandError(line));
     };
     coordinator.read(new OwnRequest(failed), command, noArguments, 0);
@@ -54,7 +52,6 @@ export function tick(coordinator: Coordinator): Promise<void> {
   return commit(coordinator, [{ action: () => undefined }]).catch((error: CommandError) => {
     // The entry changes nothing, so its outcome is of no concern to the client.
     const isUnknown = error.message.startsWith('INDETERMINATE');
-    // eslint-disable-next-line @typescript-eslint/only-throw-error -- it is for a client
     throw isUnknown ? noTick : error;
   });
 }

@@ -6,7 +6,7 @@ import type { ServerContext } from '@kiwi/redis-server';
 const pendingMin = 8;
 /** A transaction or a script is one command. It counts as a pipeline from this many keys on. */
 const writesMin = 64;
-/** The writes of other nodes may keep the indexes behind. Such a time without progress ends a wait. */
+/** The writes of other nodes may keep indexes behind. This long without progress ends a wait. */
 const lookMs = 1_000;
 
 /**

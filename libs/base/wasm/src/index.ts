@@ -10,6 +10,7 @@ export {
   doubleConstant,
   doublesDiffer,
   drop,
+  f64,
   finish,
   get,
   getGlobal,
@@ -22,6 +23,7 @@ export {
   load,
   loadByte,
   loadDouble,
+  loadFloat,
   loop,
   memoryPages,
   or,
@@ -31,10 +33,12 @@ export {
   shiftLeft,
   shiftRight,
   store,
+  storeByte,
   storeDouble,
   subtract,
   tee,
   when,
+  xor,
 } from './instructions.ts';
 export { f32x4, i8x16, i16x8, i32x4, v128 } from './simd.ts';
 export { webAssembly } from './web-assembly.ts';

@@ -9,9 +9,11 @@ export const tee = (local: number): number[] => [0x22, ...unsigned(local)];
 export const constant = (value: number): number[] => [0x41, ...signed(value)];
 export const load = (offset = 0): number[] => [0x28, 2, ...unsigned(offset)];
 export const loadByte = (offset = 0): number[] => [0x2d, 0, ...unsigned(offset)];
+export const loadFloat = (offset = 0): number[] => [0x2a, 2, ...unsigned(offset)];
 export const loadDouble = (offset = 0): number[] => [0x2b, 3, ...unsigned(offset)];
 export const doubleConstant = (littleEndian: Uint8Array): number[] => [0x44, ...littleEndian];
 export const store = (offset = 0): number[] => [0x36, 2, ...unsigned(offset)];
+export const storeByte = (offset = 0): number[] => [0x3a, 0, ...unsigned(offset)];
 export const storeDouble = (offset = 0): number[] => [0x39, 3, ...unsigned(offset)];
 export const call = (index: number): number[] => [0x10, ...unsigned(index)];
 export const when = (...body: number[][]): number[] => [0x04, 0x40, ...body.flat(), 0x0b];
@@ -30,6 +32,7 @@ export const add = [0x6a];
 export const subtract = [0x6b];
 export const and = [0x71];
 export const or = [0x72];
+export const xor = [0x73];
 export const shiftLeft = [0x74];
 export const shiftRight = [0x76];
 export const drop = [0x1a];
@@ -38,3 +41,14 @@ export const finish = [0x0f];
 export const memoryPages = [0x3f, 0];
 export const growMemory = [0x40, 0];
 export const copyMemory = [0xfc, 10, 0, 0];
+
+/** Arithmetic on doubles. */
+export const f64 = {
+  isAbove: [0x64],
+  add: [0xa0],
+  multiply: [0xa2],
+  /** Converts a signed integer. */
+  convert: [0xb7],
+  /** Converts a float. */
+  promote: [0xbb],
+};

@@ -40,6 +40,11 @@ export const i16x8 = {
 };
 
 export const i32x4 = {
+  /** Takes two vectors, and chooses each lane from the eight lanes of both. */
+  shuffle: (lanes: readonly number[]): number[] => [
+    ...op(0x0d),
+    ...lanes.flatMap((lane) => [0, 1, 2, 3].map((byte) => 4 * lane + byte)),
+  ],
   lane: (index: number): number[] => [...op(0x1b), index],
   /** The highest bit of each lane, as the four lowest bits of an `i32`. */
   bitmask: op(0xa4),
@@ -52,8 +57,14 @@ export const i32x4 = {
 };
 
 export const f32x4 = {
+  constant: (lanes: readonly number[]): number[] => [
+    ...op(0x0c),
+    ...new Uint8Array(Float32Array.from(lanes).buffer),
+  ],
   isAbove: op(0x44),
+  magnitude: op(0xe0),
   add: op(0xe4),
+  subtract: op(0xe5),
   multiply: op(0xe6),
   /** Converts signed integers. */
   convert: op(0xfa),

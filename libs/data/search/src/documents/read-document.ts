@@ -3,10 +3,11 @@ import type { ReadonlyValue, ValueOfType } from '@kiwi/keyspace';
 import { stopWordsOf } from '../definition/index-definition.ts';
 import type { Field, IndexDefinition } from '../definition/index-definition.ts';
 import { quoted } from '../text/quoted.ts';
-import type { Document, FieldValue, SortKey, Unindexable } from './document.ts';
+import type { Document, FieldValue, SortKey, Unindexable, Vector } from './document.ts';
 import { Fault } from './fault.ts';
 import { FieldReader } from './field-reader.ts';
 import { jsonItemsOf } from './json-items.ts';
+import type { Item } from './json-items.ts';
 
 type Source = ValueOfType<'hash' | 'ReJSON-RL'>;
 
@@ -44,6 +45,15 @@ export function readField(
   }
 }
 
+/** The vectors of a value that the index has already accepted, so it checks none of them. */
+export function vectorsIn(
+  definition: IndexDefinition,
+  field: Field,
+  value: ReadonlyValue,
+): readonly Vector[] | null {
+  return isSource(definition, value) ? (itemsOf(field, value) as Vector[] | null) : null;
+}
+
 /** The sort key of a field. It is quicker than {@link readField}, because it splits no text. */
 export function readSortKey(
   definition: IndexDefinition,
@@ -58,12 +68,14 @@ function isSource({ keyType }: IndexDefinition, value: ReadonlyValue): value is 
 }
 
 function valueOf(field: Field, source: Source, reader: FieldReader): FieldValue | null {
-  if (source.type === 'hash') {
-    const text = source.get(field.identifier);
-    return text === undefined ? null : reader.read(field, [text]);
-  }
-  const items = jsonItemsOf(source.root, field);
+  const items = itemsOf(field, source);
   return items === null ? null : reader.read(field, items);
+}
+
+function itemsOf(field: Field, source: Source): Item[] | null {
+  if (source.type !== 'hash') return jsonItemsOf(source.root, field);
+  const text = source.get(field.identifier);
+  return text === undefined ? null : [text];
 }
 
 /** Throws the error again unless the content has caused it. */

@@ -20,6 +20,7 @@ interface PinnedVersion {
   readonly words: number;
   /** The documents that have been replaced or removed since the pin. */
   retired(): Iterable<number>;
+  hasRetired(): boolean;
   release(): void;
 }
 
@@ -56,9 +57,9 @@ export class IndexView {
     return this.version.failures.size;
   }
 
-  /** Whether the view sees the key, and no update of it has ended since the pin. */
+  /** For a key of the view: whether no update of it has ended since the pin. */
   isUnchanged(key: string): boolean {
-    return this.documents.has(this.tables.keys.find(key));
+    return !this.version.hasRetired() || this.documents.has(this.tables.keys.find(key));
   }
 
   /** Lets the index drop what only this view sees. A second call does nothing. */
@@ -73,7 +74,7 @@ export class IndexView {
     for (const key of keys) {
       const document = tables.keys.find(key);
       if (documents.has(document) || version.failures.has(document)) visit(document);
-      else if (this.hasRetired()) unknown.add(key);
+      else if (version.hasRetired()) unknown.add(key);
       if (pace.isDue(200 + key.length)) yield;
     }
     if (unknown.size === 0) return;
@@ -93,10 +94,6 @@ export class IndexView {
         if (pace.isDue(30)) yield;
       }
     }
-  }
-
-  private hasRetired(): boolean {
-    return this.version.retired()[Symbol.iterator]().next().done !== true;
   }
 
   private remove(document: number): void {

@@ -55,6 +55,10 @@ export class Retirements {
     return document;
   }
 
+  hasAnySince(pin: Pin): boolean {
+    return this.end > pin.retired;
+  }
+
   /** The documents that have been retired since a pin, up to now. */
   *since(pin: Pin): Generator<number, void, undefined> {
     for (let at = pin.retired, { end } = this; at < end; at++)

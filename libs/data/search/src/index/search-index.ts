@@ -98,6 +98,7 @@ export class SearchIndex {
       failures: this.failed.copy(),
       words: this.words,
       retired: () => retirements.since(pin),
+      hasRetired: () => retirements.hasAnySince(pin),
       release: () => {
         if (retirements.unpin(pin)) this.afterRelease();
       },

@@ -53,7 +53,7 @@ export interface ShardContent extends Host {
   /** The value of a key of the view. It must throw if the value has changed since the pin. */
   readonly valueOf: (key: string) => ReadonlyValue;
   /** Announces up to 128 keys for `valueOf`, so that their values can come from disk meanwhile. */
-  readonly prefetch?: (keys: readonly string[]) => Steps;
+  readonly prefetch?: ((keys: readonly string[]) => Steps) | undefined;
 }
 
 /**

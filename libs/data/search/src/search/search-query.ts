@@ -54,7 +54,8 @@ export class SearchQuery implements Query {
   }
 
   *partial(shard: ShardContent, statistics: TermStatistics | null): Steps<SearchResult> {
-    const inputs = { ...shard, statistics };
+    const { valueOf, prefetch, hold } = shard;
+    const inputs = { statistics, valueOf, prefetch, hold };
     const found = yield* select(shard.view, this.#request.selection, inputs);
     const isPage = shard.isAlone === true;
     const { total, hits, expansions } = isPage ? yield* this.#pageOf([found]) : found;

@@ -1,7 +1,7 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { Field } from '../definition/index-definition.ts';
 
-import { readField } from '../documents/read-document.ts';
+import { vectorsIn } from '../documents/read-document.ts';
 import type { KnnClause, VectorRangeNode } from '../query/query-tree.ts';
 import type { DocumentSet } from '../tables/document-set.ts';
 import { sorted } from '../tables/sorting.ts';
@@ -33,12 +33,19 @@ function vectorsOf({ view }: Evaluation, { field }: KnnClause | VectorRangeNode)
 function queryOf(run: Evaluation, clause: KnnClause | VectorRangeNode, scope: Scope): VectorQuery {
   const { definition, tables } = run.view;
   const field = definition.fields[clause.field] as Field;
+  const { valueOf, prefetch } = run.inputs;
+  const keyOf = (document: number) => tables.keyOf(document);
   const load = (document: number) => {
-    const value = readField(definition, field, run.inputs.valueOf(tables.keyOf(document)));
-    if (value?.type !== 'VECTOR') throw new Error('A key has lost the vector that its index has.');
-    return value.vectors;
+    const vectors = vectorsIn(definition, field, valueOf(keyOf(document)));
+    if (vectors === null) throw new Error('A key has lost the vector that its index has.');
+    return vectors;
   };
-  return { vector: clause.vector, filter: filterOf(run, scope), load };
+  return {
+    vector: clause.vector,
+    filter: filterOf(run, scope),
+    load,
+    prefetch: prefetch && ((documents) => prefetch(documents.map(keyOf))),
+  };
 }
 
 function filterOf({ view }: Evaluation, scope: Scope): VectorFilter {

@@ -18,6 +18,8 @@ interface Ranking {
   /** Negative if the first comes first. It is 0 for a tie, which the keys decide. */
   readonly compare: (a: number, b: number) => number;
   readonly sortKeyAt: (place: number) => SortKey | null;
+  /** Writes a number for each of some places. Of two places, that with a lower one comes first. */
+  readonly leadsOf?: (from: number, to: number, leads: Float64Array) => void;
   /** For a field that the index does not keep. Only loaded places may be compared. */
   readonly loader?: SortKeyLoader;
 }
@@ -35,7 +37,10 @@ export function rankingOf(run: Evaluation, selection: Selection, matches: Matche
   const tie = query.knn === null ? null : bySortKey(distanceAt(0), false).compare;
   const compare = (a: number, b: number) =>
     values[a] === values[b] ? (tie?.(a, b) ?? 0) : (values[b] as number) - (values[a] as number);
-  return { compare, sortKeyAt: () => null };
+  const leadsOf: Ranking['leadsOf'] = (from, to, leads) => {
+    for (let place = from; place < to; place++) leads[place - from] = -(values[place] as number);
+  };
+  return { compare, sortKeyAt: () => null, leadsOf };
 }
 
 /** The sort key of a document in a field that is NUMERIC or SORTABLE, and otherwise null. */
@@ -52,7 +57,12 @@ function bySortKey(sortKeyAt: Ranking['sortKeyAt'], isDescending: boolean): Rank
   };
 }
 
-function byField(run: Evaluation, documents: Int32Array, position: number, isDescending: boolean) {
+function byField(
+  run: Evaluation,
+  documents: Int32Array,
+  position: number,
+  isDescending: boolean,
+): Ranking {
   const { view } = run;
   const { numbers, sortKeys } = view.tables.field(position);
   const type = view.definition.fields[position]?.type;
@@ -71,7 +81,15 @@ function byField(run: Evaluation, documents: Int32Array, position: number, isDes
     return sign * kept.compare(a, b);
   };
   const sortKeyAt = (place: number) => keptSortKey(view, position, documents[place] as number);
-  return { compare, sortKeyAt };
+  if (type !== 'NUMERIC' || numbers === null) return { compare, sortKeyAt };
+  const { withAny, firsts } = numbers;
+  const leadsOf: Ranking['leadsOf'] = (from, to, leads) => {
+    for (let place = from; place < to; place++) {
+      const document = documents[place] as number;
+      leads[place - from] = withAny.has(document) ? sign * firsts.get(document) : Infinity;
+    }
+  };
+  return { compare, sortKeyAt, leadsOf };
 }
 
 /** Reads sort keys from the values, and holds only those that may still be among the best. */

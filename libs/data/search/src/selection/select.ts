@@ -2,6 +2,7 @@ import type { Steps } from '@kiwi/keyspace';
 import type { IndexView } from '../index/index-view.ts';
 import { BestNumbers } from '../tables/best-numbers.ts';
 
+import { Limit } from '../tables/limit.ts';
 import { sorted } from '../tables/sorting.ts';
 import { Evaluation } from './evaluation.ts';
 import { filtered, findMatches, giveMatchesBack, hitAt } from './matches.ts';
@@ -12,6 +13,9 @@ import type { Hit, PartialResult, Selection, SelectionInputs } from './selection
 
 /** Matches are ranked, and their sort keys loaded, in batches of this length. */
 const batchLength = 128;
+
+/** The leads of one batch. No query pauses while it uses them. */
+const leads = new Float64Array(batchLength);
 
 /** A hit without its texts, and its place in the lists that sort it. */
 const hitBytes = 150;
@@ -51,25 +55,30 @@ function* bestOf(
   const { view, pace } = run;
   const { documents, size } = matches.set;
   const { texts } = view.tables.keys;
-  const { compare: byOrder, sortKeyAt, loader } = rankingOf(run, selection, matches);
+  const { compare: byOrder, sortKeyAt, leadsOf, loader } = rankingOf(run, selection, matches);
   const compare = (a: number, b: number) =>
     byOrder(a, b) || texts.compare(documents[a] as number, documents[b] as number);
   run.hold(hitBytes * Math.min(count, size));
   const best = new BestNumbers(count, compare);
   const replacementWork = 100 * (32 - Math.clz32(Math.min(count, size)));
+  // Most matches lose by their lead alone, which is far cheaper than the whole comparison.
+  const limit = new Limit(count < size ? count : Infinity, Infinity);
   for (let from = 0; from < size; from += batchLength) {
     const to = Math.min(size, from + batchLength);
     if (loader !== undefined) yield* loader.load(to);
     let work = 0;
+    if (leadsOf === undefined) leads.fill(0);
+    else leadsOf(from, to, leads);
+    for (let at = 0; at < to - from; at++) limit.note(leads[at] as number);
     for (let place = from; place < to; place++) {
       if (count >= size) best.numbers.push(place);
-      else {
+      else if (!((leads[place - from] as number) > limit.value)) {
         const out = best.offer(place);
         if (out >= 0) loader?.forget(out);
         work += out === place ? 40 : replacementWork;
       }
     }
-    if (pace.isDue(500 + work)) yield;
+    if (pace.isDue(2000 + work)) yield;
   }
   const hits: Hit[] = [];
   for (const place of yield* sorted(best.numbers, compare, pace)) {

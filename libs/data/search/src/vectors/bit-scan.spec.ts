@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { finish } from '@kiwi/keyspace';
+import { dot } from './distance.ts';
 import type { VectorShape } from './distance.ts';
 import { Rotation } from './rotation.ts';
 import { ModelledField, noise, ordered } from './testing/modelled-field.ts';
@@ -20,7 +21,7 @@ function source(groups: number, spread: number, offset: number): () => number[] 
 function filled(
   metric: VectorShape['metric'],
   vector: () => number[],
-  count = 1500,
+  count = 3000,
 ): ModelledField {
   const model = new ModelledField(hnsw(metric), 1 << 16);
   for (let document = 0; document < count; document++) model.add(document, vector());
@@ -89,12 +90,12 @@ describe('the bit scan', () => {
   it('keeps all ties, also at its cut, and finds zero vectors', () => {
     const vector = source(50, 0.7, 0);
     const [model, twin] = [filled('COSINE', vector), vector()];
-    for (let document = 2000; document < 2300; document++) model.add(document, twin);
+    for (let document = 4000; document < 4300; document++) model.add(document, twin);
     expect(model.nearest(model.query(twin), 1)).toHaveLength(300);
     const opposite = filled('COSINE', source(50, 0.7, 3));
-    opposite.add(2000, Array(dimensions).fill(0));
+    opposite.add(4000, Array(dimensions).fill(0));
     expect(opposite.nearest(opposite.query(Array(dimensions).fill(-1)), 1)).toEqual([
-      { document: 2000, distance: 1 },
+      { document: 4000, distance: 1 },
     ]);
   });
 
@@ -102,7 +103,7 @@ describe('the bit scan', () => {
     const vector = source(50, 0.7, 0);
     const [model, near] = [filled('L2', vector), vector()];
     model.add(
-      2000,
+      4000,
       ...Array.from({ length: 400 }, (_, at) => near.map((value) => value + at / 1e4)),
     );
     const query = model.query(near);
@@ -111,7 +112,7 @@ describe('the bit scan', () => {
 
   it('starts again if another centre comes between its steps', () => {
     const vector = source(1, 10, 0);
-    const model = filled('L2', vector, 5000);
+    const model = filled('L2', vector, 9000);
     const query = model.query(vector());
     const steps = model.field.nearest(query, 40);
     expect(steps.next().done).toBe(false);
@@ -133,11 +134,33 @@ describe('the bit scan', () => {
 });
 
 describe('the rotation', () => {
+  type Pair = Record<'plain' | 'rotated', Float64Array>;
+
   it.each([64, 96, 128, 384])('keeps the length of %d dimensions, and spreads it', (width) => {
-    const vector = new Float64Array(width);
-    vector[width - 1] = 1;
-    new Rotation(width).apply(vector);
-    expect(Math.hypot(...vector)).toBeCloseTo(1, 12);
-    expect(Math.max(...vector.map(Math.abs))).toBeLessThan(0.5);
+    const integers = new Int8Array(width);
+    integers[width - 1] = 2;
+    const { numbers } = new Rotation(new Float64Array(width)).restOf(integers, 0.5);
+    expect(Math.hypot(...numbers)).toBeCloseTo(1, 6);
+    expect(Math.max(...numbers.map(Math.abs))).toBeLessThan(0.5);
+  });
+
+  it.each([64, 96, 32_768])('keeps the products of %d dimensions around its centre', (width) => {
+    const next = noise(width);
+    const centre = Float64Array.from({ length: width }, next);
+    const [rotation, other] = [new Rotation(centre), new Rotation(new Float64Array(64))];
+    const [a, b] = [0, 1].map(() => {
+      const integers = Int8Array.from({ length: width }, () => 40 * next());
+      const plain = centre.map((middle, at) => (integers[at] as number) / 32 - middle);
+      other.restOf(new Int8Array(64), 1);
+      const { numbers, signs, ...sums } = rotation.restOf(integers, 1 / 32);
+      const bits = Array.from(numbers, (_, at) => ((signs[at >> 3] as number) >> (at & 7)) & 1);
+      expect(bits).toEqual(Array.from(numbers, (number) => Number(number > 0)));
+      const magnitudes = numbers.reduce((sum, number) => sum + Math.abs(number), 0);
+      expect(sums.magnitudes / magnitudes).toBeCloseTo(1, 4);
+      expect(sums.squares / dot(plain, plain)).toBeCloseTo(1, 4);
+      expect(sums.alongCentre / dot(plain, centre)).toBeCloseTo(1, 4);
+      return { plain, rotated: Float64Array.from(numbers) };
+    }) as [Pair, Pair];
+    expect(dot(a.rotated, b.rotated) / dot(a.plain, b.plain)).toBeCloseTo(1, 4);
   });
 });

@@ -83,10 +83,10 @@ export class BitScan {
       while (near !== 0) {
         const lane = 31 - Math.clz32(near);
         near ^= 1 << lane;
-        if (first + lane >= end) continue;
+        const estimate = floats[record + lane] as number;
+        if (estimate > shortlist.limit.value || first + lane >= end) continue;
         const document = rows.documentOf(first + lane);
         if (!filter.has(document)) continue;
-        const estimate = floats[record + lane] as number;
         if (Number.isNaN(estimate)) unestimated.push(document);
         else shortlist.offer(document, estimate, estimate);
       }

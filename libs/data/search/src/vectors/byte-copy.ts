@@ -1,6 +1,6 @@
 import type { DistanceMetric } from '../definition/index-definition.ts';
-import { largestMagnitude, normalize } from './distance.ts';
-import { errorWord, normWord, scaleWord } from './segment.ts';
+import { dot, isModerate, largestMagnitude, normalize } from './distance.ts';
+import { errorWord, normWord, scaleWord } from './kernels.ts';
 import type { Segment } from './segment.ts';
 
 /** A vector as small integers times a scale. The three numbers fit into floats. */
@@ -18,32 +18,48 @@ const [smallest, largest] = [1e-15, 1e15];
 
 const largestByte = 127;
 
+/** In a sum of this size, the last bit of a double is worth 1. */
+const wholeShift = 0x18_0000_0000_0000;
+
 /** The largest integer of a query with which a product still fits into 32 bits. */
 export function largestOfQuery(width: number): number {
   return Math.min(0x7fff, Math.floor(0x7fff_ffff / (largestByte * width)));
 }
 
 /**
- * Writes integers up to `top` to `integers`. It leaves the vector in `work`, padded and, for
- * cosines, scaled to the length 1. Half of the squared difference is then the cosine distance.
+ * Writes integers up to `top` to the beginning of `integers`. For cosines, they stand for the
+ * vector of length 1. Half of the squared difference is then the cosine distance.
  */
 export function copyOf(
   vector: Float64Array,
   metric: DistanceMetric,
-  work: Float64Array,
   integers: Int8Array | Int16Array,
   top: number,
 ): ByteCopy {
-  work.set(vector);
-  work.fill(0, vector.length);
-  const isZeroCosine = metric === 'COSINE' && !normalize(work);
-  const magnitude = largestMagnitude(work);
+  const squares = metric === 'COSINE' ? dot(vector, vector) : 1;
+  if (isModerate(squares)) return rounded(vector, 1 / Math.sqrt(squares), integers, top);
+  const unit = vector.slice();
+  const hasDirection = normalize(unit);
+  const copy = rounded(unit, 1, integers, top);
+  // A zero vector is as far from all others as one that points into a further dimension.
+  return hasDirection ? copy : { ...copy, norm: 1 };
+}
+
+/** The copy of a vector times a factor. */
+function rounded(
+  vector: Float64Array,
+  factor: number,
+  integers: Int8Array | Int16Array,
+  top: number,
+): ByteCopy {
+  const magnitude = factor * largestMagnitude(vector);
   const scale = magnitude > smallest && magnitude < largest ? Math.fround(magnitude / top) : 0;
   const inverse = scale === 0 ? 0 : 1 / scale;
-  let [squares, errors] = [0, 0];
-  for (let at = 0; at < work.length; at++) {
-    const value = work[at] as number;
-    const integer = Math.floor(value * inverse + 0.5) | 0;
+  let squares = 0;
+  let errors = 0;
+  for (let at = 0; at < vector.length; at++) {
+    const value = factor * (vector[at] as number);
+    const integer = value * inverse + wholeShift - wholeShift;
     const error = value - integer * scale;
     integers[at] = integer;
     squares += integer * integer;
@@ -51,8 +67,7 @@ export function copyOf(
   }
   return {
     scale,
-    // A zero vector is as far from all others as one that points into a further dimension.
-    norm: isZeroCosine ? 1 : Math.fround(scale * Math.sqrt(squares)),
+    norm: Math.fround(scale * Math.sqrt(squares)) || 0,
     error:
       magnitude < largest && errors >= 0
         ? Math.fround(1.000001 * Math.sqrt(errors) + 1e-30)
@@ -65,25 +80,23 @@ export function writeRow(
   row: number,
   vector: Float64Array,
   metric: DistanceMetric,
-  work: Float64Array,
 ): void {
   const start = segment.rowAt(row);
   const end = start + segment.layout.width;
-  const copy = copyOf(vector, metric, work, segment.bytes.subarray(start, end), largestByte);
+  const copy = copyOf(vector, metric, segment.bytes.subarray(start, end), largestByte);
   segment.floats[end / 4 + scaleWord] = copy.scale;
   segment.floats[end / 4 + normWord] = copy.norm;
   segment.floats[end / 4 + errorWord] = copy.error;
 }
 
-/** Writes the vector that a row stands for to `work`. */
-export function readRow(segment: Segment, row: number, work: Float64Array): ByteCopy {
-  const { bytes, floats } = segment;
+/** A row's copy, with a view of its integers. Those behind the vector's dimensions are 0. */
+export function readRow(segment: Segment, row: number): ByteCopy & { integers: Int8Array } {
+  const { bytes, floats, layout } = segment;
   const start = segment.rowAt(row);
-  const word = (start + work.length) / 4;
-  const scale = floats[word + scaleWord] as number;
-  for (let at = 0; at < work.length; at++) work[at] = (bytes[start + at] as number) * scale;
+  const word = (start + layout.width) / 4;
   return {
-    scale,
+    integers: bytes.subarray(start, start + layout.width),
+    scale: floats[word + scaleWord] as number,
     norm: floats[word + normWord] as number,
     error: floats[word + errorWord] as number,
   };

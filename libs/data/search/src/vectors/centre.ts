@@ -8,15 +8,15 @@ export const vectorsForCentre = 10_000;
 
 /** The mean of a sample of the rows, as a byte string of little-endian floats. */
 export function* meanOf(rows: Rows, dimensions: number): Steps<string> {
-  const { width } = rows.layout;
-  const [sums, work] = [new Float64Array(width), new Float64Array(width)];
+  const sums = new Float64Array(dimensions);
   const effort = new Effort();
   const stride = Math.max(1, Math.floor(rows.size / vectorsForCentre));
   let count = 0;
   for (let row = 0; row < rows.size; row += stride, count++) {
-    readRow(rows.segmentOf(row), row, work);
-    for (let at = 0; at < width; at++) sums[at] = (sums[at] as number) + (work[at] as number);
-    if (effort.isStepOver(3 * width)) yield;
+    const { integers, scale } = readRow(rows.segmentOf(row), row);
+    for (let at = 0; at < dimensions; at++)
+      (sums[at] as number) += scale * (integers[at] as number);
+    if (effort.isStepOver(3 * dimensions)) yield;
   }
   const bytes = Buffer.alloc(4 * dimensions);
   for (let at = 0; at < dimensions; at++) {

@@ -21,7 +21,7 @@ export function largestMagnitude(vector: Float64Array): number {
 }
 
 /** Whether a sum of squares has lost nothing to the range of a double, nor will in a product. */
-const isModerate = (squares: number): boolean => squares > 1e-150 && squares < 1e150;
+export const isModerate = (squares: number): boolean => squares > 1e-150 && squares < 1e150;
 
 /** Scales a vector to the length 1. It returns false for a zero vector, which stays as it is. */
 export function normalize(vector: Float64Array): boolean {
@@ -38,7 +38,9 @@ export function normalize(vector: Float64Array): boolean {
 }
 
 function cosine(a: Float64Array, b: Float64Array): number {
-  let [product, squaresOfA, squaresOfB] = [0, 0, 0];
+  let product = 0;
+  let squaresOfA = 0;
+  let squaresOfB = 0;
   for (let at = 0; at < a.length; at++) {
     const x = a[at] as number;
     const y = b[at] as number;

@@ -42,60 +42,57 @@ const [float16, bfloat16] = [new ShortFloat(10), new ShortFloat(7)];
 
 interface Elements {
   readonly bytes: number;
-  read(view: DataView, into: Float64Array): void;
+  /** Returns a function that converts the elements in a buffer. */
+  reader(buffer: ArrayBuffer): (into: Float64Array) => void;
   /** What becomes of a number of JSON. */
   round(value: number): number;
 }
 
 const shortFloats = (format: ShortFloat): Elements => ({
   bytes: 2,
-  read(view, into) {
-    for (let at = 0; at < into.length; at++) into[at] = format.decode(view.getUint16(2 * at, true));
+  reader(buffer) {
+    const bits = new Uint16Array(buffer);
+    return (into) => {
+      for (let at = 0; at < into.length; at++) into[at] = format.decode(bits[at] as number);
+    };
   },
   round: (value) => format.round(value),
 });
 
+/** The types for which JavaScript has an array. */
+const native = (
+  type: { readonly BYTES_PER_ELEMENT: number; new (buffer: ArrayBuffer): ArrayLike<number> },
+  round: Elements['round'],
+): Elements => ({
+  bytes: type.BYTES_PER_ELEMENT,
+  reader(buffer) {
+    const numbers = new type(buffer);
+    return (into) => into.set(numbers);
+  },
+  round,
+});
+
 const elements: Record<ElementType, Elements> = {
-  FLOAT32: {
-    bytes: 4,
-    read(view, into) {
-      for (let at = 0; at < into.length; at++) into[at] = view.getFloat32(4 * at, true);
-    },
-    round: Math.fround,
-  },
-  FLOAT64: {
-    bytes: 8,
-    read(view, into) {
-      for (let at = 0; at < into.length; at++) into[at] = view.getFloat64(8 * at, true);
-    },
-    round: (value) => value,
-  },
+  FLOAT32: native(Float32Array, Math.fround),
+  FLOAT64: native(Float64Array, (value) => value),
   FLOAT16: shortFloats(float16),
   BFLOAT16: shortFloats(bfloat16),
-  INT8: {
-    bytes: 1,
-    read: (view, into) => into.set(new Int8Array(view.buffer)),
-    round: Math.trunc,
-  },
-  UINT8: {
-    bytes: 1,
-    read: (view, into) => into.set(new Uint8Array(view.buffer)),
-    round: Math.trunc,
-  },
+  INT8: native(Int8Array, Math.trunc),
+  UINT8: native(Uint8Array, Math.trunc),
 };
 
 /** Turns the vectors of one field into doubles, which hold every type exactly. */
 export class VectorDecoder {
   readonly #elements: Elements;
   readonly #bytes: Buffer;
-  readonly #view: DataView;
+  readonly #read: (into: Float64Array) => void;
   readonly #numbers: Float64Array;
 
   constructor(type: ElementType, dimensions: number) {
     this.#elements = elements[type];
     const buffer = new ArrayBuffer(dimensions * this.#elements.bytes);
     this.#bytes = Buffer.from(buffer);
-    this.#view = new DataView(buffer);
+    this.#read = this.#elements.reader(buffer);
     this.#numbers = new Float64Array(dimensions);
   }
 
@@ -110,7 +107,7 @@ export class VectorDecoder {
     }
     if (typeof vector === 'string') {
       this.#bytes.write(vector, 'latin1');
-      this.#elements.read(this.#view, numbers);
+      this.#read(numbers);
     } else {
       const { round } = this.#elements;
       for (let at = 0; at < length; at++) numbers[at] = round(vector[at] as number);

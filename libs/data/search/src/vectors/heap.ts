@@ -30,11 +30,11 @@ export class Heap {
     const top = this.#documents[0] as number;
     const key = this.#keys.pop() as number;
     const document = this.#documents.pop() as number;
-    if (this.#keys.length > 0) this.replaceTop(key, document);
+    if (this.#keys.length > 0) this.#replaceTop(key, document);
     return top;
   }
 
-  replaceTop(key: number, document: number): void {
+  #replaceTop(key: number, document: number): void {
     const keys = this.#keys;
     const documents = this.#documents;
     let at = 0;

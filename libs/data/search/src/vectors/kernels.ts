@@ -1,16 +1,17 @@
 import {
   add,
   constant,
-  encodeModule,
   f32x4,
+  f64,
   get,
   i8x16,
   i16x8,
   i32x4,
-  isAbove,
   isEqual,
   isZero,
   load,
+  loadDouble,
+  loadFloat,
   or,
   repeat,
   set,
@@ -23,6 +24,7 @@ import {
   when,
 } from '@kiwi/wasm';
 import type { FunctionBody, WasmMemory, WasmModule } from '@kiwi/wasm';
+import { advance, isBefore, moduleOf } from './kernel-parts.ts';
 
 /** The kernels take this many dimensions in a round, so vectors are padded to a multiple. */
 export const dimensionsPerRound = 32;
@@ -33,16 +35,34 @@ export const dimensionsPerRound = 32;
  */
 export const rowsPerBlock = 16;
 
+/** The places of three floats behind a row's bytes. They are those of a `ByteCopy`. */
+export const [scaleWord, normWord, errorWord] = [0, 1, 2];
+
+/**
+ * A row is far if `a * scale * product + (b * norm + c) * norm + (d * error + e) * error` is above
+ * `limit`. The product is that of its bytes and the query's.
+ */
+export type FarTest = [a: number, b: number, c: number, d: number, e: number, limit: number];
+export const farTestBytes = 48;
+
 /** A record has 16 estimates as floats, a bit for each that is too large, and an address. */
 export const recordWords = 18;
 
 /** All arguments are addresses in the memory, except `width`, the padded number of dimensions. */
 export interface Kernels {
   /**
-   * Reads the addresses of rows from `list` to `end`, at least one. For each, it writes the product
-   * of the row's bytes and the query's 16-bit numbers to `products`.
+   * Compares the rows whose offsets from `rows` are in the list from `list` to `end`, at least one.
+   * `query` holds a {@link FarTest} as doubles, and then 16-bit numbers. For each row that is not
+   * far, it writes the address and the product to `near`. Returns their end.
    */
-  multiply(list: number, end: number, products: number, query: number, width: number): void;
+  compare(
+    list: number,
+    end: number,
+    rows: number,
+    near: number,
+    query: number,
+    width: number,
+  ): number;
   /**
    * Scans the blocks from `block` to `end`, at least one. `query` holds the floats `step`, `base`
    * and `limit`, and from its 16th byte a table for each four dimensions. A row's estimate is
@@ -52,36 +72,39 @@ export interface Kernels {
   estimate(block: number, end: number, records: number, query: number, width: number): number;
 }
 
-const advance = (local: number, bytes: number): number[] =>
-  [get(local), constant(bytes), add, set(local)].flat();
-const isBefore = (local: number, end: number): number[] => [get(end), get(local), isAbove].flat();
 const quarters = [0, 1, 2, 3];
 
-function multiply(): FunctionBody {
-  const [list, end, products, query, width, row, rowEnd, at, sum] = [0, 1, 2, 3, 4, 5, 6, 7, 8];
-  const product = (quarter: number): number[] =>
+function compare(): FunctionBody {
+  const [list, end, rows, near, query, width] = [0, 1, 2, 3, 4, 5];
+  const [row, rowEnd, at, product, sum] = [6, 7, 8, 9, 10];
+  const partOfProduct = (quarter: number): number[] =>
     [
-      get(row),
-      v128.loadSignedBytes(8 * quarter),
-      get(at),
-      v128.load(16 * quarter),
-      i32x4.dot,
+      ...[get(row), v128.loadSignedBytes(8 * quarter)],
+      ...[get(at), v128.load(farTestBytes + 16 * quarter), i32x4.dot],
     ].flat();
-  const code = repeat(
-    ...[get(list), load(), tee(row), get(width), add, set(rowEnd)],
-    ...[get(query), set(at), v128.zero, set(sum)],
+  const ofTest = (index: number): number[] => [...get(query), ...loadDouble(8 * index)];
+  const times = (word: number): number[] =>
+    [get(rowEnd), loadFloat(4 * word), f64.promote, f64.multiply].flat();
+  const rowsInTurn = repeat(
+    ...[get(near), get(list), load(), get(rows), add, tee(row), store()],
+    ...[get(row), get(width), add, set(rowEnd), get(query), set(at), v128.zero, set(sum)],
     repeat(
-      ...[product(0), product(1), i32x4.add, product(2), product(3), i32x4.add, i32x4.add],
+      ...[...quarters.map(partOfProduct), i32x4.add, i32x4.add, i32x4.add],
       ...[get(sum), i32x4.add, set(sum)],
       ...[advance(row, dimensionsPerRound), advance(at, 2 * dimensionsPerRound)],
       isBefore(row, rowEnd),
     ),
-    get(products),
+    get(near),
     ...quarters.flatMap((lane) => [get(sum), i32x4.lane(lane)]),
-    ...[add, add, add, store()],
-    ...[advance(list, 4), advance(products, 4), isBefore(list, end)],
+    ...[add, add, add, tee(product), store(4)],
+    ...[ofTest(0), times(scaleWord), get(product), f64.convert, f64.multiply],
+    ...[ofTest(1), times(normWord), ofTest(2), f64.add, times(normWord), f64.add],
+    ...[ofTest(3), times(errorWord), ofTest(4), f64.add, times(errorWord), f64.add],
+    ...[ofTest(5), f64.isAbove, isZero, when(advance(near, 8))],
+    ...[advance(list, 4), isBefore(list, end)],
   );
-  return { signature: { parameters: 5, results: 0 }, locals: 3, vectorLocals: 1, code };
+  const code = [rowsInTurn, get(near)].flat();
+  return { signature: { parameters: 6, results: 1 }, locals: 4, vectorLocals: 1, code };
 }
 
 function estimate(): FunctionBody {
@@ -124,16 +147,6 @@ function estimate(): FunctionBody {
 let compiled: WasmModule | undefined;
 
 export function kernelsOn(memory: WasmMemory): Kernels {
-  compiled ??= new webAssembly.Module(
-    encodeModule({
-      importsMemory: true,
-      imports: [],
-      functions: [multiply(), estimate()],
-      exports: [
-        ['multiply', 0],
-        ['estimate', 1],
-      ],
-    }),
-  );
+  compiled ??= moduleOf({ compare: compare(), estimate: estimate() });
   return new webAssembly.Instance(compiled, { env: { memory } }).exports as unknown as Kernels;
 }

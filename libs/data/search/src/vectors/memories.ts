@@ -1,5 +1,5 @@
 import { webAssembly } from '@kiwi/wasm';
-import { kernelsOn } from './kernels.ts';
+import { errorWord, kernelsOn } from './kernels.ts';
 import type { Kernels } from './kernels.ts';
 
 const pageBytes = 65_536;
@@ -39,17 +39,18 @@ export function plainMemory(bytes: number, headerBytes: number): Memory {
   return {
     buffer,
     kernels: {
-      multiply(list, end, products, query, width) {
-        const rows = new Int32Array(buffer, list, (end - list) / 4);
+      compare(list, end, rows, near, query, width) {
+        const offsets = new Int32Array(buffer, list, (end - list) / 4);
         let [first, last] = [bytes, 0];
-        for (let at = 0; at < rows.length; at++) {
-          first = Math.min(first, rows[at] as number);
-          last = Math.max(last, rows[at] as number);
+        for (let at = 0; at < offsets.length; at++) {
+          first = Math.min(first, offsets[at] as number);
+          last = Math.max(last, offsets[at] as number);
         }
         show(0, headerBytes);
-        show(first, last + width);
-        kernels.multiply(list, end, products, query, width);
-        takeBack(products, products + end - list);
+        show(rows + first, rows + last + width + 4 * (errorWord + 1));
+        const nearEnd = kernels.compare(list, end, rows, near, query, width);
+        takeBack(near, nearEnd);
+        return nearEnd;
       },
       estimate(block, end, records, query, width) {
         show(0, headerBytes);

@@ -80,6 +80,23 @@ describe('the exact scan', () => {
     expect(model.loads).toBeLessThan(25);
   });
 
+  it('announces each original before it loads it, so that those on disk block nobody', () => {
+    const [model, next] = [new ModelledField(flat('L2', 8)), noise(3)];
+    for (let document = 0; document < 500; document++) {
+      model.add(document, Array.from({ length: 8 }, next));
+    }
+    const query = model.query(Array.from({ length: 8 }, next));
+    let announced: readonly number[] = [];
+    function* prefetch(documents: readonly number[]) {
+      yield;
+      announced = documents;
+    }
+    const load = (document: number) => (announced.includes(document) ? query.load(document) : []);
+    expect(model.nearest({ ...query, load, prefetch }, 150)).toEqual(
+      model.plainNearest(query, 150),
+    );
+  });
+
   it('does not overflow with the most dimensions', () => {
     const model = new ModelledField(flat('IP', 32_768));
     [1, -1, 0.5].forEach((value, document) => model.add(document, Array(32_768).fill(value)));

@@ -22,7 +22,6 @@ class ScannedField implements VectorField {
   readonly #shape: VectorShape;
   readonly #rows: Rows;
   readonly #decoder: VectorDecoder;
-  readonly #work: Float64Array;
   #centre: string | null = null;
   #sketcher: Sketcher | null = null;
   /** The rows below this one may still lack their bits for the centre. */
@@ -35,7 +34,6 @@ class ScannedField implements VectorField {
     this.#shape = shape;
     this.#rows = new Rows(new Layout(width, hasBits, sizes));
     this.#decoder = new VectorDecoder(shape.elementType, shape.dimensions);
-    this.#work = new Float64Array(width);
   }
 
   get size(): number {
@@ -43,8 +41,8 @@ class ScannedField implements VectorField {
   }
 
   get bytes(): number {
-    // The decoder has two arrays of this size, and a sketcher four.
-    return this.#rows.bytes + this.#work.byteLength * (this.#sketcher === null ? 3 : 7);
+    // The decoder has up to 16 bytes for each dimension, and so has a sketcher.
+    return this.#rows.bytes + this.#rows.layout.width * (this.#sketcher === null ? 16 : 32);
   }
 
   get wantsCentre(): boolean {
@@ -58,8 +56,8 @@ class ScannedField implements VectorField {
       const vector = this.#decoder.decode(original);
       const row = this.#rows.append(document);
       const segment = this.#rows.segmentOf(row);
-      writeRow(segment, row, vector, this.#shape.metric, this.#work);
-      this.#sketcher?.sketchRow(segment, row, this.#work);
+      writeRow(segment, row, vector, this.#shape.metric);
+      this.#sketcher?.sketchRow(segment, row);
     }
   }
 
@@ -133,8 +131,8 @@ class ScannedField implements VectorField {
     const effort = new Effort();
     while (this.#unsketched > 0) {
       const row = --this.#unsketched;
-      this.#sketcher?.sketchRow(this.#rows.segmentOf(row), row, this.#work);
-      if (effort.isStepOver(20 * this.#work.length)) yield;
+      this.#sketcher?.sketchRow(this.#rows.segmentOf(row), row);
+      if (effort.isStepOver(500 + 5 * this.#rows.layout.width)) yield;
     }
   }
 }

@@ -2,16 +2,13 @@ import { recordWords, rowsPerBlock } from './kernels.ts';
 import type { Kernels } from './kernels.ts';
 import { ownMemory, plainMemory } from './memories.ts';
 
-/** The most rows that one call of `multiply` gets, and the most blocks for one of `estimate`. */
+/** The most rows that one call of `compare` gets, and the most blocks for one of `estimate`. */
 export const [rowsPerCall, blocksPerCall] = [128, 32];
 
-/** The places of three floats behind a row's bytes. They are those of a `ByteCopy`. */
-export const [scaleWord, normWord, errorWord] = [0, 1, 2];
-
-/** The addresses of what the kernels read and write. */
+/** The addresses of what the kernels read and write. A fixed list names consecutive rows. */
 export const listAt = 0;
-export const productsAt = listAt + 4 * rowsPerCall;
-export const recordsAt = productsAt + 4 * rowsPerCall;
+export const consecutiveAt = listAt + 4 * rowsPerCall;
+export const recordsAt = consecutiveAt + 4 * rowsPerCall;
 export const queryAt = recordsAt + 4 * recordWords * blocksPerCall;
 
 /** Bounds on the bytes of rows in a segment. */
@@ -66,6 +63,7 @@ export class Segment {
   readonly bytes: Int8Array;
   readonly words: Int32Array;
   readonly floats: Float32Array;
+  readonly doubles: Float64Array;
   readonly #rowsAt: number;
   #query: Int8Array | null = null;
 
@@ -83,6 +81,10 @@ export class Segment {
     this.bytes = new Int8Array(memory.buffer);
     this.words = new Int32Array(memory.buffer);
     this.floats = new Float32Array(memory.buffer);
+    this.doubles = new Float64Array(memory.buffer);
+    for (let row = 0; row < rowsPerCall; row++) {
+      this.words[(consecutiveAt >> 2) + row] = row * layout.rowBytes;
+    }
   }
 
   get end(): number {

@@ -1,4 +1,5 @@
 import type { Steps } from '@kiwi/keyspace';
+import { Limit } from '../tables/limit.ts';
 import { heapWork } from './effort.ts';
 import type { Effort } from './effort.ts';
 import { Heap } from './heap.ts';
@@ -8,28 +9,6 @@ import { Marks } from './marks.ts';
 export interface Goal {
   readonly count: number;
   readonly radius: number;
-}
-
-/** The distance beyond which nothing can reach a goal, given the documents so far. */
-export class Limit {
-  value: number;
-  readonly #count: number;
-  /** The best distances, negated. */
-  readonly #best = new Heap();
-
-  constructor({ count, radius }: Goal) {
-    this.value = radius;
-    this.#count = count;
-  }
-
-  /** Notes a further document that is at most so far away. */
-  note(distance: number): void {
-    if (this.#count === Infinity || !(distance < this.value)) return;
-    const best = this.#best;
-    if (best.size < this.#count) best.push(-distance, 0);
-    else best.replaceTop(-distance, 0);
-    if (best.size === this.#count) this.value = -best.topKey;
-  }
 }
 
 /**
@@ -44,7 +23,7 @@ export class Shortlist {
   readonly #lowerBounds: number[] = [];
 
   constructor(goal: Goal, documentLimit: number, effort: Effort) {
-    this.limit = new Limit(goal);
+    this.limit = new Limit(goal.count, goal.radius);
     this.#effort = effort;
     this.#counted = new Marks(documentLimit);
   }

@@ -26,17 +26,15 @@ const largestEntry = (width: number): number => Math.min(31, Math.floor((4 * 0xf
  * `(signs · p) * (r · r) / (signs · r)`.
  */
 export class Sketcher {
-  readonly #centre: Float64Array;
-  readonly #centreNorm: number;
+  readonly #centreSquares: number;
   readonly #rotation: Rotation;
   readonly #isProduct: boolean;
   /** How often a distance contains the product of the two rests, negated. */
   readonly #weight: number;
 
   constructor(centre: Float64Array, metric: DistanceMetric) {
-    this.#centre = centre;
-    this.#centreNorm = Math.sqrt(dot(centre, centre));
-    this.#rotation = new Rotation(centre.length);
+    this.#centreSquares = dot(centre, centre);
+    this.#rotation = new Rotation(centre);
     this.#isProduct = metric === 'IP';
     this.#weight = metric === 'L2' ? 2 : 1;
   }
@@ -45,79 +43,56 @@ export class Sketcher {
    * Derives a row's bits from its 8-bit copy, so a centre that comes later needs no originals. If
    * the copy is too coarse for what is left without the centre, the row's estimates are NaN.
    */
-  sketchRow(segment: Segment, row: number, work: Float64Array): void {
-    const { scale, error } = readRow(segment, row, work);
-    const squares = this.#subtractCentre(work);
-    const offset = this.#isProduct ? -dot(work, this.#centre) : (squares * this.#weight) / 2;
-    this.#rotation.apply(work);
+  sketchRow(segment: Segment, row: number): void {
+    const { integers, scale, error } = readRow(segment, row);
+    const { signs, squares, magnitudes, alongCentre } = this.#rotation.restOf(integers, scale);
     const { bytes, floats } = segment;
-    let magnitudes = 0;
-    for (let at = 0, address = segment.bitsAt(row); at < work.length; address += rowsPerBlock) {
-      let byte = 0;
-      for (let bit = 0; bit < 8; bit++, at++) {
-        const value = work[at] as number;
-        byte |= +(value > 0) << bit;
-        magnitudes += Math.abs(value);
-      }
-      bytes[address] = byte;
-    }
-    const reach = Math.sqrt(squares) + (this.#isProduct ? this.#centreNorm : 0);
+    const address = segment.bitsAt(row);
+    for (let at = 0; at < signs.length; at++)
+      bytes[address + at * rowsPerBlock] = signs[at] as number;
+    const offset = this.#isProduct ? -alongCentre : (squares * this.#weight) / 2;
+    const reach = Math.sqrt(squares) + (this.#isProduct ? Math.sqrt(this.#centreSquares) : 0);
     const isFine = scale > 0 && 4 * error * reach < squares;
     const word = segment.offsetWord(row);
     floats[word] = isFine ? offset : NaN;
     floats[word + rowsPerBlock] = isFine ? squares / magnitudes : 0;
   }
 
-  /** Takes the query from `work`, as `copyOf` has left it there. */
-  sketchQuery(work: Float64Array): SketchedQuery {
+  /** Takes the query's copy. */
+  sketchQuery(integers: Int16Array, scale: number): SketchedQuery {
     const weight = this.#weight;
-    const alongCentre = dot(work, this.#centre);
-    const squares = this.#subtractCentre(work);
-    this.#rotation.apply(work);
+    const { numbers, squares, magnitudes, alongCentre } = this.#rotation.restOf(integers, scale);
     let widest = 0;
-    for (let at = 0; at < work.length; at += 4) {
+    for (let at = 0; at < numbers.length; at += 4) {
       let range = 0;
-      for (let bit = 0; bit < 4; bit++) range += 2 * Math.abs(work[at + bit] as number);
-      widest = Math.max(widest, range);
+      for (let bit = 0; bit < 4; bit++) range += 2 * Math.abs(numbers[at + bit] as number);
+      if (range > widest) widest = range;
     }
-    const step = widest / largestEntry(work.length) || 1;
-    const bytes = new Int8Array(16 + 4 * work.length);
-    let lowest = 0;
-    for (let at = 0; at < work.length; at += 4) lowest += fillTable(bytes, work, at, step);
-    const base = lowest + caution * deviation * Math.sqrt(squares);
-    new Float32Array(bytes.buffer, 0, 2).set([-weight * step, -weight * base]);
-    return { bytes, constant: this.#isProduct ? 1 - alongCentre : (squares * weight) / 2 };
-  }
-
-  /** Returns the squared length of the rest. */
-  #subtractCentre(work: Float64Array): number {
-    const centre = this.#centre;
-    let squares = 0;
-    for (let at = 0; at < work.length; at++) {
-      const rest = (work[at] as number) - (centre[at] as number);
-      work[at] = rest;
-      squares += rest * rest;
-    }
-    return squares;
+    const step = widest / largestEntry(numbers.length) || 1;
+    const bytes = new Int8Array(16 + 4 * numbers.length);
+    for (let at = 0; at < numbers.length; at += 4) fillTable(bytes, numbers, at, 2 / step);
+    const base = caution * deviation * Math.sqrt(squares) - magnitudes;
+    const header = new Float32Array(bytes.buffer, 0, 2);
+    header[0] = -weight * step;
+    header[1] = -weight * base;
+    const withCentre = alongCentre + this.#centreSquares;
+    return { bytes, constant: this.#isProduct ? 1 - withCentre : (squares * weight) / 2 };
   }
 }
 
-/**
- * Writes the product of four dimensions with each choice of signs, in steps above the lowest.
- * Returns the lowest.
- */
-function fillTable(bytes: Int8Array, query: Float64Array, at: number, step: number): number {
-  const a = query[at] as number;
-  const b = query[at + 1] as number;
-  const c = query[at + 2] as number;
-  const d = query[at + 3] as number;
-  const highest = Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d);
-  const inverse = 1 / step;
-  for (let signs = 0; signs < 16; signs++) {
-    const chosen =
-      (signs & 1) * a + ((signs >> 1) & 1) * b + ((signs >> 2) & 1) * c + (signs >> 3) * d;
-    const product = 2 * chosen - (a + b + c + d);
-    bytes[16 + 4 * at + signs] = (product + highest) * inverse + 0.5;
+/** Writes the product of four dimensions with each choice of signs, in steps above the lowest. */
+function fillTable(bytes: Int8Array, query: Float32Array, at: number, factor: number): void {
+  const a = factor * (query[at] as number);
+  const b = factor * (query[at + 1] as number);
+  const c = factor * (query[at + 2] as number);
+  const d = factor * (query[at + 3] as number);
+  // With every sign negative, the product is above the lowest by the negative dimensions.
+  const first = 0.5 + (Math.abs(a) + Math.abs(b) + Math.abs(c) + Math.abs(d) - a - b - c - d) / 2;
+  for (let high = 0, to = 16 + 4 * at; high < 4; high++, to += 4) {
+    const entry = first + (high & 1) * c + (high >> 1) * d;
+    bytes[to] = entry;
+    bytes[to + 1] = entry + a;
+    bytes[to + 2] = entry + b;
+    bytes[to + 3] = entry + a + b;
   }
-  return -highest;
 }

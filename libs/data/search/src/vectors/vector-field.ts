@@ -19,6 +19,8 @@ export interface VectorQuery {
   readonly vector: Vector;
   readonly filter: VectorFilter;
   readonly load: LoadVectors;
+  /** Brings originals from the disk, so that `load` need not wait for them. */
+  readonly prefetch?: ((documents: readonly number[]) => Steps) | undefined;
 }
 
 export interface Neighbour {

@@ -1,4 +1,5 @@
 import type { Steps } from '@kiwi/keyspace';
+import { Limit } from '../tables/limit.ts';
 import { BitScan } from './bit-scan.ts';
 import { ByteScan } from './byte-scan.ts';
 import { distanceBetween } from './distance.ts';
@@ -8,13 +9,16 @@ import type { VectorDecoder } from './elements.ts';
 import { Heap } from './heap.ts';
 import { Marks } from './marks.ts';
 import type { Rows } from './rows.ts';
-import { Limit, Shortlist } from './shortlist.ts';
+import { Shortlist } from './shortlist.ts';
 import type { Goal } from './shortlist.ts';
 import type { Sketcher } from './sketcher.ts';
 import type { Neighbour, VectorQuery } from './vector-field.ts';
 
 /** How many documents the bits choose at first, for a query that wants `count`. */
 const candidatesFor = (count: number): number => Math.max(200, 20 * count);
+
+/** The most documents whose originals come from disk together. */
+const prefetchedMax = 64;
 
 /** One query. It goes from the bits to the 8-bit copies, and from those to the originals. */
 export class VectorSearch {
@@ -24,7 +28,6 @@ export class VectorSearch {
   readonly #decoder: VectorDecoder;
   readonly #vector: Float64Array;
   readonly #effort = new Effort();
-  readonly #work: Float64Array;
   readonly #bytes: ByteScan;
 
   constructor(shape: VectorShape, rows: Rows, decoder: VectorDecoder, query: VectorQuery) {
@@ -33,21 +36,13 @@ export class VectorSearch {
     this.#query = query;
     this.#decoder = decoder;
     this.#vector = decoder.decode(query.vector).slice();
-    this.#work = new Float64Array(rows.layout.width);
-    this.#bytes = new ByteScan(
-      rows,
-      shape.metric,
-      this.#vector,
-      query.filter,
-      this.#work,
-      this.#effort,
-    );
+    this.#bytes = new ByteScan(rows, shape.metric, this.#vector, query.filter, this.#effort);
   }
 
   /** Whether the bits are faster than the copies. Replies depend on it, so only content decides. */
   gainsFromBits(count: number): boolean {
     const { size, among } = this.#query.filter;
-    return this.#bytes.isOrdinary && size > 5 * candidatesFor(count) && size > among / 20;
+    return this.#bytes.scale > 0 && size > 10 * candidatesFor(count) + among / 20;
   }
 
   *exactly(goal: Goal): Steps<Neighbour[]> {
@@ -61,7 +56,7 @@ export class VectorSearch {
    * Where the bits tell vectors apart less well, a second scan finds the rest of those.
    */
   *byBits(sketcher: Sketcher, count: number): Steps<Neighbour[]> {
-    const query = sketcher.sketchQuery(this.#work);
+    const query = sketcher.sketchQuery(this.#bytes.integers, this.#bytes.scale);
     const scan = new BitScan(this.#rows, query, this.#query.filter, this.#effort);
     const first = yield* scan.candidates({ count: candidatesFor(count), radius: Infinity });
     const found = yield* this.#nearestOf(first.documents, count);
@@ -82,16 +77,24 @@ export class VectorSearch {
   *#measure(shortlist: Shortlist, goal: Goal): Steps<Neighbour[]> {
     const ranked = yield* shortlist.ranked();
     const loaded = new Marks(this.#rows.documentLimit);
-    const limit = new Limit(goal);
+    const limit = new Limit(goal.count, goal.radius);
     const measured = new Heap();
+    const { prefetch } = this.#query;
     while (ranked.size > 0 && ranked.topKey <= limit.value) {
-      const document = ranked.pop();
-      if (loaded.add(document)) {
+      const batch: number[] = [];
+      const length = prefetch === undefined ? 1 : prefetchedMax;
+      while (batch.length < length && ranked.size > 0 && ranked.topKey <= limit.value) {
+        const document = ranked.pop();
+        if (loaded.add(document)) batch.push(document);
+        if (this.#effort.isStepOver(heapWork)) yield;
+      }
+      if (prefetch !== undefined) yield* prefetch(batch);
+      for (const document of batch) {
         const distance = this.#distanceOf(document);
         limit.note(distance);
         if (distance <= limit.value) measured.push(distance, document);
+        if (this.#effort.isStepOver(heapWork)) yield;
       }
-      if (this.#effort.isStepOver(heapWork)) yield;
     }
     const found: Neighbour[] = [];
     while (measured.size > 0 && measured.topKey <= limit.value) {

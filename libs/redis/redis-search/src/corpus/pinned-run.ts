@@ -65,7 +65,8 @@ export class PinnedRun {
   ): Steps<T> {
     const view = (this.#view = yield* this.#live.index.pin(hidden));
     const valueOf = (key: string) => this.#valueOf(view, key);
-    const prefetch = (keys: readonly string[]) => this.#prefetch(keys);
+    const prefetch =
+      this.#keyspace.disk === null ? undefined : (keys: readonly string[]) => this.#prefetch(keys);
     return yield* work({ view, valueOf, prefetch, hold, isAlone });
   }
 

@@ -120,6 +120,14 @@ export const gateMutants: readonly Mutant[] = [
     replace: 'null',
   },
   {
+    name: 'gate-refuses-staged-slot',
+    mistake: 'A command for a slot between two owners gets an error instead of waiting.',
+    scenario: turnedBack.clusterClientBetweenOwners,
+    file: 'libs/redis/redis-shards/src/routing/retries.ts',
+    find: '(call.turnedBackMs ?? 0) > network.requestTimeoutMs',
+    replace: '(call.turnedBackMs ?? 0) >= 0',
+  },
+  {
     name: 'gate-open-for-flush-at-source',
     mistake: 'A flush of one shard deletes frozen keys, whose copy brings them back.',
     scenario: turnedBack.flushAtSource,

@@ -168,4 +168,12 @@ export const moveMutants: readonly Mutant[] = [
     find: 'cutPressure(disk) >= heldPressure',
     replace: 'false',
   },
+  {
+    name: 'move-drops-faster-than-checkpoint',
+    mistake: 'The source deletes moved keys faster than its checkpoints write that.',
+    scenario: onDisk.sourceWithSlowCheckpoint,
+    file: 'libs/data/state-machine/src/disk/disk-gate.ts',
+    find: 'cutPressure(disk) >= heldPressure',
+    replace: 'cutPressure(disk) >= heldPressure && this.#keyspace.resting === null',
+  },
 ];

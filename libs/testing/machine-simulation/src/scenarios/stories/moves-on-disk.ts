@@ -50,3 +50,25 @@ export const targetWithSlowCheckpoint: Scenario = {
     await expectReply(client, 'DBSIZE', keys.length);
   },
 };
+
+/** The deletions wait for a slow checkpoint, so the source stays within its budget too. */
+export const sourceWithSlowCheckpoint: Scenario = {
+  ...shrinking,
+  settings: noMemory,
+  async story(stage) {
+    const { source, target } = await movingCastOf(stage);
+    const client = await clientAt(stage, source);
+    const keys = Array.from({ length: 8_000 }, (_, i) => `{a}${i}`.padEnd(200, '.'));
+    for (let i = 0; i < keys.length; i += 500) {
+      await client.demand(['MSET', ...keys.slice(i, i + 500).flatMap((key) => [key, 'v'])]);
+    }
+    for (const process of [source, target]) await moveToDisk(stage, process);
+    await moveUntil(stage, 'RELEASE');
+    source.machine.disk.stallWrites('checkpoint-segment', 3_000);
+    await stage.scheduler.sleep(2_500);
+    const { backlog } = diskOf(source);
+    assert.ok(backlog < 6.5, `it holds the changes of ${backlog} checkpoints in memory`);
+    await endMoves(stage);
+    await expectReply(client, 'DBSIZE', keys.length);
+  },
+};

@@ -9,6 +9,7 @@ import {
   expectReplies,
   growing,
   holdEarlierMove,
+  interceptCalls,
   keepTable,
   moveUntil,
   movingCastOf,
@@ -201,5 +202,25 @@ export const clusterClientMeetsMove: Scenario = {
     const { outcome } = await client.send(['SET', 'a', '1']);
     const reason = `MOVED ${keySlot('a')} ${target.address}`;
     assert.deepEqual(outcome, { kind: 'refused', reason }, 'the client is not redirected');
+  },
+};
+
+/** Between RELEASE and ACTIVATE, a cluster client waits, and is not sent to and fro. */
+export const clusterClientBetweenOwners: Scenario = {
+  ...growing,
+  settings: { 'server-mode': 'redirect' },
+  async story(stage) {
+    const { source, target } = await movingCastOf(stage);
+    const [atSource, atTarget] = [await clientAt(stage, source), await clientAt(stage, target)];
+    await expectReply(atSource, 'SET a 1', 'OK');
+    interceptCalls(source, 'activateMove', (send) => stage.scheduler.sleep(200).then(send));
+    await moveUntil(stage, 'RELEASE');
+    const outcomes = [];
+    for (let hops = 0; hops < 3 && outcomes.at(-1)?.kind !== 'reply'; hops++) {
+      outcomes.push((await (hops % 2 === 0 ? atTarget : atSource).send(['GET', 'a'])).outcome);
+    }
+    const errors = outcomes.slice(0, -1).filter((one) => !JSON.stringify(one).includes('MOVED'));
+    assert.deepEqual(errors, [], 'the client gets an error');
+    assert.deepEqual(outcomes.at(-1), { kind: 'reply', value: '1' }, 'it finds no owner');
   },
 };

@@ -4,6 +4,7 @@ import { exitAtSignals } from './harness/command-line.ts';
 import { listPresentRelease, presentNumber, recordOf, releases } from './releases/release-list.ts';
 import { recordPrograms } from './releases/release-programs.ts';
 import { checkData, recordData } from './releases/stored-data.ts';
+import { checkReplicas, recordReplicas } from './releases/stored-replicas.ts';
 import { recordSurface } from './releases/surface.ts';
 
 /**
@@ -21,10 +22,14 @@ rmSync(record, { recursive: true, force: true });
 mkdirSync(record);
 await recordSurface(record);
 recordPrograms(record);
-for (const kind of ['three', 'leveldb', 'disk', 'pinned', 'backup', 'disk-backup'] as const) {
+const kinds = ['three', 'leveldb', 'disk', 'pinned', 'resharded', 'resharding'] as const;
+for (const kind of [...kinds, 'backup', 'disk-backup'] as const) {
   await recordData(record, kind);
   await checkData(record, kind);
   console.log(`Recorded and opened again: ${kind}`);
 }
+await recordReplicas(record);
+await checkReplicas(record);
+console.log('Recorded and opened again: the directories of replicas');
 listPresentRelease();
 console.log(`The record of release ${presentNumber} is in ${record}.`);

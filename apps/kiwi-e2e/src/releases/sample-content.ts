@@ -71,6 +71,12 @@ export const beforeCheckpoint: readonly Command[] = [
   words(`XREADGROUP GROUP billing c1 COUNT 3 STREAMS ${feed} >`),
 ];
 
+/** With these, a change of shards takes so many moves that it can be interrupted. */
+export const manyKeys: readonly Command[] = [
+  words('SELECT 1'),
+  long('MSET', 20_000, (n) => `${n} v`),
+];
+
 /** The next release replays this from the log, so the results must never change. */
 export const afterCheckpoint: readonly Command[] = [
   ...times(20, (n) =>

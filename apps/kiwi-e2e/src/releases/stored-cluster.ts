@@ -23,6 +23,8 @@ const flagsOfKinds = {
   ],
   shards: ['--shards=3'],
   pinned: ['--shards=2', '--pinned-databases=5'],
+  resharded: ['--shards=3'],
+  resharding: ['--shards=3'],
   backup: [],
   'disk-backup': onDisk,
 } satisfies Record<string, readonly string[]>;
@@ -36,6 +38,9 @@ export function kindNamed(name: string): Kind {
 
 /** The archive of such a kind holds a backup instead of a data directory. */
 export const isBackup = (kind: Kind): boolean => kind.endsWith('backup');
+
+/** Such a cluster was founded without shards, and has got them later. */
+export const isResharded = (kind: Kind): boolean => kind.startsWith('reshard');
 
 /** The nodes for a kind of data, not started yet. */
 export async function storedCluster(

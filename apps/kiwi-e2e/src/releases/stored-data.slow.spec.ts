@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { inSoak } from '@kiwi/test-needs';
 import { recordOf, releases } from './release-list.ts';
-import { isBackup } from './stored-cluster.ts';
+import { checkReplicas, hasReplicas } from './stored-replicas.ts';
+import { isBackup, isResharded } from './stored-cluster.ts';
 import { checkData, kindsIn } from './stored-data.ts';
 
 /** The oldest data need the most conversion, so they also start from a checkpoint of this build. */
@@ -26,11 +27,17 @@ it.each(inSoak(cases, sample))(
 );
 
 /** The ports of the recorded cluster are too close to each other for shards. */
-const alone = cases.filter(({ kind }) => kind !== 'three' && !isBackup(kind));
+const alone = cases.filter(({ kind }) => kind !== 'three' && !isBackup(kind) && !isResharded(kind));
 
 it.each(inSoak(alone, alone.slice(-2)))(
   'what release $number wrote is complete after a change to four shards: $kind',
   ({ number, kind }) => expect(checkData(recordOf(number), kind, 2, 4)).resolves.toBeUndefined(),
+  180_000,
+);
+
+it.each(releases.filter(({ number }) => hasReplicas(recordOf(number))))(
+  'what the replicas of release $number wrote is complete',
+  ({ number }) => expect(checkReplicas(recordOf(number))).resolves.toBeUndefined(),
   180_000,
 );
 

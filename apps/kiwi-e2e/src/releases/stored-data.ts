@@ -1,15 +1,15 @@
 import { deepStrictEqual } from 'node:assert';
 import { readdirSync } from 'node:fs';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withClient } from '../harness/ask.ts';
-import { runKiwi, runProgram } from '../harness/child-process.ts';
-import type { ProgramResult } from '../harness/child-process.ts';
+import { runKiwi } from '../harness/child-process.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { operate } from '../shards/machines.ts';
-import { afterCheckpoint, beforeCheckpoint, questionsFor } from './sample-content.ts';
-import { isBackup, kindNamed, storedCluster } from './stored-cluster.ts';
+import { inTemporaryFolder, pack, succeeds, unpack } from './archives.ts';
+import { beginToShrink, grow, shardsInTheEnd, untilHalfway, untilMoved } from './sample-changes.ts';
+import { afterCheckpoint, beforeCheckpoint, manyKeys, questionsFor } from './sample-content.ts';
+import { isBackup, isResharded, kindNamed, storedCluster } from './stored-cluster.ts';
 import type { Kind } from './stored-cluster.ts';
 import { answersOf, readState, writeState } from './stored-state.ts';
 import type { Command } from './stored-state.ts';
@@ -34,20 +34,44 @@ export function recordData(record: string, kind: Kind): Promise<void> {
       : storedCluster(kind, kept));
     const node = cluster.node(0);
     const backUp = () => succeeds(runKiwi('backup', `--address=127.0.0.1:${node.port}`));
+    const archive = async () => {
+      await cluster.kill();
+      await pack(archiveOf(record, kind), folder, kind);
+    };
     try {
+      if (isResharded(kind)) await foundWithoutShards(kept);
       await cluster.launch();
-      await write(node, beforeCheckpoint);
+      await (isResharded(kind) ? grow(node) : write(node, beforeCheckpoint));
       await save(cluster.nodes);
       if (isBackup(kind)) await backUp();
       await write(node, afterCheckpoint);
       if (isBackup(kind)) await backUp();
-      const questions = questionsFor({ shards: node.ports.length, isRestored: isBackup(kind) });
+      if (isResharded(kind)) await beginToShrink(node);
+      if (kind === 'resharding') {
+        await untilHalfway(node);
+        await archive();
+        // The answers are those at the end of the change.
+        await cluster.launch();
+      }
+      if (isResharded(kind)) await untilMoved(node);
+      const shards = isResharded(kind) ? shardsInTheEnd : node.ports.length;
+      const questions = questionsFor({ shards, isRestored: isBackup(kind) });
       writeState(stateOf(record, kind), await answersOf(node, questions));
+      if (kind !== 'resharding') await archive();
     } finally {
       await cluster.kill();
     }
-    await succeeds(runProgram('tar', ['czf', archiveOf(record, kind), '-C', folder, kind]));
   });
+}
+
+async function foundWithoutShards(directory: string): Promise<void> {
+  const cluster = await storedCluster('one', directory);
+  try {
+    await cluster.launch();
+    await write(cluster.node(0), [...beforeCheckpoint, ...manyKeys]);
+  } finally {
+    await cluster.kill();
+  }
 }
 
 /** The later starts read what this build has written: first its log, then its checkpoint. */
@@ -67,7 +91,7 @@ export function checkData(
 ): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     let expected = readState(stateOf(record, kind));
-    await succeeds(runProgram('tar', ['xzf', archiveOf(record, kind), '-C', folder]));
+    await unpack(archiveOf(record, kind), folder);
     const directory = join(folder, isBackup(kind) ? 'restored' : kind);
     if (isBackup(kind)) {
       await succeeds(runKiwi('restore', join(folder, kind), `--data-dir=${directory}`));
@@ -77,6 +101,7 @@ export function checkData(
     try {
       for (const [i, start] of starts.slice(0, startCount).entries()) {
         await cluster.launch();
+        if (isResharded(kind)) await untilMoved(cluster.node(0));
         for (const node of cluster.nodes) {
           const state = await answersOf(node, expected);
           const where = { start, port: node.port };
@@ -113,14 +138,4 @@ async function write(node: { readonly port: number }, commands: readonly Command
 
 async function save(nodes: readonly KiwiProcess[]): Promise<void> {
   for (const port of nodes.flatMap(({ ports }) => ports)) await write({ port }, [['SAVE']]);
-}
-
-async function succeeds(program: Promise<ProgramResult>): Promise<void> {
-  const { code, output } = await program;
-  if (code !== 0) throw new Error(`A program ended with status ${code}:\n${output}`);
-}
-
-async function inTemporaryFolder(action: (folder: string) => Promise<void>): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), 'kiwi-stored-data-'));
-  await action(folder).finally(() => rm(folder, { recursive: true, force: true }));
 }

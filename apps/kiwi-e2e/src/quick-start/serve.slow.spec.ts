@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { startChild } from '../harness/child-process.ts';
+import { runProgram, startChild } from '../harness/child-process.ts';
 import { freePorts } from '../harness/free-ports.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 
-it('`npx nx serve kiwi-server` serves until Ctrl-C', async () => {
+it('`npx nx serve kiwi-server` serves until Ctrl-C, and `npm run kiwi` reaches it', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'kiwi-serve-'));
   const [port] = (await freePorts(1)) as [number];
   // In its own process group, so that a signal reaches the whole group, like a signal from a
@@ -36,6 +36,9 @@ it('`npx nx serve kiwi-server` serves until Ctrl-C', async () => {
     expect(plainReply(await client.command('GET', 'greeting'))).toBe('hello');
     const server = plainReply(await client.command('INFO', 'server'));
     expect(server).toContain(`node_version:${process.version}`);
+    const env = { NODE_OPTIONS: '', KIWI_URL: `redis://127.0.0.1:${port}` };
+    const status = await runProgram('npm', ['run', '-s', 'kiwi', 'status'], { cwd: root, env });
+    expect(status).toMatchObject({ code: 0, output: expect.stringContaining(`:${port}`) });
     signal(group, 'SIGINT');
     await waitUntil(
       () => `all processes end:\n${output}`,

@@ -101,7 +101,7 @@ export async function measureSize(size, card, { options, directory, cleanup }) {
   await backfill('words', 'TEXT');
   await drop(port, 'words');
 
-  const writes = await measureWrites(corpus, kiwi, redis);
+  const writes = await measureWrites(size, kiwi, redis);
   compare(
     `HSET until searchable${isReal ? ', against VADD' : ''}`,
     milliseconds,
@@ -111,12 +111,17 @@ export async function measureSize(size, card, { options, directory, cleanup }) {
   await Promise.all([kiwi.kill(), redis?.kill()]);
 }
 
-/** The processor time for each further vector, in pipelines of 16. Only Kiwi syncs them. */
-async function measureWrites(corpus, kiwi, redis) {
-  const { size } = corpus;
+/**
+ * The processor time for each further vector, in pipelines of 16. Only Kiwi syncs them. With only a
+ * thousand, V8's compiler would take most of that time.
+ */
+async function measureWrites(size, kiwi, redis) {
+  const real = Math.min(size, embeddedDocuments);
+  const count = Math.min(10_000, Math.ceil(size / 3));
+  const corpus = new Corpus(real + count);
   const write = (server, frameOf) => {
     function* commandsOf() {
-      for (let n = 0; n < queryCount; n++) yield frameOf(size + n, corpus.query(n));
+      for (let n = 0; n < count; n++) yield frameOf(size + n, corpus.vector(real + n));
     }
     return measure({ server, commandsOf, clients: 1, depth: 16 });
   };
@@ -124,8 +129,8 @@ async function measureWrites(corpus, kiwi, redis) {
   await settle([kiwi], 30_000);
   const before = kiwi.usage().processorSeconds;
   await write(kiwi, hset);
-  await searchable(kiwi.port, 'near', size + queryCount);
-  const ownMs = (1000 * (kiwi.usage().processorSeconds - before)) / queryCount;
+  await searchable(kiwi.port, 'near', size + count);
+  const ownMs = (1000 * (kiwi.usage().processorSeconds - before)) / count;
   if (redis === null) return [ownMs, undefined];
   return [ownMs, (await write(redis, vaddOf)).microseconds / 1000];
 }

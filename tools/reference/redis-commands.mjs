@@ -86,7 +86,10 @@ function refusedSection() {
       .filter((name) => refusedCommands[name] === reason)
       .map((name) => code(fullName(name)))
       .join(', '),
-    `${reason[0].toUpperCase()}${reason.slice(1)}.`.replace(/docs\/(\S+)\.md/, '[$1](../$1.md)'),
+    `${reason}.`
+      .replace(/\bkiwi [a-z]+/g, code)
+      .replace(/^./, (letter) => letter.toUpperCase())
+      .replace(/docs\/(\S+)\.md/, '[$1](../$1.md)'),
   ]);
   const text = 'These commands of Redis get an error that gives the reason.';
   return section('Refused commands', text, table(['Commands', 'Reason'], rows));

@@ -53,7 +53,7 @@ export const otherDirectives: readonly OtherDirectives[] = [
   },
   {
     names: ['loadmodule'],
-    instead: 'Kiwi has no modules',
+    instead: 'Kiwi loads no modules',
     isRefused: true,
   },
   {

@@ -21,7 +21,7 @@ export function settingsReference(): string {
 
 function entryOf(setting: Setting): readonly string[] {
   const flags = flagNamesOf(setting);
-  const names = [...flags.map((flag) => `--${flag}`), ...flags.map(environmentNameOf)];
+  const names = [...flags.map((flag) => `--${flag}`), ...new Set(flags.map(environmentNameOf))];
   const facts = [
     `Default: \`${defaultLiteral(setting)}\`. Allowed: ${escaped(allowedText(setting))}.`,
     names.map((name) => `\`${name}\``).join(', '),

@@ -8,14 +8,8 @@ import type { ClusterPinning } from './cluster-pinning.ts';
 export function pinningRoutes(
   pinning: Pick<ClusterPinning, 'read' | 'change'>,
 ): readonly AdminRoute[] {
-  const change = (path: string, isPinned: boolean, summary: string): AdminRoute => ({
-    method: 'POST',
-    path,
-    purpose: 'change',
-    summary: `${summary} With several shards in use, it must be empty. Body: {"database": 1}.`,
-    handle: async ({ body }) =>
-      answer(await pinning.change({ database: databaseIn(body), isPinned })),
-  });
+  const change = async (body: unknown, isPinned: boolean) =>
+    answer(await pinning.change({ database: databaseIn(body), isPinned }));
   return [
     {
       method: 'GET',
@@ -24,8 +18,22 @@ export function pinningRoutes(
       summary: 'The databases whose keys all stay in shard 0.',
       handle: async () => answer((await pinning.read()).databases),
     },
-    change('/cluster/pin', true, 'Keeps all keys of a database in shard 0.'),
-    change('/cluster/unpin', false, 'Spreads the keys of a database over all shards.'),
+    {
+      method: 'POST',
+      path: '/cluster/pin',
+      purpose: 'change',
+      summary:
+        'Keeps a database in shard 0: {"database": 1}. With several shards, it must be empty.',
+      handle: ({ body }) => change(body, true),
+    },
+    {
+      method: 'POST',
+      path: '/cluster/unpin',
+      purpose: 'change',
+      summary:
+        'Spreads a database over all shards: {"database": 1}. With several, it must be empty.',
+      handle: ({ body }) => change(body, false),
+    },
   ];
 }
 

@@ -11,18 +11,21 @@ export interface ReshardingPort {
   stop(client: string): Promise<ReshardProgress>;
 }
 
-const path = '/cluster/reshard';
 const flags = ['dry_run', 'force', 'allow_pause'];
 
 export function reshardingRoutes(port: ReshardingPort): readonly AdminRoute[] {
   return [
     {
-      ...{ method: 'GET', path, purpose: 'read' },
+      method: 'GET',
+      path: '/cluster/reshard',
+      purpose: 'read',
       summary: 'The slots and size of each shard, and the progress of a change of their number.',
       handle: async () => json(await port.progress()),
     },
     {
-      ...{ method: 'POST', path, purpose: 'change' },
+      method: 'POST',
+      path: '/cluster/reshard',
+      purpose: 'change',
       summary: 'Begins to change the number of shards, or says what that would move.',
       async handle({ body, caller }) {
         const answer = await port.start(checkedRequest(body), caller.host ?? '');
@@ -30,7 +33,9 @@ export function reshardingRoutes(port: ReshardingPort): readonly AdminRoute[] {
       },
     },
     {
-      ...{ method: 'DELETE', path, purpose: 'change' },
+      method: 'DELETE',
+      path: '/cluster/reshard',
+      purpose: 'change',
       summary: 'Stops a change of the number of shards. The slots stay where they are.',
       handle: async ({ caller }) => json(await port.stop(caller.host ?? '')),
     },

@@ -76,8 +76,8 @@ export const server = {
     doc:
       'With shards, cluster clients are sent to this port. It serves one shard, as in mode ' +
       '"redirect", so that they list each key once. 0 opens none. -1 takes server.port + 10000, ' +
-      'or server.port - 10000 if the sum exceeds 32767. It opens none in mode "redirect", with a ' +
-      'mapped cluster.announce_port, or for data that an earlier release created.',
+      'or server.port - 10000 if the sum exceeds 32767. It opens none in mode "redirect", or with ' +
+      'a mapped cluster.announce_port.',
   }),
   replicaPort: integer({
     default: -1,
@@ -85,8 +85,8 @@ export const server = {
     doc:
       'Sentinel clients that ask for a replica are sent to this port. It serves all keys, refuses ' +
       'writes and reports the role of a replica. 0 opens none. -1 takes server.port + 20000, or ' +
-      'server.port - 20000 if there is no such port. It opens none on a standalone node, with a ' +
-      'mapped cluster.announce_port, or for data that an earlier release created.',
+      'server.port - 20000 if there is no such port. It opens none on a standalone node, or with ' +
+      'a mapped cluster.announce_port.',
   }),
   hostNames: list({
     doc:
@@ -112,8 +112,8 @@ export const server = {
     redisChoices: { true: 'yes', false: 'no' },
     doc:
       'Whether a node without a password serves only clients on its own machine. Other members ' +
-      'always reach it. "auto" means "yes", except for data of a release that had no protected ' +
-      'mode. Such a node stays open, and warns at each start.',
+      'always reach it. "auto" means "yes" for every new data directory. A node that it leaves ' +
+      'open warns at each start.',
   }),
   requirepass: text({
     secret: true,

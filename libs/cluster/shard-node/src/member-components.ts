@@ -25,7 +25,7 @@ export interface MemberComponents {
   readonly console: { answer(question: unknown): unknown };
   /** The memory that the data of all shards of the machine may take, and those of one. */
   readonly capacity: { readonly machineBytes: number; readonly processBytes: number };
-  readonly diskWatch: { readonly freeBytes: number | null; readonly shortage: string | null };
+  readonly diskWatch: { readonly spareBytes: number | null };
   /** Null without TLS. */
   readonly certificates: Certificates | null;
   readonly persistence: { readonly loading: object | null };

@@ -65,6 +65,16 @@ export class DiskWatch {
     return this.#options.freeBytes();
   }
 
+  /** What the disk can take before this node refuses data, or null if that is not known. */
+  get spareBytes(): number | null {
+    if (this.shortage !== null) return 0;
+    const { freeBytes } = this;
+    if (freeBytes === null) return null;
+    const needs = this.#checkpointNeeds;
+    if (needs !== null) return Math.max(0, freeBytes - checkpointRoom(needs));
+    return Math.min(freeBytes, this.#space?.spareBytes ?? freeBytes);
+  }
+
   /** When the scan last completed a pass, in Unix ms; null before the first. */
   get scannedAtMs(): number | null {
     return this.#scan?.progress.lastPassAtMs ?? null;
@@ -100,6 +110,20 @@ export class DiskWatch {
     await Promise.all([this.repair.stop(), this.#scan?.stop(), this.#space?.settled()]);
   }
 
+  /** Null for a node with its data in memory. */
+  get #checkpointNeeds(): CheckpointNeeds | null {
+    const { keyspace, files, checkpoints } = this.#options;
+    const { disk } = keyspace;
+    if (disk === null) return null;
+    return {
+      dirtyBytes: disk.records.statistics.dirtyBytes,
+      backlog: disk.backlog,
+      checkpointBytes: files.current?.bytes ?? 0,
+      failure: checkpoints.lastSaveFailed,
+      freeBytes: this.freeBytes,
+    };
+  }
+
   #look(): void {
     const { keyspace, files, clock } = this.#options;
     if (this.#scan === null && keyspace.disk?.hasPages === true) {
@@ -114,18 +138,10 @@ export class DiskWatch {
   #watchSpace(): void {
     if (this.#isStopped) return;
     this.#space?.look();
-    const { keyspace, coordinator, files, checkpoints, freeBytes, logger } = this.#options;
+    const { keyspace, coordinator, logger } = this.#options;
     const { disk } = keyspace;
-    const shortage =
-      disk === null
-        ? (this.#space?.shortage ?? null)
-        : diskShortage({
-            dirtyBytes: disk.records.statistics.dirtyBytes,
-            backlog: disk.backlog,
-            checkpointBytes: files.current?.bytes ?? 0,
-            failure: checkpoints.lastSaveFailed,
-            freeBytes: freeBytes(),
-          });
+    const needs = this.#checkpointNeeds;
+    const shortage = needs === null ? (this.#space?.shortage ?? null) : diskShortage(needs);
     if (shortage !== null && this.shortage === null)
       logger.error('disk_full', { reason: shortage });
     if (shortage === null && this.shortage !== null) logger.info('disk_available');
@@ -158,12 +174,16 @@ const lastMergeBytes = 128 * 1024 * 1024;
 
 /** Why a node on disk can take no more data, or null if it can. */
 export function diskShortage(needs: CheckpointNeeds): string | null {
-  const { dirtyBytes, backlog, checkpointBytes, failure, freeBytes } = needs;
+  const { backlog, failure, freeBytes } = needs;
   if (failure !== null && backlog >= backlogMax) return `checkpoints fail: ${failure}`;
   if (freeBytes === null) return null;
-  const mergedBytes = Math.min(checkpointBytes, lastMergeBytes + mergedPerChanged * dirtyBytes);
-  const neededBytes = Math.ceil(2 * dirtyBytes + mergedBytes);
+  const neededBytes = checkpointRoom(needs);
   return freeBytes < neededBytes
     ? `${freeBytes} bytes are free, and the next checkpoint may need ${neededBytes}`
     : null;
+}
+
+function checkpointRoom({ dirtyBytes, checkpointBytes }: CheckpointNeeds): number {
+  const mergedBytes = Math.min(checkpointBytes, lastMergeBytes + mergedPerChanged * dirtyBytes);
+  return Math.ceil(2 * dirtyBytes + mergedBytes);
 }

@@ -47,6 +47,13 @@ describe('A node with its data in memory', () => {
     expect(reserve.bytes).toBe(80);
   });
 
+  it('does not count the room that it keeps as spare', async () => {
+    const { refusesWith, keeper } = node();
+    expect([await refusesWith(750), keeper.spareBytes]).toEqual([false, 150]);
+    expect([await refusesWith(600), keeper.spareBytes]).toEqual([false, 0]);
+    expect([await refusesWith(599), keeper.spareBytes]).toEqual([true, 0]);
+  });
+
   it('hurries a checkpoint when the log could take its room', async () => {
     const { refusesWith, checkpoints, hurry } = node();
     checkpoints.savingSinceMs = 0;

@@ -67,6 +67,12 @@ export class SpaceKeeper {
     return this.#isNeeded ? this.#lack : null;
   }
 
+  /** What the disk can still take before this node lacks space. */
+  get spareBytes(): number {
+    const { reserve } = this.#options;
+    return Math.max(0, reserve.roomBytes() - this.#keptBytes - this.#dataBytes * dataShare);
+  }
+
   /** Counts a write to the log. Returns whether a look is due, because a timer may be too late. */
   written(bytes: number): boolean {
     this.#writtenBytes += bytes;
@@ -99,14 +105,26 @@ export class SpaceKeeper {
     return this.isShort ? Math.max(reserve.bytes, reserve.startBytes) : reserve.wholeBytes;
   }
 
+  get #logBytes(): number {
+    return this.#unsavedBytes ?? Math.max(this.#options.checkpoints.logBytes, this.#writtenBytes);
+  }
+
+  get #dataBytes(): number {
+    const { keyspace, checkpoints } = this.#options;
+    return Math.min(keyspace.memoryBytes, checkpoints.checkpointBytes + this.#logBytes);
+  }
+
+  /** The room for deletions and a start. */
+  get #keptBytes(): number {
+    return this.#options.reserve.wholeBytes * (1 + marginShare * (this.isShort ? 2 : 1));
+  }
+
   #judge(roomBytes: number): void {
     const { reserve, keyspace, checkpoints, files, now } = this.#options;
     if (checkpoints.saves !== this.#saves)
       [this.#saves, this.#unsavedBytes] = [checkpoints.saves, 0];
-    const unsavedBytes = this.#unsavedBytes ?? Math.max(checkpoints.logBytes, this.#writtenBytes);
-    const dataBytes = Math.min(keyspace.memoryBytes, checkpoints.checkpointBytes + unsavedBytes);
+    const [unsavedBytes, dataBytes, keptBytes] = [this.#logBytes, this.#dataBytes, this.#keptBytes];
     const marginBytes = reserve.wholeBytes * marginShare;
-    const keptBytes = reserve.wholeBytes + marginBytes * (this.isShort ? 2 : 1);
     const isSaving = checkpoints.savingSinceMs !== null;
     // A checkpoint in progress uses the room that was kept for it.
     const neededBytes = keptBytes + (isSaving && !this.isShort ? 0 : dataBytes * dataShare);

@@ -21,8 +21,11 @@ export interface RoomForecast {
   readonly unanswered: readonly string[];
 }
 
-/** This share of the keys that move within a machine may be on its disk twice. */
-const twiceShare = 1 / 2;
+/**
+ * Arriving keys take their size on disk, and their shard keeps half as much free for checkpoints.
+ * Keys that leave free nothing yet, because the files of a source shrink only with later merges.
+ */
+const diskBytesPerByte = 3 / 2;
 
 /** Rejects if the process does not answer. */
 type AskRoom = (machine: number, shard: number) => Promise<MemberRoom>;
@@ -81,9 +84,13 @@ export async function forecastRoom(
     const gains = places.filter((one) => one.machine === machine).map(({ shard }) => gainOf(shard));
     const who = `Machine ${machine}`;
     if (!room.isOnDisk) check(who, 'memory', room.machineBytes, sumOf(gains), room.evicts);
-    // The files of a source shrink only with its later checkpoints and merges.
     const arriving = sumOf(gains.map((gain) => Math.max(0, gain)));
-    check(who, 'disk', room.diskBytes, Math.max(sumOf(gains), arriving * twiceShare), false);
+    // Each shard keeps room on the shared disk for its own data, so the fullest one counts.
+    const spare = members.flatMap((one) =>
+      one.machine === machine ? (one.room.diskBytes ?? []) : [],
+    );
+    const diskBytes = spare.length === 0 ? null : Math.min(...spare);
+    check(who, 'disk', diskBytes, arriving * diskBytesPerByte, false);
   }
   const silent = places.filter((_, i) => answers[i]?.status === 'rejected');
   const unanswered = silent.map(({ machine, shard }) => `shard ${shard} on machine ${machine}`);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { MemberRoom } from '../control/room-messages.ts';
 import { foundedMap, VirtualMachines } from '../testing/virtual-machines.ts';
+import { forecastRoom } from './room-forecast.ts';
 import { ShardRoom } from './shard-room.ts';
 
 const roomy: MemberRoom = {
@@ -87,6 +88,20 @@ describe('the forecast of room', () => {
       expect.stringContaining('Shard 0 on machine 2 has 700B left below maxmemory, and needs 800B'),
     ]);
     expect(evictions).toEqual([expect.stringContaining('Shard 0 on machine 3')]);
+  });
+
+  it('needs disk for the keys that arrive, and for the room that their shard keeps', async () => {
+    const obstaclesWith = async (diskBytes: number) =>
+      (await clusterWith({ diskBytes }).forecast([0, 1, 400])).obstacles;
+    expect(await obstaclesWith(599)).toEqual([expect.stringContaining('disk, and needs 600B')]);
+    expect(await obstaclesWith(600)).toEqual([]);
+  });
+
+  it('goes by the shard that has least to spare on the disk of a machine', async () => {
+    const ask = async (machine: number, shard: number) =>
+      machine === 2 && shard === 0 ? { ...roomy, diskBytes: 0 } : roomy;
+    const { obstacles } = await forecastRoom(foundedMap, [{ from: 0, to: 1, bytes: 400 }], ask);
+    expect(obstacles).toEqual([expect.stringContaining('Machine 2 has 0B left on its disk')]);
   });
 
   it('names a machine that cannot hold what comes from others, and those that are silent', async () => {

@@ -106,14 +106,14 @@ export function roomOf(
   const { spare, usedBytes, isFull } = coordinator.memory;
   const isOnDisk = keyspace.disk !== null || keyspace.diskSettings.memoryBytes !== null;
   if (bytes > 0) machine.expect(isOnDisk ? 0 : bytes);
-  const { freeBytes } = diskWatch;
+  const { spareBytes } = diskWatch;
   return {
     shareBytes: whole(spare.totalBytes),
     processBytes: whole(capacity.processBytes - usedBytes),
     machineBytes: whole(capacity.machineBytes - machine.usedBytes),
     heapBytes: whole(spare.heapBytes),
     allowedBytes: settings.maxmemoryBytes === 0 ? null : whole(spare.allowedBytes),
-    diskBytes: diskWatch.shortage !== null ? 0 : freeBytes === null ? null : whole(freeBytes),
+    diskBytes: spareBytes === null ? null : whole(spareBytes),
     dataBytes: whole(keyspace.contentBytes),
     heapDataBytes: whole(Math.min(keyspace.heapBytes, keyspace.contentBytes)),
     isOnDisk,

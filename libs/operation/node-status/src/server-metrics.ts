@@ -189,11 +189,12 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   }
 
   following(): FollowingSample | null {
-    const { stateMachine, leader } = this.#attached().server.context.coordinator;
+    const { stateMachine, leader, memory } = this.#attached().server.context.coordinator;
     const { state, following } = stateMachine.followed;
     if (state === null) return null;
     return {
-      isLinked: state.isLinked && leader !== null,
+      // A full cluster keeps the connection, but reads nothing from it.
+      isLinked: state.isLinked && leader !== null && !memory.isFull,
       isDataMissing: state.loss !== undefined,
       leftOutKeys: following.leftOut.size,
     };

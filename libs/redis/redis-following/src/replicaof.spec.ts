@@ -70,6 +70,21 @@ it('never shows a part of the data', async () => {
   expect(await ask('DBSIZE')).toBe(0);
 });
 
+it('says that the link waits while the cluster is full', async () => {
+  const { memory, node } = kiwi.redis.context.coordinator;
+  const writer = new RdbFileWriter();
+  for (let i = 0; i < 5000; i++) writer.key(0, `key:${i}`, 'value', null);
+  const file = Buffer.concat([writer.take(), writer.end()]);
+  const redis = await PartialRedis.start(file, file.length - 1000);
+  await ask('REPLICAOF', '127.0.0.1', String(redis.port));
+  await until(async () => /^kiwi_loaded_keys:[1-9]/m.test(await info()));
+  memory.setFullDisk(node.toString());
+  await until(async () => /^kiwi_master_link_fault:.*waits for room/m.test(await info()));
+  memory.setFullDisk(null);
+  await until(async () => !(await info()).includes('kiwi_master_link_fault'));
+  redis.stop();
+});
+
 it('names a fault in one line of INFO', async () => {
   const server = createServer((socket) => {
     socket.on('error', () => undefined);

@@ -11,6 +11,7 @@ import { redisMode } from './server-info.ts';
 
 /** INFO names this many of the keys that were left out. */
 const shownKeysMax = 20;
+const waitsForRoom = 'the memory or disk of a member is full, so the link waits for room';
 
 /**
  * Returns the fields of INFO replication. In mode `proxy`, every node serves reads and writes, so
@@ -24,7 +25,7 @@ export function replicationFields(context: ServerContext, client: Client): InfoF
   return [
     ['role', isFirst && followed === null ? 'master' : 'slave'],
     ...(isFirst ? sourceFields(context, followed) : leaderFields(context, followed)),
-    ...faultFields(followed),
+    ...faultFields(followed, coordinator.memory.isFull),
     ...leftOutFields(coordinator.stateMachine.followed.following.leftOut),
     ...replicaFields(context),
     ['master_failover_state', 'no-failover'],
@@ -61,9 +62,10 @@ function sourceFields(
   ];
 }
 
-function faultFields(followed: StoredFollowing | null): InfoFields {
+function faultFields(followed: StoredFollowing | null, isFull: boolean): InfoFields {
   const { fault = '', loss } = followed ?? {};
-  const reason = fault === '' ? loss?.reason : fault;
+  const wait = followed !== null && isFull ? waitsForRoom : undefined;
+  const reason = fault === '' ? (loss?.reason ?? wait) : fault;
   return [
     ...(reason === undefined ? [] : [['kiwi_master_link_fault', reason] as const]),
     ...(loss === undefined ? [] : [['kiwi_master_data_missing', 1] as const]),

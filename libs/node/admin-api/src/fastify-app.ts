@@ -10,7 +10,7 @@ import type { AdminPort } from './admin-port.ts';
 import { apiError, clusterApiError, renderBody } from './api-error.ts';
 import { ClusterError, codesOfReason } from './cluster/cluster-error.ts';
 import type { AdminRoute } from './admin-route.ts';
-import { purposeOf, RouteTable } from './routes.ts';
+import { callerOf, purposeOf, RouteTable } from './routes.ts';
 
 /** Maximum size of a request body. */
 const bodyBytesMax = 64 * 1024;
@@ -82,7 +82,7 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
     logger.error('http_request_failed', { method: request.method, url: request.url, error });
     return reply.code(500).send(apiError(500, 'The node failed to answer; its log says why.'));
   });
-  table.register(app);
+  table.register(app, options.access);
   return app;
 }
 
@@ -90,13 +90,12 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
 function guardRoutes(app: FastifyInstance, { access, hostNames }: FastifyAppOptions): void {
   const names = hostNames === null ? null : new Set(hostNames.map((name) => name.toLowerCase()));
   app.addHook('onRequest', async (request, reply) => {
-    const { headers, socket } = request.raw;
+    const { headers } = request.raw;
     const purpose = purposeOf(request);
     const isForPrograms = purpose === 'health' || purpose === 'metrics';
     const page = names === null || isForPrograms ? null : foreignPage(headers, names);
     if (page !== null) return reply.code(403).send(clusterApiError('denied', page));
-    const { authorization } = headers;
-    const refusal = access.refusalOf(purpose, { host: socket.remoteAddress, authorization });
+    const refusal = access.refusalOf(purpose, callerOf(request));
     if (refusal === null) return undefined;
     const { reason, message } = refusal;
     if (reason === 'unauthenticated') reply.header('www-authenticate', 'Basic realm="kiwi"');

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { AccessPurpose } from './access/admin-access.ts';
+import type { AccessPurpose, AdminAccess, AdminCaller } from './access/admin-access.ts';
 import type { AdminPort, Condition } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
 import { readJoin, readLeave, readTransfer } from './cluster/request-checks.ts';
@@ -10,7 +10,13 @@ interface Route {
   readonly path: string;
   readonly summary: string;
   readonly purpose: AccessPurpose;
-  readonly handle: (port: AdminPort, reply: FastifyReply, body: unknown) => unknown;
+  /** @param may tells whether the caller also has access for another purpose */
+  readonly handle: (
+    port: AdminPort,
+    reply: FastifyReply,
+    body: unknown,
+    may: (purpose: AccessPurpose) => boolean,
+  ) => unknown;
 }
 
 const indexRoute = { method: 'GET', path: '/', purpose: 'read', summary: 'This list.' } as const;
@@ -29,7 +35,13 @@ const ownRoutes: readonly Route[] = [
     path: '/cluster/status',
     purpose: 'read',
     summary: 'This node and its view of consensus.',
-    handle: (port) => statusJson(port.status(), port.members()),
+    handle: (port, _reply, _body, may) => {
+      const status = statusJson(port.status(), port.members());
+      // The names and sizes of indexes tell of the data, so they are as private as the metrics.
+      return status.indexes === undefined || may('metrics')
+        ? status
+        : { ...status, indexes: undefined };
+    },
   },
   {
     method: 'GET',
@@ -132,7 +144,7 @@ export class RouteTable {
     this.#entries = [indexRoute, ...ownRoutes, ...this.#added];
   }
 
-  register(app: FastifyInstance): void {
+  register(app: FastifyInstance, access: AdminAccess): void {
     const port = this.#port;
     const { purpose } = this.#page ?? indexRoute;
     app.get('/', { config: { purpose } }, async (request, reply) => {
@@ -148,7 +160,13 @@ export class RouteTable {
         method,
         url,
         config,
-        handler: async ({ body }, reply) => handle(port, reply, body),
+        handler: async (request, reply) =>
+          handle(
+            port,
+            reply,
+            request.body,
+            (other) => access.refusalOf(other, callerOf(request)) === null,
+          ),
       });
     }
     for (const route of this.#added) {
@@ -187,6 +205,10 @@ export function purposeOf(request: FastifyRequest): AccessPurpose {
   return purpose;
 }
 
+export function callerOf({ raw }: FastifyRequest): AdminCaller {
+  return { host: raw.socket.remoteAddress, authorization: raw.headers.authorization };
+}
+
 const isIndex = ({ method, path }: AdminRoute): boolean => method === 'GET' && path === '/';
 
 async function respond(
@@ -194,12 +216,10 @@ async function respond(
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<FastifyReply> {
-  const { socket, headers } = request.raw;
-  const { authorization } = headers;
   const response = await route.handle({
     method: request.method,
-    caller: { host: socket.remoteAddress, authorization },
-    callerPort: socket.remotePort ?? null,
+    caller: callerOf(request),
+    callerPort: request.raw.socket.remotePort ?? null,
     query: request.query as Record<string, string | string[] | undefined>,
     body: request.body,
   });

@@ -9,17 +9,21 @@ import type { AccessPurpose } from './admin-access.ts';
 let api: AdminApi;
 let client: HttpConnection;
 let asked: AccessPurpose[];
+let refused: AccessPurpose | null;
+let node: FakeNode;
 
 beforeEach(async () => {
   asked = [];
+  refused = null;
+  node = new FakeNode();
   api = await createAdminApi({
-    port: new FakeNode(),
+    port: node,
     logger: silentLogger,
     routes: [{ method: 'GET', path: '/console/session', purpose: 'user', handle: () => ({}) }],
     access: {
       refusalOf(purpose) {
         asked.push(purpose);
-        return null;
+        return purpose === refused ? { reason: 'denied', message: 'No.' } : null;
       },
     },
   });
@@ -45,6 +49,18 @@ it.each([
 ])('%s %s needs access for the purpose %s', async (method, target, purpose) => {
   await client.request(method, target);
   expect(asked).toEqual([purpose]);
+});
+
+it('the status names indexes only to those who may read the metrics', async () => {
+  const figures = { progress: 1, documents: 1, failures: 0, bytes: 1, fault: null };
+  const indexes = [{ name: 'patients', state: 'ready', ...figures }] as const;
+  const status = { ...node.status(), indexes };
+  node.status = () => status;
+  expect(JSON.stringify(await client.request('GET', '/cluster/status'))).toContain('patients');
+  refused = 'metrics';
+  const response = await client.request('GET', '/cluster/status');
+  expect(response.status).toBe(200);
+  expect(JSON.stringify(response)).not.toContain('patients');
 });
 
 it('a POST needs the content type of JSON, however its path is spelled', async () => {

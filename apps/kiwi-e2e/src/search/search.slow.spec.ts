@@ -1,10 +1,12 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { needs } from '@kiwi/test-needs';
 import { accessibilityFaults, launchBrowser, watchFaults } from '../console/browser.ts';
 import { ExampleProcess } from '../examples/example-process.ts';
-import { ask } from '../harness/ask.ts';
+import { ask, withClient } from '../harness/ask.ts';
 import { runKiwi } from '../harness/child-process.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
@@ -14,6 +16,39 @@ const testMs = 120_000;
 const say = (node: KiwiProcess, line: string) => ask(node, ...line.split(' '));
 const address = ({ port }: KiwiProcess) => `--address=127.0.0.1:${port}`;
 const findGrace = 'FT.SEARCH people grace NOCONTENT';
+
+describe('search and the backup', () => {
+  it(
+    'undoes FT.DROPINDEX with all documents that DD has deleted',
+    async () => {
+      const backup = await mkdtemp(join(tmpdir(), 'kiwi-backup-'));
+      const cluster = await KiwiCluster.start(1, [`--backup-target=${backup}`]);
+      try {
+        const node = cluster.node(0);
+        // The backup begins with a checkpoint, which must be from before the drop.
+        await runKiwi('backup', address(node));
+        await say(node, 'FT.CREATE users SCHEMA n NUMERIC');
+        // These are more than one log entry deletes.
+        const writes = Array.from({ length: 1200 }, (_, i) => ['HSET', `user:${i}`, 'n', '1']);
+        await withClient(node, (client) => client.pipeline(writes));
+        expect(await say(node, 'FT.DROPINDEX users DD')).toBe('OK');
+        await runKiwi('backup', address(node));
+        await node.kill();
+        await rm(cluster.directory, { recursive: true });
+        const place = `--data-dir=${cluster.directory}`;
+        const restored = await runKiwi('restore', backup, place, '--before=FT.DROPINDEX users');
+        expect(restored.output).toContain('Restored 1200 keys');
+        node.launch(['--backup-target=']);
+        await node.ready();
+        expect(await say(node, 'FT.SEARCH users * LIMIT 0 0')).toEqual([1200]);
+      } finally {
+        await cluster.destroy();
+        await rm(backup, { recursive: true });
+      }
+    },
+    testMs,
+  );
+});
 
 describe('search on three nodes', () => {
   let cluster: KiwiCluster;

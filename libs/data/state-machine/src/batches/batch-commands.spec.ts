@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { batchBefore, batchContent } from './batch-commands.ts';
 import { blockFrame, chunkOf } from '../frames/all-frames.ts';
+import { createIndexFrame, dropEmptiedFrame, emptyIndexFrame } from '../frames/index-frames.ts';
 import { transactionFrames } from '../testing/transaction-frames.ts';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { readBatchHeader } from '../entry/batch-header.ts';
@@ -41,6 +42,21 @@ describe('The commands of a log entry', () => {
       [0, 1, 'FLUSHALL'],
       [0, 3, 'BLPOP list 0'],
       [0, 3, 'set a 2'],
+    ]);
+  });
+
+  it('include changes of indexes, and a drop with DD comes before its deletions', () => {
+    const index = { name: 'i', serial: 1 };
+    const entry = batchOf([
+      [0, createIndexFrame.of({ name: 'i', args: ['ON', 'HASH', 'SCHEMA', 'a', 'TAG'] }).frame],
+      [0, emptyIndexFrame.of(index).frame],
+      [0, command('UNLINK', 'a')],
+      [0, dropEmptiedFrame.of(index).frame],
+    ]);
+    expect(batchCommands(entry).map(({ allArguments }) => allArguments().join(' '))).toEqual([
+      'FT.CREATE i ON HASH SCHEMA a TAG',
+      'FT.DROPINDEX i DD',
+      'UNLINK a',
     ]);
   });
 

@@ -102,12 +102,11 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
       } else {
         const endCount = position.commandCount + Math.max(1, groupLeft);
         const placement = { db, position: begin, endCount, epoch };
-        if (!isLogFrame(name)) {
-          const frame = { bytes: frames, start: position.end, end };
-          for (const call of callsOf(frame, args, argumentCount)) {
-            found.commands.push({ ...call, ...placement });
-          }
-        } else if (name === uploadedFrame.name) {
+        const frame = { bytes: frames, start: position.end, end };
+        for (const call of callsOf(frame, args, argumentCount)) {
+          found.commands.push({ ...call, ...placement });
+        }
+        if (name === uploadedFrame.name) {
           const { upload } = uploadedFrame.read(args);
           found.uploadEnds.push({ upload: `${origin}/${upload}`, ...placement });
         } else if (name === chunkFrame.name) {
@@ -141,7 +140,12 @@ function callsOf(
     parser.feed(bytes.subarray(start, end));
     return parser.next() ?? [];
   };
-  if (args[0] === onceFrame) {
+  const [name = ''] = args;
+  if (isLogFrame(name)) {
+    const call = findKind(name)?.call(allArguments) ?? null;
+    return call === null ? [] : [callOf(call, null)];
+  }
+  if (name === onceFrame) {
     const { ticket, calls } = readOnce(allArguments());
     return calls.map((call) => callOf(call, `${ticket.sender}/${ticket.sequence}`));
   }

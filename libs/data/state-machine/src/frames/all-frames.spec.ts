@@ -53,6 +53,8 @@ it.each([
   sample('INDEX i SCHEMA a', all.createIndexFrame, { name: 'i', args: ['SCHEMA', 'a'] }),
   sample('ALTERINDEX i 1 a', all.alterIndexFrame, { name: 'i', serial: 1, args: ['a'] }),
   sample('DROPINDEX i 0', all.dropIndexFrame, { name: 'i', serial: 0 }),
+  sample('EMPTYINDEX i 1', all.emptyIndexFrame, { name: 'i', serial: 1 }),
+  sample('DROPEMPTIED i 1', all.dropEmptiedFrame, { name: 'i', serial: 1 }),
   sample('ALIAS a i update', all.aliasFrame, { alias: 'a', name: 'i', mayExist: true }),
   sample('UNALIAS a', all.unaliasFrame, { alias: 'a' }),
   sample('CENTRE i 1 v c', all.centreFrame, { name: 'i', serial: 1, field: 'v', centre: 'c' }),

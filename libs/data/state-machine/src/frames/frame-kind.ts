@@ -45,6 +45,8 @@ interface Declaration<Values, Outcome> {
   readonly keys?: (values: NoInfer<Values>) => readonly string[];
   /** A restore does not cut the log between the frame and this many behind it. */
   readonly binds?: (values: NoInfer<Values>) => number;
+  /** The command of a client that it stands for, so that a restore can end before that. */
+  readonly call?: (values: NoInfer<Values>) => readonly string[];
   /** Runs on every member, and in every replay. */
   readonly apply: (state: WritableState, values: NoInfer<Values>, place: Place<Outcome>) => void;
 }
@@ -99,6 +101,11 @@ export class FrameKind<Values, Outcome = never> {
 
   binds(args: readonly string[]): number {
     return this.#declaration.binds?.(this.read(args)) ?? 0;
+  }
+
+  /** @param allArguments is asked only if the frame stands for a command */
+  call(allArguments: () => readonly string[]): readonly string[] | null {
+    return this.#declaration.call?.(this.read(allArguments())) ?? null;
   }
 
   apply(state: WritableState, frame: Frame, batch: RunningBatch): void {

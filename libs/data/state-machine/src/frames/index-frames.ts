@@ -12,12 +12,15 @@ import { FrameKind } from './frame-kind.ts';
 import type { Place } from './frame-kind.ts';
 import type { WritableState } from './writable-state.ts';
 
+function refusalIn({ catalog, followed }: WritableState): CatalogOutcome | null {
+  if (catalog.isCopy) return 'copy';
+  return followed.isFollowing ? 'following' : null;
+}
+
 /** A change that a client asks for. */
 function asked<Values>(change: (catalog: IndexCatalog, values: Values) => CatalogOutcome) {
   return (state: WritableState, values: Values, { tell }: Place<CatalogOutcome>) => {
-    if (state.catalog.isCopy) tell('copy');
-    else if (state.followed.isFollowing) tell('following');
-    else tell(announced(state, change(state.catalog, values)));
+    tell(refusalIn(state) ?? announced(state, change(state.catalog, values)));
   };
 }
 
@@ -25,6 +28,7 @@ function asked<Values>(change: (catalog: IndexCatalog, values: Values) => Catalo
 export const createIndexFrame = new FrameKind({
   name: 'KIWI.INDEX',
   fields: { name: text, args: listOf(text, 1) },
+  call: ({ name, args }) => ['FT.CREATE', name, ...args],
   apply: asked((catalog, { name, args }) => catalog.create(name, args)),
 });
 
@@ -32,12 +36,35 @@ export const createIndexFrame = new FrameKind({
 export const alterIndexFrame = new FrameKind({
   name: 'KIWI.ALTERINDEX',
   fields: { name: text, serial: wholeNumber, args: listOf(text, 1) },
+  call: ({ name }) => ['FT.ALTER', name],
   apply: asked((catalog, { name, serial, args }) => catalog.alter(name, serial, args)),
 });
 
 /** The serial 0 stands for any. */
 export const dropIndexFrame = new FrameKind({
   name: 'KIWI.DROPINDEX',
+  fields: { name: text, serial: wholeNumber },
+  call: ({ name }) => ['FT.DROPINDEX', name],
+  apply: asked((catalog, { name, serial }) => catalog.drop(name, serial)),
+});
+
+/**
+ * Begins FT.DROPINDEX with DD, and changes nothing. It is refused where the drop would be, and a
+ * restore that ends before it has all documents.
+ */
+export const emptyIndexFrame = new FrameKind({
+  name: 'KIWI.EMPTYINDEX',
+  fields: { name: text, serial: wholeNumber },
+  call: ({ name }) => ['FT.DROPINDEX', name, 'DD'],
+  apply: (state, { name, serial }, { tell }: Place<CatalogOutcome>) => {
+    const isSame = state.catalog.find(name)?.serial === serial;
+    tell(refusalIn(state) ?? (isSame ? 'done' : 'changed'));
+  },
+});
+
+/** Ends FT.DROPINDEX with DD. It stands for no command, because the documents are gone by now. */
+export const dropEmptiedFrame = new FrameKind({
+  name: 'KIWI.DROPEMPTIED',
   fields: { name: text, serial: wholeNumber },
   apply: asked((catalog, { name, serial }) => catalog.drop(name, serial)),
 });
@@ -46,12 +73,14 @@ export const dropIndexFrame = new FrameKind({
 export const aliasFrame = new FrameKind({
   name: 'KIWI.ALIAS',
   fields: { alias: text, name: text, mayExist: flag('update', 'add') },
+  call: ({ alias, name, mayExist }) => [mayExist ? 'FT.ALIASUPDATE' : 'FT.ALIASADD', alias, name],
   apply: asked((catalog, { alias, name, mayExist }) => catalog.setAlias(alias, name, mayExist)),
 });
 
 export const unaliasFrame = new FrameKind({
   name: 'KIWI.UNALIAS',
   fields: { alias: text },
+  call: ({ alias }) => ['FT.ALIASDEL', alias],
   apply: asked((catalog, { alias }) => catalog.deleteAlias(alias)),
 });
 

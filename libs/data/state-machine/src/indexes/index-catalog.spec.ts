@@ -10,6 +10,7 @@ import {
   centreFrame,
   createIndexFrame,
   dropIndexFrame,
+  emptyIndexFrame,
 } from '../frames/index-frames.ts';
 import { ShardMember } from '../testing/shard-member.ts';
 import { stateMachineOf } from '../testing/state-machine-of.ts';
@@ -118,6 +119,12 @@ describe('the catalog of indexes', () => {
     expect(member.machine.catalog.current.indexes).toMatchObject([
       { name: 'theirs', centres: [['v', 'c']] },
     ]);
+  });
+
+  it('stays as it is when a drop with DD begins', () => {
+    const member = new ShardMember(loadLua);
+    member.log(create('i'), emptyIndexFrame.of({ name: 'i', serial: 1 }));
+    expect([namesIn(member), member.machine.catalog.version]).toEqual([['i'], 1]);
   });
 
   it('reaches replicas as a PING, which every Redis accepts', () => {

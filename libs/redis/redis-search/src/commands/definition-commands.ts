@@ -9,7 +9,9 @@ import {
   alterIndexFrame,
   catalogLimits,
   createIndexFrame,
+  dropEmptiedFrame,
   dropIndexFrame,
+  emptyIndexFrame,
   errorOfOutcome,
   unaliasFrame,
 } from '@kiwi/state-machine';
@@ -131,9 +133,11 @@ function* drop(request: Request, withDocuments: boolean): Task<Reply> {
     const stored = (yield* search.corpus.catalog(call)).find(args[1] as string);
     if (stored === undefined) throw unknownIndex();
     checkAccess(request, prefixesOf(stored), withDocuments);
-    if (withDocuments) yield* search.corpus.deleteDocuments(call, targetOf(stored));
-    const { name, serial } = stored;
-    return yield* change(request, (told) => dropIndexFrame.of({ name, serial }, 0, told));
+    if (!withDocuments) return yield* change(request, (told) => dropIndexFrame.of(stored, 0, told));
+    const target = targetOf(stored);
+    yield* change(request, (told) => emptyIndexFrame.of(stored, 0, told));
+    yield* search.corpus.deleteDocuments(call, target);
+    return yield* change(request, (told) => dropEmptiedFrame.of(stored, 0, told));
   } catch (error) {
     if (!call.hasDeleted) throw error;
     const cause = error instanceof CommandError ? error.message : String(error);

@@ -8,7 +8,9 @@ import {
   aliasFrame,
   alterIndexFrame,
   createIndexFrame,
+  dropEmptiedFrame,
   dropIndexFrame,
+  emptyIndexFrame,
   unaliasFrame,
 } from '@kiwi/state-machine';
 import type { CatalogOutcome } from '@kiwi/state-machine';
@@ -25,7 +27,15 @@ import { sightOf } from '../upkeep/definitions.ts';
 import type { AboutIndex, DocumentPage, Job, Message, Part } from './messages.ts';
 import { decode, encode } from './wire.ts';
 
-const changes = [createIndexFrame, alterIndexFrame, dropIndexFrame, aliasFrame, unaliasFrame];
+const changes = [
+  createIndexFrame,
+  alterIndexFrame,
+  dropIndexFrame,
+  emptyIndexFrame,
+  dropEmptiedFrame,
+  aliasFrame,
+  unaliasFrame,
+];
 
 /** What the member of a shard does for the commands of other processes' clients, and of its own. */
 export class ShardAnswers {

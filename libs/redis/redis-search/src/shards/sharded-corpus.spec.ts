@@ -164,6 +164,13 @@ describe('the definitions with shards', () => {
     ]);
   });
 
+  it('are not said to have lost documents when a follower refuses DD', async () => {
+    const client = await start();
+    for (const shard of allShards(shards.count))
+      shards.coordinator(shard).stateMachine.followed.begin('127.0.0.1', 1);
+    expect(await client.ask('FT.DROPINDEX i DD')).toMatch(/^-READONLY/);
+  });
+
   it('go with a flush at once, although the copies are still there', async () => {
     const client = await start();
     expect(await client.all(['FLUSHALL', countAll, 'FT._LIST'])).toEqual([

@@ -36,6 +36,8 @@ describe('search and the backup', () => {
         await node.kill();
         await rm(cluster.directory, { recursive: true });
         const place = `--data-dir=${cluster.directory}`;
+        const plan = await runKiwi('restore', backup, place, '--dry-run');
+        expect(plan.output).toContain('FT.DROPINDEX users DD');
         const restored = await runKiwi('restore', backup, place, '--before=FT.DROPINDEX users');
         expect(restored.output).toContain('Restored 1200 keys');
         node.launch(['--backup-target=']);

@@ -44,6 +44,7 @@ const manyKeys = 100;
 export function isDestructive({ args, argumentCount }: BatchCommand): boolean {
   const name = args[0]?.toUpperCase();
   if (name === 'FLUSHALL' || name === 'FLUSHDB') return true;
+  if (name === 'FT.DROPINDEX') return args[2] === 'DD';
   return (name === 'DEL' || name === 'UNLINK') && argumentCount > manyKeys;
 }
 

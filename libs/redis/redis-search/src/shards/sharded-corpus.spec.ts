@@ -166,8 +166,7 @@ describe('the definitions with shards', () => {
 
   it('are not said to have lost documents when a follower refuses DD', async () => {
     const client = await start();
-    for (const shard of allShards(shards.count))
-      shards.coordinator(shard).stateMachine.followed.begin('127.0.0.1', 1);
+    expect(await client.ask('REPLICAOF 127.0.0.1 1')).toBe('OK');
     expect(await client.ask('FT.DROPINDEX i DD')).toMatch(/^-READONLY/);
   });
 

@@ -96,7 +96,9 @@ groups:
           description: A node whose disk is full leaves consensus. Keep as much free as the log and the checkpoint take.
 
       - alert: KiwiMemoryNearlyFull
-        expr: kiwi_keyspace_bytes / kiwi_keyspace_max_bytes > 0.9
+        expr: >-
+          kiwi_keyspace_bytes / kiwi_keyspace_max_bytes > 0.9
+          or kiwi_keyspace_heap_bytes / kiwi_keyspace_heap_max_bytes > 0.9
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { runKiwi } from '../harness/child-process.ts';
 import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import type { KiwiProcess } from '../harness/kiwi-process.ts';
 
@@ -52,6 +53,8 @@ describe('a server with default settings and a small heap', () => {
       const size = Number(await ask('DBSIZE'));
       expect(await ask('EXISTS', commandOf(0)[1] as string)).toBe(1);
       expect(node.pid).toBe(pid);
+      const doctor = await runKiwi('doctor', '--json', `--address=127.0.0.1:${node.port}`);
+      expect(doctor.output).toContain('memory_nearly_full');
       await client.close();
       await node.kill();
 

@@ -219,12 +219,17 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   data(): DataSample {
     const { server, diskSpace } = this.#attached();
     const { keyspace, coordinator, sessions } = server.context;
-    const { totalBytes } = coordinator.memory.capacity;
+    const { spare } = coordinator.memory;
+    // Indexes, scripts and clients take from the room for keys, and feeds give way to them.
+    const limitOf = (usedBytes: number, spareBytes: number) =>
+      Number.isFinite(spareBytes) ? Math.max(1, usedBytes + spareBytes) : null;
     return {
       keys: sumOf(keyspace.databases, ({ size }) => size),
       expiringKeys: sumOf(keyspace.databases, ({ expiring }) => expiring),
       memoryBytes: keyspace.memoryBytes,
-      memoryBytesMax: Number.isFinite(totalBytes) ? totalBytes : null,
+      memoryBytesMax: limitOf(keyspace.memoryBytes, spare.totalBytes),
+      heapBytes: keyspace.heapBytes,
+      heapBytesMax: limitOf(keyspace.heapBytes, spare.heapBytes),
       hits: keyspace.lookups.hits,
       misses: keyspace.lookups.misses,
       expired: coordinator.statistics.expiredKeys,

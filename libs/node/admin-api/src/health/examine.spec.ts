@@ -169,6 +169,17 @@ describe('kiwi doctor', () => {
       cluster(3, { 2: { metrics: { kiwi_keyspace_bytes: 95, kiwi_keyspace_max_bytes: 100 } } }),
     ],
     [
+      'memory_nearly_full',
+      cluster(3, {
+        2: {
+          metrics: {
+            ...{ kiwi_keyspace_bytes: 95, kiwi_keyspace_max_bytes: 100 },
+            ...{ kiwi_keyspace_heap_bytes: 48, kiwi_keyspace_heap_max_bytes: 50 },
+          },
+        },
+      }),
+    ],
+    [
       'descriptors_nearly_used',
       cluster(3, { 2: { metrics: { process_open_fds: 95, process_max_fds: 100 } } }),
     ],

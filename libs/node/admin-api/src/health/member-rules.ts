@@ -54,6 +54,7 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
   for (const { code, used, limit, what, why, advice } of resources) {
     const [part, whole] = [one.metrics?.get(used), one.metrics?.get(limit)];
     if (part === undefined || !whole || part / whole < usedShareMax) continue;
+    if (findings.some((finding) => finding.code === code)) continue;
     warn(code, what(Math.round((100 * part) / whole)), why, advice);
   }
   return findings;
@@ -70,6 +71,15 @@ function warnOfSilence(one: MemberView, warn: Warn): void {
   warn('member_silent', 'does not answer.', 'The cluster tolerates fewer failures.', advice);
 }
 
+/** Large values and collections fill the heap before the rest of the memory. */
+const memory = {
+  code: 'memory_nearly_full',
+  what: (percent: number) => `uses ${percent} % of the memory for data.`,
+  why: 'When it is full, the cluster refuses writes or evicts keys.',
+  advice:
+    'Delete keys, set a maxmemory_policy, give all members more memory, or set storage.memory_bytes.',
+} as const;
+
 /** Pairs of metrics of which the first must stay below a share of the second. */
 const resources = [
   {
@@ -80,15 +90,8 @@ const resources = [
     why: 'A member with a full disk stops to take part.',
     advice: 'Free or add space on the volume of its data directory.',
   },
-  {
-    code: 'memory_nearly_full',
-    used: 'kiwi_keyspace_bytes',
-    limit: 'kiwi_keyspace_max_bytes',
-    what: (percent: number) => `uses ${percent} % of the memory for data.`,
-    why: 'When it is full, the cluster refuses writes or evicts keys.',
-    advice:
-      'Delete keys, set a maxmemory_policy, give all members more memory, or set storage.memory_bytes.',
-  },
+  { ...memory, used: 'kiwi_keyspace_bytes', limit: 'kiwi_keyspace_max_bytes' },
+  { ...memory, used: 'kiwi_keyspace_heap_bytes', limit: 'kiwi_keyspace_heap_max_bytes' },
   {
     code: 'descriptors_nearly_used',
     used: 'process_open_fds',

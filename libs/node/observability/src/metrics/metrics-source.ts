@@ -193,6 +193,9 @@ export interface DataSample {
   readonly memoryBytes: number;
   /** Null without a limit. */
   readonly memoryBytesMax: number | null;
+  /** The part of both that is on the JavaScript heap. */
+  readonly heapBytes: number;
+  readonly heapBytesMax: number | null;
   readonly hits: number;
   readonly misses: number;
   readonly expired: number;

@@ -87,6 +87,11 @@ export const serviceMetrics: readonly MetricDefinition[] = [
       'memoryBytesMax',
       'Memory that keys and values may take on this node.',
     ],
+    kiwi_keyspace_heap_bytes: ['heapBytes', 'The part of keys and values that is on the heap.'],
+    kiwi_keyspace_heap_max_bytes: [
+      'heapBytesMax',
+      'Memory that keys and values may take on the heap of this node.',
+    ],
     kiwi_keyspace_hits_total: ['hits', 'Lookups that found a key.'],
     kiwi_keyspace_misses_total: ['misses', 'Lookups that found no key.'],
     kiwi_expired_keys_total: ['expired', 'Keys that expired.'],

@@ -22,7 +22,7 @@ export interface SlicesHost {
 }
 
 /** Between its limits, a slice takes this share of the other work in a turn of the event loop. */
-const usual = { minMs: 0.5, maxMs: 2, share: 1 / 4 };
+const usual = { minMs: 0.2, maxMs: 2, share: 1 / 4 };
 const urgent = { minMs: 2, maxMs: 20, share: 3 };
 const defaultSteps = 1024;
 const blockedMs = 10;

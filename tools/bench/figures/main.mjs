@@ -38,9 +38,9 @@ await runProgram(definition, async ({ options }) => {
 
 function methodOf({ commit, date, cores, cpu, node }) {
   return (
-    `\`npm run bench -- figures\` measured every table at commit ${commit.slice(0, 8)} on ` +
-    `${date.slice(0, 10)}, with ${cores} cores (${cpu}), Node.js ${node.slice(1)}, ` +
-    `Redis ${newestRedis().version} and Kvrocks ${kvrocksVersion()}.\n`
+    `\`npm run bench -- figures\` measured the tables that name no other command at commit ` +
+    `${commit.slice(0, 8)} on ${date.slice(0, 10)}, with ${cores} cores (${cpu}), ` +
+    `Node.js ${node.slice(1)}, Redis ${newestRedis().version} and Kvrocks ${kvrocksVersion()}.\n`
   );
 }
 

@@ -13,7 +13,7 @@ import type { VectorFilter } from './vector-field.ts';
 
 /** Compares a query with the 8-bit copies, and offers bounds that hold for the true distances. */
 export class ByteScan {
-  /** The query's copy. Its scale is 0 unless it has a direction and a magnitude that floats hold. */
+  /** The query's copy. Its scale is 0 without a direction, or with an extreme magnitude. */
   readonly integers: Int16Array;
   readonly scale: number;
   readonly #rows: Rows;

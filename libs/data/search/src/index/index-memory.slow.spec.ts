@@ -1,4 +1,4 @@
-import { setFlagsFromString } from 'node:v8';
+import { getHeapCodeStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
 import { finish } from '@kiwi/keyspace';
@@ -10,10 +10,16 @@ import { SearchIndex } from './search-index.ts';
 function memoryInUse(): { heap: number; buffers: number } {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as () => void;
-  // V8 frees array buffers in the background, and the next collection waits for that.
-  for (let i = 0; i < 3; i++) collect();
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return { heap: heapUsed, buffers: arrayBuffers };
+  // After some collections, the heap seems a page larger, so the lowest of several readings counts.
+  const heaps = Array.from({ length: 6 }, () => {
+    collect();
+    const { heapUsed } = process.memoryUsage();
+    // V8 compiles and drops code at times of its own, and that is no memory of an index.
+    const code = getHeapCodeStatistics();
+    return heapUsed - code.code_and_metadata_size - code.bytecode_and_metadata_size;
+  });
+  // V8 frees array buffers in the background, and the later collections have waited for that.
+  return { heap: Math.min(...heaps), buffers: process.memoryUsage().arrayBuffers };
 }
 
 const wordsOf = (dice: Dice, count: number) =>
@@ -47,16 +53,17 @@ describe('the memory of an index', () => {
         finish(index.update(`document:${i}`, content));
         if (index.needsCompaction) finish(index.compact());
       };
-      // Compiled code takes heap too.
+      // What V8 learns about the code takes heap too.
       const warm = new SearchIndex(definition, 1);
-      for (let i = 0; i < count / 5; i++) write(warm, i % (count / 20));
+      for (let i = 0; i < count / 5; i++) write(warm, i % (count / 10));
+      for (let i = 0; i < count / 10; i++) write(warm, i, true);
       const before = memoryInUse();
       const index = new SearchIndex(definition, 1);
       kept.push(warm, index);
       const expectTruth = () => {
         const now = memoryInUse();
         const buffers = now.buffers - before.buffers;
-        // V8 drops the code of earlier specs meanwhile, so the heap can seem to shrink.
+        // V8 drops what earlier specs have left meanwhile, so the heap can seem to shrink.
         const heap = Math.max(0, now.heap - before.heap);
         expect(index.bytes).toBeGreaterThan(0.98 * (buffers + heap) - 500_000);
         expect(index.bytes).toBeLessThan(1.1 * buffers + 200_000);

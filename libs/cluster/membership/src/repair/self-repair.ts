@@ -8,6 +8,8 @@ import type { Donor, FetchOptions } from './fetch-checkpoint.ts';
 /** The pause before a repair doubles with each recent one and each failure, up to the maximum. */
 const pauseMsMin = 2_000;
 const pauseMsMax = 3_600_000;
+/** Reading a page again costs little, so a disk that has recovered need not wait for that pause. */
+const rereadPauseMs = 30_000;
 
 export interface SelfRepairOptions extends Omit<FetchOptions, 'signal'> {
   readonly raft: Pick<RaftNode, 'role' | 'status' | 'transferLeadership'>;
@@ -40,11 +42,12 @@ export class SelfRepair {
   #isOver = false;
   #failures = 0;
   #triedMs: number;
+  #rereadMs: number;
   #obstacle: string | null = null;
 
   constructor(options: SelfRepairOptions) {
     this.#options = options;
-    this.#startedMs = this.#triedMs = options.clock.now();
+    this.#startedMs = this.#triedMs = this.#rereadMs = options.clock.now();
     this.restartDue = new Promise((resolve) => (this.#requestRestart = resolve));
     const { checkpoints, damageNote } = options.data;
     checkpoints.damage.report(damageNote.facts.damage);
@@ -110,7 +113,10 @@ export class SelfRepair {
   async #attempt(options: FetchOptions): Promise<void> {
     const { raft, data, peers, clusterId, freeBytes, clock } = this.#options;
     const isDue = clock.now() - this.#triedMs >= this.#pauseMs;
-    if (isDue) await data.checkpoints.damage.readAgain();
+    if (isDue || clock.now() - this.#rereadMs >= rereadPauseMs) {
+      this.#rereadMs = clock.now();
+      await data.checkpoints.damage.readAgain();
+    }
     if (this.damage === null || (!isDue && raft.role !== 'leader')) return;
     const donors = await findDonors(peers(), clusterId(), options);
     await this.#handOver(donors);

@@ -87,6 +87,14 @@ export const diskMutants: readonly Mutant[] = [
     replace: 'drainTimeoutMs',
   },
   {
+    name: 'disk-stays-damaged',
+    mistake: 'After many repairs, a member does not notice for an hour that its disk reads again.',
+    scenario: disks.recoveryAfterManyRepairs,
+    file: 'libs/cluster/membership/src/repair/self-repair.ts',
+    find: 'isDue || clock.now() - this.#rereadMs >= rereadPauseMs',
+    replace: 'isDue',
+  },
+  {
     name: 'disk-repair-needs-cluster-id',
     mistake: 'A repair refuses every checkpoint from before the cluster had its id.',
     scenario: disks.repairFromFirstCheckpoint,

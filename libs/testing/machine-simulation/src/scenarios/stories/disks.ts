@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { dataFiles } from '@kiwi/data-directory';
 import { replyOf } from '../../clients/call.ts';
 import { isOfStorage } from '../../faults/storage/damaged-runs.ts';
 import { Operator } from '../../operator/operator.ts';
+import { EventLoop } from '../../time/event-loop.ts';
 import { eventually, untilServing } from '../../stage/waiting.ts';
 import {
   checkpoint,
@@ -151,6 +154,33 @@ export const failureWithWaitingClient: Scenario = {
     await stage.scheduler.sleep(1_500);
     assert.ok(events.includes('node_failed'), 'the node has not failed');
     assert.ok(events.includes('node_stopped'), 'the failed node has not stopped');
+  },
+};
+
+/** A member whose disk reads again is soon sound, although its next repair is an hour away. */
+export const recoveryAfterManyRepairs: Scenario = {
+  settings: noMemory,
+  async story(stage, { follower }) {
+    const client = await clientAt(stage, follower);
+    await client.demand(['SET', 'key', 'v'.repeat(3_000)]);
+    await moveToDisk(stage, follower);
+    const { machine } = follower;
+    machine.kill();
+    const note = JSON.stringify({ damage: null, peers: [], recentRepairs: 12, repairs: 12 });
+    const path = join(machine.configuration.dataDirectory, dataFiles.damage);
+    await machine.disk.attach(new EventLoop(stage.scheduler)).replaceFile(path, Buffer.from(note));
+    machine.start();
+    await untilServing(stage);
+    const [restarted] = machine.processes;
+    const repair = restarted?.server?.components.diskWatch.repair;
+    assert.ok(restarted !== undefined && repair !== undefined);
+    const end = machine.disk.failReads('checkpoint-segment');
+    await (await clientAt(stage, restarted)).send(['GET', 'key']);
+    const damage = () => repair.damage?.message ?? null;
+    assert.notEqual(damage(), null, 'the read has not failed');
+    end();
+    await stage.scheduler.sleep(35_000);
+    assert.equal(damage(), null, 'the member still counts as damaged');
   },
 };
 

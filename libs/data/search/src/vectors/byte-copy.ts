@@ -1,5 +1,6 @@
 import type { DistanceMetric } from '../definition/index-definition.ts';
 import { dot, isModerate, largestMagnitude, normalize } from './distance.ts';
+import { wholeShift } from './elements.ts';
 import { errorWord, normWord, scaleWord } from './kernels.ts';
 import type { Segment } from './segment.ts';
 
@@ -17,9 +18,6 @@ export interface ByteCopy {
 const [smallest, largest] = [1e-15, 1e15];
 
 const largestByte = 127;
-
-/** In a sum of this size, the last bit of a double is worth 1. */
-const wholeShift = 0x18_0000_0000_0000;
 
 /** The largest integer of a query with which a product still fits into 32 bits. */
 export function largestOfQuery(width: number): number {

@@ -1,6 +1,9 @@
 import type { ElementType } from '../definition/index-definition.ts';
 import type { Vector } from '../documents/document.ts';
 
+/** In a sum of this size, the last bit of a double is worth 1, so adding it rounds a number. */
+export const wholeShift = 0x18_0000_0000_0000;
+
 /** A float with 16 bits: its sign, and the rest shared between exponent and fraction. */
 class ShortFloat {
   /** By exponent: what the last bit of the fraction is worth. */
@@ -32,8 +35,7 @@ class ShortFloat {
     for (let stride = units.length / 2; stride >= 1; stride /= 2) {
       if ((units[exponent + stride] as number) <= magnitude) exponent += stride;
     }
-    // In a sum of this size, the last bit of a double is worth one unit.
-    const shift = 0x18_0000_0000_0000 * (units[exponent] as number);
+    const shift = wholeShift * (units[exponent] as number);
     return value + shift - shift;
   }
 }

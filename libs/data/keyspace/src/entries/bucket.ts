@@ -18,6 +18,20 @@ const lowSlabBits = 32 - offsetBits;
 /** The bits of the second word that hold the entry's offset in its slab. */
 export const offsetMask = (1 << offsetBits) - 1;
 
+/** Where a hash table is: the words of its slab, its first bucket, and its shift. */
+export interface Buckets {
+  words: Int32Array;
+  base: number;
+  shift: number;
+}
+
+/** Two free buckets. */
+export const noBuckets: Readonly<Buckets> = {
+  words: new Int32Array(2 * bucketWords),
+  base: 0,
+  shift: 31,
+};
+
 /** The slab number from the two words of a bucket. */
 export function slabOf(high: number, low: number): number {
   return ((high & ~hashMask) << lowSlabBits) | (low >>> offsetBits);

@@ -1,5 +1,5 @@
 import type { Arena } from '../arena/arena.ts';
-import { bucketWords, findBucket, homeBucket, offsetMask, slabOf } from './bucket.ts';
+import { bucketWords, findBucket, homeBucket, noBuckets, offsetMask, slabOf } from './bucket.ts';
 import type { Entries } from './entries.ts';
 
 /** The words before the buckets in the arena: all bytes, and the owner's slot and part. */
@@ -10,9 +10,6 @@ export const tablePartAt = 2;
 export const noSlot = -1;
 
 const bucketsMin = 4;
-
-/** Two free buckets. */
-const noWords = new Int32Array(2 * bucketWords);
 
 /** Room for the buckets that `warm` reads. */
 const used = new Int32Array(1024);
@@ -31,7 +28,7 @@ export abstract class EntryHashTable {
    * bucket, and the shift that turns a mixed hash into a bucket number.
    */
   slab = -1;
-  words: Int32Array = noWords;
+  words: Int32Array = noBuckets.words;
   base = 0;
   shift = 31;
 
@@ -170,7 +167,7 @@ export abstract class EntryHashTable {
 
   private allocate(buckets: number): void {
     if (buckets === 0) {
-      [this.slab, this.words, this.base, this.shift] = [-1, noWords, 0, 31];
+      [this.slab, this.words, this.base, this.shift] = [-1, noBuckets.words, 0, 31];
       return;
     }
     const { tables } = this;

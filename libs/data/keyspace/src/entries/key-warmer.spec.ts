@@ -40,14 +40,28 @@ describe('KeyWarmer', () => {
     const table = new Table(new ChangeTracker(seed), 1);
     const { directory } = table;
     let looks = 0;
-    const { readHome } = directory;
-    directory.readHome = (...args) => (looks++, readHome.apply(directory, args));
+    const { locate } = directory;
+    directory.locate = (...args) => (looks++, locate.apply(directory, args));
     const keys = new KeyWarmer(seed);
     for (let i = 0; i < 2 * expectedKeysMax; i++) keys.add(table, `key:${i}`);
     keys.warm();
     expect(looks).toBe(expectedKeysMax);
     keys.warm();
     expect(looks).toBe(expectedKeysMax);
+  });
+
+  it('reads the entries of keys that share a hash tag, although their slot has several parts', () => {
+    const keyspace = new Keyspace(seed);
+    const [db] = keyspace.databases;
+    if (db === undefined) throw new Error('no database');
+    for (let i = 0; i < 1500; i++) db.put(`{tag}${i}`, 'value');
+    const { entries, directory } = db.contents;
+    expect(directory.isDivided(keySlot('tag'))).toBe(true);
+    let reads = 0;
+    entries.warm = () => reads++;
+    for (const key of ['{tag}1', '{tag}700', '{tag}absent', '{tag}1400']) db.expect(key);
+    keyspace.warm();
+    expect(reads).toBe(3);
   });
 
   it('changes nothing, wherever the keys are: in no table, in entries of all kinds, in slots with several parts, after FLUSHDB', () => {

@@ -1,4 +1,6 @@
 import { keySlot } from '../key-slot.ts';
+import { bucketWords, findHash, homeBucket, noBuckets } from './bucket.ts';
+import type { Buckets } from './bucket.ts';
 import type { Entries } from './entries.ts';
 import { keyHash } from './key-hash.ts';
 import type { SlotDirectory } from './slot-directory.ts';
@@ -11,10 +13,62 @@ export const expectedKeysMax = 32;
 /** Longer keys are not remembered. */
 const rememberedLengthMax = 512;
 
+interface WarmedSlot {
+  readonly size: number;
+  partOf(key: string): Buckets;
+}
+
 interface WarmedTable {
   readonly directory: SlotDirectory;
   readonly entries: Entries;
-  readonly slots: readonly ({ readonly size: number } | undefined)[];
+  readonly slots: readonly (WarmedSlot | undefined)[];
+}
+
+/** An expected key, and what the steps of prefetching have found out about it. */
+class ExpectedKey implements Buckets {
+  key = '';
+  slot = keySlot('');
+  hash: number;
+  /** It is null after `warm`. Otherwise a cleared table would stay in memory. */
+  table: WarmedTable | null = null;
+  words = noBuckets.words;
+  base = 0;
+  shift = 0;
+  /** The word of the first bucket to probe. */
+  home = 0;
+  /** The two words of the first bucket that may hold it. */
+  high = 0;
+  low = 0;
+
+  constructor(hashSeed: number) {
+    this.hash = keyHash('', hashSeed);
+  }
+
+  locate(): void {
+    const { directory, slots } = this.table as WarmedTable;
+    if (!directory.locate(this.slot, this)) {
+      const isDivided = directory.isDivided(this.slot);
+      const buckets = isDivided ? (slots[this.slot] as WarmedSlot).partOf(this.key) : noBuckets;
+      this.words = buckets.words;
+      this.base = buckets.base;
+      this.shift = buckets.shift;
+    }
+    this.home = this.base + homeBucket(this.hash, this.shift) * bucketWords;
+  }
+
+  probe(): void {
+    const { words } = this;
+    const bucket = findHash(words, this.base, this.shift, this.hash);
+    this.low = bucket < 0 ? 0 : (words[bucket + 1] as number);
+    if (bucket >= 0) this.high = words[bucket] as number;
+    this.words = noBuckets.words;
+  }
+
+  readEntry(): number {
+    const { entries, slots } = this.table as WarmedTable;
+    // A new key needs the objects of its slot.
+    return this.low === 0 ? (slots[this.slot]?.size ?? 0) : entries.warm(this.high, this.low);
+  }
 }
 
 /**
@@ -30,14 +84,7 @@ interface WarmedTable {
  */
 export class KeyWarmer {
   private readonly hashSeed: number;
-  // Slots and hashes always belong to `keys`.
-  private readonly keys = new Array<string>(expectedKeysMax).fill('');
-  /** The tables of keys added since the last `warm`. */
-  private readonly tables: (WarmedTable | null)[] = [];
-  private readonly slots = new Int32Array(expectedKeysMax);
-  private readonly hashes = new Int32Array(expectedKeysMax);
-  /** For each key, the two words of the first bucket that may hold it. */
-  private readonly buckets = new Int32Array(2 * expectedKeysMax);
+  private readonly keys: readonly ExpectedKey[];
   private count = 0;
   /** The index of the next expected key. */
   private at = 0;
@@ -55,7 +102,7 @@ export class KeyWarmer {
   constructor(hashSeed: number) {
     this.hashSeed = hashSeed;
     this.lastHash = keyHash('', hashSeed);
-    this.hashes.fill(this.lastHash);
+    this.keys = Array.from({ length: expectedKeysMax }, () => new ExpectedKey(hashSeed));
   }
 
   /**
@@ -67,43 +114,37 @@ export class KeyWarmer {
     if (i === expectedKeysMax || key.length > rememberedLengthMax) return;
     const hash = keyHash(key, this.hashSeed);
     // A repeated key never reaches `find`, which would wait for it and hash all later keys again.
-    if (i > 0 && hash === this.hashes[i - 1] && key === this.keys[i - 1]) return;
-    this.keys[i] = key;
-    this.tables[i] = table;
-    this.slots[i] = keySlot(key);
-    this.hashes[i] = hash;
+    const last = i > 0 ? this.keys[i - 1] : undefined;
+    if (last !== undefined && hash === last.hash && key === last.key) return;
+    const expected = this.keys[i] as ExpectedKey;
+    expected.key = key;
+    expected.slot = keySlot(key);
+    expected.hash = hash;
+    expected.table = table;
     this.count = i + 1;
   }
 
   /** Reads the buckets and entries of the added keys. */
   warm(): void {
-    const { tables, count } = this;
+    const { keys, count } = this;
     this.count = 0;
-    this.at = this.keys[0] === this.lastKey ? 1 : 0;
+    this.at = (keys[0] as ExpectedKey).key === this.lastKey ? 1 : 0;
     // A single key gains nothing.
     if (count > 1) this.read(count);
-    // Otherwise a cleared table would stay in memory.
-    tables.fill(null, 0, count);
+    for (let i = 0; i < count; i++) (keys[i] as ExpectedKey).table = null;
   }
 
+  /** The loops that wait for memory do nothing else, so that the processor can run far ahead. */
   private read(count: number): void {
-    const { tables, slots, hashes, buckets } = this;
+    const { keys } = this;
     let seen = 0;
+    for (let i = 0; i < count; i++) (keys[i] as ExpectedKey).locate();
     for (let i = 0; i < count; i++) {
-      const { directory } = tables[i] as WarmedTable;
-      seen ^= directory.readHome(slots[i] as number, hashes[i] as number);
+      const { words, home } = keys[i] as ExpectedKey;
+      seen ^= words[home] as number;
     }
-    for (let i = 0; i < count; i++) {
-      const { directory } = tables[i] as WarmedTable;
-      directory.copyBucket(slots[i] as number, hashes[i] as number, buckets, 2 * i);
-    }
-    for (let i = 0; i < count; i++) {
-      const table = tables[i] as WarmedTable;
-      const low = buckets[2 * i + 1] as number;
-      // A new key needs the objects of its slot.
-      if (low === 0) seen ^= table.slots[slots[i] as number]?.size ?? 0;
-      else seen ^= table.entries.warm(buckets[2 * i] as number, low);
-    }
+    for (let i = 0; i < count; i++) (keys[i] as ExpectedKey).probe();
+    for (let i = 0; i < count; i++) seen ^= (keys[i] as ExpectedKey).readEntry();
     this.seen = seen;
   }
 
@@ -120,10 +161,11 @@ export class KeyWarmer {
   }
 
   private find(key: string): void {
-    const { at, keys } = this;
-    if (key === keys[at]) {
-      this.lastSlot = this.slots[at] as number;
-      this.lastHash = this.hashes[at] as number;
+    const { at } = this;
+    const expected = this.keys[at] as ExpectedKey;
+    if (key === expected.key) {
+      this.lastSlot = expected.slot;
+      this.lastHash = expected.hash;
       this.at = at + 1 === expectedKeysMax ? 0 : at + 1;
     } else {
       this.lastSlot = keySlot(key);

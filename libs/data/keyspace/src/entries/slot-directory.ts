@@ -1,6 +1,7 @@
 import type { Arena } from '../arena/arena.ts';
 import { slotCount } from '../key-slot.ts';
-import { bucketWords, findBucket, findHash, homeBucket } from './bucket.ts';
+import { findBucket } from './bucket.ts';
+import type { Buckets } from './bucket.ts';
 import type { Entries } from './entries.ts';
 import type { EntryCursor } from './entry-cursor.ts';
 import type { EntryHashTable } from './entry-hash-table.ts';
@@ -75,29 +76,16 @@ export class SlotDirectory {
     return this.words[(slotIndex << wordsShift) + epochAt] === epoch;
   }
 
-  /** Reads the first bucket for a hash. The result has no meaning. */
-  readHome(slotIndex: number, hash: number): number {
+  /** Copies the location of a slot's only hash table. Returns false if it has none or several. */
+  locate(slotIndex: number, found: Buckets): boolean {
     const { words: directory } = this;
     const entry = slotIndex << wordsShift;
     const base = directory[entry] as number;
-    if (base <= 0) return 0;
-    const words = this.tables.words[directory[entry + slabAt] as number] as Int32Array;
-    const home = homeBucket(hash, directory[entry + shiftAt] as number);
-    return words[base + home * bucketWords] as number;
-  }
-
-  /** Copies the first bucket with this hash to `found` at `at`. It is free if there is none. */
-  copyBucket(slotIndex: number, hash: number, found: Int32Array, at: number): void {
-    const { words: directory } = this;
-    const entry = slotIndex << wordsShift;
-    const base = directory[entry] as number;
-    found[at + 1] = 0;
-    if (base <= 0) return;
-    const words = this.tables.words[directory[entry + slabAt] as number] as Int32Array;
-    const bucket = findHash(words, base, directory[entry + shiftAt] as number, hash);
-    if (bucket < 0) return;
-    found[at] = words[bucket] as number;
-    found[at + 1] = words[bucket + 1] as number;
+    if (base <= 0) return false;
+    found.words = this.tables.words[directory[entry + slabAt] as number] as Int32Array;
+    found.base = base;
+    found.shift = directory[entry + shiftAt] as number;
+    return true;
   }
 
   private write(slotIndex: number, base: number, slab: number, shift: number): void {

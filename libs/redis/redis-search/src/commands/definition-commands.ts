@@ -142,7 +142,7 @@ function* drop(request: Request, withDocuments: boolean): Task<Reply> {
     if (!call.hasDeleted) throw error;
     const cause = error instanceof CommandError ? error.message : String(error);
     throw new CommandError(
-      `INDETERMINATE Some documents were deleted, and the index may still exist. The cause: ${cause}`,
+      `INDETERMINATE Documents may have been deleted, and the index may still exist. The cause: ${cause}`,
     );
   }
 }

@@ -6,6 +6,9 @@ interface Latin1Sliceable {
   latin1Slice(start: number, end: number): string;
 }
 
+/** Looking it up at each call measures slower. */
+const { latin1Slice } = Buffer.prototype as Latin1Sliceable;
+
 /** Codes past the end of the bytes are undefined. */
 const text = String.fromCharCode as (...codes: (number | undefined)[]) => string;
 
@@ -42,6 +45,6 @@ export function byteString(bytes: Buffer, start: number, end: number): string {
     case 18: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16], b[i + 17]);
     case 19: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16], b[i + 17], b[i + 18]);
     case 20: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16], b[i + 17], b[i + 18], b[i + 19]);
-    default: return (bytes as Buffer & Latin1Sliceable).latin1Slice(start, end);
+    default: return latin1Slice.call(bytes, start, end);
   }
 }

@@ -100,7 +100,8 @@ export class RequestParser {
   private converted: { bytes: Buffer; start: number; text: string } | null = null;
 
   constructor(limits: Partial<RequestLimits> = {}) {
-    this.limits = { ...defaultRequestLimits, ...limits };
+    // A spread would give the limits of each parser another shape, and V8 reads many shapes slowly.
+    this.limits = Object.assign({}, defaultRequestLimits, limits);
   }
 
   /**
@@ -219,8 +220,11 @@ export class RequestParser {
       if (count <= 0) continue;
       this.argIndex = 0;
       this.argCount = count;
-      this.args = count <= presizedArgsMax ? new Array<string>(count) : [];
-      return this.readArguments(this.args);
+      const args = count <= presizedArgsMax ? new Array<string>(count) : [];
+      if (this.readArguments(args) !== null) return args;
+      // V8 must record each new object that an old one holds, so complete commands are not stored.
+      this.args = args;
+      return null;
     }
   }
 

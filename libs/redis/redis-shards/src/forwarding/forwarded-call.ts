@@ -1,17 +1,26 @@
 import type { RawReply } from '@kiwi/resp-protocol';
 
-/** A call that can take a place in `ReplyOrder`. */
+/**
+ * A call that can take a place in `ReplyOrder`. The constructor assigns the fields, because V8 does
+ * not inline the construction of a subclass if its base class has initializers.
+ */
 export class OrderedCall {
-  requestBytes = 0;
+  declare requestBytes: number;
   /** Whether the client had sent nothing after it. */
-  endsPipeline = false;
-  reply: RawReply | null = null;
+  declare endsPipeline: boolean;
+  declare reply: RawReply | null;
   /** The call that was turned back, and whose reply this one brings. It then has no place. */
-  standsFor: OrderedCall | null = null;
+  declare standsFor: OrderedCall | null;
   /** When the client's command was first turned back, in monotonic ms. */
-  turnedBackMs: number | null = null;
-  onReply: ((reply: RawReply) => void) | null = null;
-  #afterReply: (() => void)[] | null = null;
+  declare turnedBackMs: number | null;
+  declare onReply: ((reply: RawReply) => void) | null;
+  declare private laterActions: (() => void)[] | null;
+
+  constructor(requestBytes = 0) {
+    this.requestBytes = requestBytes;
+    this.endsPipeline = false;
+    this.reply = this.standsFor = this.turnedBackMs = this.onReply = this.laterActions = null;
+  }
 
   /** Whether a shard has sent its reply, or a part of it. */
   get hasReceived(): boolean {
@@ -20,7 +29,7 @@ export class OrderedCall {
 
   /** Adds something that the client gets right after the reply. */
   afterReply(action: () => void): void {
-    if (this.standsFor === null) (this.#afterReply ??= []).push(action);
+    if (this.standsFor === null) (this.laterActions ??= []).push(action);
     else this.standsFor.afterReply(action);
   }
 
@@ -32,7 +41,7 @@ export class OrderedCall {
 
   /** The reply is written. */
   delivered(): void {
-    this.#afterReply?.forEach((action) => action());
+    this.laterActions?.forEach((action) => action());
   }
 }
 
@@ -85,10 +94,9 @@ export class ForwardedCall extends OrderedCall {
   onEnded: ((wasDropped: boolean) => void) | null = null;
 
   constructor(kind: CallKind, request: string | Buffer) {
-    super();
+    super(request.length);
     this.kind = kind;
     this.request = request;
-    this.requestBytes = request.length;
   }
 
   /** Whether it is a blocking command that may take elements. */

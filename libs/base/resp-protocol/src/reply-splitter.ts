@@ -10,49 +10,49 @@ const [array, set, push, map] = ['*', '~', '>', '%'].map(codeOf);
  * between shards, which are framed like bulk strings.
  */
 export class ReplySplitter {
-  readonly #onReply: (reply: RawReply) => void;
+  private readonly onReply: (reply: RawReply) => void;
   /** The beginning of the current reply, from earlier chunks. */
-  #pieces: string[] = [];
-  #unfinishedLine = '';
-  #valuesLeft = 1;
-  #bodyBytesLeft = 0;
+  private pieces: string[] = [];
+  private unfinishedLine = '';
+  private valuesLeft = 1;
+  private bodyBytesLeft = 0;
 
   constructor(onReply: (reply: RawReply) => void) {
-    this.#onReply = onReply;
+    this.onReply = onReply;
   }
 
   feed(chunk: string): void {
-    const text = this.#unfinishedLine + chunk;
+    const text = this.unfinishedLine + chunk;
     let start = 0;
     let at = 0;
     for (;;) {
-      if (this.#bodyBytesLeft === 0) {
+      if (this.bodyBytesLeft === 0) {
         const lineEnd = text.indexOf('\n', at);
         if (lineEnd < 0) break;
-        this.#readLine(text, at);
+        this.readLine(text, at);
         at = lineEnd + 1;
       }
-      const skipped = Math.min(this.#bodyBytesLeft, text.length - at);
+      const skipped = Math.min(this.bodyBytesLeft, text.length - at);
       at += skipped;
-      this.#bodyBytesLeft -= skipped;
-      if (this.#bodyBytesLeft > 0) break;
-      if (--this.#valuesLeft > 0) continue;
-      this.#valuesLeft = 1;
+      this.bodyBytesLeft -= skipped;
+      if (this.bodyBytesLeft > 0) break;
+      if (--this.valuesLeft > 0) continue;
+      this.valuesLeft = 1;
       const end = text.slice(start, at);
-      this.#onReply(this.#pieces.length === 0 ? end : [...this.#pieces.splice(0), end]);
+      this.onReply(this.pieces.length === 0 ? end : [...this.pieces.splice(0), end]);
       start = at;
     }
-    if (at > start) this.#pieces.push(text.slice(start, at));
-    this.#unfinishedLine = text.slice(at);
+    if (at > start) this.pieces.push(text.slice(start, at));
+    this.unfinishedLine = text.slice(at);
   }
 
-  #readLine(text: string, at: number): void {
+  private readLine(text: string, at: number): void {
     const type = text.charCodeAt(at);
     if (type === bulk || type === verbatim || type === notice) {
-      if (text[at + 1] !== '-') this.#bodyBytesLeft = numberAt(text, at + 1) + 2;
+      if (text[at + 1] !== '-') this.bodyBytesLeft = numberAt(text, at + 1) + 2;
     } else if (type === array || type === set || type === push) {
-      this.#valuesLeft += numberAt(text, at + 1);
-    } else if (type === map) this.#valuesLeft += 2 * numberAt(text, at + 1);
+      this.valuesLeft += numberAt(text, at + 1);
+    } else if (type === map) this.valuesLeft += 2 * numberAt(text, at + 1);
   }
 }
 

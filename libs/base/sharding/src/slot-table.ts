@@ -25,13 +25,13 @@ export class SlotTable {
   /** Whether every slot has an owner that takes writes. */
   readonly isSettled: boolean;
   /** By index. It has holes for the shards of which nothing is known. */
-  readonly #shards: readonly (Ownership | undefined)[];
-  readonly #entries: Uint16Array;
-  #slotsOfShards: SlotRange[][] | null = null;
+  private readonly shards: readonly (Ownership | undefined)[];
+  private readonly entries: Uint16Array;
+  private slotsOfShards: SlotRange[][] | null = null;
 
   private constructor(shards: readonly (Ownership | undefined)[], former: Uint16Array | null) {
     ({ count: this.count, pinned: this.pinned } = shards[0] as Ownership);
-    this.#shards = shards;
+    this.shards = shards;
     const entries = former?.slice() ?? new Uint16Array(slotCount);
     for (let slot = 0; slot < slotCount; slot++) (entries[slot] as number) |= unclaimedMark;
     const byEpoch = allShards(shards.length).sort((a, b) => this.epochOf(a) - this.epochOf(b));
@@ -40,7 +40,7 @@ export class SlotTable {
       for (const { first, last } of slots) entries.fill(index, first, last + 1);
       for (const { first, last } of frozen) entries.fill(index + frozenMark, first, last + 1);
     }
-    this.#entries = entries;
+    this.entries = entries;
     const used = shards.slice(0, this.count).filter((ownership) => ownership !== undefined);
     this.undecided = [...new Set(used.flatMap(({ pinned }) => pinned))].filter(
       (db) => !this.pinned.includes(db),
@@ -59,7 +59,7 @@ export class SlotTable {
   /** Returns this very table unless the ownership is news. */
   with(shard: number, ownership: Ownership): SlotTable {
     if (ownership.epoch <= this.epochOf(shard)) return this;
-    const shards = [...this.#shards];
+    const shards = [...this.shards];
     shards[shard] = ownership;
     // A retired shard tells nothing any more, and a restarted process knows only its first slots.
     const { count, epoch } = shards[0] as Ownership;
@@ -68,7 +68,7 @@ export class SlotTable {
         ? { ...one, slots: [], frozen: [] }
         : one,
     );
-    return new SlotTable(present, this.#entries);
+    return new SlotTable(present, this.entries);
   }
 
   /** Returns this very table unless the map has news. */
@@ -81,38 +81,38 @@ export class SlotTable {
 
   /** The ownership of shard 0, which tells another process the count and the pinned databases. */
   get first(): Ownership {
-    return this.#shards[0] as Ownership;
+    return this.shards[0] as Ownership;
   }
 
   epochOf(shard: number): number {
-    return this.#shards[shard]?.epoch ?? 0;
+    return this.shards[shard]?.epoch ?? 0;
   }
 
   get highestEpoch(): number {
-    return Math.max(...allShards(this.#shards.length).map((shard) => this.epochOf(shard)));
+    return Math.max(...allShards(this.shards.length).map((shard) => this.epochOf(shard)));
   }
 
   /** The owner of a slot. If no shard claims it, that is the last one that has. */
   ownerOf(slot: number): number {
-    return (this.#entries[slot] as number) % shardsMax;
+    return (this.entries[slot] as number) % shardsMax;
   }
 
   /** Whether the owner of a slot takes such a command. */
   isOpen(slot: number, isWrite: boolean): boolean {
-    return (this.#entries[slot] as number) < (isWrite ? frozenMark : unclaimedMark);
+    return (this.entries[slot] as number) < (isWrite ? frozenMark : unclaimedMark);
   }
 
   /** Whether a shard has said that it owns slots. */
   hasSlots(shard: number): boolean {
-    return (this.#shards[shard]?.slots.length ?? 0) > 0;
+    return (this.shards[shard]?.slots.length ?? 0) > 0;
   }
 
   /** The slots for which {@link ownerOf} names this shard. So every slot is in one such set. */
   slotsOf(shard: number): SlotRanges {
-    return (this.#slotsOfShards ??= this.#listSlots())[shard] ?? [];
+    return (this.slotsOfShards ??= this.listSlots())[shard] ?? [];
   }
 
-  #listSlots(): SlotRange[][] {
+  private listSlots(): SlotRange[][] {
     const ranges: SlotRange[][] = [];
     for (let first = 0, last = 0; first < slotCount; first = ++last) {
       const owner = this.ownerOf(first);

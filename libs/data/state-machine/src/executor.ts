@@ -68,14 +68,14 @@ const errorCharactersMax = 1 << 28;
  * the leader's clock. Commands access the keyspace nowhere else.
  */
 export class Executor {
-  readonly #keyspace: Keyspace;
-  #context: CommandContext;
-  readonly #entryRandom = new EntryRandom();
-  readonly #readRandom = new EntryRandom();
-  #random = this.#readRandom;
-  readonly #onFault: CommandFaultListener;
-  #observer: ExecutionObserver | null = null;
-  #effects: EffectRecorder | null = null;
+  private readonly keyspace: Keyspace;
+  private context: CommandContext;
+  private readonly entryRandom = new EntryRandom();
+  private readonly readRandom = new EntryRandom();
+  private random = this.readRandom;
+  private readonly onFault: CommandFaultListener;
+  private observer: ExecutionObserver | null = null;
+  private effects: EffectRecorder | null = null;
   /**
    * Says why a command must not run on the present data, as an error line. Null: every command may
    * run.
@@ -85,14 +85,14 @@ export class Executor {
   exclusionOf: Executor['refusalOf'] = null;
   /** Null while there is no feed. */
   feeds: FeedRecorder | null = null;
-  #isInTransaction = false;
+  private isInTransaction = false;
   scriptWork: ScriptWork | null = null;
   /** The memory that logged commands may take. */
   readonly room: LoggedRoom;
   /** Tells what a read may hold on this node. */
   ownFreeBytes: () => number = () => Infinity;
   readonly replyRoom = new ReplyRoom();
-  readonly #ownRoom = ownRoom(() => this.ownFreeBytes(), this.replyRoom);
+  private readonly ownRoom = ownRoom(() => this.ownFreeBytes(), this.replyRoom);
   readonly position = new ApplyPosition();
   /** Null unless the running entry has commands to skip. */
   skips: SkippedCommands | null = null;
@@ -103,29 +103,29 @@ export class Executor {
   /** The text of the last KIWI.AFTER in the running entry, or empty. No result depends on it. */
   messagesAfter = '';
   /** The arguments of the logged command that has paused, or null. */
-  #pausedArgs: readonly string[] | null = null;
+  private pausedArgs: readonly string[] | null = null;
   /** Whether the running logged command has paused before. */
-  #isContinued = false;
-  #replyMark = 0;
+  private isContinued = false;
+  private replyMark = 0;
   /** The reply of the running command. Null on nodes other than its client's. */
-  #clientReply: RewindableReply | null = null;
-  readonly #nullReply = new NullReply();
-  readonly #pending: PendingReplies;
-  #wait: WaitRequest | null = null;
-  readonly #block: Blocking['block'] = (keys, timeoutMs, args) => {
-    this.#wait = { keys, timeoutMs, args: args ?? null };
+  private clientReply: RewindableReply | null = null;
+  private readonly nullReply = new NullReply();
+  private readonly pending: PendingReplies;
+  private wait: WaitRequest | null = null;
+  private readonly block: Blocking['block'] = (keys, timeoutMs, args) => {
+    this.wait = { keys, timeoutMs, args: args ?? null };
   };
 
   constructor(keyspace: Keyspace, onFault: CommandFaultListener) {
-    this.#keyspace = keyspace;
-    this.#onFault = onFault;
+    this.keyspace = keyspace;
+    this.onFault = onFault;
     this.room = new LoggedRoom(keyspace);
-    this.#pending = new PendingReplies(keyspace, this.replyRoom);
+    this.pending = new PendingReplies(keyspace, this.replyRoom);
     const db = keyspace.databases[0];
     if (db === undefined) throw new Error('a keyspace has at least one database');
-    const random = () => this.#random.next();
+    const random = () => this.random.next();
     const encodingLimits = defaultEncodingLimits;
-    this.#context = {
+    this.context = {
       db,
       keyspace,
       nowMs: 0,
@@ -134,19 +134,19 @@ export class Executor {
       blocking: null,
       effects: null,
       isRepeating: false,
-      room: this.#ownRoom,
+      room: this.ownRoom,
     };
   }
 
   /** Sets the limits by which OBJECT ENCODING reports encodings. The object may change later. */
   useEncodingLimits(limits: Readonly<EncodingLimits>): void {
-    this.#context = { ...this.#context, encodingLimits: limits };
+    this.context = { ...this.context, encodingLimits: limits };
   }
 
   /** Records the effects of logged commands from now on; null stops it. */
   recordEffects(recorder: EffectRecorder | null): void {
-    this.#effects = recorder;
-    this.#context.effects = recorder;
+    this.effects = recorder;
+    this.context.effects = recorder;
   }
 
   /**
@@ -155,25 +155,25 @@ export class Executor {
    */
   beginTransaction(): void {
     this.scriptWork?.transactionBegins();
-    this.#effects?.beginTransaction();
-    this.#isInTransaction = true;
+    this.effects?.beginTransaction();
+    this.isInTransaction = true;
   }
 
   endTransaction(): void {
     this.scriptWork?.transactionEnds();
-    this.#effects?.endTransaction();
-    this.#isInTransaction = false;
-    this.#endStep();
+    this.effects?.endTransaction();
+    this.isInTransaction = false;
+    this.endStep();
   }
 
   /** States whether the next commands are those of a followed server. */
   repeat(isRepeating: boolean): void {
-    this.#context.isRepeating = isRepeating;
+    this.context.isRepeating = isRepeating;
   }
 
   /** Sets the observer of this node's commands. */
   observe(observer: ExecutionObserver): void {
-    this.#observer = observer;
+    this.observer = observer;
   }
 
   /**
@@ -181,38 +181,38 @@ export class Executor {
    * leaves the clock unchanged.
    */
   beginEntry(timestampMs: number, seed: number): void {
-    const clock = this.#keyspace.clock;
+    const clock = this.keyspace.clock;
     if (timestampMs > clock.appliedMs) clock.appliedMs = timestampMs;
     clock.nowMs = clock.appliedMs;
     clock.tickWanted = false;
-    this.#context.nowMs = clock.nowMs;
-    this.#entryRandom.reseed(seed);
+    this.context.nowMs = clock.nowMs;
+    this.entryRandom.reseed(seed);
     this.messagesAfter = '';
   }
 
   /** Forgets a logged command that has paused, because the state is replaced. */
   forgetPaused(): void {
     this.isPaused = false;
-    this.#pausedArgs = null;
-    this.#isInTransaction = false;
+    this.pausedArgs = null;
+    this.isInTransaction = false;
   }
 
   /** Forgets a read that has paused, because it will run elsewhere. */
   forgetRead(): void {
     this.isPaused = false;
-    this.#keyspace.clock.tickWanted = false;
+    this.keyspace.clock.tickWanted = false;
   }
 
   /** Returns to the clock of the current log entry, after a pause. */
   continueEntry(): void {
-    const { clock } = this.#keyspace;
-    clock.nowMs = this.#context.nowMs = clock.appliedMs;
+    const { clock } = this.keyspace;
+    clock.nowMs = this.context.nowMs = clock.appliedMs;
   }
 
   /** Sets the log's clock, possibly back; see `Keyspace.setClock`. */
   setClock(timestampMs: number): void {
-    this.#keyspace.setClock(timestampMs);
-    this.#context.nowMs = timestampMs;
+    this.keyspace.setClock(timestampMs);
+    this.context.nowMs = timestampMs;
   }
 
   /**
@@ -221,11 +221,11 @@ export class Executor {
    * @param seed for commands such as RANDOMKEY; may differ between nodes
    */
   beginReads(clockMs: number | null, seed: number): void {
-    const clock = this.#keyspace.clock;
+    const clock = this.keyspace.clock;
     clock.nowMs = clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs;
     clock.tickWanted = false;
-    this.#context.nowMs = clock.nowMs;
-    this.#readRandom.reseed(seed);
+    this.context.nowMs = clock.nowMs;
+    this.readRandom.reseed(seed);
   }
 
   /**
@@ -234,12 +234,12 @@ export class Executor {
    * a failover to a slower clock could bring the key back.
    */
   get tickWanted(): boolean {
-    return this.#keyspace.clock.tickWanted;
+    return this.keyspace.clock.tickWanted;
   }
 
   /** Removes the reply of the last command that {@link runFor} ran. */
   takeBack(reply: RewindableReply): void {
-    reply.rewind(this.#replyMark);
+    reply.rewind(this.replyMark);
   }
 
   /**
@@ -248,16 +248,16 @@ export class Executor {
    */
   expect(db: number, args: readonly string[]): void {
     const key = likelyFirstKey(args);
-    if (key !== undefined) this.#keyspace.databases[db]?.expect(key);
+    if (key !== undefined) this.keyspace.databases[db]?.expect(key);
   }
 
   warm(): void {
-    this.#keyspace.warm();
+    this.keyspace.warm();
   }
 
   /** The clock of the current reads or entry, in Unix ms. */
   get nowMs(): number {
-    return this.#keyspace.clock.nowMs;
+    return this.keyspace.clock.nowMs;
   }
 
   /** Runs a logged command that has no client. */
@@ -276,7 +276,7 @@ export class Executor {
     this.scriptWork?.transactionBegins();
     reads();
     this.scriptWork?.transactionEnds();
-    this.#replyMark = mark;
+    this.replyMark = mark;
   }
 
   /**
@@ -291,23 +291,23 @@ export class Executor {
     db: number,
     client: RewindableReply | null,
     logged: boolean,
-    reply: ReplySink = client ?? this.#nullReply,
+    reply: ReplySink = client ?? this.nullReply,
   ): void {
-    if (logged !== this.isLogged) this.#turnTo(logged);
+    if (logged !== this.isLogged) this.turnTo(logged);
     this.isPaused = false;
-    this.#keyspace.lookups.weight = logged ? 0 : 1;
-    this.#clientReply = client;
-    const mark = (this.#replyMark = client === null ? 0 : client.mark());
+    this.keyspace.lookups.weight = logged ? 0 : 1;
+    this.clientReply = client;
+    const mark = (this.replyMark = client === null ? 0 : client.mark());
     const refusal = logged
-      ? this.#admit(command, args, this.#pausedArgs === args)
-      : this.#refusal(command, args);
+      ? this.admit(command, args, this.pausedArgs === args)
+      : this.refusal(command, args);
     if (refusal !== null) return reply.error(refusal);
-    if (logged) this.#pausedArgs = null;
-    this.#run(command, args, db, reply, client, mark, logged ? this.#effects : null);
+    if (logged) this.pausedArgs = null;
+    this.run(command, args, db, reply, client, mark, logged ? this.effects : null);
     if (!logged) return;
-    if (this.isPaused) this.#pausedArgs = args;
-    this.#endStep();
-    this.#keyspace.makeRoom();
+    if (this.isPaused) this.pausedArgs = args;
+    this.endStep();
+    this.keyspace.makeRoom();
     this.position.commandEnds();
   }
 
@@ -324,25 +324,25 @@ export class Executor {
     reply: RewindableReply,
     limit: ReplyLimit | null,
   ): void {
-    const refusal = this.#admit(command, args, this.#isContinued);
+    const refusal = this.admit(command, args, this.isContinued);
     if (refusal !== null) return reply.error(refusal);
     // A script has no effects of its own.
-    const effects = command.runsScript === true ? null : this.#effects;
+    const effects = command.runsScript === true ? null : this.effects;
     reply.limit = limit;
-    this.#run(command, args, db, reply, reply, reply.mark(), effects);
+    this.run(command, args, db, reply, reply, reply.mark(), effects);
     reply.limit = null;
     if (this.isPaused) throw commandPaused;
-    this.#keyspace.makeRoom();
+    this.keyspace.makeRoom();
   }
 
-  #turnTo(logged: boolean): void {
+  private turnTo(logged: boolean): void {
     this.isLogged = logged;
-    this.#random = logged ? this.#entryRandom : this.#readRandom;
-    this.#context.room = logged ? this.room : this.#ownRoom;
+    this.random = logged ? this.entryRandom : this.readRandom;
+    this.context.room = logged ? this.room : this.ownRoom;
   }
 
   /** @param kept the reply if anybody keeps it. A handler that throws leaves nothing in it. */
-  #run(
+  private run(
     command: DataCommand,
     args: readonly string[],
     db: number,
@@ -351,15 +351,15 @@ export class Executor {
     mark: number,
     effects: EffectRecorder | null,
   ): void {
-    const context = this.#context;
-    const client = this.#clientReply;
-    context.db = this.#keyspace.databases[db] as CommandContext['db'];
-    if (client !== null) this.#observer?.begin(command, args, client);
+    const context = this.context;
+    const client = this.clientReply;
+    context.db = this.keyspace.databases[db] as CommandContext['db'];
+    if (client !== null) this.observer?.begin(command, args, client);
     // The effects of a command that continues belong to those before its pause.
-    if (effects !== null && !this.#isContinued) effects.begin(command, args);
+    if (effects !== null && !this.isContinued) effects.begin(command, args);
     try {
-      if (reply !== client) this.#handle(command, args, reply);
-      else this.#handleForClient(command, args, client);
+      if (reply !== client) this.handle(command, args, reply);
+      else this.handleForClient(command, args, client);
       effects?.end(command, args, context.db);
     } catch (error) {
       if (kept?.limit) kept.limit = null;
@@ -367,18 +367,18 @@ export class Executor {
       if (error === commandPaused) this.isPaused = true;
       else {
         effects?.failed();
-        reply.error(this.#errorLine(command, error));
+        reply.error(this.errorLine(command, error));
       }
     }
     if (client === null) return;
-    const runsAgain = this.isPaused || this.#wait !== null || (!this.isLogged && this.tickWanted);
-    if (runsAgain) this.#observer?.suspend(args, client);
-    else this.#observer?.end(command, args, client);
+    const runsAgain = this.isPaused || this.wait !== null || (!this.isLogged && this.tickWanted);
+    if (runsAgain) this.observer?.suspend(args, client);
+    else this.observer?.end(command, args, client);
   }
 
   /** Tells the observer of an error in the reply that {@link runWithin} was given. */
   failedWithin(line: string): void {
-    if (this.#clientReply !== null) this.#observer?.failed(line);
+    if (this.clientReply !== null) this.observer?.failed(line);
   }
 
   /**
@@ -394,49 +394,57 @@ export class Executor {
     isRetry: boolean,
     { grant, took }: Pick<Blocking, 'grant' | 'took'>,
   ): WaitRequest | null {
-    this.#context.blocking = { isRetry, block: this.#block, grant, took };
+    this.context.blocking = { isRetry, block: this.block, grant, took };
     this.runFor(command, args, db, reply, true);
-    this.#context.blocking = null;
-    const wait = this.#wait;
-    this.#wait = null;
+    this.context.blocking = null;
+    const wait = this.wait;
+    this.wait = null;
     return wait;
   }
 
   /** Begins a logged command. Returns an error line instead if it must not run. */
-  #admit(command: DataCommand, args: readonly string[], isContinued: boolean): string | null {
+  private admit(
+    command: DataCommand,
+    args: readonly string[],
+    isContinued: boolean,
+  ): string | null {
     const { position, skips } = this;
-    this.#isContinued = isContinued;
+    this.isContinued = isContinued;
     position.commandBegins(command.name, isContinued);
     const isSkipped = skips !== null && skips.skips(position.id ?? '', position.command, args);
     const refusal = isSkipped
       ? skippedError
-      : (this.#refusal(command, args) ?? this.exclusionOf?.(command, args) ?? null);
+      : (this.refusal(command, args) ?? this.exclusionOf?.(command, args) ?? null);
     if (refusal !== null) position.commandEnds();
     return refusal;
   }
 
-  #handle(command: DataCommand, args: readonly string[], reply: ReplySink): void {
-    const context = this.#context;
-    const refusal = this.#keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
+  private handle(command: DataCommand, args: readonly string[], reply: ReplySink): void {
+    const context = this.context;
+    const refusal = this.keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
     if (refusal !== null) throw new CommandError(refusal);
-    if (this.room.exceedsMaxmemory && !this.#isInTransaction) this.room.admit(command, context);
+    if (this.room.exceedsMaxmemory && !this.isInTransaction) this.room.admit(command, context);
     runWithRoom(command, context, args, reply);
-    if (this.feeds !== null) this.feeds.commandEnded(this.#wait === null);
+    if (this.feeds !== null) this.feeds.commandEnded(this.wait === null);
   }
 
-  #handleForClient(command: DataCommand, args: readonly string[], reply: RewindableReply): void {
-    const pending = this.#pending;
-    if (this.isLogged) pending.writeBegins(reply, this.#replyMark);
-    else pending.readBegins(reply, this.#replyMark, command, args, this.#context.db);
+  private handleForClient(
+    command: DataCommand,
+    args: readonly string[],
+    reply: RewindableReply,
+  ): void {
+    const pending = this.pending;
+    if (this.isLogged) pending.writeBegins(reply, this.replyMark);
+    else pending.readBegins(reply, this.replyMark, command, args, this.context.db);
     try {
-      this.#handle(command, args, reply);
+      this.handle(command, args, reply);
       pending.written(reply);
     } finally {
       pending.end(reply);
     }
   }
 
-  #refusal(command: DataCommand, args: readonly string[]): string | null {
+  private refusal(command: DataCommand, args: readonly string[]): string | null {
     return this.refusalOf === null ? null : this.refusalOf(command, args);
   }
 
@@ -444,8 +452,8 @@ export class Executor {
    * A step of the feeds is a command, a script or a transaction, on every member alike. A pause
    * does not end it.
    */
-  #endStep(): void {
-    if (this.feeds === null || this.#isInTransaction || this.#pausedArgs !== null) return;
+  private endStep(): void {
+    if (this.feeds === null || this.isInTransaction || this.pausedArgs !== null) return;
     this.feeds.endStep();
   }
 
@@ -453,18 +461,18 @@ export class Executor {
    * Another member may have run a logged command without its unexpected exception, so that must not
    * become a reply. Logs of the first revision hold such commands, and they must still replay.
    */
-  #errorLine(command: DataCommand, error: unknown): string {
+  private errorLine(command: DataCommand, error: unknown): string {
     this.feeds?.commandEnded(!(error instanceof CommandError));
     if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
     if (isUnreadable(error)) {
       if (this.isLogged) throw error;
       return unreadableLine(error);
     }
-    if (this.#keyspace.revision >= revision.second) {
+    if (this.keyspace.revision >= revision.second) {
       if (isEngineLimit(error)) return `ERR a value is too large for '${command.name}'`;
       if (this.isLogged) throw error;
     }
-    this.#onFault(command, error);
+    this.onFault(command, error);
     return `ERR internal error in '${command.name}'`;
   }
 }

@@ -24,25 +24,25 @@ const lostReply = `INDETERMINATE The command has run, but its reply was dropped,
  * The limit belongs to the node, so it changes nothing but replies.
  */
 export class PendingReplies implements ReplyLimit {
-  readonly #keyspace: Keyspace;
-  readonly #room: ReplyRoom;
-  #reply!: RewindableReply;
-  #mark = 0;
+  private readonly keyspace: Keyspace;
+  private readonly room: ReplyRoom;
+  private reply!: RewindableReply;
+  private mark = 0;
   /** The length of the output that the room has counted. */
-  #counted = 0;
+  private counted = 0;
   /** Null for a logged command. */
-  #read: DataCommand | null = null;
-  #args: readonly string[] = [];
-  #db!: Database;
-  #isLost = false;
+  private read: DataCommand | null = null;
+  private args: readonly string[] = [];
+  private db!: Database;
+  private isLost = false;
 
   constructor(keyspace: Keyspace, room: ReplyRoom) {
-    this.#keyspace = keyspace;
-    this.#room = room;
+    this.keyspace = keyspace;
+    this.room = room;
   }
 
   get allowsSharing(): boolean {
-    return this.#keyspace.disk === null && !this.#room.isCrowded;
+    return this.keyspace.disk === null && !this.room.isCrowded;
   }
 
   /** A read is about to write its reply from this mark on. It fails if that is too much. */
@@ -53,86 +53,86 @@ export class PendingReplies implements ReplyLimit {
     args: readonly string[],
     db: Database,
   ): void {
-    if (mark > wholeValueBytesMax && mark > this.#bytesMax) {
-      throw replyTooLarge(this.#bytesMax, remedy);
+    if (mark > wholeValueBytesMax && mark > this.bytesMax) {
+      throw replyTooLarge(this.bytesMax, remedy);
     }
     this.writeBegins(reply, mark);
-    this.#read = command;
-    if (this.#keyspace.disk === null) return;
-    this.#args = args;
-    this.#db = db;
+    this.read = command;
+    if (this.keyspace.disk === null) return;
+    this.args = args;
+    this.db = db;
   }
 
   /** A logged command must run to its end, as on the other members. */
   writeBegins(reply: RewindableReply, mark: number): void {
     reply.limit = this;
-    this.#reply = reply;
-    this.#mark = this.#counted = mark;
-    this.#read = null;
-    this.#isLost = false;
+    this.reply = reply;
+    this.mark = this.counted = mark;
+    this.read = null;
+    this.isLost = false;
   }
 
   /** The command has written its reply. Throws for a read whose reply must not stay. */
   written(reply: RewindableReply): void {
     const length = reply.length ?? 0;
     // A long value has been checked beforehand. It may exceed the room, so that one always fits.
-    const isUnchecked = length > shortBytes && length - this.#mark <= harmlessBytes;
-    if (isUnchecked && this.#read !== null && this.#room.isUsedUp()) throw noRoomMidway;
-    this.#count(length);
-    if (this.#room.isCrowded) reply.compact?.();
+    const isUnchecked = length > shortBytes && length - this.mark <= harmlessBytes;
+    if (isUnchecked && this.read !== null && this.room.isUsedUp()) throw noRoomMidway;
+    this.count(length);
+    if (this.room.isCrowded) reply.compact?.();
   }
 
   /** Call it after the command, also if it has thrown. */
   end(reply: RewindableReply): void {
     reply.limit = null;
-    this.#args = noArguments;
-    if (!this.#isLost) return;
-    this.#isLost = false;
-    reply.rewind(this.#mark);
+    this.args = noArguments;
+    if (!this.isLost) return;
+    this.isLost = false;
+    reply.rewind(this.mark);
     reply.error(lostReply);
   }
 
   check(length: number): void {
     // The rest of a lost reply must not pile up, because a long reply has its values copied.
-    if (this.#isLost) return this.#reply.rewind(this.#mark);
-    this.#count(length);
-    if (this.#room.isUsedUp()) {
-      if (this.#read !== null) throw noRoomMidway;
-      if (length > 2 * wholeValueBytesMax) return this.#lose();
+    if (this.isLost) return this.reply.rewind(this.mark);
+    this.count(length);
+    if (this.room.isUsedUp()) {
+      if (this.read !== null) throw noRoomMidway;
+      if (length > 2 * wholeValueBytesMax) return this.lose();
     }
-    const bytesMax = this.#bytesMax;
+    const bytesMax = this.bytesMax;
     if (length <= bytesMax) return;
-    if (this.#read !== null) {
-      if (length - this.#wholeValueBytes(this.#read) <= bytesMax) return;
+    if (this.read !== null) {
+      if (length - this.wholeValueBytes(this.read) <= bytesMax) return;
       throw replyTooLarge(bytesMax, remedy);
     }
     // The reply may have elements that nobody else has now, so it goes only if the node is at risk.
-    if (length <= 2 * Math.max(bytesMax, this.#keyspace.diskSettings.heapBytes)) return;
-    this.#lose();
+    if (length <= 2 * Math.max(bytesMax, this.keyspace.diskSettings.heapBytes)) return;
+    this.lose();
   }
 
-  #count(length: number): void {
-    if (length <= this.#counted) return;
-    this.#room.spend(length - this.#counted);
-    this.#counted = length;
+  private count(length: number): void {
+    if (length <= this.counted) return;
+    this.room.spend(length - this.counted);
+    this.counted = length;
   }
 
-  #lose(): void {
-    this.#isLost = true;
-    this.#reply.rewind(this.#mark);
+  private lose(): void {
+    this.isLost = true;
+    this.reply.rewind(this.mark);
   }
 
-  get #bytesMax(): number {
-    const { disk } = this.#keyspace;
+  private get bytesMax(): number {
+    const { disk } = this.keyspace;
     return disk === null ? Infinity : replyBytesMax(disk);
   }
 
   /** A value that is in memory as a whole can always be read, even if it exceeds its limit. */
-  #wholeValueBytes(command: DataCommand): number {
-    const key = firstKeyOf(command, this.#args);
-    const value = key === undefined ? undefined : this.#db.hugeValue(key);
+  private wholeValueBytes(command: DataCommand): number {
+    const key = firstKeyOf(command, this.args);
+    const value = key === undefined ? undefined : this.db.hugeValue(key);
     if (value === undefined || value.type === 'list' || value.type === 'stream') return 0;
-    const isIndexed = isIndexedType(value.type) && this.#keyspace.revision >= revision.fourth;
+    const isIndexed = isIndexedType(value.type) && this.keyspace.revision >= revision.fourth;
     return isIndexed ? 0 : value.bytes;
   }
 }

@@ -10,12 +10,12 @@ import type { WritableState } from '../frames/writable-state.ts';
 export class BatchRun implements RunningBatch {
   readonly origin: BatchOrigin;
   readonly source: FrameSource;
-  readonly #state: WritableState;
-  #group: Group | null = null;
-  #leftInGroup = 0;
+  private readonly state: WritableState;
+  private openGroup: Group | null = null;
+  private leftInGroup = 0;
 
   constructor(state: WritableState, origin: BatchOrigin, source: FrameSource) {
-    this.#state = state;
+    this.state = state;
     this.origin = origin;
     this.source = source;
   }
@@ -27,38 +27,38 @@ export class BatchRun implements RunningBatch {
    */
   run(): Continuation {
     const { source } = this;
-    const { executor, scripts, waiters, waits, gate } = this.#state;
+    const { executor, scripts, waiters, waits, gate } = this.state;
     for (let frame = source.current(); frame !== null; frame = source.current()) {
       const { command, args, db } = frame;
       const isOpen = gate.isOpenAt((gate.routedAt = source.epoch));
-      if (command === null) kindOf(args[0] as string).apply(this.#state, frame, this);
-      else if (!isOpen && this.#group?.isAdmitted !== true && !gate.admits([frame], false)) {
+      if (command === null) kindOf(args[0] as string).apply(this.state, frame, this);
+      else if (!isOpen && this.openGroup?.isAdmitted !== true && !gate.admits([frame], false)) {
         source.turnBack?.();
       } else {
-        if (this.#group?.run === undefined) this.write(command, args, db);
-        else this.#group.run(command, args, db);
-        if (executor.isPaused) return this.#pause();
+        if (this.openGroup?.run === undefined) this.write(command, args, db);
+        else this.openGroup.run(command, args, db);
+        if (executor.isPaused) return this.pause();
       }
       source.advance();
-      if (this.#group !== null) {
-        if (this.#leftInGroup-- > 0) continue;
-        this.#endGroup();
+      if (this.openGroup !== null) {
+        if (this.leftInGroup-- > 0) continue;
+        this.endGroup();
       }
       if (waiters.hasReady) waits.serveReady();
-      if (scripts?.work.isOverBudget === true) return this.#pause();
+      if (scripts?.work.isOverBudget === true) return this.pause();
     }
     // A restore may have cut the batch within what a followed Redis has sent.
-    this.#endGroup();
+    this.endGroup();
     return null;
   }
 
   write(command: DataCommand, args: readonly string[], db: number): void {
-    this.#state.executor.runFor(command, args, db, this.source.reply, true);
+    this.state.executor.runFor(command, args, db, this.source.reply, true);
   }
 
   admits(count: number): boolean {
     const { source } = this;
-    const { gate } = this.#state;
+    const { gate } = this.state;
     if (gate.isOpenAt(source.epoch) || gate.admits(source.peek(count), true)) return true;
     source.skip(count);
     source.turnBack?.();
@@ -66,17 +66,17 @@ export class BatchRun implements RunningBatch {
   }
 
   group(group: Group): void {
-    this.#endGroup();
-    this.#group = group;
-    this.#leftInGroup = group.count;
+    this.endGroup();
+    this.openGroup = group;
+    this.leftInGroup = group.count;
   }
 
-  #endGroup(): void {
-    this.#group?.end?.();
-    this.#group = null;
+  private endGroup(): void {
+    this.openGroup?.end?.();
+    this.openGroup = null;
   }
 
-  #pause(): Continuation {
+  private pause(): Continuation {
     this.source.pause?.();
     return () => this.run();
   }

@@ -10,21 +10,21 @@ const selectFrames = Array.from({ length: 16 }, (_, db) => encodeCommand(['SELEC
  * as ranges of the buffers they arrived in. A pipeline of writes is a single range.
  */
 export class BatchBuilder {
-  #buffers: Buffer[] = [];
+  private buffers: Buffer[] = [];
   /** Start and end of each range, alternating. */
-  #ranges: number[] = [];
-  #db = 0;
-  #epoch = 0;
-  #commandCount = 0;
-  #frameBytes = 0;
+  private ranges: number[] = [];
+  private db = 0;
+  private epoch = 0;
+  private commands = 0;
+  private bytesOfFrames = 0;
 
   get commandCount(): number {
-    return this.#commandCount;
+    return this.commands;
   }
 
   /** Total size of the frames so far. */
   get frameBytes(): number {
-    return this.#frameBytes;
+    return this.bytesOfFrames;
   }
 
   /**
@@ -32,58 +32,58 @@ export class BatchBuilder {
    * not change afterwards.
    */
   add(db: number, buffer: Buffer, start: number, end: number): void {
-    if (db !== this.#db) {
-      this.#db = db;
+    if (db !== this.db) {
+      this.db = db;
       const select = selectFrames[db] as Buffer;
-      this.#append(select, 0, select.length);
+      this.append(select, 0, select.length);
     }
-    this.#append(buffer, start, end);
-    this.#commandCount++;
+    this.append(buffer, start, end);
+    this.commands++;
   }
 
   /** States the epoch at which the next commands were routed; see `SlotGate`. */
   routeAt(epoch: number): void {
-    if (epoch === this.#epoch) return;
-    this.#epoch = epoch;
+    if (epoch === this.epoch) return;
+    this.epoch = epoch;
     const frame = encodeCommand([epochFrame, String(epoch)]);
-    this.#append(frame, 0, frame.length);
+    this.append(frame, 0, frame.length);
   }
 
   /** Adds a frame before all others. It must not depend on the database. */
   prepend(frame: Buffer): void {
-    this.#buffers.unshift(frame);
-    this.#ranges.unshift(0, frame.length);
-    this.#frameBytes += frame.length;
-    this.#commandCount++;
+    this.buffers.unshift(frame);
+    this.ranges.unshift(0, frame.length);
+    this.bytesOfFrames += frame.length;
+    this.commands++;
   }
 
-  #append(buffer: Buffer, start: number, end: number): void {
-    this.#frameBytes += end - start;
-    const ranges = this.#ranges;
-    const last = this.#buffers.length - 1;
-    if (last >= 0 && this.#buffers[last] === buffer && ranges[2 * last + 1] === start) {
+  private append(buffer: Buffer, start: number, end: number): void {
+    this.bytesOfFrames += end - start;
+    const ranges = this.ranges;
+    const last = this.buffers.length - 1;
+    if (last >= 0 && this.buffers[last] === buffer && ranges[2 * last + 1] === start) {
       ranges[2 * last + 1] = end;
       return;
     }
-    this.#buffers.push(buffer);
+    this.buffers.push(buffer);
     ranges.push(start, end);
   }
 
   /** Returns the entry, which the leader has yet to stamp. Releases the collected buffers. */
   build(origin: BatchOrigin, timestampMinMs: number): Buffer {
-    const entry = Buffer.allocUnsafeSlow(batchHeaderBytes + this.#frameBytes);
-    writeBatchHeader(entry, origin, this.#commandCount, timestampMinMs);
+    const entry = Buffer.allocUnsafeSlow(batchHeaderBytes + this.bytesOfFrames);
+    writeBatchHeader(entry, origin, this.commands, timestampMinMs);
     let at = batchHeaderBytes;
-    for (let i = 0; i < this.#buffers.length; i++) {
-      at += (this.#buffers[i] as Buffer).copy(
+    for (let i = 0; i < this.buffers.length; i++) {
+      at += (this.buffers[i] as Buffer).copy(
         entry,
         at,
-        this.#ranges[2 * i] as number,
-        this.#ranges[2 * i + 1] as number,
+        this.ranges[2 * i] as number,
+        this.ranges[2 * i + 1] as number,
       );
     }
-    this.#buffers = [];
-    this.#ranges = [];
+    this.buffers = [];
+    this.ranges = [];
     return entry;
   }
 }

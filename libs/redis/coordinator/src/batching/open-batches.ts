@@ -18,45 +18,45 @@ export interface OpenBatchesHost {
 
 /** Groups arriving operations into batches and passes them to the lanes. */
 export class OpenBatches {
-  readonly #clock: Clock;
-  readonly #window: BatchWindow;
-  readonly #turn: Turn;
-  readonly #writes: WriteLane;
-  readonly #reads: ReadLane;
+  private readonly clock: Clock;
+  private readonly window: BatchWindow;
+  private readonly turn: Turn;
+  private readonly writes: WriteLane;
+  private readonly reads: ReadLane;
   /** Collects writes, and reads that follow them. */
-  #batch: WriteBatch | null = null;
+  private writeBatch: WriteBatch | null = null;
   /** The number of its operations from earlier turns. */
-  #earlier = 0;
+  private earlier = 0;
   /** Reads of clients that have no write in flight. */
-  #readOperations: Operation[] = [];
+  private readOperations: Operation[] = [];
 
   constructor({ clock, window, turn, writes, reads }: OpenBatchesHost) {
-    this.#clock = clock;
-    this.#window = window;
-    this.#turn = turn;
-    this.#writes = writes;
-    this.#reads = reads;
+    this.clock = clock;
+    this.window = window;
+    this.turn = turn;
+    this.writes = writes;
+    this.reads = reads;
     reads.onTickWanted = (timestampMinMs) => this.requestTick(timestampMinMs);
   }
 
   /** The current batch for the log, or null. */
   get batch(): WriteBatch | null {
-    return this.#batch;
+    return this.writeBatch;
   }
 
   get isEmpty(): boolean {
-    return this.#batch === null && this.#readOperations.length === 0;
+    return this.writeBatch === null && this.readOperations.length === 0;
   }
 
   /** Adds a logged operation. The caller adds its frames to the returned builder. */
   addLogged(operation: Operation): BatchBuilder {
     const { client } = operation;
-    const batch = this.#open();
+    const batch = this.open();
     batch.operations.push(operation);
     if (operation.epoch !== null) batch.frames.routeAt(operation.epoch);
     client.pending++;
     client.pendingInLog++;
-    if (!this.#turn.isScheduled) this.#turn.schedule();
+    if (!this.turn.isScheduled) this.turn.schedule();
     return batch.frames;
   }
 
@@ -68,19 +68,19 @@ export class OpenBatches {
     const client = operation.client;
     client.pending++;
     if (client.pendingInLog > 0) {
-      this.#open().operations.push(operation);
+      this.open().operations.push(operation);
       client.pendingInLog++;
     } else {
-      this.#readOperations.push(operation);
+      this.readOperations.push(operation);
     }
-    if (!this.#turn.isScheduled) this.#turn.schedule();
+    if (!this.turn.isScheduled) this.turn.schedule();
   }
 
   /** Removes and returns the reads of a client that has no write in flight. */
   takeReads(client: CoordinatorClient): Operation[] {
-    const taken = this.#readOperations.filter((one) => one.client === client);
+    const taken = this.readOperations.filter((one) => one.client === client);
     if (taken.length > 0) {
-      this.#readOperations = this.#readOperations.filter((one) => one.client !== client);
+      this.readOperations = this.readOperations.filter((one) => one.client !== client);
     }
     return taken;
   }
@@ -90,40 +90,40 @@ export class OpenBatches {
    * it.
    */
   requestTick(timestampMinMs: number): void {
-    const batch = this.#open();
+    const batch = this.open();
     batch.tick = true;
     batch.timestampMinMs = Math.max(batch.timestampMinMs, timestampMinMs);
-    this.#turn.schedule();
+    this.turn.schedule();
   }
 
   /** Closes the batches at the end of a turn, unless the window keeps them open. */
   endTurn(): void {
-    const batch = this.#batch;
+    const batch = this.writeBatch;
     const operations = batch?.operations.length ?? 0;
     const isLogged = batch?.logged === true;
-    const decision = this.#window.decide({
+    const decision = this.window.decide({
       logged: isLogged ? operations : 0,
-      unlogged: this.#readOperations.length + (isLogged ? 0 : operations),
-      hasRoom: !isLogged || this.#writes.open,
-      inFlight: this.#writes.operationsInFlight,
-      batchesInFlight: this.#writes.sent.length,
-      isBusy: !this.#writes.idle || !this.#reads.idle,
+      unlogged: this.readOperations.length + (isLogged ? 0 : operations),
+      hasRoom: !isLogged || this.writes.open,
+      inFlight: this.writes.operationsInFlight,
+      batchesInFlight: this.writes.sent.length,
+      isBusy: !this.writes.idle || !this.reads.idle,
     });
     if (decision === 'growing') return;
     if (decision === 'closes') {
       this.close();
       return;
     }
-    this.#closeReads();
-    this.#earlier = this.#batch?.operations.length ?? 0;
+    this.closeReads();
+    this.earlier = this.writeBatch?.operations.length ?? 0;
   }
 
   /** Drops the batch when nothing is left in it. */
   dropEmpty(): void {
-    const batch = this.#batch;
+    const batch = this.writeBatch;
     if (batch?.isEmpty !== true) return;
     batch.done = true;
-    this.#forgetBatch();
+    this.forgetBatch();
   }
 
   /**
@@ -131,37 +131,37 @@ export class OpenBatches {
    * at the same time are answered before the batch.
    */
   close(): void {
-    this.#closeReads();
-    const batch = this.#batch;
+    this.closeReads();
+    const batch = this.writeBatch;
     if (batch === null) return;
-    this.#forgetBatch();
+    this.forgetBatch();
     if (batch.logged) {
-      batch.readsBefore = this.#reads.lastId;
-      this.#writes.add(batch);
+      batch.readsBefore = this.reads.lastId;
+      this.writes.add(batch);
     } else {
       // The batch contains only reads of clients with earlier writes in flight. It needs no entry,
       // but must wait for these writes.
       for (const operation of batch.operations) operation.client.pendingInLog--;
-      this.#reads.add(batch.operations, batch.formedMs, this.#writes.last);
+      this.reads.add(batch.operations, batch.formedMs, this.writes.last);
     }
   }
 
   /** The batch for the log that accepts operations now. */
-  #open(): WriteBatch {
-    if (this.#batch !== null && this.#window.isFull(this.#batch)) this.close();
-    return (this.#batch ??= new WriteBatch(this.#clock.now()));
+  private open(): WriteBatch {
+    if (this.writeBatch !== null && this.window.isFull(this.writeBatch)) this.close();
+    return (this.writeBatch ??= new WriteBatch(this.clock.now()));
   }
 
-  #forgetBatch(): void {
-    this.#batch = null;
-    this.#earlier = 0;
+  private forgetBatch(): void {
+    this.writeBatch = null;
+    this.earlier = 0;
   }
 
-  #closeReads(): void {
-    if (this.#readOperations.length === 0) return;
-    const operations = this.#withoutThoseOfBatch(this.#readOperations);
-    this.#readOperations = [];
-    if (operations.length > 0) this.#reads.add(operations, this.#clock.now(), null);
+  private closeReads(): void {
+    if (this.readOperations.length === 0) return;
+    const operations = this.withoutThoseOfBatch(this.readOperations);
+    this.readOperations = [];
+    if (operations.length > 0) this.reads.add(operations, this.clock.now(), null);
   }
 
   /**
@@ -170,14 +170,14 @@ export class OpenBatches {
    * see a state at least as new as at a read point. Their clients get all replies together instead
    * of a few of them slightly earlier.
    */
-  #withoutThoseOfBatch(operations: Operation[]): Operation[] {
-    const batch = this.#batch;
+  private withoutThoseOfBatch(operations: Operation[]): Operation[] {
+    const batch = this.writeBatch;
     if (batch === null || !batch.logged) return operations;
     const ofBatch = operations.filter(({ client }) => client.pendingInLog > 0);
     if (ofBatch.length === 0) return operations;
     const others = operations.filter(({ client }) => client.pendingInLog === 0);
     for (const { client } of ofBatch) client.pendingInLog++;
-    const earlier = batch.operations.splice(0, this.#earlier);
+    const earlier = batch.operations.splice(0, this.earlier);
     const ofTurn = ofBatch.concat(batch.operations);
     batch.operations = earlier.length === 0 ? ofTurn : earlier.concat(ofTurn);
     return others;

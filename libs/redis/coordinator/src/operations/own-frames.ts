@@ -21,37 +21,37 @@ interface OwnFramesHost extends Host<'stateMachine'> {
 export class OwnFrames implements FrameSource {
   reply: RewindableReply | null = null;
   epoch = 0;
-  readonly #host: OwnFramesHost;
-  readonly #operations: readonly Operation[];
-  readonly #ended: () => void;
-  #position = 0;
+  private readonly host: OwnFramesHost;
+  private readonly operations: readonly Operation[];
+  private readonly ended: () => void;
+  private position = 0;
   /** The position within an operation that has steps. */
-  #step = 0;
+  private step = 0;
   /** CLIENT TRACKING within a transaction takes effect after it. */
-  #tracking: ReadTracker | null = null;
-  #isTurnedBack = false;
+  private tracking: ReadTracker | null = null;
+  private isTurnedBack = false;
 
   constructor(host: OwnFramesHost, { operations, answers }: WriteBatch, ended: () => void) {
-    this.#host = host;
-    this.#operations = answers === null ? operations : [operationOf(answers), ...operations];
-    this.#ended = ended;
+    this.host = host;
+    this.operations = answers === null ? operations : [operationOf(answers), ...operations];
+    this.ended = ended;
   }
 
   /** The client whose turn it is. */
   get client(): CoordinatorClient | undefined {
-    return this.#operations[this.#position]?.client;
+    return this.operations[this.position]?.client;
   }
 
   unanswered(): Operation[] {
-    return this.#operations.slice(this.#position);
+    return this.operations.slice(this.position);
   }
 
   current(): Frame | null {
-    const { runner, stateMachine } = this.#host;
-    const operations = this.#operations;
-    for (; this.#position < operations.length; this.#position++) {
-      if (this.#step === 0) warmKeys(operations, this.#position, stateMachine.executor);
-      const operation = operations[this.#position] as Operation;
+    const { runner, stateMachine } = this.host;
+    const operations = this.operations;
+    for (; this.position < operations.length; this.position++) {
+      if (this.step === 0) warmKeys(operations, this.position, stateMachine.executor);
+      const operation = operations[this.position] as Operation;
       if (operation.kind !== 'write') {
         runner.run(operation, true);
         continue;
@@ -60,48 +60,48 @@ export class OwnFrames implements FrameSource {
       runner.running = client;
       this.epoch = operation.epoch ?? this.epoch;
       this.reply = submission === null || isAwaited(operation) ? client.reply : null;
-      return submission === null ? operation : (submission.steps[this.#step] as EncodedFrame);
+      return submission === null ? operation : (submission.steps[this.step] as EncodedFrame);
     }
-    this.#ended();
+    this.ended();
     return null;
   }
 
   advance(): void {
-    const operation = this.#operations[this.#position] as Operation;
+    const operation = this.operations[this.position] as Operation;
     const { client, command, args, submission } = operation;
     const { tracking = null } = client;
-    if (this.#isTurnedBack) {
-      [this.#isTurnedBack, this.#step] = [false, 0];
+    if (this.isTurnedBack) {
+      [this.isTurnedBack, this.step] = [false, 0];
       operation.turnBack();
     } else if (submission !== null) {
-      if (this.#step === 0) this.#tracking = tracking;
-      if (this.#advanceIn(submission.steps)) return;
-      this.#step = 0;
+      if (this.step === 0) this.tracking = tracking;
+      if (this.advanceIn(submission.steps)) return;
+      this.step = 0;
       submission.applied?.();
       client.tracking?.ended();
     } else if (tracking !== null && command !== null) {
       tracking.remember(command, args);
       tracking.ended();
     }
-    this.#position++;
-    this.#host.runner.running = null;
+    this.position++;
+    this.host.runner.running = null;
     if (submission?.isWaiting?.() === true) client.pendingInLog--;
-    else this.#host.answered.add(client, true);
+    else this.host.answered.add(client, true);
   }
 
   /** A transaction or an upload is always the end of its operation. */
   skip(): void {
-    this.#step = this.#operations[this.#position]?.submission?.steps.length ?? 0;
+    this.step = this.operations[this.position]?.submission?.steps.length ?? 0;
   }
 
   peek(): readonly Frame[] {
-    const steps = this.#operations[this.#position]?.submission?.steps ?? [];
-    return steps.slice(this.#step + 1).filter(isLogged);
+    const steps = this.operations[this.position]?.submission?.steps ?? [];
+    return steps.slice(this.step + 1).filter(isLogged);
   }
 
   /** A command that can be turned back is always the end of its operation, too. */
   turnBack(): void {
-    this.#isTurnedBack = true;
+    this.isTurnedBack = true;
   }
 
   insert(upload: Buffer | null): void {
@@ -109,17 +109,17 @@ export class OwnFrames implements FrameSource {
   }
 
   pause(): void {
-    this.#host.runner.running = null;
+    this.host.runner.running = null;
   }
 
   /** Runs the steps up to the next logged one. Returns whether there is one. */
-  #advanceIn(steps: readonly Step[]): boolean {
-    const applied = steps[this.#step] as EncodedFrame | undefined;
-    if (applied?.command) this.#tracking?.remember(applied.command, applied.args);
-    while (++this.#step < steps.length) {
-      const step = steps[this.#step] as Step;
+  private advanceIn(steps: readonly Step[]): boolean {
+    const applied = steps[this.step] as EncodedFrame | undefined;
+    if (applied?.command) this.tracking?.remember(applied.command, applied.args);
+    while (++this.step < steps.length) {
+      const step = steps[this.step] as Step;
       if (isLogged(step)) return true;
-      if (this.reply !== null) this.#host.runner.runStep(step, this.reply, this.#tracking);
+      if (this.reply !== null) this.host.runner.runStep(step, this.reply, this.tracking);
     }
     return false;
   }

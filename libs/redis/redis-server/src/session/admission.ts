@@ -21,28 +21,28 @@ const monitorError = "ERR Replica can't interact with the keyspace";
 
 /** Checks the commands of a connection, in the same order as Redis, and finds where they run. */
 export class Admission {
-  readonly #session: Session;
-  #presentUsers: PresentUsers | null = null;
+  private readonly session: Session;
+  private presentUsers: PresentUsers | null = null;
 
   constructor(session: Session) {
-    this.#session = session;
+    this.session = session;
   }
 
   admit(command: RegisteredCommand, args: readonly string[]): Route {
-    const session = this.#session;
+    const session = this.session;
     const { context, destination, publisher } = session;
     if (publisher.isPlainDue && publisher.holds(command)) return later;
-    let refusal = this.#refusalOfClient(command, args);
+    let refusal = this.refusalOfClient(command, args);
     // A retry may have been executed, and an error would deny that.
     if (command.unpackedBytesOf !== undefined && !session.isRetry) {
       refusal ??= refusalOfUnpacking(session, command.unpackedBytesOf(args));
     }
     const route = refusal === null ? destination.place(command, args) : here;
-    if (route === here) refusal ??= this.#refusalOfNode(command, args);
+    if (route === here) refusal ??= this.refusalOfNode(command, args);
     else if (route === later || route === refused) return route;
     const { catchUp, configured } = context.access;
     if (refusal === null && (!catchUp.isDone || configured.arePending)) {
-      const outcome = (this.#presentUsers ??= new PresentUsers(session)).check(command);
+      const outcome = (this.presentUsers ??= new PresentUsers(session)).check(command);
       if (outcome === later) return later;
       refusal = outcome;
     }
@@ -51,11 +51,11 @@ export class Admission {
       return refused;
     }
     if (context.sessions.isStopping && session.wait.holdsAtShutdown(command, args)) return later;
-    return context.sessions.pause.isActive && this.#isPaused(command, args) ? later : route;
+    return context.sessions.pause.isActive && this.isPaused(command, args) ? later : route;
   }
 
-  #isPaused(command: RegisteredCommand, args: readonly string[]): boolean {
-    const session = this.#session;
+  private isPaused(command: RegisteredCommand, args: readonly string[]): boolean {
+    const session = this.session;
     const isWrite =
       command.info.name === 'exec'
         ? session.transactions.changesSomething
@@ -64,8 +64,8 @@ export class Admission {
   }
 
   /** An error line that says why this client may not run a known command, or null. */
-  #refusalOfClient(command: RegisteredCommand, args: readonly string[]): string | null {
-    const session = this.#session;
+  private refusalOfClient(command: RegisteredCommand, args: readonly string[]): string | null {
+    const session = this.session;
     const { transactions, subscriptions, access } = session;
     if (!checkArity(command.info, args.length)) return wrongArity(command.info);
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
@@ -85,31 +85,31 @@ export class Admission {
   }
 
   /** An error line that says why this node cannot run a command now, or null. */
-  #refusalOfNode(command: RegisteredCommand, args: readonly string[]): string | null {
-    const session = this.#session;
+  private refusalOfNode(command: RegisteredCommand, args: readonly string[]): string | null {
+    const session = this.session;
     const { context } = session;
     if (context.persistence.loading !== null && !command.whileLoading) return loadingError;
     if (context.coordinator.longScripts.running !== null && !command.whileBusy) {
       const busyError = context.coordinator.busyErrorFor(session);
       if (busyError !== null) return busyError;
     }
-    if (command.data !== null) return this.#refusalOfData(command, args);
+    if (command.data !== null) return this.refusalOfData(command, args);
     const { logged, logFeature = logged && 'users', usesData } = command.session ?? {};
     if (usesData === true && session.isMonitor) return monitorError;
     if (logFeature === undefined) return null;
-    return this.#refusalOfLogged(logFeature) ?? refusalOfMemory(session, command, args);
+    return this.refusalOfLogged(logFeature) ?? refusalOfMemory(session, command, args);
   }
 
   /** Checks a session command that needs the log. */
-  #refusalOfLogged(feature: LogFeature): string | null {
-    const { context } = this.#session;
+  private refusalOfLogged(feature: LogFeature): string | null {
+    const { context } = this.session;
     if (context.persistence.loading !== null) return loadingError;
     if (!context.node.isMember) return notAMember;
     return context.coordinator.logFeatures.isSupported(feature) ? null : notEveryMember;
   }
 
-  #refusalOfData(command: RegisteredCommand, args: readonly string[]): string | null {
-    const session = this.#session;
+  private refusalOfData(command: RegisteredCommand, args: readonly string[]): string | null {
+    const session = this.session;
     const { context, access, destination } = session;
     if (session.isMonitor) return monitorError;
     if (!access.isFree && !destination.hasAllFeeds && feedKeysOf(command.info, args).length > 0) {
@@ -160,43 +160,41 @@ const usersPending =
  * cluster. The node would otherwise admit a write by a user that the cluster no longer has.
  */
 class PresentUsers {
-  readonly #session: Session;
+  private readonly session: Session;
   /** The outcome of the last wait, for the commands that have waited. */
-  #failure: string | null = null;
+  private failure: string | null = null;
 
   constructor(session: Session) {
-    this.#session = session;
+    this.session = session;
   }
 
   /** An error line, `later`, or null if a command may run. */
   check({ data, session: own, whileBusy }: RegisteredCommand): string | typeof later | null {
-    const { access, clock, node, shards } = this.#session.context;
+    const { access, clock, node, shards } = this.session.context;
     const { catchUp } = access;
     const isLogged = own?.logged !== undefined;
     // The configured users would get lost by a change of users, or undo it.
     if (isLogged && own.logFeature === undefined && access.configured.arePending) {
       const timeout = () => pause(clock, configuredUsersWaitMs).then(() => usersPending);
-      return this.#wait(() =>
-        Promise.race([access.configured.settled.then(() => null), timeout()]),
-      );
+      return this.wait(() => Promise.race([access.configured.settled.then(() => null), timeout()]));
     }
     // With shards, a process admits nobody before it has the users.
     if (catchUp.isDone || shards !== null || whileBusy) return null;
     if (data === null && !isLogged && own?.usesData !== true) return null;
     const mayLag = node.members.length > 1 || node.appliedIndex < node.lastIndex;
-    return mayLag ? this.#wait(() => catchUp.run()) : null;
+    return mayLag ? this.wait(() => catchUp.run()) : null;
   }
 
   /** @param until resolves with null, or with an error line */
-  #wait(until: () => Promise<string | null>): string | typeof later {
-    if (this.#failure !== null) return this.#failure;
-    const session = this.#session;
+  private wait(until: () => Promise<string | null>): string | typeof later {
+    if (this.failure !== null) return this.failure;
+    const session = this.session;
     session.gate.barrier = 'laterReply';
     void until().then((failure) => {
-      this.#failure = failure;
+      this.failure = failure;
       session.resume();
       // The commands that have arrived meanwhile share the failure.
-      session.context.clock.atEndOfTurn(() => (this.#failure = null));
+      session.context.clock.atEndOfTurn(() => (this.failure = null));
     });
     return later;
   }

@@ -9,23 +9,23 @@ import type { Session } from './session.ts';
  * admitted to a route, makes the call portable, and executes it or queues it for EXEC.
  */
 export class CommandDispatcher {
-  readonly #session: Session;
-  readonly #admission: Admission;
+  private readonly session: Session;
+  private readonly admission: Admission;
 
   constructor(session: Session) {
-    this.#session = session;
-    this.#admission = new Admission(session);
+    this.session = session;
+    this.admission = new Admission(session);
   }
 
   /** Returns false when the command must wait, and be dispatched again. */
   dispatch(received: string[]): boolean {
-    const { resolver, destination, parser, context } = this.#session;
+    const { resolver, destination, parser, context } = this.session;
 
     const args = resolver.withRealName(received);
     const named = args && resolver.commandOf(args);
     if (args === null || named === null) return true;
 
-    const route = this.#admission.admit(named, args);
+    const route = this.admission.admit(named, args);
     if (route === later || route === refused) return route === refused;
 
     const call = destination.portableCall(named, args, route);
@@ -33,17 +33,17 @@ export class CommandDispatcher {
     // As for an inline command, the frame must now be encoded from the arguments.
     if (call !== received) parser.inline = true;
 
-    this.#executeOrQueue(command, call, route);
+    this.executeOrQueue(command, call, route);
     return true;
   }
 
-  #executeOrQueue(command: RegisteredCommand, args: string[], route: Route): void {
-    const { publisher, transactions, destination } = this.#session;
+  private executeOrQueue(command: RegisteredCommand, args: string[], route: Route): void {
+    const { publisher, transactions, destination } = this.session;
     if (command.publishes) {
       if (route === here && publisher.prefersLog) return transactions.runAlone(command, args);
       publisher.dispatched(route === here);
     }
-    if (command.watch !== null && route === here) command.watch(this.#session, args);
+    if (command.watch !== null && route === here) command.watch(this.session, args);
     if (transactions.isOpen && command.session?.runsInTransaction !== true) {
       transactions.queue(command, args, route === here);
     } else destination.execute(command, args, route);

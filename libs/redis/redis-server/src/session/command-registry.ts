@@ -64,29 +64,34 @@ export class RegisteredCommand extends CountedCommand {
 /** All commands of the server by name. Names are case-insensitive. */
 export class CommandRegistry implements CountedCommands {
   readonly table: CommandTable;
-  readonly #byName = new Map<string, RegisteredCommand>();
-  readonly #all: RegisteredCommand[] = [];
-  readonly #byInfo = new Map<CommandInfo, RegisteredCommand>();
+  private readonly byName = new Map<string, RegisteredCommand>();
+  private readonly commands: RegisteredCommand[] = [];
+  private readonly byInfo = new Map<CommandInfo, RegisteredCommand>();
+  // A pipeline often repeats one command, and a comparison costs far less than a lookup.
+  private lastName = '';
+  private lastNamed: RegisteredCommand | undefined;
+  private lastDescribed: RegisteredCommand | null = null;
 
   constructor(data: readonly DataCommand[], session: readonly SessionCommand[]) {
     this.table = new CommandTable([...data, ...session]);
     for (const info of [...data, ...session]) {
       const command = new RegisteredCommand(info);
-      this.#all.push(command);
+      this.commands.push(command);
       for (const one of [command, ...(command.subcommands?.values() ?? [])]) {
-        this.#byInfo.set(one.info, one);
+        this.byInfo.set(one.info, one);
       }
-      this.#byName.set(info.name, command);
-      this.#byName.set(info.name.toUpperCase(), command);
+      this.byName.set(info.name, command);
+      this.byName.set(info.name.toUpperCase(), command);
     }
   }
 
   get all(): readonly RegisteredCommand[] {
-    return this.#all;
+    return this.commands;
   }
 
   of(info: CommandInfo): RegisteredCommand | null {
-    return this.#byInfo.get(info) ?? null;
+    if (this.lastDescribed?.info !== info) this.lastDescribed = this.byInfo.get(info) ?? null;
+    return this.lastDescribed;
   }
 
   ofLogged(args: readonly string[]): RegisteredCommand | null {
@@ -95,12 +100,17 @@ export class CommandRegistry implements CountedCommands {
   }
 
   find(name: string): RegisteredCommand | undefined {
-    return this.#byName.get(name) ?? this.#byName.get(name.toLowerCase());
+    if (name === this.lastName) return this.lastNamed;
+    const command = this.byName.get(name) ?? this.byName.get(name.toLowerCase());
+    // An unknown name may be long, and must not stay in memory.
+    if (command === undefined) return undefined;
+    this.lastName = name;
+    return (this.lastNamed = command);
   }
 
   /** Resets the counters of all commands. */
   resetStatistics(): void {
-    for (const command of this.#all) {
+    for (const command of this.commands) {
       for (const counted of [command, ...(command.subcommands?.values() ?? [])]) {
         counted.calls = 0;
         counted.rejectedCalls = 0;

@@ -70,8 +70,8 @@ export class Destination {
   /** The session's parser holds the frame of the command. */
   execute(command: RegisteredCommand, args: string[], route: Route): void;
   execute(command: RegisteredCommand, args: string[]): void {
-    if (command.data === null) this.#runSession(command, args);
-    else this.#runData(command, args);
+    if (command.data === null) this.runSession(command, args);
+    else this.runData(command, args);
     // Counted after the call, as in Redis: INFO does not count itself, but CONFIG RESETSTAT does. A
     // command that may wait is counted when it has its reply.
     if (this.session.isBlocked) return;
@@ -142,7 +142,7 @@ export class Destination {
   protected submit(command: RegisteredCommand, args: string[], logged: LoggedCall | null): void {
     const { session } = this;
     const data = command.data as DataCommand;
-    if (logged !== null) return this.#submitLogged(logged, command.write);
+    if (logged !== null) return this.submitLogged(logged, command.write);
     // A reader that is behind needs no wait, and so costs no log entry.
     if (command.mayBlock(args) && data.needsNoWait?.(session.context.keyspace, args) !== true) {
       session.block(command, args);
@@ -150,33 +150,33 @@ export class Destination {
       return session.context.coordinator.blocking(session, data, args, session.db, frame);
     }
     const reading = command.write ? (data.readingForm?.(args) ?? null) : data;
-    if (reading === null) this.#write(data, args);
-    else this.#read(reading, args);
+    if (reading === null) this.write(data, args);
+    else this.read(reading, args);
   }
 
-  #runData(command: RegisteredCommand, args: string[]): void {
+  private runData(command: RegisteredCommand, args: string[]): void {
     const { session } = this;
     const { sessions, coordinator } = session.context;
     if (sessions.monitors.isActive) session.show(command, args);
     const steering = coordinator.longScripts.running === null ? null : steeringOf(command);
-    if (steering !== null) return this.#runInOrder(steering, args);
+    if (steering !== null) return this.runInOrder(steering, args);
     this.submit(command, args, session.access.isFree ? null : loggedCallOf(session, command, args));
   }
 
-  #runSession(command: RegisteredCommand, args: string[]): void {
+  private runSession(command: RegisteredCommand, args: string[]): void {
     const { session } = this;
     const logged = loggedCallOf(session, command, args);
     if (logged !== null) {
-      this.#submitLogged(logged, true);
+      this.submitLogged(logged, true);
       // Later commands may depend on the result.
       session.waitForReplies();
-    } else this.#runInOrder(command.session as SessionCommand, args);
+    } else this.runInOrder(command.session as SessionCommand, args);
     // Shown after the call: SELECT with the selected database, and EXEC after the commands that it
     // ran.
     if (session.context.sessions.monitors.isActive) session.show(command, args);
   }
 
-  #runInOrder(command: SessionCommand, args: string[]): void {
+  private runInOrder(command: SessionCommand, args: string[]): void {
     const { session } = this;
     if (command.atOnce === true) {
       const { observer } = session.context;
@@ -196,7 +196,7 @@ export class Destination {
     session.answer(() => executeSessionCommand(session, command, args));
   }
 
-  #read(command: DataCommand, args: readonly string[]): void {
+  private read(command: DataCommand, args: readonly string[]): void {
     const { session } = this;
     const { coordinator, settings } = session.context;
     const maxAgeMs = settings.readonlyMaxAgeMs;
@@ -205,15 +205,15 @@ export class Destination {
     else coordinator.readRecent(session, command, args, session.db, maxAgeMs);
   }
 
-  #write(command: DataCommand, args: string[]): void {
+  private write(command: DataCommand, args: string[]): void {
     const { session } = this;
     const { inline, frame, frameStart, frameEnd } = session.parser;
     const { coordinator } = session.context;
-    if (inline) this.#submitLogged({ command, args, frame: encodeCommand(args) }, true);
+    if (inline) this.submitLogged({ command, args, frame: encodeCommand(args) }, true);
     else coordinator.write(session, command, args, session.db, frame, frameStart, frameEnd);
   }
 
-  #submitLogged({ command, args, frame }: LoggedCall, isWrite: boolean): void {
+  private submitLogged({ command, args, frame }: LoggedCall, isWrite: boolean): void {
     const { session } = this;
     const { coordinator } = session.context;
     if (isWrite) coordinator.write(session, command, args, session.db, frame, 0, frame.length);

@@ -44,27 +44,26 @@ export class InputGate {
   barrier: Barrier | null = null;
   /** The client has ended its side. Its earlier commands still run. */
   hasClientEnded = false;
-  readonly #session: Session;
-  readonly #output: SessionOutput;
-  readonly #pendingLimit: PendingLimit;
+  private readonly session: Session;
+  private readonly output: SessionOutput;
+  private readonly pendingLimit: PendingLimit;
 
   constructor(session: Session, output: SessionOutput, pendingLimit: PendingLimit) {
-    this.#session = session;
-    this.#output = output;
-    this.#pendingLimit = pendingLimit;
+    this.session = session;
+    this.output = output;
+    this.pendingLimit = pendingLimit;
   }
 
   /** It is null when the next command may run. */
   get heldBy(): HeldBy | null {
-    const session = this.#session;
+    const session = this.session;
     const { pending } = session;
     if (this.barrier !== null) return this.barrier;
     if (session.reply.mode === 'skipping') return 'skippedReply';
     if (session.isEnding) return 'closing';
-    if (this.#pendingLimit.isReached(pending) || session.destination.isFull())
-      return 'pendingLimit';
+    if (this.pendingLimit.isReached(pending) || session.destination.isFull()) return 'pendingLimit';
     if (session.isHeldBack) return 'upload';
-    if (this.#output.isDraining || session.postponed !== null) return 'unreadReplies';
+    if (this.output.isDraining || session.postponed !== null) return 'unreadReplies';
     return pending > 0 && session.context.coordinator.overloaded ? 'overload' : null;
   }
 }

@@ -10,97 +10,97 @@ const windowBytes = 1024 * 1024;
  * only once.
  */
 export class OutputQueue {
-  readonly #connection: Connection;
-  #parts: string[] = [];
+  private readonly connection: Connection;
+  private parts: string[] = [];
   /** How much of the first part was passed to the connection. */
-  #offset = 0;
-  #queuedBytes = 0;
+  private offset = 0;
+  private queuedBytes = 0;
   /** The output since each `hold` that has not been released. */
-  #held: string[][] = [];
-  #heldBytes = 0;
+  private held: string[][] = [];
+  private heldBytes = 0;
   /** Every read asks for `bytes`, and a connection that was empty stays so until a write. */
-  #isConnectionEmpty = false;
+  private isConnectionEmpty = false;
 
   constructor(connection: Connection) {
-    this.#connection = connection;
+    this.connection = connection;
   }
 
   /** Everything that the client has not received. */
   get bytes(): number {
-    const unsentBytes = this.#isConnectionEmpty ? 0 : this.#connection.unsentBytes;
-    this.#isConnectionEmpty = unsentBytes === 0;
-    return this.#queuedBytes + this.#heldBytes + unsentBytes;
+    const unsentBytes = this.isConnectionEmpty ? 0 : this.connection.unsentBytes;
+    this.isConnectionEmpty = unsentBytes === 0;
+    return this.queuedBytes + this.heldBytes + unsentBytes;
   }
 
   get isEmpty(): boolean {
-    return this.#queuedBytes === 0 && this.#held.length === 0;
+    return this.queuedBytes === 0 && this.held.length === 0;
   }
 
   /** Appends output, and passes on what the connection accepts now. */
   write(output: string | readonly string[]): void {
-    if (this.#held.length === 0) return this.#append(output);
+    if (this.held.length === 0) return this.append(output);
     for (const part of typeof output === 'string' ? [output] : output) {
-      this.#held.at(-1)?.push(part);
-      this.#heldBytes += part.length;
+      this.held.at(-1)?.push(part);
+      this.heldBytes += part.length;
     }
   }
 
   /** Keeps further output from the connection, until `release`. */
   hold(): void {
-    this.#held.push([]);
+    this.held.push([]);
   }
 
   /** Ends the oldest `hold`. */
   release(): void {
-    for (const part of this.#held.shift() ?? []) {
-      this.#heldBytes -= part.length;
-      this.#append(part);
+    for (const part of this.held.shift() ?? []) {
+      this.heldBytes -= part.length;
+      this.append(part);
     }
   }
 
-  #append(output: string | readonly string[]): void {
+  private append(output: string | readonly string[]): void {
     const isSmall = typeof output === 'string' && output.length <= windowBytes;
-    if (isSmall && this.#queuedBytes === 0 && this.#connection.unsentBytes < windowBytes) {
-      this.#send(output);
+    if (isSmall && this.queuedBytes === 0 && this.connection.unsentBytes < windowBytes) {
+      this.send(output);
       return;
     }
     const parts = typeof output === 'string' ? [output] : output;
     for (const part of parts) {
-      this.#parts.push(part);
-      this.#queuedBytes += part.length;
+      this.parts.push(part);
+      this.queuedBytes += part.length;
     }
     this.pump();
   }
 
   /** Works like `write`, usually without a copy. */
   writeBytes(bytes: Buffer): void {
-    if (this.isEmpty) this.#send(bytes);
+    if (this.isEmpty) this.send(bytes);
     else this.write(bytes.toString('latin1'));
   }
 
   /** Passes on what the connection accepts now. Call it when the connection's buffer is empty. */
   pump(): void {
-    while (this.#queuedBytes > 0 && this.#connection.unsentBytes < windowBytes) {
-      const part = this.#parts[0] as string;
-      const end = Math.min(part.length, this.#offset + windowBytes);
-      this.#send(part.slice(this.#offset, end));
-      this.#queuedBytes -= end - this.#offset;
-      this.#offset = end;
+    while (this.queuedBytes > 0 && this.connection.unsentBytes < windowBytes) {
+      const part = this.parts[0] as string;
+      const end = Math.min(part.length, this.offset + windowBytes);
+      this.send(part.slice(this.offset, end));
+      this.queuedBytes -= end - this.offset;
+      this.offset = end;
       if (end < part.length) continue;
-      this.#parts.shift();
-      this.#offset = 0;
+      this.parts.shift();
+      this.offset = 0;
     }
   }
 
-  #send(bytes: string | Buffer): void {
-    this.#connection.write(bytes);
-    this.#isConnectionEmpty = false;
+  private send(bytes: string | Buffer): void {
+    this.connection.write(bytes);
+    this.isConnectionEmpty = false;
   }
 
   /** Drops what was not passed on. */
   discard(): void {
-    this.#parts = [];
-    this.#held = [];
-    this.#offset = this.#queuedBytes = this.#heldBytes = 0;
+    this.parts = [];
+    this.held = [];
+    this.offset = this.queuedBytes = this.heldBytes = 0;
   }
 }

@@ -17,25 +17,25 @@ const requestBytesMax = 1024 * 1024;
  */
 export class PendingLimit {
   /** The number of commands of the connection so far. */
-  #dispatched = 0;
-  #answered = 0;
+  private dispatchedCount = 0;
+  private answered = 0;
   /**
    * Recent average size of a reply. It starts high, so that a new connection gets few operations.
    */
-  #replyBytesAverage = 64 * 1024;
-  #requestBytesAverage = 0;
+  private replyBytesAverage = 64 * 1024;
+  private requestBytesAverage = 0;
 
   /** Whether the limit is reached with this many operations in flight. */
   isReached(pending: number): boolean {
-    if (pending * this.#requestBytesAverage >= pendingRequestBytesMax) return true;
-    const limit = pendingReplyBytesMax / this.#replyBytesAverage;
+    if (pending * this.requestBytesAverage >= pendingRequestBytesMax) return true;
+    const limit = pendingReplyBytesMax / this.replyBytesAverage;
     return pending >= Math.max(pendingMin, Math.min(pendingMax, limit));
   }
 
   /** Counts a command whose request has this size. */
   dispatched(bytes: number): void {
-    this.#dispatched++;
-    this.#requestBytesAverage += (Math.min(bytes, requestBytesMax) - this.#requestBytesAverage) / 8;
+    this.dispatchedCount++;
+    this.requestBytesAverage += (Math.min(bytes, requestBytesMax) - this.requestBytesAverage) / 8;
   }
 
   /**
@@ -43,9 +43,9 @@ export class PendingLimit {
    * flight.
    */
   learn(bytes: number, pending: number): void {
-    const answered = this.#dispatched - pending;
-    const replies = Math.max(1, answered - this.#answered);
-    this.#answered = answered;
-    this.#replyBytesAverage = (this.#replyBytesAverage + bytes / replies) / 2;
+    const answered = this.dispatchedCount - pending;
+    const replies = Math.max(1, answered - this.answered);
+    this.answered = answered;
+    this.replyBytesAverage = (this.replyBytesAverage + bytes / replies) / 2;
   }
 }

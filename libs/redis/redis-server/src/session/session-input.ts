@@ -16,44 +16,44 @@ const blockedInputBytesMax = 1024 * 1024;
  * command holds them back.
  */
 export class SessionInput {
-  readonly #session: Session;
-  readonly #connection: Connection;
-  readonly #parser: RequestParser;
-  readonly #pendingLimit: PendingLimit;
-  readonly #dispatcher: CommandDispatcher;
-  readonly #unfinished: UnfinishedInput;
+  private readonly session: Session;
+  private readonly connection: Connection;
+  private readonly parser: RequestParser;
+  private readonly pendingLimit: PendingLimit;
+  private readonly dispatcher: CommandDispatcher;
+  private readonly unfinished: UnfinishedInput;
   /** A command that had to wait. The parser still has its frame. */
-  #held: string[] | null = null;
+  private held: string[] | null = null;
   /** Whether reading from the connection is paused. */
-  #paused = false;
+  private paused = false;
 
   constructor(session: Session, connection: Connection, pendingLimit: PendingLimit) {
-    this.#session = session;
-    this.#connection = connection;
-    this.#parser = session.parser;
-    this.#pendingLimit = pendingLimit;
-    this.#dispatcher = new CommandDispatcher(session);
-    this.#unfinished = new UnfinishedInput(session);
+    this.session = session;
+    this.connection = connection;
+    this.parser = session.parser;
+    this.pendingLimit = pendingLimit;
+    this.dispatcher = new CommandDispatcher(session);
+    this.unfinished = new UnfinishedInput(session);
   }
 
   /** Whether there may be commands that had to wait. */
   get isWaiting(): boolean {
-    return this.#parser.buffered > 0 || this.#paused;
+    return this.parser.buffered > 0 || this.paused;
   }
 
   /** Processes received bytes. Lent bytes are copied. */
   received(bytes: Buffer, isLent: boolean): void {
-    const session = this.#session;
+    const session = this.session;
     if (session.isEnding) return;
     const { settings, clock, logger } = session.context;
     session.totals.bytesIn += bytes.length;
     session.traffic.bytesIn += bytes.length;
     session.traffic.lastInputMs = clock.wallClock();
-    this.#session.output.flushMessages();
-    if (!isLent) this.#parser.feed(bytes);
-    else if (!this.#parser.absorb(bytes)) this.#parser.feed(keptCopy(bytes));
+    this.session.output.flushMessages();
+    if (!isLent) this.parser.feed(bytes);
+    else if (!this.parser.absorb(bytes)) this.parser.feed(keptCopy(bytes));
     this.process();
-    if (this.#parser.buffered > settings.queryBufferBytesMax) {
+    if (this.parser.buffered > settings.queryBufferBytesMax) {
       logger.warn('query_buffer_limit', { client: session.address });
       session.destroy();
     }
@@ -62,53 +62,53 @@ export class SessionInput {
   /** The client has ended its side. */
   ended(): void {
     // A waiting command must not remove any data, because nobody is left to receive it.
-    if (this.#session.waitsForClient) this.#session.destroy();
-    this.#session.gate.hasClientEnded = true;
+    if (this.session.waitsForClient) this.session.destroy();
+    this.session.gate.hasClientEnded = true;
     this.process();
   }
 
   /** The connection has closed. */
   closed(): void {
-    this.#unfinished.changed(0);
+    this.unfinished.changed(0);
   }
 
   /** Runs received commands until something holds the next one, and reads no more meanwhile. */
   process(): void {
-    let heldBy = this.#session.gate.heldBy;
-    while (heldBy === null && this.#runNext()) heldBy = this.#session.gate.heldBy;
-    this.#unfinished.changed(this.#parser.unfinishedBytes);
+    let heldBy = this.session.gate.heldBy;
+    while (heldBy === null && this.runNext()) heldBy = this.session.gate.heldBy;
+    this.unfinished.changed(this.parser.unfinishedBytes);
     if (heldBy === null) {
-      this.#resume();
-      if (this.#session.gate.hasClientEnded) this.#session.end();
-    } else if (this.#readsOnWhileWaiting()) this.#resume();
-    else if (heldBy !== 'closing') this.#pause();
-    this.#session.output.flush();
+      this.resume();
+      if (this.session.gate.hasClientEnded) this.session.end();
+    } else if (this.readsOnWhileWaiting()) this.resume();
+    else if (heldBy !== 'closing') this.pause();
+    this.session.output.flush();
     // The command was held until after the client had left, as on a node that catches up.
-    if (this.#session.gate.hasClientEnded && this.#session.isBlocked) this.#session.destroy();
+    if (this.session.gate.hasClientEnded && this.session.isBlocked) this.session.destroy();
   }
 
   /** Returns false when there is no complete command. */
-  #runNext(): boolean {
-    const session = this.#session;
-    const args = this.#held ?? this.#nextCommand();
+  private runNext(): boolean {
+    const session = this.session;
+    const args = this.held ?? this.nextCommand();
     if (args === null) return false;
     const isDispatched =
       session.reply.mode === 'skipNext'
-        ? this.#dispatchSkipping(args)
-        : this.#dispatcher.dispatch(args);
-    this.#held = isDispatched ? null : args;
+        ? this.dispatchSkipping(args)
+        : this.dispatcher.dispatch(args);
+    this.held = isDispatched ? null : args;
     if (isDispatched) {
       session.traffic.commands++;
-      this.#pendingLimit.dispatched(this.#parser.frameEnd - this.#parser.frameStart);
+      this.pendingLimit.dispatched(this.parser.frameEnd - this.parser.frameStart);
     } else session.gate.barrier ??= 'clientPause';
     return true;
   }
 
-  #nextCommand(): string[] | null {
+  private nextCommand(): string[] | null {
     try {
-      return this.#parser.next();
+      return this.parser.next();
     } catch (fault) {
-      const session = this.#session;
+      const session = this.session;
       const message = (fault as { message: string }).message;
       session.context.statistics.protocolErrors++;
       session.answer(() => session.reply.error(`ERR ${message}`));
@@ -118,10 +118,10 @@ export class SessionInput {
   }
 
   /** Dispatches a command whose reply CLIENT REPLY SKIP drops. */
-  #dispatchSkipping(args: string[]): boolean {
-    const session = this.#session;
+  private dispatchSkipping(args: string[]): boolean {
+    const session = this.session;
     session.setReplyMode('skipping');
-    const isDispatched = this.#dispatcher.dispatch(args);
+    const isDispatched = this.dispatcher.dispatch(args);
     if (isDispatched) session.endSkipping();
     else session.setReplyMode('skipNext');
     return isDispatched;
@@ -131,22 +131,22 @@ export class SessionInput {
    * Keeps reading while a command waits, because an unread connection does not report that the
    * client has disconnected.
    */
-  #readsOnWhileWaiting(): boolean {
-    const { waitsForClient, gate } = this.#session;
+  private readsOnWhileWaiting(): boolean {
+    const { waitsForClient, gate } = this.session;
     const waits = waitsForClient || gate.barrier === 'laterReply';
-    return waits && this.#parser.buffered <= blockedInputBytesMax;
+    return waits && this.parser.buffered <= blockedInputBytesMax;
   }
 
-  #pause(): void {
-    if (this.#paused) return;
-    this.#paused = true;
-    this.#connection.pause();
+  private pause(): void {
+    if (this.paused) return;
+    this.paused = true;
+    this.connection.pause();
   }
 
-  #resume(): void {
-    if (!this.#paused) return;
-    this.#paused = false;
-    this.#connection.resume();
+  private resume(): void {
+    if (!this.paused) return;
+    this.paused = false;
+    this.connection.resume();
   }
 }
 
@@ -155,23 +155,23 @@ const freeBytes = 16 * 1024;
 
 /** Counts the arguments that a connection has sent of a command whose end is still missing. */
 class UnfinishedInput {
-  readonly #session: Session;
-  #bytes = 0;
+  private readonly session: Session;
+  private bytes = 0;
 
   constructor(session: Session) {
-    this.#session = session;
+    this.session = session;
   }
 
   /** Ends the connection with an error if there is no memory for this much. */
   changed(bytes: number): void {
-    const session = this.#session;
+    const session = this.session;
     const counted = bytes > freeBytes && !session.closed ? bytes : 0;
-    if (counted === this.#bytes) return;
+    if (counted === this.bytes) return;
     const { clientState } = session.context.memory;
-    const grownBytes = counted - this.#bytes;
+    const grownBytes = counted - this.bytes;
     const refusal = session.closed ? null : clientState.refusalOf('transactions', grownBytes);
     clientState.held.transactions += grownBytes;
-    this.#bytes = counted;
+    this.bytes = counted;
     if (refusal !== null) session.refuseUnfinished(refusal);
   }
 }

@@ -26,57 +26,57 @@ const noFrame = Buffer.alloc(0);
 export class SessionTransactions {
   /** Whether EXEC is running a session command. */
   isRunning = false;
-  readonly #session: Session;
+  private readonly session: Session;
   /** Commands queued since MULTI. Null outside a transaction. */
-  #queue: TransactionQueue | null = null;
+  private openQueue: TransactionQueue | null = null;
   /** The number under which the replica knows the watched keys. Null when there are none. */
-  #watcher: number | null = null;
+  private watcher: number | null = null;
   /** Each watched key once, behind the number of its database. */
-  #watched: NameSet | null = null;
-  #watchedBytes = 0;
-  #isWatchRefused = false;
+  private watchedNames: NameSet | null = null;
+  private watchedBytes = 0;
+  private isWatchRefused = false;
 
   constructor(session: Session) {
-    this.#session = session;
+    this.session = session;
   }
 
   /** Whether a transaction is open, so that commands are queued. */
   get isOpen(): boolean {
-    return this.#queue !== null;
+    return this.openQueue !== null;
   }
 
   /** It is null outside a transaction. */
   get queued(): TransactionQueue | null {
-    return this.#queue;
+    return this.openQueue;
   }
 
   /** The database of the next command. A queued SELECT counts. */
   get db(): number {
-    return this.#queue?.databaseAfter(this.#session.db) ?? this.#session.db;
+    return this.openQueue?.databaseAfter(this.session.db) ?? this.session.db;
   }
 
   /** The number of queued commands, or -1 outside a transaction. */
   get length(): number {
-    return this.#queue?.length ?? -1;
+    return this.openQueue?.length ?? -1;
   }
 
   /** Size of the queued commands in bytes. */
   get bytes(): number {
-    return this.#queue?.bytes ?? 0;
+    return this.openQueue?.bytes ?? 0;
   }
 
   /** Whether EXEC would write or publish. */
   get changesSomething(): boolean {
-    const queued = this.#queue?.commands ?? [];
-    return queued.some(({ command, args }) => changesSomething(this.#session, command, args));
+    const queued = this.openQueue?.commands ?? [];
+    return queued.some(({ command, args }) => changesSomething(this.session, command, args));
   }
 
   get watchedKeys(): number {
-    return this.#watched?.size ?? 0;
+    return this.watchedNames?.size ?? 0;
   }
 
   get watched(): { readonly db: number; readonly key: string }[] {
-    return [...(this.#watched ?? [])].map((name) => {
+    return [...(this.watchedNames ?? [])].map((name) => {
       const space = name.indexOf(' ');
       return { db: Number(name.slice(0, space)), key: name.slice(space + 1) };
     });
@@ -84,54 +84,54 @@ export class SessionTransactions {
 
   /** Runs MULTI. */
   begin(): void {
-    const session = this.#session;
-    if (this.#queue !== null) return session.refuse('ERR MULTI calls can not be nested');
+    const session = this.session;
+    if (this.openQueue !== null) return session.refuse('ERR MULTI calls can not be nested');
     // Queued commands have been received but not run, so they count towards the query buffer.
-    this.#queue = new TransactionQueue(session.context.settings.queryBufferBytesMax);
-    this.#queue.failed = this.#isWatchRefused;
+    this.openQueue = new TransactionQueue(session.context.settings.queryBufferBytesMax);
+    this.openQueue.failed = this.isWatchRefused;
     session.answer(() => session.reply.ok());
   }
 
   /** Runs DISCARD. */
   discard(): void {
-    const session = this.#session;
-    if (this.#queue === null) return session.refuse('ERR DISCARD without MULTI');
+    const session = this.session;
+    if (this.openQueue === null) return session.refuse('ERR DISCARD without MULTI');
     this.reset();
-    this.#confirm();
+    this.confirm();
   }
 
   /** Runs EXEC. */
   execute(): void {
-    const session = this.#session;
-    const queue = this.#queue;
+    const session = this.session;
+    const queue = this.openQueue;
     if (queue === null) return session.refuse('ERR EXEC without MULTI');
-    const refusal = this.#refusalOf(queue);
+    const refusal = this.refusalOf(queue);
     if (refusal !== null) {
       this.reset();
       session.refuse(refusal);
       return;
     }
-    const watcher = this.#watcher;
-    this.#dropQueue();
-    this.#dropWatcher();
-    this.#count(queue);
+    const watcher = this.watcher;
+    this.dropQueue();
+    this.dropWatcher();
+    this.count(queue);
     session.destination.commit(queue, watcher);
   }
 
   /** Runs a connection command as a transaction of its own, with its ordinary reply. */
   runAlone(command: RegisteredCommand, args: readonly string[]): void {
-    const session = this.#session;
+    const session = this.session;
     const queue = new TransactionQueue(Infinity);
     queue.add({ command, args, frame: noFrame });
-    this.#count(queue);
+    this.count(queue);
     const steps = this.stepsOf(queue);
     const turnedBack = () => session.turnBacks?.command(args);
     const transaction = { steps, watcher: null, isImplicit: true, turnedBack };
     session.context.coordinator.transaction(session, transaction);
   }
 
-  #count({ commands }: TransactionQueue): void {
-    const session = this.#session;
+  private count({ commands }: TransactionQueue): void {
+    const session = this.session;
     for (const { command, args } of commands) {
       command.calls++;
       session.context.statistics.commandsProcessed++;
@@ -140,9 +140,9 @@ export class SessionTransactions {
   }
 
   stepsOf(queue: TransactionQueue): Step[] {
-    const session = this.#session;
+    const session = this.session;
     return queue.steps(session.db, {
-      refuse: ({ command, args }, db) => this.#refusalInTransaction(command, args, db),
+      refuse: ({ command, args }, db) => this.refusalInTransaction(command, args, db),
       logged: ({ command, args }) => loggedCallOf(session, command, args),
       own: ({ command, args }, db) => command.session?.stepInMulti?.(session, args, db),
       run: ({ command, args }) => {
@@ -156,16 +156,16 @@ export class SessionTransactions {
   /** EXEC itself was refused, which ends the transaction if there is one. */
   refuseExec(line: string): void {
     this.reset();
-    this.#session.refuse(abortedBecause(line));
+    this.session.refuse(abortedBecause(line));
   }
 
   /** Runs WATCH. */
   watch(keys: readonly string[]): void {
-    const session = this.#session;
+    const session = this.session;
     const { coordinator, memory } = session.context;
     if (this.isOpen) return session.refuse('ERR WATCH inside MULTI is not allowed');
     const named = new NameSet(keys.map((key) => `${session.db} ${key}`));
-    const added = [...named].filter((name) => this.#watched?.has(name) !== true);
+    const added = [...named].filter((name) => this.watchedNames?.has(name) !== true);
     const bytes = sumOf(added, watchedKeyBytes);
     const refusal =
       this.watchedKeys + added.length > watchedKeysMax
@@ -173,32 +173,32 @@ export class SessionTransactions {
         : memory.clientState.refusalOf('watches', bytes);
     if (refusal !== null) {
       // A client that ignores this error must not run its transaction unguarded.
-      this.#isWatchRefused = true;
+      this.isWatchRefused = true;
       session.refuse(refusal);
       return;
     }
-    this.#watched ??= new NameSet();
-    for (const name of added) this.#watched.add(unshared(name));
-    this.#watchedBytes += bytes;
+    this.watchedNames ??= new NameSet();
+    for (const name of added) this.watchedNames.add(unshared(name));
+    this.watchedBytes += bytes;
     memory.clientState.held.watches += bytes;
-    this.#watcher ??= coordinator.nextWatcher();
-    session.destination.watch(this.#watcher, keys);
+    this.watcher ??= coordinator.nextWatcher();
+    session.destination.watch(this.watcher, keys);
   }
 
   /** Makes the next EXEC fail as if a watched key had changed: no node knows the new watcher. */
   breakWatch(): void {
     this.releaseWatch();
-    this.#watcher = this.#session.context.coordinator.nextWatcher();
+    this.watcher = this.session.context.coordinator.nextWatcher();
   }
 
   /** Runs UNWATCH. */
   unwatch(): void {
     this.releaseWatch();
-    this.#confirm();
+    this.confirm();
   }
 
-  #confirm(): void {
-    const session = this.#session;
+  private confirm(): void {
+    const session = this.session;
     session.answer(() => {
       session.reply.ok();
       session.tracking?.ended();
@@ -207,8 +207,8 @@ export class SessionTransactions {
 
   /** Rejects a command when it arrives. If it belongs to a transaction, all of that fails. */
   reject(line: string): void {
-    if (this.#queue !== null) this.#queue.failed = true;
-    this.#session.refuse(line);
+    if (this.openQueue !== null) this.openQueue.failed = true;
+    this.session.refuse(line);
   }
 
   /**
@@ -216,14 +216,14 @@ export class SessionTransactions {
    * @param isForThisNode false if it runs in another shard
    */
   queue(command: RegisteredCommand, args: readonly string[], isForThisNode: boolean): void {
-    const session = this.#session;
-    const queue = this.#queue as TransactionQueue;
+    const session = this.session;
+    const queue = this.openQueue as TransactionQueue;
     const frame = command.data === null ? noFrame : ownFrame(args, session.parser);
     const queued = { command, args, frame };
     const { clientState } = session.context.memory;
     const bytes = queuedHeapBytes(queued);
     const refusal =
-      (isForThisNode ? this.#refusalToQueue(command) : null) ??
+      (isForThisNode ? this.refusalToQueue(command) : null) ??
       (queue.hasRoom(queued) ? null : 'ERR the transaction is too large') ??
       clientState.refusalOf('transactions', bytes);
     if (refusal !== null) return this.reject(refusal);
@@ -234,38 +234,38 @@ export class SessionTransactions {
 
   /** Drops queued commands and watched keys, because the connection ends or is reset. */
   reset(): void {
-    this.#dropQueue();
+    this.dropQueue();
     this.releaseWatch();
   }
 
   /** The user may have lost permissions since the command was queued. */
-  #refusalInTransaction(
+  private refusalInTransaction(
     command: RegisteredCommand,
     args: readonly string[],
     db: number,
   ): (() => void) | null {
-    const { access, reply } = this.#session;
+    const { access, reply } = this.session;
     const line = access.isFree ? null : access.refusalInTransaction(command, args, db);
     return line === null ? null : () => reply.error(line);
   }
 
-  #refusalToQueue(command: RegisteredCommand): string | null {
-    const { memory } = this.#session.context.coordinator;
+  private refusalToQueue(command: RegisteredCommand): string | null {
+    const { memory } = this.session.context.coordinator;
     if (memory.isFull) return refusalWhileFull(memory);
-    const suspension = command.write ? this.#session.context.coordinator.suspension : null;
+    const suspension = command.write ? this.session.context.coordinator.suspension : null;
     return suspension?.writeRefusal ?? null;
   }
 
   /** An error line that says why EXEC must not run, or null. */
-  #refusalOf(queue: TransactionQueue): string | null {
-    const { context } = this.#session;
+  private refusalOf(queue: TransactionQueue): string | null {
+    const { context } = this.session;
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
     if (!context.node.isMember) return notAMember;
-    if (this.#session.mode === 'redirect') {
-      let { db } = this.#session;
+    if (this.session.mode === 'redirect') {
+      let { db } = this.session;
       for (const { command, args } of queue.commands) {
         if (command.info.name === 'select') db = selectedDatabase(args[1]) ?? db;
-        const moved = command.data && redirectionOf(this.#session, command, args, db);
+        const moved = command.data && redirectionOf(this.session, command, args, db);
         if (moved !== null) return moved;
       }
     }
@@ -278,21 +278,21 @@ export class SessionTransactions {
   }
 
   releaseWatch(): void {
-    this.#session.destination.unwatch(this.#watcher);
-    this.#dropWatcher();
+    this.session.destination.unwatch(this.watcher);
+    this.dropWatcher();
   }
 
-  #dropWatcher(): void {
-    this.#session.context.memory.clientState.held.watches -= this.#watchedBytes;
-    this.#watcher = null;
-    this.#watched = null;
-    this.#watchedBytes = 0;
-    this.#isWatchRefused = false;
+  private dropWatcher(): void {
+    this.session.context.memory.clientState.held.watches -= this.watchedBytes;
+    this.watcher = null;
+    this.watchedNames = null;
+    this.watchedBytes = 0;
+    this.isWatchRefused = false;
   }
 
-  #dropQueue(): void {
-    this.#session.context.memory.clientState.held.transactions -= this.#queue?.memoryBytes ?? 0;
-    this.#queue = null;
+  private dropQueue(): void {
+    this.session.context.memory.clientState.held.transactions -= this.openQueue?.memoryBytes ?? 0;
+    this.openQueue = null;
   }
 }
 

@@ -82,26 +82,29 @@ export class Session implements Client, CoordinatorClient {
   readonly publisher = new SessionPublisher(this);
   readonly wait = new SessionWait(this);
   readonly traffic = { bytesIn: 0, bytesOut: 0, commands: 0, lastCommand: 'NULL', lastInputMs: 0 };
-  #context: ServerContext;
-  #isMonitor = false;
-  #blocked: BlockedCall | null = null;
-  #tracking: SessionTracking | null = null;
-  #downstream: DownstreamReplica | null = null;
-  readonly #connection: Connection;
-  readonly #input: SessionInput;
+  // Only the session changes these four. Each command reads them, so they have no getters.
+  context: ServerContext;
+  /** Whether it receives the commands of all clients. */
+  isMonitor = false;
+  blocked: Readonly<BlockedCall> | null = null;
+  /** The state of CLIENT TRACKING, or null while it is off. */
+  tracking: SessionTracking | null = null;
+  private replica: DownstreamReplica | null = null;
+  private readonly connection: Connection;
+  private readonly input: SessionInput;
   /** Ends the wait for a later reply. Null without such a wait, or when it must not end early. */
-  #unblock: ((reason: UnblockReason) => void) | null = null;
-  #closing = false;
-  #isSendingLastReplies = false;
-  #closed = false;
+  private endWait: ((reason: UnblockReason) => void) | null = null;
+  private closing = false;
+  private isSendingLastReplies = false;
+  private isClosed = false;
 
   constructor(
     context: ServerContext,
     connection: Connection,
     { unixSocket = null, portKind = 'main', destinationOf }: SessionOptions = {},
   ) {
-    this.#context = context;
-    this.#connection = connection;
+    this.context = context;
+    this.connection = connection;
     this.portKind = portKind;
     this.destination = destinationOf?.(this) ?? new Destination(this);
     this.id = context.sessions.nextId();
@@ -113,52 +116,34 @@ export class Session implements Client, CoordinatorClient {
     this.parser = new RequestParser({ bulkBytesMax, commandBytesMax });
     this.access = new SessionAccess(this);
     const pendingLimit = new PendingLimit();
-    const drained = () => this.#drained();
+    const drained = () => this.drained();
     const output = (this.output = new SessionOutput(this, connection, pendingLimit, drained));
     this.subscriptions = new SessionSubscriptions(this, context.pubsub);
     this.gate = new InputGate(this, output, pendingLimit);
-    this.#input = new SessionInput(this, connection, pendingLimit);
+    this.input = new SessionInput(this, connection, pendingLimit);
   }
 
   /** Begins to serve the connection. */
   listen(): void {
-    this.#connection.listen({
-      received: (bytes, isLent) => this.#input.received(bytes, isLent),
-      drained: () => this.#drained(),
-      ended: () => this.#input.ended(),
-      closed: () => this.#connectionClosed(),
+    this.connection.listen({
+      received: (bytes, isLent) => this.input.received(bytes, isLent),
+      drained: () => this.drained(),
+      ended: () => this.input.ended(),
+      closed: () => this.connectionClosed(),
     });
   }
 
-  get context(): ServerContext {
-    return this.#context;
-  }
-
   get address(): string {
-    return this.#connection.address;
+    return this.connection.address;
   }
 
   get db(): number {
     return this.attributes.db;
   }
 
-  /** Whether it receives the commands of all clients. */
-  get isMonitor(): boolean {
-    return this.#isMonitor;
-  }
-
-  get blocked(): Readonly<BlockedCall> | null {
-    return this.#blocked;
-  }
-
-  /** The state of CLIENT TRACKING, or null while it is off. */
-  get tracking(): SessionTracking | null {
-    return this.#tracking;
-  }
-
   /** What a Redis replica on this connection said about itself, and what it has received. */
   get downstream(): DownstreamReplica | null {
-    return this.#downstream;
+    return this.replica;
   }
 
   get mode(): ServerSettings['mode'] {
@@ -187,7 +172,7 @@ export class Session implements Client, CoordinatorClient {
   }
 
   get closed(): boolean {
-    return this.#closed;
+    return this.isClosed;
   }
 
   /** Whether it is a Redis replica that has the data or waits for them. */
@@ -204,7 +189,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Whether it accepts no more commands. */
   get isEnding(): boolean {
-    return this.#closing;
+    return this.closing;
   }
 
   /**
@@ -213,7 +198,7 @@ export class Session implements Client, CoordinatorClient {
    */
   get waitsForClient(): boolean {
     const isHeld = this.gate.barrier === 'clientPause' || this.gate.barrier === 'shutdown';
-    return this.isBlocked || isHeld || this.#unblock !== null;
+    return this.isBlocked || isHeld || this.endWait !== null;
   }
 
   /**
@@ -231,7 +216,7 @@ export class Session implements Client, CoordinatorClient {
     this.reply.protocol = 2;
     this.reply.mode = 'on';
     this.access.reset();
-    this.#endMonitor();
+    this.endMonitor();
     this.transactions.reset();
     this.subscriptions.clear();
     this.track(null);
@@ -244,21 +229,21 @@ export class Session implements Client, CoordinatorClient {
     if (this.pending > 0 || isFed) return this.abort();
     const options = this.tracking?.options ?? null;
     this.track(null);
-    this.#context = context;
+    this.context = context;
     this.track(options);
   }
 
   /** Turns CLIENT TRACKING on with these options, or off. */
   track(options: TrackingOptions | null): void {
-    if (options !== null) return (this.#tracking ??= this.createTracking(options)).start(options);
-    this.#tracking?.stop();
-    this.#tracking = null;
+    if (options !== null) return (this.tracking ??= this.createTracking(options)).start(options);
+    this.tracking?.stop();
+    this.tracking = null;
   }
 
   /** The client has begun to act as a Redis replica. */
   asReplica(): DownstreamReplica {
     const { backlog } = this.context.downstreamReplicas;
-    return (this.#downstream ??= new DownstreamReplica(this, backlog));
+    return (this.replica ??= new DownstreamReplica(this, backlog));
   }
 
   /** Sends the completed replies and messages now. */
@@ -268,7 +253,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Starts sending the commands of all clients to this connection. */
   monitor(): void {
-    this.#isMonitor = true;
+    this.isMonitor = true;
     this.context.sessions.monitors.add(this);
   }
 
@@ -284,9 +269,9 @@ export class Session implements Client, CoordinatorClient {
   resume(): void {
     this.gate.barrier = null;
     this.context.clock.atEndOfTurn(() => {
-      if (this.#closed) return;
-      this.#input.process();
-      this.#finishIfClosing();
+      if (this.isClosed) return;
+      this.input.process();
+      this.finishIfClosing();
     });
   }
 
@@ -297,25 +282,25 @@ export class Session implements Client, CoordinatorClient {
 
   /** Sends a part of the stream to a replica at once. */
   sendBytes(bytes: Buffer): void {
-    if (!this.#closed) this.output.sendBytes(bytes);
+    if (!this.isClosed) this.output.sendBytes(bytes);
   }
 
   /** Answers all received commands and closes the connection. */
   end(): void {
-    this.#closing = true;
-    this.#finishIfClosing();
+    this.closing = true;
+    this.finishIfClosing();
   }
 
   /** Closes the connection at once, without running the rest of its input. */
   abort(): void {
-    this.#closing = true;
+    this.closing = true;
     this.destroy();
   }
 
   /** Closes the connection at once. No further output counts as sent. */
   destroy(): void {
-    this.#closed = true;
-    this.#connection.destroy();
+    this.isClosed = true;
+    this.connection.destroy();
   }
 
   /**
@@ -329,31 +314,31 @@ export class Session implements Client, CoordinatorClient {
     const { statistics } = this.context;
     const command = statistics.running;
     this.gate.barrier = 'laterReply';
-    this.#unblock = unblock;
+    this.endWait = unblock;
     void reply.then((write) => {
       this.gate.barrier = null;
-      this.#unblock = null;
-      if (this.#closed) return;
+      this.endWait = null;
+      if (this.isClosed) return;
       // Errors count as failures of this command.
       statistics.running = command;
       write(this.reply);
       statistics.running = null;
       this.endSkipping();
-      this.#input.process();
-      this.#finishIfClosing();
+      this.input.process();
+      this.finishIfClosing();
     });
   }
 
   /** A command may wait for keys. Later commands of the client wait, too. */
   block(command: RegisteredCommand, args: readonly string[]): void {
     this.gate.barrier = 'blockingCommand';
-    this.#blocked = { command, args, hasBegun: false };
+    this.blocked = { command, args, hasBegun: false };
     this.wait.sent();
   }
 
   /** @param args by default, it would wait for the same again with those that it had */
-  waitBegan(args = this.#blocked?.args ?? []): void {
-    if (this.#blocked !== null) Object.assign(this.#blocked, { args, hasBegun: true });
+  waitBegan(args = this.blocked?.args ?? []): void {
+    if (this.blocked !== null) Object.assign(this.blocked, { args, hasBegun: true });
     this.wait.began();
   }
 
@@ -365,8 +350,8 @@ export class Session implements Client, CoordinatorClient {
 
   /** Ends a wait that is not in the log. Returns false when there is none. */
   unblock(reason: UnblockReason): boolean {
-    const unblock = this.#unblock;
-    this.#unblock = null;
+    const unblock = this.endWait;
+    this.endWait = null;
     unblock?.(reason);
     return unblock !== null;
   }
@@ -380,22 +365,22 @@ export class Session implements Client, CoordinatorClient {
   }
 
   settled(): void {
-    if (this.#closed) {
+    if (this.isClosed) {
       this.reply.discard();
       return;
     }
     this.destination.deliver?.();
     if (this.blocked !== null && this.unanswered === 0) {
       if (!this.wait.releasesReply()) return;
-      this.#unblocked(this.blocked.command);
+      this.unblocked(this.blocked.command);
     }
     this.endSkipping();
     // Output first: unread output must be counted before more commands run.
     this.output.flush();
     this.destination.resume?.();
-    this.#takePostponed();
-    if (this.#input.isWaiting) this.#input.process();
-    this.#finishIfClosing();
+    this.takePostponed();
+    if (this.input.isWaiting) this.input.process();
+    this.finishIfClosing();
   }
 
   /** The reply to be dropped is complete. */
@@ -442,62 +427,62 @@ export class Session implements Client, CoordinatorClient {
     return new SessionTracking(this, options);
   }
 
-  #unblocked(command: RegisteredCommand): void {
+  private unblocked(command: RegisteredCommand): void {
     this.gate.barrier = null;
-    this.#blocked = null;
+    this.blocked = null;
     this.context.observer.unblocked(command, this.reply);
     this.wait.ended(command);
   }
 
   /** Runs the reads that were deferred until the client had read earlier replies. */
-  #takePostponed(): void {
+  private takePostponed(): void {
     if (this.postponed !== null && this.output.hasRoom) {
       this.context.coordinator.takePostponed(this);
     }
   }
 
-  #drained(): void {
+  private drained(): void {
     this.output.pump();
     if (!this.output.hasRoom) return;
     this.downstream?.drained();
     this.destination.resume?.();
-    this.#takePostponed();
+    this.takePostponed();
     if (this.output.isDraining) {
       this.output.isDraining = false;
-      this.#input.process();
+      this.input.process();
     }
-    this.#finishIfClosing();
+    this.finishIfClosing();
   }
 
-  #finishIfClosing(): void {
-    if (!this.#closing || this.#closed || this.gate.barrier === 'laterReply' || this.unanswered > 0)
+  private finishIfClosing(): void {
+    if (!this.closing || this.isClosed || this.gate.barrier === 'laterReply' || this.unanswered > 0)
       return;
     this.output.flush();
     // A client that never reads its last replies must not keep the connection forever.
-    if (!this.#isSendingLastReplies) this.#connection.closeWhenStalled(lastReplyMs);
-    this.#isSendingLastReplies = true;
+    if (!this.isSendingLastReplies) this.connection.closeWhenStalled(lastReplyMs);
+    this.isSendingLastReplies = true;
     // Close both sides at once, because the client may never end its own.
-    if (this.output.isEmpty) this.#connection.end();
+    if (this.output.isEmpty) this.connection.end();
   }
 
-  #endMonitor(): void {
-    this.#isMonitor = false;
+  private endMonitor(): void {
+    this.isMonitor = false;
     this.context.sessions.monitors.remove(this);
   }
 
-  #connectionClosed(): void {
-    this.#closed = true;
-    this.#closing = true;
-    this.#input.closed();
+  private connectionClosed(): void {
+    this.isClosed = true;
+    this.closing = true;
+    this.input.closed();
     this.access.closed();
     this.wait.closed();
     this.output.discard();
     if (this.postponed !== null) this.context.coordinator.takePostponed(this);
     this.transactions.reset();
     this.subscriptions.clear();
-    this.#endMonitor();
+    this.endMonitor();
     this.context.sessions.pause.forget(this);
-    if (this.#downstream !== null) this.context.downstreamReplicas.remove(this.#downstream);
+    if (this.replica !== null) this.context.downstreamReplicas.remove(this.replica);
     this.track(null);
     if (this.isBlocked) this.context.coordinator.unblock(this, () => undefined);
     this.destination.close?.();

@@ -21,16 +21,16 @@ export interface CommandObserverOptions {
 
 /** Times the commands of this node's clients, and counts failures. */
 export class CommandObserver implements ExecutionObserver {
-  readonly #options: CommandObserverOptions;
+  private readonly options: CommandObserverOptions;
   /** NaN while the running call is not timed. */
-  #startedMs = NaN;
+  private startedMs = NaN;
 
   constructor(options: CommandObserverOptions) {
-    this.#options = options;
+    this.options = options;
   }
 
   begin(command: CommandInfo, args: readonly string[], reply: RewindableReply): void {
-    const { commands, statistics, settings, now, lookups } = this.#options;
+    const { commands, statistics, settings, now, lookups } = this.options;
     const registered = commands.of(command) ?? commands.ofLogged(args);
     statistics.running = registered;
     if (registered === null) return;
@@ -41,60 +41,60 @@ export class CommandObserver implements ExecutionObserver {
       registered.timing.begin() ||
       suspended !== null ||
       maybeSlow(registered, args, settings.slowLogSlowerThanUs);
-    this.#startedMs = isTimed ? now() : NaN;
+    this.startedMs = isTimed ? now() : NaN;
     if (counted === null || suspended === null) return;
     counted.suspendedCall = null;
-    if (suspended.command === registered) this.#startedMs -= suspended.ms;
+    if (suspended.command === registered) this.startedMs -= suspended.ms;
   }
 
   end(_command: CommandInfo, args: readonly string[], reply: RewindableReply): void {
-    const command = this.#stopped();
+    const command = this.stopped();
     // The call is not timed: NaN fails the comparison.
-    if (command === null || !(this.#startedMs >= 0)) return;
-    this.#record(command, args, this.#options.now() - this.#startedMs, countedOf(reply));
+    if (command === null || !(this.startedMs >= 0)) return;
+    this.record(command, args, this.options.now() - this.startedMs, countedOf(reply));
   }
 
   suspend(args: readonly string[], reply: RewindableReply): void {
-    const command = this.#stopped();
+    const command = this.stopped();
     const counted = countedOf(reply);
     if (command === null || counted === null) return;
     command.timing.withdraw();
-    const ms = this.#startedMs >= 0 ? this.#options.now() - this.#startedMs : 0;
+    const ms = this.startedMs >= 0 ? this.options.now() - this.startedMs : 0;
     counted.suspendedCall = { command, args, ms };
   }
 
   failed(line: string): void {
-    this.#options.statistics.countError(line);
+    this.options.statistics.countError(line);
   }
 
   /** A command that could wait has its reply, whatever ended the wait. */
   unblocked(command: CountedCommand, counted: CountedReply): void {
     command.calls++;
-    this.#options.statistics.commandsProcessed++;
+    this.options.statistics.commandsProcessed++;
     const { suspendedCall } = counted;
     if (suspendedCall === null) return;
     // It has not run again: its time was up, or another client ended the wait.
     counted.suspendedCall = null;
     command.timing.begin();
-    this.#record(command, suspendedCall.args, suspendedCall.ms, counted);
+    this.record(command, suspendedCall.args, suspendedCall.ms, counted);
   }
 
-  #stopped(): CountedCommand | null {
-    const { statistics, lookups } = this.#options;
+  private stopped(): CountedCommand | null {
+    const { statistics, lookups } = this.options;
     const command = statistics.running;
     statistics.running = null;
     lookups.touches = true;
     return command;
   }
 
-  #record(
+  private record(
     command: CountedCommand,
     args: readonly string[],
     ms: number,
     counted: CountedReply | null,
   ): void {
-    const { settings } = this.#options;
-    const { slowLog, latency, slotMicroseconds } = this.#options.statistics;
+    const { settings } = this.options;
+    const { slowLog, latency, slotMicroseconds } = this.options.statistics;
     const { slowLogSlowerThanUs, latencyMonitorThresholdMs, latencyTracking } = settings;
     const { flags } = command.info;
     const calls = command.timing.record(ms * 1000, latencyTracking);

@@ -9,40 +9,40 @@ const requestBytesMax = 16 * 1024 * 1024;
 
 /** Writes the replies of several shards in the order of the client's commands. */
 export class ReplyOrder {
-  readonly #session: Session;
+  private readonly session: Session;
   /** A function writes something of this process in its turn. */
-  readonly #waiting = new Queue<OrderedCall | (() => void)>();
+  private readonly waiting = new Queue<OrderedCall | (() => void)>();
   /** What belongs to commands of this process, since one of them was turned back. It goes first. */
-  readonly #early = new Queue<OrderedCall | (() => void)>();
-  #isDiverting = false;
+  private readonly early = new Queue<OrderedCall | (() => void)>();
+  private isDiverting = false;
   /** While it is set, a new call stands for this one instead of taking a place. */
-  #replaced: OrderedCall | null = null;
-  #requestBytes = 0;
+  private replaced: OrderedCall | null = null;
+  private requestBytes = 0;
 
   constructor(session: Session) {
-    this.#session = session;
+    this.session = session;
   }
 
   get length(): number {
-    return this.#early.length + this.#waiting.length;
+    return this.early.length + this.waiting.length;
   }
 
   get isFull(): boolean {
-    return this.length >= callsMax || this.#requestBytes >= requestBytesMax;
+    return this.length >= callsMax || this.requestBytes >= requestBytesMax;
   }
 
   /** Whether the client gets another reply before the one to this call. */
   isBehind({ place }: ForwardedCall): boolean {
-    return place?.standsFor === null && this.#next.at(0) !== place;
+    return place?.standsFor === null && this.next.at(0) !== place;
   }
 
   add(next: OrderedCall | (() => void)): void {
-    if (typeof next === 'function') return this.#waiting.push(next);
-    next.standsFor = this.#replaced;
-    if (this.#replaced !== null) return void (next.turnedBackMs = this.#replaced.turnedBackMs);
-    this.#waiting.push(next);
-    next.endsPipeline = this.#session.queryBufferBytes === 0;
-    this.#requestBytes += next.requestBytes;
+    if (typeof next === 'function') return this.waiting.push(next);
+    next.standsFor = this.replaced;
+    if (this.replaced !== null) return void (next.turnedBackMs = this.replaced.turnedBackMs);
+    this.waiting.push(next);
+    next.endsPipeline = this.session.queryBufferBytes === 0;
+    this.requestBytes += next.requestBytes;
   }
 
   /**
@@ -50,32 +50,32 @@ export class ReplyOrder {
    * must wait behind it, so they are diverted from the session until none is pending.
    */
   addEarly(next: OrderedCall | (() => void)): void {
-    this.#isDiverting = true;
+    this.isDiverting = true;
     this.divert();
-    this.#early.push(next);
+    this.early.push(next);
   }
 
   divert(): void {
-    const { reply, pending } = this.#session;
-    if (!this.#isDiverting) return;
-    this.#isDiverting = pending > 0;
+    const { reply, pending } = this.session;
+    if (!this.isDiverting) return;
+    this.isDiverting = pending > 0;
     if (reply.length === 0) return;
     const written = new OrderedCall();
     written.reply = reply.take();
-    this.#early.push(written);
+    this.early.push(written);
   }
 
   /** The call that `send` adds brings the reply of one that was turned back. */
   replace(turnedBack: OrderedCall, send: () => void): void {
-    this.#replaced = turnedBack;
+    this.replaced = turnedBack;
     send();
-    this.#replaced = null;
+    this.replaced = null;
   }
 
   /** Runs an action once every reply that has arrived so far is written. */
   afterReceived(action: () => void): void {
-    for (let position = this.#waiting.length - 1; position >= 0; position--) {
-      const call = this.#waiting.at(position);
+    for (let position = this.waiting.length - 1; position >= 0; position--) {
+      const call = this.waiting.at(position);
       if (typeof call !== 'object' || !call.hasReceived) continue;
       return call.afterReply(action);
     }
@@ -88,10 +88,10 @@ export class ReplyOrder {
    */
   deliver(): boolean {
     let hasPipelineEnded = false;
-    const { reply: output, pending } = this.#session;
+    const { reply: output, pending } = this.session;
     this.divert();
     while (pending === 0 && this.length > 0) {
-      const queue = this.#next;
+      const queue = this.next;
       const next = queue.at(0) as OrderedCall | (() => void);
       if (typeof next === 'function') next();
       else {
@@ -100,7 +100,7 @@ export class ReplyOrder {
         hasPipelineEnded ||= next.endsPipeline;
         if (typeof reply === 'string') output.raw(reply);
         else for (const piece of reply) output.raw(piece);
-        this.#requestBytes -= next.requestBytes;
+        this.requestBytes -= next.requestBytes;
         next.delivered();
       }
       queue.shift();
@@ -108,7 +108,7 @@ export class ReplyOrder {
     return hasPipelineEnded || this.length === 0;
   }
 
-  get #next(): Queue<OrderedCall | (() => void)> {
-    return this.#early.length > 0 ? this.#early : this.#waiting;
+  private get next(): Queue<OrderedCall | (() => void)> {
+    return this.early.length > 0 ? this.early : this.waiting;
   }
 }

@@ -47,17 +47,17 @@ export class SessionChannels implements ChannelOwner {
   watchingShard: number | null = null;
   /** Hears of a new record of a feed, or with null that a shard must be asked again. */
   onFeedNews: ((id: FeedId | null) => void) | null = null;
-  readonly #session: Session;
-  readonly #channels: ShardChannel[] = [];
-  readonly #paused = new Set<ShardChannel>();
-  #stateChanges = 0;
+  private readonly session: Session;
+  private readonly channels: ShardChannel[] = [];
+  private readonly paused = new Set<ShardChannel>();
+  private stateChanges = 0;
   /** The member that ran in this process when it ceased to serve. Null while it serves. */
-  #formerIncarnation: Incarnation | null = null;
+  private formerIncarnation: Incarnation | null = null;
   /** The error of the last `fenceOwnShard`, until a command is refused with it. */
-  #fenceRefusal: string | null = null;
+  private fenceRefusal: string | null = null;
 
   constructor(session: Session, network: ShardNetwork) {
-    this.#session = session;
+    this.session = session;
     this.network = network;
     this.order = new ReplyOrder(session);
     this.table = network.table;
@@ -66,7 +66,7 @@ export class SessionChannels implements ChannelOwner {
 
   /** Whether no shard has a call of the client, not even that of this process. */
   get isIdle(): boolean {
-    return this.#session.pending === 0 && this.#channels.every(({ awaited }) => !awaited);
+    return this.session.pending === 0 && this.channels.every(({ awaited }) => !awaited);
   }
 
   /**
@@ -76,23 +76,23 @@ export class SessionChannels implements ChannelOwner {
   takeTable(): SlotTable {
     if (!this.isIdle) return this.table;
     const { table, index } = this.network;
-    this.#session.epoch = table.epochOf(index);
-    this.#channels.forEach((channel) => channel.routedAnew());
+    this.session.epoch = table.epochOf(index);
+    this.channels.forEach((channel) => channel.routedAnew());
     return (this.table = table);
   }
 
   get stateVersion(): number {
-    return this.#stateChanges + this.#session.access.version;
+    return this.stateChanges + this.session.access.version;
   }
 
   /** The client's guests must get its state again. */
   stateChanged(): void {
-    this.#stateChanges++;
+    this.stateChanges++;
   }
 
   /** Whether the client waits for messages, whatever it has read. */
   get isListening(): boolean {
-    const { subscriptions, isMonitor, tracking } = this.#session;
+    const { subscriptions, isMonitor, tracking } = this.session;
     return subscriptions.isActive || isMonitor || (tracking?.options.prefixes ?? null) !== null;
   }
 
@@ -102,7 +102,7 @@ export class SessionChannels implements ChannelOwner {
   }
 
   get publisher(): Publisher {
-    return this.#session.publisher;
+    return this.session.publisher;
   }
 
   /** Whether the messages of a shard reach the client through a guest. */
@@ -112,20 +112,20 @@ export class SessionChannels implements ChannelOwner {
 
   /** Passes a question of the client's `Inbox` to its guest. Returns false if none can answer. */
   askToReach(shard: number, route: string, position: number): boolean {
-    const channel = this.#channels[shard];
+    const channel = this.channels[shard];
     if (channel?.keepsOrder !== true) return false;
     channel.tell(encodeRequest(guestRequest.reach, route, String(position)));
     return true;
   }
 
   to(shard: number): ShardChannel {
-    const { context } = this.#session;
-    return (this.#channels[shard] ??= new ShardChannel(shard, this.network, this, context));
+    const { context } = this.session;
+    return (this.channels[shard] ??= new ShardChannel(shard, this.network, this, context));
   }
 
   /** Sends a call whose reply the client gets. */
   forward(shard: number, call: ForwardedCall): void {
-    const { tracking } = this.#session;
+    const { tracking } = this.session;
     if (tracking !== null) {
       call.isCachingGiven = tracking.isCachingGiven;
       tracking.ended();
@@ -137,15 +137,15 @@ export class SessionChannels implements ChannelOwner {
 
   /** Sends a call whose reply goes only to its `onReply`. */
   send(shard: number, call: ForwardedCall): void {
-    if (shard === this.network.index) this.#noteOwnLostWrites();
+    if (shard === this.network.index) this.noteOwnLostWrites();
     call.routedAt = this.table.epochOf(shard);
     this.to(shard).send(call);
   }
 
   /** Whether a write that the client has given up elsewhere could overtake one that runs here. */
   get mustFenceOwnShard(): boolean {
-    const channel = this.#channels[this.network.index];
-    return channel?.lostWrites.isOutside(this.#session.context.coordinator.node) === true;
+    const channel = this.channels[this.network.index];
+    return channel?.lostWrites.isOutside(this.session.context.coordinator.node) === true;
   }
 
   /**
@@ -153,12 +153,12 @@ export class SessionChannels implements ChannelOwner {
    * `order` to be empty. Returns an error line for it if the last attempt has failed.
    */
   fenceOwnShard(): string | null {
-    const refusal = this.#fenceRefusal;
-    this.#fenceRefusal = null;
+    const refusal = this.fenceRefusal;
+    this.fenceRefusal = null;
     if (refusal !== null || this.order.length > 0) return refusal;
     const call = new ForwardedCall('read', encodeRequest(guestRequest.confirm));
     call.onReply = (reply) => {
-      if (typeOf(reply) === '-') this.#fenceRefusal = textOf(reply).slice(1, -2);
+      if (typeOf(reply) === '-') this.fenceRefusal = textOf(reply).slice(1, -2);
       call.reply = '';
     };
     const channel = this.to(this.network.index);
@@ -182,7 +182,7 @@ export class SessionChannels implements ChannelOwner {
   /** Works like {@link askOnce}, for a call that is meant for this very shard, whatever it owns. */
   async ask(shard: number, kind: CallKind, args: readonly string[]): Promise<string> {
     const { network } = this;
-    const { clock } = this.#session.context;
+    const { clock } = this.session.context;
     const endMs = clock.now() + network.requestTimeoutMs;
     for (;;) {
       const reply = await this.askOnce(shard, kind, encodeCommand(args));
@@ -195,40 +195,40 @@ export class SessionChannels implements ChannelOwner {
   /** Waits for news after a call of a command that runs alone was turned back. */
   async nextTable(): Promise<SlotTable> {
     // Other calls of the command may be unanswered, and then no table is taken.
-    await Promise.all([this.network.tableAfter(this.table), pause(this.#session.context.clock, 1)]);
+    await Promise.all([this.network.tableAfter(this.table), pause(this.session.context.clock, 1)]);
     return this.takeTable();
   }
 
   replaceGuests(): void {
-    this.#channels.forEach((channel) => channel.replaceGuest());
+    this.channels.forEach((channel) => channel.replaceGuest());
   }
 
   /** This process has begun or ceased to serve its shard. */
   servingChanged(): void {
     const { index, isServing } = this.network;
-    const { node, incarnation } = this.#session.context.coordinator;
-    this.#noteOwnLostWrites();
-    this.#formerIncarnation = isServing ? null : { node, incarnation };
-    this.#session.subscriptions.memberChanged(index);
-    this.#channels[index]?.replaceGuest();
+    const { node, incarnation } = this.session.context.coordinator;
+    this.noteOwnLostWrites();
+    this.formerIncarnation = isServing ? null : { node, incarnation };
+    this.session.subscriptions.memberChanged(index);
+    this.channels[index]?.replaceGuest();
     if (this.needsGuest(index)) this.to(index).connect();
   }
 
   close(): void {
-    this.#channels.forEach((channel) => channel.close());
+    this.channels.forEach((channel) => channel.close());
   }
 
   /** Lets the shards go on whose replies the client can take by now. */
   resume(): void {
-    if (this.#paused.size > 0) for (const channel of this.#paused) this.#throttle(channel);
+    if (this.paused.size > 0) for (const channel of this.paused) this.throttle(channel);
   }
 
   stateFor(shard: number): string {
-    return stateRequest(this.#session, this.isDistant(shard));
+    return stateRequest(this.session, this.isDistant(shard));
   }
 
   subscriptionsFor(shard: number): readonly Buffer[] {
-    const { subscriptions } = this.#session;
+    const { subscriptions } = this.session;
     if (!subscriptions.isActive || !this.isDistant(shard)) return [];
     return subscriptionKinds.map((kind) =>
       encodeCommand([guestRequest.subscribe, kind, ...subscriptions.namesOf(kind)]),
@@ -241,10 +241,10 @@ export class SessionChannels implements ChannelOwner {
   }
 
   notice(shard: number, notice: string): void {
-    const session = this.#session;
+    const session = this.session;
     const { subscriptions } = session;
     const [kind, content] = [notice[0], notice.slice(1)];
-    if (kind === guestNotice.invalidation) this.#invalidate(JSON.parse(content) as string[] | null);
+    if (kind === guestNotice.invalidation) this.invalidate(JSON.parse(content) as string[] | null);
     else if (kind === guestNotice.feedNews) this.onFeedNews?.(JSON.parse(content) as FeedId | null);
     else if (kind === guestNotice.published) this.publisher.adopt(content);
     else if (!this.isDistant(shard)) return;
@@ -263,11 +263,11 @@ export class SessionChannels implements ChannelOwner {
   }
 
   progressed(channel: ShardChannel): void {
-    const session = this.#session;
+    const session = this.session;
     this.retries?.progressed();
     const hasPipelineEnded = this.order.deliver();
     this.resume();
-    if (channel.receivedBytes > unthrottledBytesMax) this.#throttle(channel);
+    if (channel.receivedBytes > unthrottledBytesMax) this.throttle(channel);
     if (session.wait.hasPopReply) session.context.clock.atEndOfTurn(() => session.settled());
     else if (hasPipelineEnded || session.reply.length > gatheredBytesMax) session.settled();
   }
@@ -276,48 +276,48 @@ export class SessionChannels implements ChannelOwner {
   gaveUp({ reply, place, isInDoubt }: ForwardedCall): void {
     if (isInDoubt) this.publisher.outcomeUnknown();
     if (typeof reply !== 'string' || !reply.startsWith('-') || place === null) return;
-    this.#session.context.statistics.countError(reply.slice(1));
+    this.session.context.statistics.countError(reply.slice(1));
   }
 
   popAnswered(settle: (isSent: boolean) => void): void {
-    this.#session.wait.whenSent(settle);
+    this.session.wait.whenSent(settle);
   }
 
   popLost(shard: number, guest: Fence | null, name: string): void {
-    putBackLostPop(shard, guest, name, this.network, this.#session.context);
+    putBackLostPop(shard, guest, name, this.network, this.session.context);
   }
 
   guestLost(shard: number): void {
     this.onFeedNews?.(null);
-    if (this.isDistant(shard)) this.#session.subscriptions.memberChanged(shard);
-    if (this.#session.tracking !== null) this.#invalidate(null);
+    if (this.isDistant(shard)) this.session.subscriptions.memberChanged(shard);
+    if (this.session.tracking !== null) this.invalidate(null);
   }
 
   /** The member in this process keeps sending a write that has timed out, also as a learner. */
-  #noteOwnLostWrites(): void {
-    const { reply, context } = this.#session;
+  private noteOwnLostWrites(): void {
+    const { reply, context } = this.session;
     if (!reply.hasUnknownOutcome) return;
     reply.hasUnknownOutcome = false;
-    const { node, incarnation } = this.#formerIncarnation ?? context.coordinator;
+    const { node, incarnation } = this.formerIncarnation ?? context.coordinator;
     this.to(this.network.index).lostWrites.add({ node, incarnation, guest: 0 });
   }
 
   /** An invalidation must not overtake a reply that it concerns. */
-  #invalidate(keys: readonly string[] | null): void {
-    this.order.afterReceived(() => this.#session.tracking?.invalidate(keys));
+  private invalidate(keys: readonly string[] | null): void {
+    this.order.afterReceived(() => this.session.tracking?.invalidate(keys));
   }
 
   /** Replies that the client cannot get yet stay in their shard, apart from the first megabyte. */
-  #throttle(channel: ShardChannel): void {
+  private throttle(channel: ShardChannel): void {
     const { awaited } = channel;
     // A call that was turned back waits for all others, so those must not wait for its reply.
     const mayWait = this.retries?.isActive !== true;
     const isPaused =
       awaited !== undefined &&
       ((mayWait && this.order.isBehind(awaited)) ||
-        this.#session.outputBufferBytes > unreadBytesMax);
+        this.session.outputBufferBytes > unreadBytesMax);
     channel.setPaused(isPaused);
-    if (isPaused) this.#paused.add(channel);
-    else this.#paused.delete(channel);
+    if (isPaused) this.paused.add(channel);
+    else this.paused.delete(channel);
   }
 }

@@ -98,36 +98,36 @@ export class ShardChannel {
   receivedBytes = 0;
   /** Whether the present guest has sent `guestNotice.keepsOrder`. */
   keepsOrder = false;
-  readonly #shard: number;
-  readonly #network: Members;
-  readonly #owner: ChannelOwner;
-  readonly #environment: Environment;
-  /** The calls without a reply. The present guest has received the first `#sent` of them. */
-  readonly #calls = new Queue<ForwardedCall>();
-  #sent = 0;
-  #sentReads = 0;
+  private readonly shard: number;
+  private readonly network: Members;
+  private readonly owner: ChannelOwner;
+  private readonly environment: Environment;
+  /** The calls without a reply. The present guest has received the first `sent` of them. */
+  private readonly calls = new Queue<ForwardedCall>();
+  private sent = 0;
+  private sentReads = 0;
   /** The last call in flight that is `isWideRead`. */
-  #wideRead: ForwardedCall | null = null;
+  private wideRead: ForwardedCall | null = null;
   /** `wide`: such a read was turned back, so the reads behind it have come too early. */
-  #turnedBack: 'none' | 'some' | 'wide' = 'none';
+  private turnedBack: 'none' | 'some' | 'wide' = 'none';
   /** The epoch that the present guest gives its commands. */
-  #routedAt = 0;
-  #leadingRepliesSeen = 0;
-  #stream: ShardStream | null = null;
-  #isRemote = false;
-  #isAccepted = false;
+  private routedAt = 0;
+  private leadingRepliesSeen = 0;
+  private stream: ShardStream | null = null;
+  private isRemote = false;
+  private isAccepted = false;
   /** What the present guest has told in its introduction, and when. Null before that. */
-  #introduction: Introduction | null = null;
+  private introduction: Introduction | null = null;
   /** Takes the next reply, which belongs to an introduction or a fence. No call is in flight. */
-  #onPrepared: ((line: string) => void) | null = null;
-  #stateVersion = -1;
-  #publisherVersion = 0;
-  #attempt = 0;
-  #cancelRetry: (() => void) | null = null;
-  #sender = '';
-  #lastPop = 0;
-  #lastSequence = 0;
-  #answeredSequence = 0;
+  private onPrepared: ((line: string) => void) | null = null;
+  private stateVersion = -1;
+  private publisherVersion = 0;
+  private attempt = 0;
+  private cancelRetry: (() => void) | null = null;
+  private sender = '';
+  private lastPop = 0;
+  private lastSequence = 0;
+  private answeredSequence = 0;
 
   constructor(
     shard: number,
@@ -135,73 +135,73 @@ export class ShardChannel {
     owner: ChannelOwner,
     { clock, random }: Environment,
   ) {
-    this.#shard = shard;
-    this.#network = network;
-    this.#owner = owner;
-    this.#environment = { clock, random };
+    this.shard = shard;
+    this.network = network;
+    this.owner = owner;
+    this.environment = { clock, random };
   }
 
   /** The oldest call without a reply. */
   get awaited(): ForwardedCall | undefined {
-    return this.#calls.at(0);
+    return this.calls.at(0);
   }
 
   send(call: ForwardedCall): void {
-    if (this.#isRemote && this.#hasShorterPath()) this.#dropGuest();
-    if (this.#calls.length === 0) this.receivedBytes = 0;
-    this.#calls.push(call);
+    if (this.isRemote && this.hasShorterPath()) this.dropGuest();
+    if (this.calls.length === 0) this.receivedBytes = 0;
+    this.calls.push(call);
     this.connect();
   }
 
   /** Sends a request without a reply to the present guest, if there is one. */
   tell(request: string | Buffer): void {
-    this.#stream?.write(request);
+    this.stream?.write(request);
   }
 
   /** Opens a stream unless there is one, and sends what waits. */
   connect(): void {
-    if (this.#stream === null && this.#cancelRetry === null) this.#open();
-    const stream = this.#stream;
-    while (stream !== null && this.#sent < this.#calls.length) {
-      const call = this.#calls.at(this.#sent) as ForwardedCall;
-      if (this.#turnedBack !== 'none' && call.routedAt !== null && !call.isInDoubt) {
-        if (this.#sent > 0) return;
-        this.#turnBack(this.#calls.shift());
+    if (this.stream === null && this.cancelRetry === null) this.open();
+    const stream = this.stream;
+    while (stream !== null && this.sent < this.calls.length) {
+      const call = this.calls.at(this.sent) as ForwardedCall;
+      if (this.turnedBack !== 'none' && call.routedAt !== null && !call.isInDoubt) {
+        if (this.sent > 0) return;
+        this.turnBack(this.calls.shift());
         continue;
       }
       // The log does not learn that a read was turned back, so it would let the write pass.
-      if (this.#wideRead !== null && call.kind !== 'read') return;
+      if (this.wideRead !== null && call.kind !== 'read') return;
       // Before its guest is accepted it would count as not begun, and would begin again at a later
       // position.
-      if (call.dependsOnStart && !this.#isAccepted) return;
-      const hasTicket = call.kind === 'write' && (this.#isRemote || call.sequence > 0);
+      if (call.dependsOnStart && !this.isAccepted) return;
+      const hasTicket = call.kind === 'write' && (this.isRemote || call.sequence > 0);
       // A read that is repeated must not see a later write of its own client.
-      if (hasTicket && this.#sentReads > 0) return;
-      if (!this.#isPreparedFor(call, hasTicket)) return this.#prepare(stream);
-      this.#sendState(stream);
-      this.#sendEpoch(stream, call);
-      if (call.kind !== 'read') this.#sendPublisher(stream);
-      if (hasTicket) stream.write(this.#ticketFor(call));
-      if (call.isPop) this.#namePop(call, stream);
+      if (hasTicket && this.sentReads > 0) return;
+      if (!this.isPreparedFor(call, hasTicket)) return this.prepare(stream);
+      this.sendState(stream);
+      this.sendEpoch(stream, call);
+      if (call.kind !== 'read') this.sendPublisher(stream);
+      if (hasTicket) stream.write(this.ticketFor(call));
+      if (call.isPop) this.namePop(call, stream);
       if (call.isCachingGiven) stream.write(encodeRequest(guestRequest.caching));
       if (call.watchEpoch !== null && call.watchEpoch !== this.epoch) {
         stream.write(encodeRequest(guestRequest.watchLost));
       }
       stream.write(call.request);
-      this.#sent++;
-      if (call.kind === 'read') this.#sentReads++;
-      if (call.isWideRead) this.#wideRead = call;
+      this.sent++;
+      if (call.kind === 'read') this.sentReads++;
+      if (call.isWideRead) this.wideRead = call;
     }
   }
 
   /** The owner has taken a new table, while no call was unanswered. */
   routedAnew(): void {
-    this.#turnedBack = 'none';
+    this.turnedBack = 'none';
   }
 
   /** Lets the guest finish what it has begun, and continues with a new one. */
   replaceGuest(): void {
-    this.#stream?.requestEnd();
+    this.stream?.requestEnd();
   }
 
   /**
@@ -209,276 +209,276 @@ export class ShardChannel {
    * with whether the call got the reply. A call that has not begun to wait goes on.
    */
   withdraw(call: ForwardedCall, reply: string): Promise<boolean> {
-    const isUnsent = this.#sent < this.#calls.length;
+    const isUnsent = this.sent < this.calls.length;
     if (call.onEnded !== null || (isUnsent && !call.hasWaited)) return Promise.resolve(false);
     call.replyIfDropped = reply;
     const ended = new Promise<boolean>((resolve) => (call.onEnded = resolve));
-    if (this.#sent > 0 || this.awaited !== call) this.replaceGuest();
+    if (this.sent > 0 || this.awaited !== call) this.replaceGuest();
     else {
       // No guest has the call, and the next one would let it wait again.
-      this.#calls.shift();
+      this.calls.shift();
       call.answer(reply);
-      this.#owner.progressed(this);
+      this.owner.progressed(this);
     }
     return ended;
   }
 
   /** Drops a guest that may hold a lost write, so that the next call waits for its fence. */
   leaveLostWrites(): void {
-    if (this.lostWrites.isGuestHolding) this.#dropGuest();
+    if (this.lostWrites.isGuestHolding) this.dropGuest();
   }
 
   setPaused(isPaused: boolean): void {
-    if (isPaused) this.#stream?.pause();
-    else this.#stream?.resume();
+    if (isPaused) this.stream?.pause();
+    else this.stream?.resume();
   }
 
   /** Drops the guest and all calls. Lost writes stay known, because RESET keeps the client. */
   close(): void {
-    this.#cancelRetry?.();
-    this.#cancelRetry = null;
-    const calls = this.#calls.takeAll();
+    this.cancelRetry?.();
+    this.cancelRetry = null;
+    const calls = this.calls.takeAll();
     for (const call of calls) call.onEnded?.(false);
-    const inFlight = calls.slice(0, this.#sent);
+    const inFlight = calls.slice(0, this.sent);
     if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithGuest();
-    this.#dropGuest();
+    this.dropGuest();
     // The guest puts back what it takes from now on, but a reply may be on its way.
     for (const { popName } of inFlight) {
-      if (popName !== '') this.#owner.popLost?.(this.#shard, null, popName);
+      if (popName !== '') this.owner.popLost?.(this.shard, null, popName);
     }
   }
 
-  #hasShorterPath(): boolean {
-    if (this.#calls.length > 0 || this.#owner.needsGuest(this.#shard)) return false;
-    return this.#network.isNear(this.#shard);
+  private hasShorterPath(): boolean {
+    if (this.calls.length > 0 || this.owner.needsGuest(this.shard)) return false;
+    return this.network.isNear(this.shard);
   }
 
-  #open(): void {
-    const opened = this.#network.open(this.#shard, this.#attempt++);
+  private open(): void {
+    const opened = this.network.open(this.shard, this.attempt++);
     if (opened === null) {
-      this.#later(() => this.#closed(true));
+      this.later(() => this.closed(true));
       return;
     }
     const { stream, isRemote } = opened;
-    [this.#stream, this.#isRemote] = [stream, isRemote];
-    const splitter = new ReplySplitter((reply) => this.#received(reply));
+    [this.stream, this.isRemote] = [stream, isRemote];
+    const splitter = new ReplySplitter((reply) => this.received(reply));
     stream.listen({
       data: (bytes) => {
         this.receivedBytes += bytes.length;
         splitter.feed(byteString(bytes, 0, bytes.length));
-        if (this.#sent < this.#calls.length) this.connect();
-        this.#owner.progressed(this);
+        if (this.sent < this.calls.length) this.connect();
+        this.owner.progressed(this);
       },
-      closed: (isOrderly) => this.#closed(isOrderly),
+      closed: (isOrderly) => this.closed(isOrderly),
     });
-    this.#sendState(stream);
-    for (const request of this.#owner.subscriptionsFor(this.#shard)) stream.write(request);
+    this.sendState(stream);
+    for (const request of this.owner.subscriptionsFor(this.shard)) stream.write(request);
   }
 
-  #isPreparedFor({ kind }: ForwardedCall, hasTicket: boolean): boolean {
-    if (this.#onPrepared !== null || this.lostWrites.nextFence !== undefined) return false;
-    if (this.#introduction === null) return kind === 'read';
-    return !hasTicket || this.#environment.clock.now() - this.#introduction.atMs < serialAgeMsMax;
+  private isPreparedFor({ kind }: ForwardedCall, hasTicket: boolean): boolean {
+    if (this.onPrepared !== null || this.lostWrites.nextFence !== undefined) return false;
+    if (this.introduction === null) return kind === 'read';
+    return !hasTicket || this.environment.clock.now() - this.introduction.atMs < serialAgeMsMax;
   }
 
   /** Sends the next fence, or else asks for the introduction. `connect` follows the reply. */
-  #prepare(stream: ShardStream): void {
-    if (this.#onPrepared !== null || this.#sent > 0) return;
+  private prepare(stream: ShardStream): void {
+    if (this.onPrepared !== null || this.sent > 0) return;
     const fence = this.lostWrites.nextFence;
     if (fence === undefined) {
-      this.#onPrepared = (line) => this.#introduced(line);
+      this.onPrepared = (line) => this.introduced(line);
       return stream.write(encodeRequest(guestRequest.introduce));
     }
     const fields = [fence.node, fence.incarnation, fence.guest].map(String);
-    this.#onPrepared = (line) => this.#fenceAnswered(line);
+    this.onPrepared = (line) => this.fenceAnswered(line);
     stream.write(encodeRequest(guestRequest.fence, ...fields));
   }
 
   /** A guest of an earlier release answers with an error. */
-  #introduced(line: string): void {
+  private introduced(line: string): void {
     const fields = line[0] === '+' ? line.slice(1).split(' ').map(Number) : [];
     const [node, incarnation = 0, guest = 0, serial = 0, namesPops] = fields;
     if (node !== undefined) this.lostWrites.guest = { node, incarnation, guest };
-    this.#introduction = {
+    this.introduction = {
       serial,
       namesPops: namesPops === 1,
-      atMs: this.#environment.clock.now(),
+      atMs: this.environment.clock.now(),
     };
   }
 
   /** `-ERR` comes from a shard without fences. After another error, the next call tries again. */
-  #fenceAnswered(line: string): void {
+  private fenceAnswered(line: string): void {
     if (line[0] === '+' || line.startsWith('-ERR')) return this.lostWrites.fenced();
-    for (const call of this.#calls.takeAll()) {
-      call.answer(call.isInDoubt ? outcomeUnknown(this.#shard) : notExecuted(this.#shard));
-      this.#owner.gaveUp(call);
+    for (const call of this.calls.takeAll()) {
+      call.answer(call.isInDoubt ? outcomeUnknown(this.shard) : notExecuted(this.shard));
+      this.owner.gaveUp(call);
     }
   }
 
-  #sendState(stream: ShardStream): void {
-    if (this.#stateVersion === this.#owner.stateVersion) return;
-    this.#stateVersion = this.#owner.stateVersion;
-    stream.write(this.#owner.stateFor(this.#shard));
+  private sendState(stream: ShardStream): void {
+    if (this.stateVersion === this.owner.stateVersion) return;
+    this.stateVersion = this.owner.stateVersion;
+    stream.write(this.owner.stateFor(this.shard));
   }
 
-  #sendEpoch(stream: ShardStream, { routedAt }: ForwardedCall): void {
-    if (routedAt === null || routedAt === this.#routedAt) return;
-    this.#routedAt = routedAt;
+  private sendEpoch(stream: ShardStream, { routedAt }: ForwardedCall): void {
+    if (routedAt === null || routedAt === this.routedAt) return;
+    this.routedAt = routedAt;
     stream.write(encodeRequest(guestRequest.epoch, String(routedAt)));
   }
 
   /** A guest that keeps the order has said so before its introduction. */
-  #sendPublisher(stream: ShardStream): void {
-    const { publisher } = this.#owner;
+  private sendPublisher(stream: ShardStream): void {
+    const { publisher } = this.owner;
     if (publisher === undefined || !this.keepsOrder) return;
-    if (this.#publisherVersion === publisher.version) return;
-    this.#publisherVersion = publisher.version;
+    if (this.publisherVersion === publisher.version) return;
+    this.publisherVersion = publisher.version;
     stream.write(encodeRequest(guestRequest.publisher, publisher.before(''), publisher.label));
   }
 
   /** A name for this channel that no other one has. */
-  get #name(): string {
-    return (this.#sender ||= this.#environment.random.bytes(9).toString('base64url'));
+  private get name(): string {
+    return (this.sender ||= this.environment.random.bytes(9).toString('base64url'));
   }
 
-  #namePop(call: ForwardedCall, stream: ShardStream): void {
-    call.popName = this.#introduction?.namesPops === true ? `${this.#name}.${++this.#lastPop}` : '';
+  private namePop(call: ForwardedCall, stream: ShardStream): void {
+    call.popName = this.introduction?.namesPops === true ? `${this.name}.${++this.lastPop}` : '';
     if (call.popName !== '') stream.write(encodeRequest(guestRequest.pop, call.popName));
   }
 
-  #ticketFor(call: ForwardedCall): string {
-    call.sequence ||= ++this.#lastSequence;
+  private ticketFor(call: ForwardedCall): string {
+    call.sequence ||= ++this.lastSequence;
     if (!call.isInDoubt) {
-      call.firstSentMs = this.#environment.clock.now();
-      call.serialBefore = this.#introduction?.serial ?? 0;
+      call.firstSentMs = this.environment.clock.now();
+      call.serialBefore = this.introduction?.serial ?? 0;
     }
     const retry = call.isInDoubt ? 1 : 0;
-    const numbers = [call.sequence, this.#answeredSequence + 1, retry, call.serialBefore];
-    return encodeRequest(guestRequest.ticket, this.#name, ...numbers.map(String));
+    const numbers = [call.sequence, this.answeredSequence + 1, retry, call.serialBefore];
+    return encodeRequest(guestRequest.ticket, this.name, ...numbers.map(String));
   }
 
-  #received(reply: RawReply): void {
+  private received(reply: RawReply): void {
     const type = typeOf(reply);
-    if (type === '@' && textOf(reply) !== turnedBackReply) return this.#noticed(contentOf(reply));
-    const onPrepared = this.#onPrepared;
+    if (type === '@' && textOf(reply) !== turnedBackReply) return this.noticed(contentOf(reply));
+    const onPrepared = this.onPrepared;
     if (onPrepared !== null) {
-      this.#onPrepared = null;
+      this.onPrepared = null;
       return onPrepared(textOf(reply));
     }
     const call = this.awaited;
-    if (call === undefined || this.#leadingRepliesSeen++ < call.leadingReplies) return;
-    this.#leadingRepliesSeen = 0;
-    this.#calls.shift();
-    this.#sent--;
-    if (call === this.#wideRead) this.#wideRead = null;
-    if (call.kind === 'read') this.#sentReads--;
+    if (call === undefined || this.leadingRepliesSeen++ < call.leadingReplies) return;
+    this.leadingRepliesSeen = 0;
+    this.calls.shift();
+    this.sent--;
+    if (call === this.wideRead) this.wideRead = null;
+    if (call.kind === 'read') this.sentReads--;
     else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
       this.lostWrites.leftWithGuest();
-      this.#owner.publisher?.outcomeUnknown();
+      this.owner.publisher?.outcomeUnknown();
     }
-    const isEarly = this.#turnedBack === 'wide' && call.kind === 'read' && call.routedAt !== null;
-    if (type === '@' || isEarly) return this.#turnBack(call);
-    if (call.popName !== '') this.#popAnswered(call.popName);
+    const isEarly = this.turnedBack === 'wide' && call.kind === 'read' && call.routedAt !== null;
+    if (type === '@' || isEarly) return this.turnBack(call);
+    if (call.popName !== '') this.popAnswered(call.popName);
     if (call.sequence === 0) return call.answer(reply);
-    this.#answeredSequence = call.sequence;
+    this.answeredSequence = call.sequence;
     const receipt = type === '$' ? contentOf(reply) : null;
     // An empty receipt says that the write was turned back; see `onceCommand`.
-    if (receipt === '') return this.#turnBack(call);
+    if (receipt === '') return this.turnBack(call);
     if (receipt !== null) call.answer(receipt);
     // This member has refused the call, which says nothing about the earlier attempt.
-    else call.answer(call.isInDoubt ? outcomeUnknown(this.#shard) : reply);
-    if (call.isInDoubt && type !== '$') this.#owner.publisher?.outcomeUnknown();
+    else call.answer(call.isInDoubt ? outcomeUnknown(this.shard) : reply);
+    if (call.isInDoubt && type !== '$') this.owner.publisher?.outcomeUnknown();
   }
 
-  #popAnswered(name: string): void {
-    this.#owner.popAnswered?.((isSent) => {
+  private popAnswered(name: string): void {
+    this.owner.popAnswered?.((isSent) => {
       if (isSent) return;
-      this.#stream?.abort(true);
-      this.#owner.popLost?.(this.#shard, null, name);
+      this.stream?.abort(true);
+      this.owner.popLost?.(this.shard, null, name);
     });
   }
 
-  #turnBack(call: ForwardedCall): void {
-    if (this.#turnedBack !== 'wide') this.#turnedBack = call.isWideRead ? 'wide' : 'some';
+  private turnBack(call: ForwardedCall): void {
+    if (this.turnedBack !== 'wide') this.turnedBack = call.isWideRead ? 'wide' : 'some';
     // Its wait has ended in the log without an element, as its withdrawal would have done.
     if (call.replyIfDropped !== null) call.answer(call.replyIfDropped);
     else if (call.onTurnedBack !== null) call.onTurnedBack();
-    else this.#owner.turnedBack?.(this.#shard, call);
+    else this.owner.turnedBack?.(this.shard, call);
   }
 
-  #noticed(notice: string): void {
+  private noticed(notice: string): void {
     if (notice[0] === guestNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
     if (notice === guestNotice.keepsOrder) return void (this.keepsOrder = true);
-    if (notice !== guestNotice.accepted) return this.#owner.notice(this.#shard, notice);
-    this.#isAccepted = true;
-    this.#attempt = 0;
+    if (notice !== guestNotice.accepted) return this.owner.notice(this.shard, notice);
+    this.isAccepted = true;
+    this.attempt = 0;
   }
 
-  #closed(isOrderly: boolean): void {
-    const nowMs = this.#environment.clock.now();
-    const calls = this.#calls.takeAll();
-    const inFlight = isOrderly ? 0 : this.#sent;
+  private closed(isOrderly: boolean): void {
+    const nowMs = this.environment.clock.now();
+    const calls = this.calls.takeAll();
+    const inFlight = isOrderly ? 0 : this.sent;
     const lastChange = calls.slice(0, inFlight).findLastIndex(({ kind }) => kind !== 'read');
     if (lastChange >= 0) this.lostWrites.leftWithGuest();
     for (const [position, call] of calls.entries()) {
       if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
       if (call.isInDoubt && call.popName !== '' && this.lostWrites.guest !== null)
-        this.#owner.popLost?.(this.#shard, this.lostWrites.guest, call.popName);
-      if (this.#isAccepted || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
-      const mayHaveBegun = this.#isAccepted && position < this.#sent;
+        this.owner.popLost?.(this.shard, this.lostWrites.guest, call.popName);
+      if (this.isAccepted || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
+      const mayHaveBegun = this.isAccepted && position < this.sent;
       if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
       const isOvertaken = call.kind === 'read' && position < lastChange;
       // A guest without an introduction may be of an earlier release, which reports no waits.
       const hasWaitedSilently = mayHaveBegun && isOrderly && this.lostWrites.guest === null;
       if (!call.hasWaited && !hasWaitedSilently) cancelWithdrawal(call);
-      if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.#shard);
-      const reply = isOvertaken ? notExecuted(this.#shard) : this.#finalReplyTo(call, nowMs);
+      if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.shard);
+      const reply = isOvertaken ? notExecuted(this.shard) : this.finalReplyTo(call, nowMs);
       // A shard that is retired never answers, and has no keys.
-      const isInVain = this.#shard >= this.#network.count && call.routedAt !== null;
-      if (reply === null && isInVain && !call.isInDoubt && this.#calls.length === 0) {
-        this.#turnBack(call);
-      } else if (reply === null) this.#calls.push(call);
+      const isInVain = this.shard >= this.network.count && call.routedAt !== null;
+      if (reply === null && isInVain && !call.isInDoubt && this.calls.length === 0) {
+        this.turnBack(call);
+      } else if (reply === null) this.calls.push(call);
       else {
         call.answer(reply);
-        this.#owner.gaveUp(call);
+        this.owner.gaveUp(call);
       }
     }
-    this.#dropGuest();
-    this.#later(() => {
-      if (this.#calls.length > 0 || this.#owner.needsGuest(this.#shard)) this.connect();
+    this.dropGuest();
+    this.later(() => {
+      if (this.calls.length > 0 || this.owner.needsGuest(this.shard)) this.connect();
     });
-    this.#owner.progressed(this);
+    this.owner.progressed(this);
   }
 
   /** Returns null when the call goes to another member. */
-  #finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
-    const isLate = nowMs - (call.strandedSinceMs ?? nowMs) >= this.#network.requestTimeoutMs;
+  private finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
+    const isLate = nowMs - (call.strandedSinceMs ?? nowMs) >= this.network.requestTimeoutMs;
     if (!call.isInDoubt) {
       const isInVain = isLate || call.silences >= silencesMax;
-      return call.replyIfDropped ?? (isInVain ? notExecuted(this.#shard) : null);
+      return call.replyIfDropped ?? (isInVain ? notExecuted(this.shard) : null);
     }
     const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;
-    return mayRetry ? null : outcomeUnknown(this.#shard);
+    return mayRetry ? null : outcomeUnknown(this.shard);
   }
 
-  #dropGuest(): void {
+  private dropGuest(): void {
     // The guest must not report a pop as delivered while this side asks to put it back.
-    this.#stream?.abort(this.#sent > 0);
+    this.stream?.abort(this.sent > 0);
     this.keepsOrder = false;
-    if (this.#isAccepted) this.#owner.guestLost(this.#shard);
+    if (this.isAccepted) this.owner.guestLost(this.shard);
     this.lostWrites.guestDropped();
-    this.#stream = this.#introduction = this.#onPrepared = this.#wideRead = null;
-    this.#isRemote = this.#isAccepted = false;
-    this.#sent = this.#sentReads = this.#leadingRepliesSeen = 0;
-    this.#stateVersion = -1;
-    this.#publisherVersion = this.#routedAt = 0;
+    this.stream = this.introduction = this.onPrepared = this.wideRead = null;
+    this.isRemote = this.isAccepted = false;
+    this.sent = this.sentReads = this.leadingRepliesSeen = 0;
+    this.stateVersion = -1;
+    this.publisherVersion = this.routedAt = 0;
     this.epoch++;
   }
 
-  #later(action: () => void): void {
-    const delayMs = Math.min(retryMsMax, Math.max(1, this.#attempt * retryStepMs));
-    this.#cancelRetry = this.#environment.clock.schedule(delayMs, () => {
-      this.#cancelRetry = null;
+  private later(action: () => void): void {
+    const delayMs = Math.min(retryMsMax, Math.max(1, this.attempt * retryStepMs));
+    this.cancelRetry = this.environment.clock.schedule(delayMs, () => {
+      this.cancelRetry = null;
       action();
     });
   }

@@ -14,14 +14,14 @@ import type { HeldShard } from './guest-protocol.ts';
  */
 export class GuestDestination extends Destination {
   /** The ticket of the next write. It is null when the sender will never repeat that write. */
-  #ticket: Ticket | null = null;
+  private ticket: Ticket | null = null;
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
-  #serialBefore = Infinity;
+  private serialBefore = Infinity;
   /** The watchers of the transactions that were submitted with a ticket and have no reply yet. */
-  readonly #watchers: number[] = [];
+  private readonly watchers: number[] = [];
 
   /** The slots that the next command sees. Null: all that the shard has. */
-  #narrowedTo: SlotRanges | null = null;
+  private narrowedTo: SlotRanges | null = null;
 
   constructor(session: Session) {
     super(session);
@@ -35,13 +35,13 @@ export class GuestDestination extends Destination {
   override readonly mayRedirect = (): boolean => false;
 
   setTicket(ticket: Ticket | null, serialBefore = Infinity): void {
-    this.#ticket = ticket;
+    this.ticket = ticket;
     this.session.isRetry = ticket?.isRetry === true;
-    this.#serialBefore = this.session.isRetry ? serialBefore : Infinity;
+    this.serialBefore = this.session.isRetry ? serialBefore : Infinity;
   }
 
   narrowTo(slots: SlotRanges): void {
-    this.#narrowedTo = slots;
+    this.narrowedTo = slots;
   }
 
   /** Handles `guestRequest.hold`. */
@@ -62,10 +62,10 @@ export class GuestDestination extends Destination {
     const { session } = this;
     const { coordinator, commands } = session.context;
     const args = ['UNLINK', ...keys];
-    if (this.#ticket === null) {
+    if (this.ticket === null) {
       const [command, frame] = [commands.find('unlink')?.data as DataCommand, encodeCommand(args)];
       coordinator.write(session, command, args, 0, frame, 0, frame.length);
-    } else this.#writeOnce(this.#ticket, [args], null, 0);
+    } else this.writeOnce(this.ticket, [args], null, 0);
     this.setTicket(null);
   }
 
@@ -76,24 +76,24 @@ export class GuestDestination extends Destination {
 
   override reject(command: RegisteredCommand, line: string): void {
     this.setTicket(null);
-    this.#narrowedTo = null;
+    this.narrowedTo = null;
     super.reject(command, line);
   }
 
   override commit(queue: TransactionQueue, watcher: number | null): void {
-    if (this.#ticket === null) return super.commit(queue, watcher);
+    if (this.ticket === null) return super.commit(queue, watcher);
     const calls = queue.commands.map(
       ({ command, args }) => loggedCallOf(this.session, command, args)?.args ?? args,
     );
-    this.#writeOnce(this.#ticket, calls, { watcher });
-    if (watcher !== null) this.#watchers.push(watcher);
+    this.writeOnce(this.ticket, calls, { watcher });
+    if (watcher !== null) this.watchers.push(watcher);
   }
 
   /** A transaction ends its own watch, but not if a fence or a time-out has withdrawn it. */
   endWatches(): void {
-    if (this.#watchers.length === 0 || this.session.pending > 0) return;
+    if (this.watchers.length === 0 || this.session.pending > 0) return;
     const { coordinator } = this.session.context;
-    for (const watcher of this.#watchers.splice(0)) {
+    for (const watcher of this.watchers.splice(0)) {
       if (coordinator.stateMachine.watches.has(coordinator, watcher)) coordinator.unwatch(watcher);
     }
   }
@@ -105,16 +105,16 @@ export class GuestDestination extends Destination {
   ): void {
     const { session } = this;
     const { coordinator } = session.context;
-    const slots = this.#narrowedTo;
-    this.#narrowedTo = null;
+    const slots = this.narrowedTo;
+    this.narrowedTo = null;
     if (slots !== null) {
       const read = narrowedRead(command.data as DataCommand, slots, coordinator.stateMachine.slots);
       coordinator.read(session, read, args, session.db);
-    } else if (this.#ticket === null) super.submit(command, args, logged);
-    else this.#writeOnce(this.#ticket, [logged?.args ?? args]);
+    } else if (this.ticket === null) super.submit(command, args, logged);
+    else this.writeOnce(this.ticket, [logged?.args ?? args]);
   }
 
-  #writeOnce(
+  private writeOnce(
     ticket: Ticket,
     calls: readonly (readonly string[])[],
     transaction: { readonly watcher: number | null } | null = null,
@@ -126,7 +126,7 @@ export class GuestDestination extends Destination {
     const args = onceArguments({
       ticket,
       calls,
-      serialSeen: Math.min(stateMachine.receipts.serial, this.#serialBefore),
+      serialSeen: Math.min(stateMachine.receipts.serial, this.serialBefore),
       protocol: session.reply.protocol,
       transaction: transaction && { node, incarnation, ...transaction },
     });

@@ -22,76 +22,76 @@ export function refusalOfGuest(commands: readonly QueuedCommand[]): string | nul
 
 /** Turns a client's commands and transactions into calls of its channels. */
 export class CallSender {
-  readonly #session: Session;
-  readonly #channels: SessionChannels;
-  #blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
+  private readonly session: Session;
+  private readonly channels: SessionChannels;
+  private blocked: { readonly shard: number; readonly call: ForwardedCall } | null = null;
 
   constructor(session: Session, channels: SessionChannels) {
-    this.#session = session;
-    this.#channels = channels;
+    this.session = session;
+    this.channels = channels;
   }
 
   /** Whether a command that may wait has gone to a guest. */
   get isBlocked(): boolean {
-    return this.#blocked !== null;
+    return this.blocked !== null;
   }
 
   command(shard: number, command: RegisteredCommand, frame: string | Buffer): void {
     const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
-    this.#channels.forward(shard, new ForwardedCall(kind, frame));
+    this.channels.forward(shard, new ForwardedCall(kind, frame));
   }
 
   divided(division: Division, command: RegisteredCommand): void {
-    DividedCall.ofCommand(division, command.write).send(this.#session, this.#channels, command);
+    DividedCall.ofCommand(division, command.write).send(this.session, this.channels, command);
   }
 
   blocking(shard: number, command: RegisteredCommand, args: readonly string[]): ForwardedCall {
-    const session = this.#session;
+    const session = this.session;
     const call = new ForwardedCall(command.write ? 'unrepeatable' : 'read', encodeCommand(args));
     call.dependsOnStart = command.info.name === 'xread' && args.some(isRelativeId);
     call.onWaiting = () => session.waitBegan();
     call.onReply = (reply) => {
-      this.#blocked = null;
+      this.blocked = null;
       const isError = typeOf(reply) === '-';
       if (isError && session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
     };
-    this.#blocked = { shard, call };
+    this.blocked = { shard, call };
     session.block(command, args);
-    this.#channels.forward(shard, call);
+    this.channels.forward(shard, call);
     return call;
   }
 
   /** See `Destination.unblock`. */
   unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
-    if (this.#blocked === null) return null;
-    const { shard, call } = this.#blocked;
-    return this.#channels
+    if (this.blocked === null) return null;
+    const { shard, call } = this.blocked;
+    return this.channels
       .to(shard)
-      .withdraw(call, encodedReply(this.#session.reply.protocol, ending));
+      .withdraw(call, encodedReply(this.session.reply.protocol, ending));
   }
 
   /** @param watchEpoch see `ForwardedCall.watchEpoch` */
   transaction(shard: number, commands: readonly QueuedCommand[], watchEpoch: number | null): void {
-    const session = this.#session;
+    const session = this.session;
     const frames = commands.map(({ frame, args }) =>
       frame.length > 0 ? frame : encodeCommand(args),
     );
-    const call = transactionCall(this.#kindOf(commands), frames);
+    const call = transactionCall(this.kindOf(commands), frames);
     call.watchEpoch = watchEpoch;
     if (commands.some(({ command }) => command.session?.barrier === true)) {
       session.gate.barrier = 'shards';
       call.onReply = (reply) => {
         if (/^\*\d/.test(textOf(reply)))
           session.attributes.db = databaseAfter(commands, session.db);
-        this.#channels.stateChanged();
+        this.channels.stateChanged();
       };
     }
-    this.#channels.forward(shard, call);
+    this.channels.forward(shard, call);
   }
 
   dividedTransaction(division: TransactionDivision, commands: readonly QueuedCommand[]): void {
     const { command } = commands[0] as QueuedCommand;
-    const kind = this.#kindOf(commands);
+    const kind = this.kindOf(commands);
     const subcalls = division.subcalls.map((subcall) => ({
       ...subcall,
       call: transactionCall(kind, subcall.commands.map(encodeCommand)),
@@ -99,12 +99,12 @@ export class CallSender {
     const call = new DividedCall(subcalls, (replies) =>
       division.joinedReply(replies, command.write),
     );
-    call.send(this.#session, this.#channels, command);
+    call.send(this.session, this.channels, command);
   }
 
   /** A ticket covers only data commands, and the reads under it are not tracked. */
-  #kindOf(commands: readonly QueuedCommand[]): CallKind {
-    const session = this.#session;
+  private kindOf(commands: readonly QueuedCommand[]): CallKind {
+    const session = this.session;
     if (!commands.some(({ command, args }) => changesSomething(session, command, args)))
       return 'read';
     const isPlain = commands.every(({ command }) => command.data !== null);

@@ -46,17 +46,17 @@ const allDatabases: PinnedList = allShards(databaseCount);
 
 /** Finds the keys of a client's calls in its table. It does not care what is in flight. */
 export class Placement {
-  readonly #session: Session;
-  readonly #channels: SessionChannels;
+  private readonly session: Session;
+  private readonly channels: SessionChannels;
 
   constructor(session: Session, channels: SessionChannels) {
-    this.#session = session;
-    this.#channels = channels;
+    this.session = session;
+    this.channels = channels;
   }
 
   /** While one shard has all keys, nothing is divided or refused. */
   get pinned(): PinnedList {
-    const { count, pinned } = this.#channels.table;
+    const { count, pinned } = this.channels.table;
     return count === 1 ? allDatabases : pinned;
   }
 
@@ -65,32 +65,32 @@ export class Placement {
    * a client that selects another pinned database is a plain one.
    */
   get redirects(): boolean {
-    const { mode, db, attributes } = this.#session;
+    const { mode, db, attributes } = this.session;
     if (mode !== 'redirect' || attributes.coversAllShards) return false;
     return db === 0 || !this.pinned.includes(db);
   }
 
   /** The shard for calls without keys: that of this process, or else a near one that has slots. */
   get home(): number {
-    const { table, network } = this.#channels;
+    const { table, network } = this.channels;
     if (table.hasSlots(network.index)) return network.index;
     const owners = allShards(table.count).filter((shard) => table.hasSlots(shard));
     return owners.find((shard) => network.isNear(shard)) ?? owners[0] ?? 0;
   }
 
   shardOf(slot: number): number {
-    if (slot >= 0) return this.#channels.table.ownerOf(slot);
+    if (slot >= 0) return this.channels.table.ownerOf(slot);
     if (slot === noSlot) return this.home;
     return slot === pinnedSlot ? 0 : firstPartSlot - slot;
   }
 
   /** The error that sends a cluster client to the owner of a slot. Null if it is served here. */
   redirectionOf(slot: number): string | null {
-    const { table, network } = this.#channels;
+    const { table, network } = this.channels;
     if (slot < 0 || !this.redirects) return null;
     const shard = table.ownerOf(slot);
     if (shard === network.index && network.isServing) return null;
-    return movedTo(this.#session, network.map, slot, shard);
+    return movedTo(this.session, network.map, slot, shard);
   }
 
   /**
@@ -100,11 +100,11 @@ export class Placement {
   ofCall(call: RoutedCall, db: number, isQueued: boolean): Place {
     const { command, args } = call;
     const { info } = command;
-    const { table } = this.#channels;
-    if (table.undecided.length > 0 && !isQueued && this.#isUndecided(call, db)) return closed;
-    const pinned = this.pinned.length > 0 ? this.#ofPinned(call, db, isQueued) : null;
+    const { table } = this.channels;
+    if (table.undecided.length > 0 && !isQueued && this.isUndecided(call, db)) return closed;
+    const pinned = this.pinned.length > 0 ? this.ofPinned(call, db, isQueued) : null;
     if (pinned !== null) return pinned;
-    if (info.keys.length === 0) return this.#withoutKeys(call, isQueued);
+    if (info.keys.length === 0) return this.withoutKeys(call, isQueued);
     const feedKeys = feedKeysOf(info, args);
     if (feedKeys.length > 0) {
       const place = placeOfFeeds(info.name, feedKeys, table.count, isQueued);
@@ -112,45 +112,49 @@ export class Placement {
     }
     const slot = slotOfCall(info, args);
     if (slot === severalSlots) {
-      return info.division === undefined ? crossSlot : this.#ofBatch(info.division, call, isQueued);
+      return info.division === undefined ? crossSlot : this.ofBatch(info.division, call, isQueued);
     }
-    return isQueued || this.#isOpen(slot, command.write || command.blocking) ? slot : closed;
+    return isQueued || this.isOpen(slot, command.write || command.blocking) ? slot : closed;
   }
 
   /** The place of a transaction whose client watches keys of this slot, or of `noSlot`. */
   ofTransaction(calls: readonly RoutedCall[], watchedSlot: number): Place {
-    const slots = [watchedSlot, ...this.#slotsOf(calls)];
+    const slots = [watchedSlot, ...this.slotsOf(calls)];
     if (slots.includes(closed)) return closed;
     const slot = slots.reduce(commonSlot);
-    if (slot !== severalSlots) return this.#isOpen(slot, true) ? slot : closed;
+    if (slot !== severalSlots) return this.isOpen(slot, true) ? slot : closed;
     if (slots.includes(pinnedSlot)) return crossPinned;
-    const { context, isMonitor } = this.#session;
+    const { context, isMonitor } = this.session;
     if (this.redirects || isMonitor || watchedSlot !== noSlot) return crossSlot;
     const setting = context.settings.crossSlot;
     const kind = kindOfTransaction(calls);
     if (setting === 'refuse' || kind === 'atomic') return crossSlot;
     if (kind === 'series' && setting !== 'divide-multi') return crossSlotSeries;
-    if (!calls.every((call) => this.#areAllOpen(call))) return closed;
-    return new TransactionDivision(calls, this.#channels.table);
+    if (!calls.every((call) => this.areAllOpen(call))) return closed;
+    return new TransactionDivision(calls, this.channels.table);
   }
 
   /** Whether a command without keys covers all shards for this client. */
   spans(name: string): boolean {
     // The scripts of a pinned database run in shard 0, whichever port has loaded them.
-    const isForPinned = name.startsWith('script|') && this.pinned.includes(this.#session.db);
+    const isForPinned = name.startsWith('script|') && this.pinned.includes(this.session.db);
     return spanningCommandOf(name, this.redirects && !isForPinned) !== undefined;
   }
 
   /** The place of a call that concerns a pinned database. Null for any other. */
-  #ofPinned({ command: { info }, args }: RoutedCall, db: number, isQueued: boolean): Place | null {
+  private ofPinned(
+    { command: { info }, args }: RoutedCall,
+    db: number,
+    isQueued: boolean,
+  ): Place | null {
     const { pinned } = this;
     const refusal = refusalOfCrossing(pinned, db, info, args);
     if (refusal !== null || !isPinnedCall(pinned, db, info, args)) return refusal;
     return this.redirects && !isQueued && info.isAddedUp === true ? null : pinnedSlot;
   }
 
-  #withoutKeys({ command: { info } }: RoutedCall, isQueued: boolean): Place {
-    const { table, network } = this.#channels;
+  private withoutKeys({ command: { info } }: RoutedCall, isQueued: boolean): Place {
+    const { table, network } = this.channels;
     if (!this.spans(info.name)) {
       // A cluster client adds up the keys of all shards, so one without slots must show none.
       const isOwn = info.wholeDatabases !== undefined && network.index < table.count;
@@ -161,13 +165,13 @@ export class Placement {
   }
 
   /** The place of a divisible command with keys of several slots. */
-  #ofBatch(divisible: Divisible, call: RoutedCall, isQueued: boolean): Place {
-    const { table } = this.#channels;
-    if (this.redirects || this.#session.context.settings.crossSlot === 'refuse') {
+  private ofBatch(divisible: Divisible, call: RoutedCall, isQueued: boolean): Place {
+    const { table } = this.channels;
+    if (this.redirects || this.session.context.settings.crossSlot === 'refuse') {
       return crossSlotUndivided;
     }
     if (isQueued) return crossSlotInTransaction;
-    if (!this.#areAllOpen(call)) return closed;
+    if (!this.areAllOpen(call)) return closed;
     const division = divide(divisible, call.args, table);
     const [only, ...others] = division.subcalls;
     if (only === undefined || others.length > 0) return division;
@@ -177,16 +181,16 @@ export class Placement {
   }
 
   /** The slot of each queued command, in the database that is selected when it runs. */
-  #slotsOf(calls: readonly RoutedCall[]): number[] {
+  private slotsOf(calls: readonly RoutedCall[]): number[] {
     const { pinned, redirects } = this;
-    let { db } = this.#session;
+    let { db } = this.session;
     return calls.map((call) => {
       const { command, args } = call;
       const { data, info } = command;
       if (info.name === 'select') db = selectedDatabase(args[1]) ?? db;
       if (isOfExtension(info)) return pinned.includes(0) ? pinnedSlot : severalSlots;
       if (data === null) return noSlot;
-      if (this.#isUndecided(call, db)) return closed;
+      if (this.isUndecided(call, db)) return closed;
       // The cluster may have had one shard when the command was queued.
       if (refusalOfCrossing(pinned, db, info, args) !== null) return severalSlots;
       if (isPinnedCall(pinned, db, info, args)) return pinnedSlot;
@@ -195,18 +199,18 @@ export class Placement {
     });
   }
 
-  #isOpen(slot: number, isWrite: boolean): boolean {
-    return slot < 0 || this.#channels.table.isOpen(slot, isWrite);
+  private isOpen(slot: number, isWrite: boolean): boolean {
+    return slot < 0 || this.channels.table.isOpen(slot, isWrite);
   }
 
-  #areAllOpen({ command, args }: RoutedCall): boolean {
-    if (this.#channels.table.isSettled) return true;
-    return slotsOfCall(command.info, args).every((slot) => this.#isOpen(slot, command.write));
+  private areAllOpen({ command, args }: RoutedCall): boolean {
+    if (this.channels.table.isSettled) return true;
+    return slotsOfCall(command.info, args).every((slot) => this.isOpen(slot, command.write));
   }
 
   /** Whether a call may use a database that is being pinned or unpinned. */
-  #isUndecided({ command: { info } }: RoutedCall, db: number): boolean {
-    const { undecided } = this.#channels.table;
+  private isUndecided({ command: { info } }: RoutedCall, db: number): boolean {
+    const { undecided } = this.channels.table;
     return undecided.includes(db) || (undecided.length > 0 && info.databasesOf !== undefined);
   }
 }

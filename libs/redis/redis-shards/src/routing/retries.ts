@@ -55,67 +55,67 @@ type Router = SpanningCall['router'] & {
 
 export class Retries implements TurnBacks {
   hasAny = false;
-  readonly #session: Session;
-  readonly #router: Router;
+  private readonly session: Session;
+  private readonly router: Router;
   /** Those that have come back since the last round. They are older than those that it has left. */
-  #returned: Retry[] = [];
-  #left: Retry[] = [];
+  private returned: Retry[] = [];
+  private left: Retry[] = [];
   /** The shards that have turned them back. */
-  readonly #shards = new Set<number>();
-  #isWorking = false;
+  private readonly shards = new Set<number>();
+  private isWorking = false;
   /** Ends the wait of a command for all shards. */
-  #ending: SpanningCall['ending'] | null = null;
+  private ending: SpanningCall['ending'] | null = null;
 
   constructor(session: Session, router: Router) {
-    this.#session = session;
-    this.#router = router;
+    this.session = session;
+    this.router = router;
   }
 
   /** While it is true, the client's next command must wait. */
   get isActive(): boolean {
-    return this.#isWorking || this.#returned.length + this.#left.length > 0;
+    return this.isWorking || this.returned.length + this.left.length > 0;
   }
 
   command(args: readonly string[]): void {
-    const commands = [this.#queued(calledAsUser(args))];
+    const commands = [this.queued(calledAsUser(args))];
     this.local({ commands, isTransaction: false, isWatched: false });
   }
 
   action(action: () => void): void {
-    this.#router.channels.order.addEarly(action);
+    this.router.channels.order.addEarly(action);
   }
 
   /** Takes what was submitted in this process. */
   local(request: Request): void {
     const call = new OrderedCall();
     this.hasAny = true;
-    this.#router.channels.order.addEarly(call);
-    this.#add(request, call, this.#router.network.index);
+    this.router.channels.order.addEarly(call);
+    this.add(request, call, this.router.network.index);
   }
 
   forwarded(shard: number, call: ForwardedCall): void {
     const isTransaction = call.leadingReplies > 0;
     const calls = callsIn(call.request);
-    const commands = (isTransaction ? calls.slice(1, -1) : calls).map((args) => this.#queued(args));
-    this.#add({ commands, isTransaction, isWatched: call.watchEpoch !== null }, call, shard);
+    const commands = (isTransaction ? calls.slice(1, -1) : calls).map((args) => this.queued(args));
+    this.add({ commands, isTransaction, isWatched: call.watchEpoch !== null }, call, shard);
   }
 
   /** Takes what the table holds back. All earlier commands of the client are answered. */
   hold(commands: readonly QueuedCommand[], isTransaction: boolean): void {
     const call = new OrderedCall();
-    this.#router.channels.order.add(call);
-    this.#add({ commands, isTransaction, isWatched: false }, call, null);
+    this.router.channels.order.add(call);
+    this.add({ commands, isTransaction, isWatched: false }, call, null);
   }
 
   /** Ends the wait of a blocking command that is here. Returns false if there is none. */
   unblock(ending: (reply: RewindableReply) => void): boolean {
-    const session = this.#session;
-    if (this.#ending !== null) {
-      this.#ending.reason = 'timeout';
-      this.#ending.onEnd?.();
+    const session = this.session;
+    if (this.ending !== null) {
+      this.ending.reason = 'timeout';
+      this.ending.onEnd?.();
       return true;
     }
-    const list = [this.#left, this.#returned].find((retries) => this.#mayBlock(retries.at(-1)));
+    const list = [this.left, this.returned].find((retries) => this.mayBlock(retries.at(-1)));
     list?.pop()?.call.answer(encodedReply(session.reply.protocol, ending));
     if (list !== undefined) session.context.clock.atEndOfTurn(() => session.settled());
     return list !== undefined;
@@ -123,68 +123,68 @@ export class Retries implements TurnBacks {
 
   /** Call it when a call of the client has been answered or turned back. */
   progressed(): void {
-    if (!this.isActive || this.#isWorking || this.#session.closed) return;
-    if (!this.#router.channels.isIdle) return;
-    this.#isWorking = true;
-    void this.#work().then(() => {
-      this.#isWorking = false;
-      this.#session.settled();
+    if (!this.isActive || this.isWorking || this.session.closed) return;
+    if (!this.router.channels.isIdle) return;
+    this.isWorking = true;
+    void this.work().then(() => {
+      this.isWorking = false;
+      this.session.settled();
     });
   }
 
   close(): void {
-    [this.#returned, this.#left] = [[], []];
+    [this.returned, this.left] = [[], []];
   }
 
-  #add(request: Request, call: OrderedCall, shard: number | null): void {
-    const { context, tracking } = this.#session;
+  private add(request: Request, call: OrderedCall, shard: number | null): void {
+    const { context, tracking } = this.session;
     call.turnedBackMs ??= context.clock.now();
     // A guest in this process tracks no keys, and other invalidations may have come too early.
-    if (tracking !== null) call.afterReply(() => this.#session.tracking?.invalidate(null));
-    if (this.#returned.push({ ...request, call }) === 1)
+    if (tracking !== null) call.afterReply(() => this.session.tracking?.invalidate(null));
+    if (this.returned.push({ ...request, call }) === 1)
       context.clock.atEndOfTurn(() => this.progressed());
-    if (shard !== null) this.#shards.add(shard);
+    if (shard !== null) this.shards.add(shard);
   }
 
   /** One round. `Session.settled` begins the next one if it has sent nothing. */
-  async #work(): Promise<void> {
-    const { channels } = this.#router;
-    await this.#awaitNews();
+  private async work(): Promise<void> {
+    const { channels } = this.router;
+    await this.awaitNews();
     channels.takeTable();
     this.hasAny = false;
-    const retries = (this.#left = this.#returned.splice(0).concat(this.#left));
+    const retries = (this.left = this.returned.splice(0).concat(this.left));
     let done = 0;
     for (const retry of retries) {
-      const place = this.#placeOf(retry);
-      const runsAlone = place === spanning || this.#mayBlock(retry);
+      const place = this.placeOf(retry);
+      const runsAlone = place === spanning || this.mayBlock(retry);
       if (place === closed || (runsAlone && !channels.isIdle)) break;
       if (place === spanning) {
         retries.splice(0, done + 1);
-        return retry.call.answer(await this.#runSpanning(retry));
+        return retry.call.answer(await this.runSpanning(retry));
       }
-      this.#send(retry, place);
+      this.send(retry, place);
       done++;
     }
     retries.splice(0, done);
   }
 
-  async #awaitNews(): Promise<void> {
-    const { network, channels } = this.#router;
-    const { clock } = this.#session.context;
+  private async awaitNews(): Promise<void> {
+    const { network, channels } = this.router;
+    const { clock } = this.session.context;
     const endMs = clock.now() + patienceMs;
     const hasNews = (shard: number) =>
       network.table.epochOf(shard) > channels.table.epochOf(shard) || shard >= network.count;
-    const shards = [...this.#shards];
-    this.#shards.clear();
-    const [first] = this.#left;
-    const isHeld = shards.length === 0 && (!first || this.#placeOf(first) === closed);
+    const shards = [...this.shards];
+    this.shards.clear();
+    const [first] = this.left;
+    const isHeld = shards.length === 0 && (!first || this.placeOf(first) === closed);
     await (isHeld ? network.tableAfter(channels.table) : undefined);
     while (!shards.every(hasNews) && clock.now() < endMs) await network.tableAfter(network.table);
   }
 
-  #placeOf({ commands, isTransaction, isWatched, call }: Retry): Place {
-    const { placement, network } = this.#router;
-    const { context, db } = this.#session;
+  private placeOf({ commands, isTransaction, isWatched, call }: Retry): Place {
+    const { placement, network } = this.router;
+    const { context, db } = this.session;
     const first = commands[0] as QueuedCommand;
     if (isWatched) return noSlot;
     if (context.clock.now() - (call.turnedBackMs ?? 0) > network.requestTimeoutMs)
@@ -193,14 +193,14 @@ export class Retries implements TurnBacks {
     return first.command.data === null ? noSlot : placement.ofCall(first, db, false);
   }
 
-  #send(retry: Retry, place: Place): void {
+  private send(retry: Retry, place: Place): void {
     const { commands, isTransaction, isWatched, call } = retry;
-    const { placement, sender, channels } = this.#router;
-    const { reply, wait } = this.#session;
+    const { placement, sender, channels } = this.router;
+    const { reply, wait } = this.session;
     if (isWatched) return call.answer(encodedReply(reply.protocol, (one) => one.nullArray()));
     const error = typeof place === 'number' ? placement.redirectionOf(place) : place;
     if (typeof error === 'string') return call.answer(`-${error}\r\n`);
-    const { command, args } = commands[0] ?? this.#queued(['EXEC']);
+    const { command, args } = commands[0] ?? this.queued(['EXEC']);
     channels.order.replace(call, () => {
       if (place instanceof TransactionDivision) return sender.dividedTransaction(place, commands);
       if (typeof place === 'object') return sender.divided(place, command);
@@ -212,24 +212,24 @@ export class Retries implements TurnBacks {
     });
   }
 
-  async #runSpanning(retry: Retry): Promise<string> {
+  private async runSpanning(retry: Retry): Promise<string> {
     const { command, args } = retry.commands[0] as QueuedCommand;
     const run = spanningCommandOf(command.info.name, false) as SpanningCommand;
     const ending: SpanningCall['ending'] = { reason: null, onEnd: null };
-    this.#ending = this.#mayBlock(retry) ? ending : null;
-    const call = { session: this.#session, router: this.#router, command, args, ending };
+    this.ending = this.mayBlock(retry) ? ending : null;
+    const call = { session: this.session, router: this.router, command, args, ending };
     const reply = await run(call).catch((error: Error) => `-ERR ${error.message}\r\n`);
-    this.#ending = null;
+    this.ending = null;
     return reply;
   }
 
-  #mayBlock(retry: Retry | undefined): boolean {
+  private mayBlock(retry: Retry | undefined): boolean {
     const [first] = retry?.isTransaction === false ? retry.commands : [];
     return first !== undefined && first.command.data !== null && first.command.mayBlock(first.args);
   }
 
-  #queued(args: readonly string[]): QueuedCommand {
-    const command = this.#session.context.commands.ofLogged(args) as RegisteredCommand;
+  private queued(args: readonly string[]): QueuedCommand {
+    const command = this.session.context.commands.ofLogged(args) as RegisteredCommand;
     return { command, args, frame: noFrame };
   }
 }

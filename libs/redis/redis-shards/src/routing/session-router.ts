@@ -75,8 +75,8 @@ export class SessionRouter extends Destination {
   readonly transactions: TransactionRouter;
   readonly figures: ClusterFigures;
   override readonly hasAllFeeds = false;
-  #scripts: SentScripts | null = null;
-  #detoursLeft = 0;
+  private scripts: SentScripts | null = null;
+  private detoursLeft = 0;
 
   constructor(session: Session, network: ShardNetwork, figures: ClusterFigures) {
     super(session);
@@ -120,7 +120,7 @@ export class SessionRouter extends Destination {
     const { session, channels } = this;
     if (channels.table !== this.network.table && this.unanswered === 0) channels.takeTable();
     const route =
-      command.data === null ? this.#routeWithoutKeys(command, args) : this.#routeOf(command, args);
+      command.data === null ? this.routeWithoutKeys(command, args) : this.routeOf(command, args);
     if (typeof route === 'string') {
       command.rejectedCalls++;
       // As in Redis Cluster, EXEC has the same error as a single command.
@@ -136,7 +136,7 @@ export class SessionRouter extends Destination {
     return route;
   }
 
-  #routeOf(command: RegisteredCommand, args: readonly string[]): Route {
+  private routeOf(command: RegisteredCommand, args: readonly string[]): Route {
     const { transactions, isMonitor } = this.session;
     // A monitor may not use keys, but a guest in this process would not know that it is one.
     if (isMonitor) return this.whenAnswered(here);
@@ -159,22 +159,22 @@ export class SessionRouter extends Destination {
     if (typeof place === 'object') {
       // No subcall may overtake the commands that run in this process.
       if (session.pending > 0 && place.subcalls.some(({ shard }) => shard === index)) return later;
-      this.#detoursLeft = detours;
+      this.detoursLeft = detours;
       return place;
     }
     const shard = this.placement.shardOf(place);
     if (shard !== index || !isServing) {
       const moved = this.placement.redirectionOf(place);
-      this.#detoursLeft = moved === null ? detours : 0;
+      this.detoursLeft = moved === null ? detours : 0;
       return moved ?? shard;
     }
     if (this.channels.mustFenceOwnShard) return this.channels.fenceOwnShard() ?? later;
     const isNext = this.order.length === 0;
-    if (isNext && this.#detoursLeft === 0) return here;
+    if (isNext && this.detoursLeft === 0) return here;
     if (mayDetour && session.pending === 0 && session.tracking === null) {
       // A single command needs no detour.
       if (isNext && session.queryBufferBytes === 0) return here;
-      this.#detoursLeft = Math.max(0, this.#detoursLeft - 1);
+      this.detoursLeft = Math.max(0, this.detoursLeft - 1);
       return shard;
     }
     return isNext ? here : later;
@@ -191,8 +191,8 @@ export class SessionRouter extends Destination {
     if (command.info.group !== 'scripting' || this.redirects()) return call;
     const name = call[0] === args[0] ? command.info.name : (call[0] as string);
     const isCertain = !this.session.transactions.isOpen && route !== closed;
-    this.#scripts ??= new SentScripts();
-    return this.#scripts.replacementOf(name, call, route as number, isCertain) ?? call;
+    this.scripts ??= new SentScripts();
+    return this.scripts.replacementOf(name, call, route as number, isCertain) ?? call;
   }
 
   override execute(command: RegisteredCommand, args: string[], route: ShardRoute): void {
@@ -291,14 +291,14 @@ export class SessionRouter extends Destination {
   }
 
   /** The route of a connection command. */
-  #routeWithoutKeys(command: RegisteredCommand, args: readonly string[]): Route {
+  private routeWithoutKeys(command: RegisteredCommand, args: readonly string[]): Route {
     const { name } = command.info;
     const { isOpen } = this.session.transactions;
     const { index, isServing } = this.network;
     if (name === 'exec') return this.transactions.routeOfExec();
     if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
     if (independent.has(name)) return here;
-    if (isOfExtension(command.info)) return this.#routeOfExtension(name);
+    if (isOfExtension(command.info)) return this.routeOfExtension(name);
     // A guest would not know that its client expects a replica.
     if (name === 'role' && this.session.portKind === 'replica') return this.whenAnswered(here);
     if (this.placement.spans(name)) {
@@ -318,7 +318,7 @@ export class SessionRouter extends Destination {
   }
 
   /** It runs in this process, whether or not that has data, and asks the shards itself. */
-  #routeOfExtension(name: string): Route {
+  private routeOfExtension(name: string): Route {
     const { session } = this;
     if (session.isMonitor) return this.whenAnswered(here);
     if (session.transactions.isOpen) {

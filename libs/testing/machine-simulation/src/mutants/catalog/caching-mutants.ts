@@ -23,7 +23,7 @@ export const cachingMutants: readonly Mutant[] = [
     mistake: 'A client keeps its cache when the member that tracks its keys is lost.',
     scenario: caching.trackingProcessDies,
     file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
-    find: 'if (this.#session.tracking !== null) this.#invalidate(null);',
+    find: 'if (this.session.tracking !== null) this.invalidate(null);',
     replace: '',
   },
   {

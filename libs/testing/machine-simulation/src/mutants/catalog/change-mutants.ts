@@ -90,8 +90,8 @@ export const changeMutants: readonly Mutant[] = [
     mistake: 'A table has no highest epoch while it knows a shard but not the one before.',
     scenario: groups.laterShardIsReadyFirst,
     file: 'libs/base/sharding/src/slot-table.ts',
-    find: 'allShards(this.#shards.length).map((shard) => this.epochOf(shard))',
-    replace: 'this.#shards.map((one) => one?.epoch ?? 0)',
+    find: 'allShards(this.shards.length).map((shard) => this.epochOf(shard))',
+    replace: 'this.shards.map((one) => one?.epoch ?? 0)',
   },
   {
     name: 'change-revives-retired-group',

@@ -56,8 +56,8 @@ export const forwardingMutants: readonly Mutant[] = [
     mistake: 'A repeated write gets a new ticket.',
     scenario: forwarding.forwardedReplyIsLost,
     file: channel,
-    find: 'call.sequence ||= ++this.#lastSequence;',
-    replace: 'call.sequence = ++this.#lastSequence;',
+    find: 'call.sequence ||= ++this.lastSequence;',
+    replace: 'call.sequence = ++this.lastSequence;',
   },
   {
     name: 'retry-without-ticket',
@@ -72,8 +72,8 @@ export const forwardingMutants: readonly Mutant[] = [
     mistake: 'A forwarded write that may have run is reported as not executed.',
     scenario: forwarding.neighbourDies,
     file: channel,
-    find: 'return mayRetry ? null : outcomeUnknown(this.#shard);',
-    replace: 'return mayRetry ? null : notExecuted(this.#shard);',
+    find: 'return mayRetry ? null : outcomeUnknown(this.shard);',
+    replace: 'return mayRetry ? null : notExecuted(this.shard);',
   },
   {
     name: 'forwarded-watch-ignored',
@@ -151,7 +151,7 @@ export const forwardingMutants: readonly Mutant[] = [
     mistake: 'XREAD with $ begins again after a member that was never heard has begun it.',
     scenario: forwarding.readerIsNotAnswered,
     file: channel,
-    find: 'if (call.dependsOnStart && !this.#isAccepted) return;',
+    find: 'if (call.dependsOnStart && !this.isAccepted) return;',
     replace: '',
   },
 ];

@@ -81,8 +81,8 @@ export const sessionMutants: readonly Mutant[] = [
     mistake: 'A read does not wait for the earlier writes of its connection.',
     scenario: writes.readAfterWrite,
     file: batches,
-    find: 'this.#reads.add(batch.operations, batch.formedMs, this.#writes.last);',
-    replace: 'this.#reads.add(batch.operations, batch.formedMs, null);',
+    find: 'this.reads.add(batch.operations, batch.formedMs, this.writes.last);',
+    replace: 'this.reads.add(batch.operations, batch.formedMs, null);',
   },
   {
     name: 'write-overtakes-read',

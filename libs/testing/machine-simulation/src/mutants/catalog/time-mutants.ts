@@ -8,7 +8,7 @@ export const expiryMutants: readonly Mutant[] = [
     mistake: 'A read hides a key that the log has not expired, so another clock brings it back.',
     scenario: time.expiryBeforePowerLoss,
     file: 'libs/data/state-machine/src/executor.ts',
-    find: 'return this.#keyspace.clock.tickWanted;',
+    find: 'return this.keyspace.clock.tickWanted;',
     replace: 'return false;',
   },
   {

@@ -60,6 +60,7 @@ function declarationText(declaration) {
     .getText()
     .replace(/^export /, '')
     .replaceAll(/^\s*#private;\n/gm, '')
+    .replaceAll(/^(?: *\/\*\*(?:(?!\*\/)[^])*\*\/\n)? *private (?:readonly )?\w+;\n/gm, '')
     .replaceAll(/import\(["'][^"']+["']\)\./g, '');
   return comment === undefined ? text : `${comment}\n${text}`;
 }

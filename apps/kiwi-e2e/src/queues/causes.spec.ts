@@ -31,6 +31,15 @@ describe('The cause of a missing job', () => {
     expect(causesOf([pushed(2000), ran(2100, 10_050)])).toEqual(['in-flight']);
   });
 
+  it('is only the last of the kills through which the job had waited', () => {
+    const jobs = [pushed(2000), ran(2100, 20_050)];
+    const causeIfCut = (number: number) => {
+      const cutting = kills.map((kill) => ({ ...kill, takes: kill.number === number ? 1 : 0 }));
+      return explainMissing({ jobs, kills: cutting, queued: new Set() })[0]?.cause;
+    };
+    expect([1, 2].map(causeIfCut)).toEqual(['lost', 'in-flight']);
+  });
+
   it('is no kill before its push, however close', () => {
     const jobs = [pushed(10_000.1), ran(10_100)];
     expect(explainMissing({ jobs, kills, queued: new Set() })).toEqual([

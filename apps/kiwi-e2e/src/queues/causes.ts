@@ -65,7 +65,9 @@ function explain(job: Job, evidence: Evidence, takesLeft: Map<Kill, number>): Ex
   const { sentAt } = job;
   if (sentAt === undefined) return { cause: 'lost', reason: 'its push was not seen' };
 
-  const kill = evidence.kills.find(({ at }) => at > sentAt && at < turnEnd(job, evidence) + lagMs);
+  // A job may wait in a long queue through several kills. Its turn came at the last of them.
+  const endAt = turnEnd(job, evidence) + lagMs;
+  const kill = evidence.kills.findLast(({ at }) => at > sentAt && at < endAt);
   const takes = kill === undefined ? 0 : (takesLeft.get(kill) ?? 0);
   if (kill !== undefined && takes > 0) {
     takesLeft.set(kill, takes - 1);

@@ -10,7 +10,8 @@ import { countAll, SearchClient, SearchServers } from '../testing/search-servers
 import type { Line } from '../testing/search-servers.ts';
 
 const servers = new SearchServers();
-const options = { extension: searchExtension({ pace: { stepsPerSlice: 64 } }) };
+const limits = { requestTimeoutMs: 2_000 };
+const options = { limits, extension: searchExtension({ pace: { stepsPerSlice: 64 } }) };
 let shards: MemoryShards;
 
 const vectorOf = (n: number) => `\0\0${String.fromCharCode(n)}@\0\0\0\0`;
@@ -55,7 +56,7 @@ async function copyCatalog(): Promise<void> {
 /** Returns a client of shard 1's process. */
 async function start(pinned: readonly number[] = []): Promise<SearchClient> {
   shards = await MemoryShards.start(3, options, pinned);
-  shards.requestTimeoutMs = 2_000;
+  shards.requestTimeoutMs = limits.requestTimeoutMs;
   const client = await connect(shards.server(1));
   expect(await client.ask(creation)).toBe('OK');
   await copyCatalog();

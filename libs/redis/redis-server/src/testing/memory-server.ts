@@ -5,6 +5,7 @@ import { silentLogger } from '@kiwi/kernel';
 import { inMemory, Keyspace } from '@kiwi/keyspace';
 import { MemoryLogStorage, MemoryNetwork, RaftNode } from '@kiwi/raft-core';
 import { noPeers, Coordinator } from '@kiwi/coordinator';
+import type { CoordinatorOptions } from '@kiwi/coordinator';
 import { RespClient } from '@kiwi/resp-protocol/testing';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptEngine } from '@kiwi/state-machine';
@@ -33,6 +34,7 @@ export interface MemoryServerOptions extends Pick<
   /** Replaces parts of the real environment, for the server and for its replica. */
   readonly environment?: Partial<ServerEnvironment>;
   readonly settings?: Partial<ServerSettings>;
+  readonly limits?: CoordinatorOptions['limits'];
   /** Overrides for what the server reports about itself and its cluster. */
   readonly view?: Partial<NodeView>;
   /** The kind of port on which it listens. */
@@ -74,6 +76,7 @@ export class MemoryServer {
       commands: () => redis.context.commands.table,
     });
     const coordinator = new Coordinator({
+      limits: options.limits ?? {},
       node: 1,
       incarnation: 1,
       keyspace,

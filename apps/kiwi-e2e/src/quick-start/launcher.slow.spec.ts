@@ -40,6 +40,7 @@ describe('The command kiwi', () => {
       expect.stringMatching(heap),
       '--max-semi-space-size=8',
       '--no-detect-ineffective-gcs-near-heap-limit',
+      ...(/^v2[56]\./.test(process.version) ? ['--no-turbo-fast-api-calls'] : []),
     ]);
   });
 });

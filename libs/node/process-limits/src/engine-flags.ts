@@ -14,16 +14,28 @@ const heapShare = 0.5;
 export const fullHeapFlag = '--no-detect-ineffective-gcs-near-heap-limit';
 
 /**
+ * These releases of Node.js abort if a collection discards optimized code during a fast call into
+ * C++, such as `Buffer.copy`. The list is closed, because a later release may not know the flag.
+ */
+const withUnsafeFastCalls = /^(25|26)\./;
+
+/**
  * V8 flags suitable for a database. By default, V8 limits its heap to 4 GiB whatever the machine
  * has.
  */
 export function engineFlags(
   memoryBytes: number,
   heapBytes: number | null = null,
+  nodeVersion = process.versions.node,
 ): readonly string[] {
   const heapMebibytes = Math.floor((heapBytes ?? memoryBytes * heapShare) / mebibyte);
-  // A small young generation stays in the processor's caches.
-  return [`--max-old-space-size=${heapMebibytes}`, '--max-semi-space-size=8', fullHeapFlag];
+  return [
+    `--max-old-space-size=${heapMebibytes}`,
+    // A small young generation stays in the processor's caches.
+    '--max-semi-space-size=8',
+    fullHeapFlag,
+    ...(withUnsafeFastCalls.test(nodeVersion) ? ['--no-turbo-fast-api-calls'] : []),
+  ];
 }
 
 /** Makes the C library allocate large memory ranges as huge pages, where Linux supports them. */

@@ -37,9 +37,9 @@ const checks = [...shortForms.map(processorTimeCheck), ...networkForms.map(laten
 const definition = {
   command: 'bench:gate --',
   summary:
-    'Runs short forms of the main benchmark on two builds at once. Fails at the first load whose\n' +
+    'Runs short forms of the main benchmark on two builds in turn. Fails at the first load whose\n' +
     `processor time per request is more than ${ratioMax} times that of the older build.\n` +
-    `Over a network, the builds take turns, and the median latency counts instead.\n${buildHelp}`,
+    `Over a network, the median latency counts instead.\n${buildHelp}`,
   numbers: {},
   lists: { loads: [[...new Set(checks.map(({ load }) => load))], 'loads'] },
   texts: {
@@ -56,11 +56,14 @@ await runProgram(definition, async (program) => {
     builds[0] = buildOf(`${builds[0].checkout}+direct`);
   }
   say(`${builds[0].name} against ${builds[1].name}:`);
-  for (const [place, { load, title, format, costsOf }] of checks.entries()) {
+  for (const [place, { load, title, format, costOf }] of checks.entries()) {
     if (!loads.includes(load)) continue;
     const ratios = [];
     while (ratios.length === 0 || verdictOf(ratios) === null) {
-      const costs = await costsOf(builds, program, place + ratios.length);
+      const costs = [];
+      for (const i of inTurn(place + ratios.length, [0, 1])) {
+        costs[i] = await costOf(builds[i], program);
+      }
       ratios.push(costs[0] / costs[1]);
       say(`  ${costs.map(format).join(' against ')} (${ratio(ratios.at(-1))})`);
     }
@@ -70,18 +73,14 @@ await runProgram(definition, async (program) => {
   say('The gate has passed.');
 });
 
-/**
- * The speed of a shared machine changes by half within a minute. Builds that run at once meet the
- * same speed, so their ratio tells more about them than about the machine.
- */
 function processorTimeCheck(form) {
   return {
     load: form.load,
     title: titleOf(form),
     format: microseconds,
-    async costsOf(builds, program) {
-      const trials = builds.map((build) => runTrial({ ...form, clients: 50, build }, program));
-      return (await Promise.all(trials)).map((phases) => phases.at(-1).microseconds);
+    async costOf(build, program) {
+      const phases = await runTrial({ ...form, clients: 50, build }, program);
+      return phases.at(-1).microseconds;
     },
   };
 }
@@ -91,15 +90,11 @@ function latencyCheck(form) {
     load: 'network',
     title: `${form.roundTripMs} ms, ${clientsOf(form)}`,
     format: milliseconds,
-    async costsOf(builds, program, round) {
+    async costOf(build, program) {
+      const clusterOf = (directory) => kiwiCluster(directory, build, program.options.nodeFlags);
       const trial = { loads: [form], seconds: 2, warmingSeconds: 4 };
-      const costs = [];
-      for (const i of inTurn(round, [0, 1])) {
-        const clusterOf = (folder) => kiwiCluster(folder, builds[i], program.options.nodeFlags);
-        const [{ p50Ms }] = await runNetworkTrial(clusterOf, trial, program);
-        costs[i] = p50Ms;
-      }
-      return costs;
+      const [{ p50Ms }] = await runNetworkTrial(clusterOf, trial, program);
+      return p50Ms;
     },
   };
 }

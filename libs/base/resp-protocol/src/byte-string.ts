@@ -48,3 +48,16 @@ export function byteString(bytes: Buffer, start: number, end: number): string {
     default: return latin1Slice.call(bytes, start, end);
   }
 }
+
+/** Works like {@link byteString} on a view. */
+export function byteStringOfView(view: DataView, start: number, end: number): string {
+  // Node.js takes any view of memory in the place of a Buffer, but other runtimes may not.
+  let bytes = buffersOfViews.get(view);
+  if (bytes === undefined) {
+    bytes = Buffer.from(view.buffer, view.byteOffset, view.byteLength);
+    buffersOfViews.set(view, bytes);
+  }
+  return byteString(bytes, start, end);
+}
+
+const buffersOfViews = new WeakMap<DataView, Buffer>();

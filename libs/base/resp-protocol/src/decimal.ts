@@ -29,3 +29,32 @@ export function parseDecimal(bytes: Buffer, start: number, end: number): number 
   }
   return negative ? -value : value;
 }
+
+/** The length of a safe integer in decimal. */
+export function decimalLength(value: number): number {
+  const magnitude = Math.abs(value);
+  let length = value < 0 ? 2 : 1;
+  for (let limit = 10; magnitude >= limit; limit *= 10) length++;
+  return length;
+}
+
+/** Writes a safe integer in decimal, which takes up to 17 bytes. Returns its end. */
+export function writeDecimal(target: DataView, at: number, value: number): number {
+  const end = at + decimalLength(value);
+  if (value < 0) target.setUint8(at, minus);
+  let position = end;
+  let large = Math.abs(value);
+  // A division of 32-bit integers by a constant is much faster than one of doubles.
+  while (large > 0x7fffffff) {
+    const tens = Math.floor(large / 10);
+    target.setUint8(--position, zero + (large - tens * 10));
+    large = tens;
+  }
+  let rest = large | 0;
+  do {
+    const tens = (rest / 10) | 0;
+    target.setUint8(--position, zero + rest - tens * 10);
+    rest = tens;
+  } while (rest > 0);
+  return end;
+}

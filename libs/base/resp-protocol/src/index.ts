@@ -1,5 +1,7 @@
 export { byteString } from './byte-string.ts';
 export { CommandNameCache } from './command-name-cache.ts';
+export { copyBytes } from './copy-bytes.ts';
+export { writeDecimal } from './decimal.ts';
 export { encodeCommand } from './encode-command.ts';
 export { NullReply } from './null-reply.ts';
 export { ProtocolError } from './protocol-error.ts';
@@ -7,7 +9,8 @@ export { plainReply } from './reply.ts';
 export type { PlainReply, Reply } from './reply.ts';
 export { ReplyDecoder, ReplyFormatError } from './reply-decoder.ts';
 export { ReplyEncoder } from './reply-encoder.ts';
-export type { ReplyLimit } from './reply-encoder.ts';
+export type { ReplyLimit, ReplyOutlet } from './reply-encoder.ts';
+export { writeBulkBytes, writeBulkInteger, writeIntegerDouble } from './reply-sink.ts';
 export type { ReplySink } from './reply-sink.ts';
 export { contentOf, ReplySplitter, textOf, typeOf } from './reply-splitter.ts';
 export type { RawReply } from './reply-splitter.ts';

@@ -1,39 +1,59 @@
+import { byteStringOfView } from './byte-string.ts';
+import { copyBytes } from './copy-bytes.ts';
+import { decimalLength, writeDecimal } from './decimal.ts';
+import { noBuffer, ReplyBufferPool } from './reply-buffer.ts';
+import type { ReplyBuffer } from './reply-buffer.ts';
 import type { ReplySink } from './reply-sink.ts';
 
-/** Text above this length becomes a separate chunk. Far below V8's limit of 2^29 - 24. */
-const chunkCharactersMax = 1024 * 1024;
-/**
- * Values of at least this length become chunks themselves, so that they are not copied into a
- * larger string first.
- */
-const largeValueCharacters = 256 * 1024;
+// These four decide when a limit is checked, and Kiwi's log has results that depend on that.
 
+/** Output of this length becomes a chunk. Node.js keeps such a string outside the heap. */
+const chunkBytesMin = 1024 * 1024;
+/** Values of at least this length become chunks themselves, so that they are not copied. */
+const largeValueBytes = 256 * 1024;
 /** Under a {@link ReplyLimit}, large values stay on the heap only while this little is pending. */
-const sharedCharactersMax = 4 * 1024 * 1024;
+const sharedBytesMax = 4 * 1024 * 1024;
 /** A larger value always stays as it is, because a copy would take too much. */
-const copiedCharactersMax = 64 * 1024 * 1024;
+const copiedBytesMax = 64 * 1024 * 1024;
 
-/** A shorter value takes more memory as a piece of a text than as a copy. */
-const sharedValueCharactersMin = 128;
+/** Room for a type, a length, a safe integer and two line ends. */
+const framingBytes = 32;
+/** Up to this length, a loop over the characters is faster than a call into Node.js. */
+const loopCharactersMax = 32;
 
-/** The output is joined again only after it has grown by this factor, so the work stays linear. */
-const compactingGrowth = 9 / 8;
+const star = 0x2a;
+const dollar = 0x24;
+const colon = 0x3a;
+const comma = 0x2c;
+const percent = 0x25;
+const tilde = 0x7e;
+const greaterThan = 0x3e;
+const zero = 0x30;
+/** CR and LF as a little-endian word. */
+const lineEnd = 0x0a0d;
+
+const pool = new ReplyBufferPool();
 
 /** Watches the growth of the pending output. */
 export interface ReplyLimit {
   /** Called about once per mebibyte, with the length before that. It may throw or rewind. */
   check(length: number): void;
-  /** While it is true, the heap has room, and the output stays there as without a limit. */
+  /** While it is true, the heap has room, and large values stay there as without a limit. */
   readonly allowsSharing?: boolean;
 }
 
-const bulkHeaders = Array.from({ length: 1024 }, (_, length) => `$${length}\r\n`);
-const arrayHeaders = Array.from({ length: 256 }, (_, length) => `*${length}\r\n`);
-const integers = Array.from({ length: 1024 }, (_, value) => `:${value}\r\n`);
+/** Takes output straight from the encoder's buffer, as a non-blocking socket does. */
+export interface ReplyOutlet {
+  /**
+   * Returns how many of the first `length` bytes it has taken. It must not keep the buffer, which
+   * holds the replies of other connections after the call.
+   */
+  tryWrite(bytes: Buffer, length: number): number;
+}
 
 /**
- * Collects the replies of one connection as a byte string (latin1), to be written to the socket
- * once per turn: `socket.write(text, 'latin1')`.
+ * Collects the replies of one connection, to be written to the socket once per turn:
+ * `socket.write(reply.take(), 'latin1')`. It borrows a pooled buffer while it has output.
  *
  * `mark` and `rewind` drop the output of a command that threw. Marks are plain numbers, can be
  * nested, and cost nothing.
@@ -42,26 +62,20 @@ export class ReplyEncoder implements ReplySink {
   protocol: 2 | 3 = 2;
   /**
    * With a limit, all long output moves out of the JavaScript heap. Otherwise it shares the memory
-   * of long values, which saves nothing if those have come from disk.
+   * of large values, which saves nothing if those have come from disk.
    */
   limit: ReplyLimit | null = null;
 
   // Plain private fields, because they are written several times per command.
-  private text = '';
-  /** Full chunks before `text`, the oldest first, and their total length. */
+  private buffer = noBuffer;
+  private used = 0;
+  /** The output before that of the buffer, the oldest first, and its total length. */
   private chunks: string[] = [];
-  private chunkCharacters = 0;
-  /** `text` at the last mark, so that rewinding to this mark needs no slicing. */
-  private markedText = '';
-  private markedLength = 0;
-  /** About how much of `text` is in values that are worth sharing. */
-  private sharedCharacters = 0;
-  /** The length of `text` at the last `compact`. */
-  private flatCharacters = 0;
+  private chunkBytes = 0;
 
   /** Number of pending bytes. */
   get length(): number {
-    return this.chunkCharacters + this.text.length;
+    return this.chunkBytes + this.used;
   }
 
   /**
@@ -69,32 +83,35 @@ export class ReplyEncoder implements ReplySink {
    * after `take` or `discard`.
    */
   mark(): number {
-    this.markedText = this.text;
-    this.markedLength = this.chunkCharacters + this.text.length;
-    return this.markedLength;
+    return this.chunkBytes + this.used;
   }
 
   rewind(mark: number): void {
-    if (mark === this.length) return;
-    while (mark < this.chunkCharacters) {
-      this.text = this.chunks.pop() as string;
-      this.chunkCharacters -= this.text.length;
-      this.markedLength = -1;
+    // An outdated mark must not expose what the buffer has held before.
+    if (mark >= this.length) return;
+    if (mark === 0) return this.discard();
+    if (mark >= this.chunkBytes) return void (this.used = mark - this.chunkBytes);
+    let chunk = '';
+    while (mark < this.chunkBytes) {
+      chunk = this.chunks.pop() as string;
+      this.chunkBytes -= chunk.length;
     }
-    if (mark === this.markedLength) {
-      this.text = this.markedText;
-    } else {
-      this.text = this.text.substring(0, mark - this.chunkCharacters);
-      this.markedLength = -1;
-    }
+    const kept = chunk.slice(0, mark - this.chunkBytes);
+    this.used = 0;
+    this.used = writeText(this.reserve(kept.length), 0, kept);
   }
 
   /**
-   * Returns and removes all pending output: one string, or a list of strings when it is large. `''`
-   * when nothing is pending.
+   * Returns and removes all pending output: one byte string (latin1), or a list of them when it is
+   * large. `''` when nothing is pending.
+   *
+   * @param outlet is offered the output first, unless that is large. Only the rest is returned.
    */
-  take(): string | readonly string[] {
-    const { text, chunks } = this;
+  take(outlet: ReplyOutlet | null = null): string | readonly string[] {
+    const { buffer, used, chunks } = this;
+    const isOffered = outlet !== null && chunks.length === 0 && used > 0;
+    const sent = isOffered ? outlet.tryWrite(buffer.bytes, used) : 0;
+    const text = sent === used ? '' : buffer.bytes.latin1Slice(sent, used);
     this.discard();
     if (chunks.length === 0) return text;
     if (text !== '') chunks.push(text);
@@ -103,25 +120,19 @@ export class ReplyEncoder implements ReplySink {
 
   /** Drops all pending output. */
   discard(): void {
-    this.text = this.markedText = '';
-    this.markedLength = this.sharedCharacters = this.flatCharacters = 0;
+    this.releaseBuffer();
     if (this.chunks.length > 0) this.chunks = [];
-    this.chunkCharacters = 0;
+    this.chunkBytes = 0;
   }
 
-  /** Joins the pieces of the output, which can take ten times the memory of their bytes. */
+  /** @deprecated The output is always compact. */
   compact(): void {
-    if (this.text.length <= this.flatCharacters * compactingGrowth) return;
-    this.text = Buffer.from(this.text, 'latin1').toString('latin1');
-    this.flatCharacters = this.text.length;
-    this.markedText = '';
-    this.markedLength = -1;
+    return;
   }
 
   /** Appends replies encoded elsewhere, such as a pushed message for many connections. */
   raw(encoded: string): void {
-    this.text += encoded;
-    if (this.text.length >= chunkCharactersMax) this.spill();
+    if (encoded !== '') this.advance(writeText(this.reserve(encoded.length), this.used, encoded));
   }
 
   ok(): void {
@@ -129,26 +140,38 @@ export class ReplyEncoder implements ReplySink {
   }
 
   simple(text: string): void {
-    this.raw('+' + text + '\r\n');
+    this.line('+', text);
   }
 
   error(line: string): void {
-    this.raw('-' + line.replace(/[\r\n]/g, ' ') + '\r\n');
+    this.line('-', line.replace(/[\r\n]/g, ' '));
   }
 
   integer(value: number | bigint): void {
-    const common = typeof value === 'number' && value >= 0 && value < integers.length;
-    this.raw(common ? (integers[value] as string) : ':' + value + '\r\n');
+    if (Number.isSafeInteger(value)) this.numberLine(colon, value as number);
+    else this.line(':', String(value));
   }
 
   bulk(value: string): void {
     const { length } = value;
-    if (length >= sharedValueCharactersMin) {
-      if (length >= largeValueCharacters) return this.largeBulk(value);
-      this.sharedCharacters += length;
-    }
-    const header = length < bulkHeaders.length ? bulkHeaders[length] : '$' + length + '\r\n';
-    this.raw(header + value + '\r\n');
+    if (length >= largeValueBytes) return this.largeBulk(value);
+    const buffer = this.reserve(length);
+    this.endLine(writeText(buffer, writeNumberLine(buffer.view, this.used, dollar, length), value));
+  }
+
+  bulkBytes(source: DataView, from: number, to: number): void {
+    const length = to - from;
+    if (length >= largeValueBytes) return this.largeBulk(byteStringOfView(source, from, to));
+    const { view } = this.reserve(length);
+    const at = writeNumberLine(view, this.used, dollar, length);
+    copyBytes(source, from, view, at, length);
+    this.endLine(at + length);
+  }
+
+  bulkInteger(value: number): void {
+    const { view } = this.reserve(0);
+    const at = writeNumberLine(view, this.used, dollar, decimalLength(value));
+    this.endLine(writeDecimal(view, at, value));
   }
 
   bulkOrNull(value: string | null | undefined): void {
@@ -165,28 +188,32 @@ export class ReplyEncoder implements ReplySink {
   }
 
   array(length: number): void {
-    const common = length < arrayHeaders.length;
-    this.raw(common ? (arrayHeaders[length] as string) : '*' + length + '\r\n');
+    this.numberLine(star, length);
   }
 
   map(entries: number): void {
-    if (this.protocol === 3) this.raw('%' + entries + '\r\n');
+    if (this.protocol === 3) this.numberLine(percent, entries);
     else this.array(entries * 2);
   }
 
   set(length: number): void {
-    if (this.protocol === 3) this.raw('~' + length + '\r\n');
+    if (this.protocol === 3) this.numberLine(tilde, length);
     else this.array(length);
   }
 
   push(length: number): void {
-    if (this.protocol === 3) this.raw('>' + length + '\r\n');
+    if (this.protocol === 3) this.numberLine(greaterThan, length);
     else this.array(length);
   }
 
   double(text: string): void {
-    if (this.protocol === 3) this.raw(',' + text + '\r\n');
+    if (this.protocol === 3) this.line(',', text);
     else this.bulk(text);
+  }
+
+  integerDouble(value: number): void {
+    if (this.protocol === 3) this.numberLine(comma, value);
+    else this.bulkInteger(value);
   }
 
   boolean(value: boolean): void {
@@ -195,7 +222,7 @@ export class ReplyEncoder implements ReplySink {
   }
 
   bigNumber(decimal: string): void {
-    if (this.protocol === 3) this.raw('(' + decimal + '\r\n');
+    if (this.protocol === 3) this.line('(', decimal);
     else this.bulk(decimal);
   }
 
@@ -206,37 +233,83 @@ export class ReplyEncoder implements ReplySink {
     this.value(text);
   }
 
-  private get isCopying(): boolean {
-    return this.limit !== null && this.limit.allowsSharing !== true;
+  /** Makes room for this many bytes and their framing. */
+  private reserve(bytes: number): ReplyBuffer {
+    const capacity = this.used + bytes + framingBytes;
+    if (capacity > this.buffer.capacity) this.buffer = pool.grow(this.buffer, this.used, capacity);
+    return this.buffer;
+  }
+
+  private advance(end: number): void {
+    this.used = end;
+    if (end >= chunkBytesMin) this.spill();
+  }
+
+  private endLine(at: number): void {
+    this.buffer.view.setUint16(at, lineEnd, true);
+    this.advance(at + 2);
+  }
+
+  private line(type: string, text: string): void {
+    const buffer = this.reserve(text.length);
+    this.endLine(writeText(buffer, writeText(buffer, this.used, type), text));
+  }
+
+  private numberLine(type: number, value: number): void {
+    this.advance(writeNumberLine(this.reserve(0).view, this.used, type, value));
   }
 
   private largeBulk(value: string): void {
-    this.raw('$' + value.length + '\r\n');
+    this.numberLine(dollar, value.length);
     this.value(value);
   }
 
   private value(value: string): void {
     const isCopied =
-      this.isCopying &&
-      this.chunkCharacters > sharedCharactersMax &&
-      value.length <= copiedCharactersMax;
-    if (isCopied || value.length < largeValueCharacters) return this.raw(value + '\r\n');
+      this.limit !== null &&
+      this.limit.allowsSharing !== true &&
+      this.chunkBytes > sharedBytesMax &&
+      value.length <= copiedBytesMax;
+    if (isCopied || value.length < largeValueBytes) return this.line('', value);
     this.spill();
     this.chunks.push(value);
-    this.chunkCharacters += value.length;
+    this.chunkBytes += value.length;
     this.raw('\r\n');
   }
 
   private spill(): void {
-    this.limit?.check(this.chunkCharacters);
-    const { text } = this;
-    if (text === '') return;
-    // Node.js keeps a string of this length outside the heap if it comes from a buffer.
-    const isCopied = this.isCopying || this.sharedCharacters < text.length / 2;
-    const isMoved = isCopied && text.length >= chunkCharactersMax;
-    this.sharedCharacters = this.flatCharacters = 0;
-    this.chunks.push(isMoved ? Buffer.from(text, 'latin1').toString('latin1') : text);
-    this.chunkCharacters += this.text.length;
-    this.text = '';
+    this.limit?.check(this.chunkBytes);
+    if (this.used === 0) return;
+    this.chunks.push(this.buffer.bytes.latin1Slice(0, this.used));
+    this.chunkBytes += this.used;
+    this.releaseBuffer();
   }
+
+  private releaseBuffer(): void {
+    if (this.buffer === noBuffer) return;
+    pool.release(this.buffer, this.used);
+    this.buffer = noBuffer;
+    this.used = 0;
+  }
+}
+
+function writeText({ bytes }: ReplyBuffer, at: number, text: string): number {
+  const { length } = text;
+  if (length > loopCharactersMax) bytes.latin1Write(text, at);
+  else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i);
+  return at + length;
+}
+
+/** Nearly all lengths have one or two digits. */
+function writeNumberLine(view: DataView, at: number, type: number, value: number): number {
+  let end = at + 1;
+  view.setUint8(at, type);
+  if (value < 0 || value >= 100) end = writeDecimal(view, end, value);
+  else {
+    const tens = ((value | 0) / 10) | 0;
+    if (tens > 0) view.setUint8(end++, zero + tens);
+    view.setUint8(end++, zero + (value | 0) - tens * 10);
+  }
+  view.setUint16(end, lineEnd, true);
+  return end + 2;
 }

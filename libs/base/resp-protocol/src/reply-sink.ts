@@ -1,3 +1,5 @@
+import { byteStringOfView } from './byte-string.ts';
+
 /**
  * Receives the reply of a command. All strings are byte strings (one character per byte, latin1).
  * Aggregates announce their length first. The caller then writes exactly that many elements, or
@@ -35,4 +37,28 @@ export interface ReplySink {
   bigNumber(decimal: string): void;
   /** `format` has three characters, `txt` or `mkd`; RESP2 gets a plain bulk string. */
   verbatim(format: string, text: string): void;
+  /** A sink may offer this to spare a string. Call it through {@link writeBulkBytes}. */
+  bulkBytes?(source: DataView, from: number, to: number): void;
+  /** A sink may offer this to spare a string. Call it through {@link writeBulkInteger}. */
+  bulkInteger?(value: number): void;
+  /** A sink may offer this to spare a string. Call it through {@link writeIntegerDouble}. */
+  integerDouble?(value: number): void;
+}
+
+/** Writes bytes `[from, to)` as a bulk string. They are copied, and may change after the call. */
+export function writeBulkBytes(reply: ReplySink, source: DataView, from: number, to: number): void {
+  if (reply.bulkBytes === undefined) reply.bulk(byteStringOfView(source, from, to));
+  else reply.bulkBytes(source, from, to);
+}
+
+/** Writes a safe integer as a bulk string. */
+export function writeBulkInteger(reply: ReplySink, value: number): void {
+  if (reply.bulkInteger === undefined) reply.bulk(String(value));
+  else reply.bulkInteger(value);
+}
+
+/** Writes a safe integer as a double. Negative zero becomes `0`. */
+export function writeIntegerDouble(reply: ReplySink, value: number): void {
+  if (reply.integerDouble === undefined) reply.double(String(value));
+  else reply.integerDouble(value);
 }

@@ -3,8 +3,9 @@ import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import { hugeValueOf } from './disk/large/huge-keys.ts';
 import type { HugeValue } from './disk/large/huge-keys.ts';
 import { storedOf } from './disk/stored-table.ts';
-import { anyDeadlineFlag, packedKind } from './entries/entry.ts';
+import { anyDeadlineFlag, packedKind, textKind } from './entries/entry.ts';
 import type { KeyWarmer } from './entries/key-warmer.ts';
+import { StringBytes } from './entries/string-bytes.ts';
 import type { KeyEventClass, KeyEventListener } from './key-observer.ts';
 import { slotCount } from './key-slot.ts';
 import type { SlotFilter } from './key-slot.ts';
@@ -182,6 +183,14 @@ export class DatabaseReader {
     this.lookups.hits += this.lookups.weight;
     this.accessed(slotIndex, key);
     return value;
+  }
+
+  /** Works like {@link lookup}, but does not copy a string that lies in the arena. */
+  lookupBytes(key: string): StringBytes | ReadonlyValue | undefined {
+    if (!this.touch(key)) return undefined;
+    const { cursor, entries } = this.table;
+    if (cursor.kind !== textKind) return this.table.valueOf(key);
+    return new StringBytes(entries, cursor.slab, cursor.at);
   }
 
   /** Works like {@link lookup}, but does not count as an access. */

@@ -2,7 +2,8 @@ import { canPopPacked, canPushPacked, popPacked, pushPacked } from '@kiwi/dataty
 import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
-import { isInline } from './entries/entry.ts';
+import { isInline, textKind } from './entries/entry.ts';
+import { StringBytes } from './entries/string-bytes.ts';
 import { ExpiryCounts } from './expiry-counts.ts';
 import type { KeyChange, KeyObserver } from './key-observer.ts';
 import { Table } from './table/table.ts';
@@ -101,6 +102,23 @@ export class Database extends DatabaseReader {
     if (!this.seekResizable(key) || !canPopPacked(this.table.cursor)) return undefined;
     this.willResize(key);
     return popPacked(this.table.cursor, isFirst);
+  }
+
+  /**
+   * The bytes of a string that the caller is about to change in place. The key counts as written,
+   * as by {@link putKeepingTtl}. Requires that `lookupBytes` gives bytes for it.
+   */
+  overwriteBytes(key: string): StringBytes {
+    const slotIndex = this.expected.slotOf(key);
+    const { table } = this;
+    // Observers may look up other keys, so they come before the cursor is set.
+    this.changed(key);
+    if (!this.seekVisible(slotIndex, key) || table.cursor.kind !== textKind) {
+      throw new RangeError('the key has no string in the arena');
+    }
+    table.willChange(slotIndex, key, this.expected.hashOf(key));
+    this.accessed(slotIndex, key);
+    return new StringBytes(table.entries, table.cursor.slab, table.cursor.at);
   }
 
   /** Must be called after the deadlines of a hash's fields changed in place. */

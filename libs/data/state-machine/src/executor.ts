@@ -19,7 +19,7 @@ import type { ScriptWork } from './script-work.ts';
 
 /** A reply that can be truncated to the start of a command's output. */
 export interface RewindableReply
-  extends ReplySink, Partial<Pick<ReplyEncoder, 'limit' | 'length' | 'compact'>> {
+  extends ReplySink, Partial<Pick<ReplyEncoder, 'limit' | 'length'>> {
   /** The current end of the output. */
   mark(): number;
   /** Drops everything written after the mark. */

@@ -79,7 +79,6 @@ export class PendingReplies implements ReplyLimit {
     const isUnchecked = length > shortBytes && length - this.mark <= harmlessBytes;
     if (isUnchecked && this.read !== null && this.room.isUsedUp()) throw noRoomMidway;
     this.count(length);
-    if (this.room.isCrowded) reply.compact?.();
   }
 
   /** Call it after the command, also if it has thrown. */

@@ -1,3 +1,7 @@
+import { StringBytes } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
+import { writeBulkBytes, writeBulkInteger } from '@kiwi/resp-protocol';
+import type { ReplySink } from '@kiwi/resp-protocol';
 import { wrongType } from '../table/command-error.ts';
 import { deadlineArgument, setDeadlineOrDelete } from '../table/arguments.ts';
 import { keyAt, oneKey, stringCommand } from '../table/definition.ts';
@@ -5,6 +9,17 @@ import { deadlineEffect } from '../table/effects.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { parseExtendedOptions } from './extended-options.ts';
 import { stringAt } from './string-value.ts';
+
+/** Writes the string at a key, or null. Returns false, and writes nothing, for another type. */
+export function replyWithString(db: Database, key: string, reply: ReplySink): boolean {
+  const value = db.lookupBytes(key);
+  if (value instanceof StringBytes) writeBulkBytes(reply, value.view, value.from, value.to);
+  else if (value === undefined) reply.null();
+  else if (typeof value === 'number') writeBulkInteger(reply, value);
+  else if (typeof value === 'string' || value.type === 'string') reply.bulk(value.toString());
+  else return false;
+  return true;
+}
 
 export const get = stringCommand({
   name: 'get',
@@ -17,12 +32,7 @@ export const get = stringCommand({
   complexity: 'O(1)',
   work: 'constant',
   handler: (context, args, reply) => {
-    const value = context.db.lookup(args[1] as string);
-    if (typeof value === 'string') reply.bulk(value);
-    else if (value === undefined) reply.null();
-    else if (typeof value === 'number') reply.bulk(String(value));
-    else if (value.type === 'string') reply.bulk(value.toString());
-    else throw wrongType;
+    if (!replyWithString(context.db, args[1] as string, reply)) throw wrongType;
   },
 });
 

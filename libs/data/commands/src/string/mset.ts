@@ -9,8 +9,8 @@ import { CommandError } from '../table/command-error.ts';
 import type { CommandContext, Divisible } from '../table/command.ts';
 import { allKeys, stringCommand } from '../table/definition.ts';
 import { parseExtendedOptions } from './extended-options.ts';
+import { replyWithString } from './get.ts';
 import { setEffect } from './set.ts';
-import { isString, textOf } from './string-value.ts';
 
 /** Fewer keys gain too little, and would displace those of the next commands. */
 const keysMin = 4;
@@ -110,8 +110,7 @@ export const mget = stringCommand({
     reply.array(args.length - 1);
     for (let i = 1; i < args.length; i++) {
       warmKeys(context, args, i, 1);
-      const value = context.db.lookup(args[i] as string);
-      reply.bulkOrNull(value !== undefined && isString(value) ? textOf(value) : null);
+      if (!replyWithString(context.db, args[i] as string, reply)) reply.null();
     }
   },
 });

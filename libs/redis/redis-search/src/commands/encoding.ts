@@ -24,7 +24,6 @@ export function* encoded({ session }: Request, write: (reply: ReplySink) => Step
   encoder.limit = { check };
   yield* write(encoder);
   check(encoder.length);
-  if (room.isCrowded) encoder.compact();
   const output = encoder.take();
   return (reply) => {
     if (typeof output === 'string') reply.raw(output);

@@ -9,6 +9,8 @@ export interface Connection {
   listen(listener: ConnectionListener): void;
   /** Accepts any amount. A text is a byte string (latin1). */
   write(bytes: string | Buffer): void;
+  /** Sends what it can at once, and keeps no reference to the buffer; see `ReplyOutlet`. */
+  tryWrite?(bytes: Buffer, length: number): number;
   /** Slows the client down. A bounded amount may still arrive. */
   pause(): void;
   resume(): void;

@@ -27,18 +27,14 @@ describe('direct writes', () => {
     await new Promise((resolve) => server.close(resolve));
   });
 
-  /** Writes as a session does. */
+  /** Writes as a session does, whose buffer then gets the replies of another client. */
   function send(direct: DirectWrites, text: string): 'directly' | 'by the stream' {
-    if (near.writableLength === 0 && direct.write(text)) return 'directly';
-    near.write(text, 'latin1');
+    const buffer = Buffer.from(`${text}foreign`, 'latin1');
+    const sent = direct.write(buffer, text.length);
+    buffer.fill('foreign');
+    if (sent === text.length) return 'directly';
+    near.write(text.slice(sent), 'latin1');
     return 'by the stream';
-  }
-
-  /** Direct writes that have already observed a write of the stream. */
-  function usedToIt(): DirectWrites {
-    const direct = new DirectWrites(near);
-    send(direct, 'a');
-    return direct;
   }
 
   async function received(length: number): Promise<Buffer> {
@@ -49,21 +45,14 @@ describe('direct writes', () => {
   }
 
   test('work in this release of Node.js', async () => {
-    const direct = usedToIt();
-    await until(() => near.writableLength === 0);
-    expect(send(direct, 'b\xe9\xff')).toBe('directly');
-    expect(direct.pendingBytes).toBe(0);
+    const direct = new DirectWrites(near);
+    expect(send(direct, 'ab\xe9\xff')).toBe('directly');
     expect((await received(4)).toString('latin1')).toBe('ab\xe9\xff');
   });
 
-  test('leave long texts to the stream', () => {
-    const direct = usedToIt();
-    expect(direct.write('x'.repeat(16 * 1024 + 1))).toBe(false);
-  });
-
   test('keep the order with writes of the stream, even when the system accepts no more', async () => {
-    const direct = usedToIt();
-    let sent = 'a';
+    const direct = new DirectWrites(near);
+    let sent = '';
     const ways = new Set<string>();
     for (let i = 0; i < 3000; i++) {
       const text = `${i} ${'x'.repeat(10_000)}`;
@@ -72,28 +61,25 @@ describe('direct writes', () => {
       if (i % 100 === 0) await new Promise((resolve) => setImmediate(resolve));
     }
     expect([...ways].sort()).toEqual(['by the stream', 'directly']);
-    expect(direct.pendingBytes).toBeGreaterThan(0);
+    expect(near.writableLength).toBeGreaterThan(0);
     const all = await received(sent.length);
     expect(all.toString('latin1') === sent).toBe(true);
-    await until(() => direct.pendingBytes === 0);
     await until(() => near.writableLength === 0);
     expect(send(direct, 'b')).toBe('directly');
   });
 
   test('are complete before the end of the stream', async () => {
-    const direct = usedToIt();
-    await until(() => near.writableLength === 0);
+    const direct = new DirectWrites(near);
     const ended = once(far, 'end');
     const all = received(3);
-    expect(send(direct, 'bc')).toBe('directly');
+    expect(send(direct, 'abc')).toBe('directly');
     near.end();
     expect((await all).toString()).toBe('abc');
     await ended;
   });
 
   test('to a disconnected client fail like those of the stream', async () => {
-    const direct = usedToIt();
-    await until(() => near.writableLength === 0);
+    const direct = new DirectWrites(near);
     const closed = new Promise((resolve) => near.once('close', resolve));
     far.resetAndDestroy();
     while (!near.destroyed) {
@@ -101,15 +87,27 @@ describe('direct writes', () => {
       await new Promise((resolve) => setTimeout(resolve, 1));
     }
     await closed;
-    expect(direct.write('c')).toBe(false);
+    expect(direct.write(Buffer.of(1), 1)).toBe(0);
+  });
+
+  test('never reach the connection that inherits the descriptor of a closed one', async () => {
+    const direct = new DirectWrites(near);
+    near.destroy();
+    const accepted = once(server, 'connection');
+    const heir = connect((server.address() as AddressInfo).port, '127.0.0.1');
+    [near] = (await accepted) as [Socket];
+    const sent = direct.write(Buffer.of(1), 1);
+    heir.destroy();
+    expect(sent).toBe(0);
   });
 
   test('are left to the stream of an encrypted connection', () => {
-    usedToIt();
-    expect(new DirectWrites(new TLSSocket(near, { isServer: true })).write('a')).toBe(false);
+    expect(new DirectWrites(new TLSSocket(near, { isServer: true })).write(Buffer.of(1), 1)).toBe(
+      0,
+    );
   });
 
   test('are not used without a system socket', () => {
-    expect(new DirectWrites(new PassThrough()).write('a')).toBe(false);
+    expect(new DirectWrites(new PassThrough()).write(Buffer.of(1), 1)).toBe(0);
   });
 });

@@ -36,7 +36,7 @@ export class SocketConnection implements Connection {
   }
 
   get unsentBytes(): number {
-    return this.#socket.writableLength + this.#direct.pendingBytes;
+    return this.#socket.writableLength;
   }
 
   listen({ received, drained, ended, closed }: ConnectionListener): void {
@@ -51,9 +51,11 @@ export class SocketConnection implements Connection {
   }
 
   write(bytes: string | Buffer): void {
-    const socket = this.#socket;
-    if (typeof bytes !== 'string') socket.write(bytes);
-    else if (socket.writableLength > 0 || !this.#direct.write(bytes)) socket.write(bytes, 'latin1');
+    this.#socket.write(bytes, 'latin1');
+  }
+
+  tryWrite(bytes: Buffer, length: number): number {
+    return this.#direct.write(bytes, length);
   }
 
   pause(): void {

@@ -1,3 +1,4 @@
+import type { ReplyOutlet } from '@kiwi/resp-protocol';
 import type { Connection } from '../connection/connection.ts';
 
 /** The connection gets at most this much at a time, because that part is copied. */
@@ -9,7 +10,7 @@ const windowBytes = 1024 * 1024;
  * copied. So a hundred unread replies with the same value of a hundred megabytes use its memory
  * only once.
  */
-export class OutputQueue {
+export class OutputQueue implements ReplyOutlet {
   private readonly connection: Connection;
   private parts: string[] = [];
   /** How much of the first part was passed to the connection. */
@@ -34,6 +35,11 @@ export class OutputQueue {
 
   get isEmpty(): boolean {
     return this.queuedBytes === 0 && this.held.length === 0;
+  }
+
+  /** Output may pass the queue by while nothing waits in it. */
+  tryWrite(bytes: Buffer, length: number): number {
+    return this.isEmpty ? (this.connection.tryWrite?.(bytes, length) ?? 0) : 0;
   }
 
   /** Appends output, and passes on what the connection accepts now. */

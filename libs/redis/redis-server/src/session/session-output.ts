@@ -86,7 +86,9 @@ export class SessionOutput {
     if (reply.length === 0) return;
     this.count(reply.length);
     this.pendingLimit.learn(reply.length, session.pending);
-    this.queue.write(reply.take());
+    const rest = reply.take(this.queue);
+    if (rest === '') return;
+    this.queue.write(rest);
     const unsent = this.queue.bytes;
     if (unsent === 0) return;
     this.checkLimit();

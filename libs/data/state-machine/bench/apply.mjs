@@ -6,7 +6,14 @@ import { Keyspace } from '@kiwi/keyspace';
 import { encodeCommand, ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { createHash } from 'node:crypto';
-import { BatchBuilder, KiwiStateMachine, ScriptEngine, stampBatch } from '../dist/index.js';
+import {
+  BatchBuilder,
+  encodeFeaturesEntry,
+  KiwiStateMachine,
+  logFeatures,
+  ScriptEngine,
+  stampBatch,
+} from '../dist/index.js';
 
 const table = new CommandTable(dataCommands);
 const perEntry = 100;
@@ -30,6 +37,12 @@ class Machine {
   #encoder = new ReplyEncoder();
   #sequence = 0;
 
+  constructor() {
+    // Without its features, a machine follows the first revision, in which nothing is packed.
+    const data = encodeFeaturesEntry(logFeatures, nowMs);
+    this.apply([{ index: 1, term: 1, kind: 'command', data }]);
+  }
+
   /** Encodes commands as entries. Apply them in order before creating others. */
   entriesOf(commands) {
     const entries = [];
@@ -40,7 +53,7 @@ class Machine {
       const sequence = ++this.#sequence;
       const data = batch.build({ node: 2, incarnation: 1, sequence }, 0);
       stampBatch(data, nowMs, sequence);
-      entries.push({ index: sequence, term: 1, kind: 'command', data });
+      entries.push({ index: 1 + sequence, term: 1, kind: 'command', data });
     }
     return entries;
   }

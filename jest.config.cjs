@@ -2,7 +2,7 @@ const { availableParallelism } = require('node:os');
 const { cacheDirectory, testTimeout } = require('./jest.preset.cjs');
 
 module.exports = {
-  projects: ['<rootDir>/{apps/*,libs/kernel,libs/*/*}/jest.config.cjs'],
+  projects: ['<rootDir>/{apps/*,libs/kernel,libs/*/*,tools/bench}/jest.config.cjs'],
   cacheDirectory,
   testTimeout,
   reporters: ['default', '<rootDir>/tools/jest/skips.cjs'],

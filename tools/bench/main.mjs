@@ -2,8 +2,9 @@
 
 /** By name: the program and what it measures. Each program explains its options with --help. */
 const benchmarks = {
-  sustained: ['sustained/main.mjs', 'lasting loads, beside Redis and other builds (default)'],
-  gate: ['sustained/gate.mjs', 'fails if a load costs a tenth more than in the previous release'],
+  compare: ['compare/main.mjs', 'everyday commands, beside Redis or other builds (default)'],
+  gate: ['compare/gate.mjs', 'fails if Kiwi is clearly slower than the previous release'],
+  sustained: ['sustained/main.mjs', 'lasting loads on millions of keys, with their latencies'],
   figures: ['figures/main.mjs', 'measures and rewrites the figures of docs/performance.md'],
   network: ['network/main.mjs', 'three nodes with delays between them, beside etcd and Redis'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
@@ -25,7 +26,7 @@ const benchmarks = {
 
 const [first] = process.argv.slice(2);
 const isNamed = first !== undefined && !first.startsWith('-');
-const name = isNamed ? first : 'sustained';
+const name = isNamed ? first : 'compare';
 const benchmark = Object.hasOwn(benchmarks, name) ? benchmarks[name] : null;
 
 if (!isNamed && process.argv.includes('--help')) {

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { serverMainOf } from '../../cluster/kiwi-node.mjs';
 import { versionOf } from './environment.mjs';
 import { say } from './program.mjs';
@@ -12,20 +13,29 @@ export const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'
 export const buildHelp =
   'A build is a git revision or a built checkout. With "+tuned" at its end, Node.js gets the flags\n' +
   'that older releases asked their users to set. With "+direct", members use direct streams.\n' +
-  'Revisions are built once, in ~/.cache/kiwi-bench.';
+  'With "+slow", nodes burn 5 % more CPU time. Revisions are built once, in ~/.cache/kiwi-bench.';
+
+const slowdownHook = new URL('slowdown-hook.mjs', import.meta.url);
+const variablesOf = {
+  direct: { KIWI_RAFT_DIRECT_STREAMS: 'true' },
+  slow: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${slowdownHook}` },
+};
 
 /** The name of a build, and its `checkout`, `tuned` and `variables` for `Server.node`. */
 export function buildOf(name) {
-  const [, source, variant] = /^(.*?)(?:\+(tuned|direct))?$/.exec(name);
+  const [, source, variant] = /^(.*?)(?:\+(tuned|direct|slow))?$/.exec(name);
   const checkout = existsSync(serverMainOf(source)) ? resolve(source) : checkoutOf(source);
-  const variables = variant === 'direct' ? { KIWI_RAFT_DIRECT_STREAMS: 'true' } : {};
+  const variables = variablesOf[variant] ?? {};
   return { name: name === '.' ? 'Kiwi' : name, checkout, tuned: variant === 'tuned', variables };
 }
 
-/** Whether a build has direct streams but no setting for them, as release 1.0. */
-export function isAlwaysDirect({ checkout }) {
-  if (!existsSync(join(checkout, 'libs/raft/raft-transport/src/direct'))) return false;
-  return !readFileSync(join(checkout, 'docs/configuration.md'), 'utf8').includes('direct_streams');
+/** A checkout that was copied, or only compiled, runs its modules and not the script of users. */
+export async function requireBundle({ checkout }) {
+  const loader = new URL('load-script.js', pathToFileURL(serverMainOf(checkout)));
+  if (!existsSync(loader)) return;
+  const { isCurrent } = await import(loader.href);
+  if (isCurrent?.(new URL('script/kiwi.cjs', loader)) !== false) return;
+  throw new Error(`The bundle in ${checkout} is out of date. Run npm run build there.`);
 }
 
 function checkoutOf(revision) {

@@ -1,12 +1,10 @@
-import { connect } from 'node:net';
+import { Connection } from './connection.mjs';
 import { Recorder } from './recorder.mjs';
-import { ReplyCounter } from './reply-counter.mjs';
 
 const fillClients = 4;
 const fillDepth = 500;
 /** A pipeline ends early at this size, so that large commands do not overload the server. */
 const pipelineBytesMax = 256 * 1024;
-const silenceMsMax = 120_000;
 
 /**
  * Sends commands in a closed loop, until they run out, `count` are sent, or `isOver` says so. It
@@ -62,34 +60,16 @@ export function after(seconds) {
   return () => performance.now() > endMs;
 }
 
-function runClient(port, nextPipeline, recorder) {
-  return new Promise((resolve, reject) => {
-    const replies = new ReplyCounter();
-    let [sentAtMs, inFlight] = [0, 0];
-    const fail = (text) => socket.destroy(new Error(`Port ${port} ${text}`));
-    const send = () => {
-      const { text, length } = nextPipeline();
-      if (length === 0) return resolve(void socket.destroy());
-      replies.missing = inFlight = length;
-      sentAtMs = performance.now();
-      socket.write(text, 'latin1');
-    };
-    const callback = (length, bytes) => {
-      const problem = replies.read(bytes, length);
-      if (problem !== null) return void fail(`answered with ${problem}`);
-      if (replies.missing > 0) return;
-      recorder.record(sentAtMs, inFlight);
-      send();
-    };
-    const onread = { buffer: Buffer.alloc(64 * 1024), callback };
-    const socket = connect({ host: '127.0.0.1', port, noDelay: true, onread }, send);
-    const watchdog = setInterval(() => {
-      if (performance.now() - sentAtMs > silenceMsMax) fail('does not answer.');
-    }, silenceMsMax);
-    socket.on('error', reject);
-    socket.on('close', () => {
-      clearInterval(watchdog);
-      reject(new Error(`The server on port ${port} closed the connection.`));
-    });
-  });
+async function runClient(port, nextPipeline, recorder) {
+  const connection = new Connection(port);
+  try {
+    await connection.opened();
+    for (let next = nextPipeline(); next.length > 0; next = nextPipeline()) {
+      const sentAtMs = performance.now();
+      await connection.send(next.text, next.length);
+      recorder.record(sentAtMs, next.length);
+    }
+  } finally {
+    connection.close();
+  }
 }

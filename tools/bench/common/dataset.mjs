@@ -25,7 +25,11 @@ export class Dataset {
     return new Dataset(...this.#parts.map(scale));
   }
 
-  /** Creates the keys, except those of a smaller set that the server has already. */
+  /**
+   * Creates the keys, except those of a smaller set that the server has already.
+   *
+   * @param {Dataset | null} present
+   */
   async fill(port, present = null) {
     const runs = [];
     for (const [i, [kind, to]] of this.#parts.entries()) {

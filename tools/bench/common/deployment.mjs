@@ -6,8 +6,7 @@ import { pause } from './program.mjs';
 import { Server } from './server.mjs';
 
 /** Kiwi may begin a last checkpoint when writes have paused for two seconds. */
-const quietMs = 2_750;
-const quietStepMs = 250;
+const fullRest = { quietMs: 2_750, quietStepMs: 250 };
 /** The share of a core below which a server is idle. Heartbeats and digests take up to half. */
 const idleShare = 0.16;
 const restMsMax = 120_000;
@@ -64,8 +63,10 @@ export class Deployment {
   /**
    * Waits until the servers have done the work that a load left behind, such as checkpoints and
    * garbage collection. Resolves with the processor time after the last of that work.
+   *
+   * @returns {Promise<number>}
    */
-  async rest() {
+  async rest({ quietMs, quietStepMs } = fullRest) {
     const steps = quietMs / quietStepMs;
     const idleStepSeconds = (idleShare * this.servers.length * quietStepMs) / 1000;
     const marks = [this.processorSeconds()];
@@ -76,7 +77,11 @@ export class Deployment {
       if (marks.at(-1) - marks.at(-1 - steps) > steps * idleStepSeconds) continue;
       // A checkpoint that waits for the disk takes no processor time meanwhile.
       const saving = await Promise.all(this.servers.map((server) => server.isSaving()));
-      if (saving.includes(true)) continue;
+      if (saving.includes(true)) {
+        // INFO itself takes processor time, so it is asked rarely.
+        await pause(fullRest.quietStepMs - quietStepMs);
+        continue;
+      }
       return marks.findLast((mark, i) => i === 0 || mark - marks[i - 1] > idleStepSeconds);
     }
     throw new Error(`The server is still busy ${restMsMax / 1000} s after its load has ended.`);

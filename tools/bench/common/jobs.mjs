@@ -1,10 +1,10 @@
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import { Recorder } from '../common/recorder.mjs';
+import { Recorder } from './recorder.mjs';
 
 const data = { to: 'someone@example.com', subject: 'Welcome', body: 'x'.repeat(100) };
 /** The number of producers, and of the jobs that the worker takes at once. */
-const concurrency = 10;
+export const concurrency = 10;
 
 /** A queue of BullMQ and its worker, whose jobs take no time. */
 export class Jobs {

@@ -1,6 +1,6 @@
-import { fill } from '../common/command-load.mjs';
-import { keyOf, randomBelow } from '../common/commands.mjs';
-import { queues } from '../common/kinds.mjs';
+import { fill } from './command-load.mjs';
+import { keyOf, randomBelow } from './commands.mjs';
+import { queues } from './kinds.mjs';
 
 const count = 6_000;
 const kind = queues(50);
@@ -11,7 +11,11 @@ export function fillQueues(port) {
   return fill({ port, to: count, framesOf: (n) => kind.create(keyOf(n, kind.prefix), n) });
 }
 
-/** The frames of one client. Each changes the length of its queue, and no queue runs empty. */
+/**
+ * The frames of one client. Each changes the length of its queue, and no queue runs empty.
+ *
+ * @returns {Generator<string>}
+ */
 export function* pushesAndPops() {
   const pops = [];
   for (;;) {

@@ -121,8 +121,14 @@ export class Server {
   async kill() {
     if (this.#child === null || !isRunning(this.#child)) return;
     const gone = new Promise((resolve) => this.#child.once('exit', resolve));
-    process.kill(-this.#child.pid, 'SIGKILL');
+    this.signal('SIGKILL');
     await gone;
+  }
+
+  /** Signals the server and the processes that it has forked. */
+  signal(name) {
+    if (!isRunning(this.#child)) throw new Error(`The server ended:\n${this.lastLines()}`);
+    process.kill(-this.pid, name);
   }
 
   /** Current and highest resident memory in bytes. */

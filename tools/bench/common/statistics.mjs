@@ -9,7 +9,11 @@ export function sum(values) {
   return values.reduce((total, value) => total + value, 0);
 }
 
-/** Every second round runs backwards, so that a drift of the machine meets all alike. */
+/**
+ * Every second round runs backwards, so that a drift of the machine meets all alike.
+ *
+ * @type {<T>(round: number, items: T[]) => T[]}
+ */
 export function inTurn(round, items) {
   return round % 2 === 0 ? items : items.toReversed();
 }

@@ -11,9 +11,9 @@ const commands = {
   read: repeating(() => [frame('GET', randomKey())]),
 };
 
-/** Three nodes of a build, as a cluster for `runNetworkTrial`. */
-export async function kiwiCluster(directory, build, flags) {
-  const ports = await freePorts(6);
+/** Three nodes of a build on six ports, as a cluster for `runNetworkTrial`. */
+export async function kiwiCluster(directory, build, flags, ports) {
+  ports ??= await freePorts(6);
   const routes = [0, 1, 2].map((i) => ({ from: ports[3 + i], to: ports[i] }));
   const members = localMembers(routes.map(({ from }) => from));
   const servers = routes.map(({ from, to }, i) => {

@@ -1,10 +1,10 @@
 import { runCommands } from '../common/command-load.mjs';
 import { preload } from '../common/preload.mjs';
 import { grouped } from '../common/program.mjs';
+import { fillQueues, pushesAndPops } from '../common/queues.mjs';
 import { runBenchmark } from '../common/redis-benchmark.mjs';
 import { rows } from '../datasets/rows.mjs';
 import { loadLimiter } from './limiter.mjs';
-import { fillQueues, pushesAndPops } from './queues.mjs';
 
 const million = 1_000_000;
 const valueBytes = 100;
@@ -28,8 +28,6 @@ export const loads = {
     await trial.rest();
     await builtIn(trial, 'get', 5 * million);
   },
-  /** Random fields of one hash. The mixed load has many small hashes. */
-  hset: (trial) => builtIn(trial, 'hset', 2 * million),
   async queue(trial) {
     await builtIn(trial, 'lpush', 2 * million);
     await builtIn(trial, 'rpop', 2 * million);
@@ -42,7 +40,6 @@ export const loads = {
       runCommands({ port, commandsOf: pushesAndPops, clients, depth: pipelined, count }),
     );
   },
-  zadd: (trial) => builtIn(trial, 'zadd', 2 * million),
   mixed: (trial) => mixed(trial, 3 * million, pipelined),
   'mixed-no-pipeline': (trial) => mixed(trial, million / 2, 1),
   async limiter(trial) {
@@ -80,7 +77,7 @@ function builtIn({ port, clients, scale, phase }, command, count, how = {}) {
 
 async function withJobs(port, use) {
   // Only these loads pay for loading the package.
-  const { Jobs } = await import('./jobs.mjs');
+  const { Jobs } = await import('../common/jobs.mjs');
   const jobs = new Jobs(port);
   try {
     await use(jobs);

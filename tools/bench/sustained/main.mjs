@@ -1,4 +1,4 @@
-// Measures what a user gets from a server under a lasting load: npm run bench.
+// Measures what a user gets from a server under a lasting load: npm run bench -- sustained.
 import { writeFileSync } from 'node:fs';
 import { buildHelp, buildOf } from '../common/builds.mjs';
 import { describeEnvironment, kvrocksVersion, newestRedis } from '../common/environment.mjs';
@@ -13,7 +13,7 @@ import { runTrial } from './trial.mjs';
 const kvrocksShare = 1 / 50;
 
 const definition = {
-  command: 'bench --',
+  command: 'bench -- sustained',
   summary:
     'Starts each server alone and empty, Kiwi as plain `kiwi serve`, and loads it without a pause.\n' +
     `The rival is the newest redis-server on the PATH, with appendfsync always.\n${buildHelp}`,

@@ -28,7 +28,7 @@ export class Connection {
     const callback = (length) => {
       const problem = this.#replies.read(buffer, length);
       if (problem !== null) fail(`answered with ${problem}`);
-      else if (this.#replies.missing === 0) {
+      else if (this.#replies.missing <= 0) {
         this.#waiting?.resolve();
         this.#waiting = null;
       }

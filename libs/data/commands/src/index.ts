@@ -19,7 +19,7 @@ export { writeCommandDocs } from './table/command-docs-reply.ts';
 export { writeCommandInfo } from './table/command-info-reply.ts';
 export { firstKeyOf, keyArguments, keysOf } from './table/command-keys.ts';
 export { writeCommandCount, writeCommandKeys, writeCommandList } from './table/command-reply.ts';
-export { checkArity, CommandTable, wrongArity } from './table/command-table.ts';
+export { checkArity, fitsArity, CommandTable, wrongArity } from './table/command-table.ts';
 export { notEveryMember, revisionOfCall } from './table/later-commands.ts';
 export { parseSyntax } from './table/syntax/parse-syntax.ts';
 export type { Effects } from './table/effects.ts';

@@ -56,7 +56,10 @@ export class CommandTable {
 
 /** Whether a call may have this number of arguments, including the name. */
 export function checkArity(command: CommandInfo, argumentCount: number): boolean {
-  const { arity } = command;
+  return fitsArity(command.arity, argumentCount);
+}
+
+export function fitsArity(arity: number, argumentCount: number): boolean {
   return arity >= 0 ? argumentCount === arity : argumentCount >= -arity;
 }
 

@@ -1,4 +1,4 @@
-import { checkArity, feedKeysOf, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
+import { feedKeysOf, fitsArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
 import { pause } from '@kiwi/kernel';
 import { newestRevision } from '@kiwi/keyspace';
 import { featureOfRevision } from '@kiwi/state-machine';
@@ -67,7 +67,7 @@ export class Admission {
   private refusalOfClient(command: RegisteredCommand, args: readonly string[]): string | null {
     const session = this.session;
     const { transactions, subscriptions, access } = session;
-    if (!checkArity(command.info, args.length)) return wrongArity(command.info);
+    if (!fitsArity(command.arity, args.length)) return wrongArity(command.info);
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
     if (command.noMulti && transactions.isOpen) {
       const refusal = (command.session?.refusalInMulti ?? (() => notInTransaction))(session);
@@ -134,7 +134,7 @@ export class Admission {
         return notEveryMember;
       }
     }
-    const feature = command.data?.logFeature;
+    const feature = command.logFeature;
     if (feature !== undefined && !context.coordinator.logFeatures.isSupported(feature)) {
       return notEveryMember;
     }

@@ -25,7 +25,14 @@ export class RegisteredCommand extends CountedCommand {
   readonly noMulti: boolean;
   /** Whether it may use memory, so that it is rejected when no memory is left. */
   readonly denyOom: boolean;
-  /** See `DataCommand`. This copy is quicker to reach, because definitions differ in shape. */
+  // These copies are quicker to reach, because definitions differ in shape; see `DataCommand`.
+  readonly name: string;
+  readonly arity: number;
+  readonly logFeature: DataCommand['logFeature'];
+  readonly portableArgs: DataCommand['portableArgs'];
+  readonly readingForm: DataCommand['readingForm'];
+  readonly demandOf: DataCommand['demandOf'];
+  readonly parsedBytesOf: DataCommand['parsedBytesOf'];
   readonly unpackedBytesOf: DataCommand['unpackedBytesOf'];
   readonly subcommands: ReadonlyMap<string, RegisteredCommand> | null;
   /** It is null for most commands; see `CallWatches`. */
@@ -42,6 +49,13 @@ export class RegisteredCommand extends CountedCommand {
     this.publishes = info.name === 'publish' || info.name === 'spublish';
     this.noMulti = info.flags.includes('no_multi') || this.session?.refusalInMulti !== undefined;
     this.denyOom = info.flags.includes('denyoom');
+    this.name = info.name;
+    this.arity = info.arity;
+    this.logFeature = this.data?.logFeature;
+    this.portableArgs = this.data?.portableArgs;
+    this.readingForm = this.data?.readingForm;
+    this.demandOf = this.data?.demandOf;
+    this.parsedBytesOf = this.data?.parsedBytesOf;
     this.unpackedBytesOf = this.data?.unpackedBytesOf;
     const subcommands = this.session?.subcommands ?? this.data?.subcommands;
     this.subcommands =

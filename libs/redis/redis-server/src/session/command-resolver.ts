@@ -25,7 +25,7 @@ export class CommandResolver {
       command = command.subcommands.get((args[1] as string).toLowerCase());
     }
     if (command === undefined) this.unknown(args);
-    else traffic.lastCommand = command.info.name;
+    else traffic.lastCommand = command.name;
     return command ?? null;
   }
 

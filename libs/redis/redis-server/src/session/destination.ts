@@ -62,9 +62,9 @@ export class Destination {
 
   /** Returns the call in a form that means the same wherever it runs, usually `args` itself. */
   portableCall(command: RegisteredCommand, args: string[], route: Route): string[];
-  portableCall({ info, data }: RegisteredCommand, args: string[]): string[] {
+  portableCall({ info, portableArgs }: RegisteredCommand, args: string[]): string[] {
     const reading = this.session.portKind === 'replica' ? readingCall(info, args) : null;
-    return reading ?? data?.portableArgs?.(args) ?? args;
+    return reading ?? portableArgs?.(args) ?? args;
   }
 
   /** The session's parser holds the frame of the command. */
@@ -149,7 +149,7 @@ export class Destination {
       const frame = ownFrame(args, session.parser);
       return session.context.coordinator.blocking(session, data, args, session.db, frame);
     }
-    const reading = command.write ? (data.readingForm?.(args) ?? null) : data;
+    const reading = command.write ? (command.readingForm?.(args) ?? null) : data;
     if (reading === null) this.write(data, args);
     else this.read(reading, args);
   }

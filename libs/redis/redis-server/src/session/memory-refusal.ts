@@ -31,7 +31,7 @@ export function refusalOfMemory(
   const refusal =
     refusalOfDemand(session, command, args) ?? refusalOfValues(session, command, args);
   if (refusal !== null) return refusal;
-  const mayGrow = command.data.logFeature !== undefined || command.blocking;
+  const mayGrow = command.logFeature !== undefined || command.blocking;
   return mayGrow ? refusalOfGrowth(session, command, args) : null;
 }
 
@@ -48,11 +48,11 @@ function refusalOfDemand(
   args: readonly string[],
 ): string | null {
   const { context, db } = session;
-  const refusal = refusalOfUnpacking(session, command.data?.parsedBytesOf?.(args) ?? 0);
+  const refusal = refusalOfUnpacking(session, command.parsedBytesOf?.(args) ?? 0);
   if (refusal !== null) return refusal;
-  if (!command.denyOom || command.data?.demandOf === undefined) return null;
+  if (!command.denyOom || command.demandOf === undefined) return null;
   try {
-    const { bytes } = command.data.demandOf(context.keyspace.databases[db] as Database, args);
+    const { bytes } = command.demandOf(context.keyspace.databases[db] as Database, args);
     return bytes > 0 && !context.coordinator.memory.hasRoomFor(bytes) ? outOfMemory : null;
   } catch (error) {
     if (isUnreadable(error)) return unreadableLine(error);

@@ -96,14 +96,13 @@ export class CommandObserver implements ExecutionObserver {
     const { settings } = this.options;
     const { slowLog, latency, slotMicroseconds } = this.options.statistics;
     const { slowLogSlowerThanUs, latencyMonitorThresholdMs, latencyTracking } = settings;
-    const { flags } = command.info;
     const calls = command.timing.record(ms * 1000, latencyTracking);
     const key = slotMicroseconds && firstKeyOf(command.info, calledAsUser(args));
     if (slotMicroseconds !== null && typeof key === 'string') {
       (slotMicroseconds[keySlot(key)] as number) += ms * 1000 * calls;
     }
     if (latencyMonitorThresholdMs > 0 && ms >= latencyMonitorThresholdMs) {
-      latency.note(flags.includes('fast') ? 'fast-command' : 'command', ms);
+      latency.note(command.info.flags.includes('fast') ? 'fast-command' : 'command', ms);
     }
     if (counted === null || !isSlow(command, ms, slowLogSlowerThanUs)) return;
     command.timing.recordSlow(ms);

@@ -12,6 +12,12 @@ import type { CoordinatorObserver } from '../coordinator-options.ts';
 import { retryMs } from './leader-link.ts';
 import { PostponedReads } from './postponed-reads.ts';
 
+/**
+ * A client with this much output gets it before the rest of the batch runs. It then parses its
+ * replies meanwhile, and the next client reuses a buffer that is still in the CPU cache.
+ */
+const earlyBytesMin = 4096;
+
 export interface ReadLaneHost extends Host<'clock' | 'stateMachine' | 'consensus' | 'turn'> {
   /** Returns a uniform number in [0, 1). */
   readonly random: () => number;
@@ -197,6 +203,8 @@ export class ReadLane {
         this.onTickWanted(executor.nowMs);
         return false;
       }
+      const { client } = operation;
+      if (client.pending === 0 && (client.reply.length ?? 0) >= earlyBytesMin) client.flush?.();
     }
     return true;
   }

@@ -91,6 +91,8 @@ export interface CoordinatorClient {
   readonly turnBacks?: TurnBacks | null;
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
+  /** Sends its replies before `settled`. It is called outside `apply`, when none is pending. */
+  flush?(): void;
   /**
    * It is called once per turn of the event loop in which replies were written. It flushes them and
    * may submit new operations.

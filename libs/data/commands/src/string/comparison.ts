@@ -68,7 +68,8 @@ function hasDigest(value: StoredString, digest: string): boolean {
 
 /** The hash that IFDEQ and IFDNE compute of the value. */
 export const digestWork: Work = (context, args, command) => {
-  const isHashed = args.length > 3 && args.some((arg) => /^ifd(?:eq|ne)$/i.test(arg));
+  const isHashed =
+    args.length > 3 && args.some((arg) => arg.length === 5 && /^ifd(?:eq|ne)$/i.test(arg));
   return isHashed ? perElement(4)(context, args, command) : 0;
 };
 

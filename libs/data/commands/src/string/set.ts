@@ -70,10 +70,11 @@ const setWithOptions: CommandHandler = (context, args, reply) => {
     context.keyspace.revision >= revision.second,
   );
   const deadlineMs = deadlineOf(options, context);
-  const old = db.lookup(key);
-  if (options.get && old !== undefined && !isString(old)) throw wrongType;
+  const old = options.get ? db.lookup(key) : undefined;
+  const exists = options.get ? old !== undefined : db.touch(key);
+  if (old !== undefined && !isString(old)) throw wrongType;
   const refused =
-    (options.condition !== null && (options.condition === 'NX') === (old !== undefined)) ||
+    (options.condition !== null && (options.condition === 'NX') === exists) ||
     (options.comparison !== null && !meets(storedStringAt(db, key), options.comparison));
   const isOver = deadlineMs !== null && db.hasPassed(deadlineMs) && followsRedis8(context.keyspace);
   if (!refused && isOver) {

@@ -93,7 +93,9 @@ function expireHandler(name: string, argument: TimeArgument): CommandHandler {
     const condition = expireCondition(args);
     const deadlineMs = deadlineOf(integerArgument(args[2] as string), argument, context);
     if (deadlineMs === null) throw invalidTime;
-    if (!db.has(key) || !allowsDeadline(condition, db.deadline(key), deadlineMs)) {
+    const isAllowed =
+      condition === always || allowsDeadline(condition, db.deadline(key), deadlineMs);
+    if (!isAllowed || !db.has(key)) {
       reply.integer(0);
       return;
     }

@@ -221,11 +221,40 @@ export class RequestParser {
       this.argIndex = 0;
       this.argCount = count;
       const args = count <= presizedArgsMax ? new Array<string>(count) : [];
+      if (this.authenticated) this.readShortArguments(args);
       if (this.readArguments(args) !== null) return args;
       // V8 must record each new object that an old one holds, so complete commands are not stored.
       this.args = args;
       return null;
     }
+  }
+
+  /**
+   * Reads the first arguments of a command while they are complete, well-formed and below 1,000
+   * bytes, which nearly all are. It keeps no state for a later chunk, and leaves every error to
+   * `readArguments`.
+   */
+  private readShortArguments(args: string[]): void {
+    const { buffer, argCount, limits } = this;
+    const end = Math.min(this.end, this.start + limits.commandBytesMax) - 2;
+    let { at } = this;
+    let index = 0;
+    for (; index < argCount && at + 4 < end && buffer[at] === dollar; index++) {
+      let length = (buffer[at + 1] as number) - zero;
+      if (length < 1 || length > 9) break;
+      let lineEnd = at + 2;
+      let byte = buffer[lineEnd] as number;
+      for (; byte >= zero && byte <= zero + 9 && length < 100; byte = buffer[++lineEnd] as number) {
+        length = length * 10 + byte - zero;
+      }
+      const from = lineEnd + 2;
+      const to = from + length;
+      if (byte !== carriageReturn || to > end || length > limits.bulkBytesMax) break;
+      args[index] = argumentOf(buffer, from, to, index);
+      at = to + 2;
+    }
+    this.at = at;
+    this.argIndex = index;
   }
 
   /** The cursor is at the length or the bytes of argument `argIndex`. */
@@ -241,8 +270,7 @@ export class RequestParser {
       const to = from + this.bulkLength;
       if (to + 2 > this.end) return null;
       const index = this.argIndex++;
-      args[index] =
-        index === 0 ? commandNames.name(buffer, from, to) : byteString(buffer, from, to);
+      args[index] = argumentOf(buffer, from, to, index);
       this.bulkLength = pending;
       // As in Redis, the two bytes after an argument are not checked.
       this.at = to + 2;
@@ -401,4 +429,8 @@ export class RequestParser {
     this.rest = null;
     throw this.fault;
   }
+}
+
+function argumentOf(buffer: Buffer, from: number, to: number, index: number): string {
+  return index === 0 ? commandNames.name(buffer, from, to) : byteString(buffer, from, to);
 }

@@ -1,7 +1,5 @@
-// Measures the cost of encoding a reply, including the copy that a socket makes of it: npm run
-// bench -- micro encode.
+// Measures the cost of encoding a reply: npm run bench -- micro encode.
 import { ReplyEncoder } from '../dist/index.js';
-import { GrowingBuffer } from './growing-buffer.mjs';
 
 const values = new Map(
   [16, 100].map((bytes) => [
@@ -20,20 +18,20 @@ const array = (encoder, i) => {
 };
 
 /** Replies of one kind, with `perWrite` replies per write to the socket. */
-function replies(encode, perWrite, makeEncoder = () => new ReplyEncoder()) {
+function replies(encode, perWrite) {
   return () => {
-    const encoder = makeEncoder();
-    const socket = Buffer.allocUnsafe(1 << 20);
+    const encoder = new ReplyEncoder();
+    const socket = { tryWrite: (_, length) => length };
     return {
       round: (operations) => () => {
         let written = 0;
         for (let i = 0; i < operations;) {
           for (const end = i + perWrite; i < end; i++) {
-            encoder.mark?.();
+            encoder.mark();
             encode(encoder, i);
           }
-          const taken = encoder.take();
-          written += typeof taken === 'string' ? socket.latin1Write(taken, 0) : taken.length;
+          written += encoder.length;
+          encoder.take(socket);
         }
         if (written < operations * 4) throw new Error('lost replies');
       },
@@ -58,12 +56,4 @@ export const cases = [
     })),
   ),
   { name: 'an array of 10 strings, 16 per write', operations: 40_000, start: replies(array, 16) },
-  ...[
-    ['OK', ok],
-    ['a string of 100 bytes', bulk(100)],
-  ].map(([name, encode]) => ({
-    name: `for comparison, ${name} into a growing Buffer, 16 per write`,
-    operations,
-    start: replies(encode, 16, () => new GrowingBuffer()),
-  })),
 ];

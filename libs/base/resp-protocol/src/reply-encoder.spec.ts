@@ -166,3 +166,73 @@ describe('mark and rewind', () => {
     expect(rewinds).toBeGreaterThan(20);
   });
 });
+
+describe('replies without strings', () => {
+  it('give the same bytes as their strings, at any length and alignment', () => {
+    const source = Buffer.from(new SharedArrayBuffer(300_010), 3);
+    source.forEach((_, i) => (source[i] = i * 7));
+    const view = new DataView(source.buffer, 3);
+    for (const length of [...new Array(1100).keys(), 300_000]) {
+      const [from, to] = [length % 7, (length % 7) + length];
+      expect(encoded((reply) => reply.bulkBytes(view, from, to))).toBe(
+        `$${length}\r\n${source.toString('latin1', from, to)}\r\n`,
+      );
+    }
+  });
+
+  it('print every safe integer', () => {
+    const powers = Array.from({ length: 16 }, (_, digits) => 10 ** digits);
+    const edges = [...powers, 2 ** 31, 2 ** 53 - 1].flatMap((n) => [n, n - 1, -n, 1 - n]);
+    for (const n of [-0, ...edges, ...fc.sample(fc.maxSafeInteger(), 500)]) {
+      const asBulk = `$${String(n).length}\r\n${n}\r\n`;
+      expect(encoded((reply) => reply.integer(n))).toBe(`:${n}\r\n`);
+      expect(encoded((reply) => reply.bulkInteger(n))).toBe(asBulk);
+      expect(encoded((reply) => reply.integerDouble(n), 2)).toBe(asBulk);
+      expect(encoded((reply) => reply.integerDouble(n), 3)).toBe(`,${n}\r\n`);
+    }
+  });
+});
+
+describe('pooled buffers', () => {
+  it('never mix the output of connections, however much their outlets accept', () => {
+    const step = fc.tuple(fc.nat(2), fc.nat(5000), fc.option(fc.nat(8000), { freq: 2 }));
+    fc.assert(
+      fc.property(fc.array(step, { minLength: 30 }), (steps) => {
+        const clients = [0, 1, 2].map(() => ({ reply: new ReplyEncoder(), pending: '' }));
+        for (const [i, [number, length, accepted]] of steps.entries()) {
+          const client = clients[number] as (typeof clients)[0];
+          const value = ''.padEnd(length, `${i} `);
+          client.reply.bulk(value);
+          client.pending += `$${length}\r\n${value}\r\n`;
+          if (accepted === null) continue;
+          let sent = '';
+          const rest = client.reply.take({
+            tryWrite: (bytes, end) =>
+              (sent = bytes.toString('latin1', 0, Math.min(end, accepted))).length,
+          });
+          expect([sent, rest].flat().join('')).toBe(client.pending);
+          client.pending = '';
+        }
+      }),
+    );
+  });
+
+  it('show no earlier content after a rewind to an outdated mark', () => {
+    const reply = new ReplyEncoder();
+    reply.bulk('a secret of another client');
+    const mark = reply.mark();
+    reply.take();
+    reply.ok();
+    reply.rewind(mark);
+    expect(reply.take()).toBe('+OK\r\n');
+  });
+});
+
+it('checks a limit after each mebibyte and before each large value, as old logs require', () => {
+  const reply = new ReplyEncoder();
+  const lengths: number[] = [];
+  reply.limit = { check: (length) => void lengths.push(length) };
+  for (let i = 0; i < 25; i++) reply.bulk('v'.repeat(100_000));
+  for (let i = 0; i < 2; i++) reply.bulk('v'.repeat(300_000));
+  expect(lengths).toEqual([0, 1_100_121, 2_200_242, 2_800_284]);
+});

@@ -7,11 +7,12 @@ export interface UnsentReplies {
   readonly heapBytesMax: number;
 }
 
-/** A reply of many small pieces takes up to this many times its length until they are joined. */
-const piecesFactor = 16;
-/** Replies in pieces and joined ones may take these shares of the room on the heap. */
-const piecesShare = 1 / 4;
-const joinedShare = 1 / 2;
+/** Above this share of the room on the heap, long replies stop sharing large values there. */
+const crowdedShare = 1 / 64;
+/** Replies may take this share of the room on the heap. */
+const heapShare = 1 / 2;
+/** The next measurement is due when this share of the free room is spent. */
+const stepShare = 1 / 128;
 const stepBytesMin = 256 * 1024;
 const stepBytesMax = 16 * 1024 * 1024;
 const none = { bytes: 0, bytesMax: Infinity, heapBytes: 0, heapBytesMax: Infinity };
@@ -46,10 +47,10 @@ export class ReplyRoom {
 
   #refresh(): void {
     const { bytes, bytesMax, heapBytes, heapBytesMax } = this.measure();
-    const freeBytes = Math.min(bytesMax - bytes, heapBytesMax * joinedShare - heapBytes);
-    this.isCrowded = bytes * piecesFactor > heapBytesMax * piecesShare;
+    const freeBytes = Math.min(bytesMax - bytes, heapBytesMax * heapShare - heapBytes);
+    this.isCrowded = bytes > heapBytesMax * crowdedShare;
     this.#isUsedUp = freeBytes < 0;
-    // The data may fill the node before the step is over, and leave an eighth of this room.
-    this.#stepBytes = Math.max(stepBytesMin, Math.min(freeBytes / piecesFactor / 8, stepBytesMax));
+    // The data may fill the node before the step is over, and leave only a part of this room.
+    this.#stepBytes = Math.max(stepBytesMin, Math.min(freeBytes * stepShare, stepBytesMax));
   }
 }

@@ -9,7 +9,7 @@ export { digestOf as dataDigestOf } from './commands/debug/data-digest.ts';
 export { container, helpCommand } from './commands/definitions.ts';
 export { humanBytes, memoryFields, percent, ratio } from './commands/memory/memory-info.ts';
 export { countedShareOf } from './commands/pubsub/counted-share.ts';
-export { sectionText } from './commands/reply-fields.ts';
+export { pairsOf, sectionText } from './commands/reply-fields.ts';
 export type { InfoFields } from './commands/reply-fields.ts';
 export { resetStatistics, setParameters } from './commands/server/config.ts';
 export { infoText, sectionsNamed } from './commands/server/info.ts';

@@ -30,6 +30,8 @@ export class ExpiryIndex {
   size = 0;
   private readonly entries: Entries;
   private readonly pages: Page[] = [];
+  /** It lasts until a deadline changes, because each entry of the sample is a cache miss. */
+  private average: number | null = null;
 
   constructor(entries: Entries) {
     this.entries = entries;
@@ -54,6 +56,7 @@ export class ExpiryIndex {
   remove(slab: number, at: number): void {
     const position = this.positionOf(slab, at);
     const last = --this.size;
+    this.average = null;
     if (position < last) {
       this.sift(position, this.firstDeadlineAt(last), this.slabAt(last), this.offsetAt(last));
     }
@@ -83,6 +86,10 @@ export class ExpiryIndex {
 
   /** The average of a thousand deadlines spread over the heap; null if there are none. */
   averageDeadline(): number | null {
+    return (this.average ??= this.sampledAverage());
+  }
+
+  private sampledAverage(): number | null {
     const step = Math.ceil(this.size / 1000);
     let sum = 0;
     let count = 0;
@@ -97,6 +104,7 @@ export class ExpiryIndex {
 
   /** Puts an entry where it belongs, starting from a free position. */
   private sift(from: number, firstDeadlineMs: number, slab: number, at: number): void {
+    this.average = null;
     let position = from;
     while (position > 0) {
       const parent = ((position - 1) / children) | 0;

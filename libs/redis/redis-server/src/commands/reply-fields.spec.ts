@@ -8,3 +8,13 @@ it.each([
 ])('the field %j with the value %j stays one line of INFO', (name, value, line) => {
   expect(sectionText('T', [[name, value]])).toBe(`# T\r\n${line}\r\n`);
 });
+
+it('a section shows its present fields, whatever it showed before', () => {
+  const shown = (fields: Record<string, number>) => sectionText('T', [fields]);
+  expect(shown({ a: 1, b: 1 })).toBe('# T\r\na:1\r\nb:1\r\n');
+  expect(shown({ a: 1, b: 2 })).toBe('# T\r\na:1\r\nb:2\r\n');
+  expect(shown({ a: 1 })).toBe('# T\r\na:1\r\n');
+  expect(shown({ a: 1, b: 2 })).toBe('# T\r\na:1\r\nb:2\r\n');
+  expect(shown({ b: 1 })).toBe('# T\r\nb:1\r\n');
+  expect(shown({ b: 1, c: 3 })).toBe('# T\r\nb:1\r\nc:3\r\n');
+});

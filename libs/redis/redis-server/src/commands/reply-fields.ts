@@ -1,25 +1,76 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { fieldName } from '../shown-arguments.ts';
 
-/** The lines of a section of INFO, each with its name and its value. */
-export type InfoFields = readonly (readonly [string, string | number])[];
+type Value = string | number;
 
-export function sectionText(title: string, fields: InfoFields): string {
-  return `# ${title}\r\n${fields.map(lineOf).join('')}`;
+/** The lines of a section of INFO, each with its name and its value. */
+export type InfoFields = readonly (readonly [string, Value])[];
+
+/**
+ * The same, where an object stands for several lines. Long lists use that form, because V8 takes
+ * far longer to compile and to run a literal with many pairs.
+ */
+export type SectionFields = readonly (InfoFields[number] | Readonly<Record<string, Value>>)[];
+
+/** Formats a section again and again. Few values change between calls, so it keeps the lines. */
+class SectionFormatter {
+  readonly #names: string[] = [];
+  readonly #labels: string[] = [];
+  readonly #values: Value[] = [];
+  readonly #lines: string[] = [];
+  #text: string | null = null;
+
+  format(fields: SectionFields): string {
+    let count = 0;
+    for (const field of fields) {
+      if (isPair(field)) this.#set(count++, field[0], field[1]);
+      else for (const name in field) this.#set(count++, name, field[name] as Value);
+    }
+    if (count < this.#lines.length) {
+      this.#names.length = this.#lines.length = count;
+      this.#text = null;
+    }
+    return (this.#text ??= this.#lines.join(''));
+  }
+
+  #set(line: number, name: string, value: Value): void {
+    if (this.#names[line] !== name) {
+      this.#names[line] = name;
+      this.#labels[line] = `${fieldName(name)}:`;
+    } else if (this.#values[line] === value) return;
+    this.#values[line] = value;
+    this.#lines[line] = [this.#labels[line], valueText(value), '\r\n'].join('');
+    this.#text = null;
+  }
+}
+
+const isPair = (field: SectionFields[number]): field is InfoFields[number] => Array.isArray(field);
+
+export function pairsOf(fields: SectionFields): InfoFields {
+  return fields.flatMap((field) => (isPair(field) ? [field] : Object.entries(field)));
+}
+
+const formatters = new Map<string, SectionFormatter>();
+
+export function sectionText(title: string, fields: SectionFields): string {
+  let formatter = formatters.get(title);
+  if (formatter === undefined) formatters.set(title, (formatter = new SectionFormatter()));
+  return `# ${title}\r\n${formatter.format(fields)}`;
 }
 
 /** Python's clients also end a line at some control characters, and at three more in UTF-8. */
 const otherBreaks = /[^ -\uffff]|\xc2\x85|\xe2\x80[\xa8\xa9]/g;
 
 /** Errors and keys may contain line breaks, which would begin another field. */
-function lineOf([name, value]: InfoFields[number]): string {
-  const text = String(value).trimEnd();
+function valueText(value: Value): string {
+  if (typeof value === 'number') return String(value);
+  const text = value.trimEnd();
+  if (!/[^ -~]/.test(text)) return text;
   // A reply keeps the lowest byte of each character, and that byte could be a line break.
   const bytes = text.replaceAll(/[\u0100-\uffff]+/g, (wide) =>
     Buffer.from(wide).toString('latin1'),
   );
-  const line = bytes.replaceAll(/\s*[\r\n]\s*/g, ' ').replaceAll(otherBreaks, ' ');
-  return `${fieldName(name)}:${line}\r\n`;
+  return bytes.replaceAll(/\s*[\r\n]\s*/g, ' ').replaceAll(otherBreaks, ' ');
 }
 
 /** Writes a map whose values are texts, integers, or functions that write the value. */

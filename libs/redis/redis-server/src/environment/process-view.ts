@@ -33,6 +33,9 @@ export interface ProcessView {
 
 type Collect = (options?: { readonly type: 'minor' }) => void;
 let collector: Collect | undefined;
+// As in Redis, the machine's memory is read once. V8 fixes the limit of its heap at the start.
+let machineMemoryBytes: number | undefined;
+let heapLimitBytes: number | undefined;
 
 const youngGeneration = new YoungGeneration({
   bytes: () =>
@@ -49,8 +52,8 @@ export const realProcess: ProcessView = {
   nodeVersion: process.version,
   cpuUsage: () => process.cpuUsage(),
   memoryUsage: () => process.memoryUsage(),
-  heapLimitBytes: () => getHeapStatistics().heap_size_limit,
-  machineMemoryBytes: totalmem,
+  heapLimitBytes: () => (heapLimitBytes ??= getHeapStatistics().heap_size_limit),
+  machineMemoryBytes: () => (machineMemoryBytes ??= totalmem()),
   heapReport: () => [
     ...Object.entries(getHeapStatistics()).map(([name, value]) => `${name}: ${value}`),
     ...getHeapSpaceStatistics().map(

@@ -78,6 +78,8 @@ export class RegisteredCommand extends CountedCommand {
 /** All commands of the server by name. Names are case-insensitive. */
 export class CommandRegistry implements CountedCommands {
   readonly table: CommandTable;
+  /** All commands, each followed by its subcommands, which have their own statistics. */
+  readonly counted: readonly RegisteredCommand[];
   private readonly byName = new Map<string, RegisteredCommand>();
   private readonly commands: RegisteredCommand[] = [];
   private readonly byInfo = new Map<CommandInfo, RegisteredCommand>();
@@ -97,6 +99,7 @@ export class CommandRegistry implements CountedCommands {
       this.byName.set(info.name, command);
       this.byName.set(info.name.toUpperCase(), command);
     }
+    this.counted = this.commands.flatMap((one) => [one, ...(one.subcommands?.values() ?? [])]);
   }
 
   get all(): readonly RegisteredCommand[] {
@@ -124,12 +127,10 @@ export class CommandRegistry implements CountedCommands {
 
   /** Resets the counters of all commands. */
   resetStatistics(): void {
-    for (const command of this.commands) {
-      for (const counted of [command, ...(command.subcommands?.values() ?? [])]) {
-        counted.calls = 0;
-        counted.rejectedCalls = 0;
-        counted.timing.reset();
-      }
+    for (const counted of this.counted) {
+      counted.calls = 0;
+      counted.rejectedCalls = 0;
+      counted.timing.reset();
     }
   }
 }

@@ -5,6 +5,7 @@ import {
   errorStatistics,
   humanBytes,
   memoryFields,
+  pairsOf,
   percent,
   ratio,
   sectionText,
@@ -68,7 +69,7 @@ export const hasTotals = ({ name }: { readonly name: string }): boolean =>
 export function figuresOf(context: ServerContext): Figures {
   const fields = [
     ...[clientFields, memoryFields, statsFields]
-      .flatMap((fieldsOf) => fieldsOf(context))
+      .flatMap((fieldsOf) => pairsOf(fieldsOf(context)))
       .filter(([name]) => shared.has(name)),
     ...commandStatistics(context),
     ...errorStatistics(context),

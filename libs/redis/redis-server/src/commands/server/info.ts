@@ -1,14 +1,13 @@
 import { sumOf } from '@kiwi/kernel';
 import { shownExpiring } from '@kiwi/keyspace';
 import { NameSet } from '@kiwi/datatypes';
-import type { NodeView } from '../../node-view.ts';
 import type { Client } from '../../session/client.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
 import { memoryFields } from '../memory/memory-info.ts';
 import { sectionText } from '../reply-fields.ts';
-import type { InfoFields } from '../reply-fields.ts';
+import type { InfoFields, SectionFields } from '../reply-fields.ts';
 import { persistenceFields } from './persistence-info.ts';
 import { replicationFields } from './replication-info.ts';
 import { clientFields, cpuFields, moduleFields, redisMode, serverFields } from './server-info.ts';
@@ -24,31 +23,35 @@ export interface InfoSection {
   readonly name: string;
   readonly title: string;
   readonly byDefault: boolean;
-  fields(context: ServerContext, client: Client): InfoFields;
+  fields(context: ServerContext, client: Client): SectionFields;
 }
 
 const flag = (value: boolean): number => (value ? 1 : 0);
 
-function raft(context: ServerContext): InfoFields {
+function raft(context: ServerContext): SectionFields {
   const { node, persistence } = context;
+  const { members } = node;
+  const voters = members.filter((member) => member.role === 'voter');
   return [
     ['raft_node_id', node.nodeId],
     ...shardFields(context),
-    ['raft_state', node.isMember ? 'up' : 'uninitialized'],
-    ['raft_role', node.role],
-    ['raft_is_voting', flag(isVoter(node, node.nodeId))],
-    ['raft_term', node.term],
-    ['raft_current_term', node.term],
-    ['raft_leader_id', node.leader ?? ''],
-    ['raft_commit_index', node.commitIndex],
-    ['raft_applied_index', node.appliedIndex],
-    ['raft_first_index', persistence.firstIndex],
-    ['raft_last_index', node.lastIndex],
-    ['raft_snapshot_index', persistence.snapshotIndex],
+    {
+      raft_state: node.isMember ? 'up' : 'uninitialized',
+      raft_role: node.role,
+      raft_is_voting: flag(voters.some(({ id }) => id === node.nodeId)),
+      raft_term: node.term,
+      raft_current_term: node.term,
+      raft_leader_id: node.leader ?? '',
+      raft_commit_index: node.commitIndex,
+      raft_applied_index: node.appliedIndex,
+      raft_first_index: persistence.firstIndex,
+      raft_last_index: node.lastIndex,
+      raft_snapshot_index: persistence.snapshotIndex,
+    },
     ...comparisonFields(context),
-    ['raft_num_nodes', node.members.length],
-    ['raft_num_voting_nodes', node.members.filter((member) => member.role === 'voter').length],
-    ...node.members.map((member): [string, string] => [
+    ['raft_num_nodes', members.length],
+    ['raft_num_voting_nodes', voters.length],
+    ...members.map((member): [string, string] => [
       `raft_node${member.id}`,
       `host=${member.host},port=${member.port},role=${member.role},reachable=${flag(member.reachable)}`,
     ]),
@@ -79,10 +82,6 @@ function shardFields({ shards, coordinator }: ServerContext): InfoFields {
       (isAlone && shards.isServing ? pinned : shards.pinnedDatabases).join(),
     ],
   ];
-}
-
-function isVoter(node: NodeView, id: string): boolean {
-  return node.members.some((member) => member.id === id && member.role === 'voter');
 }
 
 function cluster(context: ServerContext, { mode }: Client): InfoFields {
@@ -146,9 +145,10 @@ export const info: ServerCommand = {
 };
 
 export function sectionsNamed(names: readonly string[]): InfoSection[] {
+  if (names.length === 0) return infoSections.filter(({ byDefault }) => byDefault);
   const asked = new NameSet(names.map((name) => name.toLowerCase()));
   const everything = asked.has('all') || asked.has('everything');
-  const defaults = asked.size === 0 || asked.has('default');
+  const defaults = asked.has('default');
   return infoSections.filter(
     (section) => everything || asked.has(section.name) || (defaults && section.byDefault),
   );

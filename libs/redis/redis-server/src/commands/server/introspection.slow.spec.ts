@@ -5,6 +5,7 @@ import { findProgram, needs } from '@kiwi/test-needs';
 import { Rates } from '../../statistics/rates.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
+import { pairsOf } from '../reply-fields.ts';
 import { clientFields } from './server-info.ts';
 
 const hasRedis = findProgram('redis-server-7.2') !== null;
@@ -244,7 +245,7 @@ describe('introspection', () => {
     const client = await server.connect();
     const { context } = server.redis;
     const counts = () => {
-      const fields = new Map(clientFields(context));
+      const fields = new Map(pairsOf(clientFields(context)));
       return `${fields.get('blocked_clients')} ${fields.get('total_blocking_keys')}`;
     };
     const seen = new Set([counts()]);

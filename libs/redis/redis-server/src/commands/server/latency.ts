@@ -4,7 +4,6 @@ import type { ServerCommand } from '../../session/session-command.ts';
 import type { LatencySample } from '../../statistics/latency-monitor.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
 import { writeMap } from '../reply-fields.ts';
-import { countedCommands } from './stats-info.ts';
 
 /** What the subcommands of LATENCY have in common. */
 const latencyAdmin = {
@@ -45,7 +44,7 @@ function chosenCommands(
   context: ServerContext,
   names: readonly string[],
 ): readonly RegisteredCommand[] {
-  const all = countedCommands(context);
+  const all = context.commands.counted;
   if (names.length === 0) return all;
   return names.flatMap((name) => {
     const wanted = name.toLowerCase();

@@ -6,6 +6,7 @@ import { describeBesideRedis } from '../../testing/beside-redis.ts';
 import { compareWithRedis8 } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
+import { pairsOf } from '../reply-fields.ts';
 import { clientFields } from './server-info.ts';
 
 type Ask = (line: string) => Promise<string>;
@@ -149,7 +150,7 @@ describe('a node', () => {
       [...context.sessions].find(({ isBlocked }) => isBlocked)?.abort();
       while (context.sessions.size > 1) await setImmediate();
       expect(context.coordinator.stateMachine.waiters.size).toBe(1);
-      expect(Object.fromEntries(clientFields(context))).toMatchObject({
+      expect(Object.fromEntries(pairsOf(clientFields(context)))).toMatchObject({
         blocked_clients: 0,
         total_blocking_keys: 0,
       });

@@ -2,33 +2,35 @@ import { NameSet } from '@kiwi/datatypes';
 import { announcementOf } from '../../compatibility.ts';
 import type { Client } from '../../session/client.ts';
 import type { ServerContext } from '../../session/server-context.ts';
-import type { InfoFields } from '../reply-fields.ts';
+import type { InfoFields, SectionFields } from '../reply-fields.ts';
 
 /** Returns the fields of INFO server. */
-export function serverFields(context: ServerContext, { mode }: Client): InfoFields {
+export function serverFields(context: ServerContext, { mode }: Client): SectionFields {
   const { settings, node, process } = context;
   const uptimeS = Math.floor((context.clock.wallClock() - context.statistics.startedMs) / 1000);
   return [
-    ['redis_version', announcementOf(context).version],
-    // Redis shows these values when it was not built from its repository.
-    ['redis_git_sha1', '00000000'],
-    ['redis_git_dirty', 0],
-    ['redis_mode', redisMode(context, mode)],
-    ['kiwi_version', node.kiwiVersion],
-    ['os', process.system],
-    ['arch_bits', 64],
-    ['multiplexing_api', 'libuv'],
-    ['node_version', process.nodeVersion],
-    ['process_id', process.pid],
-    ['process_supervised', 'no'],
-    ['run_id', node.runId],
-    ['tcp_port', settings.port],
-    ['server_time_usec', Math.floor(context.clock.wallClock() * 1000)],
-    ['uptime_in_seconds', uptimeS],
-    ['uptime_in_days', Math.floor(uptimeS / 86_400)],
-    ['executable', process.executable],
-    ['config_file', settings.configFile],
-    ['io_threads_active', 0],
+    {
+      redis_version: announcementOf(context).version,
+      // Redis shows these values when it was not built from its repository.
+      redis_git_sha1: '00000000',
+      redis_git_dirty: 0,
+      redis_mode: redisMode(context, mode),
+      kiwi_version: node.kiwiVersion,
+      os: process.system,
+      arch_bits: 64,
+      multiplexing_api: 'libuv',
+      node_version: process.nodeVersion,
+      process_id: process.pid,
+      process_supervised: 'no',
+      run_id: node.runId,
+      tcp_port: settings.port,
+      server_time_usec: Math.floor(context.clock.wallClock() * 1000),
+      uptime_in_seconds: uptimeS,
+      uptime_in_days: Math.floor(uptimeS / 86_400),
+      executable: process.executable,
+      config_file: settings.configFile,
+      io_threads_active: 0,
+    },
   ];
 }
 
@@ -62,7 +64,7 @@ export function cpuFields({ process }: ServerContext): InfoFields {
 }
 
 /** Returns the fields of INFO clients. */
-export function clientFields(context: ServerContext): InfoFields {
+export function clientFields(context: ServerContext): SectionFields {
   const { sessions, pendingConnections, settings, coordinator } = context;
   let longestInput = 0;
   let longestOutput = 0;
@@ -83,18 +85,20 @@ export function clientFields(context: ServerContext): InfoFields {
   }
   const blockingKeys = keysWaitedFor(context);
   return [
-    ['connected_clients', sessions.size + pendingConnections.size],
-    ['cluster_connections', context.node.members.filter((one) => one.contactMs !== null).length],
-    ['maxclients', settings.maxclients],
-    ['client_recent_max_input_buffer', longestInput],
-    ['client_recent_max_output_buffer', longestOutput],
-    ['blocked_clients', blocked],
-    ['tracking_clients', trackers],
-    ['pubsub_clients', subscribers],
-    ['monitor_clients', monitors],
-    ['clients_in_timeout_table', coordinator.waiting.size],
-    ['total_blocking_keys', blockingKeys.all],
-    ['total_blocking_keys_on_nokey', blockingKeys.onNoKey],
+    {
+      connected_clients: sessions.size + pendingConnections.size,
+      cluster_connections: context.node.members.filter((one) => one.contactMs !== null).length,
+      maxclients: settings.maxclients,
+      client_recent_max_input_buffer: longestInput,
+      client_recent_max_output_buffer: longestOutput,
+      blocked_clients: blocked,
+      tracking_clients: trackers,
+      pubsub_clients: subscribers,
+      monitor_clients: monitors,
+      clients_in_timeout_table: coordinator.waiting.size,
+      total_blocking_keys: blockingKeys.all,
+      total_blocking_keys_on_nokey: blockingKeys.onNoKey,
+    },
   ];
 }
 

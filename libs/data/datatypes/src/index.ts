@@ -103,6 +103,7 @@ export { countedPage, MapPart } from './map/map-part.ts';
 export {
   cursorEnd,
   cursorOf,
+  cursorOfBytes,
   hash32,
   partAtCursor,
   partIndex,

@@ -14,6 +14,7 @@ import type { LookupCounter } from './lookup-counter.ts';
 import { newestRevision } from './revision.ts';
 import type { Revision } from './revision.ts';
 import { keysOfSlot, scanTable } from './table/key-order.ts';
+import type { ListedKey } from './table/key-order.ts';
 import { keyUsage } from './table/key-usage.ts';
 import { drawKey, sampleExpiringKeys, sampleKeys } from './table/random-key.ts';
 import { heapKeyBytes, heapValueBytes } from './table/table-memory.ts';
@@ -25,10 +26,10 @@ import type { ReadonlyValue, Value, ValueType } from './value.ts';
 const randomKeyTries = 100;
 
 /** One page of a scan. */
-export interface ScanPage {
+export interface ScanPage<Key = string> {
   /** The cursor for the next call; 0 at the end. */
   readonly next: number;
-  readonly keys: string[];
+  readonly keys: Key[];
 }
 
 export interface KeyFacts {
@@ -285,6 +286,7 @@ export class DatabaseReader {
   /** The type of a visible key. It loads no large value, and does not count as an access. */
   typeOf(key: string): ValueType | undefined {
     if (!this.has(key)) return undefined;
+    if (this.table.cursor.kind === textKind) return 'string';
     const tag = storedOf(this.table)?.unloadedValue?.tag;
     return tag === undefined ? typeOf(this.table.valueOf(key)) : typeWithTag(tag);
   }
@@ -296,6 +298,7 @@ export class DatabaseReader {
    */
   lookupLength(key: string, type: ValueType): number | null {
     if (!this.touch(key)) return 0;
+    if (type === 'string' && this.table.cursor.kind === textKind) return this.table.cursor.room;
     const unloaded = storedOf(this.table)?.unloadedValue ?? null;
     if (unloaded !== null) {
       if (typeWithTag(unloaded.tag) !== type) return null;
@@ -397,13 +400,21 @@ export class DatabaseReader {
   /**
    * Returns the page of a scan that starts at `cursor`, with about `count` keys or more. Every full
    * scan returns each key that exists throughout, and no state is kept between pages.
+   *
+   * @param prefix the keys without it count, but are left out
    */
-  scan(cursor: number, count: number): ScanPage {
-    const keys: string[] = [];
-    const next = scanTable(this.table, cursor, count, this.shownSlots, ({ key, deadlineMs }) => {
-      if (!this.hides(deadlineMs)) keys.push(key);
-    });
-    return { next, keys };
+  scan(cursor: number, count: number, prefix = ''): ScanPage {
+    const { next, keys } = this.scanInPlace(cursor, count, prefix);
+    return { next, keys: keys.map(({ key }) => key) };
+  }
+
+  /** Works like {@link scan}, but leaves keys in the arena. They are valid until the next write. */
+  scanInPlace(cursor: number, count: number, prefix: string): ScanPage<ListedKey> {
+    const keys: ListedKey[] = [];
+    const visit = (listed: ListedKey) => {
+      if (!this.hides(listed.deadlineMs)) keys.push(listed);
+    };
+    return { next: scanTable(this.table, cursor, count, this.shownSlots, visit, prefix), keys };
   }
 
   /**

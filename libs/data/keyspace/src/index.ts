@@ -1,6 +1,7 @@
 export { avoidUntouchedMemory } from './arena/slab-memory.ts';
 export { Database } from './database.ts';
 export type { KeyFacts } from './database-reader.ts';
+export { ArenaKey } from './table/arena-keys.ts';
 export { StringBytes } from './entries/string-bytes.ts';
 export { cutPressure } from './disk/runs-cut.ts';
 export { inMemory } from './disk/disk-settings.ts';

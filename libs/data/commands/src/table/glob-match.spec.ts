@@ -1,5 +1,16 @@
 import { describe, expect, it } from '@jest/globals';
-import { globMatch } from './glob-match.ts';
+import { globMatch, literalPrefix } from './glob-match.ts';
+
+it.each([
+  ['user:*', 'user:'],
+  ['a?c', 'a'],
+  ['a]^[bc]', 'a]^'],
+  ['a\\*', 'a'],
+  ['*a', ''],
+  ['abc', 'abc'],
+])('all that matches %j begins with %j', (pattern, prefix) => {
+  expect(literalPrefix(pattern)).toBe(prefix);
+});
 
 describe('globMatch', () => {
   it.each([

@@ -48,6 +48,12 @@ export function globMatch(pattern: string, text: string, ignoreCase = false): bo
   return skipStars(pattern, p) === pattern.length;
 }
 
+/** The characters before the first special one. Every text that matches begins with them. */
+export function literalPrefix(pattern: string): string {
+  const end = pattern.search(/[*?[\\]/);
+  return end < 0 ? pattern : pattern.slice(0, end);
+}
+
 function skipStars(pattern: string, from: number): number {
   let p = from;
   while (p < pattern.length && pattern.charCodeAt(p) === star) p++;

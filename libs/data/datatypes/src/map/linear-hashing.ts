@@ -14,6 +14,9 @@
 // call.
 const { clz32, imul } = Math;
 
+const fnvBasis = 0x811c9dc5 | 0;
+const fnvPrime = 0x01000193;
+
 /** The end of the cursor range: bit-reversed 32-bit hashes go from 0 to here. */
 export const cursorEnd = 2 ** 32;
 
@@ -31,9 +34,13 @@ export function powerOfTwoUpTo(n: number): number {
 
 /** FNV-1a with MurmurHash3's final mixing, which makes the low bits depend on the whole key. */
 export function hash32(key: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < key.length; i++) hash = imul(hash ^ key.charCodeAt(i), 0x01000193);
-  hash = imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  let hash = fnvBasis;
+  for (let i = 0; i < key.length; i++) hash = imul(hash ^ key.charCodeAt(i), fnvPrime);
+  return mixed(hash);
+}
+
+function mixed(sum: number): number {
+  let hash = imul(sum ^ (sum >>> 16), 0x85ebca6b);
   hash = imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;
 }
@@ -41,6 +48,13 @@ export function hash32(key: string): number {
 /** The position of a key in cursor order. */
 export function cursorOf(key: string): number {
   return reverseBits(hash32(key));
+}
+
+/** Works like {@link cursorOf}, for a key in these bytes. */
+export function cursorOfBytes(bytes: Uint8Array, from: number, to: number): number {
+  let hash = fnvBasis;
+  for (let at = from; at < to; at++) hash = imul(hash ^ (bytes[at] as number), fnvPrime);
+  return reverseBits(mixed(hash));
 }
 
 /** The part, out of `count`, whose range contains a cursor. */

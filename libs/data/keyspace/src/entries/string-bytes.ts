@@ -11,12 +11,14 @@ export class StringBytes {
   readonly view: DataView;
   readonly from: number;
   readonly to: number;
+  readonly length: number;
 
   constructor(entries: Entries, slab: number, at: number) {
     const bytes = entries.bytes[slab] as Latin1Buffer;
     this.bytes = bytes;
     this.view = entries.views[slab] as DataView;
     this.from = valueStart(bytes, at);
-    this.to = this.from + valueLength(bytes, at);
+    this.length = valueLength(bytes, at);
+    this.to = this.from + this.length;
   }
 }

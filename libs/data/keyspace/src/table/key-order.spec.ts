@@ -20,6 +20,30 @@ function randomOf(seed: number): () => number {
   return () => random.next();
 }
 
+it.each([revision.second, revision.third])(
+  'at revision %i, a prefix only leaves out keys, and changes no page of a scan',
+  (rules) => {
+    const [, db] = keyspaceOf(rules);
+    for (let i = 0; i < 3000; i++) {
+      const tag = ['', `{${i % 40}}`, '{large}'][i % 3] as string;
+      db.put(`${i}${tag}${i % 7 === 0 ? 'long'.repeat(70) : ''}`, '0');
+    }
+    // The value of the key 12 follows it in memory, and must not complete the prefix 120.
+    for (const prefix of ['', '1', '120', '21long']) {
+      const found: string[] = [];
+      const begins = (key: string) => key.startsWith(prefix);
+      let cursor = 0;
+      do {
+        const { next, keys } = db.scan(cursor, 505);
+        expect(db.scan(cursor, 505, prefix)).toEqual({ next, keys: keys.filter(begins) });
+        found.push(...keys);
+        cursor = next;
+      } while (cursor !== 0);
+      expect(found).toEqual([...db.keys()]);
+    }
+  },
+);
+
 describe('before the third revision', () => {
   it('keys stay in the order of writing, unless a value of equal length replaces theirs', () => {
     const [, db] = keyspaceOf(revision.second);

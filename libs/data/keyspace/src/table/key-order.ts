@@ -1,6 +1,7 @@
-import { cursorEnd, cursorOf, partAtCursor, rangeEnd } from '@kiwi/datatypes';
+import { cursorEnd, partAtCursor, rangeEnd } from '@kiwi/datatypes';
 import { slotCount } from '../key-slot.ts';
 import type { SlotFilter } from '../key-slot.ts';
+import { keysOfPart } from './arena-keys.ts';
 import type { SlotPart } from './slot-part.ts';
 import type { Table } from './table.ts';
 
@@ -26,16 +27,11 @@ export function* keysByPlace(
   if (table.stored?.hasRecords(slotIndex)) return yield* table.stored.keysByPlace(slotIndex, from);
   const slot = table.slots[slotIndex];
   if (slot === undefined) return;
-  const { entries } = table;
   for (let start = from; start < cursorEnd;) {
     const index = partAtCursor(start, slot.partCount);
-    const keys: ListedKey[] = [];
-    slot.partAt(index)?.forEachEntry((slab, at) => {
-      const key = entries.keyAt(slab, at);
-      const place = cursorOf(key);
-      if (place >= from) keys.push({ key, place, deadlineMs: entries.deadlineAt(slab, at) });
-    });
-    yield* keys.sort((a, b) => a.place - b.place || (a.key < b.key ? -1 : 1));
+    yield* keysOfPart(table.entries, slot.partAt(index) as SlotPart, '')
+      .filter(({ place }) => place >= from)
+      .map(({ key, place, deadlineMs }) => ({ key, place, deadlineMs }));
     start = rangeEnd(index, slot.partCount);
   }
 }
@@ -75,6 +71,8 @@ export function slotOfScanCursor(cursor: number): number | null {
 /**
  * Lists whole slots from a cursor on, until they hold at least `count` keys. From the third
  * revision on, it divides large slots. Returns the next cursor; 0 at the end.
+ *
+ * @param prefix the keys without it count, but are not visited
  */
 export function scanTable(
   table: Table,
@@ -82,6 +80,7 @@ export function scanTable(
   count: number,
   isShown: SlotFilter | null,
   visit: (listed: ListedKey) => void,
+  prefix = '',
 ): number {
   const { counts } = table;
   const { isCompact } = table.tracker;
@@ -91,13 +90,25 @@ export function scanTable(
   let slot = counts.nextShownSlot(first, isShown);
   for (; slot < slotCount && seen < count; slot = counts.nextShownSlot(slot + 1, isShown)) {
     const from = slot === first ? Math.floor(cursor / slotCount) : 0;
+    const part = isCompact && from === 0 ? onlyPartOf(table, slot) : undefined;
+    if (part !== undefined && seen + part.size <= limit) {
+      seen += part.size;
+      for (const listed of keysOfPart(table.entries, part, prefix)) visit(listed);
+      continue;
+    }
     let place = -1;
     for (const listed of from > 0 ? keysByPlace(table, slot, from) : keysOfSlot(table, slot)) {
       if (seen >= limit && listed.place !== place) return slot + slotCount * listed.place;
       ({ place } = listed);
       seen++;
-      visit(listed);
+      if (listed.key.startsWith(prefix)) visit(listed);
     }
   }
   return slot < slotCount ? slot : 0;
+}
+
+/** The part that holds all keys of a slot, if any. A cache has none, as reads change it. */
+function onlyPartOf({ slots, stored }: Table, slotIndex: number): SlotPart | undefined {
+  const slot = slots[slotIndex];
+  return slot?.partCount === 1 && stored === null ? slot.partAt(0) : undefined;
 }

@@ -1,4 +1,4 @@
-import { cappedDigits } from '@kiwi/datatypes';
+import { cappedDigits, parseInt64 } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReadonlyValue } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -20,6 +20,7 @@ const invalidCursor = new CommandError('ERR invalid cursor');
 /** The options of SCAN and its variants. */
 export interface ScanOptions {
   readonly count: number;
+  readonly pattern: string;
   /** Whether an element matches MATCH. Always true without MATCH. */
   matches(element: string): boolean;
   /** The type name given with TYPE, in lower case. Null without TYPE. */
@@ -30,6 +31,8 @@ export interface ScanOptions {
 
 /** Reads a cursor like C's `strtoul`, as Redis does: from 0 to 2^64, exact below 2^53. */
 export function scanCursor(text: string): number {
+  const plain = parseInt64(text);
+  if (typeof plain === 'number' && plain >= 0) return plain;
   const match = cursorPattern.exec(text);
   if (match === null) throw invalidCursor;
   const [, sign, digits = '0'] = match;
@@ -79,7 +82,7 @@ export function scanOptions(
     }
   }
   const matches = (element: string) => pattern === '*' || globMatch(pattern, element);
-  return { count, matches, type, noValues };
+  return { count, pattern, matches, type, noValues };
 }
 
 /**

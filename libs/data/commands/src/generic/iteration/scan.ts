@@ -1,9 +1,10 @@
-import { prefetchPage } from '@kiwi/keyspace';
+import { ArenaKey, prefetchPage } from '@kiwi/keyspace';
+import { writeBulkBytes } from '@kiwi/resp-protocol';
 import { needMemory, WorkingMemory, stringOverheadBytes } from '../../limits/reserving.ts';
 import { ReplyBudget } from '../../limits/size-budget.ts';
 import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
-import { globMatch } from '../../table/glob-match.ts';
+import { globMatch, literalPrefix } from '../../table/glob-match.ts';
 import { beginPage, scanCursor, scanOptions } from './scan-arguments.ts';
 
 /**
@@ -28,14 +29,18 @@ export const scan = genericCommand({
   handler: (context, args, reply) => {
     const { db } = context;
     const cursor = scanCursor(args[1] as string);
-    const { count, matches, type } = scanOptions(args, 2, true);
+    const { count, pattern, matches, type } = scanOptions(args, 2, true);
     needMemory(context, Math.min(count, db.size) * stringOverheadBytes);
-    const page = db.scan(cursor, count);
-    const found = page.keys.filter(
-      (key) => matches(key) && (type === null || db.typeOf(key)?.toLowerCase() === type),
-    );
+    const prefix = literalPrefix(pattern);
+    const page = db.scanInPlace(cursor, count, prefix);
+    let found = page.keys;
+    if (pattern !== `${prefix}*`) found = found.filter(({ key }) => matches(key));
+    if (type !== null) found = found.filter(({ key }) => db.typeOf(key)?.toLowerCase() === type);
     beginPage(reply, page.next, found.length);
-    for (const key of found) reply.bulk(key);
+    for (const one of found) {
+      if (one instanceof ArenaKey) writeBulkBytes(reply, one.view, one.from, one.to);
+      else reply.bulk(one.key);
+    }
   },
 });
 
@@ -47,6 +52,9 @@ function countOf(args: readonly string[]): number {
   }
   return count;
 }
+
+/** A page that ends within a slot reads a part of it twice, so KEYS takes long pages. */
+const keysPerPage = 2048;
 
 export const keys = genericCommand({
   name: 'keys',
@@ -67,11 +75,17 @@ export const keys = genericCommand({
     const found: string[] = [];
     const budget = new ReplyBudget(context, 'Use SCAN.');
     const memory = new WorkingMemory(context);
-    for (const key of context.db.keys()) {
-      if (pattern !== '*' && !globMatch(pattern, key)) continue;
-      found.push(budget.spend(key));
-      memory.hold(key.length + stringOverheadBytes);
-    }
+    const prefix = literalPrefix(pattern);
+    let cursor = 0;
+    do {
+      const page = context.db.scan(cursor, keysPerPage, prefix);
+      for (const key of page.keys) {
+        if (pattern !== '*' && !globMatch(pattern, key)) continue;
+        found.push(budget.spend(key));
+        memory.hold(key.length + stringOverheadBytes);
+      }
+      cursor = page.next;
+    } while (cursor !== 0);
     reply.array(found.length);
     for (const key of found) reply.bulk(key);
   },

@@ -227,6 +227,7 @@ export {
   uint64Of,
 } from './stream/stream-part.ts';
 export type { StreamHeader, StreamPart } from './stream/stream-part.ts';
+export { writeEntryId } from './stream/entry-reply.ts';
 export { StreamValue } from './stream/stream-value.ts';
 export type { ReadonlyConsumerGroup, ReadonlyStreamValue } from './stream/stream-value.ts';
 export { xxh64 } from './xxh3/xxh64.ts';

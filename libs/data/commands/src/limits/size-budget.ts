@@ -24,14 +24,18 @@ export class ReplyBudget {
 
   /** Counts a string of the reply, and returns it. The last one may exceed the limit. */
   spend(text: string): string {
-    if (this.#bytes > this.#bytesMax) throw replyTooLarge(this.#bytesMax, this.#remedy);
-    this.#bytes += text.length + stringOverheadBytes;
+    this.check();
+    this.add(text.length + stringOverheadBytes);
     return text;
   }
 
-  /** Counts strings that belong to the last one. */
-  add(texts: readonly string[]): void {
-    for (const { length } of texts) this.#bytes += length + stringOverheadBytes;
+  /** Throws if the reply has exceeded the limit. Call it before each element. */
+  check(): void {
+    if (this.#bytes > this.#bytesMax) throw replyTooLarge(this.#bytesMax, this.#remedy);
+  }
+
+  add(bytes: number): void {
+    this.#bytes += bytes;
   }
 }
 

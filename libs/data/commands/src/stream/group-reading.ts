@@ -45,8 +45,9 @@ export function readNew(
     const cursor = stream.entries(start, streamIdMax);
     const countsGaps = followsRedis8(context.keyspace);
     while (entries.length < count && cursor.next()) {
-      stream.deliver(group, noAck ? null : consumer, cursor.id, nowMs, countsGaps);
-      entries.push({ id: cursor.id, exists: true });
+      const { id } = cursor;
+      stream.deliver(group, noAck ? null : consumer, id, nowMs, countsGaps);
+      entries.push({ id, exists: true });
     }
   }
   if (hasClaimed || (!noAck && entries.length > 0)) group.seen(consumer, nowMs, true);

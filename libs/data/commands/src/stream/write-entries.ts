@@ -1,6 +1,6 @@
-import { formatStreamId } from '@kiwi/datatypes';
 import type { EntryCursor, ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { stringOverheadBytes } from '../limits/reserving.ts';
 import { ReplyBudget } from '../limits/size-budget.ts';
 import type { CommandContext } from '../table/command.ts';
 
@@ -18,19 +18,16 @@ export function writeEntries(
   const count = cursor.countUpTo(countMax);
   reply.array(count);
   for (let i = 0; i < count && cursor.next(); i++) {
-    const fields = cursor.fields();
-    reply.array(2);
-    reply.bulk(budget.spend(formatStreamId(cursor.id)));
-    budget.add(fields);
-    writeFields(fields, reply);
+    budget.check();
+    budget.add(writeEntry(cursor, reply));
   }
 }
 
-/** Writes the entry at the cursor. */
-export function writeEntry(cursor: EntryCursor, reply: ReplySink): void {
+/** Writes the entry at the cursor. Returns what its strings count in a budget. */
+export function writeEntry(cursor: EntryCursor, reply: ReplySink): number {
   reply.array(2);
-  reply.bulk(formatStreamId(cursor.id));
-  writeFields(cursor.fields(), reply);
+  const idBytes = cursor.writeId(reply) + stringOverheadBytes;
+  return idBytes + cursor.writeFields(reply, stringOverheadBytes);
 }
 
 export function writeFields(fields: readonly string[], reply: ReplySink): void {

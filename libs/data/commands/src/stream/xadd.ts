@@ -5,6 +5,7 @@ import {
   streamIdAfter,
   streamIdMax,
   streamIdMin,
+  writeEntryId,
 } from '@kiwi/datatypes';
 import type { ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
@@ -217,6 +218,6 @@ export const xadd = streamCommand({
       ['XADD', key, ...length, formatStreamId(id), ...args.slice(fields)],
       ...(references ? trimEffects(key, stream, references) : []),
     ]);
-    reply.bulk(formatStreamId(id));
+    writeEntryId(reply, id.ms, id.seq);
   },
 });

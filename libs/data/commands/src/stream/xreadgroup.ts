@@ -1,4 +1,4 @@
-import { compareStreamIds, formatStreamId, streamIdMax } from '@kiwi/datatypes';
+import { compareStreamIds, streamIdMax, writeEntryId } from '@kiwi/datatypes';
 import type { EntryCursor, StreamId } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
@@ -18,7 +18,7 @@ import type { ReadArguments } from './read-arguments.ts';
 import { consumerOf, cString, streamAt, streamForWrite } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
 import { claimingWork } from './stream-work.ts';
-import { beginStream, beginStreams, signed, writeFields } from './write-entries.ts';
+import { beginStream, beginStreams, signed } from './write-entries.ts';
 
 const lastIdMeaningless = new CommandError(
   'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer ' +
@@ -118,11 +118,11 @@ function writeResult({ source, entries, isClaiming }: Result, reply: ReplySink):
   let cursor: EntryCursor | null = null;
   for (const { id, claimed } of entries) {
     reply.array(isClaiming ? 4 : 2);
-    reply.bulk(formatStreamId(id));
+    writeEntryId(reply, id.ms, id.seq);
     // New entries follow each other, so they share a cursor.
     const isNew = source.after === null && claimed === undefined;
     const at = isNew ? (cursor ??= stream.entries(id, streamIdMax)) : stream.entries(id, id);
-    if (at.next()) writeFields(at.fields(), reply);
+    if (at.next()) at.writeFields(reply);
     else reply.nullArray();
     if (!isClaiming) continue;
     reply.integer(claimed?.idleMs ?? 0);

@@ -1,6 +1,9 @@
+import type { ReplySink } from '@kiwi/resp-protocol';
 import type { Uint64 } from '../number/int64.ts';
 import type { CountedTree } from '../part/counted-tree.ts';
-import { compareStreamIds, streamIdMin } from './stream-id.ts';
+import { writeEntryId } from './entry-reply.ts';
+import { TextReader } from './entry-text.ts';
+import { compareStreamIds } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
 import type { NodeIndex, StreamNode } from './stream-node.ts';
 
@@ -20,8 +23,10 @@ export class EntryCursor {
   /** The next entry, and the number of entries left in the node. */
   private position = 0;
   private left = 0;
-  private currentId: StreamId = streamIdMin;
-  private currentBody = 0;
+  private readonly reader = new TextReader('');
+  /** The current entry, as a position in the index of its node. */
+  private current = 0;
+  private currentIndex = nothing;
   private currentNode: StreamNode | null = null;
 
   /** Goes from `start` to `end`, both included; from `end` to `start` if reversed. */
@@ -42,9 +47,8 @@ export class EntryCursor {
       this.node = this.nodeBehind(this.node);
       this.enter();
     }
-    const { position, index } = this;
-    this.currentId = { ms: index.ms[position] as Uint64, seq: index.seq[position] as Uint64 };
-    this.currentBody = index.bodies[position] as number;
+    this.current = this.position;
+    this.currentIndex = this.index;
     this.currentNode = this.node;
     this.position += this.isReverse ? -1 : 1;
     this.left--;
@@ -53,12 +57,25 @@ export class EntryCursor {
 
   /** The id of the current entry. */
   get id(): StreamId {
-    return this.currentId;
+    const { ms, seq } = this.currentIndex;
+    return { ms: ms[this.current] ?? 0, seq: seq[this.current] ?? 0 };
   }
 
   /** The current entry's fields and values, alternating. */
   fields(): readonly string[] {
     return this.currentNode === null ? [] : this.currentNode.fieldsAt(this.currentBody);
+  }
+
+  /** Writes the id of the current entry, and returns its length. */
+  writeId(reply: ReplySink): number {
+    const { ms, seq } = this.currentIndex;
+    return writeEntryId(reply, ms[this.current] ?? 0, seq[this.current] ?? 0);
+  }
+
+  /** Writes {@link fields} as an array. Returns their bytes, with this overhead for each string. */
+  writeFields(reply: ReplySink, overheadBytes = 0): number {
+    const node = this.currentNode as StreamNode;
+    return node.writeFieldsAt(this.currentBody, this.reader, reply, overheadBytes);
   }
 
   /** The number of entries left, at most `max`. Takes one step per node. */
@@ -70,6 +87,10 @@ export class EntryCursor {
       node = this.nodeBehind(node);
     }
     return Math.min(count, max);
+  }
+
+  private get currentBody(): number {
+    return this.currentIndex.bodies[this.current] as number;
   }
 
   private enter(): void {

@@ -54,10 +54,15 @@ export function stringText(value: string): string {
  */
 export class TextReader {
   at = 0;
-  private readonly text: string;
+  private text: string;
 
   constructor(text: string) {
     this.text = text;
+  }
+
+  moveTo(text: string, at: number): void {
+    this.text = text;
+    this.at = at;
   }
 
   get isAtEnd(): boolean {

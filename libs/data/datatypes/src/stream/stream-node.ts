@@ -1,3 +1,4 @@
+import type { ReplySink } from '@kiwi/resp-protocol';
 import {
   emptyListpackBytes,
   listpackDifferenceBytes,
@@ -9,6 +10,7 @@ import { differenceOfUint64, fitUint64 } from '../number/int64.ts';
 import type { Uint64 } from '../number/int64.ts';
 import { PagedLeaf } from '../part/pager.ts';
 import { copied, rejoined } from '../string/packed-elements.ts';
+import { writeTextPart } from './entry-reply.ts';
 import { integerText, stringText, TextReader } from './entry-text.ts';
 import { compareStreamIds, streamIdMin } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
@@ -271,6 +273,29 @@ export class StreamNode extends PagedLeaf implements StreamPart {
     if (own === 0) for (const name of this.masterFields) fields.push(name, reader.string());
     else for (let i = 0; i < own; i++) fields.push(reader.string(), reader.string());
     return fields;
+  }
+
+  /** Writes what {@link fieldsAt} returns; see `EntryCursor.writeFields`. */
+  writeFieldsAt(body: number, reader: TextReader, reply: ReplySink, overheadBytes: number): number {
+    this.load();
+    const { text, masterFields } = this;
+    reader.moveTo(text, body);
+    const own = reader.size();
+    const count = 2 * (own === 0 ? masterFields.length : own);
+    let bytes = count * overheadBytes;
+    reply.array(count);
+    for (let i = 0; i < count; i++) {
+      if (own === 0 && i % 2 === 0) {
+        const name = masterFields[i >> 1] as string;
+        reply.bulk(name);
+        bytes += name.length;
+      } else {
+        const from = reader.skip(reader.size());
+        writeTextPart(reply, text, from, reader.at);
+        bytes += reader.at - from;
+      }
+    }
+    return bytes;
   }
 
   /** The id of the first existing entry; null if there is none. */

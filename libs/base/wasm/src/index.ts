@@ -15,6 +15,7 @@ export {
   get,
   getGlobal,
   growMemory,
+  i64,
   isAbove,
   isAtMost,
   isBelow,
@@ -40,6 +41,7 @@ export {
   when,
   xor,
 } from './instructions.ts';
+export { advance, isBefore, moduleOf } from './kernel-parts.ts';
 export { f32x4, i8x16, i16x8, i32x4, v128 } from './simd.ts';
 export { webAssembly } from './web-assembly.ts';
 export type { WasmImports, WasmMemory, WasmModule, WasmTable } from './web-assembly.ts';

@@ -42,6 +42,13 @@ export const memoryPages = [0x3f, 0];
 export const growMemory = [0x40, 0];
 export const copyMemory = [0xfc, 10, 0, 0];
 
+export const i64 = {
+  load: (offset = 0): number[] => [0x29, 3, ...unsigned(offset)],
+  countOnes: [0x7b],
+  /** Keeps the lower half, as an `i32`. */
+  wrap: [0xa7],
+};
+
 /** Arithmetic on doubles. */
 export const f64 = {
   isAbove: [0x64],

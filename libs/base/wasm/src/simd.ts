@@ -21,6 +21,10 @@ export const v128 = {
   store: access(0x0b),
   zero: [...op(0x0c), ...new Array<number>(16).fill(0)],
   and: op(0x4e),
+  /** The bits of the first vector that the second lacks. */
+  andNot: op(0x4f),
+  or: op(0x50),
+  xor: op(0x51),
 };
 
 export const i8x16 = {

@@ -1,6 +1,8 @@
 export { addToBitField, fitIntoBitField, readBitField, writeBitField } from './bits/bit-field.ts';
 export type { BitFieldOverflow, BitFieldType, ByteTarget } from './bits/bit-field.ts';
-export { firstBitOf, firstOtherByte, populationCount } from './bits/bit-search.ts';
+export { combinedBlock, populationCount } from './bits/bit-operations.ts';
+export type { BitOperation } from './bits/bit-operations.ts';
+export { firstBitOf, firstOtherByte, onesOf } from './bits/bit-search.ts';
 export { BloomFilter } from './bloom/bloom-filter.ts';
 export type { BloomOutcome, BloomPartContent, ReadonlyBloomFilter } from './bloom/bloom-filter.ts';
 export {
@@ -35,20 +37,15 @@ export { fieldDeadlineMax } from './hash/field-deadlines.ts';
 export { hashContentHeader, HashValue } from './hash/hash-value.ts';
 export type { ReadonlyHashValue } from './hash/hash-value.ts';
 export { VisibleHash } from './hash/visible-hash.ts';
-export { registerCount } from './hyperloglog/cardinality.ts';
+export { cardinalityOf, RegisterUnion } from './hyperloglog/counting.ts';
 export {
   cachedCardinality,
-  cardinalityOf,
-  cardinalityOfRegisters,
-  CorruptHyperLogLog,
-  describeSparse,
   emptyHyperLogLog,
-  holdsAll,
-  HyperLogLog,
   isDenseHyperLogLog,
   isHyperLogLog,
-  mergeRegisters,
-} from './hyperloglog/hyperloglog.ts';
+} from './hyperloglog/header.ts';
+export { CorruptHyperLogLog } from './hyperloglog/registers.ts';
+export { addToDense, describeSparse, holdsAll, HyperLogLog } from './hyperloglog/hyperloglog.ts';
 export { areas } from './indexed/element-store.ts';
 export type {
   Area,
@@ -232,7 +229,15 @@ export { StreamValue } from './stream/stream-value.ts';
 export type { ReadonlyConsumerGroup, ReadonlyStreamValue } from './stream/stream-value.ts';
 export { xxh64 } from './xxh3/xxh64.ts';
 export { xxh128 } from './xxh3/xxh128.ts';
-export { blockOf, byteOf, writeText, stringBytesMax, unshared } from './string/byte-strings.ts';
+export {
+  blockOf,
+  byteOf,
+  copyString,
+  sliceOf,
+  writeText,
+  stringBytesMax,
+  unshared,
+} from './string/byte-strings.ts';
 export type { ByteString, Latin1Buffer } from './string/byte-strings.ts';
 export { ChunkedString, chunkBytes } from './string/chunked-string.ts';
 export type { ReadonlyChunkedString } from './string/chunked-string.ts';

@@ -1,9 +1,5 @@
-import { decodeString, parseInt64, stringBytesMax } from '@kiwi/datatypes';
-import type { ByteString } from '@kiwi/datatypes';
-import type { Database } from '@kiwi/keyspace';
-import type { SourceKind } from '../limits/sources.ts';
-import { isString } from '../string/string-value.ts';
-import { CommandError, syntaxError, wrongType } from '../table/command-error.ts';
+import { parseInt64, stringBytesMax } from '@kiwi/datatypes';
+import { CommandError, syntaxError } from '../table/command-error.ts';
 
 /** Redis's limit: the bits of 512 MB. */
 const bitsMax = 2 ** 32;
@@ -56,20 +52,4 @@ export function bitRange(bytes: number, start: number, end: number, isBit: boole
   const first = Math.max(0, start < 0 ? length + start : start);
   const last = Math.min(length - 1, Math.max(0, end < 0 ? length + end : end));
   return isBit ? { first, last } : { first: first * 8, last: last * 8 + 7 };
-}
-
-export const byteStringKind: SourceKind<ByteString> = {
-  from(value = '') {
-    if (!isString(value)) throw wrongType;
-    return typeof value === 'object' ? value : decodeString(value);
-  },
-  sizeOf: ({ length }) => length,
-};
-
-/**
- * The string at a key, or an empty one when the key does not exist. Throws WRONGTYPE for another
- * type.
- */
-export function byteStringAt(db: Database, key: string): ByteString {
-  return byteStringKind.from(db.lookup(key));
 }

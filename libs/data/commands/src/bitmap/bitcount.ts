@@ -1,15 +1,21 @@
-import { blockOf, byteOf, firstBitOf, firstOtherByte, populationCount } from '@kiwi/datatypes';
+import {
+  blockOf,
+  byteOf,
+  firstBitOf,
+  firstOtherByte,
+  onesOf,
+  populationCount,
+} from '@kiwi/datatypes';
 import type { ByteString } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { perElement } from '../limits/work.ts';
+import { byteStringAt } from '../string/string-value.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandHandler } from '../table/command.ts';
 import { bitmapCommand, oneKey } from '../table/definition.ts';
-import { bitRange, byteStringAt, isBitUnit } from './bit-arguments.ts';
+import { bitRange, isBitUnit } from './bit-arguments.ts';
 import type { BitRange } from './bit-arguments.ts';
-
-const oneByte = new Uint8Array(1);
 
 export const bitcount = bitmapCommand({
   name: 'bitcount',
@@ -35,9 +41,8 @@ export const bitcount = bitmapCommand({
 });
 
 export const countBits: CommandHandler = ({ db }, args, reply) => {
-  const key = args[1] as string;
-  const value = byteStringAt(db, key);
-  if (value.length === 0 && !db.has(key)) return reply.integer(0);
+  const value = byteStringAt(db, args[1] as string);
+  if (value === undefined) return reply.integer(0);
   if (args.length > 5) throw syntaxError;
   const start = Number(integerArgument(args[2] ?? '0'));
   const end = Number(integerArgument(args[3] ?? '-1'));
@@ -49,21 +54,10 @@ function countOnes(value: ByteString, { first, last }: BitRange): number {
   if (first > last) return 0;
   const firstByte = Math.floor(first / 8);
   const lastByte = Math.floor(last / 8);
-  let ones = 0;
-  let at = firstByte;
-  while (at <= lastByte) {
-    const block = blockOf(value, at, lastByte + 1);
-    ones += populationCount(block);
-    at += block.length;
-  }
+  const ones = populationCount(value, firstByte, lastByte + 1);
   const before = byteOf(value, firstByte) & (0xff00 >>> (first % 8));
   const behind = byteOf(value, lastByte) & (0x7f >>> (last % 8));
   return ones - onesOf(before & 0xff) - onesOf(behind);
-}
-
-function onesOf(byte: number): number {
-  oneByte[0] = byte;
-  return populationCount(oneByte);
 }
 
 const notABit = new CommandError('ERR The bit argument must be 1 or 0.');
@@ -92,9 +86,8 @@ export const bitpos = bitmapCommand({
 
 export const findBit: CommandHandler = ({ db }, args, reply) => {
   const bit = bitArgument(args);
-  const key = args[1] as string;
-  const value = byteStringAt(db, key);
-  if (value.length === 0 && !db.has(key)) return reply.integer(bit === 1 ? -1 : 0);
+  const value = byteStringAt(db, args[1] as string);
+  if (value === undefined) return reply.integer(bit === 1 ? -1 : 0);
   const { start, end, isBit } = rangeArguments(args);
   if (args.length > 6) throw syntaxError;
   const range = bitRange(value.length, start, end, isBit);

@@ -9,12 +9,13 @@ import {
 import type { BitFieldOverflow, BitFieldType, ByteString, Int64 } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { growthWork } from '../limits/work.ts';
-import { storedStringAt, StringEdit } from '../string/string-value.ts';
+import { StringEdit } from '../string/string-edit.ts';
+import { byteStringAt } from '../string/string-value.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { Work } from '../table/command.ts';
 import { bitmapCommand, keyAt, oneKey } from '../table/definition.ts';
-import { byteStringAt, checkWritableBit, fieldOffsetArgument } from './bit-arguments.ts';
+import { checkWritableBit, fieldOffsetArgument } from './bit-arguments.ts';
 
 const invalidType = new CommandError(
   'ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.',
@@ -114,11 +115,11 @@ export const bitfield = bitmapCommand({
     const steps = bitFieldSteps(args);
     const bits = bitsWritten(steps);
     if (bits === 0) {
-      readFields(byteStringAt(db, key), steps, reply);
+      readFields(byteStringAt(db, key) ?? '', steps, reply);
       return;
     }
     const { changes } = db;
-    const old = storedStringAt(db, key);
+    const old = byteStringAt(db, key) ?? '';
     // A field can reach into a second chunk.
     const edit = new StringEdit(context, key, old, Math.ceil(bits / 8), 2 * steps.length);
     let isWritten = false;
@@ -149,7 +150,7 @@ export const bitfieldRo = bitmapCommand({
   handler: ({ db }, args, reply) => {
     const steps = bitFieldSteps(args);
     if (bitsWritten(steps) > 0) throw getOnly;
-    readFields(byteStringAt(db, args[1] as string), steps, reply);
+    readFields(byteStringAt(db, args[1] as string) ?? '', steps, reply);
   },
 });
 

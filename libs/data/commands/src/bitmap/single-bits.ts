@@ -1,9 +1,10 @@
 import { byteOf } from '@kiwi/datatypes';
 import { growthWork } from '../limits/work.ts';
-import { bytesOf, storedStringAt, StringEdit } from '../string/string-value.ts';
+import { StringEdit } from '../string/string-edit.ts';
+import { byteStringAt } from '../string/string-value.ts';
 import { CommandError } from '../table/command-error.ts';
 import { bitmapCommand, oneKey } from '../table/definition.ts';
-import { bitOffsetArgument, byteStringAt, checkWritableBit } from './bit-arguments.ts';
+import { bitOffsetArgument, checkWritableBit } from './bit-arguments.ts';
 
 const notABit = new CommandError('ERR bit is not an integer or out of range');
 
@@ -30,13 +31,13 @@ export const setbit = bitmapCommand({
     const bit = args[3] as string;
     if (bit !== '0' && bit !== '1') throw notABit;
     checkWritableBit(offset);
-    const old = storedStringAt(db, key);
+    const old = byteStringAt(db, key) ?? '';
     const index = Math.floor(offset / 8);
     const mask = maskOf(offset);
-    const byte = old === undefined ? 0 : byteOf(typeof old === 'number' ? String(old) : old, index);
+    const byte = byteOf(old, index);
     const changed = bit === '1' ? byte | mask : byte & ~mask;
     // As in Redis, setting a bit to the value it already has does not change the key.
-    if (changed !== byte || index >= bytesOf(old)) {
+    if (changed !== byte || index >= old.length) {
       const edit = new StringEdit(context, key, old, index + 1, 1);
       edit.setByte(index, changed);
       edit.finish();
@@ -58,7 +59,7 @@ export const getbit = bitmapCommand({
   work: 'constant',
   handler: ({ db }, args, reply) => {
     const offset = bitOffsetArgument(args[2] as string);
-    const byte = byteOf(byteStringAt(db, args[1] as string), Math.floor(offset / 8));
+    const byte = byteOf(byteStringAt(db, args[1] as string) ?? '', Math.floor(offset / 8));
     reply.integer((byte & maskOf(offset)) === 0 ? 0 : 1);
   },
 });

@@ -1,34 +1,35 @@
 import {
+  addToDense,
   cachedCardinality,
   cardinalityOf,
-  cardinalityOfRegisters,
   CorruptHyperLogLog,
   emptyHyperLogLog,
   holdsAll,
   HyperLogLog,
   isDenseHyperLogLog,
   isHyperLogLog,
-  mergeRegisters,
-  registerCount,
+  RegisterUnion,
 } from '@kiwi/datatypes';
+import type { ByteString } from '@kiwi/datatypes';
+import { StringBytes } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { reserveResult } from '../limits/reserving.ts';
 import { perHyperLogLog } from '../limits/work.ts';
-import { stringAt } from '../string/string-value.ts';
+import { byteStringAt } from '../string/string-value.ts';
 import { CommandError } from '../table/command-error.ts';
 import { hyperLogLogCommand, keyAt, keysFrom, oneKey } from '../table/definition.ts';
 
 const notHyperLogLog = new CommandError('WRONGTYPE Key is not a valid HyperLogLog string value.');
 const corrupted = new CommandError('INVALIDOBJ Corrupted HLL object detected');
 
-/**
- * The bytes of the HyperLogLog at a key, or undefined when the key does not exist. Throws WRONGTYPE
- * for anything else.
- */
-export function hyperLogLogAt(db: Database, key: string): string | undefined {
-  const text = stringAt(db, key);
-  if (text !== undefined && !isHyperLogLog(text)) throw notHyperLogLog;
-  return text;
+/** Reused by every command, one at a time. */
+const union = new RegisterUnion();
+
+/** Works like `byteStringAt`, but throws WRONGTYPE for anything but a HyperLogLog. */
+export function hyperLogLogAt(db: Database, key: string): ByteString | undefined {
+  const value = byteStringAt(db, key);
+  if (value !== undefined && !isHyperLogLog(value)) throw notHyperLogLog;
+  return value;
 }
 
 /** Translates an error about corrupt registers to Redis's reply. Returns other errors unchanged. */
@@ -48,24 +49,34 @@ export const pfadd = hyperLogLogCommand({
   work: 'constant',
   handler: ({ db }, args, reply) => {
     const key = args[1] as string;
-    const old = hyperLogLogAt(db, key);
-    // A full HyperLogLog hardly ever changes, so check before copying it.
-    if (old !== undefined && holdsAll(old, args, 2)) return reply.integer(0);
-    const counter = new HyperLogLog(old ?? emptyHyperLogLog());
-    try {
-      for (let i = 2; i < args.length; i++) counter.add(args[i] as string);
-    } catch (error) {
-      throw registerError(error);
-    }
-    const isChanged = old === undefined || counter.hasChanged;
-    if (isChanged) {
-      counter.invalidate();
-      db.putKeepingTtl(key, counter.toString());
-      db.notify('$', 'pfadd', key);
-    }
+    const isChanged = addElements(db, key, args);
+    if (isChanged) db.notify('$', 'pfadd', key);
     reply.integer(isChanged ? 1 : 0);
   },
 });
+
+/** Returns whether the key has changed. */
+function addElements(db: Database, key: string, args: readonly string[]): boolean {
+  const old = hyperLogLogAt(db, key);
+  if (old !== undefined && isDenseHyperLogLog(old)) {
+    if (holdsAll(old, args, 2)) return false;
+    if (old instanceof StringBytes) {
+      addToDense(db.overwriteBytes(key), args, 2);
+      return true;
+    }
+  }
+  // Sparse registers change their length, and may turn out corrupt after the first change.
+  const counter = HyperLogLog.temporary(old ?? emptyHyperLogLog);
+  try {
+    for (let i = 2; i < args.length; i++) counter.add(args[i] as string);
+  } catch (error) {
+    throw registerError(error);
+  }
+  if (old !== undefined && !counter.hasChanged) return false;
+  counter.invalidate();
+  db.putKeepingTtl(key, counter.toString());
+  return true;
+}
 
 /**
  * Redis caches a computed count in the value. In Kiwi, PFCOUNT is a read that runs on one node, so
@@ -100,18 +111,27 @@ export const pfcount = hyperLogLogCommand({
 });
 
 function countAt(db: Database, key: string): number | bigint {
-  const text = hyperLogLogAt(db, key);
-  if (text === undefined) return 0;
-  return cachedCardinality(text) ?? cardinalityOf(text);
+  const counter = hyperLogLogAt(db, key);
+  if (counter === undefined) return 0;
+  return cachedCardinality(counter) ?? cardinalityOf(counter);
 }
 
 function countOfAll(db: Database, args: readonly string[]): number {
-  const registers = new Uint8Array(registerCount);
+  unite(db, args);
+  return union.cardinality();
+}
+
+/** Fills the union from all keys. Returns whether one of them is dense. */
+function unite(db: Database, args: readonly string[]): boolean {
+  let isDense = false;
+  union.clear();
   for (let i = 1; i < args.length; i++) {
-    const text = hyperLogLogAt(db, args[i] as string);
-    if (text !== undefined) mergeRegisters(text, registers);
+    const counter = hyperLogLogAt(db, args[i] as string);
+    if (counter === undefined) continue;
+    isDense ||= isDenseHyperLogLog(counter);
+    union.add(counter);
   }
-  return cardinalityOfRegisters(registers);
+  return isDense;
 }
 
 export const pfmerge = hyperLogLogCommand({
@@ -128,9 +148,9 @@ export const pfmerge = hyperLogLogCommand({
     const { db } = context;
     const key = args[1] as string;
     try {
-      const union = merged(db, args);
-      reserveResult(context, key, union);
-      db.putKeepingTtl(key, union);
+      const result = merged(db, args);
+      reserveResult(context, key, result);
+      db.putKeepingTtl(key, result);
       db.notify('$', 'pfadd', key);
     } catch (error) {
       throw registerError(error);
@@ -141,17 +161,10 @@ export const pfmerge = hyperLogLogCommand({
 
 /** The union of all keys, including the target. It is dense when one of them is. */
 function merged(db: Database, args: readonly string[]): string {
-  const registers = new Uint8Array(registerCount);
-  let isDense = false;
-  for (let i = 1; i < args.length; i++) {
-    const text = hyperLogLogAt(db, args[i] as string);
-    if (text === undefined) continue;
-    isDense ||= isDenseHyperLogLog(text);
-    mergeRegisters(text, registers);
-  }
-  const result = new HyperLogLog(hyperLogLogAt(db, args[1] as string) ?? emptyHyperLogLog());
+  const isDense = unite(db, args);
+  const result = HyperLogLog.temporary(hyperLogLogAt(db, args[1] as string) ?? emptyHyperLogLog);
   if (isDense) result.makeDense();
-  result.merge(registers);
+  result.merge(union);
   result.invalidate();
   return result.toString();
 }

@@ -4,6 +4,8 @@ import {
   emptyHyperLogLog,
   HyperLogLog,
   isDenseHyperLogLog,
+  RegisterUnion,
+  sliceOf,
 } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -30,10 +32,10 @@ export const pfdebug = hyperLogLogCommand({
   handler: ({ db }, args, reply) => {
     const subcommand = args[1] as string;
     const key = args[2] as string;
-    const text = hyperLogLogAt(db, key);
-    if (text === undefined) throw keyMissing;
+    const value = hyperLogLogAt(db, key);
+    if (value === undefined) throw keyMissing;
     try {
-      run(subcommand, db, key, text, reply);
+      run(subcommand, db, key, sliceOf(value, 0, value.length), reply);
     } catch (error) {
       throw registerError(error);
     }
@@ -43,7 +45,7 @@ export const pfdebug = hyperLogLogCommand({
 function run(subcommand: string, db: Database, key: string, text: string, reply: ReplySink): void {
   switch (subcommand.toUpperCase()) {
     case 'GETREG': {
-      const registers = makeDense(db, key, text).registers();
+      const registers = new RegisterUnion().add(makeDense(db, key, text)).values;
       reply.array(registers.length);
       for (const value of registers) reply.integer(value);
       return;
@@ -88,8 +90,8 @@ export const pfselftest = hyperLogLogCommand({
   complexity: 'N/A',
   work: 'constant',
   handler: (_context, _args, reply) => {
-    const either = new HyperLogLog(emptyHyperLogLog());
-    const dense = new HyperLogLog(emptyHyperLogLog());
+    const either = new HyperLogLog(emptyHyperLogLog);
+    const dense = new HyperLogLog(emptyHyperLogLog);
     dense.makeDense();
     let next = 1;
     for (let count = 1; count <= elementsMax; count++) {

@@ -1,16 +1,19 @@
-import { chunkBytes, ChunkedString, decodeString, encodeString } from '@kiwi/datatypes';
+import { chunkBytes, ChunkedString, decodeString, encodeString, sliceOf } from '@kiwi/datatypes';
+import { StringBytes } from '@kiwi/keyspace';
+import { writeBulkBytes } from '@kiwi/resp-protocol';
 import { growthWork } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandHandler } from '../table/command.ts';
 import { oneKey, stringCommand } from '../table/definition.ts';
+import { StringEdit } from './string-edit.ts';
 import {
   bytesOf,
+  byteStringAt,
   checkStringBytes,
   chunkedAt,
   plainStringBytesMax,
   storedStringAt,
-  StringEdit,
 } from './string-value.ts';
 
 /**
@@ -22,12 +25,15 @@ const substring: CommandHandler = ({ db }, args, reply) => {
   // An offset above 2^53 need not be exact, because no string is that long.
   const start = Number(integerArgument(args[2] as string));
   const end = Number(integerArgument(args[3] as string));
-  const stored = storedStringAt(db, args[1] as string) ?? '';
-  const value = typeof stored === 'object' ? stored : decodeString(stored);
+  const value = byteStringAt(db, args[1] as string) ?? '';
   if (start < 0 && end < 0 && start > end) return reply.bulk('');
   const first = start < 0 ? Math.max(value.length + start, 0) : start;
   const last = end < 0 ? Math.max(value.length + end, 0) : end;
-  reply.bulk(first > last ? '' : value.slice(first, last + 1));
+  const to = Math.min(last + 1, value.length);
+  if (first >= to) reply.bulk('');
+  else if (value instanceof StringBytes) {
+    writeBulkBytes(reply, value.view, value.from + first, value.from + to);
+  } else reply.bulk(sliceOf(value, first, to));
 };
 
 export const getrange = stringCommand({
@@ -69,8 +75,8 @@ export const setrange = stringCommand({
     const offset = Number(integerArgument(args[2] as string));
     const part = args[3] as string;
     if (offset < 0) throw offsetOutOfRange;
-    const old = storedStringAt(db, key);
-    if (part === '') return reply.integer(bytesOf(old));
+    const old = byteStringAt(db, key) ?? '';
+    if (part === '') return reply.integer(old.length);
     checkStringBytes(offset + part.length);
     const chunks = Math.ceil(((offset % chunkBytes) + part.length) / chunkBytes);
     const edit = new StringEdit(context, key, old, offset + part.length, chunks);

@@ -24,6 +24,10 @@ export interface ByteTarget {
 const numberBits = 48;
 const exactMax = 2 ** 51;
 
+/** `**` is a call into the runtime, which takes longer than reading a field. */
+const powersOfTwo = Array.from({ length: numberBits + 1 }, (_, exponent) => 2 ** exponent);
+const twoTo = (exponent: number) => powersOfTwo[exponent] as number;
+
 /** Reads the field that starts at bit `offset`, counted from the highest bit of byte 0. */
 export function readBitField(
   source: Pick<ByteTarget, 'byteAt'>,
@@ -32,7 +36,7 @@ export function readBitField(
 ): Int64 {
   if (bits <= numberBits) {
     const value = readBits(source, offset, bits);
-    return isSigned && value >= 2 ** (bits - 1) ? value - 2 ** bits : value;
+    return isSigned && value >= twoTo(bits - 1) ? value - twoTo(bits) : value;
   }
   const upper = readBits(source, offset, bits - 32);
   const lower = readBits(source, offset + bits - 32, 32);
@@ -48,7 +52,7 @@ export function writeBitField(
   value: Int64,
 ): void {
   if (bits <= numberBits && typeof value === 'number') {
-    writeBits(target, offset, bits, modulo(value, 2 ** bits));
+    writeBits(target, offset, bits, modulo(value, twoTo(bits)));
     return;
   }
   const all = BigInt.asUintN(bits, BigInt(value));
@@ -68,13 +72,13 @@ export function addToBitField(
   const { isSigned, bits } = type;
   if (bits <= numberBits && typeof value === 'number' && typeof increment === 'number') {
     if (Math.abs(value) <= exactMax && Math.abs(increment) <= exactMax) {
-      const min = isSigned ? -(2 ** (bits - 1)) : 0;
-      const max = min + 2 ** bits - 1;
+      const min = isSigned ? -twoTo(bits - 1) : 0;
+      const max = min + twoTo(bits) - 1;
       const sum = value + increment;
       if (sum >= min && sum <= max) return sum;
       if (overflow === 'FAIL') return null;
       if (overflow === 'SAT') return sum > max ? max : min;
-      return modulo(sum - min, 2 ** bits) + min;
+      return modulo(sum - min, twoTo(bits)) + min;
     }
   }
   const { min, max } = rangeOf(type);
@@ -94,13 +98,14 @@ export function fitIntoBitField(
   type: BitFieldType,
   overflow: BitFieldOverflow,
 ): Int64 | null {
+  if (overflow !== 'SAT') return addToBitField(value, 0, type, overflow);
   const { min, max } = rangeOf(type);
   // Redis treats a negative number for an unsigned field as an unsigned 64-bit number, which is too
   // large. In a signed field below 64 bits, the distance of the lowest numbers from the largest
   // value that fits overflows, with the same effect.
   const isAbove =
     value > max || (value < min && (!type.isSigned || max - BigInt(value) > 2n ** 63n - 1n));
-  if (isAbove && overflow === 'SAT') return fitted(max);
+  if (isAbove) return fitted(max);
   return addToBitField(value, 0, type, overflow);
 }
 
@@ -118,7 +123,7 @@ function readBits(source: Pick<ByteTarget, 'byteAt'>, offset: number, bits: numb
     const skipped = at % 8;
     const count = Math.min(8 - skipped, end - at);
     const byte = source.byteAt(Math.floor(at / 8));
-    value = value * 2 ** count + ((byte >>> (8 - skipped - count)) & ((1 << count) - 1));
+    value = value * (1 << count) + ((byte >>> (8 - skipped - count)) & ((1 << count) - 1));
     at += count;
   }
   return value;
@@ -133,9 +138,9 @@ function writeBits(target: ByteTarget, offset: number, bits: number, value: numb
     const count = end - first;
     const shift = (index + 1) * 8 - end;
     const mask = ((1 << count) - 1) << shift;
-    const part = (rest % 2 ** count) << shift;
+    const part = (rest % (1 << count)) << shift;
     target.setByte(index, (target.byteAt(index) & ~mask) | part);
-    rest = Math.floor(rest / 2 ** count);
+    rest = Math.floor(rest / (1 << count));
     end = first;
   }
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from '@jest/globals';
-import { firstBitOf, firstOtherByte, populationCount } from './bit-search.ts';
+import { firstBitOf, firstOtherByte } from './bit-search.ts';
 
 /** Bytes at any alignment. */
 const bytes = fc
@@ -9,15 +9,6 @@ const bytes = fc
 
 const bitsOf = (all: Uint8Array) =>
   [...all].map((byte) => byte.toString(2).padStart(8, '0')).join('');
-
-it('populationCount counts the ones', () => {
-  fc.assert(
-    fc.property(bytes, (all) => {
-      expect(populationCount(all)).toBe(bitsOf(all).replaceAll('0', '').length);
-    }),
-  );
-  expect(populationCount(new Uint8Array(1000).fill(0xff))).toBe(8000);
-});
 
 it('firstOtherByte skips a run, at any alignment', () => {
   fc.assert(

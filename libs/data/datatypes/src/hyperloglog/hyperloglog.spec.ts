@@ -1,26 +1,29 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { sliceOf } from '../string/byte-strings.ts';
+import type { ByteRange, Latin1Buffer } from '../string/byte-strings.ts';
 import { registerCount } from './cardinality.ts';
+import { cardinalityOf, RegisterUnion } from './counting.ts';
 import {
   cachedCardinality,
-  cardinalityOf,
-  cardinalityOfRegisters,
-  CorruptHyperLogLog,
-  describeSparse,
   emptyHyperLogLog,
-  holdsAll,
-  HyperLogLog,
   isDenseHyperLogLog,
   isHyperLogLog,
-  mergeRegisters,
+} from './header.ts';
+import {
+  addToDense,
+  describeSparse,
+  holdsAll,
+  HyperLogLog,
   sparseBytesMax,
 } from './hyperloglog.ts';
+import { CorruptHyperLogLog } from './registers.ts';
 
 const headerBytes = 16;
 const denseLength = headerBytes + (registerCount * 6) / 8;
 
 function counterOf(...elements: readonly string[]): HyperLogLog {
-  const counter = new HyperLogLog(emptyHyperLogLog());
+  const counter = new HyperLogLog(emptyHyperLogLog);
   for (const element of elements) counter.add(element);
   return counter;
 }
@@ -30,11 +33,20 @@ function elements(count: number, prefix = 'element'): string[] {
 }
 
 /** Registers with these values, the others 0. */
-function registersOf(values: readonly (readonly [index: number, value: number])[]): Uint8Array {
-  const registers = new Uint8Array(registerCount);
+function registersOf(values: readonly (readonly [index: number, value: number])[]): RegisterUnion {
+  const union = new RegisterUnion();
+  const registers = union.values;
   for (const [index, value] of values)
     registers[index] = Math.max(registers[index] as number, value);
-  return registers;
+  return union;
+}
+
+const valuesOf = (counter: HyperLogLog) => new RegisterUnion().add(counter).values;
+
+/** A string between foreign bytes, as in the arena. */
+function amidOthers(text: string): ByteRange {
+  const bytes = Buffer.from(`\xff${text}\xff`, 'latin1') as Latin1Buffer;
+  return { bytes, from: 1, length: text.length };
 }
 
 const register = fc.tuple(
@@ -44,7 +56,7 @@ const register = fc.tuple(
 
 describe('the form of a HyperLogLog', () => {
   it('is that of redis-server', () => {
-    expect(emptyHyperLogLog()).toBe(`HYLL\x01${'\0'.repeat(11)}\x7f\xff`);
+    expect(emptyHyperLogLog).toBe(`HYLL\x01${'\0'.repeat(11)}\x7f\xff`);
     // The reply of redis-server 7.0.15 to GET after PFADD of `a`, and of `a`, `b` and `c`.
     expect(counterOf('a').toString()).toBe(`HYLL\x01${'\0'.repeat(10)}\x80q\xa6\x84NW`);
     expect(describeSparse(counterOf('a', 'b', 'c').toString())).toBe(
@@ -56,14 +68,15 @@ describe('the form of a HyperLogLog', () => {
     fc.assert(
       fc.property(fc.array(register, { maxLength: 300 }), (values) => {
         const model = registersOf(values);
-        const sparse = new HyperLogLog(emptyHyperLogLog());
+        const sparse = new HyperLogLog(emptyHyperLogLog);
         for (const one of values) sparse.merge(registersOf([one]));
-        const dense = new HyperLogLog(emptyHyperLogLog());
+        const dense = new HyperLogLog(emptyHyperLogLog);
         dense.makeDense();
         dense.merge(model);
-        expect(Buffer.compare(sparse.registers(), model)).toBe(0);
-        expect(Buffer.compare(dense.registers(), model)).toBe(0);
-        expect(cardinalityOf(sparse.toString())).toBe(cardinalityOfRegisters(model));
+        expect(Buffer.compare(valuesOf(sparse), model.values)).toBe(0);
+        expect(Buffer.compare(valuesOf(dense), model.values)).toBe(0);
+        expect(cardinalityOf(sparse.toString())).toBe(model.cardinality());
+        expect(cardinalityOf(amidOthers(dense.toString()))).toBe(model.cardinality());
         sparse.makeDense();
         expect(sparse.toString().slice(headerBytes)).toBe(dense.toString().slice(headerBytes));
         expect(sparse.toString().slice(0, 5)).toBe('HYLL\0');
@@ -73,7 +86,7 @@ describe('the form of a HyperLogLog', () => {
   });
 
   it('is sparse up to 3000 bytes, and dense from the first register that needs more', () => {
-    const counter = new HyperLogLog(emptyHyperLogLog());
+    const counter = new HyperLogLog(emptyHyperLogLog);
     let longest = 0;
     for (const element of elements(3000)) {
       counter.add(element);
@@ -87,16 +100,16 @@ describe('the form of a HyperLogLog', () => {
   });
 
   it('becomes dense with a register above 32, which the sparse form cannot hold', () => {
-    const counter = new HyperLogLog(emptyHyperLogLog());
+    const counter = new HyperLogLog(emptyHyperLogLog);
     counter.merge(registersOf([[5, 32]]));
     expect(counter.isDense).toBe(false);
     counter.merge(registersOf([[5, 33]]));
     expect(counter.isDense).toBe(true);
-    expect(counter.registers()[5]).toBe(33);
+    expect(valuesOf(counter)[5]).toBe(33);
   });
 
   it('is recognised by magic, encoding and, if dense, length', () => {
-    const sparse = emptyHyperLogLog();
+    const sparse = emptyHyperLogLog;
     const dense = `HYLL\0${'\0'.repeat(denseLength - 5)}`;
     expect([sparse, dense].map(isHyperLogLog)).toEqual([true, true]);
     expect([sparse, dense].map(isDenseHyperLogLog)).toEqual([false, true]);
@@ -115,7 +128,14 @@ describe('counting', () => {
     const dense = counterOf(...elements(5000));
     expect(holdsAll(dense.toString(), ['PFADD', 'key', 'element:7', 'element:4999'], 2)).toBe(true);
     expect(holdsAll(dense.toString(), elements(500, 'other'), 0)).toBe(false);
-    expect(holdsAll(counter.toString(), ['a'], 0)).toBe(false);
+  });
+
+  it('in place gives the same bytes as in a copy', () => {
+    const counter = amidOthers(counterOf(...elements(3000)).toString());
+    addToDense(counter, elements(9000), 3000);
+    expect(sliceOf(counter, -1, denseLength + 1)).toBe(
+      `\xff${counterOf(...elements(9000)).toString()}\xff`,
+    );
   });
 
   it.each([1, 10, 100, 1000, 10_000, 100_000])('estimates %i elements well', (count) => {
@@ -126,13 +146,13 @@ describe('counting', () => {
 
   it('of a union equals that of all elements', () => {
     const parts = [counterOf(...elements(3000)), counterOf('a'), counterOf(...elements(200, 'b'))];
-    const registers = new Uint8Array(registerCount);
-    for (const part of parts) mergeRegisters(part.toString(), registers);
+    const registers = new RegisterUnion();
+    for (const part of parts) registers.add(part.toString());
     const all = counterOf(...elements(3000), 'a', ...elements(200, 'b'));
-    expect(Buffer.compare(registers, all.registers())).toBe(0);
-    const merged = new HyperLogLog(emptyHyperLogLog());
+    expect(Buffer.compare(registers.values, valuesOf(all))).toBe(0);
+    const merged = new HyperLogLog(emptyHyperLogLog);
     merged.merge(registers);
-    expect(Buffer.compare(merged.registers(), all.registers())).toBe(0);
+    expect(Buffer.compare(valuesOf(merged), valuesOf(all))).toBe(0);
   });
 });
 
@@ -140,7 +160,7 @@ describe('the cardinality in the header', () => {
   const withHeader = (bytes: string) => `HYLL\x01\0\0\0${bytes}\x7f\xff`;
 
   it('is used unless its highest bit marks it as stale', () => {
-    expect(cachedCardinality(emptyHyperLogLog())).toBe(0);
+    expect(cachedCardinality(emptyHyperLogLog)).toBe(0);
     expect(cachedCardinality(withHeader('\x2a\x01\0\0\0\0\0\0'))).toBe(298);
     expect(cachedCardinality(withHeader('\xff\xff\xff\xff\xff\xff\xff\x7f'))).toBe(2n ** 63n - 1n);
     expect(cachedCardinality(withHeader('\x2a\x01\0\0\0\0\0\x80'))).toBeNull();
@@ -162,6 +182,7 @@ describe('corrupt registers', () => {
     ['none', withRuns('')],
     ['a run that is cut', withRuns('\x7f')],
   ])('are refused: %s', (_name, text) => {
+    expect(() => cardinalityOf(amidOthers(text))).toThrow(CorruptHyperLogLog);
     expect(() => cardinalityOf(text)).toThrow(CorruptHyperLogLog);
     expect(() => new HyperLogLog(text).makeDense()).toThrow(CorruptHyperLogLog);
   });

@@ -1,25 +1,24 @@
-import { estimateCardinality, registerCount } from './cardinality.ts';
+import { copyString, rangeOf } from '../string/byte-strings.ts';
+import type { ByteRange, ByteString, Latin1Buffer } from '../string/byte-strings.ts';
+import { registerCount } from './cardinality.ts';
+import type { RegisterUnion } from './counting.ts';
+import { denseLength, headerBytes, isDenseHyperLogLog, markDense, markStale } from './header.ts';
+import { murmurHash64 } from './murmur-hash.ts';
 import {
+  CorruptHyperLogLog,
   denseBytes,
+  denseGroup,
   denseRegister,
-  denseRegisterOf,
-  emptySparse,
+  forEachValueRun,
+  groupCount,
+  largerOfEach,
   runBytes,
   runLength,
   runValue,
+  setDenseGroup,
   setDenseRegister,
   SparseRegisters,
 } from './registers.ts';
-import { murmurHash64 } from './murmur-hash.ts';
-
-const magic = 'HYLL';
-const encodingAt = 4;
-const cardinalityAt = 8;
-const headerBytes = 16;
-const dense = 0;
-const sparse = 1;
-const denseLength = headerBytes + denseBytes;
-const staleFlag = 0x80;
 
 /**
  * Redis's hll-sparse-max-bytes. A longer sparse form becomes dense. It is constant because all
@@ -30,9 +29,6 @@ export const sparseBytesMax = 3000;
 /** Bits of a hash that select a register. */
 const indexBits = 14;
 
-/** The registers of a counter cannot be read. */
-export class CorruptHyperLogLog extends Error {}
-
 /** Where an element counts. One object is reused for all calls. */
 interface ElementPlace {
   index: number;
@@ -42,36 +38,39 @@ interface ElementPlace {
 
 const place: ElementPlace = { index: 0, value: 0 };
 
-/** Reused by every counter, one at a time. */
-const histogram = new Int32Array(64);
+/** Zeros follow the runs, because a run that is cut reads the byte behind them. */
+const spareBytes = 8;
+const sharedSpace = Buffer.alloc(denseLength + spareBytes);
+/** The registers of the counter that is becoming dense. */
+const converted = new Uint8Array(denseBytes);
 
-/**
- * A HyperLogLog in Redis's format, byte for byte: a header of 16 bytes and 16,384 registers, dense
- * or sparse. The header holds `HYLL`, the encoding, and the last computed cardinality, whose
- * highest bit marks it as stale. The object is a copy of a string that is about to change.
- */
-export class HyperLogLog {
-  private bytes: Buffer;
-  private length: number;
-  private isChanged = false;
+/** A copy of a HyperLogLog, with room to grow. */
+export class HyperLogLog implements ByteRange {
+  readonly bytes: Latin1Buffer;
+  readonly from = 0;
+  length: number;
+  /** Whether a register increased. */
+  hasChanged = false;
 
-  constructor(text: string) {
-    this.bytes = Buffer.alloc(Math.max(text.length, sparseBytesMax) + 8);
-    this.length = this.bytes.write(text, 0, 'latin1');
+  constructor(source: ByteString, space = Buffer.alloc(sharedSpace.length)) {
+    const room = Math.max(source.length, sparseBytesMax) + spareBytes;
+    this.bytes = (room <= space.length ? space : Buffer.alloc(room)) as Latin1Buffer;
+    this.length = source.length;
+    copyString(source, 0, room, this.bytes, 0);
+  }
+
+  /** A copy that allocates no buffer, and is valid until the next call. */
+  static temporary(source: ByteString): HyperLogLog {
+    return new HyperLogLog(source, sharedSpace);
   }
 
   /** The counter as a string. */
   toString(): string {
-    return this.bytes.toString('latin1', 0, this.length);
+    return this.bytes.latin1Slice(0, this.length);
   }
 
   get isDense(): boolean {
-    return this.bytes[encodingAt] === dense;
-  }
-
-  /** Whether a register increased. */
-  get hasChanged(): boolean {
-    return this.isChanged;
+    return isDenseHyperLogLog(this);
   }
 
   /** Counts an element. */
@@ -80,46 +79,41 @@ export class HyperLogLog {
     this.raise(index, value);
   }
 
-  /** Raises the registers to those of other counters, as collected by {@link mergeRegisters}. */
-  merge(registers: Uint8Array): void {
-    for (let index = 0; index < registerCount; index++) {
-      const value = registers[index] as number;
-      if (value > 0) this.raise(index, value);
+  /** Raises the registers to those of other counters. */
+  merge(union: RegisterUnion): void {
+    const { bytes, isDense } = this;
+    for (let number = 0; number < groupCount; number++) {
+      let group = union.group(number);
+      if (isDense) {
+        const old = denseGroup(bytes, headerBytes, number);
+        group = largerOfEach(group, old);
+        setDenseGroup(bytes, headerBytes, number, group);
+        this.hasChanged ||= group !== old;
+      } else {
+        for (let index = 4 * number; group !== 0; index++, group >>= 8) {
+          if ((group & 0xff) > 0) this.raise(index, group & 0xff);
+        }
+      }
     }
   }
 
   /** Marks the cached cardinality as stale. */
   invalidate(): void {
-    this.bytes[cardinalityAt + 7] = (this.bytes[cardinalityAt + 7] as number) | staleFlag;
+    markStale(this);
   }
 
   /** Converts the counter to the dense form. */
   makeDense(): void {
     if (this.isDense) return;
     const { bytes } = this;
-    const result = Buffer.alloc(denseLength);
-    bytes.copy(result, 0, 0, headerBytes);
-    result[encodingAt] = dense;
-    let index = 0;
-    for (let at = headerBytes; at < this.length; at += runBytes(bytes[at] as number)) {
-      const value = runValue(bytes[at] as number);
-      const end = index + runLength(bytes, at);
-      if (end > registerCount) throw new CorruptHyperLogLog();
-      for (; value > 0 && index < end; index++) {
-        setDenseRegister(result, headerBytes, index, value);
-      }
-      index = end;
-    }
-    if (index !== registerCount) throw new CorruptHyperLogLog();
-    this.bytes = result;
+    const convert = (first: number, count: number, value: number) => {
+      for (let i = first; i < first + count; i++) setDenseRegister(converted, 0, i, value);
+    };
+    converted.fill(0);
+    forEachValueRun(bytes, headerBytes, this.length, convert, bytes.length);
+    bytes.set(converted, headerBytes);
+    markDense(this);
     this.length = denseLength;
-  }
-
-  /** The values of all registers. */
-  registers(): Uint8Array {
-    const registers = new Uint8Array(registerCount);
-    mergeRegisters(this.toString(), registers);
-    return registers;
   }
 
   private raise(index: number, value: number): void {
@@ -129,102 +123,48 @@ export class HyperLogLog {
       this.length = runs.end;
       if (outcome === 'corrupt') throw new CorruptHyperLogLog();
       if (outcome === 'changed') {
-        this.isChanged = true;
+        this.hasChanged = true;
         this.invalidate();
       }
       if (outcome !== 'too large') return;
       this.makeDense();
     }
-    if (denseRegister(this.bytes, headerBytes, index) >= value) return;
-    setDenseRegister(this.bytes, headerBytes, index, value);
-    this.isChanged = true;
+    if (raiseDense(this, index, value)) this.hasChanged = true;
   }
 }
 
-/** A counter without elements. */
-export function emptyHyperLogLog(): string {
-  const bytes = Buffer.alloc(headerBytes);
-  bytes.write(magic, 0, 'latin1');
-  bytes[encodingAt] = sparse;
-  return Buffer.concat([bytes, emptySparse()]).toString('latin1');
+/** Returns whether the register was lower. */
+function raiseDense({ bytes, from }: ByteRange, index: number, value: number): boolean {
+  if (denseRegister(bytes, from + headerBytes, index) >= value) return false;
+  setDenseRegister(bytes, from + headerBytes, index, value);
+  return true;
 }
 
-/** Whether a string looks like a HyperLogLog. Its registers may still be corrupt. */
-export function isHyperLogLog(text: string): boolean {
-  if (text.length < headerBytes || !text.startsWith(magic)) return false;
-  const encoding = text.charCodeAt(encodingAt);
-  return encoding === sparse || (encoding === dense && text.length === denseLength);
-}
-
-/** Whether a HyperLogLog is in the dense form. */
-export function isDenseHyperLogLog(text: string): boolean {
-  return text.charCodeAt(encodingAt) === dense;
-}
-
-/** Whether adding these elements would change nothing. Returns false if only a copy could tell. */
-export function holdsAll(text: string, elements: readonly string[], from: number): boolean {
-  if (!isDenseHyperLogLog(text)) return false;
-  for (let i = from; i < elements.length; i++) {
+/** Whether the elements from `first` on would change nothing in a dense HyperLogLog. */
+export function holdsAll(counter: ByteString, elements: readonly string[], first: number): boolean {
+  const { bytes, from } = rangeOf(counter);
+  for (let i = first; i < elements.length; i++) {
     const { index, value } = placeOf(elements[i] as string);
-    if (denseRegisterOf(text, headerBytes, index) < value) return false;
+    if (denseRegister(bytes, from + headerBytes, index) < value) return false;
   }
   return true;
 }
 
-/** The cardinality in the header; null if it is stale. */
-export function cachedCardinality(text: string): number | bigint | null {
-  if ((text.charCodeAt(cardinalityAt + 7) & staleFlag) !== 0) return null;
-  let value = 0n;
-  for (let i = 7; i >= 0; i--) value = (value << 8n) | BigInt(text.charCodeAt(cardinalityAt + i));
-  return value <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(value) : value;
-}
-
-/** The estimated cardinality of a HyperLogLog. */
-export function cardinalityOf(text: string): number {
-  const registers = new Uint8Array(registerCount);
-  mergeRegisters(text, registers);
-  return cardinalityOfRegisters(registers);
-}
-
-/** The estimated cardinality from registers with one byte each. */
-export function cardinalityOfRegisters(registers: Uint8Array): number {
-  histogram.fill(0);
-  for (let i = 0; i < registerCount; i++) {
-    const value = registers[i] as number;
-    histogram[value] = (histogram[value] as number) + 1;
+/** Adds the elements from `first` on to a dense HyperLogLog where it lies. */
+export function addToDense(counter: ByteRange, elements: readonly string[], first: number): void {
+  for (let i = first; i < elements.length; i++) {
+    const { index, value } = placeOf(elements[i] as string);
+    if (raiseDense(counter, index, value)) markStale(counter);
   }
-  return estimateCardinality(histogram);
-}
-
-/** Raises registers, one byte each, to those of a HyperLogLog. */
-export function mergeRegisters(text: string, registers: Uint8Array): void {
-  const bytes = Buffer.from(text, 'latin1');
-  if (isDenseHyperLogLog(text)) {
-    for (let i = 0; i < registerCount; i++) {
-      const value = denseRegister(bytes, headerBytes, i);
-      if (value > (registers[i] as number)) registers[i] = value;
-    }
-    return;
-  }
-  let index = 0;
-  for (let at = headerBytes; at < bytes.length; at += runBytes(bytes[at] as number)) {
-    const value = runValue(bytes[at] as number);
-    const end = index + runLength(bytes, at);
-    if (end > registerCount) throw new CorruptHyperLogLog();
-    for (; value > 0 && index < end; index++) {
-      if (value > (registers[index] as number)) registers[index] = value;
-    }
-    index = end;
-  }
-  if (index !== registerCount) throw new CorruptHyperLogLog();
 }
 
 /**
  * The runs of the sparse form as PFDEBUG DECODE shows them: `z` for zeros, `Z` for zeros in two
  * bytes, `v` for a value with its count.
  */
-export function describeSparse(text: string): string {
-  const bytes = Buffer.from(text, 'latin1');
+export function describeSparse(counter: ByteString): string {
+  const range = rangeOf(counter);
+  const bytes = range.bytes.subarray(range.from, range.from + range.length);
   const runs: string[] = [];
   for (let at = headerBytes; at < bytes.length; at += runBytes(bytes[at] as number)) {
     const byte = bytes[at] as number;

@@ -1,5 +1,8 @@
 import { registerCount } from './cardinality.ts';
 
+/** The registers of a counter cannot be read. */
+export class CorruptHyperLogLog extends Error {}
+
 /** Bits per register. */
 const registerBits = 6;
 const registerMask = 63;
@@ -19,15 +22,6 @@ export function denseRegister(bytes: Uint8Array, start: number, index: number): 
   return (((bytes[at] as number) | (next << 8)) >>> shift) & registerMask;
 }
 
-/** Works like {@link denseRegister}, for a byte string. */
-export function denseRegisterOf(text: string, start: number, index: number): number {
-  const bit = index * registerBits;
-  const at = start + (bit >>> 3);
-  const shift = bit & 7;
-  const next = shift > 2 ? text.charCodeAt(at + 1) : 0;
-  return ((text.charCodeAt(at) | (next << 8)) >>> shift) & registerMask;
-}
-
 export function setDenseRegister(
   bytes: Uint8Array,
   start: number,
@@ -41,6 +35,40 @@ export function setDenseRegister(
   if (shift <= 2) return;
   const rest = 8 - shift;
   bytes[at + 1] = ((bytes[at + 1] as number) & ~(registerMask >>> rest)) | (value >>> rest);
+}
+
+/** A group has four registers, which fill three bytes of the dense form. */
+export const groupCount = registerCount / 4;
+
+/** The registers of a group in the bytes of a word, the first in the lowest. */
+export function denseGroup(bytes: Uint8Array, start: number, number: number): number {
+  const at = start + 3 * number;
+  const bits =
+    (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16);
+  const pairs = (bits & 0xfff) | ((bits & 0xfff000) << 4);
+  return (pairs & 0x003f003f) | ((pairs & 0x0fc00fc0) << 2);
+}
+
+export function setDenseGroup(
+  bytes: Uint8Array,
+  start: number,
+  number: number,
+  group: number,
+): void {
+  const at = start + 3 * number;
+  const pairs = (group & 0x003f003f) | ((group >> 2) & 0x0fc00fc0);
+  const bits = (pairs & 0xfff) | ((pairs >> 4) & 0xfff000);
+  bytes[at] = bits;
+  bytes[at + 1] = bits >> 8;
+  bytes[at + 2] = bits >> 16;
+}
+
+/** The larger of each pair of registers in two groups, without a branch to mispredict. */
+export function largerOfEach(a: number, b: number): number {
+  // The bit above a register survives the subtraction unless that of `b` is larger.
+  const survivors = ((a | 0x40404040) - b) & 0x40404040;
+  const mask = survivors - (survivors >> registerBits);
+  return (a & mask) | (b & ~mask);
 }
 
 /**
@@ -62,12 +90,40 @@ const mergedRuns = 5;
 /** The result of {@link SparseRegisters.raise}. */
 export type SparseOutcome = 'unchanged' | 'changed' | 'too large' | 'corrupt';
 
-/** The number of registers in the run at this offset. */
-export function runLength(bytes: Uint8Array, at: number): number {
-  const byte = bytes[at] as number;
+/** The length of a run by its first byte, or 0 for XZERO. A branch would often be mispredicted. */
+const shortRunLengths = Uint8Array.from({ length: 256 }, (_, byte) => {
   if ((byte & valueFlag) !== 0) return (byte & 3) + 1;
-  if ((byte & longZeroFlag) === 0) return byte + 1;
-  return (((byte & 0x3f) << 8) | (bytes[at + 1] ?? 0)) + 1;
+  return (byte & longZeroFlag) === 0 ? byte + 1 : 0;
+});
+
+/** The number of registers in the run at this offset. Bytes from `limit` on count as zeros. */
+export function runLength(bytes: Uint8Array, at: number, limit = bytes.length): number {
+  const byte = bytes[at] as number;
+  const length = shortRunLengths[byte] as number;
+  if (length > 0) return length;
+  return (((byte & 0x3f) << 8) | (at + 1 < limit ? (bytes[at + 1] as number) : 0)) + 1;
+}
+
+/**
+ * Visits the runs whose registers are not 0. Throws unless the runs cover exactly all registers.
+ * @param limit see {@link runLength}
+ */
+export function forEachValueRun(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+  visit: (first: number, count: number, value: number) => void,
+  limit = end,
+): void {
+  let first = 0;
+  for (let at = start; at < end; at += runBytes(bytes[at] as number)) {
+    const value = runValue(bytes[at] as number);
+    const count = runLength(bytes, at, limit);
+    if (first + count > registerCount) throw new CorruptHyperLogLog();
+    if (value > 0) visit(first, count, value);
+    first += count;
+  }
+  if (first !== registerCount) throw new CorruptHyperLogLog();
 }
 
 /** The value of a run's registers. */
@@ -106,19 +162,24 @@ export class SparseRegisters {
    */
   raise(index: number, value: number, bytesMax: number): SparseOutcome {
     if (value > sparseValueMax) return 'too large';
-    const { bytes } = this;
+    const { bytes, end } = this;
     let at = this.start;
     let before = -1;
     let first = 0;
     let length = 0;
-    while (at < this.end) {
-      length = runLength(bytes, at);
+    while (at < end) {
+      let next = at + 1;
+      length = shortRunLengths[bytes[at] as number] as number;
+      if (length === 0) {
+        length = runLength(bytes, at);
+        next++;
+      }
       if (index < first + length) break;
       before = at;
-      at += runBytes(bytes[at] as number);
+      at = next;
       first += length;
     }
-    if (at >= this.end) return 'corrupt';
+    if (at >= end) return 'corrupt';
     const byte = bytes[at] as number;
     const old = runValue(byte);
     if (old >= value) return 'unchanged';

@@ -1,5 +1,6 @@
 import {
   add,
+  advance,
   constant,
   f32x4,
   f64,
@@ -7,11 +8,13 @@ import {
   i8x16,
   i16x8,
   i32x4,
+  isBefore,
   isEqual,
   isZero,
   load,
   loadDouble,
   loadFloat,
+  moduleOf,
   or,
   repeat,
   set,
@@ -24,7 +27,6 @@ import {
   when,
 } from '@kiwi/wasm';
 import type { FunctionBody, WasmMemory, WasmModule } from '@kiwi/wasm';
-import { advance, isBefore, moduleOf } from './kernel-parts.ts';
 
 /** The kernels take this many dimensions in a round, so vectors are padded to a multiple. */
 export const dimensionsPerRound = 32;

@@ -1,11 +1,14 @@
 import {
   add,
+  advance,
   and,
   constant,
   f32x4,
   get,
   i32x4,
   isAbove,
+  isBefore,
+  moduleOf,
   or,
   repeat,
   set,
@@ -17,7 +20,6 @@ import {
   xor,
 } from '@kiwi/wasm';
 import type { FunctionBody, WasmMemory } from '@kiwi/wasm';
-import { advance, isBefore, moduleOf } from './kernel-parts.ts';
 
 /**
  * These work on the floats from `start` to `end`. All arguments are addresses. A sum is written as

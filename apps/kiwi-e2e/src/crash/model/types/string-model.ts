@@ -110,7 +110,7 @@ function bitcount(key: string): Operation {
 function pfadd(key: string, elements: readonly string[]): Operation {
   return operation(['PFADD', key, ...elements], (state) => {
     const existing = contentAt(state, key, TextContent);
-    const counter = new HyperLogLog(existing?.text ?? emptyHyperLogLog());
+    const counter = new HyperLogLog(existing?.text ?? emptyHyperLogLog);
     for (const element of elements) counter.add(element);
     if (existing !== undefined && !counter.hasChanged) return integer(0);
     counter.invalidate();

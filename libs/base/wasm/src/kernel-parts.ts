@@ -1,5 +1,8 @@
-import { add, constant, encodeModule, get, isAbove, set, webAssembly } from '@kiwi/wasm';
-import type { FunctionBody, WasmModule } from '@kiwi/wasm';
+import { encodeModule } from './encoder.ts';
+import type { FunctionBody } from './encoder.ts';
+import { add, constant, get, isAbove, set } from './instructions.ts';
+import { webAssembly } from './web-assembly.ts';
+import type { WasmModule } from './web-assembly.ts';
 
 export const advance = (local: number, bytes: number): number[] =>
   [get(local), constant(bytes), add, set(local)].flat();

@@ -19,7 +19,7 @@ const copiedBytesMax = 64 * 1024 * 1024;
 /** Room for a type, a length, a safe integer and two line ends. */
 const framingBytes = 32;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
-const loopCharactersMax = 32;
+const loopCharactersMax = 24;
 
 const star = 0x2a;
 const dollar = 0x24;

@@ -92,10 +92,14 @@ export class ScriptStore {
    */
   used(sha: string, source: string, limitsBytes = false): void {
     if (this.#loaded.has(sha)) return;
-    const script = this.#evaluated.get(sha) ?? { sha, source, use: 0, onlyReads: null };
+    const known = this.#evaluated.get(sha);
+    const script = known ?? { sha, source, use: 0, onlyReads: null };
+    // The script of the last use is at the end already, and moving it makes V8 rebuild the map.
+    if (known?.use !== this.#uses) {
+      if (!this.#evaluated.delete(sha)) this.#evaluatedBytes += scriptBytes(source);
+      this.#evaluated.set(sha, script);
+    }
     script.use = ++this.#uses;
-    if (!this.#evaluated.delete(sha)) this.#evaluatedBytes += scriptBytes(source);
-    this.#evaluated.set(sha, script);
     const bytesMax = limitsBytes ? evaluatedBytesMax : Infinity;
     while (this.#evaluated.size > evaluatedMax || this.#evaluatedBytes > bytesMax) {
       const [oldest = sha] = this.#evaluated.keys();

@@ -62,6 +62,12 @@ export function formatDouble(value: number): string {
  */
 export function shortestDecimal(value: number): string {
   if (value === 0) return Object.is(value, -0) ? '-0' : '0';
+  // Most scores need no exponent, and JavaScript then prints the same text much faster.
+  const magnitude = Math.abs(value);
+  if (magnitude >= 1e-3 && !Number.isInteger(value)) {
+    const text = String(value);
+    if (magnitude < 1e4 || text.length - 1 - text.indexOf('.') < 7) return text;
+  }
   const [mantissa = '', exponentText = '0'] = value.toExponential().split('e');
   const exponent = Number(exponentText);
   const digitCount = mantissa.replace(/[-.]/g, '').length;

@@ -119,16 +119,13 @@ export {
   setBytes,
   stringBytes,
 } from './memory/heap-bytes.ts';
+export { PackedLoan } from './packing/packed-loan.ts';
+export type { PackedStore } from './packing/packed-loan.ts';
+export { copied } from './string/packed-elements.ts';
+export type { ElementSink, ScoredSink } from './string/element-sink.ts';
 export {
-  canPopPacked,
-  canPushPacked,
-  packedListSize,
-  popPacked,
-  pushPacked,
-} from './packing/packed-list.ts';
-export {
+  isPackedList,
   isPackedValue,
-  packedFieldAt,
   packedLengthOf,
   packValue,
   unpackValue,

@@ -194,6 +194,14 @@ export class DatabaseReader {
     return new StringBytes(entries, cursor.slab, cursor.at);
   }
 
+  /**
+   * Works like {@link lookup}, but does not copy a packed collection. The loan ends when another
+   * key is borrowed. Only `type` and `size` are left then, and any use of the elements throws.
+   */
+  borrow(key: string): ReadonlyValue | undefined {
+    return this.touch(key) ? this.table.lent.lend(key) : undefined;
+  }
+
   /** Works like {@link lookup}, but does not count as an access. */
   peek(key: string): ReadonlyValue | undefined {
     return this.find(this.expected.slotOf(key), key);
@@ -293,7 +301,7 @@ export class DatabaseReader {
 
   /**
    * The number of visible elements, or of a string's bytes: 0 without the key, and null if it has
-   * another type. It counts like {@link lookup}, and loads a large value only if its record cannot
+   * another type. It works like {@link borrow}, and loads a large value only if its record cannot
    * tell.
    */
   lookupLength(key: string, type: ValueType): number | null {
@@ -305,7 +313,7 @@ export class DatabaseReader {
       if (unloaded.length !== undefined && !this.hasPassed(unloaded.fieldMs))
         return unloaded.length;
     }
-    const value = this.table.valueOf(key);
+    const value = this.table.lent.lend(key);
     if (typeOf(value) !== type) return null;
     const isHash = typeof value === 'object' && value.type === 'hash';
     return isHash ? this.visibleHash(value).size : lengthOf(value);

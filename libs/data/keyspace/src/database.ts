@@ -1,4 +1,3 @@
-import { canPopPacked, canPushPacked, popPacked, pushPacked } from '@kiwi/datatypes';
 import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
@@ -9,6 +8,8 @@ import type { KeyChange, KeyObserver } from './key-observer.ts';
 import { Table } from './table/table.ts';
 import { typeOf } from './value.ts';
 import type { Value, ValueType } from './value.ts';
+
+type OtherTypes = 'signalled' | 'untouched';
 
 /**
  * One numbered database. This class changes keys; {@link DatabaseReader} looks them up.
@@ -57,51 +58,21 @@ export class Database extends DatabaseReader {
   lookupForWrite(
     key: string,
     type?: ValueType,
-    otherTypes: 'signalled' | 'untouched' = 'signalled',
+    otherTypes: OtherTypes = 'signalled',
   ): Value | undefined {
     const slotIndex = this.expected.slotOf(key);
     const value = this.find(slotIndex, key);
-    if (value === undefined) return undefined;
-    this.accessed(slotIndex, key);
-    if (typeof value === 'object') {
-      const isOfType = type === undefined || value.type === type;
-      if (!isOfType && otherTypes === 'untouched') return value;
-      this.table.openValue(slotIndex, key, this.expected.hashOf(key), value);
-      if (isOfType) this.changeCounter.willChange(value);
-      if (this.observers !== null) this.tell(key, isOfType ? 'opened' : 'signalled');
-    }
-    return value;
+    return value === undefined ? undefined : this.open(slotIndex, key, value, type, otherTypes);
   }
 
   /**
-   * Replaces the value of a field in a packed hash with one of the same length, without unpacking
-   * the hash. Returns false if it did nothing: use {@link lookupForWrite} then.
+   * Works like {@link lookupForWrite}, but a packed collection changes where it lies. It is the
+   * object that {@link borrow} gives, and its loan ends in the same way.
    */
-  overwriteField(key: string, field: string, value: string): boolean {
+  borrowForWrite(key: string, type: ValueType, otherTypes: OtherTypes): Value | undefined {
     const slotIndex = this.expected.slotOf(key);
-    if (!this.seekVisible(slotIndex, key)) return false;
-    const hash = this.expected.hashOf(key);
-    if (!this.table.overwriteField(slotIndex, key, hash, field, value)) return false;
-    this.accessed(slotIndex, key);
-    this.changed(key);
-    return true;
-  }
-
-  /**
-   * Adds an element to a packed list without unpacking it, and returns the new size. Returns
-   * undefined if it did nothing: use {@link lookupForWrite} then.
-   */
-  pushInPlace(key: string, isFirst: boolean, element: string): number | undefined {
-    if (!this.seekResizable(key) || !canPushPacked(this.table.cursor, element)) return undefined;
-    this.willResize(key);
-    return pushPacked(this.table.cursor, isFirst, element);
-  }
-
-  /** Works like {@link pushInPlace}, but removes an element. It never empties a list. */
-  popInPlace(key: string, isFirst: boolean): string | undefined {
-    if (!this.seekResizable(key) || !canPopPacked(this.table.cursor)) return undefined;
-    this.willResize(key);
-    return popPacked(this.table.cursor, isFirst);
+    if (!this.seekVisible(slotIndex, key)) return undefined;
+    return this.open(slotIndex, key, this.table.lent.lend(key), type, otherTypes);
   }
 
   /**
@@ -345,18 +316,21 @@ export class Database extends DatabaseReader {
     this.changed(key);
   }
 
-  private seekResizable(key: string): boolean {
-    return this.seekVisible(this.expected.slotOf(key), key) && this.table.isResizable;
-  }
-
-  /** Reports the same as {@link lookupForWrite}, which another member may use for this command. */
-  private willResize(key: string): void {
-    const slotIndex = this.expected.slotOf(key);
-    this.table.willChange(slotIndex, key, this.expected.hashOf(key));
+  private open(
+    slotIndex: number,
+    key: string,
+    value: Value,
+    type: ValueType | undefined,
+    otherTypes: OtherTypes,
+  ): Value {
     this.accessed(slotIndex, key);
-    this.changeCounter.settle();
-    this.changeCounter.add(1);
-    if (this.observers !== null) this.tell(key, 'opened');
+    if (typeof value !== 'object') return value;
+    const isOfType = type === undefined || value.type === type;
+    if (!isOfType && otherTypes === 'untouched') return value;
+    this.table.lent.open(slotIndex, key, this.expected.hashOf(key), value);
+    if (isOfType) this.changeCounter.willChange(value);
+    if (this.observers !== null) this.tell(key, isOfType ? 'opened' : 'signalled');
+    return value;
   }
 
   private changed(key: string): void {

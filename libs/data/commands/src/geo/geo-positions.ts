@@ -1,6 +1,6 @@
 import { distanceBetween, geohashText, positionOfScore, scoreOfPosition } from '@kiwi/datatypes';
 import { sortedSetAt } from '../sorted-set/sorted-set-at.ts';
-import { addElements } from '../sorted-set/zadd-and-zrem.ts';
+import { addElements, noOptions } from '../sorted-set/zadd-and-zrem.ts';
 import type { AdditionOption } from '../sorted-set/zadd-and-zrem.ts';
 import { syntaxError } from '../table/command-error.ts';
 import { geoCommand, oneKey } from '../table/definition.ts';
@@ -23,16 +23,16 @@ export const geoadd = geoCommand({
   complexity: 'O(log N) for each member, where N is the number of elements.',
   work: 'constant',
   handler: (context, args, reply) => {
-    const options = new Set<AdditionOption>();
+    const options = { ...noOptions };
     let first = 2;
     for (;;) {
       const option = optionNames.find((name) => name === args[first]?.toLowerCase());
       if (option === undefined) break;
-      options.add(option);
+      options[option] = true;
       first++;
     }
     const isWhole = first < args.length && (args.length - first) % 3 === 0;
-    if (!isWhole || (options.has('nx') && options.has('xx'))) throw syntaxError;
+    if (!isWhole || (options.nx && options.xx)) throw syntaxError;
     const elements = Array.from({ length: (args.length - first) / 3 }, (_, i) => {
       const at = first + 3 * i;
       const position = positionArgument(args[at], args[at + 1]);

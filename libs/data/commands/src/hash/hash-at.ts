@@ -10,9 +10,10 @@ export type WritableHash = HashValue | IndexedHash;
 /**
  * A read-only view of the hash at a key, without expired fields. Undefined when the key does not
  * exist or all fields are expired. Throws WRONGTYPE for another type.
+ * It is valid until another key is borrowed; see `Database.borrow`.
  */
 export function hashAt(db: Database, key: string): ReadonlyHashValue | undefined {
-  const value = db.lookup(key);
+  const value = db.borrow(key);
   if (value === undefined) return undefined;
   if (!isHash(value)) throw wrongType;
   const visible = db.visibleHash(value);
@@ -24,7 +25,7 @@ export function hashAt(db: Database, key: string): ReadonlyHashValue | undefined
  * included; see {@link expireDueFields}. Call {@link hashChanged} after changing deadlines.
  */
 export function hashForWrite(db: Database, key: string): WritableHash | undefined {
-  const value = db.lookupForWrite(key, 'hash');
+  const value = db.borrowForWrite(key, 'hash', 'signalled');
   if (value === undefined || (typeof value === 'object' && value.type === 'hash')) return value;
   throw wrongType;
 }
@@ -75,9 +76,6 @@ export function setFields(
   keepDeadlines = false,
 ): number {
   const { db } = context;
-  const isOneField = args.length === first + 2;
-  if (isOneField && db.overwriteField(key, args[first] as string, args[first + 1] as string))
-    return 0;
   let hash = hashForWrite(db, key);
   if (hash !== undefined && hash.expiring > 0 && db.hasPassed(hash.firstDeadline)) {
     expireDueFields(context, key, fieldsOfPairs(args, first));

@@ -15,6 +15,7 @@ import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { hashCommand, oneKey } from '../table/definition.ts';
+import { ElementReply } from '../table/element-reply.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { hashAt } from './hash-at.ts';
 
@@ -26,6 +27,10 @@ const ofOneField = {
   work: 'constant',
 } as const;
 
+function writeValue(reply: ReplySink, hash: ReadonlyHashValue | undefined, field: string): void {
+  if (hash?.writeValue(field, new ElementReply(reply)) !== true) reply.null();
+}
+
 export const hget = hashCommand({
   ...ofOneField,
   name: 'hget',
@@ -33,7 +38,7 @@ export const hget = hashCommand({
   since: '2.0.0',
   summary: 'Returns the value of a field of a hash.',
   handler: ({ db }, args, reply) => {
-    reply.bulkOrNull(hashAt(db, args[1] as string)?.get(args[2] as string));
+    writeValue(reply, hashAt(db, args[1] as string), args[2] as string);
   },
 });
 
@@ -50,7 +55,7 @@ export const hmget = hashCommand({
   handler: ({ db }, args, reply) => {
     const hash = hashAt(db, args[1] as string);
     reply.array(args.length - 2);
-    for (let i = 2; i < args.length; i++) reply.bulkOrNull(hash?.get(args[i] as string));
+    for (let i = 2; i < args.length; i++) writeValue(reply, hash, args[i] as string);
   },
 });
 
@@ -95,10 +100,7 @@ export const hgetall = hashCommand({
   handler: ({ db }, args, reply) => {
     const hash = hashAt(db, args[1] as string);
     reply.map(hash?.size ?? 0);
-    hash?.forEach((value, field) => {
-      reply.bulk(field);
-      reply.bulk(value);
-    });
+    hash?.writeAll('both', new ElementReply(reply));
   },
 });
 
@@ -109,7 +111,7 @@ export const hkeys = hashCommand({
   handler: ({ db }, args, reply) => {
     const hash = hashAt(db, args[1] as string);
     reply.array(hash?.size ?? 0);
-    hash?.forEachField((field) => reply.bulk(field));
+    hash?.writeAll('fields', new ElementReply(reply));
   },
 });
 
@@ -120,7 +122,7 @@ export const hvals = hashCommand({
   handler: ({ db }, args, reply) => {
     const hash = hashAt(db, args[1] as string);
     reply.array(hash?.size ?? 0);
-    hash?.forEach((value) => reply.bulk(value));
+    hash?.writeAll('values', new ElementReply(reply));
   },
 });
 

@@ -123,8 +123,9 @@ export const hincrby = hashCommand({
   work: 'constant',
   handler: (context, args, reply) => {
     const { db } = context;
-    const [, key = '', field = '', text = ''] = args;
-    const increment = integerArgument(text);
+    const key = args[1] as string;
+    const field = args[2] as string;
+    const increment = integerArgument(args[3] as string);
     const value = parseInt64(hashAt(db, key)?.get(field) ?? '0');
     if (value === null) throw valueNotAnInteger;
     const sum = addInt64(value, increment);

@@ -24,9 +24,14 @@ export class ReplyBudget {
 
   /** Counts a string of the reply, and returns it. The last one may exceed the limit. */
   spend(text: string): string {
-    this.check();
-    this.add(text.length + stringOverheadBytes);
+    this.spendBytes(text.length);
     return text;
+  }
+
+  /** Works like {@link spend} for a string of this length. */
+  spendBytes(length: number): void {
+    this.check();
+    this.add(length + stringOverheadBytes);
   }
 
   /** Throws if the reply has exceeded the limit. Call it before each element. */

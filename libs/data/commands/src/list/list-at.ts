@@ -9,16 +9,17 @@ export type ListEnd = 'left' | 'right';
 /**
  * A read-only view of the list at a key, or undefined when the key does not exist. Throws WRONGTYPE
  * for another type.
+ * It is valid until another key is borrowed; see `Database.borrow`.
  */
 export function listAt(db: Database, key: string): ReadonlyListValue | undefined {
-  const value = db.lookup(key);
+  const value = db.borrow(key);
   if (value === undefined || isList(value)) return value;
   throw wrongType;
 }
 
 /** Works like {@link listAt}, for a command that changes the list. */
 export function listForWrite(db: Database, key: string): ListValue | undefined {
-  const value = db.lookupForWrite(key, 'list', 'untouched');
+  const value = db.borrowForWrite(key, 'list', 'untouched');
   if (value === undefined || value instanceof ListValue) return value;
   throw wrongType;
 }
@@ -54,12 +55,13 @@ export function pop(list: ListValue, end: ListEnd): string | undefined {
 }
 
 /**
- * Removes up to `count` elements from one end of an existing list. Deletes the key when the list
+ * Removes up to `count` elements from one end of a list, if it exists. Deletes the key when the list
  * becomes empty.
  */
 export function popAt(db: Database, key: string, end: ListEnd, count: number): string[] {
-  const list = listForWrite(db, key) as ListValue;
+  const list = listForWrite(db, key);
   const popped: string[] = [];
+  if (list === undefined) return popped;
   while (popped.length < count) {
     const element = pop(list, end);
     if (element === undefined) break;
@@ -68,13 +70,6 @@ export function popAt(db: Database, key: string, end: ListEnd, count: number): s
   db.notify('l', end === 'left' ? 'lpop' : 'rpop', key);
   deleteEmptyList(db, key, list);
   return popped;
-}
-
-/** The quick way to pop one element. Returns undefined if it did nothing. */
-export function popInPlace(db: Database, key: string, end: ListEnd): string | undefined {
-  const element = db.popInPlace(key, end === 'left');
-  if (element !== undefined) db.notify('l', end === 'left' ? 'lpop' : 'rpop', key);
-  return element;
 }
 
 /** Deletes the key when its list is empty. */

@@ -5,6 +5,7 @@ import { perElement } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, noSuchKey, syntaxError } from '../table/command-error.ts';
 import { listCommand, oneKey } from '../table/definition.ts';
+import { ElementReply } from '../table/element-reply.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { deleteEmptyList, listAt, listForWrite } from './list-at.ts';
 
@@ -23,7 +24,8 @@ export const lindex = listCommand({
     if (list === undefined) return reply.null();
     const index = Number(integerArgument(args[2] as string));
     const position = index < 0 ? list.size + index : index;
-    reply.bulkOrNull(position < 0 || position >= list.size ? null : list.get(position));
+    if (position < 0 || position >= list.size) reply.null();
+    else list.writeRange(position, 1, new ElementReply(reply));
   },
 });
 
@@ -212,7 +214,7 @@ export const lrange = listCommand({
     const { start, count } = rangeOf(first, last, list?.size ?? 0);
     const budget = new ReplyBudget(context, 'Ask for a shorter range.');
     reply.array(count);
-    list?.forRange(start, count, (element) => reply.bulk(budget.spend(element)));
+    list?.writeRange(start, count, new ElementReply(reply, budget));
   },
 });
 

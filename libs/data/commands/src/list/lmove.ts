@@ -1,4 +1,4 @@
-import { unshared } from '@kiwi/datatypes';
+import { copied } from '@kiwi/datatypes';
 import type { ListValue } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -22,7 +22,7 @@ function moveElement(db: Database, { source, target, from, to }: Move): string {
   listAt(db, target);
   const { changes } = db;
   const list = listForWrite(db, source) as ListValue;
-  const element = unshared(pop(list, from) ?? '');
+  const element = copied(pop(list, from) ?? '');
   pushAt(db, target, to, element);
   db.notify('l', from === 'left' ? 'lpop' : 'rpop', source);
   deleteEmptyList(db, source, list);
@@ -43,7 +43,7 @@ function moveOrWait(
   reply: ReplySink,
 ): void {
   const { db, blocking } = context;
-  const value = db.lookup(move.source);
+  const value = db.borrow(move.source);
   const isWaiting =
     value === undefined ||
     (isList(value)

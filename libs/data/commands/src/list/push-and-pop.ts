@@ -8,7 +8,7 @@ import type { CommandContext, DataCommand } from '../table/command.ts';
 import { listCommand, oneKey } from '../table/definition.ts';
 import { multiPopArguments, popOfFirst, popOrWait } from '../table/pop-first.ts';
 import type { Pop, PopRequest } from '../table/pop-first.ts';
-import { listAt, listForWrite, popAt, popInPlace, push } from './list-at.ts';
+import { listAt, listForWrite, popAt, push } from './list-at.ts';
 import type { ListEnd } from './list-at.ts';
 
 function pushing(name: string, end: ListEnd, since: string, onlyExisting: boolean): DataCommand {
@@ -28,18 +28,13 @@ function pushing(name: string, end: ListEnd, since: string, onlyExisting: boolea
     work: 'constant',
     handler: ({ db }, args, reply) => {
       const key = args[1] as string;
-      let size =
-        args.length === 3 ? db.pushInPlace(key, end === 'left', args[2] as string) : undefined;
-      if (size === undefined) {
-        const existing = listForWrite(db, key);
-        if (existing === undefined && onlyExisting) return reply.integer(0);
-        const list = existing ?? new ListValue();
-        for (let i = 2; i < args.length; i++) push(list, end, args[i] as string);
-        if (existing === undefined) db.putKeepingTtl(key, list);
-        size = list.size;
-      }
+      const existing = listForWrite(db, key);
+      if (existing === undefined && onlyExisting) return reply.integer(0);
+      const list = existing ?? new ListValue();
+      for (let i = 2; i < args.length; i++) push(list, end, args[i] as string);
+      if (existing === undefined) db.putKeepingTtl(key, list);
       db.notify('l', end === 'left' ? 'lpush' : 'rpush', key);
-      reply.integer(size);
+      reply.integer(list.size);
     },
   });
 }
@@ -60,8 +55,7 @@ function listPop(
   return {
     type: 'list',
     take: ({ db }, key, count, reply) => {
-      const only = count === 1 ? popInPlace(db, key, end) : undefined;
-      const elements = only === undefined ? popAt(db, key, end, count) : [only];
+      const elements = popAt(db, key, end, count);
       reply.array(2);
       reply.bulk(key);
       write(elements, reply);
@@ -105,18 +99,13 @@ function popping(name: string, end: ListEnd): DataCommand {
       const { db } = context;
       const key = args[1] as string;
       if (args.length > 3) throw wrongArgumentCount(name);
-      const count = args[2] === undefined ? null : countArgument(args[2]);
-      const only = count === null ? popInPlace(db, key, end) : undefined;
-      if (only !== undefined) return reply.bulk(only);
-      if (listAt(db, key) === undefined) {
-        if (count === null) reply.null();
-        else reply.nullArray();
-        return;
-      }
+      if (args[2] === undefined) return reply.bulkOrNull(popAt(db, key, end, 1)[0]);
+      const count = countArgument(args[2]);
+      if (listAt(db, key) === undefined) return reply.nullArray();
       if (count === 0) return reply.array(0);
-      if (count !== null) checkPop(context, { keys: [key], count }, end);
-      const elements = popAt(db, key, end, count ?? 1);
-      if (count !== null) reply.array(elements.length);
+      checkPop(context, { keys: [key], count }, end);
+      const elements = popAt(db, key, end, count);
+      reply.array(elements.length);
       for (const element of elements) reply.bulk(element);
     },
   });

@@ -1,4 +1,4 @@
-import { SetValue, unshared } from '@kiwi/datatypes';
+import { copied, SetValue } from '@kiwi/datatypes';
 import type { ReadonlySetValue } from '@kiwi/datatypes';
 import { exceedsLimit } from '../limits/gathering.ts';
 import {
@@ -15,6 +15,7 @@ import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError, wrongType } from '../table/command-error.ts';
 import type { CommandContext, DataCommand, KeyFlag } from '../table/command.ts';
 import { allKeys, keyAt, keysFrom, setCommand } from '../table/definition.ts';
+import { ElementReply } from '../table/element-reply.ts';
 import { isSet } from './set-at.ts';
 
 /** Its value is undefined for a missing key, which counts as an empty set. */
@@ -37,48 +38,64 @@ const memberOverheadBytes = 19;
 /** The same while the set grows. */
 const memberWorkingBytes = 32;
 
-/** An empty set, and a function that adds a member. It throws if the set exceeds the limit. */
-function limitedResult(sets: readonly Operand[], context: CommandContext) {
-  const result = new SetValue();
-  const budget = new SizeBudget(
+/** It throws if the result exceeds the limit. */
+function resultBudget(sets: readonly Operand[], context: CommandContext): SizeBudget {
+  return new SizeBudget(
     context,
     () => resultTooLarge(sets),
     memberOverheadBytes,
     memberWorkingBytes,
   );
-  return { result, add: (member: string) => result.add(member) && budget.spend(member) };
 }
 
 /** The members that all sets contain. */
-export function intersection(sets: readonly Operand[], context: CommandContext): SetValue {
-  const { result, add } = limitedResult(sets, context);
-  for (const member of commonMembers(sets)) add(member);
+export function intersection(
+  sets: readonly Operand[],
+  context: CommandContext,
+  result = new SetValue(),
+): SetValue {
+  const budget = resultBudget(sets, context);
+  forCommonMembers(sets, Infinity, (member) => result.addNew(budget.spend(member)));
   return result;
 }
 
 export function intersectionSize(sets: readonly Operand[], limit: number): number {
-  const members = commonMembers(sets);
-  let size = 0;
-  while (size < limit && members.next().done !== true) size++;
-  return size;
+  return forCommonMembers(sets, limit, () => undefined);
 }
 
-/** Looks up the members of the smallest set in the others, starting with the next smallest. */
-function* commonMembers(sets: readonly Operand[]): Generator<string, void, undefined> {
+/**
+ * Looks up the members of the smallest set in the others, starting with the next smallest. Returns
+ * how many it has found, up to a positive limit.
+ */
+function forCommonMembers(
+  sets: readonly Operand[],
+  limit: number,
+  visit: (member: string) => void,
+): number {
   const [smallest, ...others] = [...sets].sort((a, b) => a.size - b.size);
   const held = heldValues(others);
+  let count = 0;
   for (const member of sifted(smallest as Operand, others, true)) {
-    if (held.every((set) => set?.has(member) === true)) yield member;
+    if (!held.every((set) => set?.has(member) === true)) continue;
+    visit(member);
+    if (++count >= limit) break;
   }
+  return count;
 }
 
 /** The members of any of the sets. */
-export function union(sets: readonly Operand[], context: CommandContext): SetValue {
-  const { result, add } = limitedResult(sets, context);
+export function union(
+  sets: readonly Operand[],
+  context: CommandContext,
+  result = new SetValue(),
+): SetValue {
+  const budget = resultBudget(sets, context);
   for (const operand of sets) {
     const set = operand.value();
     const isShared = set?.isPacked === true;
-    set?.forEach((member) => add(isShared ? unshared(member) : member));
+    set?.forEach((member) => {
+      if (result.add(isShared ? copied(member) : member)) budget.spend(member);
+    });
   }
   return result;
 }
@@ -88,21 +105,26 @@ export function union(sets: readonly Operand[], context: CommandContext): SetVal
  * the other sets, or removes all of their members from a copy, whichever is less work. A look-up
  * counts half, because it stops at the first set that contains the member.
  */
-export function difference(sets: readonly Operand[], context: CommandContext): SetValue {
+export function difference(
+  sets: readonly Operand[],
+  context: CommandContext,
+  result = new SetValue(),
+): SetValue {
   const [first, ...others] = sets as [Operand, ...Operand[]];
   const lookups = (first.size * (others.length + 1)) / 2;
   const removals = first.size + others.reduce((sum, { size }) => sum + size, 0);
-  const { result, add } = limitedResult(sets, context);
+  const budget = resultBudget(sets, context);
   if (first.size === 0 || others.some(({ key }) => key === first.key)) return result;
   if (lookups <= removals || exceedsLimit(context, first.value() as ReadonlySetValue)) {
     const largestFirst = heldValues(others.sort((a, b) => b.size - a.size));
     for (const member of sifted(first, others, false)) {
-      if (!largestFirst.some((set) => set?.has(member) === true)) add(member);
+      if (!largestFirst.some((set) => set?.has(member) === true))
+        result.addNew(budget.spend(member));
     }
     return result;
   }
   needMemory(context, reservedBytesOf(first.value()));
-  first.value()?.forEach((member) => result.add(member));
+  first.value()?.forEach((member) => result.addNew(member));
   for (const set of others) set.value()?.forEach((member) => result.delete(member));
   return result;
 }
@@ -135,7 +157,8 @@ function* siftedInBatches(
   yield* sift(batch);
 }
 
-type Operation = (sets: readonly Operand[], context: CommandContext) => SetValue;
+/** It fills and returns `result`, which must be empty. */
+type Operation = (sets: readonly Operand[], context: CommandContext, result?: SetValue) => SetValue;
 
 /** What differs between the commands of the operations. */
 type Described = Pick<DataCommand, 'name' | 'summary' | 'complexity' | 'work' | 'grownKeysOf'>;
@@ -153,9 +176,9 @@ function reading(operation: Operation, described: Described): DataCommand {
     since: '1.0.0',
     tips: ['nondeterministic_output_order'],
     handler: (context, args, reply) => {
-      const result = operation(operandsAt(context, args.slice(1)), context);
+      const result = operation(operandsAt(context, args.slice(1)), context, SetValue.temporary());
       reply.set(result.size);
-      result.forEach((member) => reply.bulk(member));
+      result.writeAll(new ElementReply(reply));
     },
   };
 }

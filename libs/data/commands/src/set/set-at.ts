@@ -6,17 +6,19 @@ import { wrongType } from '../table/command-error.ts';
 /**
  * A read-only view of the set at a key, or undefined when the key does not exist. Throws WRONGTYPE
  * for another type.
+ * It is valid until another key is borrowed; see `Database.borrow`.
  */
 export function setAt(db: Database, key: string): ReadonlySetValue | undefined {
-  const value = db.lookup(key);
+  const value = db.borrow(key);
   if (value === undefined || isSet(value)) return value;
   throw wrongType;
 }
 
 /** Works like {@link setAt}, for a command that changes the set. */
 export function setForWrite(db: Database, key: string): SetValue | IndexedSet | undefined {
-  if (setAt(db, key) === undefined) return undefined;
-  return db.lookupForWrite(key) as SetValue | IndexedSet;
+  const value = db.borrowForWrite(key, 'set', 'untouched');
+  if (value === undefined || (typeof value === 'object' && value.type === 'set')) return value;
+  throw wrongType;
 }
 
 export function isSet(value: ReadonlyValue): value is ReadonlySetValue {

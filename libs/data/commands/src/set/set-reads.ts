@@ -8,6 +8,7 @@ import {
 } from '../generic/iteration/scan-arguments.ts';
 import { perPage } from '../limits/work.ts';
 import { oneKey, setCommand } from '../table/definition.ts';
+import { ElementReply } from '../table/element-reply.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { setAt } from './set-at.ts';
 
@@ -26,7 +27,7 @@ export const smembers = setCommand({
   handler: ({ db }, args, reply) => {
     const set = setAt(db, args[1] as string);
     reply.set(set?.size ?? 0);
-    set?.forEach((member) => reply.bulk(member));
+    set?.writeAll(new ElementReply(reply));
   },
 });
 

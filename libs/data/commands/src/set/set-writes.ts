@@ -61,8 +61,8 @@ export const smove = setCommand({
   handler: ({ db }, args, reply) => {
     const [, source = '', target = '', member = ''] = args;
     const from = setAt(db, source);
-    if (from !== undefined) setAt(db, target);
     const isThere = from?.has(member) === true;
+    if (from !== undefined) setAt(db, target);
     if (isThere && source !== target) {
       removeMembers(db, source, [member]);
       addMembers(db, target, args, args.length - 1);

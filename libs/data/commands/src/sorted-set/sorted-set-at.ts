@@ -15,17 +15,19 @@ export type WritableSortedSet = SortedSetValue | IndexedSortedSet;
 /**
  * A read-only view of the sorted set at a key, or undefined when the key does not exist. Throws
  * WRONGTYPE for another type.
+ * It is valid until another key is borrowed; see `Database.borrow`.
  */
 export function sortedSetAt(db: Database, key: string): ReadonlySortedSetValue | undefined {
-  const value = db.lookup(key);
+  const value = db.borrow(key);
   if (value === undefined || isSortedSet(value)) return value;
   throw wrongType;
 }
 
 /** Works like {@link sortedSetAt}, for a command that changes the set. */
 export function sortedSetForWrite(db: Database, key: string): WritableSortedSet | undefined {
-  if (sortedSetAt(db, key) === undefined) return undefined;
-  return db.lookupForWrite(key) as WritableSortedSet;
+  const value = db.borrowForWrite(key, 'zset', 'untouched');
+  if (value === undefined || (typeof value === 'object' && value.type === 'zset')) return value;
+  throw wrongType;
 }
 
 export function isSortedSet(value: ReadonlyValue): value is ReadonlySortedSetValue {

@@ -19,7 +19,7 @@ import { oneKey, sortedSetCommand } from '../table/definition.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { rangeArgument } from './range-bounds.ts';
 import type { RangeKind } from './range-bounds.ts';
-import { writeElement, writeElementCount, writeScore } from './score-reply.ts';
+import { beginElements, writeScore } from './score-reply.ts';
 import { sortedSetAt } from './sorted-set-at.ts';
 
 function ranking(name: string, isReverse: boolean): DataCommand {
@@ -41,16 +41,15 @@ function ranking(name: string, isReverse: boolean): DataCommand {
       const withScore = option?.toLowerCase() === 'withscore';
       if (option !== undefined && !withScore) throw syntaxError;
       const set = sortedSetAt(db, key);
-      const score = set?.scoreOf(member);
       const rank = set?.rankOf(member);
-      if (set === undefined || score === undefined || rank === undefined) {
+      if (set === undefined || rank === undefined) {
         if (withScore) reply.nullArray();
         else reply.null();
         return;
       }
       if (withScore) reply.array(2);
       reply.integer(isReverse ? set.size - 1 - rank : rank);
-      if (withScore) writeScore(reply, score);
+      if (withScore) writeScore(reply, set.scoreOf(member) as number);
     },
   });
 }
@@ -148,11 +147,8 @@ function writeRandomElements(
   const positions = repeat
     ? randomPositions(count, size, random)
     : distinctPositions(Math.min(count, size), size, random);
-  writeElementCount(reply, positions.length, withScores);
-  for (const position of positions) {
-    const [member, score] = set.at(position) as ScoredMember;
-    writeElement(reply, member, score, withScores);
-  }
+  const array = beginElements(reply, positions.length, withScores);
+  for (const position of positions) array.element(set.at(position) as ScoredMember);
 }
 
 export const zrandmember = sortedSetCommand({

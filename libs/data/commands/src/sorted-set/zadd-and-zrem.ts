@@ -19,9 +19,16 @@ const notANumber = new CommandError('ERR resulting score is not a number (NaN)')
 
 const optionNames = ['nx', 'xx', 'gt', 'lt', 'ch', 'incr'] as const;
 export type AdditionOption = (typeof optionNames)[number];
-type Options = ReadonlySet<AdditionOption>;
-const noOptions: Options = new Set();
-const onlyIncrement: Options = new Set(['incr']);
+type Options = Readonly<Record<AdditionOption, boolean>>;
+export const noOptions: Options = {
+  nx: false,
+  xx: false,
+  gt: false,
+  lt: false,
+  ch: false,
+  incr: false,
+};
+const onlyIncrement: Options = { ...noOptions, incr: true };
 
 /** Elements to add, with the options. */
 export interface Addition {
@@ -43,7 +50,7 @@ function additionOf(args: readonly string[], isIncrement: boolean): Addition {
   for (;;) {
     const option = optionOf(args[first]);
     if (option === undefined) break;
-    if (!options.has(option)) options = new Set(options).add(option);
+    if (!options[option]) options = { ...options, [option]: true };
     first++;
   }
   if (first === args.length || (args.length - first) % 2 !== 0) throw syntaxError;
@@ -56,10 +63,10 @@ function additionOf(args: readonly string[], isIncrement: boolean): Addition {
 }
 
 function checkOptions(options: Options, elementCount: number): void {
-  if (options.has('nx') && options.has('xx')) throw nxWithXx;
-  const comparisons = (['nx', 'gt', 'lt'] as const).filter((name) => options.has(name));
-  if (comparisons.length > 1) throw conflictingComparisons;
-  if (options.has('incr') && elementCount > 1) throw oneIncrement;
+  if (options.nx && options.xx) throw nxWithXx;
+  if (Number(options.nx) + Number(options.gt) + Number(options.lt) > 1)
+    throw conflictingComparisons;
+  if (options.incr && elementCount > 1) throw oneIncrement;
 }
 
 /**
@@ -67,12 +74,12 @@ function checkOptions(options: Options, elementCount: number): void {
  * of both signs are added.
  */
 function newScore(former: number | undefined, score: number, options: Options): number | null {
-  if (former === undefined) return options.has('xx') ? null : score;
-  if (options.has('nx')) return null;
-  const next = options.has('incr') ? former + score : score;
+  if (former === undefined) return options.xx ? null : score;
+  if (options.nx) return null;
+  const next = options.incr ? former + score : score;
   if (Number.isNaN(next)) throw notANumber;
-  if (options.has('lt') && next >= former) return null;
-  return options.has('gt') && next <= former ? null : next;
+  if (options.lt && next >= former) return null;
+  return options.gt && next <= former ? null : next;
 }
 
 /** Adds elements to the set at a key and writes ZADD's reply. Throws WRONGTYPE for another type. */
@@ -98,8 +105,8 @@ export function addElements(
     set.set(member, storedScore(set, member, last));
   }
   if (existing === undefined && set !== undefined) db.putKeepingTtl(key, set);
-  if (set !== undefined) db.notify('z', options.has('incr') ? 'zincr' : 'zadd', key);
-  if (!options.has('incr')) reply.integer(options.has('ch') ? added + updated : added);
+  if (set !== undefined) db.notify('z', options.incr ? 'zincr' : 'zadd', key);
+  if (!options.incr) reply.integer(options.ch ? added + updated : added);
   else if (last === null) reply.null();
   else writeScore(reply, last);
 }

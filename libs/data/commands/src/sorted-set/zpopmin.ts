@@ -8,7 +8,7 @@ import type { CommandContext, DataCommand } from '../table/command.ts';
 import { oneKey, sortedSetCommand } from '../table/definition.ts';
 import { multiPopArguments, popOfFirst, popOrWait } from '../table/pop-first.ts';
 import type { Pop } from '../table/pop-first.ts';
-import { writeElement, writeElementCount, writeScore } from './score-reply.ts';
+import { beginElements, writeScore } from './score-reply.ts';
 import { removeRangeAt, sortedSetAt } from './sorted-set-at.ts';
 
 /** An end of a sorted set. */
@@ -49,8 +49,8 @@ function popping(name: string, end: ScoreEnd): DataCommand {
       const count = args[2] === undefined ? null : countArgument(args[2]);
       const elements = popAt(context, args[1] as string, end, count ?? 1);
       if (count !== null) {
-        writeElementCount(reply, elements.length, true);
-        for (const [member, score] of elements) writeElement(reply, member, score, true);
+        const array = beginElements(reply, elements.length, true);
+        for (const element of elements) array.element(element);
         return;
       }
       const [element] = elements;

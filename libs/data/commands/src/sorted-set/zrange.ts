@@ -9,7 +9,7 @@ import type { CommandHandler, KeySpec } from '../table/command.ts';
 import { keyAt, oneKey, sortedSetCommand } from '../table/definition.ts';
 import { rangeArgument } from './range-bounds.ts';
 import type { Range, RangeKind, RankRange } from './range-bounds.ts';
-import { writeElement, writeElementCount } from './score-reply.ts';
+import { beginElements } from './score-reply.ts';
 import { sortedSetAt, storeSortedSet } from './sorted-set-at.ts';
 
 const limitWithoutRange = new CommandError(
@@ -83,24 +83,10 @@ function requestedStretch(
   return { start: isReverse ? start + count - offset - wanted : start + offset, count: wanted };
 }
 
-/** A copy of all elements of a large set would take more memory than the set. */
-const reversedAtOnce = 128;
-
 function writeRange(reply: ReplySink, set: ReadonlySortedSetValue, request: RangeRequest): void {
   const { isReverse, withScores } = request;
   const { start, count } = requestedStretch(set, request);
-  writeElementCount(reply, count, withScores);
-  if (!isReverse) {
-    set.forRange(start, count, (member, score) => writeElement(reply, member, score, withScores));
-    return;
-  }
-  for (let left = count; left > 0; left -= reversedAtOnce) {
-    const length = Math.min(left, reversedAtOnce);
-    const elements: ScoredMember[] = [];
-    set.forRange(start + left - length, length, (member, score) => elements.push([member, score]));
-    for (const [member, score] of elements.reverse())
-      writeElement(reply, member, score, withScores);
-  }
+  set.writeRange(start, count, isReverse, beginElements(reply, count, withScores));
 }
 
 function rangeHandler(form: RangeForm): CommandHandler {

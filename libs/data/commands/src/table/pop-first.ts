@@ -37,7 +37,7 @@ export function popOfFirst<T>(
 ): Popped | null {
   const { db, blocking } = context;
   for (const key of keys) {
-    const value = db.lookup(key);
+    const value = db.borrow(key);
     if (value === undefined) continue;
     if (typeOf(value) !== pop.type) {
       if (blocking?.isRetry !== true) throw wrongType;

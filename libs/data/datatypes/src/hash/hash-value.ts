@@ -4,6 +4,7 @@ import type { SizeFigures } from '../encoding/size-peaks.ts';
 import { MapPart } from '../map/map-part.ts';
 import type { EntriesPart } from '../map/map-part.ts';
 import { PackedPart } from '../map/packed-part.ts';
+import type { EntryItems } from '../map/packed-part.ts';
 import { PartitionedMap } from '../map/partitioned-map.ts';
 import type { MapEntry } from '../map/partitioned-map.ts';
 import {
@@ -15,8 +16,11 @@ import {
 } from '../memory/heap-bytes.ts';
 import type { Part } from '../part/part.ts';
 import { unshared } from '../string/byte-strings.ts';
+import type { ElementSink } from '../string/element-sink.ts';
 import { joined, packedLength, packElement } from '../string/packed-elements.ts';
+import type { Workspace } from '../string/workspace.ts';
 import { FieldDeadlines } from './field-deadlines.ts';
+import { writeString, writeStrings } from './write-strings.ts';
 
 /** Number of items before the fields in a part's content; see {@link HashValue.contentOf}. */
 export const hashContentHeader = 3;
@@ -106,8 +110,8 @@ export class HashValue extends PartitionedMap<string> {
   }
 
   /** A hash from its {@link packedText}. */
-  static unpacked(text: string, size: number, peaks: SizeFigures): HashValue {
-    const hash = new HashValue(new PackedPart(text, size));
+  static unpacked(content: string | Workspace, size: number, peaks: SizeFigures): HashValue {
+    const hash = new HashValue(new PackedPart(content, size));
     hash.peaks.raiseTo(peaks.entries, peaks.elementBytes);
     hash.wasUnpacked = true;
     return hash;
@@ -115,6 +119,11 @@ export class HashValue extends PartitionedMap<string> {
 
   get type() {
     return 'hash' as const;
+  }
+
+  /** The fields and values while they are packed. */
+  get packedBytes(): PackedPart | null {
+    return this.packed;
   }
 
   /** Estimated memory in bytes. */
@@ -152,6 +161,17 @@ export class HashValue extends PartitionedMap<string> {
     this.forEach((_, field) => visit(field));
   }
 
+  /** Gives the value of a field to a sink. Returns false if the field does not exist. */
+  writeValue(field: string, sink: ElementSink): boolean {
+    return this.packed?.writeValue(field, sink) ?? writeString(this.get(field), sink);
+  }
+
+  /** Gives all fields, all values, or each field and then its value to a sink. */
+  writeAll(items: EntryItems, sink: ElementSink): void {
+    if (this.packed === null) writeStrings(this, items, sink);
+    else this.packed.writeAll(items, sink);
+  }
+
   /** The number of fields in each part, without those that are due at a time. */
   partSizes(timeMs: number): number[] {
     const sizes = this.parts().map(({ size }) => size);
@@ -178,10 +198,10 @@ export class HashValue extends PartitionedMap<string> {
 
   /** Inserts or replaces a value. Returns true if the field is new. Keeps the field's deadline. */
   override set(field: string, value: string): boolean {
-    const before = this.replace(field, value);
-    const isNew = before === undefined;
+    const formerLength = this.replace(field, value);
+    const isNew = formerLength === undefined;
     this.textBytes += stringBytes(value.length);
-    this.textBytes += isNew ? stringBytes(field.length) : -stringBytes(before.length);
+    this.textBytes += isNew ? stringBytes(field.length) : -stringBytes(formerLength);
     if (this.packed === null) this.packIfSmall();
     else if (this.hasOutgrown(this.packed)) this.unpack();
     const bytes = field.length > value.length ? field.length : value.length;
@@ -190,6 +210,7 @@ export class HashValue extends PartitionedMap<string> {
       this.willChange(this.partAt(0) as Part);
       peaks.raiseTo(this.size, bytes);
     }
+    if (formerLength !== value.length) this.packed?.commit();
     return isNew;
   }
 
@@ -201,6 +222,7 @@ export class HashValue extends PartitionedMap<string> {
     this.packIfSmall();
     // After the deletion, because a cut captures the part with its deadline.
     if (this.deadlines !== null) this.forgetDeadline(this.deadlines, field);
+    this.packed?.commit();
     return true;
   }
 
@@ -245,6 +267,7 @@ export class HashValue extends PartitionedMap<string> {
   setDeadline(field: string, deadlineMs: number): void {
     const part = this.partOf(field);
     if (!part.has(field)) throw new RangeError('a deadline without a field');
+    this.packed?.release();
     this.willChange(part);
     this.deadlines ??= new FieldDeadlines();
     this.deadlines.set(field, deadlineMs);
@@ -307,7 +330,7 @@ export class HashValue extends PartitionedMap<string> {
   packedTextBytes(): number {
     const { packed, size } = this;
     if (this.deadlines !== null) return -1;
-    if (packed !== null) return packed.text.length;
+    if (packed !== null) return packed.byteLength;
     const limits = limitsForPacking(this.wasUnpacked);
     if (!isWithinLimits(limits, size, this.textBytes - size * entryOverheadMax)) return -1;
     const bytes = this.sumOf(packedLength);
@@ -316,7 +339,7 @@ export class HashValue extends PartitionedMap<string> {
 
   /** The fields and values as one string. Requires that {@link packedTextBytes} is not -1. */
   packedText(): string {
-    if (this.packed !== null) return this.packed.text;
+    if (this.packed !== null) return this.packed.toText();
     let text = '';
     this.forEach((value, field) => (text = text + packElement(field) + packElement(value)));
     return text;
@@ -343,18 +366,19 @@ export class HashValue extends PartitionedMap<string> {
     return copy;
   }
 
-  private replace(field: string, value: string): string | undefined {
+  /** Returns the length of the previous value, or undefined if the field is new. */
+  private replace(field: string, value: string): number | undefined {
     const { packed } = this;
-    if (packed === null) return this.exchange(field, value);
+    if (packed === null) return this.exchange(field, value)?.length;
     this.willChange(packed);
     const bytesMax = this.wasUnpacked ? unpackedLimits.bytesMax : packedTextBytesMax;
-    if (Math.max(field.length, value.length) <= bytesMax) return packed.exchange(field, value);
+    if (Math.max(field.length, value.length) <= bytesMax) return packed.put(field, value);
     this.unpack();
-    return this.exchange(field, value);
+    return this.exchange(field, value)?.length;
   }
 
-  private hasOutgrown({ size, text }: PackedPart): boolean {
-    if (this.wasUnpacked) return !isWithinLimits(unpackedLimits, size, text.length);
+  private hasOutgrown({ size, byteLength }: PackedPart): boolean {
+    if (this.wasUnpacked) return !isWithinLimits(unpackedLimits, size, byteLength);
     return !this.isWithin(packedFieldsMax, packedTextBytesMax);
   }
 
@@ -380,6 +404,7 @@ export class HashValue extends PartitionedMap<string> {
   }
 
   private unpack(): void {
+    this.packed?.release();
     const part = new MapPart<string>(0);
     this.forEach((value, field) => part.set(unshared(field), unshared(value)));
     this.replaceFirst(part);
@@ -429,6 +454,8 @@ export type ReadonlyHashValue = Pick<
   | 'has'
   | 'lengthOf'
   | 'forEach'
+  | 'writeValue'
+  | 'writeAll'
   | 'forEachField'
   | 'partSizes'
   | 'entriesOfPart'

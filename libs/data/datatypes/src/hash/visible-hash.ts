@@ -1,5 +1,8 @@
+import type { EntryItems } from '../map/packed-part.ts';
 import type { MapEntry, MapPage } from '../map/partitioned-map.ts';
+import type { ElementSink } from '../string/element-sink.ts';
 import type { HashValue, ReadonlyHashValue } from './hash-value.ts';
+import { writeString, writeStrings } from './write-strings.ts';
 
 /**
  * A hash as it appears at a certain time: without the fields whose deadline has passed. Many
@@ -73,6 +76,14 @@ export class VisibleHash implements ReadonlyHashValue {
     this.hash.forEachField((field) => {
       if (!this.isDue(field)) visit(field);
     });
+  }
+
+  writeValue(field: string, sink: ElementSink): boolean {
+    return writeString(this.get(field), sink);
+  }
+
+  writeAll(items: EntryItems, sink: ElementSink): void {
+    writeStrings(this, items, sink);
   }
 
   *entries(): Generator<MapEntry<string>, void, undefined> {

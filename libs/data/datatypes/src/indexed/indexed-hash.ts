@@ -2,12 +2,15 @@ import { SizePeaks } from '../encoding/size-peaks.ts';
 import { DueCounts } from '../hash/due-counts.ts';
 import { HashValue, hashUsageBytes, needsPart } from '../hash/hash-value.ts';
 import type { ReadonlyHashValue } from '../hash/hash-value.ts';
+import { writeString, writeStrings } from '../hash/write-strings.ts';
 import { MapPart } from '../map/map-part.ts';
 import type { EntriesPart } from '../map/map-part.ts';
+import type { EntryItems } from '../map/packed-part.ts';
 import type { MapEntry, MapPage } from '../map/partitioned-map.ts';
 import { stringBytes } from '../memory/heap-bytes.ts';
 import { atOnce } from '../part/part.ts';
 import { upToScore } from '../sorted-set/score-order.ts';
+import type { ElementSink } from '../string/element-sink.ts';
 import { areas } from './element-store.ts';
 import { ElementTree } from './element-tree.ts';
 import { HashParts } from './hash-parts.ts';
@@ -142,6 +145,14 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
 
   forEachField(visit: (field: string) => void): void {
     for (const [field] of this.entries()) visit(field);
+  }
+
+  writeValue(field: string, sink: ElementSink): boolean {
+    return writeString(this.get(field), sink);
+  }
+
+  writeAll(items: EntryItems, sink: ElementSink): void {
+    writeStrings(this, items, sink);
   }
 
   *entries(): Generator<MapEntry<string>, void, undefined> {

@@ -5,6 +5,7 @@ import type { SetChunk } from '../set/set-chunk.ts';
 import { SetPeaks } from '../set/set-peaks.ts';
 import { expectedMember, setUsageBytes, SetValue, singlePageMax } from '../set/set-value.ts';
 import type { ReadonlySetValue, SetPage } from '../set/set-value.ts';
+import type { ElementSink } from '../string/element-sink.ts';
 import { packedLength } from '../string/packed-elements.ts';
 import { areas } from './element-store.ts';
 import { ElementTree } from './element-tree.ts';
@@ -90,6 +91,10 @@ export class IndexedSet extends IndexedValue implements ReadonlySetValue {
 
   forEach(visit: (member: string) => void): void {
     this.order.forRange(0, this.size, (member) => visit(member));
+  }
+
+  writeAll(sink: ElementSink): void {
+    this.forEach((member) => sink.text(member));
   }
 
   *members(): Generator<string, void, undefined> {

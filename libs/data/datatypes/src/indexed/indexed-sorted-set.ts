@@ -12,6 +12,7 @@ import {
   SortedSetValue,
 } from '../sorted-set/sorted-set-value.ts';
 import type { ReadonlySortedSetValue, ScoredMember } from '../sorted-set/sorted-set-value.ts';
+import type { ScoredSink } from '../string/element-sink.ts';
 import { areas } from './element-store.ts';
 import { ElementTree } from './element-tree.ts';
 import { IndexedValue, membersPerStep } from './indexed-value.ts';
@@ -19,6 +20,8 @@ import { memberEntry } from './name-index.ts';
 
 /** A copy has leaves of this many elements. */
 const copiedPerLeaf = 64;
+/** A copy of all elements of a range could take more memory than there is. */
+const reversedAtOnce = 128;
 
 /** Works like `SortedSetValue`. A tree has the order, and the index each member's score. */
 export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetValue {
@@ -101,6 +104,22 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
   forRange(position: number, count: number, visit: (member: string, score: number) => void): void {
     this.order.forRange(position, count, visit);
     this.listedAt = position;
+  }
+
+  writeRange(position: number, count: number, isReverse: boolean, sink: ScoredSink): void {
+    const write = (member: string, score: number) => {
+      sink.text(member);
+      sink.score(score);
+    };
+    if (!isReverse) return this.forRange(position, count, write);
+    for (let left = count; left > 0; left -= reversedAtOnce) {
+      const length = Math.min(left, reversedAtOnce);
+      const elements: ScoredMember[] = [];
+      this.forRange(position + left - length, length, (member, score) =>
+        elements.push([member, score]),
+      );
+      for (const [member, score] of elements.reverse()) write(member, score);
+    }
   }
 
   at(position: number): ScoredMember | undefined {

@@ -1,5 +1,8 @@
 import { arrayBytes } from '../memory/heap-bytes.ts';
 import { PagedLeaf } from '../part/pager.ts';
+import { writeElementRange } from '../string/element-bytes.ts';
+import type { ElementSink } from '../string/element-sink.ts';
+import { scratchWith } from '../string/packed-bytes.ts';
 import {
   elementAt,
   endAt,
@@ -22,6 +25,8 @@ const elementsMax = packedElementsMax;
 const bytesMax = packedBytesMax;
 /** Memory of a string apart from its characters, minus the length byte of the packed form. */
 const openElementBytes = 19;
+/** So few elements are not worth copying a packed leaf into a workspace. */
+const slicedMax = 4;
 
 /**
  * A run of a list's elements. It is open (an array of strings) where changes are likely, and packed
@@ -150,6 +155,18 @@ export class ListLeaf extends PagedLeaf {
     const { items } = this;
     if (items === null) visitElements(this.text, from, to, visit);
     else for (let i = from; i < to; i++) visit(this.at(i) as string);
+  }
+
+  /** Works like {@link visit} for a sink. */
+  write(from: number, to: number, sink: ElementSink): void {
+    this.load();
+    const { items, text, isReversed } = this;
+    if (items !== null) {
+      const last = items.length - 1;
+      for (let i = from; i < to; i++) sink.text(items[isReversed ? last - i : i] as string);
+    } else if (sink.takesBytes && to - from > slicedMax) {
+      writeElementRange(scratchWith(text), from, to - from, sink);
+    } else visitElements(text, from, to, (element) => sink.text(element));
   }
 
   /** Returns all elements. The caller must not change the array. */

@@ -146,17 +146,21 @@ export class ListTree {
   }
 
   /**
-   * Calls back for up to `count` elements, starting at a position. The list must not change
-   * meanwhile.
+   * Calls back for the leaves and offsets of up to `count` elements, starting at a position. The
+   * list must not change meanwhile.
    */
-  forRange(position: number, count: number, visit: (element: string) => void): void {
+  forLeaves(
+    position: number,
+    count: number,
+    visit: (leaf: ListLeaf, from: number, to: number) => void,
+  ): void {
     if (count <= 0) return;
     const place = this.tree.placeAt(position);
     let { offset } = place;
     let rest = count;
     for (let leaf: ListLeaf | null = place.leaf; leaf !== null; leaf = this.tree.next(leaf)) {
       const end = Math.min(leaf.size, offset + rest);
-      leaf.visit(offset, end, visit);
+      visit(leaf, offset, end);
       rest -= end - offset;
       if (rest === 0) return;
       offset = 0;

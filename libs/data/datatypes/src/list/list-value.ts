@@ -6,16 +6,17 @@ import { atOnce } from '../part/part.ts';
 import type { Part } from '../part/part.ts';
 import { unshared } from '../string/byte-strings.ts';
 import {
-  elementAt,
-  endAt,
-  joined,
-  numbersOf,
-  packedLength,
-  packElement,
-  packElements,
-  placeOf,
-  visitElements,
-} from '../string/packed-elements.ts';
+  elementAtPosition,
+  endOf,
+  readElement,
+  skipElements,
+  spliceElement,
+  writeElementRange,
+} from '../string/element-bytes.ts';
+import type { ElementSink } from '../string/element-sink.ts';
+import { PackedBytes, packedBytesOverhead } from '../string/packed-bytes.ts';
+import { numbersOf, packedLength, packElements, visitElements } from '../string/packed-elements.ts';
+import type { Workspace } from '../string/workspace.ts';
 import { ListLeaf } from './list-leaf.ts';
 import { ListTree } from './list-tree.ts';
 import { PositionSearch } from './position-search.ts';
@@ -53,28 +54,32 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
 
   get size(): number {
     const { body } = this;
-    return typeof body === 'string' ? this.count : body.size;
+    return body instanceof PackedBytes ? this.count : body.size;
   }
 
   /** Total length of all elements. */
   get bytes(): number {
     const { body } = this;
-    if (typeof body !== 'string') return body.bytes;
+    if (!(body instanceof PackedBytes)) return body.bytes;
     let bytes = 0;
-    visitElements(body, 0, this.count, ({ length }) => (bytes += length));
+    visitElements(body.toText(), 0, this.count, ({ length }) => (bytes += length));
     return bytes;
   }
 
   /** Estimated memory in bytes. */
   get memoryBytes(): number {
     const { body } = this;
-    return listBytes + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
+    return (
+      listBytes + (body instanceof PackedBytes ? stringBytes(body.byteLength) : body.memoryBytes)
+    );
   }
 
   /** The memory on this node. */
   get heapBytes(): number {
     const { body } = this;
-    return typeof body === 'string' ? this.memoryBytes : listBytes + body.heapBytes;
+    return body instanceof PackedBytes
+      ? this.memoryBytes + packedBytesOverhead
+      : listBytes + body.heapBytes;
   }
 
   /** As `memoryBytes`, but from the content alone. */
@@ -84,52 +89,40 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
 
   pushFirst(element: string): void {
     const { body } = this;
-    if (typeof body === 'string') this.replace(body, 0, 0, element);
+    if (body instanceof PackedBytes) this.replace(body, 0, 0, element);
     else body.pushFirst(element);
   }
 
   pushLast(element: string): void {
     const { body } = this;
-    if (typeof body === 'string') this.replace(body, body.length, body.length, element);
+    if (body instanceof PackedBytes) this.replace(body, this.count, 0, element);
     else body.pushLast(element);
   }
 
   /** Removes and returns the first element; undefined if the list is empty. */
   popFirst(): string | undefined {
     const { body } = this;
-    if (typeof body !== 'string') return this.packedIfSmall(body, body.popFirst());
-    if (this.count === 0) return undefined;
-    this.willChange();
-    this.body = body.slice(endAt(body, 0));
-    this.count--;
-    return elementAt(body, 0);
+    if (!(body instanceof PackedBytes)) return this.packedIfSmall(body, body.popFirst());
+    return this.count === 0 ? undefined : this.takeOut(body, 0);
   }
 
   /** Removes and returns the last element; undefined if the list is empty. */
   popLast(): string | undefined {
     const { body } = this;
-    if (typeof body !== 'string') return this.packedIfSmall(body, body.popLast());
-    if (this.count === 0) return undefined;
-    this.willChange();
-    const at = placeOf(body, --this.count);
-    this.body = body.slice(0, at);
-    return elementAt(body, at);
+    if (!(body instanceof PackedBytes)) return this.packedIfSmall(body, body.popLast());
+    return this.count === 0 ? undefined : this.takeOut(body, this.count - 1);
   }
 
   /** The element at a position; undefined past the end. */
   get(position: number): string | undefined {
     const { body } = this;
-    if (typeof body !== 'string') return body.get(position);
-    return position < this.count ? elementAt(body, placeOf(body, position)) : undefined;
+    if (!(body instanceof PackedBytes)) return body.get(position);
+    return position < this.count ? elementAtPosition(body.read(), position) : undefined;
   }
 
   set(position: number, element: string): void {
     const { body } = this;
-    if (typeof body === 'string') {
-      const at = placeOf(body, position);
-      this.replace(body, at, endAt(body, at), element);
-      return;
-    }
+    if (body instanceof PackedBytes) return this.replace(body, position, 1, element);
     body.set(position, element);
     this.packIfSmall(body);
   }
@@ -137,27 +130,21 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   /** Inserts before the element at a position, or at the end. */
   insert(position: number, element: string): void {
     const { body } = this;
-    if (typeof body !== 'string') {
-      body.insert(position, element);
-      return;
-    }
-    const at = placeOf(body, position);
-    this.replace(body, at, at, element);
+    if (body instanceof PackedBytes) this.replace(body, position, 0, element);
+    else body.insert(position, element);
   }
 
   /** Removes `count` existing elements, starting at a position. */
   removeRange(position: number, count: number): void {
     const { body } = this;
     if (count <= 0) return;
-    if (typeof body !== 'string') {
+    if (!(body instanceof PackedBytes)) {
       body.removeRange(position, count);
       this.packIfSmall(body);
       return;
     }
     this.willChange();
-    const from = placeOf(body, position);
-    this.body = joined(body.slice(0, from), body.slice(placeOf(body, count, from)));
-    this.count -= count;
+    this.removeAt(body, this.offsetOf(body.read(), position), count);
   }
 
   /**
@@ -167,8 +154,16 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   forRange(position: number, count: number, visit: (element: string) => void): void {
     const { body } = this;
     if (count <= 0) return;
-    if (typeof body !== 'string') body.forRange(position, count, visit);
-    else visitElements(body, position, Math.min(this.count, position + count), visit);
+    if (!(body instanceof PackedBytes))
+      body.forLeaves(position, count, (leaf, from, to) => leaf.visit(from, to, visit));
+    else visitElements(body.toText(), position, Math.min(this.count, position + count), visit);
+  }
+
+  /** Gives `count` existing elements to a sink, starting at a position. */
+  writeRange(position: number, count: number, sink: ElementSink): void {
+    const { body } = this;
+    if (body instanceof PackedBytes) writeElementRange(body.read(), position, count, sink);
+    else body.forLeaves(position, count, (leaf, from, to) => leaf.write(from, to, sink));
   }
 
   /**
@@ -177,7 +172,7 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   positionsOf(element: string, isBackwards: boolean, limits: SearchLimits = {}): number[] {
     const { body } = this;
     const search = new PositionSearch(this.size, isBackwards, limits);
-    if (typeof body === 'string') search.take(0, numbersOf(body, element));
+    if (body instanceof PackedBytes) search.take(0, numbersOf(body.toText(), element));
     else body.find(element, isBackwards, search);
     return search.found;
   }
@@ -185,9 +180,8 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   /** An independent copy. */
   clone(): ListValue {
     const { body } = this;
-    if (typeof body !== 'string') return atOnce(ListValue.of(body.copies()));
-    const copy = new ListValue();
-    copy.body = body;
+    if (!(body instanceof PackedBytes)) return atOnce(ListValue.of(body.copies()));
+    const copy = new ListValue(body.toText());
     copy.count = this.count;
     copy.wasUnpacked = this.wasUnpacked;
     return copy;
@@ -196,7 +190,7 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   /** The length of {@link packedText}; -1 if the list should not be packed. */
   packedTextBytes(): number {
     const { body } = this;
-    if (typeof body === 'string') return body.length;
+    if (body instanceof PackedBytes) return body.byteLength;
     const limits = limitsForPacking(this.wasUnpacked);
     const { size, onlyLeaf } = body;
     if (onlyLeaf === null || !isWithinLimits(limits, size, body.bytes + size)) return -1;
@@ -206,13 +200,12 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
 
   /** The elements as one string. Requires that {@link packedTextBytes} is not -1. */
   packedText(): string {
-    return typeof this.body === 'string' ? this.body : packElements(this.elements());
+    return this.body instanceof PackedBytes ? this.body.toText() : packElements(this.elements());
   }
 
   /** A list from its {@link packedText}. */
-  static unpacked(text: string, size: number): ListValue {
-    const list = new ListValue();
-    list.body = text;
+  static unpacked(content: string | Workspace, size: number): ListValue {
+    const list = new ListValue(content);
     list.count = size;
     list.wasUnpacked = true;
     return list;
@@ -225,7 +218,7 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   }
 
   get pager(): Pager | null {
-    return typeof this.body === 'string' ? null : this.body.partList.pager;
+    return this.body instanceof PackedBytes ? null : this.body.partList.pager;
   }
 
   get pagedBytes(): number {
@@ -233,7 +226,7 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
   }
 
   pageBy(pager: Pager): void {
-    if (typeof this.body !== 'string') this.body.partList.pageBy(pager);
+    if (!(this.body instanceof PackedBytes)) this.body.partList.pageBy(pager);
   }
 
   outlineOf(part: Part): readonly number[] {
@@ -270,23 +263,43 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
     return elements;
   }
 
-  /** Replaces a range of the text, which holds one element or none, with an element. */
-  private replace(text: string, from: number, to: number, element: string): void {
+  private offsetOf({ bytes, from, to }: Workspace, position: number): number {
+    return position === this.count ? to : skipElements(bytes, from, position);
+  }
+
+  private takeOut(packed: PackedBytes, position: number): string {
     this.willChange();
-    const count = from === to ? this.count + 1 : this.count;
-    const bytes = text.length - (to - from) + packedLength(element);
+    const space = packed.read();
+    const at = this.offsetOf(space, position);
+    const element = readElement(space.bytes, at);
+    this.removeAt(packed, at, 1);
+    return element;
+  }
+
+  private removeAt(packed: PackedBytes, at: number, count: number): void {
+    const space = packed.edit();
+    space.splice(at, skipElements(space.bytes, at, count), 0);
+    this.count -= count;
+    packed.commit();
+  }
+
+  /** Replaces one packed element, or none, with an element. */
+  private replace(packed: PackedBytes, position: number, removed: 0 | 1, element: string): void {
+    this.willChange();
+    const space = packed.edit();
+    const start = this.offsetOf(space, position);
+    const end = removed === 0 ? start : endOf(space.bytes, start);
+    const count = this.count + 1 - removed;
+    const bytes = space.length - (end - start) + packedLength(element);
     if (isWithinLimits(this.wasUnpacked ? unpackedLimits : smallLimits, count, bytes)) {
-      this.body = joined(text.slice(0, from) + packElement(element), text.slice(to));
+      spliceElement(space, start, end, element);
       this.count = count;
-      return;
+      return packed.commit();
     }
+    const elements = this.elements().map(unshared).toSpliced(position, removed, element);
     const tree = this.outgrow(new ListTree(this));
     this.count = 0;
-    for (let at = 0; at < text.length; at = endAt(text, at)) {
-      if (at === from) tree.pushLast(element);
-      if (at !== from || from === to) tree.pushLast(unshared(elementAt(text, at)));
-    }
-    if (from === text.length) tree.pushLast(element);
+    for (const each of elements) tree.pushLast(each);
   }
 
   private packedIfSmall<T>(tree: ListTree, result: T): T {
@@ -322,6 +335,7 @@ export type ReadonlyListValue = Pick<
   | 'usageBytes'
   | 'get'
   | 'forRange'
+  | 'writeRange'
   | 'positionsOf'
   | 'clone'
 >;

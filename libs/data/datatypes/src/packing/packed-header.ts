@@ -15,7 +15,7 @@ const atPeakBit = 0b1000;
 /** The bits from here on count the bytes of padding at the end. */
 const paddingShift = 4;
 
-const packedValueBytesMin = 4;
+export const packedValueBytesMin = 4;
 export const packedValueBytesMax = 16 * 1024;
 /** A number has seven bits per byte, the lowest first. The highest bit says that more follow. */
 const continues = 0x80;
@@ -92,7 +92,7 @@ export class PackedHeader {
     return this.set(kind, size, elementBytes, size - integers, integers);
   }
 
-  private get length(): number {
+  get length(): number {
     const { kind } = this;
     if (kind === packedKinds.json) return 1;
     const length = 1 + numberBytes(this.size);

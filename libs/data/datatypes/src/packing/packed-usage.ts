@@ -5,7 +5,7 @@ import type { ReadonlyListValue } from '../list/list-value.ts';
 import { integerText } from '../set/integer-text.ts';
 import { areIntegers } from '../set/set-peaks.ts';
 import type { ReadonlySetValue } from '../set/set-value.ts';
-import { elementBytes } from '../sorted-set/packed-text.ts';
+import { elementBytes } from '../sorted-set/scored-element.ts';
 import type { ReadonlySortedSetValue } from '../sorted-set/sorted-set-value.ts';
 import type { ReadonlyStreamValue } from '../stream/stream-value.ts';
 import type { ReadonlyChunkedString } from '../string/chunked-string.ts';

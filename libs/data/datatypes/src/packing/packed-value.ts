@@ -10,14 +10,18 @@ import { isPackedText } from '../sorted-set/packed-text.ts';
 import { SortedSetValue } from '../sorted-set/sorted-set-value.ts';
 import { writeText } from '../string/byte-strings.ts';
 import type { Latin1Buffer } from '../string/byte-strings.ts';
-import { endAt, longLength, packedElementsMax } from '../string/packed-elements.ts';
+import { endOf } from '../string/element-bytes.ts';
+import { packedElementsMax } from '../string/packed-elements.ts';
+import type { Workspace } from '../string/workspace.ts';
 import { kindMask, PackedHeader, packedKinds, packedValueBytesMax } from './packed-header.ts';
 
-// A packed value is a `PackedHeader` and then the one string in which its class holds few elements.
+// A packed value is a `PackedHeader` and then the bytes in which its class holds few elements.
 // Checkpoints store these bytes, so neither may ever change.
 
 /** The collections that have a packed form while they are small. */
-export type PackableValue = HashValue | JsonValue | ListValue | SetValue | SortedSetValue;
+export type PackableValue = JsonValue | PackedCollection;
+/** Those of them that work on their packed form. */
+export type PackedCollection = HashValue | ListValue | SetValue | SortedSetValue;
 
 /** Each function fills it before it reads it. One object for all calls saves an allocation. */
 const header = new PackedHeader();
@@ -51,20 +55,24 @@ export function packValue(
  * {@link packValue} or have passed `isPackedValue`.
  */
 export function unpackValue(bytes: Latin1Buffer, from: number, to: number): PackableValue {
-  const { kind, size, textFrom, textTo } = header.read(bytes, from, to);
+  const { kind, textFrom, textTo } = header.read(bytes, from, to);
   const text = bytes.latin1Slice(textFrom, textTo);
+  return kind === packedKinds.json ? JsonValue.unpacked(text) : collectionOf(header, text);
+}
+
+/** The collection with the figures of a header and the bytes that follow it. */
+export function collectionOf(figures: PackedHeader, content: string | Workspace): PackedCollection {
+  const { kind, size } = figures;
   switch (kind) {
     case packedKinds.hash:
-      return HashValue.unpacked(text, size, header);
+      return HashValue.unpacked(content, size, figures);
     case packedKinds.list:
-      return ListValue.unpacked(text, size);
+      return ListValue.unpacked(content, size);
     case packedKinds.set:
     case packedKinds.integers:
-      return SetValue.unpacked(text, size, kind === packedKinds.integers, header);
+      return SetValue.unpacked(content, size, kind === packedKinds.integers, figures);
     case packedKinds.sortedSet:
-      return SortedSetValue.unpacked(text, size, header);
-    case packedKinds.json:
-      return JsonValue.unpacked(text);
+      return SortedSetValue.unpacked(content, size, figures);
     default:
       throw unknownKind();
   }
@@ -74,7 +82,8 @@ function isPackable(collection: object): collection is PackableValue {
   return 'packedText' in collection;
 }
 
-function headerOf(value: PackableValue): PackedHeader {
+/** The result is valid until the next call of a function of this file. */
+export function headerOf(value: PackableValue): PackedHeader {
   switch (value.type) {
     case 'hash':
     case 'zset': {
@@ -98,48 +107,9 @@ function unknownKind(): RangeError {
   return new RangeError('a packed value is of no known kind');
 }
 
-/**
- * The offset of a field's value in a packed hash, if that value has this length. Another value of
- * that length can then be written over it. It is -1 in every other case, also for another type.
- */
-export function packedFieldAt(
-  bytes: Latin1Buffer,
-  from: number,
-  to: number,
-  field: string,
-  valueLength: number,
-): number {
-  if (((bytes[from] as number) & kindMask) !== packedKinds.hash) return -1;
-  const { textFrom, textTo } = header.read(bytes, from, to);
-  for (let at = textFrom; at < textTo;) {
-    const valueAt = endInBytes(bytes, at);
-    const end = endInBytes(bytes, valueAt);
-    if (isText(bytes, startAt(bytes, at), valueAt, field)) {
-      return end - startAt(bytes, valueAt) === valueLength ? end - valueLength : -1;
-    }
-    at = end;
-  }
-  return -1;
-}
-
-// These work like those of `packed-elements.ts`, on bytes instead of a string.
-
-export function startAt(bytes: Latin1Buffer, at: number): number {
-  return (bytes[at] as number) < longLength ? at + 1 : at + 2;
-}
-
-export function endInBytes(bytes: Latin1Buffer, at: number): number {
-  const first = bytes[at] as number;
-  if (first < longLength) return at + 1 + first;
-  return at + 2 + ((first & ~longLength) << 8) + (bytes[at + 1] as number);
-}
-
-function isText(bytes: Latin1Buffer, from: number, to: number, text: string): boolean {
-  if (to - from !== text.length) return false;
-  for (let i = text.length - 1; i >= 0; i--) {
-    if (bytes[from + i] !== text.charCodeAt(i)) return false;
-  }
-  return true;
+/** Whether the packed value at an offset is a list. */
+export function isPackedList(bytes: Latin1Buffer, at: number): boolean {
+  return ((bytes[at] as number) & kindMask) === packedKinds.list;
 }
 
 const integerBytesMax = 8;
@@ -153,30 +123,29 @@ export function isPackedValue(bytes: Latin1Buffer, from: number, to: number): bo
   if (from < 0 || to > bytes.length || to <= from || to - from > packedValueBytesMax) return false;
   const { kind, size, entries, integerEntries, textFrom, textTo } = header.read(bytes, from, to);
   if (textTo <= textFrom || header.lengthWith(textTo - textFrom) !== to - from) return false;
-  const text = bytes.latin1Slice(textFrom, textTo);
-  if (kind === packedKinds.json) return isPackedJson(text);
+  if (kind === packedKinds.json) return isPackedJson(bytes.latin1Slice(textFrom, textTo));
   if (size === 0 || size > (kind === packedKinds.integers ? integersMax : packedElementsMax)) {
     return false;
   }
-  if (kind === packedKinds.list) return hasElements(text, size);
+  if (kind === packedKinds.list) return hasElements(bytes, textFrom, textTo, size);
   if (Math.max(entries, integerEntries) < size) return false;
   switch (kind) {
     case packedKinds.hash:
-      return hasElements(text, 2 * size);
+      return hasElements(bytes, textFrom, textTo, 2 * size);
     case packedKinds.set:
-      return !areIntegers(header) && hasElements(text, size);
+      return !areIntegers(header) && hasElements(bytes, textFrom, textTo, size);
     case packedKinds.integers:
-      return text.length % size === 0 && text.length <= size * integerBytesMax;
+      return (textTo - textFrom) % size === 0 && textTo - textFrom <= size * integerBytesMax;
     case packedKinds.sortedSet:
-      return isPackedText(text, size);
+      return isPackedText(bytes, textFrom, textTo, size);
     default:
       return false;
   }
 }
 
-function hasElements(text: string, count: number): boolean {
-  let at = 0;
+function hasElements(bytes: Latin1Buffer, from: number, to: number, count: number): boolean {
+  let at = from;
   let found = 0;
-  for (; at < text.length; found++) at = endAt(text, at);
-  return at === text.length && found === count;
+  for (; at < to; found++) at = endOf(bytes, at);
+  return at === to && found === count;
 }

@@ -1,3 +1,4 @@
+import { PackedBytes } from '../string/packed-bytes.ts';
 import type { PartList } from './part-list.ts';
 import { untracked } from './part.ts';
 import type { Part, PartedValue, PartTracker } from './part.ts';
@@ -25,12 +26,16 @@ class Captured {
 export const compactValueFields = 4;
 
 /**
- * A collection that is one string while it is small. It is then its own only part, because every
+ * A collection that is packed while it is small. It is then its own only part, because every
  * further object would take as much memory as several elements. A large collection has a body with
  * many parts.
  */
-export abstract class CompactValue<Body extends PartedBody> implements PartedValue, Part {
-  protected body: string | Body = '';
+export abstract class CompactValue<Body extends PartedBody>
+  extends PackedBytes
+  implements PartedValue, Part
+{
+  /** It is this object itself while the value is packed. */
+  protected body: PackedBytes | Body = this;
   private tracking: PartTracker | Captured = untracked;
   /** The share of `memoryBytes` that the store has already counted. */
   countedBytes = 0;
@@ -38,6 +43,11 @@ export abstract class CompactValue<Body extends PartedBody> implements PartedVal
   epoch = 0;
   /** Whether the value came from `unpackValue`; see `unpackedLimits`. */
   protected wasUnpacked = false;
+
+  /** The elements while they are packed. */
+  get packedBytes(): PackedBytes | null {
+    return this.body instanceof PackedBytes ? this.body : null;
+  }
 
   get index(): number {
     return 0;
@@ -54,7 +64,7 @@ export abstract class CompactValue<Body extends PartedBody> implements PartedVal
 
   get partCount(): number {
     const { body } = this;
-    return typeof body === 'string' ? 1 : body.partList.count;
+    return body instanceof PackedBytes ? 1 : body.partList.count;
   }
 
   get isTracked(): boolean {
@@ -63,17 +73,17 @@ export abstract class CompactValue<Body extends PartedBody> implements PartedVal
 
   trackBy(tracker: PartTracker): void {
     this.tracking = tracker;
-    if (typeof this.body !== 'string') this.body.partList.trackBy(tracker);
+    if (!(this.body instanceof PackedBytes)) this.body.partList.trackBy(tracker);
   }
 
   parts(): readonly Part[] {
     const { body } = this;
-    return typeof body === 'string' ? [this] : body.partList.all();
+    return body instanceof PackedBytes ? [this] : body.partList.all();
   }
 
   partAt(index: number): Part | undefined {
     const { body } = this;
-    if (typeof body !== 'string') return body.partList.at(index);
+    if (!(body instanceof PackedBytes)) return body.partList.at(index);
     return index === 0 ? this : undefined;
   }
 
@@ -90,6 +100,8 @@ export abstract class CompactValue<Body extends PartedBody> implements PartedVal
 
   /** Replaces the text with an empty body. The text must already be reported as changing. */
   protected outgrow(body: Body): Body {
+    this.release();
+    this.discard();
     body.partList.trackBy(this.tracker);
     this.body = body;
     return body;
@@ -102,7 +114,8 @@ export abstract class CompactValue<Body extends PartedBody> implements PartedVal
     // The epoch is outdated: it is from the last time this value was a part.
     if (this.epoch !== this.tracker.epoch) this.epoch = 0;
     this.willChange();
-    this.body = text;
+    this.detach(text);
+    this.body = this;
   }
 
   private get tracker(): PartTracker {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { hasInteger, integerAt, integerText, withInteger, withoutInteger } from './integer-text.ts';
+import { scratchWith } from '../string/packed-bytes.ts';
+import { addInteger, hasInteger, integerAt, integerText, removeInteger } from './integer-text.ts';
 
 const int64 = fc.oneof(
   fc.integer({ min: -300, max: 300 }).map(BigInt),
@@ -18,9 +19,19 @@ const step = fc.record({ isAdd: fc.boolean(), value: int64 });
 
 const widthOf = (text: string, count: number) => (count === 0 ? 0 : text.length / count);
 
+const onText = (change: typeof addInteger) => (text: string, width: number, member: string) => {
+  const packed = scratchWith(text);
+  change(packed, width, member);
+  return packed.toText();
+};
+const withInteger = onText(addInteger);
+const withoutInteger = onText(removeInteger);
+
 function contents(text: string, count: number): string[] {
   const width = widthOf(text, count);
-  return Array.from({ length: count }, (_, position) => integerAt(text, width, position));
+  return Array.from({ length: count }, (_, position) =>
+    String(integerAt(scratchWith(text), width, position)),
+  );
 }
 
 function ascending(values: Iterable<bigint>): string[] {
@@ -36,18 +47,17 @@ describe('a text of integers', () => {
         for (const { isAdd, value } of steps) {
           const member = String(value);
           const width = widthOf(text, model.size);
-          expect(hasInteger(text, width, member)).toBe(model.has(value));
+          expect(hasInteger(scratchWith(text), width, member)).toBe(model.has(value));
           if (!isAdd) {
-            const rest = withoutInteger(text, width, member);
-            expect(rest !== null).toBe(model.delete(value));
-            text = rest ?? text;
+            if (model.delete(value)) text = withoutInteger(text, width, member);
           } else if (!model.has(value)) {
             text = withInteger(text, width, member);
             model.add(value);
           }
         }
         expect(contents(text, model.size)).toEqual(ascending(model));
-        const has = (value: bigint) => hasInteger(text, widthOf(text, model.size), String(value));
+        const has = (value: bigint) =>
+          hasInteger(scratchWith(text), widthOf(text, model.size), String(value));
         expect(others.filter((other) => has(other) !== model.has(other))).toEqual([]);
       }),
       { numRuns: 300 },
@@ -65,7 +75,7 @@ describe('a text of integers', () => {
           text = withInteger(text, widthOf(text, count++), member);
         }
         for (const member of gone) {
-          text = withoutInteger(text, widthOf(text, count--), member) as string;
+          text = withoutInteger(text, widthOf(text, count--), member);
         }
         expect(text).toBe(integerText(members));
       }),
@@ -87,7 +97,7 @@ describe('a text of integers', () => {
     for (const member of ['', 'a', '01', '-0', '+1', '1.0', ' 1', '9223372036854775808']) {
       expect(() => withInteger('', 0, member)).toThrow(RangeError);
       expect(() => integerText(['1', member])).toThrow(RangeError);
-      expect(hasInteger(integerText(['0', '1']), 1, member)).toBe(false);
+      expect(hasInteger(scratchWith(integerText(['0', '1'])), 1, member)).toBe(false);
     }
   });
 });

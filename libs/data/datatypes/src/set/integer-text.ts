@@ -1,8 +1,9 @@
 import { parseInt64 } from '../number/int64.ts';
-import { joined } from '../string/packed-elements.ts';
+import type { Latin1Buffer } from '../string/byte-strings.ts';
+import type { Workspace } from '../string/workspace.ts';
 
 /**
- * The members of a set of integers as one string in numeric order, like Redis's intset. Each member
+ * The members of a set of integers as packed bytes in numeric order, like Redis's intset. Each member
  * takes as many bytes as the largest needs. This is the `width` of the text: its length divided by
  * the number of members, or 0 if it is empty. The highest byte comes first, with its highest bit
  * inverted, so that the byte order equals the numeric order.
@@ -35,45 +36,42 @@ export function integerText(members: readonly string[]): string {
   return keys.sort().join('');
 }
 
-export function hasInteger(text: string, width: number, member: string): boolean {
-  return placeOfInteger(text, width, member) >= 0;
+export function hasInteger(space: Workspace, width: number, member: string): boolean {
+  return placeOfInteger(space, width, member) >= 0;
 }
 
-/** The integer at an existing position. */
-export function integerAt(text: string, width: number, position: number): string {
-  const from = position * width;
+/** The integer at an existing position. It is a number if that is exact. */
+export function integerAt(space: Workspace, width: number, position: number): number | bigint {
+  const { bytes } = space;
+  const from = space.from + position * width;
   const end = from + width;
   const middle = width > exactBytes ? end - 4 : end;
-  let high = text.charCodeAt(from) - signBit;
-  for (let at = from + 1; at < middle; at++) high = high * 256 + text.charCodeAt(at);
-  if (middle === end) return String(high);
-  let low = 0;
-  for (let at = middle; at < end; at++) low = low * 256 + text.charCodeAt(at);
+  let high = (bytes[from] as number) - signBit;
+  for (let at = from + 1; at < middle; at++) high = high * 256 + (bytes[at] as number);
+  if (middle === end) return high;
+  const low = space.view.getUint32(middle);
   const value = high * wordValues + low;
-  if (Number.isSafeInteger(value)) return String(value);
-  return String(BigInt(high) * BigInt(wordValues) + BigInt(low));
+  return Number.isSafeInteger(value) ? value : BigInt(high) * BigInt(wordValues) + BigInt(low);
 }
 
-/** The text with a new member. Throws a RangeError if it is not an integer in canonical form. */
-export function withInteger(text: string, width: number, member: string): string {
-  const needed = readInteger(member);
-  const wide = needed > width ? resized(text, width, needed) : text;
-  const at = searched(wide, Math.max(needed, width));
-  return joined(wide.slice(0, at) + keyText(Math.max(needed, width)), wide.slice(at));
+/** Adds a new member. Throws a RangeError if it is not an integer in canonical form. */
+export function addInteger(space: Workspace, formerWidth: number, member: string): void {
+  const width = Math.max(readInteger(member), formerWidth);
+  changeWidth(space, formerWidth, width);
+  const place = searched(space, width);
+  const at = space.splice(place, place, width);
+  for (let i = 0; i < width; i++) space.bytes[at + i] = keyByte(width, i);
 }
 
-/** The text without a member; null if it does not exist. */
-export function withoutInteger(text: string, width: number, member: string): string | null {
-  const at = placeOfInteger(text, width, member);
-  if (at < 0) return null;
-  const end = at + width;
-  // Only the first or the last integer can have determined the width.
-  if (at > 0 && end < text.length) return joined(text.slice(0, at), text.slice(end));
-  const rest = at === 0 ? text.slice(end) : text.slice(0, at);
-  if (rest === '') return '';
-  const needed = Math.max(neededAt(rest, 0, width), neededAt(rest, rest.length - width, width));
-  // Copies the text, because a slice would keep all of it in memory.
-  return needed === width ? joined(rest.charAt(0), rest.slice(1)) : resized(rest, width, needed);
+/** Removes an existing member. */
+export function removeInteger(space: Workspace, width: number, member: string): void {
+  const at = placeOfInteger(space, width, member);
+  space.splice(at, at + width, 0);
+  const { bytes, from, to } = space;
+  if (from === to) return;
+  // The first or the last integer is the widest.
+  const needed = Math.max(neededAt(bytes, from, width), neededAt(bytes, to - width, width));
+  changeWidth(space, width, needed);
 }
 
 /** Stores a member in `key` and returns the bytes it needs; 0 if it is not an integer. */
@@ -99,47 +97,50 @@ function readInteger(member: string): number {
   return bytes;
 }
 
+/** One byte of the key in its stored form. */
+function keyByte(width: number, i: number): number {
+  return (key[bytesMax - width + i] as number) ^ (i === 0 ? signBit : 0);
+}
+
 /** The key with this number of bytes. */
 function keyText(width: number): string {
-  const first = bytesMax - width;
-  let text = String.fromCharCode((key[first] as number) ^ signBit);
-  for (let i = first + 1; i < bytesMax; i++) text += String.fromCharCode(key[i] as number);
+  let text = '';
+  for (let i = 0; i < width; i++) text += String.fromCharCode(keyByte(width, i));
   return text;
 }
 
 /** The offset of a member; -1 if it does not exist. */
-function placeOfInteger(text: string, width: number, member: string): number {
+function placeOfInteger(space: Workspace, width: number, member: string): number {
   const needed = read(member);
   if (needed === 0 || needed > width) return -1;
-  const at = searched(text, width);
-  return at < text.length && difference(text, at, width) === 0 ? at : -1;
+  const at = searched(space, width);
+  return at < space.to && difference(space.bytes, at, width) === 0 ? at : -1;
 }
 
 /** The offset where the key is or would be. */
-function searched(text: string, width: number): number {
+function searched({ bytes, from, length }: Workspace, width: number): number {
   let low = 0;
-  let high = text.length / width;
+  let high = length / width;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (difference(text, middle * width, width) < 0) low = middle + 1;
+    if (difference(bytes, from + middle * width, width) < 0) low = middle + 1;
     else high = middle;
   }
-  return low * width;
+  return from + low * width;
 }
 
 /** Negative if the integer at an offset is below the key, positive if it is above. */
-function difference(text: string, at: number, width: number): number {
-  const first = bytesMax - width;
-  let difference = text.charCodeAt(at) - ((key[first] as number) ^ signBit);
-  for (let i = 1; difference === 0 && i < width; i++) {
-    difference = text.charCodeAt(at + i) - (key[first + i] as number);
+function difference(bytes: Latin1Buffer, at: number, width: number): number {
+  let difference = 0;
+  for (let i = 0; difference === 0 && i < width; i++) {
+    difference = (bytes[at + i] as number) - keyByte(width, i);
   }
   return difference;
 }
 
 /** The bytes that an integer needs. */
-function neededAt(text: string, at: number, width: number): number {
-  const byteAt = (i: number) => text.charCodeAt(at + i) ^ (i === 0 ? signBit : 0);
+function neededAt(bytes: Latin1Buffer, at: number, width: number): number {
+  const byteAt = (i: number) => (bytes[at + i] as number) ^ (i === 0 ? signBit : 0);
   const filling = byteAt(0) < signBit ? 0 : 0xff;
   let spare = 0;
   while (spare + 1 < width && byteAt(spare) === filling) {
@@ -149,12 +150,13 @@ function neededAt(text: string, at: number, width: number): number {
   return width - spare;
 }
 
-/** The same integers with another width, which must be sufficient for each. */
-function resized(text: string, before: number, width: number): string {
-  if (text === '') return '';
+/** Gives the integers another width, which must be sufficient for each. */
+function changeWidth(space: Workspace, before: number, width: number): void {
   const missing = width - before;
-  const bytes = Buffer.alloc((text.length / before) * width);
-  let to = 0;
+  if (missing === 0 || space.length === 0) return;
+  const text = space.toText();
+  let to = space.splice(space.from, space.to, (text.length / before) * width);
+  const { bytes } = space;
   for (let from = 0; from < text.length; from += before) {
     const filling = text.charCodeAt(from) < signBit ? 0xff : 0;
     for (let i = -missing; i < before; i++) {
@@ -162,5 +164,4 @@ function resized(text: string, before: number, width: number): string {
       bytes[to++] = i === -missing ? byte ^ signBit : byte;
     }
   }
-  return bytes.toString('latin1');
 }

@@ -1,6 +1,7 @@
 import { bufferBytes, mapEntryBytes, objectBytes, stringBytes } from '../memory/heap-bytes.ts';
 import { writeText } from '../string/byte-strings.ts';
 import type { Latin1Buffer } from '../string/byte-strings.ts';
+import type { ElementSink } from '../string/element-sink.ts';
 
 /** Longer members are stored as separate strings, because changes move bytes. */
 const packedLengthMax = 254;
@@ -79,6 +80,17 @@ export class PackedMembers {
   /** A new array with all members. */
   all(): string[] {
     return Array.from({ length: this.count }, (_, number) => this.at(number));
+  }
+
+  writeAll(sink: ElementSink): void {
+    const { bytes, count } = this;
+    const view = new DataView(bytes.buffer, bytes.byteOffset, this.end);
+    for (let number = 0, at = 0; number < count; number++) {
+      const length = bytes[at++] as number;
+      if (length === isApart || !sink.takesBytes) sink.text(this.at(number));
+      else sink.bytes(view, at, at + length);
+      at += packedLength(length);
+    }
   }
 
   push(member: string): void {

@@ -2,6 +2,7 @@ import { arrayBytes, objectBytes } from '../memory/heap-bytes.ts';
 import { PartList } from '../part/part-list.ts';
 import { atOnce } from '../part/part.ts';
 import type { PartOwner } from '../part/part.ts';
+import type { ElementSink } from '../string/element-sink.ts';
 import { packedLength } from '../string/packed-elements.ts';
 import { MemberIndex } from './member-index.ts';
 import { packedMemberBytes, packedMembersBytes } from './packed-members.ts';
@@ -107,6 +108,10 @@ export class SetTable {
     for (const chunk of this.allChunks()) {
       for (let number = 0; number < chunk.size; number++) visit(chunk.at(number));
     }
+  }
+
+  writeAll(sink: ElementSink): void {
+    for (const chunk of this.allChunks()) chunk.writeAll(sink);
   }
 
   *members(): Generator<string, void, undefined> {

@@ -4,17 +4,17 @@ import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import type { Part } from '../part/part.ts';
 import { unshared } from '../string/byte-strings.ts';
 import {
-  elementAt,
-  joined,
-  packedLength,
-  packElement,
-  packElements,
-  placeOf,
-  placeOfElement,
-  visitElements,
-  withLastAt,
-} from '../string/packed-elements.ts';
-import { hasInteger, integerAt, integerText, withInteger, withoutInteger } from './integer-text.ts';
+  elementAtPosition,
+  findElement,
+  replaceWithLast,
+  spliceElement,
+  writeElementRange,
+} from '../string/element-bytes.ts';
+import type { ElementSink } from '../string/element-sink.ts';
+import { PackedBytes, packedBytesOverhead } from '../string/packed-bytes.ts';
+import { packedLength, packElements, visitElements } from '../string/packed-elements.ts';
+import type { Workspace } from '../string/workspace.ts';
+import { addInteger, hasInteger, integerAt, integerText, removeInteger } from './integer-text.ts';
 import { SetChunk } from './set-chunk.ts';
 import { areIntegers, peaksOf, storedPeaksOf } from './set-peaks.ts';
 import type { SetFigures, SetPeaks, StoredPeaks } from './set-peaks.ts';
@@ -74,12 +74,12 @@ export class SetValue extends CompactValue<SetTable> {
 
   get size(): number {
     const { body } = this;
-    return typeof body === 'string' ? Math.abs(this.count) : body.size;
+    return body instanceof PackedBytes ? Math.abs(this.count) : body.size;
   }
 
   /** Whether members share memory; see `unshared`. */
   get isPacked(): boolean {
-    return typeof this.body === 'string' && this.count > 0;
+    return this.body instanceof PackedBytes && this.count > 0;
   }
 
   /** Whether the set is one string of integers in order. */
@@ -91,19 +91,22 @@ export class SetValue extends CompactValue<SetTable> {
   get memoryBytes(): number {
     const { body, storedPeaks } = this;
     const fixed = typeof storedPeaks === 'number' ? setBytes : setBytes + objectBytes(3);
-    return fixed + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
+    return fixed + (body instanceof PackedBytes ? stringBytes(body.byteLength) : body.memoryBytes);
   }
 
   /** The memory on this node. */
   get heapBytes(): number {
-    return this.memoryBytes + (typeof this.body === 'string' ? 0 : this.body.spareBytes);
+    return (
+      this.memoryBytes +
+      (this.body instanceof PackedBytes ? packedBytesOverhead : this.body.spareBytes)
+    );
   }
 
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
     const { body, size } = this;
-    let textBytes = typeof body === 'string' ? 0 : body.packedBytes;
-    if (typeof body === 'string') this.forEach((member) => (textBytes += packedLength(member)));
+    let textBytes = body instanceof PackedBytes ? 0 : body.packedBytes;
+    if (body instanceof PackedBytes) this.forEach((member) => (textBytes += packedLength(member)));
     return setUsageBytes(this.peaks, size, textBytes);
   }
 
@@ -114,37 +117,46 @@ export class SetValue extends CompactValue<SetTable> {
 
   has(member: string): boolean {
     const { body, count } = this;
-    if (typeof body !== 'string') return body.has(member);
+    if (!(body instanceof PackedBytes)) return body.has(member);
     return count < 0
-      ? hasInteger(body, body.length / -count, member)
-      : placeOfElement(body, member) >= 0;
+      ? hasInteger(body.read(), this.widthOf(body), member)
+      : findElement(body.read(), member, false) >= 0;
   }
 
   /** The member at a position; undefined past the end. */
   at(position: number): string | undefined {
     const { body, count } = this;
-    if (typeof body !== 'string') return body.at(position);
+    if (!(body instanceof PackedBytes)) return body.at(position);
     if (count < 0) {
-      return position < -count ? integerAt(body, body.length / -count, position) : undefined;
+      return position < -count
+        ? String(integerAt(body.read(), this.widthOf(body), position))
+        : undefined;
     }
-    return position < count ? elementAt(body, placeOf(body, position)) : undefined;
+    return position < count ? elementAtPosition(body.read(), position) : undefined;
   }
 
   /** Returns true if the member is new. */
   add(member: string): boolean {
     if (this.has(member)) return false;
+    this.addNew(member);
+    return true;
+  }
+
+  /** Works like {@link add} for a member that is known to be new, which saves a search. */
+  addNew(member: string): void {
     const peaks = this.raisePeaks(this.size + 1, member);
     const { body } = this;
-    if (typeof body !== 'string') body.add(member);
-    else {
-      this.willChange();
-      if (areIntegers(peaks)) this.addInteger(body, member);
-      else if (this.count >= 0 && this.hasRoomFor(body, member)) {
-        this.body = joined(body, packElement(member));
-        this.count++;
-      } else this.addToTable(member);
-    }
-    return true;
+    if (!(body instanceof PackedBytes)) return body.add(member);
+    this.willChange();
+    const space = body.edit();
+    if (areIntegers(peaks)) {
+      addInteger(space, this.widthOf(body), member);
+      this.count--;
+    } else if (this.count >= 0 && this.hasRoomFor(body, member)) {
+      spliceElement(space, space.to, space.to, member);
+      this.count++;
+    } else return this.addToTable(member);
+    body.commit();
   }
 
   /**
@@ -152,43 +164,60 @@ export class SetValue extends CompactValue<SetTable> {
    * already, but all count as new: Redis chooses its encoding by this number.
    */
   expect(count: number, member: string): void {
+    const { storedPeaks } = this;
     this.raisePeaks(count, expectedMember(this, member));
+    if (this.storedPeaks !== storedPeaks) this.packedBytes?.commit();
   }
 
   /** Returns true if the member existed. */
   delete(member: string): boolean {
     const { body, count } = this;
-    if (typeof body !== 'string') {
+    if (!(body instanceof PackedBytes)) {
       const wasThere = body.delete(member);
       // Repacks only below half the limit, so a set near the limit does not flip between encodings.
       if (wasThere) this.packIfSmall(body, 1 / 2);
       return wasThere;
     }
-    const text =
-      count < 0 ? withoutInteger(body, body.length / -count, member) : withoutElement(body, member);
-    if (text === null) return false;
+    if (!this.has(member)) return false;
     this.willChange();
-    this.body = text;
+    const space = body.edit();
+    if (count < 0) removeInteger(space, this.widthOf(body), member);
+    else replaceWithLast(space, findElement(space, member, false));
     this.count -= Math.sign(count);
+    body.commit();
     return true;
   }
 
   /** Calls back for every member by position. The set must not change meanwhile. */
   forEach(visit: (member: string) => void): void {
     const { body, count } = this;
-    if (typeof body !== 'string') body.forEach(visit);
-    else if (count >= 0) visitElements(body, 0, count, visit);
+    if (!(body instanceof PackedBytes)) body.forEach(visit);
+    else if (count >= 0) visitElements(body.toText(), 0, count, visit);
     else {
       for (let position = 0; position < -count; position++) {
-        visit(integerAt(body, body.length / -count, position));
+        visit(String(integerAt(body.read(), this.widthOf(body), position)));
       }
     }
   }
 
+  /** Gives all members to a sink, by position. */
+  writeAll(sink: ElementSink): void {
+    const { body, count } = this;
+    if (!(body instanceof PackedBytes)) return body.writeAll(sink);
+    const space = body.read();
+    if (count >= 0) return writeElementRange(space, 0, count, sink);
+    const width = this.widthOf(body);
+    for (let position = 0; position < -count; position++) {
+      const member = integerAt(space, width, position);
+      if (typeof member === 'number') sink.integer(member);
+      else sink.text(String(member));
+    }
+  }
+
   /** All members by position. The set must not change meanwhile. */
-  *members(): Generator<string, void, undefined> {
+  members(): Iterable<string> {
     const { body } = this;
-    yield* typeof body === 'string' ? this.all() : body.members();
+    return body instanceof PackedBytes ? this.all() : body.members();
   }
 
   /**
@@ -198,7 +227,7 @@ export class SetValue extends CompactValue<SetTable> {
    */
   scan(cursor: number, count: number): SetPage {
     const { body, size } = this;
-    if (typeof body !== 'string' && size > singlePageMax) return body.scan(cursor, count);
+    if (!(body instanceof PackedBytes) && size > singlePageMax) return body.scan(cursor, count);
     return { next: 0, members: this.all() };
   }
 
@@ -213,8 +242,8 @@ export class SetValue extends CompactValue<SetTable> {
   /** An independent copy with the same positions. */
   clone(): SetValue {
     const { body } = this;
-    const copy = new SetValue();
-    copy.body = typeof body === 'string' ? body : body.copyFor(copy);
+    const copy = new SetValue(this.packedBytes?.toText());
+    if (body instanceof SetTable) copy.body = body.copyFor(copy);
     copy.count = this.count;
     copy.storedPeaks = this.storedPeaks;
     copy.wasUnpacked = this.wasUnpacked;
@@ -224,22 +253,33 @@ export class SetValue extends CompactValue<SetTable> {
   /** The length of {@link packedText}; -1 if the set should not be packed. */
   packedTextBytes(): number {
     const { body } = this;
-    if (typeof body === 'string') return body.length;
+    if (body instanceof PackedBytes) return body.byteLength;
     const { size, packedBytes } = body;
     return isWithinLimits(limitsForPacking(this.wasUnpacked), size, packedBytes) ? packedBytes : -1;
   }
 
   /** The members as one string. Requires that {@link packedTextBytes} is not -1. */
   packedText(): string {
-    return typeof this.body === 'string' ? this.body : packElements(this.all());
+    return this.body instanceof PackedBytes ? this.body.toText() : packElements(this.all());
   }
 
   /** A set from its {@link packedText}. */
-  static unpacked(text: string, size: number, isIntegerText: boolean, peaks: SetFigures): SetValue {
-    const set = new SetValue();
-    set.body = text;
+  static unpacked(
+    content: string | Workspace,
+    size: number,
+    isIntegerText: boolean,
+    peaks: SetFigures,
+  ): SetValue {
+    const set = new SetValue(content);
     set.count = isIntegerText ? -size : size;
     set.storedPeaks = storedPeaksOf(peaks);
+    set.wasUnpacked = true;
+    return set;
+  }
+
+  /** An empty set that stays packed for longer. Its `memoryBytes` differs, so no key may get it. */
+  static temporary(): SetValue {
+    const set = new SetValue();
     set.wasUnpacked = true;
     return set;
   }
@@ -271,16 +311,14 @@ export class SetValue extends CompactValue<SetTable> {
     return members;
   }
 
-  private addInteger(text: string, member: string): void {
-    const { count } = this;
-    const width = count === 0 ? 0 : text.length / -count;
-    this.body = withInteger(text, width, member);
-    this.count--;
+  /** The bytes of each member in a set of integers. */
+  private widthOf({ byteLength }: PackedBytes): number {
+    return this.count === 0 ? 0 : byteLength / -this.count;
   }
 
-  private hasRoomFor(text: string, member: string): boolean {
+  private hasRoomFor({ byteLength }: PackedBytes, member: string): boolean {
     const size = this.count + 1;
-    const bytes = text.length + packedLength(member);
+    const bytes = byteLength + packedLength(member);
     return this.wasUnpacked ? isWithinLimits(unpackedLimits, size, bytes) : isPackable(size, bytes);
   }
 
@@ -325,12 +363,6 @@ export function expectedMember(set: ReadonlySetValue, member: string): string {
   return set.peaks.isIntegers ? '0' : '';
 }
 
-/** The packed members without one, whose position the last one takes; null if it does not exist. */
-function withoutElement(text: string, member: string): string | null {
-  const at = placeOfElement(text, member);
-  return at < 0 ? null : withLastAt(text, at);
-}
-
 /** A set that may be read but not changed. */
 export type ReadonlySetValue = Pick<
   SetValue,
@@ -344,6 +376,7 @@ export type ReadonlySetValue = Pick<
   | 'has'
   | 'at'
   | 'forEach'
+  | 'writeAll'
   | 'members'
   | 'scan'
   | 'clone'

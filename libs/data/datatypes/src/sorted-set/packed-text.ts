@@ -1,6 +1,22 @@
 import type { TextLimits } from '../encoding/packing-limits.ts';
-import { endsWith, joined } from '../string/packed-elements.ts';
+import type { Latin1Buffer } from '../string/byte-strings.ts';
+import { bytesEndWith } from '../string/element-bytes.ts';
+import type { ScoredSink } from '../string/element-sink.ts';
+import { scratchWith } from '../string/packed-bytes.ts';
+import type { PackedBytes } from '../string/packed-bytes.ts';
+import type { Workspace } from '../string/workspace.ts';
 import { elementsMax, ScoreLeaf } from './score-leaf.ts';
+import type { IsBefore } from './score-order.ts';
+import {
+  doubleTag,
+  elementBytes,
+  isMemberAfter,
+  memberBytesMax,
+  memberEnd,
+  memberStart,
+  putScored,
+  scoreAt,
+} from './scored-element.ts';
 
 /**
  * The maximum length of the text. Larger sets are not packed, because each change rewrites the
@@ -8,17 +24,9 @@ import { elementsMax, ScoreLeaf } from './score-leaf.ts';
  */
 const textBytesMax = 4096;
 export const textLimits: TextLimits = { elementsMax, bytesMax: textBytesMax };
-/** The length of a member is stored in one byte. */
-const memberBytesMax = 255;
-/** Stored as the size of the score if a double follows. */
-const doubleTag = 8;
-/** Integers up to this many bytes can be read with bitwise operations. */
-const smallBytes = 3;
-/** Larger integers are stored as doubles, because twice the value must be exact. */
-const integerMax = 2 ** 51;
 
-const double = new Float64Array(1);
-const doubleBytes = new Uint8Array(double.buffer);
+/** Elements can only be found forwards, so a reply notes their offsets here first. */
+const offsets = new Int32Array(elementsMax);
 
 /**
  * Whether {@link pack} accepts these elements.
@@ -42,195 +50,195 @@ export function textBytesOf(leaf: ScoreLeaf, countMax: number, bytesMax: number)
   return length <= bytesMax ? length : -1;
 }
 
-/** Whether a text consists of this many elements in order. */
-export function isPackedText(text: string, count: number): boolean {
-  let at = 0;
+/** Whether a range of bytes consists of this many elements in order. */
+export function isPackedText(
+  bytes: Latin1Buffer,
+  from: number,
+  to: number,
+  count: number,
+): boolean {
+  const text = bytes.latin1Slice(from, to);
+  const memberAt = (at: number) =>
+    text.slice(memberStart(bytes, at) - from, memberEnd(bytes, at) - from);
+  let at = from;
   let found = 0;
-  for (let last = -1, lastScore = -Infinity; at < text.length; found++) {
-    if (!(text.charCodeAt(at + 1) <= doubleTag)) return false;
-    const score = scoreAt(text, at);
+  for (let last = -1, lastScore = -Infinity; at < to; found++) {
+    if (!((bytes[at + 1] as number) <= doubleTag)) return false;
+    const score = scoreAt(bytes, at);
     const ascends =
-      score > lastScore ||
-      (score === lastScore && (last < 0 || memberAt(text, at) > memberAt(text, last)));
+      score > lastScore || (score === lastScore && (last < 0 || memberAt(at) > memberAt(last)));
     if (!ascends) return false;
     last = at;
     lastScore = score;
-    at = endOf(text, at);
+    at = memberEnd(bytes, at);
   }
-  return at === text.length && found === count;
+  return at === to && found === count;
 }
 
-/**
- * Packs a few elements into one string, which takes a tenth of the memory of separate objects. Each
- * element consists of the member's length, the number of bytes of the score, the score and the
- * member. An integer score is doubled, plus one if it is negative, and stored lowest byte first.
- */
+/** Packs a few elements into one string, which takes a tenth of the memory of separate objects. */
 export function pack(members: readonly string[], scores: readonly number[]): string {
-  return members.map((member, i) => elementText(member, scores[i] as number)).join('');
+  const space = scratchWith('');
+  members.forEach((member, i) => insertAt(space, space.to, member, scores[i] as number));
+  return space.toText();
 }
 
 /**
- * The text of `count` elements with a new element, or a new score for an existing member; null if
- * the result cannot be packed.
+ * Adds an element to `count` others, or moves a member to a new score. Returns false, and does
+ * nothing, if the result cannot be packed.
  *
  * @param former the offset of the member's present element; -1 if there is none
  */
-export function withElement(
-  text: string,
+export function setElement(
+  space: Workspace,
   count: number,
   former: number,
   member: string,
   score: number,
   limits: TextLimits,
-): string | null {
-  if (member.length > memberBytesMax) return null;
-  if (former < 0 && count >= limits.elementsMax) return null;
-  const end = former < 0 ? 0 : endOf(text, former);
-  const freed = former < 0 ? 0 : end - former;
-  const element = elementText(member, score);
-  if (text.length - freed + element.length > limits.bytesMax) return null;
-  const at = offsetFor(text, member, score);
-  if (former < 0) return joined(text.slice(0, at) + element, text.slice(at));
-  if (at <= former) {
-    return joined(text.slice(0, at) + element, text.slice(at, former) + text.slice(end));
-  }
-  return joined(text.slice(0, former) + text.slice(end, at) + element, text.slice(at));
+): boolean {
+  if (member.length > memberBytesMax) return false;
+  if (former < 0 && count >= limits.elementsMax) return false;
+  const freed = former < 0 ? 0 : memberEnd(space.bytes, former) - former;
+  if (space.length - freed + elementBytes(member, score) > limits.bytesMax) return false;
+  if (former < 0) insertAt(space, offsetFor(space, space.from, member, score), member, score);
+  else moveElement(space, former, member, score);
+  return true;
 }
 
-/** The text without a member; null if it does not exist. */
-export function withoutMember(text: string, member: string): string | null {
-  const at = offsetOf(text, member);
-  return at < 0 ? null : joined(text.slice(0, at), text.slice(endOf(text, at)));
+function insertAt(
+  space: Workspace,
+  offset: number,
+  member: string,
+  score: number,
+  freed = 0,
+): void {
+  const at = space.splice(offset, offset + freed, elementBytes(member, score));
+  putScored(space.bytes, at, member, score);
 }
 
-/** The text without `count` elements, starting at a position. */
-export function withoutRange(text: string, position: number, count: number): string {
-  let from = 0;
-  for (let i = 0; i < position; i++) from = endOf(text, from);
-  let to = from;
-  for (let i = 0; i < count; i++) to = endOf(text, to);
-  return joined(text.slice(0, from), text.slice(to));
+/** If the element keeps its length, only those between its two places move. */
+function moveElement(space: Workspace, former: number, member: string, score: number): void {
+  const end = memberEnd(space.bytes, former);
+  const freed = end - former;
+  const isRising = score > scoreAt(space.bytes, former);
+  const at = offsetFor(space, isRising ? end : space.from, member, score);
+  if (isRising) space.move(end, former, at - end);
+  else space.move(at, at + freed, former - at);
+  space.finger = 0;
+  insertAt(space, isRising ? at - freed : at, member, score, freed);
 }
 
-/** The length of one element in the text. */
-export function elementBytes(member: string, score: number): number {
-  if (!isIntegerForm(score)) return 2 + doubleTag + member.length;
-  let bytes = 0;
-  for (let rest = integerForm(score); rest > 0; rest = Math.floor(rest / 256)) bytes++;
-  return 2 + bytes + member.length;
+/** Removes `count` elements, starting at an offset. */
+export function removeElements(space: Workspace, at: number, count: number): void {
+  space.splice(at, skipScored(space, count, at), 0);
 }
 
-function elementText(member: string, score: number): string {
-  return String.fromCharCode(member.length) + scoreText(score) + member;
+/** The offset of the element that is `count` after the one at `from`, or else the end. */
+export function skipScored(space: Workspace, count: number, from = space.from): number {
+  const { bytes, to } = space;
+  let at = from;
+  for (let i = 0; i < count && at < to; i++) at = memberEnd(bytes, at);
+  return at;
 }
 
-function isIntegerForm(score: number): boolean {
-  return Number.isInteger(score) && Math.abs(score) <= integerMax && !Object.is(score, -0);
-}
-
-function integerForm(score: number): number {
-  return score < 0 ? -2 * score + 1 : 2 * score;
-}
-
-/** The number of bytes of a score, followed by the bytes. */
-function scoreText(score: number): string {
-  if (!isIntegerForm(score)) {
-    double[0] = score;
-    return String.fromCharCode(doubleTag, ...doubleBytes);
-  }
-  let bytes = '';
-  for (let rest = integerForm(score); rest > 0; rest = Math.floor(rest / 256)) {
-    bytes += String.fromCharCode(rest % 256);
-  }
-  return String.fromCharCode(bytes.length) + bytes;
-}
-
-function readScore(text: string, tagAt: number): number {
-  const size = text.charCodeAt(tagAt);
-  if (size === doubleTag) {
-    for (let i = 0; i < doubleTag; i++) doubleBytes[i] = text.charCodeAt(tagAt + 1 + i);
-    return double[0] as number;
-  }
-  if (size <= smallBytes) {
-    let value = 0;
-    for (let at = tagAt + size; at > tagAt; at--) value = (value << 8) | text.charCodeAt(at);
-    return value & 1 ? -(value >> 1) : value >> 1;
-  }
-  let value = 0;
-  for (let at = tagAt + size; at > tagAt; at--) value = 256 * value + text.charCodeAt(at);
-  const magnitude = Math.floor(value / 2);
-  return value % 2 === 1 ? -magnitude : magnitude;
-}
-
-/** Calls back for the elements in a range of positions, as far as they exist. */
+/** Calls back for up to `count` elements, starting at a position. */
 export function unpack(
-  text: string,
-  from: number,
-  to: number,
+  packed: PackedBytes,
+  position: number,
+  count: number,
   visit: (member: string, score: number) => void,
 ): void {
-  let at = 0;
-  for (let position = 0; position < to && at < text.length; position++) {
-    const end = endOf(text, at);
-    if (position >= from)
-      visit(text.slice(end - text.charCodeAt(at), end), readScore(text, at + 1));
-    at = end;
+  const space = packed.read();
+  const start = skipScored(space, position);
+  const text = space.bytes.latin1Slice(start, skipScored(space, count, start));
+  const skipped = start - space.from;
+  for (let done = 0; done < text.length;) {
+    // The callback may have used other collections or the store, and so moved the bytes.
+    const { bytes, from } = packed.read();
+    const at = from + skipped + done;
+    done += memberEnd(bytes, at) - at;
+    visit(text.slice(done - (bytes[at] as number), done), scoreAt(bytes, at));
   }
 }
 
-/** The score of the element at offset `at`. */
-export function scoreAt(text: string, at: number): number {
-  return readScore(text, at + 1);
+/** See `SortedSetValue.writeRange`. */
+export function writePacked(
+  space: Workspace,
+  position: number,
+  count: number,
+  isReverse: boolean,
+  sink: ScoredSink,
+): void {
+  const { bytes, view } = space;
+  const from = skipScored(space, position);
+  let to = from;
+  for (let i = 0; i < count; i++, to = memberEnd(bytes, to)) offsets[i] = to;
+  const text = sink.takesBytes ? null : bytes.latin1Slice(from, to);
+  for (let i = 0; i < count; i++) {
+    const at = offsets[isReverse ? count - 1 - i : i] as number;
+    const start = memberStart(bytes, at);
+    const end = memberEnd(bytes, at);
+    if (text === null) sink.bytes(view, start, end);
+    else sink.text(text.slice(start - from, end - from));
+    sink.score(scoreAt(bytes, at));
+  }
+}
+
+/** The number of elements for which `isBefore` is true. */
+export function countPacked(packed: PackedBytes, isBefore: IsBefore): number {
+  let count = 0;
+  if (isBefore.isByScore === true) {
+    const { bytes, from, to } = packed.read();
+    for (let at = from; at < to && isBefore(scoreAt(bytes, at), ''); count++)
+      at = memberEnd(bytes, at);
+  } else
+    unpack(packed, 0, elementsMax, (member, score) => (count += isBefore(score, member) ? 1 : 0));
+  return count;
 }
 
 /** The position of a member; undefined if it does not exist. */
-export function packedRank(text: string, member: string): number | undefined {
-  const offset = offsetOf(text, member);
+export function packedRank(space: Workspace, member: string): number | undefined {
+  const offset = offsetOf(space, member);
   if (offset < 0) return undefined;
   let rank = 0;
-  for (let at = 0; at < offset; at = endOf(text, at)) rank++;
+  for (let at = space.from; at < offset; at = memberEnd(space.bytes, at)) rank++;
   return rank;
 }
 
 /** The offset of a member's element; -1 if it does not exist. */
-export function offsetOf(text: string, member: string): number {
+export function offsetOf(space: Workspace, member: string): number {
+  const { bytes, from, to, finger } = space;
+  let at = offsetBetween(bytes, from + finger, to, member);
+  if (at < 0) at = offsetBetween(bytes, from, from + finger, member);
+  if (at >= 0) space.finger = at - from;
+  return at;
+}
+
+function offsetBetween(bytes: Latin1Buffer, from: number, to: number, member: string): number {
   const { length } = member;
-  for (let at = 0; at < text.length;) {
-    const start = at + 2 + text.charCodeAt(at + 1);
-    const memberLength = text.charCodeAt(at);
-    if (memberLength === length && endsWith(text, start + length, member)) return at;
-    at = start + memberLength;
+  for (let at = from; at < to;) {
+    const end = memberEnd(bytes, at);
+    if (bytes[at] === length && bytesEndWith(bytes, end, member)) return at;
+    at = end;
   }
   return -1;
 }
 
-/** The offset of the first element after this score and member. */
-function offsetFor(text: string, member: string, score: number): number {
-  let at = 0;
-  while (at < text.length) {
-    const other = readScore(text, at + 1);
-    if (other > score) return at;
-    if (other === score && memberAt(text, at) > member) return at;
-    at = endOf(text, at);
+/** The offset of the first element from `from` on that comes after this score and member. */
+function offsetFor({ bytes, to }: Workspace, from: number, member: string, score: number): number {
+  let at = from;
+  for (; at < to; at = memberEnd(bytes, at)) {
+    const other = scoreAt(bytes, at);
+    if (other > score || (other === score && isMemberAfter(bytes, at, member))) break;
   }
   return at;
 }
 
-function memberAt(text: string, at: number): string {
-  const end = endOf(text, at);
-  return text.slice(end - text.charCodeAt(at), end);
-}
-
-/** The end of the element at offset `at`. */
-function endOf(text: string, at: number): number {
-  return at + 2 + text.charCodeAt(at + 1) + text.charCodeAt(at);
-}
-
 /** Unpacks all elements into a leaf. Its members may share the text's memory; see `unshared`. */
-export function unpackedLeaf(text: string): ScoreLeaf {
+export function unpackedLeaf(packed: PackedBytes): ScoreLeaf {
   const members: string[] = [];
   const scores: number[] = [];
-  unpack(text, 0, Infinity, (member, score) => {
+  unpack(packed, 0, elementsMax, (member, score) => {
     members.push(member);
     scores.push(score);
   });

@@ -88,6 +88,29 @@ export class ScoreLeaf extends Leaf {
     if (offset === 0) this.firstChanged();
   }
 
+  /**
+   * Gives an element another score, if the tree would get the same shape from removing and
+   * inserting it. Returns false if it did nothing.
+   */
+  move(member: string, former: number, score: number): boolean {
+    const { members, scores, size } = this;
+    const staysInside = score > this.firstScore && score < (scores[size - 1] as number);
+    if (!staysInside || size <= elementsMax / 4 || this.isFull) return false;
+    let at = this.placeOf(member, former);
+    if (at === 0) return false;
+    const own = members[at] as string;
+    const step = score > former ? 1 : -1;
+    const target = this.placeOf(member, score) - (step > 0 ? 1 : 0);
+    for (; at !== target; at += step) {
+      members[at] = members[at + step] as string;
+      scores[at] = scores[at + step] as number;
+    }
+    members[at] = own;
+    scores[at] = score;
+    this.inserted = at;
+    return true;
+  }
+
   /** Removes elements and returns their members. */
   remove(offset: number, count: number): string[] {
     const removed = this.members.splice(offset, count);

@@ -12,6 +12,7 @@ import { CountedTree } from '../part/counted-tree.ts';
 import { leavesInOrder } from '../part/leaf.ts';
 import { PartList } from '../part/part-list.ts';
 import type { PartOwner } from '../part/part.ts';
+import type { ScoredSink } from '../string/element-sink.ts';
 import { assertAscending, elementsMax, ScoreLeaf } from './score-leaf.ts';
 import type { IsBefore } from './score-order.ts';
 
@@ -127,8 +128,18 @@ export class ScoreTree {
       if (!Object.is(former, score)) this.scores.set(member, former);
       return false;
     }
-    // Keeps the existing string, which has already left the garbage collector's young generation.
-    const own = former === undefined ? member : this.take(member, former);
+    let own = member;
+    if (former !== undefined) {
+      const source = this.leafFor(member, former);
+      this.tree.willChange(source);
+      if (source.move(member, former, score)) {
+        this.count(member, former, -1);
+        this.count(member, score, 1);
+        return false;
+      }
+      // Keeps the existing string, which has already left the garbage collector's young generation.
+      own = this.take(source, member, former);
+    }
     const leaf = this.leafFor(own, score);
     this.tree.willChange(leaf);
     leaf.insert(leaf.placeOf(own, score), own, score);
@@ -143,7 +154,7 @@ export class ScoreTree {
     if (score === undefined) return false;
     this.peak = Math.max(this.peak, this.size);
     this.scores.delete(member);
-    this.take(member, score);
+    this.take(this.leafFor(member, score), member, score);
     return true;
   }
 
@@ -168,6 +179,13 @@ export class ScoreTree {
     }
   }
 
+  rankOf(member: string): number | undefined {
+    const score = this.scores.get(member);
+    if (score === undefined) return undefined;
+    const leaf = this.leafFor(member, score);
+    return this.tree.positionOf(leaf) + leaf.placeOf(member, score);
+  }
+
   countBefore(isBefore: IsBefore): number {
     const leaf = this.leafOf(isBefore);
     return this.tree.positionOf(leaf) + leaf.countBefore(isBefore);
@@ -186,6 +204,19 @@ export class ScoreTree {
     }
   }
 
+  /** See `SortedSetValue.writeRange`. */
+  writeRange(position: number, count: number, isReverse: boolean, sink: ScoredSink): void {
+    let { leaf, offset } = this.tree.placeAt(isReverse ? position + count - 1 : position);
+    for (let i = 0; i < count; i++, offset += isReverse ? -1 : 1) {
+      if (offset < 0 || offset === leaf.size) {
+        leaf = (isReverse ? leaf.previous : leaf.next) as ScoreLeaf;
+        offset = isReverse ? leaf.size - 1 : 0;
+      }
+      sink.text(leaf.members[offset] as string);
+      sink.score(leaf.scores[offset] as number);
+    }
+  }
+
   /** See `PartitionedMap.scan`. */
   scan(cursor: number, count: number): MapPage<number> {
     return this.scores.scan(cursor, count);
@@ -197,8 +228,7 @@ export class ScoreTree {
   }
 
   /** Removes an existing element and returns its member. */
-  private take(member: string, score: number): string {
-    const leaf = this.leafFor(member, score);
+  private take(leaf: ScoreLeaf, member: string, score: number): string {
     this.tree.willChange(leaf);
     const [taken] = leaf.remove(leaf.placeOf(member, score), 1) as [string];
     this.count(taken, score, -1);

@@ -7,24 +7,29 @@ import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/part.ts';
 import type { Part } from '../part/part.ts';
 import { unshared } from '../string/byte-strings.ts';
+import type { ScoredSink } from '../string/element-sink.ts';
+import { PackedBytes, packedBytesOverhead } from '../string/packed-bytes.ts';
+import type { Workspace } from '../string/workspace.ts';
 import {
+  countPacked,
   isPackable,
   offsetOf,
   pack,
   packedRank,
-  scoreAt,
+  removeElements,
+  setElement,
+  skipScored,
   textBytesOf,
   textLimits,
   unpack,
   unpackedLeaf,
-  withElement,
-  withoutMember,
-  withoutRange,
+  writePacked,
 } from './packed-text.ts';
 import { assertAscending, ScoreLeaf } from './score-leaf.ts';
 import { before } from './score-order.ts';
 import type { IsBefore } from './score-order.ts';
 import { ScoreTree } from './score-tree.ts';
+import { scoreAt } from './scored-element.ts';
 
 /**
  * Number of items before the elements in a part's content; see {@link SortedSetValue.contentOf}.
@@ -64,27 +69,29 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
 
   get size(): number {
     const { body } = this;
-    return typeof body === 'string' ? this.count : body.size;
+    return body instanceof PackedBytes ? this.count : body.size;
   }
 
   /** Estimated memory in bytes. */
   get memoryBytes(): number {
     const { body, storedPeaks } = this;
     const fixed = typeof storedPeaks === 'number' ? setBytes : setBytes + objectBytes(2);
-    return fixed + (typeof body === 'string' ? stringBytes(body.length) : body.memoryBytes);
+    return fixed + (body instanceof PackedBytes ? stringBytes(body.byteLength) : body.memoryBytes);
   }
 
   /** The memory on this node. */
   get heapBytes(): number {
     const { body } = this;
-    return typeof body === 'string' ? this.memoryBytes : setBytes + body.heapBytes;
+    return body instanceof PackedBytes
+      ? this.memoryBytes + packedBytesOverhead
+      : setBytes + body.heapBytes;
   }
 
   /** As `memoryBytes`, but from the content alone. */
   get usageBytes(): number {
     const { body, size } = this;
-    let textBytes = typeof body === 'string' ? 0 : body.memberBytes;
-    if (typeof body === 'string') this.forRange(0, size, ({ length }) => (textBytes += length));
+    let textBytes = body instanceof PackedBytes ? 0 : body.memberBytes;
+    if (body instanceof PackedBytes) this.forRange(0, size, ({ length }) => (textBytes += length));
     return sortedSetUsageBytes(size, textBytes);
   }
 
@@ -95,9 +102,9 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
 
   scoreOf(member: string): number | undefined {
     const { body } = this;
-    if (typeof body !== 'string') return body.scoreOf(member);
-    const at = offsetOf(body, member);
-    return at < 0 ? undefined : scoreAt(body, at);
+    if (!(body instanceof PackedBytes)) return body.scoreOf(member);
+    const at = offsetOf(body.read(), member);
+    return at < 0 ? undefined : scoreAt(body.read().bytes, at);
   }
 
   /**
@@ -107,25 +114,27 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
   set(member: string, score: number): boolean {
     const { body } = this;
     const isNew =
-      typeof body === 'string' ? this.setInText(body, member, score) : body.set(member, score);
+      body instanceof PackedBytes ? this.setInText(body, member, score) : body.set(member, score);
     this.raisePeaks(member.length);
-    if (typeof body !== 'string') this.packIfSmall();
+    if (body instanceof PackedBytes) body.commit();
+    else this.packIfSmall();
     return isNew;
   }
 
   /** Returns true if the member existed. */
   delete(member: string): boolean {
     const { body } = this;
-    if (typeof body !== 'string') {
+    if (!(body instanceof PackedBytes)) {
       const wasThere = body.delete(member);
       this.packIfSmall();
       return wasThere;
     }
-    const text = withoutMember(body, member);
-    if (text === null) return false;
+    if (offsetOf(body.read(), member) < 0) return false;
     this.willChange();
-    this.body = text;
+    const space = body.edit();
+    removeElements(space, offsetOf(space, member), 1);
     this.count--;
+    body.commit();
     return true;
   }
 
@@ -133,11 +142,12 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
   removeRange(position: number, count: number): void {
     if (count <= 0) return;
     const { body } = this;
-    if (typeof body === 'string') {
+    if (body instanceof PackedBytes) {
       this.willChange();
-      this.body = withoutRange(body, position, count);
+      const space = body.edit();
+      removeElements(space, skipScored(space, position), count);
       this.count -= count;
-      return;
+      return body.commit();
     }
     body.removeRange(position, count);
     this.packIfSmall();
@@ -146,18 +156,13 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
   /** The position of a member, from 0; undefined if it does not exist. */
   rankOf(member: string): number | undefined {
     const { body } = this;
-    if (typeof body === 'string') return packedRank(body, member);
-    const score = body.scoreOf(member);
-    return score === undefined ? undefined : body.countBefore(before(score, member));
+    return body instanceof PackedBytes ? packedRank(body.read(), member) : body.rankOf(member);
   }
 
   /** The number of elements before a boundary, which is the position of the first one after it. */
   countBefore(isBefore: IsBefore): number {
     const { body } = this;
-    if (typeof body !== 'string') return body.countBefore(isBefore);
-    let count = 0;
-    unpack(body, 0, this.count, (member, score) => (count += isBefore(score, member) ? 1 : 0));
-    return count;
+    return body instanceof PackedBytes ? countPacked(body, isBefore) : body.countBefore(isBefore);
   }
 
   /**
@@ -167,8 +172,16 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
   forRange(position: number, count: number, visit: (member: string, score: number) => void): void {
     if (count <= 0) return;
     const { body } = this;
-    if (typeof body === 'string') unpack(body, position, position + count, visit);
+    if (body instanceof PackedBytes) unpack(body, position, count, visit);
     else body.forRange(position, count, visit);
+  }
+
+  /** Gives `count` existing elements from a position on to a sink, in reverse if asked. */
+  writeRange(position: number, count: number, isReverse: boolean, sink: ScoredSink): void {
+    if (count <= 0) return;
+    const { body } = this;
+    if (body instanceof PackedBytes) writePacked(body.read(), position, count, isReverse, sink);
+    else body.writeRange(position, count, isReverse, sink);
   }
 
   /** The element at a position; undefined past the end. */
@@ -184,7 +197,7 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
    */
   scan(cursor: number, count: number): MapPage<number> {
     const { body, size } = this;
-    if (typeof body === 'string' || size <= onePageMax) {
+    if (body instanceof PackedBytes || size <= onePageMax) {
       const entries: ScoredMember[] = [];
       this.forRange(0, size, (member, score) => entries.push([member, score]));
       return { next: 0, entries };
@@ -196,9 +209,8 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
   /** An independent copy. */
   clone(): SortedSetValue {
     const { body } = this;
-    if (typeof body === 'string') {
-      const copy = new SortedSetValue();
-      copy.body = body;
+    if (body instanceof PackedBytes) {
+      const copy = new SortedSetValue(body.toText());
       copy.count = this.count;
       copy.storedPeaks = this.storedPeaks;
       copy.wasUnpacked = this.wasUnpacked;
@@ -214,22 +226,21 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
   /** The length of {@link packedText}; -1 if the set should not be packed. */
   packedTextBytes(): number {
     const { body } = this;
-    if (typeof body === 'string') return body.length;
+    if (body instanceof PackedBytes) return body.byteLength;
     const { elementsMax, bytesMax } = limitsForPacking(this.wasUnpacked);
     return body.onlyLeaf === null ? -1 : textBytesOf(body.onlyLeaf, elementsMax, bytesMax);
   }
 
   /** The elements as one string. Requires that {@link packedTextBytes} is not -1. */
   packedText(): string {
-    if (typeof this.body === 'string') return this.body;
+    if (this.body instanceof PackedBytes) return this.body.toText();
     const { members, scores } = this.body.onlyLeaf as ScoreLeaf;
     return pack(members, scores);
   }
 
   /** A set from its {@link packedText}. */
-  static unpacked(text: string, size: number, peaks: SizeFigures): SortedSetValue {
-    const set = new SortedSetValue();
-    set.body = text;
+  static unpacked(content: string | Workspace, size: number, peaks: SizeFigures): SortedSetValue {
+    const set = new SortedSetValue(content);
     set.count = size;
     set.storedPeaks = storedSizePeaks(peaks);
     set.wasUnpacked = true;
@@ -274,7 +285,7 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     if (leaves.length === 1 && first !== undefined && isPackable(first)) {
       yield* assertAscending(leaves);
       if (new Set(first.members).size < first.size) throw new RangeError('a member comes twice');
-      set.body = pack(first.members, first.scores);
+      set.detach(pack(first.members, first.scores));
       set.count = first.size;
     } else {
       const tree = new ScoreTree(set);
@@ -286,23 +297,20 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
     return set;
   }
 
-  private setInText(body: string, member: string, score: number): boolean {
-    const former = offsetOf(body, member);
+  private setInText(body: PackedBytes, member: string, score: number): boolean {
+    const former = offsetOf(body.read(), member);
     const isNew = former < 0;
-    if (!isNew && scoreAt(body, former) === score) return false;
+    if (!isNew && scoreAt(body.read().bytes, former) === score) return false;
     const limits = this.wasUnpacked ? unpackedLimits : textLimits;
-    const text = withElement(body, this.count, former, member, score, limits);
     this.willChange();
-    if (text === null) this.makeTree(body).set(member, score);
-    else {
-      this.body = text;
-      if (isNew) this.count++;
-    }
+    if (!setElement(body.edit(), this.count, former, member, score, limits)) {
+      this.makeTree(body).set(member, score);
+    } else if (isNew) this.count++;
     return isNew;
   }
 
   /** Converts the text, which must already be reported as changing, to a tree. */
-  private makeTree(text: string): ScoreTree {
+  private makeTree(text: PackedBytes): ScoreTree {
     const leaf = unpackedLeaf(text);
     leaf.members = leaf.members.map(unshared);
     const tree = this.outgrow(new ScoreTree(this));
@@ -317,7 +325,7 @@ export class SortedSetValue extends CompactValue<ScoreTree> {
    */
   private packIfSmall(): void {
     const { body } = this;
-    const leaf = typeof body === 'string' ? null : body.onlyLeaf;
+    const leaf = body instanceof PackedBytes ? null : body.onlyLeaf;
     if (leaf === null || !isPackable(leaf, 1 / 2)) return;
     this.shrink(leaf, pack(leaf.members, leaf.scores));
     this.count = leaf.size;
@@ -354,6 +362,7 @@ export type ReadonlySortedSetValue = Pick<
   | 'rankOf'
   | 'countBefore'
   | 'forRange'
+  | 'writeRange'
   | 'at'
   | 'scan'
   | 'clone'

@@ -1,5 +1,7 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { findElement, replaceWithLast } from './element-bytes.ts';
+import { scratchWith } from './packed-bytes.ts';
 import {
   elementAt,
   endAt,
@@ -8,9 +10,7 @@ import {
   packElements,
   packedLength,
   placeOf,
-  placeOfElement,
   visitElements,
-  withLastAt,
 } from './packed-elements.ts';
 
 const element = fc.oneof(
@@ -32,8 +32,9 @@ it('elements with any bytes and lengths are found in the packed string', () => {
       const wanted = elements[n % elements.length] as string;
       const equal = elements.flatMap((one, i) => (one === wanted ? [i] : []));
       expect(numbersOf(text, wanted)).toEqual(equal);
-      expect(placeOfElement(text, wanted)).toBe(placeOf(text, equal[0] as number));
-      expect(placeOfElement(text, `${wanted}.`)).toBe(
+      const find = (one: string) => findElement(scratchWith(text), one, false);
+      expect(find(wanted)).toBe(placeOf(text, equal[0] as number));
+      expect(find(`${wanted}.`)).toBe(
         elements.includes(`${wanted}.`) ? placeOf(text, elements.indexOf(`${wanted}.`)) : -1,
       );
       expect(packedLength(wanted)).toBe(packElement(wanted).length);
@@ -50,7 +51,9 @@ it('a removed element is replaced by the last one', () => {
       const expected = elements.slice();
       const last = expected.pop() as string;
       if (position < expected.length) expected[position] = last;
-      expect(withLastAt(text, placeOf(text, position))).toBe(packElements(expected));
+      const packed = scratchWith(text);
+      replaceWithLast(packed, placeOf(text, position));
+      expect(packed.toText()).toBe(packElements(expected));
     }),
   );
 });

@@ -1,3 +1,5 @@
+import { unshared } from './byte-strings.ts';
+
 /** The largest number of elements, and of their total bytes, that can be packed. */
 export const packedElementsMax = 128;
 export const packedBytesMax = 8 * 1024;
@@ -25,7 +27,7 @@ export function packElement(element: string): string {
 }
 
 /** What precedes an element in packed form. */
-export function lengthText({ length }: string): string {
+function lengthText({ length }: string): string {
   if (length < longLength) return oneCharacter[length] as string;
   return String.fromCharCode(longLength | (length >> 8), length & 0xff);
 }
@@ -89,26 +91,6 @@ export function numbersOf(text: string, element: string): number[] {
 }
 
 /**
- * The offset of the first element equal to this one; -1 if there is none.
- *
- * @param skipped number of elements to ignore after each compared one
- */
-export function placeOfElement(text: string, element: string, skipped = 0): number {
-  const { length } = element;
-  const first = length < longLength ? length : longLength | (length >> 8);
-  const size = text.length;
-  for (let at = 0; at < size;) {
-    const header = text.charCodeAt(at);
-    const end = header < longLength ? at + 1 + header : endAt(text, at);
-    if (header === first && end - startAt(text, at) === length) {
-      if (endsWith(text, end, element)) return at;
-    }
-    at = skipped === 0 ? end : placeOf(text, skipped, end);
-  }
-  return -1;
-}
-
-/**
  * Whether the characters before `end` equal an element. A loop, because a method call takes longer
  * for such short strings. It compares from the end, because neighbouring elements often share a
  * prefix.
@@ -121,18 +103,6 @@ export function endsWith(text: string, end: number, element: string): boolean {
   return true;
 }
 
-/** The same elements without the one at `at`. The last element takes its position. */
-export function withLastAt(text: string, at: number): string {
-  const end = endAt(text, at);
-  let last = at;
-  for (let next = end; next < text.length; next = endAt(text, next)) last = next;
-  const between = text.slice(end, last);
-  // Joins at least two pieces, because a single slice would keep the whole text in memory.
-  if (last === at) return at === 0 ? '' : joined(text.charAt(0), text.slice(1, at));
-  if (at === 0) return joined(text.charAt(last), text.slice(last + 1) + between);
-  return joined(text.slice(0, at) + text.slice(last), between);
-}
-
 /**
  * Both texts in one piece of memory. Reading a character makes V8 flatten a concatenated string.
  */
@@ -142,9 +112,9 @@ export function joined(text: string, further: string): string {
   return both;
 }
 
-/** A slice in memory of its own, as from `unshared`, but without a call into Node.js. */
+/** A slice in memory of its own, as from `unshared`, but faster for a short one. */
 export function copied(text: string): string {
-  return joined(text.charAt(0), text.slice(1));
+  return text.length > packedBytesMax ? unshared(text) : joined(text.charAt(0), text.slice(1));
 }
 
 /** Works like {@link joined} for slices of one text. The result does not keep that text alive. */

@@ -33,12 +33,23 @@ import {
 import { ExpiryIndex } from './expiry-index.ts';
 
 const cacheLineBytes = 64;
+/** The length of a gap has two bytes. */
+const gapBytesMax = 0xffff;
+
+/** Points into the value of one entry, and so must know what happens to it. */
+export interface EntryWatcher {
+  readonly slab: number;
+  readonly at: number;
+  moved(slab: number, at: number): void;
+  willLoseValue(): void;
+}
 
 /** The entries of a table, each known by its slab and offset, with what they refer to. */
 export class Entries extends Arena {
   /** Keys and values that must stay on the heap. */
   readonly heap = new HeapValues();
   readonly expiries: ExpiryIndex = new ExpiryIndex(this);
+  watcher: EntryWatcher | null = null;
 
   keyAt(slab: number, at: number): string {
     return readKey(this.bytes[slab] as Latin1Buffer, at, this.heap);
@@ -111,33 +122,42 @@ export class Entries extends Arena {
       copyBytes(source, at + deadlineOffset, target, to + deadlineOffset, firstDeadlineBytes);
       this.expiries.moved(head, to);
     }
+    this.watcherOf(slab, at)?.moved(head, to);
     this.bury(slab, at);
     return to;
   }
 
   /**
-   * Changes the room for a value by moving the start of the gap behind it. Returns false if it did
-   * nothing. No sweep stands within that gap, because a sweep leaves no entry behind.
+   * Changes the room for a value by moving the start of the gap behind it, or the end of the head.
+   * Returns false if it did nothing. No sweep stands within that gap, because a sweep leaves no
+   * entry behind.
    */
   resizeInPlace(slab: number, at: number, room: number): boolean {
     const bytes = this.bytes[slab] as Latin1Buffer;
     const end = entryEnd(bytes, at);
     const newEnd = valueStart(bytes, at) + room;
     let gapEnd = end;
+    let slabGrowth = 0;
     // What remains of the gap needs a header.
     while (gapEnd !== newEnd && gapEnd < newEnd + entryHeaderBytes) {
-      if (gapEnd === this.endOf(slab) || !hasFlag(bytes, gapEnd, tombstoneFlag)) return false;
-      gapEnd = entryEnd(bytes, gapEnd);
+      if (gapEnd === this.endOf(slab)) {
+        if (!this.resize(slab, at, gapEnd - at, newEnd - at)) return false;
+        slabGrowth = newEnd - gapEnd;
+        gapEnd = newEnd;
+      } else if (hasFlag(bytes, gapEnd, tombstoneFlag)) gapEnd = entryEnd(bytes, gapEnd);
+      else return false;
     }
+    if (gapEnd - newEnd > gapBytesMax) return false;
     if (gapEnd > newEnd)
       writeHeader(bytes, newEnd, tombstoneFlag, 0, gapEnd - newEnd - entryHeaderBytes);
     writeHeader(bytes, at, bytes[at] as number, bytes[at + 1] as number, room);
-    this.grown(slab, newEnd - end);
+    this.grown(slab, newEnd - end - slabGrowth);
     return true;
   }
 
   /** Removes an entry with its first deadline and its heap values. */
   discard(slab: number, at: number): void {
+    this.watcherOf(slab, at)?.willLoseValue();
     const bytes = this.bytes[slab] as Latin1Buffer;
     if (hasFlag(bytes, at, anyDeadlineFlag)) this.expiries.remove(slab, at);
     if (bytes[at + 1] === longKey) this.heap.remove(readReference(bytes, keyStart(bytes, at)));
@@ -155,6 +175,11 @@ export class Entries extends Arena {
     if (bytes[to + 1] === longKey) this.takeReference(other, bytes, keyStart(bytes, to));
     if (isOnHeap(kindAt(bytes, to))) this.takeReference(other, bytes, valueStart(bytes, to));
     return to;
+  }
+
+  watcherOf(slab: number, at: number): EntryWatcher | null {
+    const { watcher } = this;
+    return watcher !== null && watcher.at === at && watcher.slab === slab ? watcher : null;
   }
 
   private takeReference(other: Entries, bytes: Latin1Buffer, at: number): void {

@@ -160,12 +160,7 @@ export class EntryCursor {
     this.move(this.bytes[this.at] as number, this.room, this.room);
   }
 
-  /** Changes the room of a value that is in the entry, and keeps as much of it as fits. */
-  resize(room: number): void {
-    if (!this.entries.resizeInPlace(this.slab, this.at, room)) this.relocateWithGap(room);
-  }
-
-  /** Moves the entry to the newest slab, and leaves a gap behind it for {@link resize}. */
+  /** Works like {@link relocate}, and leaves a gap for `Entries.resizeInPlace` behind the entry. */
   relocateWithGap(room = this.room): void {
     const share = Math.floor(room * spareShare);
     const spare = share < entryHeaderBytes ? 0 : share;
@@ -175,6 +170,7 @@ export class EntryCursor {
 
   /** Drops the value and makes room for another one. Returns its offset. */
   private prepare(kind: number, room: number): number {
+    this.entries.watcherOf(this.slab, this.at)?.willLoseValue();
     let { bytes } = this;
     const flags = bytes[this.at] as number;
     if (isOnHeap(flags & kindMask)) this.entries.heap.remove(readReference(bytes, this.valueStart));

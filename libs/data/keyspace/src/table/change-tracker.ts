@@ -35,7 +35,7 @@ export class ChangeTracker implements PartTracker {
   /** The revision in force. It says which forms of records all members can read. */
   revision: Revision = newestRevision;
   readonly dropped = new DroppedMemory();
-  /** By how much values on the heap have grown since the small ones were last packed. */
+  /** By how much values have grown since the small ones were last packed. */
   grownBytes = 0;
   epoch = 1;
   /** The epoch that the current cut writes; 0 without a cut. */

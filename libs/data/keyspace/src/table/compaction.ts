@@ -1,11 +1,11 @@
-import { packedListSize } from '@kiwi/datatypes';
+import { isPackedList } from '@kiwi/datatypes';
 import type { Arena } from '../arena/arena.ts';
 import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { DroppedMemory } from '../arena/slab-memory.ts';
 import { emptiestSlab, isWasteful, Sweep } from '../arena/sweep.ts';
 import type { SweptItems } from '../arena/sweep.ts';
 import { noSlot, tablePartAt, tableSlotAt } from '../entries/entry-hash-table.ts';
-import { entryEnd, hasFlag, tombstoneFlag } from '../entries/entry.ts';
+import { entryEnd, hasFlag, packedKind, tombstoneFlag } from '../entries/entry.ts';
 import { keyHash } from '../entries/key-hash.ts';
 import { keySlot } from '../key-slot.ts';
 import type { Table } from './table.ts';
@@ -42,7 +42,7 @@ export class Compaction {
     this.#table = table;
     const move = (): void => {
       // Without a gap, the next push would move a list again, and so cause the next sweep.
-      const needsGap = !this.#isIdle && table.isResizable && packedListSize(table.cursor) > 0;
+      const needsGap = !this.#isIdle && isAtPackedList(table);
       if (needsGap) table.cursor.relocateWithGap();
       else table.cursor.relocate();
     };
@@ -78,6 +78,10 @@ export class Compaction {
       arena.releasedBytes = arena.droppedBytes = 0;
     }
   }
+}
+
+function isAtPackedList({ cursor }: Table): boolean {
+  return cursor.kind === packedKind && isPackedList(cursor.bytes, cursor.valueStart);
 }
 
 /** @param evacuate moves or removes the key at the table's cursor */

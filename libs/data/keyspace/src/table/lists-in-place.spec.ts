@@ -8,6 +8,9 @@ import { MemoryCheckpoint } from '../testing/memory-checkpoint.ts';
 /** Some keys are too long for their entries. */
 const keyOf = (n: number) => `${n}`.padEnd(n % 7 === 0 ? 300 : 5, 'k');
 
+const listAt = (db: Database, n: number) =>
+  db.borrowForWrite(keyOf(n), 'list', 'untouched') as ListValue;
+
 function setUp(count: number, size: number, element: string) {
   const keyspace = new Keyspace();
   const db = keyspace.databases[0] as Database;
@@ -46,10 +49,10 @@ describe('packed lists that change in place', () => {
       const model = models[n] as string[];
       const element = String.fromCharCode(below(256)).repeat(lengths[below(lengths.length)] ?? 0);
       const isPush = below(2) === 0;
-      const result = isPush
-        ? db.pushInPlace(keyOf(n), isFirst, element)
-        : db.popInPlace(keyOf(n), isFirst);
-      if (result === undefined) continue;
+      if (!isPush && model.length === 1) continue;
+      const list = listAt(db, n);
+      if (isPush) list[isFirst ? 'pushFirst' : 'pushLast'](element);
+      const result = isPush ? list.size : list[isFirst ? 'popFirst' : 'popLast']();
       done++;
       const wanted = isPush
         ? model[isFirst ? 'unshift' : 'push'](element)
@@ -81,10 +84,10 @@ describe('packed lists that change in place', () => {
     const { entries, cursor } = db.contents;
     const round = () => {
       for (const n of models.keys()) {
-        db.pushInPlace(keyOf(n), false, job);
+        listAt(db, n).pushLast(job);
         keyspace.settle();
       }
-      return models.map((_, n) => [db.popInPlace(keyOf(n), true), cursor.slab, cursor.at]);
+      return models.map((_, n) => [listAt(db, n).popFirst(), cursor.slab, cursor.at]);
     };
     for (let i = 0; i < 5; i++) round();
     expect(round()).toEqual(round());
@@ -97,8 +100,9 @@ describe('packed lists that change in place', () => {
     const { keyspace, db } = setUp(1, 5, 'job');
     db.put('text', '\x02\x03\x01a\x01b\x01c');
     keyspace.clock.nowMs = 2000;
-    for (const key of ['text', keyOf(0), 'missing']) {
-      expect(db.pushInPlace(key, true, 'x') ?? db.popInPlace(key, true)).toBeUndefined();
-    }
+    const found = ['text', keyOf(0), 'missing'].map((key) =>
+      db.borrowForWrite(key, 'list', 'untouched'),
+    );
+    expect(found).toEqual([db.lookup('text'), undefined, undefined]);
   });
 });

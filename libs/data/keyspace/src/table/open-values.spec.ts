@@ -52,7 +52,7 @@ describe('small values', () => {
     }
   });
 
-  it('change in place if a field gets a value of the same length, but not for a cut', () => {
+  it('change in place if they are borrowed, but not for a cut', () => {
     const keyspace = new Keyspace();
     const db = keyspace.databases[0] as Database;
     const hash = hashOf(3);
@@ -60,24 +60,17 @@ describe('small values', () => {
     hash.set(long, long);
     hash.set('last', 'f1');
     db.put('hash', hash);
-    db.put('text', 'value');
     const fields = (of: Keyspace) => [...(of.databases[0]?.lookup('hash') as HashValue).entries()];
     const before = fields(keyspace);
     const cut = keyspace.beginCut();
-    const tries = [
-      ['hash', 'f1', 'other'],
-      ['hash', long, 'y'.repeat(200)],
-      ['hash', 'last', 'f2'],
-      ['hash', 'f2', 'longer'],
-      ['hash', 'value', 'f1'],
-      ['text', 'f1', 'other'],
-      ['missing', 'f1', 'other'],
-    ] as const;
-    expect(tries.filter(([key, field, value]) => db.overwriteField(key, field, value))).toEqual(
-      tries.slice(0, 3),
-    );
+    const borrowed = db.borrowForWrite('hash', 'hash', 'untouched') as HashValue;
+    borrowed.set('f1', 'other');
+    borrowed.set(long, 'y'.repeat(200));
+    borrowed.set('last', 'f2');
+    borrowed.set('f2', 'longer');
+    expect(db.heapMemoryOf('hash')).toBe(0);
     const values = fields(keyspace).map(([, value]) => value);
-    expect(values).toEqual(['value', 'other', 'value', 'y'.repeat(200), 'f2']);
+    expect(values).toEqual(['value', 'other', 'longer', 'y'.repeat(200), 'f2']);
     const checkpoint = new MemoryCheckpoint();
     checkpoint.write(cut);
     checkpoint.loadInto(keyspace);

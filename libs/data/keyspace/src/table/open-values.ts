@@ -17,8 +17,8 @@ import type { Table } from './table.ts';
 const keysPerStep = 1024;
 
 /**
- * Packs the small collections of a table. Commands change a collection as an object, and may hold
- * it until the keyspace settles. So a key that many commands of one entry change is packed once.
+ * Packs the small collections of a table that are objects: new ones, JSON documents and those that
+ * have shrunk. Commands may hold them until the keyspace settles, so each is packed once per entry.
  */
 export class OpenValues {
   private readonly table: Table;
@@ -45,6 +45,7 @@ export class OpenValues {
   /** Packs each open collection, or leaves it on the heap if it is large. */
   close(): void {
     const { table, keys, numbers, count } = this;
+    table.lent.close();
     if (count === 0) return;
     table.memory.recount();
     for (let i = 0; i < count; i++) {

@@ -168,6 +168,13 @@ export class TableMemory {
     this.changed.length = 0;
   }
 
+  /** A value has taken more memory, so a long log entry may have to make room before its end. */
+  took(bytes: number): void {
+    if (bytes <= 0) return;
+    this.table.tracker.grownBytes += bytes;
+    this.table.stored?.disk.admitted(bytes);
+  }
+
   private counted(collection: Collection, bytes: number): void {
     collection.countedBytes = bytes;
     if (collection.type !== 'hash') return;
@@ -177,9 +184,7 @@ export class TableMemory {
 
   private grow(bytes: number): void {
     this.countedBytes += bytes;
-    if (bytes <= 0) return;
-    this.table.tracker.grownBytes += bytes;
-    this.table.stored?.disk.admitted(bytes);
+    this.took(bytes);
   }
 
   private get fixedBytes(): number {

@@ -1,4 +1,4 @@
-import { packedFieldAt, packedLengthOf, writeText } from '@kiwi/datatypes';
+import { packedLengthOf } from '@kiwi/datatypes';
 import type { AccessTable } from '../access/access-table.ts';
 import { Arena } from '../arena/arena.ts';
 import { Entries } from '../entries/entries.ts';
@@ -26,6 +26,7 @@ import { Compaction } from './compaction.ts';
 import { KeyCounts } from './key-counts.ts';
 import type { ListedKey } from './key-order.ts';
 import { LargestValues } from './largest-values.ts';
+import { LentEntry } from './lent-entry.ts';
 import { OpenValues } from './open-values.ts';
 import type { SlotPart } from './slot-part.ts';
 import { Slot } from './slot.ts';
@@ -84,6 +85,7 @@ export class Table {
   readonly memory: TableMemory = new TableMemory(this);
   readonly largest = new LargestValues();
   readonly open: OpenValues = new OpenValues(this);
+  readonly lent: LentEntry = new LentEntry(this);
   readonly compaction: Compaction = new Compaction(this);
   /**
    * Accesses by key; null while they are not tracked. Belongs to this node; not part of
@@ -142,7 +144,7 @@ export class Table {
     if (kind !== packedKind) return this.entries.valueAt(cursor.slab, cursor.at);
     if (key !== this.unpackedKey) {
       this.unpacked = this.entries.valueAt(cursor.slab, cursor.at);
-      this.unpackedKey = key;
+      this.unpackedKey = this.lent.isOpenAtCursor ? null : key;
     }
     return this.unpacked;
   }
@@ -191,31 +193,6 @@ export class Table {
     cursor.write(kind, room, value);
     this.changeDeadlines(deadlineMs, firstFieldDeadline(value));
     if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
-  }
-
-  /** Works like `Database.overwriteField` on the key. */
-  overwriteField(
-    slotIndex: number,
-    key: string,
-    hash: number,
-    field: string,
-    value: string,
-  ): boolean {
-    const { kind, bytes, valueStart, room } = this.cursor;
-    if (kind !== packedKind) return false;
-    const at = packedFieldAt(bytes, valueStart, valueStart + room, field, value.length);
-    if (at < 0) return false;
-    this.willChange(slotIndex, key, hash);
-    writeText(bytes, at, value);
-    return true;
-  }
-
-  /**
-   * Whether the value of the key is packed and may change its length in place. A cache must open
-   * the value instead, because its budget learns of growth only in that way.
-   */
-  get isResizable(): boolean {
-    return this.stored === null && this.cursor.kind === packedKind;
   }
 
   /** Removes the key with its deadline. */

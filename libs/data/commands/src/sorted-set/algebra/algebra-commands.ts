@@ -3,7 +3,7 @@ import type { ScoredMember } from '@kiwi/datatypes';
 import { perElement, perElementOfSmallest } from '../../limits/work.ts';
 import type { DataCommand, KeySpec, Work } from '../../table/command.ts';
 import { keyAt, sortedSetCommand } from '../../table/definition.ts';
-import { writeElement, writeElementCount } from '../score-reply.ts';
+import { beginElements } from '../score-reply.ts';
 import { storeEffects, storeSortedSet } from '../sorted-set-at.ts';
 import { algebraRequest, revisionOfAlgebra } from './algebra-arguments.ts';
 import type { AlgebraForm, AlgebraRequest } from './algebra-arguments.ts';
@@ -60,10 +60,7 @@ function answering(name: string, algebra: Algebra, work: Work): DataCommand {
       const result = new SortedSetValue();
       operation(request, (member, score) => result.set(member, score));
       const { withScores } = request;
-      writeElementCount(reply, result.size, withScores);
-      result.forRange(0, result.size, (member, score) =>
-        writeElement(reply, member, score, withScores),
-      );
+      result.writeRange(0, result.size, false, beginElements(reply, result.size, withScores));
     },
   });
 }

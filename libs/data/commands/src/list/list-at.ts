@@ -55,18 +55,13 @@ export function pop(list: ListValue, end: ListEnd): string | undefined {
 }
 
 /**
- * Removes up to `count` elements from one end of a list, if it exists. Deletes the key when the list
+ * Removes up to `count` elements from one end of a list, if any. Deletes the key when the list
  * becomes empty.
  */
 export function popAt(db: Database, key: string, end: ListEnd, count: number): string[] {
   const list = listForWrite(db, key);
-  const popped: string[] = [];
-  if (list === undefined) return popped;
-  while (popped.length < count) {
-    const element = pop(list, end);
-    if (element === undefined) break;
-    popped.push(element);
-  }
+  if (list === undefined) return [];
+  const popped = list.popSeveral(end === 'left', count);
   db.notify('l', end === 'left' ? 'lpop' : 'rpop', key);
   deleteEmptyList(db, key, list);
   return popped;

@@ -68,7 +68,8 @@ export const lmove = listCommand({
   complexity: 'O(1)',
   work: 'constant',
   handler: (context, args, reply) => {
-    const [, source = '', target = ''] = args;
+    const source = args[1] as string;
+    const target = args[2] as string;
     const from = listEnd(args[3]);
     moveOrNull(context, { source, target, from, to: listEnd(args[4]) }, reply);
   },

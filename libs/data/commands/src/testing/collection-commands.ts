@@ -1,7 +1,7 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
 
 /**
- * K is a key, E an element, S a score, I an index, N a count, and B a bound of members. What follows
+ * K is a key, E an element, S a score, I an index, N a count, and B a lexical bound. What follows
  * a `*` is repeated.
  */
 const templates = {

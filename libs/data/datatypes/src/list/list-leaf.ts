@@ -27,6 +27,8 @@ const bytesMax = packedBytesMax;
 const openElementBytes = 19;
 /** So few elements are not worth copying a packed leaf into a workspace. */
 const slicedMax = 4;
+/** An open leaf is packed when replies have read it this many times over without a change. */
+const readsBeforePacking = 4;
 
 /**
  * A run of a list's elements. It is open (an array of strings) where changes are likely, and packed
@@ -48,6 +50,10 @@ export class ListLeaf extends PagedLeaf {
    * behind.
    */
   private inserted = 0;
+  /** The elements that replies have taken since the leaf was last opened for a change. */
+  private readElements = 0;
+  /** Reads differ between members, so such a leaf still counts as open in all figures. */
+  private isPackedForReads = false;
 
   /** A packed leaf with these elements. */
   static of(elements: string[]): ListLeaf {
@@ -87,14 +93,18 @@ export class ListLeaf extends PagedLeaf {
     return this.size < elementsMax / 4 && this.bytes < bytesMax / 4;
   }
 
+  private get countsAsPacked(): boolean {
+    return this.items === null && !this.isPackedForReads;
+  }
+
   /** Additional memory while the leaf is open. */
   get openBytes(): number {
-    return this.items === null ? 0 : arrayBytes(this.size) + this.size * openElementBytes;
+    return this.countsAsPacked ? 0 : arrayBytes(this.size) + this.size * openElementBytes;
   }
 
   /** About what an open leaf takes beyond that: spare room, and the headers of slices. */
   get spareBytes(): number {
-    return this.items === null ? 0 : arrayBytes(Math.min(elementsMax, elementsMax / 2 + this.size));
+    return this.countsAsPacked ? 0 : arrayBytes(Math.min(elementsMax, elementsMax / 2 + this.size));
   }
 
   get contentBytes(): number {
@@ -103,6 +113,7 @@ export class ListLeaf extends PagedLeaf {
 
   unload(): void {
     this.count = this.size;
+    this.isPackedForReads = false;
     this.items = null;
     this.text = '';
   }
@@ -116,6 +127,7 @@ export class ListLeaf extends PagedLeaf {
 
   /** Packs the elements into one string, unless they are too long. */
   pack(): void {
+    this.isPackedForReads = false;
     const { items } = this;
     if (items === null || items.length > elementsMax || this.bytes > bytesMax) return;
     this.text = packElements(this.inOrder(items));
@@ -131,6 +143,7 @@ export class ListLeaf extends PagedLeaf {
    */
   open(isReversed = this.isReversed): string[] {
     this.loadForChange();
+    this.readElements = 0;
     let { items } = this;
     if (items === null) {
       items = this.elements() as string[];
@@ -164,6 +177,7 @@ export class ListLeaf extends PagedLeaf {
     if (items !== null) {
       const last = items.length - 1;
       for (let i = from; i < to; i++) sink.text(items[isReversed ? last - i : i] as string);
+      if (to - from > slicedMax) this.wasRead(to - from);
     } else if (sink.takesBytes && to - from > slicedMax) {
       writeElementRange(scratchWith(text), from, to - from, sink);
     } else visitElements(text, from, to, (element) => sink.text(element));
@@ -273,7 +287,7 @@ export class ListLeaf extends PagedLeaf {
 
   split(): ListLeaf {
     this.loadForChange();
-    const wasPacked = this.items === null;
+    const wasPacked = this.countsAsPacked;
     const items = this.inOrder(this.open());
     const upper = ListLeaf.of(items.splice(this.placeToSplit(items.length)));
     this.items = items;
@@ -290,7 +304,7 @@ export class ListLeaf extends PagedLeaf {
   absorb(next: ListLeaf): void {
     const added = next.elements();
     this.loadForChange();
-    const wasPacked = this.items === null;
+    const wasPacked = this.countsAsPacked;
     this.items = [...this.inOrder(this.open()), ...added];
     this.isReversed = false;
     this.bytes += next.bytes;
@@ -303,6 +317,13 @@ export class ListLeaf extends PagedLeaf {
    */
   private inOrder(items: string[]): string[] {
     return this.isReversed ? items.slice().reverse() : items;
+  }
+
+  /** A reply copies packed bytes twice as fast as separate strings. */
+  private wasRead(elements: number): void {
+    if ((this.readElements += elements) < readsBeforePacking * elementsMax) return;
+    this.pack();
+    this.isPackedForReads = this.items === null;
   }
 
   /** Replaces a range of the packed form. */

@@ -204,3 +204,36 @@ describe('ListValue', () => {
     for (const leaves of refused) expect(() => atOnce(ListValue.of(leaves))).toThrow(RangeError);
   });
 });
+
+it('a list that replies read often equals one that nobody reads, also in its memory', () => {
+  const change = fc.tuple(fc.nat(5), fc.nat(), fc.constantFrom(1, 30, 200, 9000));
+  const property = fc.property(fc.array(change, { minLength: 30 }), (changes) => {
+    const [read, unread] = [new ListValue(), new ListValue()];
+    for (const [way, n, length] of changes) {
+      const element = String(n).padEnd(length);
+      for (const list of [read, unread]) {
+        if (way < 2 || list.size === 0) {
+          for (let i = 0; i < 70; i++) list[way === 0 ? 'pushFirst' : 'pushLast'](`${n}.${i}`);
+        } else if (way === 2) list.popSeveral(n % 2 === 0, n % 99);
+        else if (way === 3) list.removeRange(n % (list.size >> 1 || 1), list.size >> 1);
+        else list[way === 4 ? 'insert' : 'set'](n % list.size, element);
+      }
+      const wanted: string[] = [];
+      unread.forRange(0, unread.size, (one) => wanted.push(one));
+      for (let i = 0; i < 8; i++) expect(writtenElements(read).join()).toBe(wanted.join());
+      expect(read.memoryBytes).toBe(unread.memoryBytes);
+    }
+  });
+  fc.assert(property, { numRuns: 10 });
+});
+
+function writtenElements(list: ListValue): unknown[] {
+  const found: unknown[] = [];
+  list.writeRange(0, list.size, {
+    takesBytes: true,
+    text: (one) => found.push(one),
+    integer: (one) => found.push(one),
+    bytes: ({ buffer }, from, to) => found.push(Buffer.from(buffer).toString('latin1', from, to)),
+  });
+  return found;
+}

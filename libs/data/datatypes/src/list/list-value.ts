@@ -113,6 +113,22 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
     return this.count === 0 ? undefined : this.takeOut(body, this.count - 1);
   }
 
+  /** Removes up to `count` elements from one end, and returns them in the order of removal. */
+  popSeveral(isFirst: boolean, count: number): string[] {
+    const popped: string[] = [];
+    let left = Math.min(count, this.size);
+    for (; left === 1 || (left > 0 && this.packedBytes === null); left--) {
+      popped.push((isFirst ? this.popFirst() : this.popLast()) as string);
+    }
+    if (left === 0) return popped;
+    // The other packed elements move only once.
+    const position = isFirst ? 0 : this.size - left;
+    const rest = this.elements(position, left);
+    this.removeRange(position, left);
+    popped.push(...(isFirst ? rest : rest.reverse()));
+    return popped;
+  }
+
   /** The element at a position; undefined past the end. */
   get(position: number): string | undefined {
     const { body } = this;
@@ -257,9 +273,9 @@ export class ListValue extends CompactValue<ListTree> implements PageableValue {
     return list;
   }
 
-  private elements(): string[] {
+  private elements(position = 0, count = this.size): string[] {
     const elements: string[] = [];
-    this.forRange(0, this.size, (element) => elements.push(element));
+    this.forRange(position, count, (element) => elements.push(element));
     return elements;
   }
 

@@ -3,7 +3,7 @@ import type { Latin1Buffer } from '../string/byte-strings.ts';
 import type { Workspace } from '../string/workspace.ts';
 
 /**
- * The members of a set of integers as packed bytes in numeric order, like Redis's intset. Each member
+ * The members of a set of integers as bytes in numeric order, like Redis's intset. Each member
  * takes as many bytes as the largest needs. This is the `width` of the text: its length divided by
  * the number of members, or 0 if it is empty. The highest byte comes first, with its highest bit
  * inverted, so that the byte order equals the numeric order.

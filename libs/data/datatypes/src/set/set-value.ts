@@ -2,7 +2,6 @@ import { isWithinLimits, limitsForPacking, unpackedLimits } from '../encoding/pa
 import { objectBytes, stringBytes, usageBytes } from '../memory/heap-bytes.ts';
 import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import type { Part } from '../part/part.ts';
-import { unshared } from '../string/byte-strings.ts';
 import {
   elementAtPosition,
   findElement,
@@ -12,7 +11,7 @@ import {
 } from '../string/element-bytes.ts';
 import type { ElementSink } from '../string/element-sink.ts';
 import { PackedBytes, packedBytesOverhead } from '../string/packed-bytes.ts';
-import { packedLength, packElements, visitElements } from '../string/packed-elements.ts';
+import { copied, packedLength, packElements, visitElements } from '../string/packed-elements.ts';
 import type { Workspace } from '../string/workspace.ts';
 import { addInteger, hasInteger, integerAt, integerText, removeInteger } from './integer-text.ts';
 import { SetChunk } from './set-chunk.ts';
@@ -326,7 +325,7 @@ export class SetValue extends CompactValue<SetTable> {
   private addToTable(member: string): void {
     const members = this.all();
     const table = this.outgrow(new SetTable(this));
-    for (const each of members) table.add(unshared(each));
+    for (const each of members) table.add(copied(each));
     table.add(member);
     this.count = 0;
     this.packIfSmall(table);

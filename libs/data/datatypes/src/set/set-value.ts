@@ -1,6 +1,6 @@
+import { CompactValue, compactValueFields } from '../encoding/compact-value.ts';
 import { isWithinLimits, limitsForPacking, unpackedLimits } from '../encoding/packing-limits.ts';
 import { objectBytes, stringBytes, usageBytes } from '../memory/heap-bytes.ts';
-import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import type { Part } from '../part/part.ts';
 import {
   elementAtPosition,

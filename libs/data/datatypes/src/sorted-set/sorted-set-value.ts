@@ -1,9 +1,9 @@
+import { CompactValue, compactValueFields } from '../encoding/compact-value.ts';
 import { limitsForPacking, unpackedLimits } from '../encoding/packing-limits.ts';
 import { sizePeaksOf, storedSizePeaks } from '../encoding/size-peaks.ts';
 import type { SizeFigures, SizePeaks, StoredSizePeaks } from '../encoding/size-peaks.ts';
 import type { MapPage } from '../map/partitioned-map.ts';
 import { objectBytes, stringBytes, usageBytes } from '../memory/heap-bytes.ts';
-import { CompactValue, compactValueFields } from '../part/compact-value.ts';
 import { atOnce } from '../part/part.ts';
 import type { Part } from '../part/part.ts';
 import { unshared } from '../string/byte-strings.ts';

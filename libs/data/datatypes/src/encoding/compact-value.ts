@@ -1,7 +1,7 @@
+import type { PartList } from '../part/part-list.ts';
+import { untracked } from '../part/part.ts';
+import type { Part, PartedValue, PartTracker } from '../part/part.ts';
 import { PackedBytes } from '../string/packed-bytes.ts';
-import type { PartList } from './part-list.ts';
-import { untracked } from './part.ts';
-import type { Part, PartedValue, PartTracker } from './part.ts';
 
 /** The content of a value that is no longer small. */
 export interface PartedBody {

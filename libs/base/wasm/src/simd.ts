@@ -28,6 +28,7 @@ export const v128 = {
 };
 
 export const i8x16 = {
+  constant: (lanes: readonly number[]): number[] => [...op(0x0c), ...lanes],
   /** Takes a table and 16 indexes, and looks each index up. */
   swizzle: op(0x0e),
   splat: op(0x0f),
@@ -56,6 +57,8 @@ export const i32x4 = {
   extendLow: op(0xa9),
   extendHigh: op(0xaa),
   add: op(0xae),
+  /** Compares signed lanes. */
+  max: op(0xb8),
   /** Multiplies signed lanes of 16 bits, and adds neighbouring products. */
   dot: op(0xba),
 };

@@ -37,7 +37,7 @@ export { fieldDeadlineMax } from './hash/field-deadlines.ts';
 export { hashContentHeader, HashValue } from './hash/hash-value.ts';
 export type { ReadonlyHashValue } from './hash/hash-value.ts';
 export { VisibleHash } from './hash/visible-hash.ts';
-export { cardinalityOf, RegisterUnion } from './hyperloglog/counting.ts';
+export { cardinalityOf } from './hyperloglog/counting.ts';
 export {
   cachedCardinality,
   emptyHyperLogLog,

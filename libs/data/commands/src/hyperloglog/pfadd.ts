@@ -8,7 +8,6 @@ import {
   HyperLogLog,
   isDenseHyperLogLog,
   isHyperLogLog,
-  RegisterUnion,
 } from '@kiwi/datatypes';
 import type { ByteString } from '@kiwi/datatypes';
 import { StringBytes } from '@kiwi/keyspace';
@@ -23,7 +22,7 @@ const notHyperLogLog = new CommandError('WRONGTYPE Key is not a valid HyperLogLo
 const corrupted = new CommandError('INVALIDOBJ Corrupted HLL object detected');
 
 /** Reused by every command, one at a time. */
-const union = new RegisterUnion();
+const union = new HyperLogLog(emptyHyperLogLog);
 
 /** Works like `byteStringAt`, but throws WRONGTYPE for anything but a HyperLogLog. */
 export function hyperLogLogAt(db: Database, key: string): ByteString | undefined {
@@ -118,7 +117,7 @@ function countAt(db: Database, key: string): number | bigint {
 
 function countOfAll(db: Database, args: readonly string[]): number {
   unite(db, args);
-  return union.cardinality();
+  return cardinalityOf(union);
 }
 
 /** Fills the union from all keys. Returns whether one of them is dense. */
@@ -129,7 +128,7 @@ function unite(db: Database, args: readonly string[]): boolean {
     const counter = hyperLogLogAt(db, args[i] as string);
     if (counter === undefined) continue;
     isDense ||= isDenseHyperLogLog(counter);
-    union.add(counter);
+    union.merge(counter);
   }
   return isDense;
 }

@@ -4,7 +4,6 @@ import {
   emptyHyperLogLog,
   HyperLogLog,
   isDenseHyperLogLog,
-  RegisterUnion,
   sliceOf,
 } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
@@ -45,7 +44,7 @@ export const pfdebug = hyperLogLogCommand({
 function run(subcommand: string, db: Database, key: string, text: string, reply: ReplySink): void {
   switch (subcommand.toUpperCase()) {
     case 'GETREG': {
-      const registers = new RegisterUnion().add(makeDense(db, key, text)).values;
+      const registers = makeDense(db, key, text).registers();
       reply.array(registers.length);
       for (const value of registers) reply.integer(value);
       return;

@@ -1,8 +1,10 @@
 import * as wasm from '@kiwi/wasm';
 import type { Latin1Buffer } from '../string/byte-strings.ts';
 import { onesOf } from './bit-search.ts';
+import { plainSextetKernels, sextetFunctions } from './sextet-kernels.ts';
+import type { SextetKernels } from './sextet-kernels.ts';
 
-/** The length that a kernel gets must be a positive multiple of this. */
+/** A length to count or combine must be a positive multiple of this. */
 export const strideBytes = 64;
 /** One page of WebAssembly. */
 export const kernelMemoryBytes = 65_536;
@@ -11,7 +13,8 @@ export const kernelMemoryBytes = 65_536;
 type Combine = (target: number, a: number, b: number, length: number) => void;
 
 /** Loops over the bits in a memory of their own, which holds nothing between commands. */
-export interface BitKernels extends Readonly<Record<'and' | 'andNot' | 'or' | 'xor', Combine>> {
+export interface BitKernels
+  extends SextetKernels, Readonly<Record<'and' | 'andNot' | 'or' | 'xor', Combine>> {
   readonly memory: Latin1Buffer;
   /** The number of ones at the start of the memory. */
   readonly count: (length: number) => number;
@@ -33,6 +36,7 @@ export function bitKernels(): BitKernels {
 export function webAssemblyKernels(): BitKernels {
   const { v128, webAssembly } = wasm;
   const module = wasm.moduleOf({
+    ...sextetFunctions(),
     count: counting(),
     and: combining(v128.and),
     andNot: combining(v128.andNot),
@@ -90,6 +94,7 @@ export function plainKernels(): BitKernels {
       }
     };
   return {
+    ...plainSextetKernels(new DataView(words.buffer)),
     memory: Buffer.from(words.buffer) as Latin1Buffer,
     count: (length) => {
       let ones = 0;

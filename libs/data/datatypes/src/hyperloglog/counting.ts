@@ -1,89 +1,49 @@
-import { rangeOf } from '../string/byte-strings.ts';
-import type { ByteString } from '../string/byte-strings.ts';
+import { bitKernels } from '../bits/bit-kernels.ts';
+import { histogramsBytes, sextetValues } from '../bits/sextet-kernels.ts';
+import { copyString, rangeOf } from '../string/byte-strings.ts';
+import type { ByteRange, ByteString } from '../string/byte-strings.ts';
 import { estimateCardinality, registerCount } from './cardinality.ts';
-import { headerBytes, isDenseHyperLogLog } from './header.ts';
-import { denseGroup, forEachValueRun, groupCount, largerOfEach } from './registers.ts';
+import { denseLength, headerBytes, isDenseHyperLogLog } from './header.ts';
+import { denseBytes, forEachValueRun } from './registers.ts';
 
-const valueCount = 64;
-/**
- * How many registers have each value. Each register of a group has a histogram of its own, because
- * increments of the same number wait for each other.
- */
-const histograms = new Int32Array(4 * valueCount);
+// The addresses of dense registers in the memory of the kernels.
+const first = histogramsBytes;
+const second = first + denseBytes;
+const result = second + denseBytes;
 
-function tally(at: number, count: number): void {
-  histograms[at] = (histograms[at] as number) + count;
-}
+/** How many registers have each value. Reused by every counter, one at a time. */
+const histogram = new Int32Array(sextetValues);
 
-function tallyGroup(group: number): void {
-  tally(group & 0xff, 1);
-  tally(valueCount + ((group >> 8) & 0xff), 1);
-  tally(2 * valueCount + ((group >> 16) & 0xff), 1);
-  tally(3 * valueCount + (group >> 24), 1);
-}
-
-function estimate(): number {
-  for (let at = valueCount; at < histograms.length; at++) {
-    tally(at % valueCount, histograms[at] as number);
-  }
-  return estimateCardinality(histograms);
+function count(value: number, registers: number): void {
+  histogram[value] = (histogram[value] as number) + registers;
 }
 
 /** The estimated cardinality of a HyperLogLog. */
-export function cardinalityOf(counter: ByteString): number {
-  const { bytes, from, length } = rangeOf(counter);
-  const start = from + headerBytes;
-  histograms.fill(0);
+export function cardinalityOf(counter: ByteString, kernels = bitKernels): number {
+  histogram.fill(0);
   if (isDenseHyperLogLog(counter)) {
-    for (let i = 0; i < groupCount; i++) tallyGroup(denseGroup(bytes, start, i));
+    const { memory, tally } = kernels();
+    memory.fill(0, 0, histogramsBytes);
+    copyString(counter, headerBytes, denseLength, memory, first);
+    tally(first, first + denseBytes);
+    for (let i = 0; 4 * i < histogramsBytes; i++)
+      count(i % sextetValues, memory.readInt32LE(4 * i));
   } else {
-    tally(0, registerCount);
-    forEachValueRun(bytes, start, from + length, (_first, count, value) => {
-      tally(value, count);
-      tally(0, -count);
+    const { bytes, from, length } = rangeOf(counter);
+    count(0, registerCount);
+    forEachValueRun(bytes, from + headerBytes, from + length, (_index, registers, value) => {
+      count(value, registers);
+      count(0, -registers);
     });
   }
-  return estimate();
+  return estimateCardinality(histogram);
 }
 
-/** The largest value of each register among some HyperLogLogs. */
-export class RegisterUnion {
-  readonly values = new Uint8Array(registerCount);
-  readonly #groups = new DataView(this.values.buffer);
-
-  clear(): void {
-    this.values.fill(0);
-  }
-
-  add(counter: ByteString): this {
-    const { bytes, from, length } = rangeOf(counter);
-    const start = from + headerBytes;
-    if (isDenseHyperLogLog(counter)) {
-      for (let i = 0; i < groupCount; i++) {
-        this.#groups.setInt32(
-          4 * i,
-          largerOfEach(this.group(i), denseGroup(bytes, start, i)),
-          true,
-        );
-      }
-    } else {
-      const { values } = this;
-      forEachValueRun(bytes, start, from + length, (first, count, value) => {
-        for (let i = first; i < first + count; i++)
-          values[i] = Math.max(values[i] as number, value);
-      });
-    }
-    return this;
-  }
-
-  /** Four registers, as `denseGroup` gives them. */
-  group(number: number): number {
-    return this.#groups.getInt32(4 * number, true);
-  }
-
-  cardinality(): number {
-    histograms.fill(0);
-    for (let i = 0; i < groupCount; i++) tallyGroup(this.group(i));
-    return estimate();
-  }
+/** Raises the registers of a dense HyperLogLog to those of another dense one. */
+export function mergeDense(target: ByteRange, source: ByteString, kernels = bitKernels): void {
+  const { memory, larger } = kernels();
+  copyString(target, headerBytes, denseLength, memory, first);
+  copyString(source, headerBytes, denseLength, memory, second);
+  larger(result, first, second, denseBytes);
+  memory.copy(target.bytes, target.from + headerBytes, result, result + denseBytes);
 }

@@ -1,9 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { plainKernels, webAssemblyKernels } from '../bits/bit-kernels.ts';
 import { sliceOf } from '../string/byte-strings.ts';
 import type { ByteRange, Latin1Buffer } from '../string/byte-strings.ts';
-import { registerCount } from './cardinality.ts';
-import { cardinalityOf, RegisterUnion } from './counting.ts';
+import { estimateCardinality, registerCount } from './cardinality.ts';
+import { cardinalityOf, mergeDense } from './counting.ts';
 import {
   cachedCardinality,
   emptyHyperLogLog,
@@ -17,7 +18,7 @@ import {
   HyperLogLog,
   sparseBytesMax,
 } from './hyperloglog.ts';
-import { CorruptHyperLogLog } from './registers.ts';
+import { CorruptHyperLogLog, setDenseRegister } from './registers.ts';
 
 const headerBytes = 16;
 const denseLength = headerBytes + (registerCount * 6) / 8;
@@ -33,15 +34,25 @@ function elements(count: number, prefix = 'element'): string[] {
 }
 
 /** Registers with these values, the others 0. */
-function registersOf(values: readonly (readonly [index: number, value: number])[]): RegisterUnion {
-  const union = new RegisterUnion();
-  const registers = union.values;
+function registersOf(values: readonly (readonly [index: number, value: number])[]): Uint8Array {
+  const registers = new Uint8Array(registerCount);
   for (const [index, value] of values)
     registers[index] = Math.max(registers[index] as number, value);
-  return union;
+  return registers;
 }
 
-const valuesOf = (counter: HyperLogLog) => new RegisterUnion().add(counter).values;
+function denseOf(registers: Uint8Array): HyperLogLog {
+  const counter = new HyperLogLog(emptyHyperLogLog);
+  counter.clear();
+  registers.forEach((value, i) => setDenseRegister(counter.bytes, headerBytes, i, value));
+  return counter;
+}
+
+function estimateOf(registers: Uint8Array): number {
+  const histogram = new Int32Array(64);
+  for (const value of registers) histogram[value] = (histogram[value] as number) + 1;
+  return estimateCardinality(histogram);
+}
 
 /** A string between foreign bytes, as in the arena. */
 function amidOthers(text: string): ByteRange {
@@ -69,14 +80,14 @@ describe('the form of a HyperLogLog', () => {
       fc.property(fc.array(register, { maxLength: 300 }), (values) => {
         const model = registersOf(values);
         const sparse = new HyperLogLog(emptyHyperLogLog);
-        for (const one of values) sparse.merge(registersOf([one]));
+        for (const one of values) sparse.merge(denseOf(registersOf([one])));
         const dense = new HyperLogLog(emptyHyperLogLog);
         dense.makeDense();
-        dense.merge(model);
-        expect(Buffer.compare(valuesOf(sparse), model.values)).toBe(0);
-        expect(Buffer.compare(valuesOf(dense), model.values)).toBe(0);
-        expect(cardinalityOf(sparse.toString())).toBe(model.cardinality());
-        expect(cardinalityOf(amidOthers(dense.toString()))).toBe(model.cardinality());
+        dense.merge(denseOf(model));
+        expect(Buffer.compare(sparse.registers(), model)).toBe(0);
+        expect(Buffer.compare(dense.registers(), model)).toBe(0);
+        expect(cardinalityOf(sparse.toString())).toBe(estimateOf(model));
+        expect(cardinalityOf(amidOthers(dense.toString()))).toBe(estimateOf(model));
         sparse.makeDense();
         expect(sparse.toString().slice(headerBytes)).toBe(dense.toString().slice(headerBytes));
         expect(sparse.toString().slice(0, 5)).toBe('HYLL\0');
@@ -101,11 +112,11 @@ describe('the form of a HyperLogLog', () => {
 
   it('becomes dense with a register above 32, which the sparse form cannot hold', () => {
     const counter = new HyperLogLog(emptyHyperLogLog);
-    counter.merge(registersOf([[5, 32]]));
+    counter.merge(denseOf(registersOf([[5, 32]])));
     expect(counter.isDense).toBe(false);
-    counter.merge(registersOf([[5, 33]]));
+    counter.merge(denseOf(registersOf([[5, 33]])));
     expect(counter.isDense).toBe(true);
-    expect(valuesOf(counter)[5]).toBe(33);
+    expect(counter.registers()[5]).toBe(33);
   });
 
   it('is recognised by magic, encoding and, if dense, length', () => {
@@ -144,15 +155,35 @@ describe('counting', () => {
     expect(Math.abs(estimate - count)).toBeLessThanOrEqual(Math.ceil(count * 3 * 0.0081));
   });
 
+  it.each([
+    ['WebAssembly', webAssemblyKernels],
+    ['JavaScript', plainKernels],
+  ])('and merging in %s agree with plain arrays', (_name, create) => {
+    const kernels = create();
+    const registers = fc
+      .uint8Array({ minLength: 7, maxLength: 99, max: 63 })
+      .map((pattern) => Buffer.alloc(registerCount, pattern));
+    fc.assert(
+      fc.property(registers, registers, (a, b) => {
+        const counter = denseOf(a);
+        expect(cardinalityOf(counter, () => kernels)).toBe(estimateOf(a));
+        mergeDense(counter, amidOthers(denseOf(b).toString()), () => kernels);
+        const expected = a.map((value, i) => Math.max(value, b[i] as number));
+        expect(counter.toString()).toBe(denseOf(expected).toString());
+      }),
+      { numRuns: 30 },
+    );
+  });
+
   it('of a union equals that of all elements', () => {
     const parts = [counterOf(...elements(3000)), counterOf('a'), counterOf(...elements(200, 'b'))];
-    const registers = new RegisterUnion();
-    for (const part of parts) registers.add(part.toString());
+    const union = denseOf(registersOf([]));
+    for (const part of parts) union.merge(part.toString());
     const all = counterOf(...elements(3000), 'a', ...elements(200, 'b'));
-    expect(Buffer.compare(registers.values, valuesOf(all))).toBe(0);
+    expect(Buffer.compare(union.registers(), all.registers())).toBe(0);
     const merged = new HyperLogLog(emptyHyperLogLog);
-    merged.merge(registers);
-    expect(Buffer.compare(valuesOf(merged), valuesOf(all))).toBe(0);
+    merged.merge(union);
+    expect(Buffer.compare(merged.registers(), all.registers())).toBe(0);
   });
 });
 

@@ -1,21 +1,18 @@
 import { copyString, rangeOf } from '../string/byte-strings.ts';
 import type { ByteRange, ByteString, Latin1Buffer } from '../string/byte-strings.ts';
 import { registerCount } from './cardinality.ts';
-import type { RegisterUnion } from './counting.ts';
+import { mergeDense } from './counting.ts';
 import { denseLength, headerBytes, isDenseHyperLogLog, markDense, markStale } from './header.ts';
 import { murmurHash64 } from './murmur-hash.ts';
 import {
   CorruptHyperLogLog,
   denseBytes,
-  denseGroup,
   denseRegister,
+  forEachDenseValue,
   forEachValueRun,
-  groupCount,
-  largerOfEach,
   runBytes,
   runLength,
   runValue,
-  setDenseGroup,
   setDenseRegister,
   SparseRegisters,
 } from './registers.ts';
@@ -49,7 +46,7 @@ export class HyperLogLog implements ByteRange {
   readonly bytes: Latin1Buffer;
   readonly from = 0;
   length: number;
-  /** Whether a register increased. */
+  /** Whether {@link add} has raised a register. */
   hasChanged = false;
 
   constructor(source: ByteString, space = Buffer.alloc(sharedSpace.length)) {
@@ -79,22 +76,30 @@ export class HyperLogLog implements ByteRange {
     this.raise(index, value);
   }
 
-  /** Raises the registers to those of other counters. */
-  merge(union: RegisterUnion): void {
-    const { bytes, isDense } = this;
-    for (let number = 0; number < groupCount; number++) {
-      let group = union.group(number);
-      if (isDense) {
-        const old = denseGroup(bytes, headerBytes, number);
-        group = largerOfEach(group, old);
-        setDenseGroup(bytes, headerBytes, number, group);
-        this.hasChanged ||= group !== old;
-      } else {
-        for (let index = 4 * number; group !== 0; index++, group >>= 8) {
-          if ((group & 0xff) > 0) this.raise(index, group & 0xff);
-        }
-      }
-    }
+  /** Raises the registers to those of another counter, in their order. */
+  merge(other: ByteString): void {
+    const { bytes, from, length } = rangeOf(other);
+    const start = from + headerBytes;
+    if (!isDenseHyperLogLog(other)) {
+      forEachValueRun(bytes, start, from + length, (first, count, value) => {
+        for (let index = first; index < first + count; index++) this.raise(index, value);
+      });
+    } else if (this.isDense) mergeDense(this, other);
+    else forEachDenseValue(bytes, start, (index, value) => this.raise(index, value));
+  }
+
+  /** Makes the counter dense and empty. */
+  clear(): void {
+    this.bytes.fill(0, headerBytes);
+    markDense(this);
+    this.length = denseLength;
+  }
+
+  /** The values of all registers. */
+  registers(): Uint8Array {
+    const dense = new HyperLogLog(this);
+    dense.makeDense();
+    return new Uint8Array(registerCount).map((_, i) => denseRegister(dense.bytes, headerBytes, i));
   }
 
   /** Marks the cached cardinality as stale. */

@@ -37,38 +37,19 @@ export function setDenseRegister(
   bytes[at + 1] = ((bytes[at + 1] as number) & ~(registerMask >>> rest)) | (value >>> rest);
 }
 
-/** A group has four registers, which fill three bytes of the dense form. */
-export const groupCount = registerCount / 4;
-
-/** The registers of a group in the bytes of a word, the first in the lowest. */
-export function denseGroup(bytes: Uint8Array, start: number, number: number): number {
-  const at = start + 3 * number;
-  const bits =
-    (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16);
-  const pairs = (bits & 0xfff) | ((bits & 0xfff000) << 4);
-  return (pairs & 0x003f003f) | ((pairs & 0x0fc00fc0) << 2);
-}
-
-export function setDenseGroup(
+/** Visits the dense registers that are not 0. It skips four empty ones at a time. */
+export function forEachDenseValue(
   bytes: Uint8Array,
   start: number,
-  number: number,
-  group: number,
+  visit: (index: number, value: number) => void,
 ): void {
-  const at = start + 3 * number;
-  const pairs = (group & 0x003f003f) | ((group >> 2) & 0x0fc00fc0);
-  const bits = (pairs & 0xfff) | ((pairs >> 4) & 0xfff000);
-  bytes[at] = bits;
-  bytes[at + 1] = bits >> 8;
-  bytes[at + 2] = bits >> 16;
-}
-
-/** The larger of each pair of registers in two groups, without a branch to mispredict. */
-export function largerOfEach(a: number, b: number): number {
-  // The bit above a register survives the subtraction unless that of `b` is larger.
-  const survivors = ((a | 0x40404040) - b) & 0x40404040;
-  const mask = survivors - (survivors >> registerBits);
-  return (a & mask) | (b & ~mask);
+  for (let first = 0, at = start; first < registerCount; first += 4, at += 3) {
+    if (bytes[at] === 0 && bytes[at + 1] === 0 && bytes[at + 2] === 0) continue;
+    for (let index = first; index < first + 4; index++) {
+      const value = denseRegister(bytes, start, index);
+      if (value > 0) visit(index, value);
+    }
+  }
 }
 
 /**

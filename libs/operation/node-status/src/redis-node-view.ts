@@ -75,8 +75,8 @@ export class RedisNodeView implements NodeView {
   get members(): readonly MemberView[] {
     const { announcements, clock, raft, transport, view, announced } = this.#options;
     const [nowMs, wallMs] = [clock.now(), clock.wallClock()];
-    const acked = new Map(raft.status.peers.map((peer) => [peer.id, peer.matchIndex]));
-    const links = new Map(transport.status.peers.map((peer) => [peer.id, peer]));
+    const { peers } = raft.status;
+    const links = transport.status.peers;
     return view.members.map((member) => {
       const id = String(member.id);
       const isSelf = id === this.nodeId;
@@ -92,8 +92,8 @@ export class RedisNodeView implements NodeView {
         reachable: isSelf || health?.state !== 'failed',
         contactMs: silence === null ? null : wallMs - silence,
         ...(health && { reachableSinceMs: wallMs - (nowMs - health.sinceMs) }),
-        ackedIndex: acked.get(id) ?? null,
-        unsentBytes: links.get(id)?.pendingBytes ?? 0,
+        ackedIndex: peers.find((peer) => peer.id === id)?.matchIndex ?? null,
+        unsentBytes: links.find((link) => link.id === id)?.pendingBytes ?? 0,
       };
     });
   }

@@ -7,10 +7,30 @@ type Value = string | number;
 export type InfoFields = readonly (readonly [string, Value])[];
 
 /**
- * The same, where an object stands for several lines. Long lists use that form, because V8 takes
- * far longer to compile and to run a literal with many pairs.
+ * The same, where an object or a nested list stands for several lines. V8 takes far longer to
+ * compile and to run a literal with many pairs or spreads.
  */
-export type SectionFields = readonly (InfoFields[number] | Readonly<Record<string, Value>>)[];
+export type SectionFields = readonly (
+  | InfoFields[number]
+  | Readonly<Record<string, Value>>
+  | SectionFields
+)[];
+
+function forEachField(fields: SectionFields, visit: (name: string, value: Value) => void): void {
+  for (const field of fields) {
+    if (!isList(field)) for (const name in field) visit(name, field[name] as Value);
+    else if (typeof field[0] === 'string') visit(field[0], field[1] as Value);
+    else forEachField(field as SectionFields, visit);
+  }
+}
+
+const isList: (value: unknown) => value is readonly unknown[] = Array.isArray;
+
+export function pairsOf(fields: SectionFields): InfoFields {
+  const pairs: InfoFields[number][] = [];
+  forEachField(fields, (name, value) => pairs.push([name, value]));
+  return pairs;
+}
 
 /** Formats a section again and again. Few values change between calls, so it keeps the lines. */
 class SectionFormatter {
@@ -22,10 +42,7 @@ class SectionFormatter {
 
   format(fields: SectionFields): string {
     let count = 0;
-    for (const field of fields) {
-      if (isPair(field)) this.#set(count++, field[0], field[1]);
-      else for (const name in field) this.#set(count++, name, field[name] as Value);
-    }
+    forEachField(fields, (name, value) => this.#set(count++, name, value));
     if (count < this.#lines.length) {
       this.#names.length = this.#lines.length = count;
       this.#text = null;
@@ -42,12 +59,6 @@ class SectionFormatter {
     this.#lines[line] = [this.#labels[line], valueText(value), '\r\n'].join('');
     this.#text = null;
   }
-}
-
-const isPair = (field: SectionFields[number]): field is InfoFields[number] => Array.isArray(field);
-
-export function pairsOf(fields: SectionFields): InfoFields {
-  return fields.flatMap((field) => (isPair(field) ? [field] : Object.entries(field)));
 }
 
 const formatters = new Map<string, SectionFormatter>();
@@ -78,13 +89,13 @@ export function writeMap(
   reply: ReplySink,
   fields: Readonly<Record<string, string | number | (() => void)>>,
 ): void {
-  const entries = Object.entries(fields);
-  reply.map(entries.length);
-  for (const [name, value] of entries) {
+  reply.map(Object.keys(fields).length);
+  for (const name in fields) {
+    const value = fields[name];
     reply.bulk(name);
     if (typeof value === 'string') reply.bulk(value);
     else if (typeof value === 'number') reply.integer(value);
-    else value();
+    else value?.();
   }
 }
 

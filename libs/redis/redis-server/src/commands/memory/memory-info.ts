@@ -78,7 +78,7 @@ export function memoryFields(context: ServerContext): SectionFields {
       kiwi_client_state_bytes: memory.clientState.bytes,
       kiwi_heap_limit: heapLimit,
     },
-    ...storageFields(keyspace),
+    storageFields(keyspace),
   ];
 }
 

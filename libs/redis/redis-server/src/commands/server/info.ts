@@ -34,7 +34,7 @@ function raft(context: ServerContext): SectionFields {
   const voters = members.filter((member) => member.role === 'voter');
   return [
     ['raft_node_id', node.nodeId],
-    ...shardFields(context),
+    shardFields(context),
     {
       raft_state: node.isMember ? 'up' : 'uninitialized',
       raft_role: node.role,
@@ -48,22 +48,22 @@ function raft(context: ServerContext): SectionFields {
       raft_last_index: node.lastIndex,
       raft_snapshot_index: persistence.snapshotIndex,
     },
-    ...comparisonFields(context),
+    comparisonFields(context),
     ['raft_num_nodes', members.length],
     ['raft_num_voting_nodes', voters.length],
-    ...members.map((member): [string, string] => [
+    members.map((member): [string, string] => [
       `raft_node${member.id}`,
       `host=${member.host},port=${member.port},role=${member.role},reachable=${flag(member.reachable)}`,
     ]),
   ];
 }
 
-function comparisonFields({ coordinator }: ServerContext): InfoFields {
+function comparisonFields({ coordinator }: ServerContext): SectionFields {
   const { rounds, differences } = coordinator.comparison;
   return [
     ['raft_digest_rounds', rounds],
     ['raft_differences', differences.length],
-    ...differences.map(({ member, area, index, isOutvoted }, i): [string, string] => [
+    differences.map(({ member, area, index, isOutvoted }, i): [string, string] => [
       `raft_difference${i}`,
       `node=${member},area=${area},index=${index},outvoted=${flag(isOutvoted)}`,
     ]),

@@ -55,8 +55,8 @@ export function persistenceFields(context: ServerContext): SectionFields {
       aof_pending_bio_fsync: 0,
       aof_delayed_fsync: 0,
     },
-    ...(backup === null ? [] : backupFields(backup)),
-    ...(loading === null ? [] : loadingFields(loading, clock.wallClock())),
+    backup === null ? [] : backupFields(backup),
+    loading === null ? [] : loadingFields(loading, clock.wallClock()),
   ];
 }
 

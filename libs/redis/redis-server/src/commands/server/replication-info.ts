@@ -6,7 +6,7 @@ import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
-import type { InfoFields } from '../reply-fields.ts';
+import type { InfoFields, SectionFields } from '../reply-fields.ts';
 import { redisMode } from './server-info.ts';
 
 /** INFO names this many of the keys that were left out. */
@@ -18,16 +18,16 @@ const waitsForRoom = 'the memory or disk of a member is full, so the link waits 
  * each reports itself as a master. While the cluster follows a Redis, its nodes are replicas of
  * that, and offsets are those of the Redis. Otherwise see `replicationOffset`.
  */
-export function replicationFields(context: ServerContext, client: Client): InfoFields {
+export function replicationFields(context: ServerContext, client: Client): SectionFields {
   const { node, coordinator } = context;
   const isFirst = !actsAsReplica(client);
   const followed = coordinator.stateMachine.followed.state;
   return [
     ['role', isFirst && followed === null ? 'master' : 'slave'],
-    ...(isFirst ? sourceFields(context, followed) : leaderFields(context, followed)),
-    ...faultFields(followed, coordinator.memory.isFull),
-    ...leftOutFields(coordinator.stateMachine.followed.following.leftOut),
-    ...replicaFields(context),
+    isFirst ? sourceFields(context, followed) : leaderFields(context, followed),
+    faultFields(followed, coordinator.memory.isFull),
+    leftOutFields(coordinator.stateMachine.followed.following.leftOut),
+    replicaFields(context),
     ['master_failover_state', 'no-failover'],
     ['master_replid', followed?.replicationId || coordinator.stateMachine.effects.id || node.runId],
     ['master_repl_offset', followed?.offset ?? replicationOffset(context)],
@@ -62,13 +62,13 @@ function sourceFields(
   ];
 }
 
-function faultFields(followed: StoredFollowing | null, isFull: boolean): InfoFields {
+function faultFields(followed: StoredFollowing | null, isFull: boolean): SectionFields {
   const { fault = '', loss } = followed ?? {};
   const wait = followed !== null && isFull ? waitsForRoom : undefined;
   const reason = fault === '' ? (loss?.reason ?? wait) : fault;
   return [
-    ...(reason === undefined ? [] : [['kiwi_master_link_fault', reason] as const]),
-    ...(loss === undefined ? [] : [['kiwi_master_data_missing', 1] as const]),
+    reason === undefined ? [] : [['kiwi_master_link_fault', reason] as const],
+    loss === undefined ? [] : [['kiwi_master_data_missing', 1] as const],
   ];
 }
 
@@ -106,11 +106,11 @@ function leaderFields(
   ];
 }
 
-function replicaFields(context: ServerContext): InfoFields {
+function replicaFields(context: ServerContext): SectionFields {
   const replicas = replicasOf(context);
   return [
     ['connected_slaves', replicas.length],
-    ...replicas.map(({ host, port, isOnline, offset, silentMs }, i): [string, string] => [
+    replicas.map(({ host, port, isOnline, offset, silentMs }, i): [string, string] => [
       `slave${i}`,
       `ip=${host},port=${port},state=${isOnline ? 'online' : 'wait_bgsave'},offset=${offset},lag=${Math.floor(silentMs / 1000)}`,
     ]),

@@ -22,6 +22,7 @@ export {
   statsFields,
 } from './commands/server/stats-info.ts';
 export { sessionCommands } from './commands/session-commands.ts';
+export { ConnectionMap } from './connection/connection-map.ts';
 export { endpoint } from './connection/connection.ts';
 export type { Connection, ConnectionListener } from './connection/connection.ts';
 export type { ClientSocket } from './connection/socket-connection.ts';

@@ -42,7 +42,6 @@ import type { SessionCommand } from './session/session-command.ts';
 import { SessionRegistry } from './session/session-registry.ts';
 import { isStranded } from './session/session-wait.ts';
 import { Session } from './session/session.ts';
-import type { SessionOptions } from './session/session.ts';
 import type { Shards } from './session/shards.ts';
 import type { ConfigFile, ServerSettings } from './settings.ts';
 import { CommandObserver } from './statistics/command-observer.ts';
@@ -287,7 +286,7 @@ export class RedisServer {
     if (refusal !== null) return pendingConnections.refuse(socket, refusal);
     socket.setNoDelay(true);
     if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
-    this.#serve(new SocketConnection(socket, unixSocket), { unixSocket, portKind });
+    this.#serve(new SocketConnection(socket, unixSocket), unixSocket, portKind);
   }
 
   /** Adds a client in this process. It has the same users and limits as any other. */
@@ -308,9 +307,13 @@ export class RedisServer {
     return connection;
   }
 
-  #serve(connection: Connection, options?: SessionOptions): Session {
+  #serve(
+    connection: Connection,
+    unixSocket: string | null = null,
+    portKind: PortKind = 'main',
+  ): Session {
     const destinationOf = this.context.shards?.routing.destinationOf;
-    const session = new Session(this.context, connection, { ...options, destinationOf });
+    const session = new Session(this.context, connection, { unixSocket, portKind, destinationOf });
     this.context.sessions.add(session);
     session.listen();
     return session;

@@ -1,6 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { NetworkError } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
+import { ConnectionMap } from '@kiwi/redis-server';
 import type { ClientSocket, ConnectionHandler } from '@kiwi/redis-server';
 import type { ListenPlace, Network, OpenPort } from '../network/network.ts';
 
@@ -59,10 +60,12 @@ async function listenAt(
   place: ListenPlace,
   accept: (socket: ClientSocket) => void,
 ): Promise<Listener> {
-  const sockets = new Set<ClientSocket>();
+  const sockets = new ConnectionMap<ClientSocket>();
+  let accepted = 0;
   const remember = (socket: ClientSocket): void => {
-    sockets.add(socket);
-    socket.once('close', () => sockets.delete(socket));
+    const id = accepted++;
+    sockets.set(id, socket);
+    socket.on('close', () => sockets.delete(id));
     accept(socket);
   };
   const opened = await network.listen(place, remember).catch((cause: NodeJS.ErrnoException) => {

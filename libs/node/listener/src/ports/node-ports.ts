@@ -236,7 +236,7 @@ export class NodePorts {
         return;
       }
       this.#connections++;
-      socket.once('close', () => this.#connections--);
+      socket.on('close', () => this.#connections--);
       accept(socket);
     };
   }

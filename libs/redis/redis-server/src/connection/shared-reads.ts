@@ -15,7 +15,11 @@ let pooled = 0;
 interface ReadInternals {
   readonly buffer: symbol;
   readonly callback: symbol;
+  readonly nextBuffer: symbol;
 }
+
+/** The symbols that the latest search has found. A search takes longer than a command. */
+let known: ReadInternals | null = null;
 
 interface ReadableHandle {
   useUserBuffer(buffer: Uint8Array): void;
@@ -56,20 +60,28 @@ export function sharesReads(socket: Duplex, received: Receiver): boolean {
   const internals = readInternals(fields);
   if (internals === null) return false;
   fields[internals.buffer] = readBuffer;
-  fields[internals.callback] = (bytes: number): void => {
+  // V8 allocates a function literal in the old generation if it is assigned to a property. From
+  // there it would keep the whole session of a closed connection alive.
+  const onRead = (bytes: number): void => {
     received(readBuffer.subarray(0, bytes), true);
   };
+  fields[internals.callback] = onRead;
   handle.useUserBuffer(readBuffer);
   return true;
 }
 
 /** Returns null when a socket without the option does not have the three expected empty fields. */
 function readInternals(fields: Record<symbol, unknown>): ReadInternals | null {
+  if (
+    known !== null &&
+    [known.buffer, known.callback, known.nextBuffer].every((symbol) => fields[symbol] === null)
+  )
+    return known;
   const [buffer, callback, nextBuffer] = ['kBuffer', 'kBufferCb', 'kBufferGen'].map((name) =>
     Object.getOwnPropertySymbols(fields).find(
       (symbol) => symbol.description === name && fields[symbol] === null,
     ),
   );
   if (buffer === undefined || callback === undefined || nextBuffer === undefined) return null;
-  return { buffer, callback };
+  return (known = { buffer, callback, nextBuffer });
 }

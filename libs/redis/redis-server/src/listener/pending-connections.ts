@@ -1,4 +1,5 @@
 import type { Clock } from '@kiwi/kernel';
+import { ConnectionMap } from '../connection/connection-map.ts';
 import type { ClientSocket } from '../connection/socket-connection.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { ServerStatistics } from '../statistics/server-statistics.ts';
@@ -19,6 +20,7 @@ const firstLineMsMax = 10_000;
 
 /** Its times are Unix ms. */
 interface PendingConnection {
+  readonly socket: ClientSocket;
   readonly sinceMs: number;
   deadlineMs: number;
 }
@@ -40,7 +42,9 @@ export const limitReached = 'ERR max number of clients reached';
 export class PendingConnections {
   readonly #options: PendingConnectionsOptions;
   /** Connections within the limit. */
-  readonly #sockets = new Map<ClientSocket, PendingConnection>();
+  readonly #connections = new ConnectionMap<PendingConnection>();
+  readonly #ids = new WeakMap<ClientSocket, number>();
+  #lastId = 0;
   readonly #beyondLimit = new Set<ClientSocket>();
   /** Connections that wait for a timer of the server, which ends with the server. */
   readonly #waiting = new Set<ClientSocket>();
@@ -52,7 +56,7 @@ export class PendingConnections {
 
   /** The number of connections that count as clients. */
   get size(): number {
-    return this.#sockets.size;
+    return this.#connections.size;
   }
 
   /** Whether another client would exceed the limit. */
@@ -64,10 +68,12 @@ export class PendingConnections {
   enter(socket: ClientSocket): void {
     const { settings, clock } = this.#options;
     if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
-    socket.once('close', () => this.leave(socket));
+    socket.on('close', () => this.leave(socket));
     if (!this.isFull) {
       const sinceMs = clock.wallClock();
-      this.#sockets.set(socket, { sinceMs, deadlineMs: sinceMs + silentMsMax });
+      const id = ++this.#lastId;
+      this.#ids.set(socket, id);
+      this.#connections.set(id, { socket, sinceMs, deadlineMs: sinceMs + silentMsMax });
       return;
     }
     this.#beyondLimit.add(socket);
@@ -79,7 +85,7 @@ export class PendingConnections {
 
   /** The first bytes have arrived, but do not show the protocol yet. */
   hasBegun(socket: ClientSocket): void {
-    const pending = this.#sockets.get(socket);
+    const pending = this.#connections.get(this.#ids.get(socket) ?? 0);
     if (pending !== undefined)
       pending.deadlineMs = this.#options.clock.wallClock() + firstLineMsMax;
   }
@@ -91,7 +97,9 @@ export class PendingConnections {
   leave(socket: ClientSocket): boolean {
     this.#beyondLimit.delete(socket);
     this.#waiting.delete(socket);
-    return this.#sockets.delete(socket);
+    const id = this.#ids.get(socket);
+    this.#ids.delete(socket);
+    return id !== undefined && this.#connections.delete(id);
   }
 
   /** The connection waits for a timer until it leaves. `close` ends that wait. */
@@ -112,7 +120,7 @@ export class PendingConnections {
     const { settings, clock } = this.#options;
     const now = clock.wallClock();
     const oldest = settings.timeoutS === 0 ? 0 : now - settings.timeoutS * 1000;
-    for (const [socket, { sinceMs, deadlineMs }] of this.#sockets) {
+    for (const { socket, sinceMs, deadlineMs } of this.#connections) {
       if (sinceMs < oldest || deadlineMs < now) socket.destroy();
     }
   }

@@ -1,4 +1,5 @@
 import type { Clock } from '@kiwi/kernel';
+import { ConnectionMap } from '../connection/connection-map.ts';
 import { ClientPause } from './client-pause.ts';
 import { Monitors } from './monitors.ts';
 import type { Session } from './session.ts';
@@ -9,7 +10,7 @@ export class SessionRegistry {
   readonly pause: ClientPause;
   /** Whether the node has begun to stop, so that it gives no more jobs to workers. */
   isStopping = false;
-  readonly #sessions = new Map<number, Session>();
+  readonly #sessions = new ConnectionMap<Session>();
   readonly #nextId: () => number;
 
   /** @param nextId by default, the ids count from 1 */
@@ -27,7 +28,7 @@ export class SessionRegistry {
   nextId(): number {
     for (;;) {
       const id = this.#nextId();
-      if (!this.#sessions.has(id)) return id;
+      if (this.get(id) === undefined) return id;
     }
   }
 
@@ -43,7 +44,7 @@ export class SessionRegistry {
     return this.#sessions.get(id);
   }
 
-  [Symbol.iterator](): IterableIterator<Session> {
-    return this.#sessions.values();
+  [Symbol.iterator](): Iterator<Session> {
+    return this.#sessions[Symbol.iterator]();
   }
 }

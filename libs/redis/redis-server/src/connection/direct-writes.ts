@@ -19,11 +19,15 @@ export class DirectWrites {
     this.#descriptor = hasDescriptors && !('encrypted' in socket) ? (handle?.fd ?? -1) : -1;
   }
 
+  /** Whether the system has taken all output so far, and more can follow it directly. */
+  get isReady(): boolean {
+    // The descriptor of a destroyed socket may already belong to another client.
+    return this.#descriptor >= 0 && this.#socket.writable && this.#socket.writableLength === 0;
+  }
+
   /** Returns how many bytes the system has accepted. The rest must go through the stream. */
   write(bytes: Buffer, length: number): number {
-    const socket = this.#socket;
-    // The descriptor of a destroyed socket may already belong to another client.
-    if (this.#descriptor < 0 || !socket.writable || socket.writableLength > 0) return 0;
+    if (!this.isReady) return 0;
     try {
       return writeSync(this.#descriptor, bytes, 0, length);
     } catch {

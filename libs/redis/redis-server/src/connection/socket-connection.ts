@@ -67,11 +67,13 @@ export class SocketConnection implements Connection {
   }
 
   closeWhenStalled(ms: number): void {
-    this.#socket.setTimeout(ms, () => this.#socket.destroy());
+    if (!this.#socket.destroyed) this.#socket.setTimeout(ms, () => this.#socket.destroy());
   }
 
   end(): void {
-    this.#socket.destroySoon();
+    // Without unread input, the system sends the rest after the close, so no shutdown is needed.
+    if (this.#socket.readableEnded && this.#direct.isReady) this.#socket.destroy();
+    else this.#socket.destroySoon();
   }
 
   destroy(): void {

@@ -26,30 +26,36 @@ interface Kind {
   readonly unsubscribe: string;
 }
 
+function emptyKinds({ subscriptions }: PubSub): ByKind<Kind> {
+  const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
+    names: new NameSet(),
+    all,
+    subscribe: `${prefix}subscribe`,
+    unsubscribe: `${prefix}unsubscribe`,
+  });
+  return {
+    channel: kind(subscriptions.channel, ''),
+    pattern: kind(subscriptions.pattern, 'p'),
+    shard: kind(subscriptions.shard, 's'),
+  };
+}
+
 /** The subscriptions of one connection, and the messages it receives. */
 export class SessionSubscriptions implements Subscriber {
   /** Whether there are any. A field rather than a getter, because it is read for every command. */
   isActive = false;
   readonly session: Session;
-  readonly #kinds: ByKind<Kind>;
+  readonly #pubsub: PubSub;
+  /** Most connections never subscribe, so it is null before its first use. */
+  #byKind: ByKind<Kind> | null = null;
   /** It is null before the first message. */
   #inbox: Inbox | null = null;
   /** The `Census.round` for which the output is held back, or 0. */
   #heldRound = 0;
 
-  constructor(session: Session, { subscriptions }: PubSub) {
+  constructor(session: Session, pubsub: PubSub) {
     this.session = session;
-    const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
-      names: new NameSet(),
-      all,
-      subscribe: `${prefix}subscribe`,
-      unsubscribe: `${prefix}unsubscribe`,
-    });
-    this.#kinds = {
-      channel: kind(subscriptions.channel, ''),
-      pattern: kind(subscriptions.pattern, 'p'),
-      shard: kind(subscriptions.shard, 's'),
-    };
+    this.#pubsub = pubsub;
   }
 
   /**
@@ -61,23 +67,23 @@ export class SessionSubscriptions implements Subscriber {
   }
 
   count(kind: SubscriptionKind): number {
-    return this.#kinds[kind].names.size;
+    return this.#kinds()[kind].names.size;
   }
 
   namesOf(kind: SubscriptionKind): ReadonlyNameSet {
-    return this.#kinds[kind].names;
+    return this.#kinds()[kind].names;
   }
 
   /** The names of all subscriptions. */
   channelNames(): readonly { readonly name: string; readonly isPattern: boolean }[] {
     return subscriptionKinds.flatMap((kind) =>
-      Array.from(this.#kinds[kind].names, (name) => ({ name, isPattern: kind === 'pattern' })),
+      Array.from(this.#kinds()[kind].names, (name) => ({ name, isPattern: kind === 'pattern' })),
     );
   }
 
   /** Subscribes to these names, with one reply for each. */
   subscribe(kind: SubscriptionKind, names: readonly string[]): void {
-    const { names: own, subscribe } = this.#kinds[kind];
+    const { names: own, subscribe } = this.#kinds()[kind];
     const { reply } = this.session;
     for (const name of names) {
       const refusal = own.has(name) ? null : this.#refusalOfAnother(own, name);
@@ -95,7 +101,7 @@ export class SessionSubscriptions implements Subscriber {
    * at least one.
    */
   unsubscribe(kind: SubscriptionKind, names: readonly string[]): void {
-    const { names: own, unsubscribe } = this.#kinds[kind];
+    const { names: own, unsubscribe } = this.#kinds()[kind];
     const ended = names.length === 0 ? [...own] : names;
     for (const name of ended) {
       this.remove(kind, name);
@@ -106,8 +112,9 @@ export class SessionSubscriptions implements Subscriber {
 
   /** Ends all subscriptions without a reply. */
   clear(): void {
+    if (this.#byKind === null) return;
     for (const kind of subscriptionKinds) {
-      for (const name of [...this.#kinds[kind].names]) this.remove(kind, name);
+      for (const name of [...this.#kinds()[kind].names]) this.remove(kind, name);
     }
   }
 
@@ -134,7 +141,7 @@ export class SessionSubscriptions implements Subscriber {
 
   /** Subscribes without a reply to the client. */
   add(kind: SubscriptionKind, name: string): void {
-    const { names, all } = this.#kinds[kind];
+    const { names, all } = this.#kinds()[kind];
     names.add(name);
     all.add(name, this);
     this.isActive = true;
@@ -143,10 +150,10 @@ export class SessionSubscriptions implements Subscriber {
 
   /** Unsubscribes without a reply to the client. */
   remove(kind: SubscriptionKind, name: string): void {
-    const { names, all } = this.#kinds[kind];
+    const { names, all } = this.#kinds()[kind];
     if (!names.delete(name)) return;
     all.remove(name, this);
-    const { channel, pattern, shard } = this.#kinds;
+    const { channel, pattern, shard } = this.#kinds();
     this.isActive = channel.names.size + pattern.names.size + shard.names.size > 0;
     this.#announce(kind, name);
   }
@@ -165,6 +172,10 @@ export class SessionSubscriptions implements Subscriber {
     });
   }
 
+  #kinds(): ByKind<Kind> {
+    return (this.#byKind ??= emptyKinds(this.#pubsub));
+  }
+
   #createInbox(): Inbox {
     const { session } = this;
     return new Inbox({
@@ -178,7 +189,7 @@ export class SessionSubscriptions implements Subscriber {
     if (!this.isActive) return;
     if (hasWaited) {
       const { kind, name } = subscriptionOf(encoded);
-      if (!this.#kinds[kind].names.has(name)) return;
+      if (!this.#kinds()[kind].names.has(name)) return;
     }
     const type = this.session.reply.protocol === 3 ? '>' : '*';
     this.session.push(encoded[0] === type ? encoded : type + encoded.slice(1));
@@ -206,7 +217,7 @@ export class SessionSubscriptions implements Subscriber {
   }
 
   #encode(encoder: ReplyEncoder, kind: SubscriptionKind, event: string, name: string | null): void {
-    const { channel, pattern, shard } = this.#kinds;
+    const { channel, pattern, shard } = this.#kinds();
     encoder.push(3);
     encoder.bulk(event);
     encoder.bulkOrNull(name);

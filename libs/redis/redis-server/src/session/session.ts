@@ -458,11 +458,11 @@ export class Session implements Client, CoordinatorClient {
     if (!this.closing || this.isClosed || this.gate.barrier === 'laterReply' || this.unanswered > 0)
       return;
     this.output.flush();
+    // Close both sides at once, because the client may never end its own.
+    if (this.output.isEmpty) this.connection.end();
     // A client that never reads its last replies must not keep the connection forever.
     if (!this.isSendingLastReplies) this.connection.closeWhenStalled(lastReplyMs);
     this.isSendingLastReplies = true;
-    // Close both sides at once, because the client may never end its own.
-    if (this.output.isEmpty) this.connection.end();
   }
 
   private endMonitor(): void {

@@ -54,3 +54,19 @@ describe('the order of expiry', () => {
     );
   });
 });
+
+it('the average TTL follows every change of a deadline', () => {
+  const db = new Keyspace(1).databases[0] as Database;
+  const steps = [
+    () => db.putUntil('a', 1, 1000),
+    () => db.putUntil('b', 1, 3000),
+    () => db.setDeadline('b', 5000),
+    () => db.delete('b'),
+    () => db.clearDeadline('a'),
+  ];
+  const averages = steps.map((step) => {
+    step();
+    return db.averageTimeToLive();
+  });
+  expect(averages).toEqual([1000, 2000, 3000, 1000, 0]);
+});

@@ -57,7 +57,7 @@ function byPlace(a: ListedKey, b: ListedKey): number {
   return (a.place === b.place ? a.key < b.key : a.place < b.place) ? -1 : 1;
 }
 
-/** Up to this length, an insertion sort is faster than `Array.sort`, which inlines no comparison. */
+/** Up to this length, an insertion sort beats `Array.sort`, which inlines no comparison. */
 const insertedKeysMax = 64;
 
 function sortedByPlace(keys: ListedKey[]): ListedKey[] {

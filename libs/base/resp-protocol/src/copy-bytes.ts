@@ -1,9 +1,10 @@
 /** Up to this length, a loop is faster than making the views that a native copy needs. */
-const loopBytesMax = 384;
-/** Above this length, an unrolled loop is faster. */
-const wordsBytesMax = 32;
+const loopBytesMax = 512;
 
-/** Copies between two areas that do not overlap. */
+/**
+ * Copies between two areas that do not overlap. Doubles are the widest words that V8 moves without
+ * an allocation. They keep their bits, except that JavaScript may change those of a NaN.
+ */
 export function copyBytes(
   source: DataView,
   from: number,
@@ -11,23 +12,27 @@ export function copyBytes(
   to: number,
   length: number,
 ): void {
-  if (length < 4 || length > wordsBytesMax) return copyUnusual(source, from, target, to, length);
-  const last = length - 4;
-  for (let i = 0; i < last; i += 4) target.setInt32(to + i, source.getInt32(from + i, true), true);
-  // The last word may overlap the one before it, which spares a loop over single bytes.
-  target.setInt32(to + last, source.getInt32(from + last, true), true);
+  if (length < 8 || length > loopBytesMax) return copyOtherwise(source, from, target, to, length);
+  // The words from both ends may overlap in the middle, which spares a loop over single bytes.
+  for (let low = 0, high = length - 8; low < high + 8; low += 8, high -= 8) {
+    const first = source.getFloat64(from + low, true);
+    const last = source.getFloat64(from + high, true);
+    if (first !== first || last !== last) return copyOtherwise(source, from, target, to, length);
+    target.setFloat64(to + low, first, true);
+    target.setFloat64(to + high, last, true);
+  }
 }
 
-/** It is a function of its own, so that V8 inlines the copy of a short element. */
-function copyUnusual(source: DataView, from: number, target: DataView, to: number, length: number) {
+/** It is a function of its own, so that V8 inlines the usual case. */
+function copyOtherwise(
+  source: DataView,
+  from: number,
+  target: DataView,
+  to: number,
+  length: number,
+) {
   if (length <= loopBytesMax) {
     let i = 0;
-    for (; i + 16 <= length; i += 16) {
-      target.setInt32(to + i, source.getInt32(from + i, true), true);
-      target.setInt32(to + i + 4, source.getInt32(from + i + 4, true), true);
-      target.setInt32(to + i + 8, source.getInt32(from + i + 8, true), true);
-      target.setInt32(to + i + 12, source.getInt32(from + i + 12, true), true);
-    }
     for (; i + 4 <= length; i += 4) target.setInt32(to + i, source.getInt32(from + i, true), true);
     for (; i < length; i++) target.setUint8(to + i, source.getUint8(from + i));
     return;

@@ -57,6 +57,10 @@ export class EntryCursor {
     return this.entries.bytes[this.slab] as Latin1Buffer;
   }
 
+  private get view(): DataView {
+    return this.entries.views[this.slab] as DataView;
+  }
+
   get kind(): number {
     return kindAt(this.bytes, this.at);
   }
@@ -113,7 +117,7 @@ export class EntryCursor {
     if (((bytes[at] as number) & (kindMask | anyDeadlineFlag)) !== kind) return false;
     if (room !== valueLength(bytes, at) || isOnHeap(kind)) return false;
     if (kind === textKind) writeText(bytes, valueStart(bytes, at), value as string);
-    else bytes.writeDoubleLE(value as number, valueStart(bytes, at));
+    else this.view.setFloat64(valueStart(bytes, at), value as number, true);
     return true;
   }
 
@@ -130,7 +134,7 @@ export class EntryCursor {
   /** Replaces the value with stored bytes. */
   copy(kind: number, source: DataView, from: number, length: number): void {
     const start = this.prepare(kind, length);
-    copyBytes(source, from, this.entries.views[this.slab] as DataView, start, length);
+    copyBytes(source, from, this.view, start, length);
   }
 
   /** Sets both times. The first deadline is not after the deadline, and Infinity means none. */
@@ -183,8 +187,7 @@ export class EntryCursor {
   }
 
   private writeDeadline(deadlineMs: number): void {
-    const view = this.entries.views[this.slab] as DataView;
-    view.setFloat64(this.at + deadlineOffset, deadlineMs, true);
+    this.view.setFloat64(this.at + deadlineOffset, deadlineMs, true);
   }
 
   private move(flags: number, room: number, keptBytes: number): void {

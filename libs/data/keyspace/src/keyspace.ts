@@ -26,12 +26,11 @@ import { newestRevision, revision } from './revision.ts';
 import type { Revision } from './revision.ts';
 import { ChangeTracker } from './table/change-tracker.ts';
 import { Table } from './table/table.ts';
+import { WriteLoadMeter } from './table/write-load.ts';
 
 /** The number of databases for SELECT. */
 export const databaseCount = 16;
 
-/** With more changes between two calls of `tidy`, time counts for more than memory. */
-const busyChanges = 1000;
 /** A small document takes up to 60 times its packed size while it is open. */
 const openBytesMax = 2 * 1024 * 1024;
 /** Moving this many keys to disk takes 10 to 20 ms. */
@@ -71,7 +70,7 @@ export class Keyspace {
   #observers: readonly KeyObserver[] = [];
   /** The value of `changes` at the last committed cut. */
   #changesAtCut = 0;
-  #tidiedChanges = 0;
+  readonly #writeLoad = new WriteLoadMeter();
   #movedChanges = 0;
   #shownSlots: SlotFilter | null = null;
   #unmovedDatabases: readonly number[] = [];
@@ -225,11 +224,9 @@ export class Keyspace {
     this.#disk?.busy.tick();
     this.settle();
     if (this.#disk?.isMoving) this.#moveKeys(1);
-    const { changes } = this;
+    const recent = this.#writeLoad.next(this.changes);
     // A node with a budget must keep to it under any load.
-    const recent = this.#disk === null ? changes - this.#tidiedChanges : 0;
-    const load = recent > busyChanges ? 'heavy' : recent > 0 ? 'light' : 'none';
-    this.#tidiedChanges = changes;
+    const load = this.#disk === null ? recent : 'none';
     for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
       if (this.#tracker.isCompact) contents.open.packLoose();

@@ -9,6 +9,7 @@ import { entryEnd, hasFlag, packedKind, tombstoneFlag } from '../entries/entry.t
 import { keyHash } from '../entries/key-hash.ts';
 import { keySlot } from '../key-slot.ts';
 import type { Table } from './table.ts';
+import type { WriteLoad } from './write-load.ts';
 
 /**
  * The share of gaps that writes may leave, and that background steps leave. The lower it is, the
@@ -27,9 +28,6 @@ const workPerReleasedByte = 2 / busyShare;
 const stepWorkBytes = 2 * 1024 * 1024;
 /** Even light writes open new gaps all the time, so sweeps beside them would never end. */
 const lightStepWorkBytes = stepWorkBytes / 32;
-
-/** How many changes the data have had since the last step. */
-export type WriteLoad = 'none' | 'light' | 'heavy';
 
 /** Closes the gaps in the arenas of a table, so that their memory goes back to the system. */
 export class Compaction {

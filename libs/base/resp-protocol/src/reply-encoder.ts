@@ -3,6 +3,7 @@ import { copyBytes } from './copy-bytes.ts';
 import { decimalLength, writeDecimal } from './decimal.ts';
 import { noBuffer, ReplyBufferPool } from './reply-buffer.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
+import { writeLineEnd, writeNumberLine, writeText } from './reply-bytes.ts';
 import type { ReplySink } from './reply-sink.ts';
 
 // These four decide when a limit is checked, and Kiwi's log has results that depend on that.
@@ -18,8 +19,6 @@ const copiedBytesMax = 64 * 1024 * 1024;
 
 /** Room for a type, a length, a safe integer and two line ends. */
 const framingBytes = 32;
-/** Up to this length, a loop over the characters is faster than a call into Node.js. */
-const loopCharactersMax = 24;
 
 const star = 0x2a;
 const dollar = 0x24;
@@ -28,9 +27,6 @@ const comma = 0x2c;
 const percent = 0x25;
 const tilde = 0x7e;
 const greaterThan = 0x3e;
-const zero = 0x30;
-/** CR and LF as a little-endian word. */
-const lineEnd = 0x0a0d;
 
 const pool = new ReplyBufferPool();
 
@@ -246,8 +242,7 @@ export class ReplyEncoder implements ReplySink {
   }
 
   private endLine(at: number): void {
-    this.buffer.view.setUint16(at, lineEnd, true);
-    this.advance(at + 2);
+    this.advance(writeLineEnd(this.buffer.view, at));
   }
 
   private line(type: string, text: string): void {
@@ -291,25 +286,4 @@ export class ReplyEncoder implements ReplySink {
     this.buffer = noBuffer;
     this.used = 0;
   }
-}
-
-function writeText({ bytes }: ReplyBuffer, at: number, text: string): number {
-  const { length } = text;
-  if (length > loopCharactersMax) bytes.latin1Write(text, at);
-  else for (let i = 0; i < length; i++) bytes[at + i] = text.charCodeAt(i);
-  return at + length;
-}
-
-/** Nearly all lengths have one or two digits. */
-function writeNumberLine(view: DataView, at: number, type: number, value: number): number {
-  let end = at + 1;
-  view.setUint8(at, type);
-  if (value < 0 || value >= 100) end = writeDecimal(view, end, value);
-  else {
-    const tens = ((value | 0) / 10) | 0;
-    if (tens > 0) view.setUint8(end++, zero + tens);
-    view.setUint8(end++, zero + (value | 0) - tens * 10);
-  }
-  view.setUint16(end, lineEnd, true);
-  return end + 2;
 }

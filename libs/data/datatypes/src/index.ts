@@ -235,6 +235,6 @@ export {
   stringBytesMax,
   unshared,
 } from './string/byte-strings.ts';
-export type { ByteString, Latin1Buffer } from './string/byte-strings.ts';
+export type { ByteRange, ByteString, Latin1Buffer } from './string/byte-strings.ts';
 export { ChunkedString, chunkBytes } from './string/chunked-string.ts';
 export type { ReadonlyChunkedString } from './string/chunked-string.ts';

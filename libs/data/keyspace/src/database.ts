@@ -1,3 +1,5 @@
+import { sliceOf } from '@kiwi/datatypes';
+import type { ByteRange } from '@kiwi/datatypes';
 import { ChangeCounter } from './change-counter.ts';
 import { DatabaseReader } from './database-reader.ts';
 import { storedOf } from './disk/stored-table.ts';
@@ -5,6 +7,7 @@ import { isInline, textKind } from './entries/entry.ts';
 import { StringBytes } from './entries/string-bytes.ts';
 import { ExpiryCounts } from './expiry-counts.ts';
 import type { KeyChange, KeyObserver } from './key-observer.ts';
+import { canResizeString, writeResizedString } from './table/resized-string.ts';
 import { Table } from './table/table.ts';
 import { typeOf } from './value.ts';
 import type { Value, ValueType } from './value.ts';
@@ -90,6 +93,17 @@ export class Database extends DatabaseReader {
     table.willChange(slotIndex, key, this.expected.hashOf(key));
     this.accessed(slotIndex, key);
     return new StringBytes(table.entries, table.cursor.slab, table.cursor.at);
+  }
+
+  /**
+   * Works like {@link putKeepingTtl}, for a string that grows a little at a time. It seldom moves,
+   * so it leaves little to compact. The given bytes must lie outside the arena.
+   */
+  putGrowing(key: string, value: ByteRange): void {
+    if (this.has(key) && canResizeString(this.table, value.length)) {
+      this.overwriteBytes(key);
+      writeResizedString(this.table, value);
+    } else this.putKeepingTtl(key, sliceOf(value, 0, value.length));
   }
 
   /** Must be called after the deadlines of a hash's fields changed in place. */

@@ -73,7 +73,8 @@ function addElements(db: Database, key: string, args: readonly string[]): boolea
   }
   if (old !== undefined && !counter.hasChanged) return false;
   counter.invalidate();
-  db.putKeepingTtl(key, counter.toString());
+  if (counter.isDense) db.putKeepingTtl(key, counter.toString());
+  else db.putGrowing(key, counter);
   return true;
 }
 

@@ -105,7 +105,7 @@ export default [
       '**/src/testing/**',
       // These are the real world.
       '**/{world,process-world,supervisor-world,serve-supervisor,real-disk,real-network}.ts',
-      '**/{node-file-system,node-segment-disk,process-view,system-grpc}.ts',
+      '**/{direct-writes,node-file-system,node-segment-disk,process-view,system-grpc}.ts',
       'libs/raft/raft-transport/src/busy/{sign-thread,thread-sign-sender}.ts',
       // These name the real world as the default of an option.
       'libs/operation/backup/src/copy/backup.ts',

@@ -75,12 +75,12 @@ export class BatchBuilder {
     writeBatchHeader(entry, origin, this.commands, timestampMinMs);
     let at = batchHeaderBytes;
     for (let i = 0; i < this.buffers.length; i++) {
-      at += (this.buffers[i] as Buffer).copy(
-        entry,
-        at,
-        this.ranges[2 * i] as number,
-        this.ranges[2 * i + 1] as number,
-      );
+      const buffer = this.buffers[i] as Buffer;
+      const start = this.ranges[2 * i] as number;
+      const end = this.ranges[2 * i + 1] as number;
+      // Most ranges are a whole read, and `set` takes a fraction of the time of `copy`.
+      entry.set(end - start === buffer.length ? buffer : buffer.subarray(start, end), at);
+      at += end - start;
     }
     this.buffers = [];
     this.ranges = [];

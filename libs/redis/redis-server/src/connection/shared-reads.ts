@@ -6,6 +6,14 @@ const readBytesMax = 256 * 1024;
 /** The buffer for reads of all sockets. Its content is copied before the next read. */
 const readBuffer = Buffer.allocUnsafeSlow(readBytesMax);
 
+/** Making a view takes longer than parsing a command, so those of short reads are kept. */
+const shortViews = new Array<Buffer | undefined>(1024);
+
+function viewOfRead(length: number): Buffer {
+  if (length >= shortViews.length) return readBuffer.subarray(0, length);
+  return (shortViews[length] ??= readBuffer.subarray(0, length));
+}
+
 /** Short copies share a buffer of this size, because making a buffer takes a microsecond. */
 const poolBytes = 64 * 1024;
 let pool = Buffer.alloc(0);
@@ -63,7 +71,7 @@ export function sharesReads(socket: Duplex, received: Receiver): boolean {
   // V8 allocates a function literal in the old generation if it is assigned to a property. From
   // there it would keep the whole session of a closed connection alive.
   const onRead = (bytes: number): void => {
-    received(readBuffer.subarray(0, bytes), true);
+    received(viewOfRead(bytes), true);
   };
   fields[internals.callback] = onRead;
   handle.useUserBuffer(readBuffer);

@@ -1,4 +1,4 @@
-import { writeSync } from 'node:fs';
+import { fdatasync, writeSync } from 'node:fs';
 import { open, readdir, rename, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -54,6 +54,9 @@ export class NodeSegmentDisk implements SegmentDisk {
 class NodeSegmentFile implements SegmentFile {
   readonly #handle: FileHandle;
   #blockedAtMs: number | null = null;
+  #syncs = 0;
+  #afterSyncs: (() => void) | null = null;
+  #closed: Promise<void> | null = null;
 
   constructor(handle: FileHandle) {
     this.#handle = handle;
@@ -104,11 +107,23 @@ class NodeSegmentFile implements SegmentFile {
    * new block to record.
    */
   sync(): Promise<void> {
-    return this.#handle.datasync();
+    // `FileHandle.datasync` would allocate two typed arrays and several promises for each batch.
+    return new Promise((resolve, reject) => {
+      fdatasync(this.#handle.fd, (error) => {
+        if (--this.#syncs === 0) this.#afterSyncs?.();
+        if (error === null) resolve();
+        else reject(error);
+      });
+      this.#syncs++;
+    });
   }
 
+  /** A sync that still waits for a thread must not meet another file under its descriptor. */
   close(): Promise<void> {
-    return this.#handle.close();
+    return (this.#closed ??= new Promise((resolve) => {
+      this.#afterSyncs = () => resolve(this.#handle.close());
+      if (this.#syncs === 0) this.#afterSyncs();
+    }));
   }
 
   #noteDuration(startedMs: number): void {

@@ -143,6 +143,7 @@ export default [
       'libs/data/rdb/src/**/*.ts',
       'libs/data/runs/src/**/*.ts',
       'libs/data/search/src/**/*.ts',
+      'libs/base/memory/src/**/*.ts',
       'libs/base/wasm/src/**/*.ts',
       'libs/base/sharding/src/**/*.ts',
       'libs/data/commands/src/**/*.ts',

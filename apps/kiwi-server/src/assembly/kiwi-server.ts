@@ -328,7 +328,7 @@ export class KiwiServer {
     const { redis, coordinator, joiner, audit, shard } = this.#components;
     const { server, cluster } = this.#configuration;
     const { maxclients, storageMemoryBytes } = redis.context.settings;
-    const memory = coordinator.memory.capacity;
+    const memory = coordinator.memory.ledger.capacity;
     const bytes = redis.context.keyspace.diskSettings.memoryBytes;
     const wantedBytes = budgetShare(storageMemoryBytes ?? 0, shard);
     const limits = { maxclients, memory, budget: bytes === null ? null : { wantedBytes, bytes } };

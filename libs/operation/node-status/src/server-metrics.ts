@@ -194,7 +194,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
     if (state === null) return null;
     return {
       // A full cluster keeps the connection, but reads nothing from it.
-      isLinked: state.isLinked && leader !== null && !memory.isFull,
+      isLinked: state.isLinked && leader !== null && memory.refusal === null,
       isDataMissing: state.loss !== undefined,
       leftOutKeys: following.leftOut.size,
     };
@@ -219,7 +219,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   data(): DataSample {
     const { server, diskSpace } = this.#attached();
     const { keyspace, coordinator, sessions } = server.context;
-    const { spare } = coordinator.memory;
+    const { ledger } = coordinator.memory;
     // Indexes, scripts and clients take from the room for keys, and feeds give way to them.
     const limitOf = (usedBytes: number, spareBytes: number) =>
       Number.isFinite(spareBytes) ? Math.max(1, usedBytes + spareBytes) : null;
@@ -227,9 +227,9 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       keys: sumOf(keyspace.databases, ({ size }) => size),
       expiringKeys: sumOf(keyspace.databases, ({ expiring }) => expiring),
       memoryBytes: keyspace.memoryBytes,
-      memoryBytesMax: limitOf(keyspace.memoryBytes, spare.totalBytes),
+      memoryBytesMax: limitOf(keyspace.memoryBytes, ledger.freeForKeys('memory')),
       heapBytes: keyspace.heapBytes,
-      heapBytesMax: limitOf(keyspace.heapBytes, spare.heapBytes),
+      heapBytesMax: limitOf(keyspace.heapBytes, ledger.freeForKeys('heap')),
       hits: keyspace.lookups.hits,
       misses: keyspace.lookups.misses,
       expired: coordinator.statistics.expiredKeys,

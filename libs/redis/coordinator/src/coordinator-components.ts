@@ -19,9 +19,7 @@ import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
 import { WriteLane } from './lanes/write-lane.ts';
-import { EvictionChoice, evictThroughLog } from './memory/eviction-choice.ts';
-import { MemoryGuard } from './memory/memory-guard.ts';
-import { RoomLogging } from './memory/room-logging.ts';
+import { guardOfNode } from './memory/guard-of-node.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
 import { OperationRunner } from './operations/operation-runner.ts';
 import { defaultLimits } from './coordinator-options.ts';
@@ -67,7 +65,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const naming = new ClusterNaming(batching);
   const enabling = new FeatureEnabling(batching);
   const skipping = new CommandSkipping(batching);
-  const { memory, roomLogging } = memoryOf(batching);
+  const { memory, roomLogging } = guardOfNode(batching);
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
   const fences = new Fences(batching);
@@ -135,24 +133,4 @@ function lanesOf(foundation: Foundation) {
   const writes = new WriteLane({ ...foundation, link, rollCall });
   const reads = new ReadLane({ ...foundation, cold: new ColdReads(foundation.keyspace) });
   return { link, rollCall, writes, reads };
-}
-
-function memoryOf(
-  components: Foundation & { readonly log: LogSubmitter; readonly openBatches: OpenBatches },
-) {
-  const { keyspace, random, clock, consensus, stateMachine } = components;
-  const memory: MemoryGuard = new MemoryGuard({
-    keyspace,
-    choice: new EvictionChoice(keyspace, () => clock.now(), random),
-    random,
-    now: () => clock.now(),
-    isLeader: () => consensus.isLeader,
-    isFollowing: () => stateMachine.followed.isFollowing,
-    evict: (keys, isVolatile, done) => evictThroughLog(components, keys, isVolatile, done),
-    setFeedRoom: (bytes) => roomLogging.setFeedRoom(bytes),
-    isReportDue: () => roomLogging.isReportDue,
-    announce: (report) => roomLogging.send(report),
-  });
-  const roomLogging = new RoomLogging({ ...components, memory });
-  return { memory, roomLogging };
 }

@@ -1,4 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
+import type { MemoryGuard } from '@kiwi/memory';
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import { effectsFrame, fullFrame } from '@kiwi/state-machine';
 import type {
@@ -16,7 +17,6 @@ import type { ReplicationProgress } from './cluster/replication-progress.ts';
 import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
 import { Housekeeping } from './housekeeping.ts';
-import type { MemoryGuard } from './memory/memory-guard.ts';
 import type { CoordinatorClient } from './operations/client.ts';
 import { Operation } from './operations/operation.ts';
 import type { LocalAction } from './operations/operation.ts';
@@ -236,7 +236,8 @@ export class Coordinator implements LocalBatches {
     }
     if (command.runsScript === true || end - start >= largeFrameBytesMin) {
       const before = command.runsScript === true ? transactions.orderOfMessages(client, db) : [];
-      if (command.runsScript === true && this.memory.isFull) before.push(fullFrame.of({}, db));
+      if (command.runsScript === true && this.memory.refusal !== null)
+        before.push(fullFrame.of({}, db));
       if (before.length > 0 || end - start >= largeFrameBytesMin) {
         const step = { command, args, db, frame: frame.subarray(start, end) };
         return largeCommands.submit(client, [...before, step]);

@@ -4,8 +4,7 @@ export { noPeers, decodeNumbers, encodeNumbers, peerMessageKind } from './cluste
 export type { PeerChannel } from './cluster/peer-channel.ts';
 export type { Difference } from './comparison/differences.ts';
 export { resendAfterMs } from './lanes/write-lane.ts';
-export { MemoryGuard } from './memory/memory-guard.ts';
-export type { MemoryCapacity } from './memory/memory-limits.ts';
+export type { MemoryCapacity } from '@kiwi/memory';
 export type { Forwarder, ReadTracker, CoordinatorClient } from './operations/client.ts';
 export type { Operation, Step } from './operations/operation.ts';
 export type { CoordinatorObserver, CoordinatorOptions } from './coordinator-options.ts';

@@ -1,6 +1,5 @@
 import type { NodeId } from '@kiwi/raft-core';
 import { peerMessageKind } from './cluster/peer-channel.ts';
-import { decodeMemoryReport } from './memory/memory-report.ts';
 import type { CoordinatorComponents } from './coordinator-components.ts';
 
 /**
@@ -13,18 +12,14 @@ export function receivePeerMessage(
   kind: number,
   payload: Uint8Array,
 ): void {
-  const { consensus, link, writes, clocks, memory, progress, flow, turn, rollCall } = parts;
+  const { link, writes, clocks, memory, progress, flow, turn, rollCall } = parts;
   const { longScripts, skipping, comparison, enabling } = parts;
   if (kind === peerMessageKind.batch) {
     link.batchReceived(from, Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength));
     // The appended entry needs the same work at the end of the turn as a local one.
     turn.schedule();
-  } else if (kind === peerMessageKind.memory) {
-    const { pressure, capacity, fullDisk = null, room } = decodeMemoryReport(payload);
-    if (room !== undefined) parts.roomLogging.told(from, room);
-    if (from === consensus.leader) memory.reported(pressure, fullDisk);
-    else memory.memberTold(from, capacity, fullDisk !== null);
-  } else if (kind === peerMessageKind.clockAnswer) {
+  } else if (kind === peerMessageKind.memory) memory.received(from, payload);
+  else if (kind === peerMessageKind.clockAnswer) {
     clocks.members.answered(from, payload);
     parts.distance.answered(from, payload);
   } else if (kind === peerMessageKind.retry) writes.retryAsked();

@@ -90,7 +90,7 @@ export class PieceQueue {
     }
     if (this.#failure !== null) throw this.#failure;
     const { coordinator, clock, signal } = this.#options;
-    while (coordinator.memory.isFull) {
+    while (coordinator.memory.refusal !== null) {
       await pause(clock, roomCheckMs, signal);
       signal.throwIfAborted();
     }

@@ -51,8 +51,10 @@ class NodeSearch implements SearchParts, ShardedExtension {
     this.#context = context;
     this.#upkeep = new Upkeep(context, slices);
     this.calls = new Calls(clock, slices, () => {
-      const { heapBytes, totalBytes } = coordinator.memory.workingRoom(context.memory.otherBytes);
-      return Math.min(heapBytes, totalBytes);
+      const { heapBytes, totalBytes } = coordinator.memory.ledger.workingRoom;
+      // Clients that do not read must not take the whole room from the queries of others.
+      const unreadBytes = Math.min(context.memory.accounts.output.bytes, totalBytes / 2);
+      return Math.min(heapBytes, totalBytes - unreadBytes);
     });
     this.openCursors = predecessor?.openCursors ?? new Cursors(context);
     this.#centres = new Centres(context, this.#upkeep, this.calls);

@@ -60,7 +60,6 @@ export { Destination, here, later, refused } from './session/destination.ts';
 export { replyAfterWork } from './session/later-work.ts';
 export { changesSomething, loggedCallOf, ownFrame } from './session/logged-call.ts';
 export type { LoggedCall } from './session/logged-call.ts';
-export { refusalWhileFull } from './session/memory-refusal.ts';
 export type { ServerContext } from './session/server-context.ts';
 export { executeSessionCommand } from './session/session-command.ts';
 export type { SessionCommand } from './session/session-command.ts';

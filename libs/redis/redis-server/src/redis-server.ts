@@ -17,8 +17,7 @@ import { environmentOf } from './environment/server-environment.ts';
 import type { ServerEnvironment } from './environment/server-environment.ts';
 import type { Extension } from './extension.ts';
 import { limitReached, PendingConnections } from './listener/pending-connections.ts';
-import { ClientStateMemory } from './memory/client-state-memory.ts';
-import { MemoryReport, ServerMemory } from './memory/server-memory.ts';
+import { ServerMemory } from './memory/server-memory.ts';
 import type { DiskSettingsOf } from './memory/server-memory.ts';
 import type { NodeView } from './node-view.ts';
 import { KeyspaceNotifications } from './notifications/keyspace-notifications.ts';
@@ -163,18 +162,13 @@ export class RedisServer {
     predecessor?.pubsub.moveTo(member, logger);
     const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
     const tracking = new TrackingTable(keyspace, settings, queueMicrotask);
-    const held = predecessor?.memory.clientState.held ?? { transactions: 0, watches: 0 };
-    const clientState = new ClientStateMemory({ keyspace, coordinator, pubsub, tracking, held });
-    const { diskSettingsOf = null } = options;
-    const sources = { keyspace, coordinator, sessions, backlog, process, diskSettingsOf };
-    const memory = new ServerMemory(clientState, sources);
+    const memory = new ServerMemory({
+      ...{ keyspace, coordinator, sessions, backlog, process, pubsub, tracking, logger },
+      held: predecessor?.memory.held ?? { transactions: 0, watches: 0 },
+      diskSettingsOf: options.diskSettingsOf ?? null,
+    });
     memory.refreshBudget();
-    coordinator.memory.limit(
-      settings,
-      () => memory.otherBytes,
-      options.memoryCapacity,
-      () => memory.otherHeapBytes,
-    );
+    coordinator.memory.limit(settings, options.memoryCapacity);
     stateMachine.onPublished = (publication) => {
       const { running } = coordinator;
       const sender = running instanceof Session ? running.publisher : null;
@@ -238,17 +232,18 @@ export class RedisServer {
     };
     const extension =
       options.extension?.create(this.context, predecessor?.extension ?? null) ?? null;
-    memory.extension = extension;
+    memory.accounts.indexes.measureWith(
+      () => extension?.bytes ?? 0,
+      () => extension?.heapBytes ?? 0,
+    );
     Object.assign(this.context, { extension });
     coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
     this.#follower = options.followerFor?.(this.context) ?? null;
   }
 
   start(): void {
-    const { coordinator, logger } = this.context;
-    const memoryReport = new MemoryReport(coordinator.memory, logger);
     this.#cancelSweep = onSharedTimer(this.context.clock, idleSweepMs, () => {
-      memoryReport.look();
+      this.context.memory.logChanges();
       this.context.memory.refreshBudget();
       this.context.process.shrinkWhenIdle();
       this.context.statistics.rates.sample();

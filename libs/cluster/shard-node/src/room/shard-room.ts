@@ -103,21 +103,22 @@ export function roomOf(
   bytes: number,
 ): MemberRoom {
   const { keyspace, settings } = redis.context;
-  const { spare, usedBytes, isFull } = coordinator.memory;
+  const { ledger, refusal } = coordinator.memory;
+  const usedBytes = ledger.heldBytes;
   const isOnDisk = keyspace.disk !== null || keyspace.diskSettings.memoryBytes !== null;
   if (bytes > 0) machine.expect(isOnDisk ? 0 : bytes);
   const { spareBytes } = diskWatch;
   return {
-    shareBytes: whole(spare.totalBytes),
+    shareBytes: whole(ledger.freeForKeys('memory')),
     processBytes: whole(capacity.processBytes - usedBytes),
     machineBytes: whole(capacity.machineBytes - machine.usedBytes),
-    heapBytes: whole(spare.heapBytes),
-    allowedBytes: settings.maxmemoryBytes === 0 ? null : whole(spare.allowedBytes),
+    heapBytes: whole(ledger.freeForKeys('heap')),
+    allowedBytes: settings.maxmemoryBytes === 0 ? null : whole(ledger.freeForKeys('maxmemory')),
     diskBytes: spareBytes === null ? null : whole(spareBytes),
     dataBytes: whole(keyspace.contentBytes),
     heapDataBytes: whole(Math.min(keyspace.heapBytes, keyspace.contentBytes)),
     isOnDisk,
-    evicts: settings.maxmemoryPolicy !== 'noeviction' && !isFull,
+    evicts: ledger.evicts && refusal === null,
     hasFairShare: usedBytes >= machine.shareOf(capacity.machineBytes).fairBytes * fairShareMin,
   };
 }
@@ -129,7 +130,7 @@ export function memoryUser(member: () => MemberComponents | undefined): MemoryUs
     usage() {
       const components = member();
       if (components === undefined || components.persistence.loading !== null) return null;
-      const { usedBytes } = components.coordinator.memory;
+      const usedBytes = components.coordinator.memory.ledger.heldBytes;
       return { usedBytes, dataBytes: components.redis.context.keyspace.contentBytes };
     },
   };

@@ -1,4 +1,4 @@
-import type { NodeId, RaftNode } from '@kiwi/raft-core';
+import type { Membership, NodeId, RaftNode } from '@kiwi/raft-core';
 
 /**
  * The error replies while this node's disk rejects writes. Clients know the prefixes.
@@ -41,6 +41,7 @@ export class Consensus {
   /** Counts the signs of busy members that this node waits for. */
   busySigns = 0;
   #raft: RaftNode | null = null;
+  #voters: { of?: Membership; ids: readonly NodeId[] } = { ids: [] };
   #unwritable: Suspension | null = null;
   #damaged: Suspension | null = null;
 
@@ -77,6 +78,17 @@ export class Consensus {
 
   get isLeader(): boolean {
     return this.leader === this.node;
+  }
+
+  /** The voters besides this node, of both halves of a joint consensus. Each batch asks. */
+  get otherVoters(): readonly NodeId[] {
+    const of = this.#raft?.membership;
+    if (of !== undefined && of !== this.#voters.of) {
+      const voters = of.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
+      const ids = [...new Set([...voters, ...of.outgoing])].filter((id) => id !== this.node);
+      this.#voters = { of, ids };
+    }
+    return this.#voters.ids;
   }
 
   /** @throws Error before the coordinator was started */

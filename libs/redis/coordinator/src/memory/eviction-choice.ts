@@ -1,9 +1,9 @@
 import { EvictionCandidates, isUnreadable } from '@kiwi/keyspace';
 import type { EvictionCandidate, Keyspace } from '@kiwi/keyspace';
+import type { MemorySettings } from '@kiwi/memory';
 import { evictFrame } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
-import type { MemorySettings } from './memory-limits.ts';
 
 /**
  * The maximum number of keys that one entry evicts, and approximate time limit for choosing them,
@@ -14,6 +14,8 @@ const choosingMsMax = 2;
 
 /** Chooses the keys that a log entry evicts. */
 export class EvictionChoice {
+  /** After an empty choice: true if no key was found yet, and false if none may be evicted. */
+  isSearching = false;
   readonly #keyspace: Keyspace;
   readonly #now: () => number;
   readonly #candidates: EvictionCandidates;

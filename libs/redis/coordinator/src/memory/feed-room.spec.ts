@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { emptyBytes, noSettings } from '@kiwi/memory';
+import type { MemorySettings } from '@kiwi/memory';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
 import type { TestClient } from '../testing/test-client.ts';
-import { emptyBytes, noSettings } from './memory-limits.ts';
-import type { MemorySettings } from './memory-limits.ts';
 
 let cluster: MemoryCluster;
 let leader: MemoryNode;
@@ -24,7 +24,7 @@ async function start(): Promise<void> {
 
 function limit(maxmemoryPolicy: MemorySettings['maxmemoryPolicy']): void {
   const settings = { ...noSettings, maxmemoryPolicy, maxmemoryBytes: emptyBytes + limitBytes };
-  leader.coordinator.memory.limit(settings, () => 0);
+  leader.coordinator.memory.limit(settings);
 }
 
 /** Adds 2 MB of records with a command that a full node accepts. */
@@ -65,14 +65,14 @@ describe('a feed', () => {
     await record();
     limit(policy);
     await expectToGiveWay();
-    expect(leader.coordinator.memory.hasRoomFor(0.8 * limitBytes)).toBe(true);
+    expect(leader.coordinator.memory.refusalOf(0.8 * limitBytes)).toBeNull();
   });
 
   it.each(['leader', 'follower'] as const)('fits into the heap of a %s', async (role) => {
     await start();
     await record();
     const { memory } = (await cluster[role]()).coordinator;
-    memory.limit(noSettings, () => 0, { heapBytes: limitBytes, totalBytes: Infinity });
+    memory.limit(noSettings, { heapBytes: limitBytes, totalBytes: Infinity });
     await expectToGiveWay();
   });
 

@@ -2,10 +2,10 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { evictionPolicies } from '@kiwi/kernel';
 import { inMemory } from '@kiwi/keyspace';
 import { MemoryRuns } from '@kiwi/keyspace/testing';
+import { emptyBytes, noSettings, unlimitedCapacity } from '@kiwi/memory';
+import type { MemorySettings } from '@kiwi/memory';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
-import { noSettings, unlimitedCapacity } from './memory-limits.ts';
-import type { MemorySettings } from './memory-limits.ts';
 
 const evicting: MemorySettings = { ...noSettings, maxmemoryPolicy: 'allkeys-random' };
 const keyCount = 60;
@@ -32,7 +32,7 @@ async function moveToDisk({ keyspace }: MemoryNode): Promise<void> {
 }
 
 function bound({ coordinator }: MemoryNode, totalBytes: number, settings = evicting): void {
-  coordinator.memory.limit(settings, () => 0, { ...unlimitedCapacity, totalBytes });
+  coordinator.memory.limit(settings, { ...unlimitedCapacity, totalBytes });
 }
 
 const keysOf = ({ keyspace }: MemoryNode): number => keyspace.databases[0]?.size ?? 0;
@@ -43,7 +43,7 @@ describe('a node with its data on disk', () => {
     await moveToDisk(leader);
     bound(leader, 1_000_000, noSettings);
     expect(leader.coordinator.memory.isFull).toBe(false);
-    expect(leader.coordinator.memory.hasRoomFor(900_000)).toBe(true);
+    expect(leader.coordinator.memory.refusalOf(900_000)).toBeNull();
   });
 
   it.each(evictionPolicies.filter((policy) => policy !== 'noeviction'))(
@@ -51,10 +51,9 @@ describe('a node with its data on disk', () => {
     async (maxmemoryPolicy) => {
       const leader = await filled(1);
       await moveToDisk(leader);
-      const { memory } = leader.coordinator;
-      const maxmemoryBytes = memory.countedBytes - 20 * valueBytes;
+      const maxmemoryBytes = emptyBytes + leader.keyspace.contentBytes - 20 * valueBytes;
       bound(leader, Infinity, { ...noSettings, maxmemoryPolicy, maxmemoryBytes });
-      await cluster.until(() => memory.countedBytes <= maxmemoryBytes);
+      await cluster.until(() => emptyBytes + leader.keyspace.contentBytes <= maxmemoryBytes);
       expect(keysOf(leader)).toBe(keyCount - 20);
       expect(leader.keyspace.disk?.records.statistics.bytesRead).toBeLessThan(10 * valueBytes);
     },
@@ -87,7 +86,7 @@ describe('a node with its data on disk', () => {
       bound(leader, Infinity);
       const used = () => (limit === 'heapBytes' ? keyspace.heapBytes : keyspace.memoryBytes);
       const bytes = used() - 3 * valueBytes;
-      coordinator.memory.limit(noSettings, () => 0, { ...unlimitedCapacity, [limit]: bytes });
+      coordinator.memory.limit(noSettings, { ...unlimitedCapacity, [limit]: bytes });
       await cluster.sleep(5000);
       expect(used()).toBeLessThanOrEqual(bytes);
       expect(keysOf(leader)).toBeGreaterThanOrEqual(keyCount - 5);

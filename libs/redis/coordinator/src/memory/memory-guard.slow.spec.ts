@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { emptyBytes, unlimitedCapacity } from '@kiwi/memory';
+import type { MemoryCapacity, MemorySettings } from '@kiwi/memory';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
 import type { TestClient } from '../testing/test-client.ts';
-import { emptyBytes, unlimitedCapacity } from './memory-limits.ts';
-import type { MemoryCapacity, MemorySettings } from './memory-limits.ts';
 
 const unlimited: MemorySettings = {
   maxmemoryBytes: 0,
@@ -31,8 +31,8 @@ async function limited(
   const client = cluster.client(leader);
   await client.run('SET', keyOf('first', 0), '');
   await client.run('DEL', keyOf('first', 0));
-  const maxmemoryBytes = bytes + leader.coordinator.memory.countedBytes;
-  leader.coordinator.memory.limit({ ...unlimited, ...settings, maxmemoryBytes }, () => 0);
+  const maxmemoryBytes = bytes + emptyBytes + leader.keyspace.contentBytes;
+  leader.coordinator.memory.limit({ ...unlimited, ...settings, maxmemoryBytes });
   return { leader, client, maxmemoryBytes };
 }
 
@@ -83,7 +83,7 @@ describe('a memory limit', () => {
       maxmemoryPolicy: 'allkeys-random',
     });
     await fill(client, 3000);
-    await cluster.until(() => leader.coordinator.memory.countedBytes <= maxmemoryBytes);
+    await cluster.until(() => emptyBytes + leader.keyspace.contentBytes <= maxmemoryBytes);
     await settled();
     const keys = cluster.nodes.map(keysOf);
     expect(keys[1]).toEqual(keys[0]);
@@ -105,7 +105,7 @@ describe('a memory limit', () => {
       for (let j = i; j < i + 50; j++) client.submit('SET', keyOf('cold', j), 'x'.repeat(1000));
       await client.answers();
     }
-    await cluster.until(() => leader.coordinator.memory.countedBytes <= maxmemoryBytes);
+    await cluster.until(() => emptyBytes + leader.keyspace.contentBytes <= maxmemoryBytes);
     const kept = keysOf(leader).filter((key) => /key:1?\d$/.test(key));
     expect(kept.length).toBeGreaterThan(15);
   });
@@ -127,7 +127,7 @@ describe('a memory limit', () => {
     await fill(client, 100);
     const maxmemoryPolicy = 'allkeys-lru';
     const maxmemoryBytes = emptyBytes - 1;
-    leader.coordinator.memory.limit({ ...unlimited, maxmemoryPolicy, maxmemoryBytes }, () => 0);
+    leader.coordinator.memory.limit({ ...unlimited, maxmemoryPolicy, maxmemoryBytes });
     await cluster.until(() => leader.coordinator.memory.isFull);
     expect(keysOf(leader)).toHaveLength(100);
   });
@@ -138,7 +138,7 @@ describe('the capacity of a node', () => {
   const large = 'x'.repeat(17_000);
 
   function bound(node: MemoryNode, capacity: Partial<MemoryCapacity>, policy = unlimited): void {
-    node.coordinator.memory.limit(policy, () => 0, { ...unlimitedCapacity, ...capacity });
+    node.coordinator.memory.limit(policy, { ...unlimitedCapacity, ...capacity });
   }
 
   it('rejects writes without `maxmemory`, for the heap and for the total', async () => {
@@ -205,11 +205,11 @@ describe('the capacity of a node', () => {
       'makes the leader evict only what does not fit, when later reports %s',
       async (reports) => {
         const [leader, small] = await filled();
-        const totalBytes = small.coordinator.memory.usedBytes - 100_000;
+        const totalBytes = small.coordinator.memory.ledger.usedBytes - 100_000;
         bound(small, { totalBytes });
         cluster.peers.drop = () => reports === 'are lost';
         await cluster.sleep(5000);
-        expect(small.coordinator.memory.usedBytes).toBeLessThanOrEqual(totalBytes);
+        expect(small.coordinator.memory.ledger.usedBytes).toBeLessThanOrEqual(totalBytes);
         expect(keysOf(leader).length).toBeGreaterThan(2850);
         expect(leader.coordinator.memory.isFull).toBe(false);
       },
@@ -240,10 +240,12 @@ describe('a full disk', () => {
       memory.setFullDisk(String(node));
       await cluster.until(() => guards.every(({ fullDisk }) => fullDisk === String(node)));
       expect(keysOf(leader)).toHaveLength(10);
+      for (const guard of guards) expect(guard.refusal).toMatch(/^MISCONF/);
+      expect(guards.some(({ isFull }) => isFull)).toBe(false);
       // A long script would otherwise be ended halfway.
       expect(leader.coordinator.memory.isUsedUp).toBe(false);
       memory.setFullDisk(null);
-      await cluster.until(() => guards.every(({ isFull }) => !isFull));
+      await cluster.until(() => guards.every(({ refusal }) => refusal === null));
     },
   );
 });

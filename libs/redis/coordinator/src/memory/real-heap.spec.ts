@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
 import type { EvictionPolicy } from '@kiwi/keyspace';
+import { noSettings, unlimitedCapacity } from '@kiwi/memory';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
-import { noSettings, unlimitedCapacity } from './memory-limits.ts';
 
 const valueBytes = 100_000;
 
@@ -14,7 +14,7 @@ async function underestimated(role: 'leader' | 'follower', maxmemoryPolicy: Evic
   const { coordinator, keyspace } = await cluster[role]();
   const capacity = { ...unlimitedCapacity, heapBytes: 75 * valueBytes };
   for (const node of cluster.nodes) {
-    node.coordinator.memory.limit({ ...noSettings, maxmemoryPolicy }, () => 0, capacity);
+    node.coordinator.memory.limit({ ...noSettings, maxmemoryPolicy }, capacity);
   }
   const client = cluster.client(await cluster.leader());
   for (let i = 0; i < 30; i++) await client.run('SET', `${i}`, 'x'.repeat(valueBytes));

@@ -1,9 +1,9 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { inMemory } from '@kiwi/keyspace';
 import { MemoryRuns } from '@kiwi/keyspace/testing';
+import { noSettings, unlimitedCapacity } from '@kiwi/memory';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
-import { noSettings, unlimitedCapacity } from './memory-limits.ts';
 
 const megabyte = 1_000_000;
 /** With its working memory, the small member has room for the source and 16 copies. */
@@ -15,7 +15,7 @@ afterEach(() => cluster.stop());
 async function start(earlierReleases: readonly string[] = []) {
   cluster = await MemoryCluster.start(3, {}, { earlierReleases });
   const [leader, follower] = [await cluster.leader(), await cluster.follower()];
-  follower.coordinator.memory.limit(noSettings, () => 0, small);
+  follower.coordinator.memory.limit(noSettings, small);
   await cluster.sleep(300);
   await cluster.client(leader).run('SET', 'source', 'x'.repeat(megabyte));
   await cluster.sleep(300);
@@ -65,8 +65,8 @@ it('a member that is down counts until the data have outgrown it', async () => {
 
 it('a new leader minds the last one while that is down', async () => {
   const { leader, follower } = await start();
-  follower.coordinator.memory.limit(noSettings, () => 0);
-  leader.coordinator.memory.limit(noSettings, () => 0, small);
+  follower.coordinator.memory.limit(noSettings);
+  leader.coordinator.memory.limit(noSettings, small);
   await cluster.sleep(300);
   await cluster.crash(leader);
   await cluster.sleep(10_000);
@@ -75,7 +75,7 @@ it('a new leader minds the last one while that is down', async () => {
 
 it('pipelines exceed maxmemory by one result', async () => {
   const { leader } = await start();
-  leader.coordinator.memory.limit({ ...noSettings, maxmemoryBytes: 5.5 * megabyte }, () => 0);
+  leader.coordinator.memory.limit({ ...noSettings, maxmemoryBytes: 5.5 * megabyte });
   const client = cluster.client(leader);
   for (let i = 0; i < 12; i++) client.submit('COPY', 'source', `${i}`);
   await client.answers();
@@ -101,7 +101,7 @@ it('small writes and idle time add no entries', async () => {
 
 it('nothing is logged while a member runs an earlier release', async () => {
   const { leader } = await start(['1', '2', '3']);
-  leader.coordinator.memory.limit(noSettings, () => 0, small);
+  leader.coordinator.memory.limit(noSettings, small);
   expect(await copies()).toBe(36);
   expect(leader.coordinator.stateMachine.save().room).toBeNull();
 });

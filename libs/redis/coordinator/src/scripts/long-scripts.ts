@@ -25,13 +25,13 @@
  *   know nothing but that the state machine is paused.
  */
 import type { CommandError } from '@kiwi/commands';
+import type { MemoryGuard } from '@kiwi/memory';
 import { encodeScriptEntry, killErrorOf } from '@kiwi/state-machine';
 import type { KillOutcome, RunningScript, ScriptOrder } from '@kiwi/state-machine';
 import type { Clocks } from '../clock/clocks.ts';
 import type { Host } from '../cluster/host.ts';
 import { decodeNumbers, encodeNumbers, peerMessageKind } from '../cluster/peer-channel.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
-import type { MemoryGuard } from '../memory/memory-guard.ts';
 
 export interface LongScriptsHost extends Host<
   'clock' | 'stateMachine' | 'consensus' | 'peers' | 'turn'

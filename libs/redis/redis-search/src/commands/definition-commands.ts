@@ -1,7 +1,6 @@
 import { CommandError, syntaxError } from '@kiwi/commands';
 import type { Step } from '@kiwi/coordinator';
 import { sumOf } from '@kiwi/kernel';
-import { refusalWhileFull } from '@kiwi/redis-server';
 import type { Session, SessionCommand } from '@kiwi/redis-server';
 import { alteredArguments, parseDefinition } from '@kiwi/search';
 import {
@@ -51,7 +50,7 @@ function checkSize(args: readonly string[]): void {
 
 function checkRoom({ session }: Request): void {
   const { memory } = session.context.coordinator;
-  if (memory.isFull) throw new CommandError(refusalWhileFull(memory));
+  if (memory.refusal !== null) throw new CommandError(memory.refusal);
 }
 
 /** A definition that this release does not understand may cover any key, and can be dropped. */

@@ -81,7 +81,7 @@ export class Cursors {
     const { cursors, cursorBytes, cursorHeapShare } = serverLimits;
     const remedy = 'Read the others to their end, or use FT.CURSOR DEL';
     if (this.size >= cursors) return `ERR A node can have at most ${cursors} cursors. ${remedy}`;
-    const { heapBytes } = this.#context.coordinator.memory.capacity;
+    const { heapBytes } = this.#context.coordinator.memory.ledger.capacity;
     const bytesMax = Math.floor(Math.min(cursorBytes, heapBytes * cursorHeapShare));
     if (this.bytes + bytes <= bytesMax) return null;
     return `OOM The cursors of this node can take ${bytesMax} bytes. This one needs ${bytes}, and the others have ${this.bytes}. ${remedy}`;

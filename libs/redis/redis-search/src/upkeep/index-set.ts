@@ -1,9 +1,8 @@
 import { CommandError } from '@kiwi/commands';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
+import { indexOvershoot } from '@kiwi/memory';
 import type { IndexStatus, ServerContext } from '@kiwi/redis-server';
 import type { StoredIndex } from '@kiwi/state-machine';
-import { roomFor } from './index-room.ts';
-import type { Standing } from './index-room.ts';
 import { LiveIndex } from './live-index.ts';
 
 /** An index is measured against the node's memory whenever it has grown by this much. */
@@ -20,7 +19,7 @@ export interface KeptIndex {
   stored: StoredIndex;
   live: LiveIndex | null;
   fault: Fault | null;
-  standing: Standing;
+  standing: keyof typeof indexOvershoot;
   /** The faults since it was last built. */
   faults: number;
   startedMs: number;
@@ -121,7 +120,7 @@ export class IndexSet {
     if (kept === null || bytes < kept.checkedBytes + checkedBytes) return;
     kept.checkedBytes = bytes;
     if (this.#context.keyspace.disk !== null) this.#context.memory.refreshBudget();
-    if (roomFor(kept.standing, this.#context) >= 0) return;
+    if (this.#roomFor(kept) >= 0) return;
     const used = Math.ceil(bytes / mebibyte);
     const line = `OOM The index does not fit into the memory of this node. It had reached ${used} MiB, with ${percentOf(live)} % of the keys. Delete keys or add memory, and the node builds it again`;
     this.#fail(kept, new CommandError(line), bytes / Math.max(live.progress, 1 / 2));
@@ -131,12 +130,16 @@ export class IndexSet {
   retry(): void {
     const nowMs = this.#context.clock.now();
     for (const kept of this.all) {
-      const { fault, live, standing } = kept;
+      const { fault, live } = kept;
       if (live !== null) kept.checkedBytes = Math.min(kept.checkedBytes, live.bytes);
       if (fault === null) continue;
-      const hasRoom = roomFor(standing, this.#context) > fault.wantedBytes + 2 * checkedBytes;
+      const hasRoom = this.#roomFor(kept) > fault.wantedBytes + 2 * checkedBytes;
       if (hasRoom || nowMs >= fault.retryMs) this.rebuild(kept);
     }
+  }
+
+  #roomFor({ standing }: KeptIndex): number {
+    return this.#context.memory.accounts.indexes.remaining(indexOvershoot[standing]);
   }
 
   #add(stored: StoredIndex, isRestored: boolean): KeptIndex {

@@ -90,7 +90,9 @@ describe('an index', () => {
     context.memory.refreshBudget();
     expect(await all([createIndex, countAll])).toEqual(['OK', [300]]);
     context.memory.refreshBudget();
-    expect(context.keyspace.disk?.budgetBytes).toBe(100 * mebibyte - context.memory.indexBytes);
+    expect(context.keyspace.disk?.budgetBytes).toBe(
+      100 * mebibyte - context.memory.accounts.indexes.bytes,
+    );
     expect(cached()).toEqual([]);
     await ask(['FT.SEARCH', 'i', '@n:[6 7]']);
     expect(cached()).toEqual(['d:6', 'd:7']);
@@ -100,11 +102,12 @@ describe('an index', () => {
     const memoryCapacity = { heapBytes: Infinity, totalBytes: Infinity };
     const { ask, all, fill, context, search, info } = await start({ memoryCapacity });
     await fill(1000, (i) => `t ${'x'.repeat(4000)}${i}`);
-    const { memory, keyspace } = context;
+    const { ledger } = context.coordinator.memory;
+    const { indexes } = ledger.accounts;
     // Once the node is ready, an index counts as new.
     expect(search.obstacle).toBeNull();
     // The figures of log and connections fall a moment after the writes.
-    const used = () => keyspace.memoryBytes + memory.otherBytes - memory.indexBytes;
+    const used = () => ledger.heldBytes - indexes.bytes;
     let roomBytes = mebibyte;
     const get = () => (used() + roomBytes) * (64 / 63);
     Object.defineProperty(memoryCapacity, 'totalBytes', { get });
@@ -120,11 +123,13 @@ describe('an index', () => {
     ]);
     expect(await ask('FT.SEARCH j * NOCONTENT')).toEqual([1, 'd:new']);
     roomBytes = Infinity;
-    const { indexBytes } = memory;
+    ledger.measure();
+    const indexBytes = indexes.bytes;
     search.tick();
     expect(await ask(countAll)).toEqual([1001]);
-    expect(memory.indexBytes - indexBytes).toBeGreaterThan(mebibyte);
-    expect(memory.otherBytes).toBeGreaterThan(memory.indexBytes);
+    ledger.measure();
+    expect(indexes.bytes - indexBytes).toBeGreaterThan(mebibyte);
+    expect(ledger.otherBytes).toBeGreaterThan(indexes.bytes);
   });
 
   it('slows writes down while it has been behind them for a second', async () => {

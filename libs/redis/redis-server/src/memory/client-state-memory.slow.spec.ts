@@ -45,7 +45,7 @@ describe('what clients create besides data', () => {
     return 'never refused';
   }
 
-  const usedBytes = () => server.redis.context.memory.clientState.bytes;
+  const usedBytes = () => server.redis.context.memory.figures().clientStateBytes;
 
   afterEach(async () => {
     disconnect();

@@ -1,14 +1,19 @@
 import { expect, it } from '@jest/globals';
+import { Ledger } from '@kiwi/memory';
 import { ServerMemory } from './server-memory.ts';
 
 function startupBytesWith(external: number): number {
+  const memory = { ledger: new Ledger({} as Ledger['data']) };
   const sources = {
     process: { memoryUsage: () => ({ heapUsed: 30e6, external }) },
     keyspace: { memoryBytes: 0 },
-    coordinator: { stateMachine: { executor: { replyRoom: {} } } },
+    tracking: {},
+    coordinator: { memory, stateMachine: { scripts: null, executor: { replyRoom: {} } } },
   };
-  const given = [{}, sources] as unknown as ConstructorParameters<typeof ServerMemory>;
-  return new ServerMemory(...given).startupBytes;
+  const given = [sources] as unknown as ConstructorParameters<typeof ServerMemory>;
+  const { startup } = new ServerMemory(...given).accounts;
+  startup.measure();
+  return startup.bytes;
 }
 
 it('a node has the same room for data, however much garbage its start has left', () => {

@@ -1,11 +1,14 @@
-import type { MemoryGuard, Coordinator } from '@kiwi/coordinator';
+import type { Coordinator } from '@kiwi/coordinator';
+import { sumOf } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { isUnreadable, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { DiskSettings, Keyspace, ValueType } from '@kiwi/keyspace';
+import { emptyBytes } from '@kiwi/memory';
+import type { Ledger } from '@kiwi/memory';
 import type { ProcessView } from '../environment/process-view.ts';
-import type { Extension } from '../extension.ts';
+import type { PubSub } from '../pubsub/pubsub.ts';
 import type { Backlog } from '../replication/backlog.ts';
-import type { ClientStateMemory } from './client-state-memory.ts';
+import type { TrackingTable } from '../tracking/tracking-table.ts';
 
 /** Memory of a connection besides its buffers: the session, the socket and its handle. */
 const connectionBytes = 6 * 1024;
@@ -16,6 +19,8 @@ const outputHeapBytesMax = 2 * 1024 * 1024;
 
 /** Indexes count against the budget, but the cache always keeps this share of it. */
 const cacheShareMin = 1 / 4;
+/** Memory counts as available again after this many seconds. One deleted key is not enough. */
+const calmSeconds = 10;
 
 /** Says how much data may stay in memory, while the server needs so much for other things. */
 export type DiskSettingsOf = (otherBytes: number) => DiskSettings;
@@ -26,46 +31,77 @@ interface MemorySources {
   readonly sessions: Iterable<Record<'queryBufferBytes' | 'outputBufferBytes', number>>;
   readonly backlog: Backlog;
   readonly process: ProcessView;
+  readonly pubsub: PubSub;
+  readonly tracking: TrackingTable;
+  readonly logger: Logger;
+  /** What connections count themselves, with incomplete commands and unapplied WATCHes. */
+  readonly held: Record<'transactions' | 'watches', number>;
   readonly diskSettingsOf: DiskSettingsOf | null;
 }
 
-/**
- * Memory in use by the server's own estimate, in bytes. Unlike the size of the process, it does not
- * fluctuate with garbage collection, so the limits are based on it.
- */
+/** Measures each consumer of memory for the ledger. */
 export class ServerMemory {
-  /** Memory of the process before it had data or clients. */
-  readonly startupBytes: number;
-  /** Scripts, users, subscriptions and whatever else clients create besides data. */
-  readonly clientState: ClientStateMemory;
-  extension: Pick<Extension, 'bytes' | 'heapBytes'> | null = null;
+  readonly accounts: Ledger['accounts'];
+  readonly held: MemorySources['held'];
   readonly #sources: MemorySources;
   #isHeapTight = false;
+  #secondsSinceFull = Infinity;
 
-  constructor(clientState: ClientStateMemory, sources: MemorySources) {
-    this.clientState = clientState;
+  constructor(sources: MemorySources) {
+    const { coordinator, keyspace, sessions, backlog, pubsub, tracking, held } = sources;
+    const { stateMachine: state, memory } = coordinator;
+    const { accounts } = memory.ledger;
+    this.accounts = accounts;
+    this.held = held;
     this.#sources = sources;
     const { heapUsed, external } = sources.process.memoryUsage();
-    const measuredBytes = Math.max(0, heapUsed + external - sources.keyspace.memoryBytes);
-    this.startupBytes = Math.min(measuredBytes, startupBytesMax);
-    sources.coordinator.stateMachine.executor.replyRoom.measure = () => this.#unsentReplies();
+    const startupBytes = Math.max(0, heapUsed + external - keyspace.memoryBytes);
+    accounts.startup.measureWith(() => Math.min(startupBytes, startupBytesMax));
+    accounts.connections.measureWith(() =>
+      sumOf(sessions, (one) => connectionBytes + one.queryBufferBytes),
+    );
+    accounts.output.measureWith(
+      () => sumOf(sessions, (one) => one.outputBufferBytes),
+      () => sumOf(sessions, (one) => Math.min(one.outputBufferBytes, outputHeapBytesMax)),
+    );
+    accounts.log.measureWith(() => coordinator.logMemoryBytes);
+    accounts.backlog.measureWith(() => backlog.end - backlog.start);
+    accounts.receipts.measureWith(() => state.receipts.heapBytes + state.taken.heapBytes);
+    accounts.users.measureWith(() => state.users.memoryBytes);
+    accounts.watches.measureWith(
+      () => Math.max(held.watches, state.watches.memoryBytes) + state.waiters.memoryBytes,
+    );
+    accounts.subscriptions.measureWith(() => pubsub.memoryBytes + tracking.prefixBytes);
+    accounts.tracking.measureWith(() => tracking.keyBytes);
+    accounts.transactions.measureWith(() => held.transactions);
+    tracking.isTooLarge = () => accounts.tracking.remaining() < 0;
+    state.executor.replyRoom.measure = () => this.#unsentReplies();
+    const { scripts } = state;
+    if (scripts === null) return;
+    // The images of function libraries are outside the heap.
+    const loaded = () => scripts.store.loadedBytes;
+    accounts.scripts.measureWith(() => loaded() + scripts.functions.memoryBytes, loaded);
+    accounts.scriptCache.measureWith(
+      () => scripts.store.memoryBytes - loaded() + scripts.functions.infoBytes,
+    );
   }
 
   #unsentReplies() {
-    let [bytes, heapBytes] = [0, 0];
-    for (const { outputBufferBytes } of this.#sources.sessions) {
-      bytes += outputBufferBytes;
-      heapBytes += Math.min(outputBufferBytes, outputHeapBytesMax);
-    }
-    const room = this.#sources.coordinator.memory.workingRoom(this.otherBytes - bytes);
+    const { memory } = this.#sources.coordinator;
+    memory.limitOutput();
+    const { bytes, heapBytes } = this.accounts.output;
+    const room = memory.ledger.workingRoom;
     return { bytes, heapBytes, bytesMax: room.totalBytes, heapBytesMax: room.heapBytes };
   }
 
   /** Call it after a change of the settings, and once a second, because shards come and go. */
   refreshBudget(): void {
     if (this.#sources.diskSettingsOf === null) return;
-    const { indexBytes } = this;
-    const settings = this.#sources.diskSettingsOf(this.otherBytes - indexBytes);
+    const { ledger } = this.#sources.coordinator.memory;
+    ledger.measure();
+    const indexBytes = this.accounts.indexes.bytes;
+    const otherBytes = ledger.otherBytes + this.accounts.output.bytes;
+    const settings = this.#sources.diskSettingsOf(otherBytes - indexBytes);
     const cached = (bytes: number) =>
       Math.floor(Math.max(bytes - indexBytes, bytes * cacheShareMin));
     this.#sources.keyspace.diskSettings = {
@@ -79,106 +115,41 @@ export class ServerMemory {
     this.#sources.process.keepHeapTight();
   }
 
-  /** Connections, with their unprocessed input and unread output. */
-  get clientBytes(): number {
-    let bytes = 0;
-    for (const session of this.#sources.sessions) {
-      bytes += connectionBytes + session.queryBufferBytes + session.outputBufferBytes;
+  /** Logs when writes start and stop being refused for lack of memory. Call it once a second. */
+  logChanges(): void {
+    const { coordinator, logger } = this.#sources;
+    const { isFull, fullDisk, exceededLimit, ledger } = coordinator.memory;
+    // While a disk is full, the leader's reports say nothing about memory.
+    if (fullDisk !== null) return;
+    const usedBytes = Math.round(ledger.usedBytes);
+    if (isFull && this.#secondsSinceFull >= calmSeconds) {
+      logger.warn('memory_full', { limit: exceededLimit ?? 'another member', usedBytes });
     }
-    return bytes;
+    this.#secondsSinceFull = isFull ? 0 : this.#secondsSinceFull + 1;
+    if (this.#secondsSinceFull === calmSeconds) logger.info('memory_available', { usedBytes });
   }
 
-  /** The newest entries of the log. */
-  get logBytes(): number {
-    return this.#sources.coordinator.logMemoryBytes;
-  }
-
-  /** The end of the stream to Redis replicas, and what the slow ones have yet to read. */
-  get backlogBytes(): number {
-    return this.#sources.backlog.end - this.#sources.backlog.start;
-  }
-
-  /** The search indexes, with their noted keys and cursors. */
-  get indexBytes(): number {
-    return this.extension?.bytes ?? 0;
-  }
-
-  /** Everything except the data. */
-  get otherBytes(): number {
-    const { startupBytes, clientBytes, logBytes, backlogBytes, clientState, indexBytes } = this;
-    return startupBytes + clientBytes + clientState.bytes + logBytes + backlogBytes + indexBytes;
-  }
-
-  /** The part of that which shares the capacity of the heap with the data. */
-  get otherHeapBytes(): number {
-    return this.clientState.heapBytes + (this.extension?.heapBytes ?? 0);
-  }
-
-  /** All memory in use. The figures for log and connections may be a tenth of a second old. */
-  get usedBytes(): number {
-    return Math.round(this.#sources.coordinator.memory.usedBytes);
-  }
-
-  /** Memory that `maxmemory` does not limit, because eviction cannot free it. */
-  get notCountedBytes(): number {
-    return Math.max(0, this.usedBytes - Math.round(this.#sources.coordinator.memory.countedBytes));
-  }
-
-  get peakBytes(): number {
-    return Math.round(this.#sources.coordinator.memory.peakBytes);
-  }
-
-  /**
-   * Everything but the data itself: the process at its start, connections, the state of clients,
-   * the log, the stream to Redis replicas, and the hash tables of keys and deadlines.
-   */
-  get overheadBytes(): number {
-    return Math.round(this.otherBytes + this.#sources.keyspace.overheadBytes);
-  }
-
-  get datasetBytes(): number {
-    return Math.round(this.#sources.keyspace.memoryBytes - this.#sources.keyspace.overheadBytes);
-  }
-
-  /** The data's share of the memory allocated since the start, in percent. */
-  get datasetPercent(): number {
-    const net = this.usedBytes - this.startupBytes;
-    return net <= 0 ? 0 : Math.min(100, (this.datasetBytes * 100) / net);
-  }
-}
-
-/**
- * Memory counts as available again after this many calls without rejections. A single deleted key
- * is not enough.
- */
-const calmLooks = 10;
-
-/** Logs when writes start and stop being rejected for lack of memory. */
-export class MemoryReport {
-  readonly #memory: MemoryGuard;
-  readonly #logger: Logger;
-  #isFull = false;
-  #looksSinceFull = 0;
-
-  constructor(memory: MemoryGuard, logger: Logger) {
-    this.#memory = memory;
-    this.#logger = logger;
-  }
-
-  /** Call it once a second. */
-  look(): void {
-    const { isFull, exceededLimit, usedBytes } = this.#memory;
-    this.#looksSinceFull = isFull ? 0 : this.#looksSinceFull + 1;
-    if (isFull && !this.#isFull) {
-      this.#isFull = true;
-      const { fullDisk } = this.#memory;
-      const limit =
-        fullDisk === null ? (exceededLimit ?? 'another member') : `disk of member ${fullDisk}`;
-      this.#logger.warn('memory_full', { limit, usedBytes: Math.round(usedBytes) });
-    } else if (this.#isFull && this.#looksSinceFull >= calmLooks) {
-      this.#isFull = false;
-      this.#logger.info('memory_available', { usedBytes: Math.round(usedBytes) });
-    }
+  /** Measures now, and groups the accounts as INFO and MEMORY of Redis do. */
+  figures() {
+    const { coordinator, keyspace } = this.#sources;
+    const { ledger } = coordinator.memory;
+    ledger.measure();
+    const { startup, connections, output, log, backlog } = this.accounts;
+    const usedBytes = Math.round(ledger.usedBytes);
+    const datasetBytes = Math.round(keyspace.memoryBytes - keyspace.overheadBytes);
+    return {
+      usedBytes,
+      peakBytes: Math.round(ledger.peakBytes),
+      datasetBytes,
+      datasetPercent: Math.min(100, (datasetBytes * 100) / Math.max(1, usedBytes - startup.bytes)),
+      overheadBytes: usedBytes - datasetBytes,
+      notCountedBytes: Math.max(0, usedBytes - emptyBytes - Math.round(keyspace.contentBytes)),
+      startupBytes: startup.bytes,
+      clientBytes: connections.bytes + output.bytes,
+      clientStateBytes: sumOf(ledger.all, ({ consumer, bytes }) => (consumer.isOnHeap ? bytes : 0)),
+      logBytes: log.bytes,
+      backlogBytes: backlog.bytes,
+    };
   }
 }
 

@@ -6,17 +6,6 @@ import { waitingBytes } from '@kiwi/state-machine';
 import type { RegisteredCommand } from './command-registry.ts';
 import type { Session } from './session.ts';
 
-/** The text is that of Redis, because clients compare it. */
-const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
-
-/** The reply to a command that may add data, while the cluster takes none. */
-export function refusalWhileFull({ fullDisk }: { readonly fullDisk: string | null }): string {
-  return fullDisk === null
-    ? outOfMemory
-    : `MISCONF The disk of member ${fullDisk} is nearly full, or its checkpoints fail. ` +
-        "Commands that add data are refused until that ends; see that server's log.";
-}
-
 /** An error line if this node has no memory for a call, else null. */
 export function refusalOfMemory(
   session: Session,
@@ -25,8 +14,8 @@ export function refusalOfMemory(
 ): string | null {
   if (command.data === null) return refusalOfGrowth(session, command, args);
   const { memory } = session.context.coordinator;
-  if (memory.isFull && (command.denyOom || session.transactions.isOpen)) {
-    return refusalWhileFull(memory);
+  if (memory.refusal !== null && (command.denyOom || session.transactions.isOpen)) {
+    return memory.refusal;
   }
   const refusal =
     refusalOfDemand(session, command, args) ?? refusalOfValues(session, command, args);
@@ -37,8 +26,7 @@ export function refusalOfMemory(
 
 /** An error line if this process cannot even look into the arguments of a call, else null. */
 export function refusalOfUnpacking({ context }: Session, bytes: number): string | null {
-  const fits = bytes <= harmlessParsedBytes || context.coordinator.memory.hasRoomFor(bytes);
-  return fits ? null : outOfMemory;
+  return bytes <= harmlessParsedBytes ? null : context.coordinator.memory.refusalOf(bytes);
 }
 
 /** An error line if a command asks for a value that would not fit, else null. */
@@ -53,7 +41,7 @@ function refusalOfDemand(
   if (!command.denyOom || command.demandOf === undefined) return null;
   try {
     const { bytes } = command.demandOf(context.keyspace.databases[db] as Database, args);
-    return bytes > 0 && !context.coordinator.memory.hasRoomFor(bytes) ? outOfMemory : null;
+    return bytes > 0 ? context.coordinator.memory.refusalOf(bytes) : null;
   } catch (error) {
     if (isUnreadable(error)) return unreadableLine(error);
     throw error;
@@ -94,7 +82,7 @@ function refusalOfGrowth(
 ): string | null {
   // The first attempt may have been executed, and an error would deny that.
   if (session.isRetry) return null;
-  const { clientState } = session.context.memory;
+  const { accounts } = session.context.memory;
   const { scripts } = session.context.coordinator.stateMachine;
   // The commands before it in its transaction may add as much as they hold.
   const withQueued = (bytes: number) =>
@@ -102,18 +90,18 @@ function refusalOfGrowth(
   switch (command.info.name) {
     case 'script|load': {
       const growth = scripts?.store.growthBy(args[2] as string) ?? 0;
-      return clientState.refusalOf('scripts', withQueued(growth));
+      return accounts.scripts.refusalOf(withQueued(growth));
     }
     case 'function|load':
     case 'function|restore': {
       const length = args.reduce((sum, arg) => sum + arg.length, 0);
-      return clientState.refusalOf('scripts', withQueued(length));
+      return accounts.scripts.refusalOf(withQueued(length));
     }
     case 'acl|setuser':
-      return clientState.refusalOf('users', withQueued(growthOfUser(session, args)));
+      return accounts.users.refusalOf(withQueued(growthOfUser(session, args)));
     default: {
       const bytes = command.mayBlock(args) ? waitingBytes(args) : 0;
-      return bytes <= freeWaitBytes ? null : clientState.refusalOf('watches', bytes);
+      return bytes <= freeWaitBytes ? null : accounts.watches.refusalOf(bytes);
     }
   }
 }

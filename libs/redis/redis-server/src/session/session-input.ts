@@ -167,10 +167,10 @@ class UnfinishedInput {
     const session = this.session;
     const counted = bytes > freeBytes && !session.closed ? bytes : 0;
     if (counted === this.bytes) return;
-    const { clientState } = session.context.memory;
+    const { accounts, held } = session.context.memory;
     const grownBytes = counted - this.bytes;
-    const refusal = session.closed ? null : clientState.refusalOf('transactions', grownBytes);
-    clientState.held.transactions += grownBytes;
+    const refusal = session.closed ? null : accounts.transactions.refusalOf(grownBytes);
+    held.transactions += grownBytes;
     this.bytes = counted;
     if (refusal !== null) session.refuseUnfinished(refusal);
   }

@@ -199,8 +199,8 @@ export class SessionSubscriptions implements Subscriber {
     if (own.size >= subscriptionsMax) {
       return `ERR a connection may have ${subscriptionsMax} subscriptions at most`;
     }
-    const { clientState } = this.session.context.memory;
-    return clientState.refusalOf('subscriptions', subscriptionBytes(name));
+    const { accounts } = this.session.context.memory;
+    return accounts.subscriptions.refusalOf(subscriptionBytes(name));
   }
 
   #tell(kind: SubscriptionKind, event: string, name: string | null): void {

@@ -5,7 +5,6 @@ import type { Step } from '@kiwi/coordinator';
 import { redirectionOf } from './cluster-view.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { changesSomething, loggedCallOf, ownFrame } from './logged-call.ts';
-import { refusalWhileFull } from './memory-refusal.ts';
 import { executeSessionCommand } from './session-command.ts';
 import type { SessionCommand } from './session-command.ts';
 import type { Session } from './session.ts';
@@ -170,7 +169,7 @@ export class SessionTransactions {
     const refusal =
       this.watchedKeys + added.length > watchedKeysMax
         ? `ERR a connection may watch ${watchedKeysMax} keys at most`
-        : memory.clientState.refusalOf('watches', bytes);
+        : memory.accounts.watches.refusalOf(bytes);
     if (refusal !== null) {
       // A client that ignores this error must not run its transaction unguarded.
       this.isWatchRefused = true;
@@ -180,7 +179,7 @@ export class SessionTransactions {
     this.watchedNames ??= new NameSet();
     for (const name of added) this.watchedNames.add(unshared(name));
     this.watchedBytes += bytes;
-    memory.clientState.held.watches += bytes;
+    memory.held.watches += bytes;
     this.watcher ??= coordinator.nextWatcher();
     session.destination.watch(this.watcher, keys);
   }
@@ -220,15 +219,15 @@ export class SessionTransactions {
     const queue = this.openQueue as TransactionQueue;
     const frame = command.data === null ? noFrame : ownFrame(args, session.parser);
     const queued = { command, args, frame };
-    const { clientState } = session.context.memory;
+    const { accounts, held } = session.context.memory;
     const bytes = queuedHeapBytes(queued);
     const refusal =
       (isForThisNode ? this.refusalToQueue(command) : null) ??
       (queue.hasRoom(queued) ? null : 'ERR the transaction is too large') ??
-      clientState.refusalOf('transactions', bytes);
+      accounts.transactions.refusalOf(bytes);
     if (refusal !== null) return this.reject(refusal);
     queue.add(queued);
-    clientState.held.transactions += bytes;
+    held.transactions += bytes;
     session.answer(() => session.reply.simple('QUEUED'));
   }
 
@@ -251,7 +250,7 @@ export class SessionTransactions {
 
   private refusalToQueue(command: RegisteredCommand): string | null {
     const { memory } = this.session.context.coordinator;
-    if (memory.isFull) return refusalWhileFull(memory);
+    if (memory.refusal !== null) return memory.refusal;
     const suspension = command.write ? this.session.context.coordinator.suspension : null;
     return suspension?.writeRefusal ?? null;
   }
@@ -270,8 +269,8 @@ export class SessionTransactions {
       }
     }
     const { suspension, memory } = context.coordinator;
-    if (memory.isFull && queue.commands.some(({ command }) => command.denyOom)) {
-      return abortedBecause(refusalWhileFull(memory));
+    if (memory.refusal !== null && queue.commands.some(({ command }) => command.denyOom)) {
+      return abortedBecause(memory.refusal);
     }
     if (suspension === null || !queue.commands.some(({ command }) => command.write)) return null;
     return abortedBecause(suspension.writeRefusal);
@@ -283,7 +282,7 @@ export class SessionTransactions {
   }
 
   private dropWatcher(): void {
-    this.session.context.memory.clientState.held.watches -= this.watchedBytes;
+    this.session.context.memory.held.watches -= this.watchedBytes;
     this.watcher = null;
     this.watchedNames = null;
     this.watchedBytes = 0;
@@ -291,7 +290,7 @@ export class SessionTransactions {
   }
 
   private dropQueue(): void {
-    this.session.context.memory.clientState.held.transactions -= this.openQueue?.memoryBytes ?? 0;
+    this.session.context.memory.held.transactions -= this.openQueue?.memoryBytes ?? 0;
     this.openQueue = null;
   }
 }

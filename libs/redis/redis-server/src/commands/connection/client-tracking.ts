@@ -176,8 +176,8 @@ function conflict(session: Session, seen: ReadonlySet<string>, prefixes: string[
   }
   if (!isBroadcast) return null;
   const bytes = prefixes.reduce((sum, prefix) => sum + trackedBytes(prefix), 0);
-  const { clientState } = session.context.memory;
-  return clientState.refusalOf('subscriptions', bytes) ?? collision(prefixes, presentPrefixes);
+  const { accounts } = session.context.memory;
+  return accounts.subscriptions.refusalOf(bytes) ?? collision(prefixes, presentPrefixes);
 }
 
 /**

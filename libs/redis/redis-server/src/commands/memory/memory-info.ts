@@ -8,8 +8,9 @@ import type { SectionFields } from '../reply-fields.ts';
  * garbage, and the part reserved from the system.
  */
 export function memoryFields(context: ServerContext): SectionFields {
-  const { memory, settings, keyspace, coordinator, process } = context;
-  const { capacity } = coordinator.memory;
+  const { settings, keyspace, coordinator, process } = context;
+  const memory = context.memory.figures();
+  const { capacity } = coordinator.memory.ledger;
   const { usedBytes, peakBytes, overheadBytes, startupBytes, datasetBytes } = memory;
   const { rss, heapUsed, heapTotal, external } = process.memoryUsage();
   const allocated = heapUsed + external;
@@ -75,7 +76,7 @@ export function memoryFields(context: ServerContext): SectionFields {
       kiwi_keyspace_bytes_max: capacityField(capacity.totalBytes),
       kiwi_keyspace_heap_bytes: Math.round(keyspace.heapBytes),
       kiwi_keyspace_heap_bytes_max: capacityField(capacity.heapBytes),
-      kiwi_client_state_bytes: memory.clientState.bytes,
+      kiwi_client_state_bytes: memory.clientStateBytes,
       kiwi_heap_limit: heapLimit,
     },
     storageFields(keyspace),

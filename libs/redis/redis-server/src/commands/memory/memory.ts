@@ -24,12 +24,14 @@ const memoryDoctor: ServerCommand = {
 };
 
 function adviceOf(context: ServerContext): string {
-  const { memory, settings, keyspace, sessions, coordinator, process } = context;
-  const { totalBytes: capacityBytes } = coordinator.memory.capacity;
-  if (Math.max(keyspace.memoryBytes, keyspace.contentBytes) < emptyBytes) {
+  const { settings, keyspace, sessions, coordinator, process } = context;
+  const memory = context.memory.figures();
+  const { totalBytes: capacityBytes } = coordinator.memory.ledger.capacity;
+  const { isFull, refusal } = coordinator.memory;
+  if (!isFull && Math.max(keyspace.memoryBytes, keyspace.contentBytes) < emptyBytes) {
     return 'There is hardly any data on this node, so there is nothing to report.\n';
   }
-  const found: string[] = [];
+  const found = isFull ? [`Full: writes get -${refusal}`] : [];
   const { rss, heapUsed } = process.memoryUsage();
   const heapLimit = process.heapLimitBytes();
   if (memory.peakBytes > memory.usedBytes * 1.5) {
@@ -90,7 +92,8 @@ function write(reply: Client['reply'], statistics: readonly Statistic[]): void {
 }
 
 function statisticsOf({ context }: Client): readonly Statistic[] {
-  const { memory, keyspace } = context;
+  const { keyspace } = context;
+  const memory = context.memory.figures();
   const { usedBytes, peakBytes, startupBytes, datasetBytes } = memory;
   const { rss, heapUsed, heapTotal, external } = context.process.memoryUsage();
   const allocated = heapUsed + external;

@@ -70,7 +70,7 @@ describe('the counters of INFO', () => {
   });
 
   it('count a watched key once in each database', async () => {
-    const { held } = server.redis.context.memory.clientState;
+    const { held } = server.redis.context.memory;
     await client.command('WATCH', 'k', 'k');
     const bytes = held.watches;
     await client.command('WATCH', 'k');

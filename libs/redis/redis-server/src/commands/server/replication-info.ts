@@ -25,7 +25,7 @@ export function replicationFields(context: ServerContext, client: Client): Secti
   return [
     ['role', isFirst && followed === null ? 'master' : 'slave'],
     isFirst ? sourceFields(context, followed) : leaderFields(context, followed),
-    faultFields(followed, coordinator.memory.isFull),
+    faultFields(followed, coordinator.memory.refusal !== null),
     leftOutFields(coordinator.stateMachine.followed.following.leftOut),
     replicaFields(context),
     ['master_failover_state', 'no-failover'],

@@ -70,8 +70,8 @@ export const scriptMutants: readonly Mutant[] = [
     name: 'script-ends-at-full-disk',
     mistake: 'The full disk of a follower ends a long script between two of its writes.',
     scenario: scripts.diskFillsDuringScript,
-    file: 'libs/redis/coordinator/src/memory/memory-guard.ts',
-    find: 'this.#fullMembers.isAnyOutOfMemory(',
-    replace: 'this.#fullMembers.isAny(',
+    file: 'libs/base/memory/src/memory-guard.ts',
+    find: 'this.members.full.length > 0',
+    replace: 'this.refusal !== null',
   },
 ];

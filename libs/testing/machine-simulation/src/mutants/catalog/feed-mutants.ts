@@ -63,8 +63,8 @@ export const feedMutants: readonly Mutant[] = [
     name: 'feed-ignores-room',
     mistake: 'A feed keeps its records while the cluster evicts keys for them.',
     scenario: feeds.feedOfSmallCache,
-    file: 'libs/redis/coordinator/src/memory/memory-guard.ts',
-    find: 'this.#feedRoom.check(',
-    replace: 'void (',
+    file: 'libs/base/memory/src/pressure-order.ts',
+    find: 'this.#feeds.check();',
+    replace: '',
   },
 ];

@@ -1,16 +1,7 @@
-import { revision } from '@kiwi/keyspace';
-import type { KeyspaceView } from '@kiwi/state-machine';
-import type { NodeId } from '@kiwi/raft-core';
-import { emptyBytes } from './memory-limits.ts';
-import type { MemoryCapacity, MemoryLimits } from './memory-limits.ts';
-
-export interface FeedRoomHost {
-  readonly keyspace: KeyspaceView;
-  /** Returns the time in monotonic ms. */
-  readonly now: () => number;
-  /** Sets `Feeds.roomBytes` through a log entry. The entry may be lost. */
-  setFeedRoom(bytes: number): void;
-}
+import type { Ledger } from './ledger.ts';
+import type { MemoryCapacity } from './limits.ts';
+import type { MemberReports } from './member-reports.ts';
+import type { MemoryHost } from './memory-host.ts';
 
 /** A step may add as much as the feeds have before they are trimmed, and that must fit too. */
 const shareOfFree = 1 / 2;
@@ -23,8 +14,6 @@ const raiseEveryMs = 1000;
 const inFlightMs = 500;
 /** While the cluster refuses writes, as for a full disk, its feeds grow by this much at most. */
 const growthWhileFull = 1 << 20;
-/** A member names its capacity only while it is full, and may get more memory later. */
-const capacityValidMs = 60_000;
 /** A member tells within this time that it has room again. */
 const reportMs = 500;
 
@@ -35,36 +24,34 @@ const reportMs = 500;
 export class FeedRoom {
   /** The memory that the feeds are about to free, as the last `check` has found. */
   surplusBytes = 0;
-  readonly #host: FeedRoomHost;
-  readonly #limits: MemoryLimits;
-  readonly #members = new Map<NodeId, MemoryCapacity & { readonly untilMs: number }>();
+  readonly #host: MemoryHost;
+  readonly #ledger: Ledger;
+  readonly #members: MemberReports;
   #roomWhileFull = Infinity;
   #logged = { bytes: 0, atMs: -Infinity };
   #raisedMs = -Infinity;
   #madeUpMs = -Infinity;
 
-  constructor(host: FeedRoomHost, limits: MemoryLimits) {
+  constructor(host: MemoryHost, ledger: Ledger, members: MemberReports) {
     this.#host = host;
-    this.#limits = limits;
-  }
-
-  memberIsFull(member: NodeId, capacity: MemoryCapacity): void {
-    this.#members.set(member, { ...capacity, untilMs: this.#host.now() + capacityValidMs });
+    this.#ledger = ledger;
+    this.#members = members;
   }
 
   /** On the leader: logs a new room if the feeds have too much, or much less than they could. */
-  check(isFull: boolean, isFollowing: boolean): void {
-    const { keyspace, now } = this.#host;
-    const { feeds } = keyspace;
+  check(): void {
+    const isFull = this.#ledger.isRefusing();
     this.surplusBytes = 0;
     if (!isFull) this.#roomWhileFull = Infinity;
-    if (feeds.list.length === 0 || keyspace.revision < revision.fifth) return;
+    if (!this.#host.canTrimFeeds()) return;
+    const { now } = this.#host;
+    const { feeds } = this.#host.data;
     const { bytes, roomBytes } = feeds;
     if (isFull) {
       this.#roomWhileFull = Math.min(this.#roomWhileFull, (bytes + growthWhileFull) / margin);
     }
-    const available = Math.min(this.#available(isFollowing), this.#roomWhileFull);
-    if (bytes > available) this.surplusBytes = this.#limits.feedBytes * (1 - available / bytes);
+    const available = Math.min(this.#available(), this.#roomWhileFull);
+    if (bytes > available) this.surplusBytes = this.#ledger.feedBytes * (1 - available / bytes);
     if (this.#logged.bytes !== roomBytes && now() - this.#logged.atMs < inFlightMs) return;
     const wanted = feeds.list.reduce((sum, { definition }) => sum + definition.bytesMax, 0);
     if (Math.min(Math.max(wanted, bytes), roomBytes) <= available) {
@@ -85,23 +72,21 @@ export class FeedRoom {
   }
 
   /** The room for records under the tightest limit. */
-  #available(isFollowing: boolean): number {
-    const { heapBytes, memoryBytes, contentBytes, disk } = this.#host.keyspace;
-    const { settings, keyspaceCapacity, feedBytes } = this.#limits;
-    const evicts = !isFollowing && settings.maxmemoryPolicy !== 'noeviction';
+  #available(): number {
+    const { heapBytes, memoryBytes, contentBytes, disk } = this.#host.data;
+    const { dataCapacity, feedBytes } = this.#ledger;
+    const isFollowing = this.#host.isFollowing();
+    const evicts = !isFollowing && this.#ledger.evicts;
     const under = (limit: number, used: number) =>
       Math.max(0, (limit - used + feedBytes) * shareOfFree, evicts ? limit * shareOfCache : 0);
     // Records on disk take memory only on the members that have no budget.
     const [heap, total] = disk === null ? [heapBytes, memoryBytes] : [feedBytes, contentBytes];
     const within = (capacity: MemoryCapacity) =>
       Math.min(under(capacity.heapBytes, heap), under(capacity.totalBytes, total));
-    let room = disk === null ? within(keyspaceCapacity) : Infinity;
-    for (const [member, capacity] of this.#members) {
-      if (capacity.untilMs < this.#host.now()) this.#members.delete(member);
-      else room = Math.min(room, within(capacity));
-    }
-    if (isFollowing || settings.maxmemoryBytes === 0) return room;
-    const limit = Math.min(settings.maxmemoryBytes, Number.MAX_SAFE_INTEGER) - emptyBytes;
-    return Math.min(room, under(limit, contentBytes));
+    let room = disk === null ? within(dataCapacity) : Infinity;
+    for (const capacity of this.#members.capacities) room = Math.min(room, within(capacity));
+    const limit = this.#ledger.dataBytesMax('maxmemory');
+    if (isFollowing || limit === Infinity) return room;
+    return Math.min(room, under(Math.min(limit, Number.MAX_SAFE_INTEGER), contentBytes));
   }
 }

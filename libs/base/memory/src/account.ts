@@ -1,0 +1,72 @@
+import { consumers } from './consumers.ts';
+import type { Consumer } from './consumers.ts';
+import type { Ledger } from './ledger.ts';
+import { mebibyte } from './limits.ts';
+
+/** The limit for each replicated consumer while writes are refused, as for a smaller member. */
+const bytesMaxWhileFull = 16 * mebibyte;
+
+/** What one consumer used on this node when it was last measured, and what it may still take. */
+export class Account {
+  readonly consumer: Consumer;
+  bytes = 0;
+  heapBytes = 0;
+  readonly #ledger: Ledger;
+  #measure = () => 0;
+  #measureHeap: (() => number) | undefined;
+
+  constructor(consumer: Consumer, ledger: Ledger) {
+    this.consumer = consumer;
+    this.#ledger = ledger;
+  }
+
+  /** @param heapBytes is for a consumer that is only partly on the heap */
+  measureWith(bytes: () => number, heapBytes?: () => number): void {
+    this.#measure = bytes;
+    this.#measureHeap = heapBytes;
+  }
+
+  measure(): void {
+    // Whole numbers keep the ledger's sums exact.
+    const bytes = Math.ceil(this.#measure());
+    const heapBytes = Math.ceil(this.#measureHeap?.() ?? (this.consumer.isOnHeap ? bytes : 0));
+    if (this.consumer !== consumers.output) {
+      this.#ledger.otherBytes += bytes - this.bytes;
+      this.#ledger.otherHeapBytes += heapBytes - this.heapBytes;
+    }
+    this.bytes = bytes;
+    this.heapBytes = heapBytes;
+  }
+
+  /** It is negative above the limit. Another `overshoot` does not apply to the heap. */
+  remaining(overshoot = this.consumer.overshoot): number {
+    this.measure();
+    const ledger = this.#ledger;
+    const { capacity, data } = ledger;
+    const freeHeap = ledger.free('heap', this.consumer.overshoot);
+    if (this.consumer.isOnHeap) return this.#within(capacity.heapBytes, freeHeap, this.bytes);
+    // With data on disk, the cache is about to shrink to its budget.
+    const surplus = Math.max(0, data.memoryBytes - (data.disk?.budgetBytes ?? Infinity));
+    return Math.min(
+      this.#within(capacity.heapBytes, freeHeap, this.heapBytes),
+      this.#within(capacity.totalBytes, ledger.free('memory', overshoot) + surplus, this.bytes),
+    );
+  }
+
+  /** An error line if the consumer may not grow by this much, else null. */
+  refusalOf(addedBytes: number): string | null {
+    if (addedBytes <= 0 || addedBytes <= this.remaining()) return null;
+    // The others may have shrunk since they were measured.
+    for (const other of this.#ledger.all) if (other.consumer.isOnHeap) other.measure();
+    if (addedBytes <= this.remaining()) return null;
+    return `OOM no memory is left for more ${this.consumer.description}. They use ${this.bytes} bytes.`;
+  }
+
+  #within(capacity: number, free: number, own: number): number {
+    const { share, reserve, bytesMax = Infinity } = this.consumer;
+    if (share === undefined || reserve === undefined) return free;
+    const most = bytesMax < Infinity && this.#ledger.isRefusing() ? bytesMaxWhileFull : bytesMax;
+    const reachable = this.consumer === consumers.output ? free : free + own;
+    return Math.min(most, capacity * share, Math.max(reachable, capacity * reserve)) - own;
+  }
+}

@@ -1,0 +1,59 @@
+import { accessKindOf, isVolatile, revision } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
+import { MemoryGuard } from '@kiwi/memory';
+import type { Host } from '../cluster/host.ts';
+import { peerMessageKind } from '../cluster/peer-channel.ts';
+import { EvictionChoice, evictThroughLog } from './eviction-choice.ts';
+import type { LoggedEvictionHost } from './eviction-choice.ts';
+import { RoomLogging } from './room-logging.ts';
+import type { RoomLoggingHost } from './room-logging.ts';
+
+interface GuardedNode extends RoomLoggingHost, LoggedEvictionHost, Host<'peers'> {
+  readonly keyspace: Keyspace;
+  readonly random: () => number;
+}
+
+/** Connects `@kiwi/memory` to the keyspace, the log and the other members. */
+export function guardOfNode(host: GuardedNode) {
+  const { keyspace, random, clock, consensus, stateMachine, peers } = host;
+  const now = () => clock.now();
+  const choice = new EvictionChoice(keyspace, now, random);
+  const sharesRoom = () => consensus.leader !== null && stateMachine.features.has('fifthRevision');
+  let tracked = accessKindOf('noeviction');
+  const memory: MemoryGuard = new MemoryGuard({
+    node: consensus.node,
+    data: keyspace,
+    now,
+    leader: () => consensus.leader,
+    otherVoters: () => consensus.otherVoters,
+    isFollowing: () => stateMachine.followed.isFollowing,
+    sharesRoom,
+    send(report) {
+      const { leader, isLeader, node } = consensus;
+      // Any member may lead next, and must then know the room of those that are down.
+      if (isLeader || sharesRoom()) {
+        const { raft } = consensus;
+        for (const { id } of isLeader ? raft.status.peers : raft.membership.members) {
+          if (id !== node && id !== leader) peers.send(id, peerMessageKind.memory, report);
+        }
+      }
+      return isLeader || (leader !== null && peers.send(leader, peerMessageKind.memory, report));
+    },
+    canTrimFeeds: () => keyspace.feeds.list.length > 0 && keyspace.revision >= revision.fifth,
+    setFeedRoom: (bytes) => roomLogging.setFeedRoom(bytes),
+    followPolicy(settings) {
+      const kind = accessKindOf(settings.maxmemoryPolicy);
+      if (kind !== tracked) keyspace.trackAccess(kind, settings, random);
+      tracked = kind;
+    },
+    evict(bytes, onHeap, done) {
+      const { settings } = memory.ledger;
+      const keys = choice.choose(bytes, onHeap, settings);
+      if (keys.size === 0) return choice.isSearching ? 'searching' : 'none';
+      evictThroughLog(host, keys, isVolatile(settings.maxmemoryPolicy), done);
+      return 'found';
+    },
+  });
+  const roomLogging = new RoomLogging(host, memory);
+  return { memory, roomLogging };
+}

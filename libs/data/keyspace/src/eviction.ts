@@ -1,7 +1,11 @@
 import type { evictionPolicies } from '@kiwi/kernel';
 import type { AccessKind } from './access/access-table.ts';
 import type { Database } from './database.ts';
+import { slotCount } from './key-slot.ts';
 import type { Keyspace } from './keyspace.ts';
+import { KeySweep } from './table/key-sweep.ts';
+import type { WantedKeys } from './table/key-sweep.ts';
+import type { Table } from './table/table.ts';
 
 /** Which keys may be evicted at the memory limit: all, or only those with a deadline. */
 export type EvictionPolicy = (typeof evictionPolicies)[number];
@@ -23,6 +27,8 @@ export interface EvictionCandidate {
   readonly key: string;
 }
 
+type IsTaken = (candidate: EvictionCandidate) => boolean;
+
 interface ScoredCandidate extends EvictionCandidate {
   /** Keys with a higher score are evicted first. */
   readonly score: number;
@@ -30,21 +36,33 @@ interface ScoredCandidate extends EvictionCandidate {
 
 /** The number of best candidates kept from earlier samples. */
 const poolMax = 16;
-/** After this many samples without a candidate, there is none. */
+/** After this many samples without a candidate, the sweeps take over. */
 const emptySamplesMax = 8;
+/** The work of all sweeps for one candidate, which takes under a millisecond, and of each. */
+const sweepWork = 16_384;
+const sweepWorkMin = 128;
 
 /**
  * Chooses keys to evict as Redis does. It draws a few keys and keeps the best unused candidates for
  * the next call. The choice comes close to the best of all keys, at a cost that does not depend on
  * their number.
+ *
+ * Random samples miss rare keys, such as a few values on the heap among many small ones. A sweep of
+ * each database supplies those, and only its whole round shows that there is none.
  */
 export class EvictionCandidates {
+  /** After {@link next} has returned null: whether a further call may still find a key. */
+  isSearching = false;
   private readonly keyspace: Keyspace;
   private readonly random: () => number;
   private policy: EvictionPolicy = 'noeviction';
   /** The candidates are in ascending order of score. */
   private pool: ScoredCandidate[] = [];
   private nextDatabase = 0;
+  private onHeap = false;
+  private readonly sweeps = new WeakMap<Table, KeySweep>();
+  /** By database, the slots that its sweep has passed in the present search. */
+  private readonly searchedSlots = new Map<number, number>();
 
   /** @param random uniform in [0, 1) */
   constructor(keyspace: Keyspace, random: () => number) {
@@ -53,26 +71,71 @@ export class EvictionCandidates {
   }
 
   /**
-   * The next key to evict; null if there is none.
+   * The next key to evict; null if this step has found none.
    *
    * @param samples keys to draw from each database
    * @param isTaken whether a key was already chosen and is not deleted yet
+   * @param onHeap take only keys that use the JavaScript heap
    */
   next(
     policy: EvictionPolicy,
     samples: number,
-    isTaken: (candidate: EvictionCandidate) => boolean,
+    isTaken: IsTaken,
+    onHeap = false,
   ): EvictionCandidate | null {
-    if (policy !== this.policy) this.pool = [];
+    if (policy !== this.policy || onHeap !== this.onHeap) {
+      this.pool = [];
+      this.searchedSlots.clear();
+    }
     this.policy = policy;
-    for (let tries = 0; tries < emptySamplesMax; tries++) {
-      if (policy.endsWith('-random')) this.drawOne(isVolatile(policy));
-      else this.draw(samples, isVolatile(policy));
-      for (let best = this.pool.pop(); best !== undefined; best = this.pool.pop()) {
-        if (this.mayGo(best) && !isTaken(best)) return best;
-      }
+    this.onHeap = onHeap;
+    const isExpiring = isVolatile(policy);
+    for (let tries = 0; tries < emptySamplesMax && !onHeap; tries++) {
+      if (policy.endsWith('-random')) this.drawOne(isExpiring);
+      else this.draw(samples, isExpiring);
+      const best = this.takeBest(isTaken);
+      if (best !== null) return best;
+    }
+    this.sweep(samples, { isExpiring, onHeap }, isTaken);
+    return this.takeBest(isTaken);
+  }
+
+  private takeBest(isTaken: IsTaken): EvictionCandidate | null {
+    for (let best = this.pool.pop(); best !== undefined; best = this.pool.pop()) {
+      if (!this.mayGo(best) || isTaken(best)) continue;
+      if (this.searchedSlots.size > 0) this.searchedSlots.clear();
+      return best;
     }
     return null;
+  }
+
+  /** Adds the next keys of each database to the pool. Those with more to offer get more time. */
+  private sweep(samples: number, wanted: WantedKeys, isTaken: IsTaken): void {
+    const databases = this.keyspace.databases.filter((db) => weightOf(db, wanted) > 0);
+    const totalWeight = databases.reduce((sum, db) => sum + weightOf(db, wanted), 0);
+    this.isSearching = false;
+    for (const db of databases) {
+      const work = Math.max(sweepWorkMin, (sweepWork * weightOf(db, wanted)) / totalWeight);
+      let [met, added] = [0, 0];
+      const passed = this.sweepOf(db).step(wanted, work, (key) => {
+        const candidate = { db: db.index, key, score: this.scoreOf(db, key) };
+        if (!this.mayGo(candidate)) return true;
+        met++;
+        if (isTaken(candidate)) return true;
+        this.add(candidate);
+        return ++added < samples;
+      });
+      const searched = met > 0 ? 0 : (this.searchedSlots.get(db.index) ?? 0) + passed;
+      this.searchedSlots.set(db.index, searched);
+      // A search may begin in the middle of a slot, so it passes that one twice.
+      if (searched <= slotCount) this.isSearching = true;
+    }
+    if (!this.isSearching) this.searchedSlots.clear();
+  }
+
+  private sweepOf({ contents }: Database): KeySweep {
+    if (!this.sweeps.has(contents)) this.sweeps.set(contents, new KeySweep(contents));
+    return this.sweeps.get(contents) as KeySweep;
   }
 
   /** Draws a key from the databases in turn. */
@@ -105,6 +168,7 @@ export class EvictionCandidates {
   }
 
   private scoreOf(db: Database, key: string): number {
+    if (this.policy.endsWith('-random')) return this.random();
     if (this.policy === 'volatile-ttl') return -(db.deadline(key) ?? 0);
     // Nobody has used a key for long if it has left memory.
     if (!db.isInMemory(key)) return Infinity;
@@ -114,8 +178,16 @@ export class EvictionCandidates {
   private mayGo({ db, key }: EvictionCandidate): boolean {
     if (this.keyspace.isResting(db, key)) return false;
     const database = this.keyspace.databases[db] as Database;
+    if (this.onHeap && database.heapMemoryOf(key) === 0) return false;
     return isVolatile(this.policy) ? database.deadline(key) !== null : database.has(key);
   }
+}
+
+/** How much a database has to offer, compared with others. With 0, it has no wanted key. */
+function weightOf({ contents }: Database, { isExpiring, onHeap }: WantedKeys): number {
+  const { counts, memory, stored } = contents;
+  const keys = isExpiring ? counts.expiring : counts.keys;
+  return keys > 0 && onHeap && stored === null ? memory.valueBytes : keys;
 }
 
 function sampleOf(

@@ -349,6 +349,7 @@ function restoreValue(part: SlotPart, key: string, value: Value): void {
   if (!isOnHeap(kind)) return;
   cursor.setDeadlines(cursor.deadlineMs, Math.min(cursor.deadlineMs, firstFieldDeadline(value)));
   table.memory.valueAdded(value as string | Collection);
+  part.mayUseHeap = true;
   table.largest.note(part.slot.index, key, nominalValueBytes(value as string | Collection));
   if (!table.tracker.isCompact) table.open.leftOnHeap();
 }

@@ -119,6 +119,7 @@ export class OpenValues {
       memory.valueRemoved(collection);
       return cursor.write(packedKind, length, collection);
     }
+    this.table.slotForWrite(slotIndex).partOf(key).mayUseHeap = true;
     largest.note(slotIndex, key, collection.countedBytes);
     if (cursor.room === referenceBytes) cursor.setKind(heapKind);
     else cursor.write(heapKind, referenceBytes, collection);

@@ -15,6 +15,7 @@ import {
   changedFlag,
   hasFlag,
   heapKind,
+  inlineKeyMax,
   kindAt,
   rankAt,
   rankFlag,
@@ -73,6 +74,11 @@ export class SlotPart extends EntryHashTable implements Part {
   retired = 0;
   /** Set while a cut still has to write the old content of this part. */
   undo: UndoLog | null = null;
+  /**
+   * Whether a key or value may stay on the heap, in a table without records. Only `KeySweep` reads
+   * and clears it, so a deletion costs nothing.
+   */
+  mayUseHeap = false;
 
   constructor(slot: Slot, index: number) {
     super();
@@ -98,6 +104,7 @@ export class SlotPart extends EntryHashTable implements Part {
     const slab = entries.head.number;
     const bucket = this.addBucket(highWord(hash, slab), lowWord(slab, at));
     cursor.pointAt(this.words, bucket);
+    if (key.length > inlineKeyMax) this.mayUseHeap = true;
     if (isRanked) writeRank(cursor.bytes, at, table.takeRank());
     if (firstDeadlineMs !== Infinity) cursor.startDeadline(deadlineMs, firstDeadlineMs);
   }
@@ -159,6 +166,7 @@ export class SlotPart extends EntryHashTable implements Part {
     const { table } = this.slot;
     this.completeUndo();
     other.completeUndo();
+    this.mayUseHeap ||= other.mayUseHeap;
     if (!table.tracker.isCompact) {
       other.forEachRanked((_, slab, at) =>
         writeRank(entries.bytes[slab] as Latin1Buffer, at, table.takeRank()),

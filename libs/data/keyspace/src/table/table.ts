@@ -294,8 +294,9 @@ export class Table {
     this.memory.valueAdded(value);
     if (typeof value === 'object') this.tracker.adopt(value);
     else this.largest.note(slotIndex, key, value.length);
-    if (kind === openKind) this.open.add(slotIndex, key, hash);
-    else if (!this.tracker.isCompact) this.open.leftOnHeap();
+    if (kind === openKind) return this.open.add(slotIndex, key, hash);
+    this.slotForWrite(slotIndex).partOf(key).mayUseHeap = true;
+    if (!this.tracker.isCompact) this.open.leftOnHeap();
   }
 
   private addSlot(slotIndex: number): Slot {

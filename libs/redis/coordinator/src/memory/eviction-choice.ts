@@ -11,6 +11,8 @@ import type { LogSubmitter } from '../submitting/log-submitter.ts';
  */
 const evictedPerEntryMax = 1000;
 const choosingMsMax = 2;
+/** A full node asks after every batch, so steps in vain may take only this share of the time. */
+const vainShare = 1 / 4;
 
 /** Chooses the keys that a log entry evicts. */
 export class EvictionChoice {
@@ -19,6 +21,7 @@ export class EvictionChoice {
   readonly #keyspace: Keyspace;
   readonly #now: () => number;
   readonly #candidates: EvictionCandidates;
+  #restsUntilMs = -Infinity;
 
   /**
    * @param now monotonic ms
@@ -42,15 +45,20 @@ export class EvictionChoice {
   ): Map<number, string[]> {
     const chosen = new Map<number, string[]>();
     const taken = new Set<string>();
-    const isTaken = (candidate: EvictionCandidate) =>
-      taken.has(`${candidate.db} ${candidate.key}`) || this.#freedBy(candidate, onHeap) === 0;
-    const endMs = this.#now() + choosingMsMax;
+    const isTaken = ({ db, key }: EvictionCandidate) => taken.has(`${db} ${key}`);
+    const startMs = this.#now();
+    if (startMs < this.#restsUntilMs) return chosen;
+    const endMs = startMs + choosingMsMax;
     let freed = 0;
     try {
       while (freed < bytes && taken.size < evictedPerEntryMax) {
         if (taken.size % 16 === 15 && this.#now() > endMs) break;
-        const candidate = this.#candidates.next(maxmemoryPolicy, maxmemorySamples, isTaken);
-        if (candidate === null) break;
+        const candidate = this.#candidates.next(maxmemoryPolicy, maxmemorySamples, isTaken, onHeap);
+        if (candidate === null) {
+          this.isSearching = this.#candidates.isSearching;
+          if (this.isSearching && taken.size === 0 && this.#now() <= endMs) continue;
+          break;
+        }
         const { db, key } = candidate;
         taken.add(`${db} ${key}`);
         freed += this.#freedBy(candidate, onHeap);
@@ -61,7 +69,10 @@ export class EvictionChoice {
     } catch (error) {
       // The disk reports its damage. Without keys to evict, the guard refuses writes.
       if (!isUnreadable(error)) throw error;
+      this.isSearching = false;
     }
+    if (chosen.size === 0)
+      this.#restsUntilMs = startMs + Math.min(this.#now() - startMs, choosingMsMax) / vainShare;
     return chosen;
   }
 

@@ -261,6 +261,22 @@ describe('Compaction', () => {
     expect(await bytesOnDisk()).toBeLessThan(3_000_000);
   }, 20_000);
 
+  it('frees at the next start the space of entries that were only deleted', async () => {
+    const tuning = { writeBufferBytes: 1_000_000 };
+    const interrupted = newStorage({ tuning, reclaimBytesMin: Infinity });
+    await interrupted.open();
+    for (let index = 1; index <= 100; index++) {
+      await append(interrupted, [{ ...entry(index), data: Buffer.alloc(100_000, index) }]);
+    }
+    await interrupted.compact(95, 1);
+    await interrupted.close();
+    expect(await bytesOnDisk()).toBeGreaterThan(9_000_000);
+    const storage = newStorage({ tuning, reclaimBytesMin: 1_000_000 });
+    expect(await storage.open()).toMatchObject({ firstIndex: 96, lastIndex: 100 });
+    await storage.close();
+    expect(await bytesOnDisk()).toBeLessThan(2_000_000);
+  }, 20_000);
+
   it('is resumed when a crash left entries before the compaction point', async () => {
     const storage = newStorage();
     await storage.open();

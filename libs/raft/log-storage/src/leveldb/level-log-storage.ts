@@ -149,8 +149,10 @@ export class LevelLogStorage implements LogStorage {
     if (isGarbageLeft) {
       const range = { from: stored.firstEntryIndex, to: compacted.index };
       this.#logger.info('log_removal_resumed', range);
-      void this.#inBackground(() => remover.run());
     }
+    // A crash or a full disk may have interrupted a compaction. The next one follows a snapshot,
+    // which may need this very space. A failure is logged, and leaves the log readable.
+    await this.#inBackground(() => this.#freePrefix(database, remover)).catch(() => undefined);
     return {
       hardState,
       firstIndex: this.#firstIndex,
@@ -362,14 +364,19 @@ export class LevelLogStorage implements LogStorage {
     const position = this.#position;
     return this.#inBackground(async () => {
       await recorded;
-      await remover.run();
-      const to = remover.removedTo;
-      const garbageBytesMin = this.#options.reclaimBytesMin ?? 64 * mebibyte;
-      const bytes = await reclaimPrefix(database, to, garbageBytesMin);
-      this.#logger.debug('log_prefix_removed', { index: to, reclaimedBytes: bytes });
+      await this.#freePrefix(database, remover);
       // Write the mark last: on a full disk this fails, and the steps before it free space.
       await writeMark(this.#directory, { ...position, isClosed: false });
     });
+  }
+
+  async #freePrefix(database: LogDatabase, remover: PrefixRemover): Promise<void> {
+    await remover.run();
+    const to = remover.removedTo;
+    if (to === 0) return;
+    const garbageBytesMin = this.#options.reclaimBytesMin ?? 64 * mebibyte;
+    const bytes = await reclaimPrefix(database, to, garbageBytesMin);
+    this.#logger.debug('log_prefix_removed', { index: to, reclaimedBytes: bytes });
   }
 
   /** Completes pending operations, including compactions. Idempotent. */

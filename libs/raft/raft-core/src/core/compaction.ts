@@ -19,9 +19,10 @@ export class Compaction {
   /** A snapshot at `index` is durable. Entries up to `compactTo` may be removed. */
   saved(index: LogIndex, compactTo: LogIndex): void {
     // This snapshot was started before another one was installed.
-    if (index <= this.#state.snapshotIndex) return;
-    this.#state.snapshotIndex = index;
+    if (index < this.#state.snapshotIndex) return;
     this.#wanted = Math.max(this.#wanted, Math.min(compactTo, index));
+    if (index === this.#state.snapshotIndex) return;
+    this.#state.snapshotIndex = index;
     this.#state.notify({ type: 'snapshot', action: 'saved', index, peer: null });
   }
 

@@ -177,7 +177,7 @@ export class SnapshotSaver {
   }
 
   #begin(meta: SnapshotMeta, isAwaited: boolean): Promise<LogIndex> {
-    const { options, saved, failed } = this.#options;
+    const { options, failed } = this.#options;
     const totalBytes = this.#bytes.total;
     const slackBytes = options.logBytes() * slackShare;
     this.#isAwaited = isAwaited;
@@ -194,8 +194,7 @@ export class SnapshotSaver {
         this.#current = null;
         this.#newest = meta;
         this.#doneAt = this.#now;
-        const compactTo = this.#bytes.saved(meta.index, totalBytes);
-        saved(meta.index, Math.min(compactTo, options.firstNeededIndex() - 1));
+        this.#compact(meta.index, totalBytes);
         return meta.index;
       },
       (cause: unknown) => {
@@ -204,10 +203,19 @@ export class SnapshotSaver {
         const error = cause instanceof Error ? cause : new Error(String(cause));
         // A stop aborts the snapshot that is being written, which is not a failure.
         if (this.#ended?.code !== 'RAFT_STOPPED') failed(error);
+        // A crash may have prevented the compaction after the newest snapshot. On a full disk, no
+        // further snapshot fits until that log is gone.
+        if (this.#ended === null && this.#newest !== null) this.#compact(this.#newest.index, 0);
         throw error;
       },
     );
     this.#options.saving(writing);
     return this.#current;
+  }
+
+  /** Removes the log that a durable snapshot covers, except what trails it or is still needed. */
+  #compact(index: LogIndex, totalBytes: number): void {
+    const { options, saved } = this.#options;
+    saved(index, Math.min(this.#bytes.saved(index, totalBytes), options.firstNeededIndex() - 1));
   }
 }

@@ -1,7 +1,8 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { bytes } from '../../core/testing/test-core.ts';
 import type { SnapshotRequest } from '../../core/messages.ts';
 import type { Entry } from '../../core/types.ts';
+import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import type { TestMember } from '../testing/test-cluster.ts';
 import type { SnapshotOptions } from './snapshot-options.ts';
@@ -201,6 +202,23 @@ describe('RaftNode.snapshot', () => {
     await c.wait(leader.node.stop());
     await refused;
     expect(errors).toEqual([]);
+  });
+
+  it('makes up for a lost compaction when no further snapshot fits', async () => {
+    const c = await startCluster(1, { trailingBytes: 0 });
+    const leader = await c.leader();
+    await propose(c, leader, 1, 10);
+    const lost = jest.spyOn(MemoryLogStorage.prototype, 'compact').mockResolvedValue();
+    const index = await c.wait(leader.node.snapshot());
+    await c.stopNode('a');
+    lost.mockRestore();
+    const { node, snapshots } = await c.startNode('a');
+    await propose(c, await c.leader(), 11, 11);
+    expect(node.status.firstIndex).toBe(1);
+    snapshots.save = () => Promise.reject(new Error('no space left'));
+    await expect(c.wait(node.snapshot())).rejects.toThrow('no space left');
+    await c.clock.advance(100);
+    expect(node.status).toMatchObject({ snapshotIndex: index, firstIndex: index + 1 });
   });
 
   it('reports a failure of the store, continues, and tries again', async () => {

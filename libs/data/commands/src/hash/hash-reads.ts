@@ -1,4 +1,4 @@
-import { countedPage } from '@kiwi/datatypes';
+import { countedPage, HashValue } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { checkDraws, fittingPage } from '../limits/gathering.ts';
@@ -215,9 +215,14 @@ export const hscan = hashCommand({
     const hash = hashAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (hash === undefined) return beginPage(reply, 0, 0);
-    const { count: wanted, matches, noValues } = scanOptions(args, 3, false, 'novalues');
+    const { count: wanted, pattern, matches, noValues } = scanOptions(args, 3, false, 'novalues');
     const count = fittingPage(context, args[1] as string, hash, wanted);
-    const page = honoursCount(context, hash)
+    const isCounted = honoursCount(context, hash);
+    if (!isCounted && pattern === '*' && hash instanceof HashValue && hash.packedBytes !== null) {
+      beginPage(reply, 0, (noValues ? 1 : 2) * hash.size);
+      return hash.writeAll(noValues ? 'fields' : 'both', new ElementReply(reply));
+    }
+    const page = isCounted
       ? countedPage(hash.scan.bind(hash), ([field]) => field, cursor, count)
       : hash.scan(cursor, count);
     const found = page.entries.filter(([field]) => matches(field));

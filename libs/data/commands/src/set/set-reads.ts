@@ -97,13 +97,18 @@ export const sscan = setCommand({
     const set = setAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (set === undefined) return beginPage(reply, 0, 0);
-    const { count: asked, matches } = scanOptions(args, 3, false);
+    const { count: asked, pattern, matches } = scanOptions(args, 3, false);
     const count = fittingPage(context, args[1] as string, set, asked);
+    const isCounted = honoursCount(context, set);
+    if (!isCounted && pattern === '*' && set.isPacked) {
+      beginPage(reply, 0, set.size);
+      return set.writeAll(new ElementReply(reply));
+    }
     const scan = (from: number, wanted: number) => {
       const { next, members } = set.scan(from, wanted);
       return { next, entries: members };
     };
-    const page = honoursCount(context, set)
+    const page = isCounted
       ? countedPage(scan, (member) => member, cursor, count)
       : scan(cursor, count);
     const found = page.entries.filter((member) => matches(member));

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, statfsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -32,6 +32,11 @@ afterAll(() => {
   execFileSync('umount', ['-l', disk]);
   rmSync(disk, { recursive: true });
 });
+
+function freeBytes(): number {
+  const { bavail, bsize } = statfsSync(String(disk));
+  return bavail * bsize;
+}
 
 function entry(index: number, text: string, term = 1): Entry {
   return { index, term, kind: 'command', data: Buffer.alloc(100_000, text) };
@@ -96,6 +101,23 @@ needsThat(describe, disk !== null, 'the right to mount a tmpfs').each(logEngines
       const [last] = await reopened.read(stored.lastIndex + 1, stored.lastIndex + 1, Infinity);
       expect(last?.data[0]).toBe(0x63);
       await reopened.close();
+      await rm(directory, { recursive: true });
+    });
+
+    it('frees a compacted prefix with less free space than its live entries take', async () => {
+      const fileBytes = mebibyte / 4;
+      const options = {
+        ...{ directory, reclaimBytesMin: mebibyte, spareBytesMax: 0, segmentBytesMax: fileBytes },
+        tuning: { writeBufferBytes: fileBytes, fileBytesMax: fileBytes },
+      };
+      const storage = create(options);
+      await storage.open();
+      for (let index = 1; index <= 190; index++) await append(storage, [entry(index, 'a')]);
+      await writeFile(filler, Buffer.alloc(freeBytes() - 2 * mebibyte));
+      await storage.compact(130, 1);
+      await storage.close();
+      expect(freeBytes()).toBeGreaterThan(12 * mebibyte);
+      await rm(filler);
       await rm(directory, { recursive: true });
     });
   },

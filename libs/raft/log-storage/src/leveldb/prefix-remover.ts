@@ -1,5 +1,5 @@
 import type { LogIndex } from '@kiwi/raft-core';
-import { entryKey, hardStateKey, isEntryKey, numberOfKey } from '../database/keys.ts';
+import { entryKey, hardStateKey, isEntryKey, numberOfKey, recordKey } from '../database/keys.ts';
 import type { BatchWriter } from '../database/batch-writer.ts';
 import { bytesOnDisk, reclaim } from '../database/log-database.ts';
 import type { LogDatabase, LogOperation } from '../database/log-database.ts';
@@ -86,6 +86,9 @@ export async function reclaimPrefix(
   const [start, end] = [entryKey(0), entryKey(to + 1)];
   const garbageBytes = await bytesOnDisk(database, start, end);
   if (garbageBytes < bytesMin) return 0;
+  // LevelDB also rewrites up to ten files of live entries behind the range, and deletes nothing
+  // before that is done. So the ten files at the front go first, which makes room on a full disk.
+  await reclaim(database, recordKey('compacted'), start);
   await reclaim(database, start, end);
   return garbageBytes;
 }

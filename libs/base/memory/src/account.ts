@@ -6,6 +6,8 @@ import { mebibyte } from './limits.ts';
 /** The limit for each replicated consumer while writes are refused, as for a smaller member. */
 const bytesMaxWhileFull = 16 * mebibyte;
 
+export type Usage = Readonly<Record<'bytes' | 'heapBytes', number>>;
+
 /** What one consumer used on this node when it was last measured, and what it may still take. */
 export class Account {
   readonly consumer: Consumer;
@@ -41,15 +43,20 @@ export class Account {
   /** It is negative above the limit. Another `overshoot` does not apply to the heap. */
   remaining(overshoot = this.consumer.overshoot): number {
     this.measure();
+    return this.remainingBeside(this, overshoot);
+  }
+
+  /** The same if the consumer used this much. */
+  remainingBeside({ bytes, heapBytes }: Usage, overshoot = this.consumer.overshoot): number {
     const ledger = this.#ledger;
     const { capacity, data } = ledger;
     const freeHeap = ledger.free('heap', this.consumer.overshoot);
-    if (this.consumer.isOnHeap) return this.#within(capacity.heapBytes, freeHeap, this.bytes);
+    if (this.consumer.isOnHeap) return this.#within(capacity.heapBytes, freeHeap, bytes);
     // With data on disk, the cache is about to shrink to its budget.
     const surplus = Math.max(0, data.memoryBytes - (data.disk?.budgetBytes ?? Infinity));
     return Math.min(
-      this.#within(capacity.heapBytes, freeHeap, this.heapBytes),
-      this.#within(capacity.totalBytes, ledger.free('memory', overshoot) + surplus, this.bytes),
+      this.#within(capacity.heapBytes, freeHeap, heapBytes),
+      this.#within(capacity.totalBytes, ledger.free('memory', overshoot) + surplus, bytes),
     );
   }
 

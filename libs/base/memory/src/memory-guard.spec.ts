@@ -39,9 +39,12 @@ function start(settings: Partial<MemorySettings> = {}) {
     });
     guards.set(node, guard);
     const capacity = { heapBytes: Infinity, totalBytes: 128 * mebibyte };
-    guard.limit({ ...noSettings, ...settings }, capacity, (excess) => {
-      steps.push(`disconnect ${excess / mebibyte}`);
-      guard.ledger.accounts.output.measureWith(() => 0);
+    guard.limit({ ...noSettings, ...settings }, capacity, (limitBytes) => {
+      const { output } = guard.ledger.accounts;
+      if (output.bytes <= limitBytes) return output;
+      steps.push(`disconnect ${(output.bytes - limitBytes) / mebibyte}`);
+      output.measureWith(() => 0);
+      return output;
     });
   }
   const member = (id: string) => guards.get(id) as MemoryGuard;

@@ -1,3 +1,4 @@
+import type { Usage } from './account.ts';
 import { Ledger } from './ledger.ts';
 import { unlimitedCapacity } from './limits.ts';
 import type { MemoryLimit, MemorySettings } from './limits.ts';
@@ -51,7 +52,7 @@ export class MemoryGuard {
     this.#order = new PressureOrder(host, this.ledger, this.members);
   }
 
-  /** Both objects may change later. `disconnect` frees about so much unread output. */
+  /** Both objects may change later. `disconnect` enforces the limit of unread output. */
   limit(
     settings: MemorySettings,
     capacity = unlimitedCapacity,
@@ -105,9 +106,9 @@ export class MemoryGuard {
     return null;
   }
 
-  /** Disconnects clients if there is too much unread output. Call it during a burst of output. */
-  limitOutput(): void {
-    this.#order.limitOutput();
+  /** Slows down or disconnects clients that do not read, and returns what stays unread. */
+  limitOutput(): Usage {
+    return this.#order.limitOutput();
   }
 
   /** Call it after a change of the settings, and ten times a second. */

@@ -1,3 +1,4 @@
+import type { Usage } from './account.ts';
 import { FeedRoom } from './feed-room.ts';
 import type { Ledger } from './ledger.ts';
 import { mebibyte } from './limits.ts';
@@ -8,6 +9,8 @@ import type { Pressure } from './memory-report.ts';
 
 /** Eviction is behind when the excess is more than this share of the data. */
 const slackShare = 1 / 32;
+
+const noOutput = { bytes: 0, heapBytes: 0 };
 
 /**
  * The order under pressure:
@@ -20,7 +23,7 @@ const slackShare = 1 / 32;
  * 5. Only then do all members refuse writes.
  */
 export class PressureOrder {
-  disconnect: (excessBytes: number) => void = () => undefined;
+  disconnect: (limitBytes: number) => Usage = () => noOutput;
   readonly #host: MemoryHost;
   readonly #ledger: Ledger;
   readonly #members: MemberReports;
@@ -35,12 +38,11 @@ export class PressureOrder {
     this.#feeds = new FeedRoom(host, ledger, members);
   }
 
-  limitOutput(): void {
+  limitOutput(): Usage {
     const { output } = this.#ledger.accounts;
-    const remaining = output.remaining();
-    if (remaining >= 0) return;
-    this.disconnect(-remaining);
+    const unread = this.disconnect(output.remainingBeside(noOutput));
     output.measure();
+    return unread;
   }
 
   /** Takes the leader's steps, for its own exceeded limit and for the voters that are full. */

@@ -69,6 +69,11 @@ export class ReplyEncoder implements ReplySink {
   private chunks: string[] = [];
   private chunkBytes = 0;
 
+  /** The memory of the idle buffers that all encoders of the process share, up to 8 MiB. */
+  static get pooledBytes(): number {
+    return pool.bytes;
+  }
+
   /** Number of pending bytes. */
   get length(): number {
     return this.chunkBytes + this.used;

@@ -75,6 +75,7 @@ export class PendingReplies implements ReplyLimit {
   /** The command has written its reply. Throws for a read whose reply must not stay. */
   written(reply: RewindableReply): void {
     const length = reply.length ?? 0;
+    if (length > shortBytes && reply.isAbandoned === true) return reply.rewind(0);
     // A long value has been checked beforehand. It may exceed the room, so that one always fits.
     const isUnchecked = length > shortBytes && length - this.mark <= harmlessBytes;
     if (isUnchecked && this.read !== null && this.room.isUsedUp()) throw noRoomMidway;
@@ -95,6 +96,10 @@ export class PendingReplies implements ReplyLimit {
     // The rest of a lost reply must not pile up, because a long reply has its values copied.
     if (this.isLost) return this.reply.rewind(this.mark);
     this.count(length);
+    if (this.reply.isAbandoned === true) {
+      if (this.read !== null) throw noRoomMidway;
+      return this.reply.rewind(0);
+    }
     if (this.room.isUsedUp()) {
       if (this.read !== null) throw noRoomMidway;
       if (length > 2 * wholeValueBytesMax) return this.lose();

@@ -34,6 +34,7 @@ import { SentinelMaster } from './sentinel/sentinel-master.ts';
 import { ServerShutdown } from './server-shutdown.ts';
 import type { ShutdownOptions } from './server-shutdown.ts';
 import type { CallWatches } from './session/call-watches.ts';
+import { ClientEviction } from './session/client-eviction.ts';
 import type { PortKind } from './session/client.ts';
 import { CommandRegistry } from './session/command-registry.ts';
 import type { Audit, ServerContext } from './session/server-context.ts';
@@ -162,13 +163,18 @@ export class RedisServer {
     predecessor?.pubsub.moveTo(member, logger);
     const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
     const tracking = new TrackingTable(keyspace, settings, queueMicrotask);
+    const clients = () => [...sessions, ...(shards?.routing.sessions ?? [])];
+    const evicting = { clients, memory: coordinator.memory, process, settings, statistics, logger };
+    predecessor?.clientEviction.moveTo(evicting);
+    const clientEviction = predecessor?.clientEviction ?? new ClientEviction(evicting);
     const memory = new ServerMemory({
       ...{ keyspace, coordinator, sessions, backlog, process, pubsub, tracking, logger },
+      unread: clientEviction.unread,
       held: predecessor?.memory.held ?? { transactions: 0, watches: 0 },
       diskSettingsOf: options.diskSettingsOf ?? null,
     });
     memory.refreshBudget();
-    coordinator.memory.limit(settings, options.memoryCapacity);
+    coordinator.memory.limit(settings, options.memoryCapacity, clientEviction.enforce);
     stateMachine.onPublished = (publication) => {
       const { running } = coordinator;
       const sender = running instanceof Session ? running.publisher : null;
@@ -228,6 +234,7 @@ export class RedisServer {
       statistics,
       observer,
       memory,
+      clientEviction,
       audit: options.audit ?? { ...noAudit },
     };
     const extension =
@@ -255,7 +262,7 @@ export class RedisServer {
       this.#closeIdle();
       if (isStranded(this.context)) this.#closeSubscribers();
       this.context.downstreamReplicas.tick();
-      for (const session of this.context.sessions) session.output.checkLimit();
+      this.context.clientEviction.tick();
     });
     this.#follower?.start();
     void this.context.access.configured.start();

@@ -2,10 +2,11 @@ import type { Routing, ServerContext, Session } from '@kiwi/redis-server';
 import type { ShardStream } from '@kiwi/sharding';
 import { GuestSession } from './guest/guest.ts';
 import { Listeners } from './listeners.ts';
-import { clusterWideId, serialsMax } from './process-name.ts';
+import { clusterWideId, ownerOf, serialsMax } from './process-name.ts';
 import { SessionRouter } from './routing/session-router.ts';
 import type { ShardNetwork } from './shard-network.ts';
 import { ClusterFigures } from './totals/cluster-figures.ts';
+import { askProcesses } from './totals/question.ts';
 
 /**
  * The routers and guests of this process, and what happens to them when its shard moves away. It
@@ -57,10 +58,20 @@ export class ShardSessions implements Routing {
   /** Serves a client of another process. Without the data, it sends the client on at once. */
   admit(stream: ShardStream): void {
     if (this.#isClosed || !this.#network.isServing) return stream.end();
-    const guest: GuestSession = new GuestSession(this.#context, stream, () =>
-      this.#guests.delete(guest),
-    );
+    const guest: GuestSession = new GuestSession(this.#context, stream, () => {
+      this.#guests.delete(guest);
+      if (guest.isEvicted) this.#disconnectClientOf(guest);
+    });
     this.#guests.add(guest);
+  }
+
+  /** Otherwise a new guest would repeat its reads, and it would not learn of lost messages. */
+  #disconnectClientOf(guest: GuestSession): void {
+    const { clientId } = guest;
+    const own = this.#context.sessions.get(clientId);
+    if (own !== undefined) return own.evict();
+    const owner = ownerOf(clientId);
+    if (owner) void askProcesses(this.#network, guest, [owner], 'kill', ['ID', String(clientId)]);
   }
 
   close(): void {

@@ -103,11 +103,6 @@ export const otherDirectives: readonly OtherDirectives[] = [
   },
   { names: ['syslog-enabled'], instead: 'Kiwi logs to its standard output', harmless: no },
   {
-    names: ['maxmemory-clients'],
-    instead: '`server.output_buffer_bytes_max` limits each client',
-    harmless: /^0$/,
-  },
-  {
     names: ['cluster-node-timeout'],
     instead: '`cluster.election_timeout_min_ms` is the time after which a leader is replaced',
   },

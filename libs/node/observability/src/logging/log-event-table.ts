@@ -273,6 +273,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       maxmemory_out_of_reach: '`maxmemory` is higher than what this node can hold.',
       maxclients_lowered: 'The process may not open enough files for `maxclients`.',
       query_buffer_limit: 'A client sent too much unfinished input. Its connection was closed.',
+      client_evicted: 'Clients held too much memory together. This one was disconnected.',
       output_buffer_limit: 'A client left too many replies unread. Its connection was closed.',
     },
     info: {

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { YoungGeneration } from './young-generation.ts';
 
 /** What a server knows about its process and machine, mostly for INFO and MEMORY. */
@@ -18,6 +19,8 @@ export interface ProcessView {
   memoryUsage(): Readonly<Record<'rss' | 'heapUsed' | 'heapTotal' | 'external', number>>;
   heapLimitBytes(): number;
   machineMemoryBytes(): number;
+  /** The idle buffers for replies, which all servers of the process share. */
+  replyPoolBytes(): number;
   /** The lines of MEMORY MALLOC-STATS. */
   heapReport(): readonly string[];
   collectGarbage(): void;
@@ -54,6 +57,7 @@ export const realProcess: ProcessView = {
   memoryUsage: () => process.memoryUsage(),
   heapLimitBytes: () => (heapLimitBytes ??= getHeapStatistics().heap_size_limit),
   machineMemoryBytes: () => (machineMemoryBytes ??= totalmem()),
+  replyPoolBytes: () => ReplyEncoder.pooledBytes,
   heapReport: () => [
     ...Object.entries(getHeapStatistics()).map(([name, value]) => `${name}: ${value}`),
     ...getHeapSpaceStatistics().map(

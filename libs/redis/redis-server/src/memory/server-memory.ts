@@ -14,8 +14,6 @@ import type { TrackingTable } from '../tracking/tracking-table.ts';
 const connectionBytes = 6 * 1024;
 /** More is garbage from opening the log, which would leave a restarted node less room for good. */
 const startupBytesMax = 36 * 1024 * 1024;
-/** About this much of a connection's output is in parts that are too short to leave the heap. */
-const outputHeapBytesMax = 2 * 1024 * 1024;
 
 /** Indexes count against the budget, but the cache always keeps this share of it. */
 const cacheShareMin = 1 / 4;
@@ -28,7 +26,8 @@ export type DiskSettingsOf = (otherBytes: number) => DiskSettings;
 interface MemorySources {
   readonly keyspace: Keyspace;
   readonly coordinator: Coordinator;
-  readonly sessions: Iterable<Record<'queryBufferBytes' | 'outputBufferBytes', number>>;
+  readonly sessions: Iterable<{ readonly queryBufferBytes: number }>;
+  readonly unread: Readonly<Record<'bytes' | 'heapBytes', number>>;
   readonly backlog: Backlog;
   readonly process: ProcessView;
   readonly pubsub: PubSub;
@@ -61,8 +60,8 @@ export class ServerMemory {
       sumOf(sessions, (one) => connectionBytes + one.queryBufferBytes),
     );
     accounts.output.measureWith(
-      () => sumOf(sessions, (one) => one.outputBufferBytes),
-      () => sumOf(sessions, (one) => Math.min(one.outputBufferBytes, outputHeapBytesMax)),
+      () => sources.unread.bytes + sources.process.replyPoolBytes(),
+      () => sources.unread.heapBytes,
     );
     accounts.log.measureWith(() => coordinator.logMemoryBytes);
     accounts.backlog.measureWith(() => backlog.end - backlog.start);
@@ -88,8 +87,7 @@ export class ServerMemory {
 
   #unsentReplies() {
     const { memory } = this.#sources.coordinator;
-    memory.limitOutput();
-    const { bytes, heapBytes } = this.accounts.output;
+    const { bytes, heapBytes } = memory.limitOutput();
     const room = memory.ledger.workingRoom;
     return { bytes, heapBytes, bytesMax: room.totalBytes, heapBytesMax: room.heapBytes };
   }
@@ -133,6 +131,7 @@ export class ServerMemory {
   figures() {
     const { coordinator, keyspace } = this.#sources;
     const { ledger } = coordinator.memory;
+    coordinator.memory.limitOutput();
     ledger.measure();
     const { startup, connections, output, log, backlog } = this.accounts;
     const usedBytes = Math.round(ledger.usedBytes);

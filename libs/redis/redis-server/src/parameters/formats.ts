@@ -61,6 +61,18 @@ export function bytes(min: number, max = largest): Format<number> {
   };
 }
 
+/** A memory value, or a percentage of another limit. */
+export const bytesOrPercent: Format<{ readonly amount: number; readonly isPercent: boolean }> = {
+  show: ({ amount, isPercent }) => (isPercent && amount > 0 ? `${amount}%` : String(amount)),
+  parse(text) {
+    const isPercent = /^(?:0|[1-9]\d{0,14})%$/.test(text);
+    const amount = isPercent ? Number(text.slice(0, -1)) : parseMemoryValue(text);
+    if (amount === null) return 'argument must be a memory or percent value';
+    if (isPercent && amount > 100) return 'percentage argument must be less or equal to 100';
+    return { value: { amount, isPercent } };
+  },
+};
+
 function outOfRange(min: number, max: number | string): string {
   return `argument must be between ${min} and ${max} inclusive`;
 }

@@ -5,6 +5,7 @@ import { defaultEncodingLimits } from '@kiwi/commands';
 import type { EncodingLimits } from '@kiwi/commands';
 import {
   bytes,
+  bytesOrPercent,
   defaultOutputLimits,
   eventClasses,
   integer,
@@ -43,6 +44,8 @@ const redisParameters = {
   aclLogLengthMax: parameter(integer(0, 1_000_000), 128, 'acllog-max-len'),
   /** Limits for the unread output of a connection. */
   outputLimits: parameter(outputBufferLimit, defaultOutputLimits, 'client-output-buffer-limit'),
+  /** The limit for all clients together, in bytes or in percent of `maxmemory`; 0 means none. */
+  maxmemoryClients: parameter(bytesOrPercent, { amount: 0, isPercent: false }, 'maxmemory-clients'),
   /** Idle time in seconds after which a connection is closed; 0 means never. */
   timeoutS: parameter(integer(0, int32Max), 0, 'timeout'),
   /** How much of the stream to Redis replicas is kept for those that connect again. */

@@ -201,8 +201,11 @@ export class Destination {
     const { coordinator, settings } = session.context;
     const maxAgeMs = settings.readonlyMaxAgeMs;
     if (!session.attributes.readOnly || maxAgeMs === 0)
-      coordinator.read(session, command, args, session.db);
-    else coordinator.readRecent(session, command, args, session.db, maxAgeMs);
+      return coordinator.read(session, command, args, session.db);
+    // Such a read is answered at once, so only a flush can hold back the rest of its pipeline.
+    if (session.isCongested()) session.flush();
+    if (session.closed) return;
+    coordinator.readRecent(session, command, args, session.db, maxAgeMs);
   }
 
   private write(command: DataCommand, args: string[]): void {

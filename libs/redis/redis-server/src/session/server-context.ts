@@ -17,6 +17,7 @@ import type { ConfigFile, ServerSettings } from '../settings.ts';
 import type { CommandObserver } from '../statistics/command-observer.ts';
 import type { ServerStatistics } from '../statistics/server-statistics.ts';
 import type { TrackingTable } from '../tracking/tracking-table.ts';
+import type { ClientEviction } from './client-eviction.ts';
 import type { CommandRegistry } from './command-registry.ts';
 import type { SessionRegistry } from './session-registry.ts';
 import type { Shards } from './shards.ts';
@@ -45,6 +46,7 @@ export interface ServerContext extends ServerEnvironment {
   readonly statistics: ServerStatistics;
   readonly observer: CommandObserver;
   readonly memory: ServerMemory;
+  readonly clientEviction: ClientEviction;
   /** It is null on a server without search. */
   readonly extension: Extension | null;
   /** It is null in a cluster with one shard. */

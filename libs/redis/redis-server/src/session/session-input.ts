@@ -53,6 +53,9 @@ export class SessionInput {
     if (!isLent) this.parser.feed(bytes);
     else if (!this.parser.absorb(bytes)) this.parser.feed(keptCopy(bytes));
     this.process();
+    if (this.parser.buffered > freeBytes || session.transactions.isOpen) {
+      session.context.clientEviction.grew(bytes.length);
+    }
     if (this.parser.buffered > settings.queryBufferBytesMax) {
       logger.warn('query_buffer_limit', { client: session.address });
       session.destroy();

@@ -1,12 +1,14 @@
 import type { Connection } from '../connection/connection.ts';
 import type { OutputLimit } from '../parameters/formats.ts';
+import type { ClientEviction } from './client-eviction.ts';
 import { OutputQueue } from './output-queue.ts';
-import { pendingReplyBytesMax } from './pending-limit.ts';
 import type { PendingLimit } from './pending-limit.ts';
 import type { Session } from './session.ts';
 
 /** Commands of a client are held back while it has more unread output than this. */
 const unsentBytesMax = 4 * 1024 * 1024;
+/** Shorter messages of one turn are joined before they are shared. */
+const sharedLengthMin = 1024;
 
 /**
  * The output to one client: replies, and messages between them. Limits how much of it may stay
@@ -17,7 +19,12 @@ export class SessionOutput {
   isDraining = false;
   /** While it is not null, it takes the messages that must wait for a reply that comes later. */
   heldMessages: string[] | null = null;
+  /** For how many whole seconds the client has had a backlog and has read nothing. */
+  stalledSeconds = 0;
+  /** What it had received at the last `tick`. It is -1 if it had no backlog. */
+  private receivedBytes = -1;
   private readonly session: Session;
+  private readonly eviction: ClientEviction;
   private readonly pendingLimit: PendingLimit;
   private readonly queue: OutputQueue;
   private readonly drained: () => void;
@@ -35,12 +42,32 @@ export class SessionOutput {
     this.session = session;
     this.drained = drained;
     this.pendingLimit = pendingLimit;
-    this.queue = new OutputQueue(connection);
+    this.eviction = session.context.clientEviction;
+    this.queue = new OutputQueue(connection, this.eviction);
   }
 
   /** Bytes that the client has not received. */
   get bytes(): number {
     return this.session.reply.length + this.queue.bytes;
+  }
+
+  /** The part of that which no other client holds. */
+  get ownBytes(): number {
+    return this.session.reply.length + this.queue.ownBytes;
+  }
+
+  /** The part that the client could have read already. */
+  get backlogBytes(): number {
+    return this.queue.bytes;
+  }
+
+  get waitingMessages(): number {
+    return this.queue.messageCount;
+  }
+
+  /** With more unread output, no further commands of the client run. */
+  get bytesMax(): number {
+    return Math.min(unsentBytesMax, this.eviction.allowanceBytes);
   }
 
   /** Whether the connection has accepted everything that was flushed. */
@@ -50,13 +77,12 @@ export class SessionOutput {
 
   /** Whether the client has read enough, so that more of its commands may run. */
   get hasRoom(): boolean {
-    return this.queue.bytes <= unsentBytesMax;
+    return this.queue.bytes <= this.bytesMax;
   }
 
   /** Whether there is too much unread output, so that reads should be deferred. */
   get isCongested(): boolean {
-    const { reply } = this.session;
-    return reply.length > pendingReplyBytesMax || this.queue.bytes > pendingReplyBytesMax;
+    return this.bytes > this.eviction.allowanceBytes;
   }
 
   /** Sends a message that is not a reply, after the completed replies. */
@@ -82,17 +108,59 @@ export class SessionOutput {
     if (session.closed) return;
     if (reply.isDropped) reply.discard();
     if (session.turnBacks?.hasAny === true) session.destination.divert?.();
-    if (this.pushes.length > 0) for (const push of this.pushes.splice(0)) reply.raw(push);
-    if (reply.length === 0) return;
-    this.count(reply.length);
-    this.pendingLimit.learn(reply.length, session.pending);
+    if (this.pushes.length > 0) this.sendMessages(this.pushes.splice(0));
+    else if (reply.length > 0) this.sendReply();
+  }
+
+  private sendReply(): void {
+    const { reply, pending } = this.session;
+    const { length } = reply;
+    this.count(length);
+    this.pendingLimit.learn(length, pending);
     const rest = reply.take(this.queue);
     if (rest === '') return;
     this.queue.write(rest);
-    const unsent = this.queue.bytes;
-    if (unsent === 0) return;
+    this.queued(length);
+  }
+
+  /** Copies the messages that the connection accepts now, and shares the others. */
+  private sendMessages(messages: readonly string[]): void {
+    const { reply } = this.session;
+    let { freeWindowBytes } = this.queue;
+    for (let i = 0; i < messages.length; i++) {
+      const message = messages[i] as string;
+      if (reply.length + message.length > freeWindowBytes) {
+        if (reply.length > 0) this.sendReply();
+        if (this.session.closed) return;
+        ({ freeWindowBytes } = this.queue);
+        if (message.length > freeWindowBytes) return this.share(messages.slice(i));
+      }
+      reply.raw(message);
+    }
+    this.sendReply();
+  }
+
+  private share(messages: readonly string[]): void {
+    const { queue, eviction } = this;
+    const bytesBefore = queue.ownBytes + eviction.messages.bytes;
+    let joined = '';
+    for (const [i, message] of messages.entries()) {
+      joined += message;
+      if (joined.length + (messages[i + 1]?.length ?? Infinity) < sharedLengthMin) continue;
+      this.count(joined.length);
+      queue.share(joined);
+      joined = '';
+    }
+    queue.pump();
+    this.queued(Math.max(0, queue.ownBytes + eviction.messages.bytes - bytesBefore));
+  }
+
+  /** Output has gone to the queue, where it takes up to this much memory. */
+  private queued(bytes: number): void {
+    if (this.queue.bytes === 0) return;
     this.checkLimit();
-    if (unsent > unsentBytesMax) this.isDraining = true;
+    this.eviction.grew(bytes);
+    if (!this.hasRoom) this.isDraining = true;
   }
 
   private count(bytes: number): void {
@@ -126,8 +194,18 @@ export class SessionOutput {
     this.drained();
   }
 
+  /** Call it once a second. Unlike a clock, that does not blame clients for a pause of the node. */
+  tick(): void {
+    const { bytes } = this.queue;
+    const receivedBytes = bytes === 0 ? -1 : this.session.traffic.bytesOut - bytes;
+    const isStalled = bytes > 0 && receivedBytes === this.receivedBytes;
+    this.stalledSeconds = isStalled ? this.stalledSeconds + 1 : 0;
+    this.receivedBytes = receivedBytes;
+    this.checkLimit();
+  }
+
   /** Closes the connection if its unread output exceeds the limit. */
-  checkLimit(): void {
+  private checkLimit(): void {
     const session = this.session;
     const { settings, clock, logger } = session.context;
     const { normal, slave, pubsub } = settings.outputLimits;
@@ -138,10 +216,12 @@ export class SessionOutput {
     if (!this.limitWatch.isExceeded(limit, bytes, clock.wallClock())) return;
     logger.warn('output_buffer_limit', { client: session.address, bytes });
     session.destroy();
+    this.queue.discard();
   }
 
   /** The connection's buffer is empty, so pass on what it accepts now. */
   pump(): void {
+    this.stalledSeconds = 0;
     this.queue.pump();
   }
 

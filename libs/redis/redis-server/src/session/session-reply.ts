@@ -29,6 +29,10 @@ export class SessionReply extends CountedReply {
     return this.mode === 'off' || this.mode === 'skipping';
   }
 
+  get isAbandoned(): boolean {
+    return this.#session.closed;
+  }
+
   override error(line: string): void {
     if (line.startsWith('INDETERMINATE')) {
       this.hasUnknownOutcome = true;

@@ -64,6 +64,11 @@ export class SessionTransactions {
     return this.openQueue?.bytes ?? 0;
   }
 
+  /** The memory of the queued commands and the watched keys. */
+  get memoryBytes(): number {
+    return (this.openQueue?.memoryBytes ?? 0) + this.watchedBytes;
+  }
+
   /** Whether EXEC would write or publish. */
   get changesSomething(): boolean {
     const queued = this.openQueue?.commands ?? [];

@@ -166,6 +166,16 @@ export class Session implements Client, CoordinatorClient {
     return this.output.bytes;
   }
 
+  /** The memory of its input, its open transaction and its watched keys. */
+  get inputBytes(): number {
+    const { buffered, unfinishedBytes } = this.parser;
+    return Math.max(buffered, unfinishedBytes) + this.transactions.memoryBytes;
+  }
+
+  get isEvictable(): boolean {
+    return !this.attributes.noEvict && !this.isReplica;
+  }
+
   /** Where its bytes count beside `traffic`. */
   get totals(): { bytesIn: number; bytesOut: number } {
     return this.context.statistics;
@@ -295,6 +305,12 @@ export class Session implements Client, CoordinatorClient {
   abort(): void {
     this.closing = true;
     this.destroy();
+  }
+
+  /** Closes the connection to free memory, even in the middle of a reply. */
+  evict(): void {
+    this.abort();
+    this.output.discard();
   }
 
   /** Closes the connection at once. No further output counts as sent. */

@@ -20,6 +20,7 @@ export class ServerStatistics {
   readonly rates: Rates;
   connectionsReceived = 0;
   connectionsRejected = 0;
+  evictedClients = 0;
   commandsProcessed = 0;
   bytesIn = 0;
   bytesOut = 0;
@@ -69,6 +70,7 @@ export class ServerStatistics {
   reset(): void {
     this.connectionsReceived = 0;
     this.connectionsRejected = 0;
+    this.evictedClients = 0;
     this.commandsProcessed = 0;
     this.bytesIn = 0;
     this.bytesOut = 0;

@@ -23,8 +23,6 @@ import type { ChannelOwner } from './shard-channel.ts';
 const gatheredBytesMax = 16 * 1024;
 /** Most pipelines have smaller replies, and need no flow control. */
 const unthrottledBytesMax = 64 * 1024;
-/** Shards wait while the client has more unread output than this. */
-const unreadBytesMax = 4 * 1024 * 1024;
 
 interface Retrier {
   readonly isActive: boolean;
@@ -315,7 +313,7 @@ export class SessionChannels implements ChannelOwner {
     const isPaused =
       awaited !== undefined &&
       ((mayWait && this.order.isBehind(awaited)) ||
-        this.session.outputBufferBytes > unreadBytesMax);
+        this.session.outputBufferBytes > this.session.output.bytesMax);
     channel.setPaused(isPaused);
     if (isPaused) this.paused.add(channel);
     else this.paused.delete(channel);

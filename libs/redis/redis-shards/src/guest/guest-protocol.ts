@@ -89,6 +89,9 @@ export interface GuestState {
   readonly countedShare?: CountedShare;
   /** Whether it answers `ShardStream.probe`. Earlier releases do not. */
   readonly answersProbes?: boolean;
+  /** Earlier releases tell neither of these. */
+  readonly clientId?: number;
+  readonly noEvict?: boolean;
 }
 
 /**
@@ -144,6 +147,8 @@ export function stateRequest(session: Session, listens: boolean, keepsOrder = tr
     keepsOrder,
     countedShare: countedShareOf(session),
     answersProbes: true,
+    clientId: session.id,
+    noEvict: !session.isEvictable,
     isMonitor: listens && session.isMonitor,
     tracking: listens && tracking !== null ? tracking.options : null,
   };

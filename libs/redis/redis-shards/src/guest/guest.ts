@@ -22,6 +22,9 @@ export class GuestSession extends Session {
   override readonly publisher: GuestPublisher = new GuestPublisher(this);
   /** It is null if the client's process runs a release that answers no probes. */
   forwarder: GuestForwarder | null = null;
+  /** The id of its client, or 0 if that is unknown. */
+  clientId = 0;
+  isEvicted = false;
   readonly #stream: ShardStream;
   readonly #connection: GuestConnection;
   readonly #uncounted = { bytesIn: 0, bytesOut: 0 };
@@ -141,6 +144,11 @@ export class GuestSession extends Session {
     super.settled();
   }
 
+  override evict(): void {
+    this.isEvicted = true;
+    super.evict();
+  }
+
   override push(encoded: string): void {
     notify(this, guestNotice.message, encoded);
   }
@@ -177,9 +185,10 @@ export class GuestSession extends Session {
   }
 
   #assume({ user, protocol, tracking, isMonitor, ...state }: GuestState): void {
-    const { address, name, db, readOnly, noTouch } = state;
+    const { address, name, db, readOnly, noTouch, noEvict = false } = state;
     this.#connection.address = address;
-    Object.assign(this.attributes, { name, db, readOnly, noTouch });
+    Object.assign(this.attributes, { name, db, readOnly, noTouch, noEvict });
+    this.clientId = state.clientId ?? 0;
     this.#reportsWaits = state.reportsWaits === true;
     this.attributes.countedShare = state.countedShare ?? 'all';
     if (state.keepsOrder === true) this.subscriptions.beginOrder();

@@ -78,6 +78,7 @@ function processView(host: string, heapLimitBytes: number): ProcessView {
     memoryUsage: () => ({ rss: used, heapUsed: used, heapTotal: used, external: 0 }),
     heapLimitBytes: () => heapLimitBytes,
     machineMemoryBytes: () => memoryBytes,
+    replyPoolBytes: () => 0,
     heapReport: () => [],
     collectGarbage: () => undefined,
     keepHeapTight: () => undefined,

@@ -100,7 +100,7 @@ const info: SessionCommand = {
   run: (session) => session.reply.verbatim('txt', `${clientLine(session)}\n`),
 };
 
-/** NO-EVICT and NO-TOUCH. Kiwi closes no connection to free memory, so NO-EVICT is only shown. */
+/** NO-EVICT and NO-TOUCH. */
 function onOff(attribute: 'noEvict' | 'noTouch'): Pick<SessionCommand, 'syntax' | 'arity' | 'run'> {
   return {
     syntax: 'enabled(ON | OFF)',

@@ -30,7 +30,6 @@ const constants: readonly (readonly [because: string, values: Readonly<Record<st
       'Kiwi acknowledges a write when a majority has it',
       { 'min-replicas-to-write': '0', 'min-slaves-to-write': '0' },
     ],
-    ['Kiwi closes no clients to free memory', { 'maxmemory-clients': '0' }],
     ['Node.js arranges the memory', { activedefrag: 'no' }],
     [
       'the garbage collector frees large values in the background',

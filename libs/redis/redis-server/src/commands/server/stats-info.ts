@@ -27,6 +27,7 @@ export function statsFields(context: ServerContext): SectionFields {
       expired_keys: coordinator.statistics.expiredKeys,
       expired_keys_active: sumOf(expired, ({ keysInBackground }) => keysInBackground),
       evicted_keys: coordinator.statistics.evictedKeys,
+      evicted_clients: statistics.evictedClients,
       total_eviction_exceeded_time: Math.round(coordinator.memory.exceededMs.total),
       current_eviction_exceeded_time: Math.round(coordinator.memory.exceededMs.current),
       keyspace_hits: keyspace.lookups.hits,

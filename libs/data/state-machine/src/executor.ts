@@ -1,18 +1,19 @@
 import { CommandError, defaultEncodingLimits, refusalOfSize, runWithRoom } from '@kiwi/commands';
-import type { Blocking, CommandContext, DataCommand, EncodingLimits } from '@kiwi/commands';
+import type { Blocking, CommandContext, DataCommand, EncodingLimits, Room } from '@kiwi/commands';
 import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplyEncoder, ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
+import type { CommandChecks } from './command-checks.ts';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
 import { isEngineLimit } from './faults/apply-error.ts';
 import { ApplyPosition } from './faults/apply-position.ts';
-import type { SkippedCommands } from './faults/skipped-commands.ts';
 import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { likelyFirstKey } from './first-key.ts';
 import { LoggedRoom } from './memory/logged-room.ts';
-import { ownRoom } from './memory/own-room.ts';
+import { ownRoom, unlimitedMemory } from './memory/own-room.ts';
+import type { NodeMemory } from './memory/own-room.ts';
 import { ReplyRoom } from './memory/reply-room.ts';
 import { PendingReplies } from './pending-replies.ts';
 import type { ScriptWork } from './script-work.ts';
@@ -61,7 +62,17 @@ export const commandPaused = new Error('the command has paused');
 /** Receives commands that got an error because of a bug in Kiwi, and not by a client's mistake. */
 export type CommandFaultListener = (command: DataCommand, error: unknown) => void;
 
-const skippedError = 'ERR The operator of the cluster has skipped this command';
+type Checks = Pick<CommandChecks, 'refusalOf' | 'refusalInLog'>;
+
+/** By default, every command may run, and memory has no limit. */
+interface ExecutorOptions {
+  readonly checks?: Checks;
+  readonly memory?: NodeMemory;
+  readonly scriptWork?: ScriptWork | undefined;
+  readonly onFault?: CommandFaultListener;
+}
+
+const noChecks: Checks = { refusalOf: () => null, refusalInLog: () => null };
 /** An error may quote an argument, and its reply must still fit into a string. */
 const errorCharactersMax = 1 << 28;
 
@@ -78,26 +89,16 @@ export class Executor {
   private readonly onFault: CommandFaultListener;
   private observer: ExecutionObserver | null = null;
   private effects: EffectRecorder | null = null;
-  /**
-   * Says why a command must not run on the present data, as an error line. Null: every command may
-   * run.
-   */
-  refusalOf: ((command: DataCommand, args: readonly string[]) => string | null) | null = null;
-  /** The same for logged commands, while the number of shards changes. */
-  exclusionOf: Executor['refusalOf'] = null;
-  /** Null while there is no feed. */
-  feeds: FeedRecorder | null = null;
+  private feedRecorder: FeedRecorder | null = null;
   private isInTransaction = false;
-  scriptWork: ScriptWork | null = null;
+  private readonly checks: Checks;
+  private readonly scriptWork: ScriptWork | null;
   /** The memory that logged commands may take. */
   readonly room: LoggedRoom;
-  /** Tells what a read may hold on this node. */
-  ownFreeBytes: () => number = () => Infinity;
-  readonly replyRoom = new ReplyRoom();
-  private readonly ownRoom = ownRoom(() => this.ownFreeBytes(), this.replyRoom);
+  readonly replyRoom: ReplyRoom;
+  private readonly ownRoom: Room;
   readonly position = new ApplyPosition();
-  /** Null unless the running entry has commands to skip. */
-  skips: SkippedCommands | null = null;
+  // Only the executor changes these three. Each command reads some, so they have no getters.
   /** Whether the last command has paused, so that it must run again; see {@link commandPaused}. */
   isPaused = false;
   /** Whether the last command runs on every node, because it is logged. */
@@ -118,9 +119,14 @@ export class Executor {
     this.wait = { keys, timeoutMs, args: args ?? null };
   };
 
-  constructor(keyspace: Keyspace, onFault: CommandFaultListener) {
+  constructor(keyspace: Keyspace, options: ExecutorOptions = {}) {
+    const { memory = unlimitedMemory } = options;
     this.keyspace = keyspace;
-    this.onFault = onFault;
+    this.checks = options.checks ?? noChecks;
+    this.scriptWork = options.scriptWork ?? null;
+    this.onFault = options.onFault ?? (() => undefined);
+    this.replyRoom = new ReplyRoom(() => memory.unsentReplies());
+    this.ownRoom = ownRoom(memory, this.replyRoom);
     this.room = new LoggedRoom(keyspace);
     this.pending = new PendingReplies(keyspace, this.replyRoom);
     const db = keyspace.databases[0];
@@ -149,6 +155,20 @@ export class Executor {
   recordEffects(recorder: EffectRecorder | null): void {
     this.effects = recorder;
     this.context.effects = recorder;
+  }
+
+  /** Null while there is no feed. */
+  get feeds(): FeedRecorder | null {
+    return this.feedRecorder;
+  }
+
+  recordFeeds(recorder: FeedRecorder | null): void {
+    this.feedRecorder = recorder;
+  }
+
+  /** Applies KIWI.AFTER. */
+  publishAfter(positions: string): void {
+    this.messagesAfter = positions;
   }
 
   /**
@@ -302,7 +322,7 @@ export class Executor {
     const mark = (this.replyMark = client === null ? 0 : client.mark());
     const refusal = logged
       ? this.admit(command, args, this.pausedArgs === args)
-      : this.refusal(command, args);
+      : this.checks.refusalOf(command, args);
     if (refusal !== null) return reply.error(refusal);
     if (logged) this.pausedArgs = null;
     this.run(command, args, db, reply, client, mark, logged ? this.effects : null);
@@ -353,17 +373,27 @@ export class Executor {
     mark: number,
     effects: EffectRecorder | null,
   ): void {
-    const context = this.context;
-    const client = this.clientReply;
+    const { context, pending, clientReply: client } = this;
     context.db = this.keyspace.databases[db] as CommandContext['db'];
     if (client !== null) this.observer?.begin(command, args, client);
     // The effects of a command that continues belong to those before its pause.
     if (effects !== null && !this.isContinued) effects.begin(command, args);
+    const limited = reply === client ? client : null;
     try {
-      if (reply !== client) this.handle(command, args, reply);
-      else this.handleForClient(command, args, client);
+      if (limited !== null) {
+        if (this.isLogged) pending.writeBegins(limited, this.replyMark);
+        else pending.readBegins(limited, this.replyMark, command, args, context.db);
+      }
+      if (this.keyspace.hasSizeLimits || this.room.exceedsMaxmemory) this.checkSize(command, args);
+      runWithRoom(command, context, args, reply);
+      this.feedRecorder?.commandEnded(this.wait === null);
+      if (limited !== null) {
+        pending.written(limited);
+        pending.end(limited);
+      }
       effects?.end(command, args, context.db);
     } catch (error) {
+      if (limited !== null) pending.end(limited);
       if (kept?.limit) kept.limit = null;
       kept?.rewind(mark);
       if (error === commandPaused) this.isPaused = true;
@@ -410,44 +440,20 @@ export class Executor {
     args: readonly string[],
     isContinued: boolean,
   ): string | null {
-    const { position, skips } = this;
+    const { position } = this;
     this.isContinued = isContinued;
     position.commandBegins(command.name, isContinued);
-    const isSkipped = skips !== null && skips.skips(position.id ?? '', position.command, args);
-    const refusal = isSkipped
-      ? skippedError
-      : (this.refusal(command, args) ?? this.exclusionOf?.(command, args) ?? null);
+    const refusal = this.checks.refusalInLog(command, args, position);
     if (refusal !== null) position.commandEnds();
     return refusal;
   }
 
-  private handle(command: DataCommand, args: readonly string[], reply: ReplySink): void {
+  /** Throws if a command needs more memory than the logged limits allow. */
+  private checkSize(command: DataCommand, args: readonly string[]): void {
     const context = this.context;
     const refusal = this.keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
     if (refusal !== null) throw new CommandError(refusal);
     if (this.room.exceedsMaxmemory && !this.isInTransaction) this.room.admit(command, context);
-    runWithRoom(command, context, args, reply);
-    if (this.feeds !== null) this.feeds.commandEnded(this.wait === null);
-  }
-
-  private handleForClient(
-    command: DataCommand,
-    args: readonly string[],
-    reply: RewindableReply,
-  ): void {
-    const pending = this.pending;
-    if (this.isLogged) pending.writeBegins(reply, this.replyMark);
-    else pending.readBegins(reply, this.replyMark, command, args, this.context.db);
-    try {
-      this.handle(command, args, reply);
-      pending.written(reply);
-    } finally {
-      pending.end(reply);
-    }
-  }
-
-  private refusal(command: DataCommand, args: readonly string[]): string | null {
-    return this.refusalOf === null ? null : this.refusalOf(command, args);
   }
 
   /**
@@ -455,8 +461,8 @@ export class Executor {
    * does not end it.
    */
   private endStep(): void {
-    if (this.feeds === null || this.isInTransaction || this.pausedArgs !== null) return;
-    this.feeds.endStep();
+    if (this.feedRecorder === null || this.isInTransaction || this.pausedArgs !== null) return;
+    this.feedRecorder.endStep();
   }
 
   /**
@@ -464,7 +470,7 @@ export class Executor {
    * become a reply. Logs of the first revision hold such commands, and they must still replay.
    */
   private errorLine(command: DataCommand, error: unknown): string {
-    this.feeds?.commandEnded(!(error instanceof CommandError));
+    this.feedRecorder?.commandEnded(!(error instanceof CommandError));
     if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
     if (isUnreadable(error)) {
       if (this.isLogged) throw error;

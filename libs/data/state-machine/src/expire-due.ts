@@ -2,6 +2,13 @@ import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Executor } from './executor.ts';
 import { fieldExpiry } from './faults/apply-position.ts';
+import type { SkippedCommands } from './faults/skipped-commands.ts';
+
+interface ExpiringState {
+  readonly keyspace: Keyspace;
+  readonly executor: Executor;
+  readonly skips: SkippedCommands;
+}
 
 /** No entry has this many commands, so the ids of fields and commands differ. */
 const firstFieldNumber = 1_000_000_001;
@@ -12,8 +19,7 @@ const firstFieldNumber = 1_000_000_001;
  * expiry deletes the hash. Earlier releases would not do that, so the ids need the fourth revision.
  */
 export function expireDue(
-  keyspace: Keyspace,
-  executor: Executor,
+  { keyspace, executor, skips }: ExpiringState,
   limit: number,
   includesResting: boolean,
 ): void {
@@ -21,11 +27,13 @@ export function expireDue(
     keyspace.expireDue(limit);
     return;
   }
-  const { position, skips } = executor;
+  const { position } = executor;
   let number = firstFieldNumber;
   const mayOpen = (key: string) => {
     position.workBegins(fieldExpiry, number++);
-    return skips?.skips(position.id ?? '', position.command, [fieldExpiry, key]) !== true;
+    return (
+      !skips.affectsEntry || !skips.skips(position.id ?? '', position.command, [fieldExpiry, key])
+    );
   };
   keyspace.expireDue(limit, mayOpen, includesResting);
   position.commandEnds();

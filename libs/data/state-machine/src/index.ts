@@ -106,3 +106,4 @@ export { errorOfOutcome } from './indexes/catalog-outcome.ts';
 export type { CatalogOutcome } from './indexes/catalog-outcome.ts';
 export { catalogLimits, isStoredCatalog } from './indexes/stored-catalog.ts';
 export type { StoredCatalog, StoredIndex } from './indexes/stored-catalog.ts';
+export type { NodeMemory } from './memory/own-room.ts';

@@ -6,6 +6,7 @@ import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
 import { BatchRun } from './batches/batch-run.ts';
 import { EntryFrames } from './batches/entry-frames.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
+import { CommandChecks } from './command-checks.ts';
 import { DiskGate } from './disk/disk-gate.ts';
 import { EffectRecording } from './effect-recording.ts';
 import { EffectStream } from './effects/effect-stream.ts';
@@ -45,6 +46,7 @@ import type { FrameSource } from './frames/frame-source.ts';
 import { defineIndexes } from './indexes/define-indexes.ts';
 import { IndexCatalog } from './indexes/index-catalog.ts';
 import { AppliedSequences } from './applied-sequences.ts';
+import type { NodeMemory } from './memory/own-room.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
 import { SlotGate } from './moves/slot-gate.ts';
 import { SlotMoves } from './moves/slot-moves.ts';
@@ -95,6 +97,8 @@ export interface KiwiStateMachineOptions {
    * replicated behaviour and must be the same on all nodes.
    */
   readonly expiredPerEntryMax?: number;
+  /** Limits reads and replies. Default: they have no limit. */
+  readonly memory?: NodeMemory;
   readonly onFault?: CommandFaultListener;
   /** Runs scripts. Without it there are no script commands. */
   readonly scripts?: ScriptEngine;
@@ -114,6 +118,7 @@ const expiredPerClockEntryMax = 2_000;
  */
 export class KiwiStateMachine implements StateMachine {
   readonly executor: Executor;
+  readonly checks: CommandChecks = new CommandChecks(this);
   readonly origins = new AppliedSequences();
   readonly watches: Watches;
   readonly waiters: Waiters;
@@ -201,12 +206,10 @@ export class KiwiStateMachine implements StateMachine {
     this.#local = options.local;
     this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
     this.onEvicted = options.onEvicted ?? (() => undefined);
-    const executor = new Executor(options.keyspace, options.onFault ?? (() => undefined));
+    const scriptWork = this.scripts?.work;
+    const executor = new Executor(this.keyspace, { ...options, checks: this.checks, scriptWork });
     this.executor = executor;
-    if (options.scripts !== undefined) {
-      options.scripts.isLogged = () => executor.isLogged;
-      executor.scriptWork = options.scripts.work;
-    }
+    if (options.scripts !== undefined) options.scripts.isLogged = () => executor.isLogged;
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
     this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.room, this.slots);
@@ -383,7 +386,7 @@ export class KiwiStateMachine implements StateMachine {
     const data = asBuffer(bytes);
     const seed = entrySeed(data);
     this.executor.position.entryBegins(index, seed);
-    this.executor.skips = this.skips.entryBegins(index, seed) ? this.skips : null;
+    this.skips.entryBegins(index, seed);
     if (isSkipEntry(data)) {
       this.skips.confirm(readSkipEntry(data));
       return null;
@@ -463,7 +466,7 @@ export class KiwiStateMachine implements StateMachine {
   /** A Redis that the cluster follows deletes its expired keys itself. */
   #expireDue(limit: number, includesResting = false): void {
     if (this.followed.isFollowing) return;
-    expireDue(this.keyspace, this.executor, limit, includesResting);
+    expireDue(this, limit, includesResting);
     this.executor.feeds?.endExpiry();
   }
 
@@ -478,7 +481,7 @@ export class KiwiStateMachine implements StateMachine {
       if (recorder === null) this.#feedRecorder.clear();
       if (recorder === null) this.keyspace.removeKeyObserver(this.#feedRecorder);
       else this.keyspace.addKeyObserver(recorder);
-      executor.feeds = recorder;
+      executor.recordFeeds(recorder);
       if (scripts !== null) scripts.feeds = recorder;
     };
   }

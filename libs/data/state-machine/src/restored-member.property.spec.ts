@@ -24,7 +24,7 @@ const runs = Number(process.env['RUNS'] ?? 3);
 class Member {
   readonly #checkpoint = new MemoryCheckpoint();
   keyspace = new Keyspace(1);
-  #executor = new Executor(this.keyspace, () => undefined);
+  #executor = new Executor(this.keyspace);
 
   /** The reply of a command in the log, or of a read of this member's client. */
   run(command: DataCommand, args: readonly string[], step: number, isLogged = true): string {
@@ -52,7 +52,7 @@ class Member {
     this.keyspace = new Keyspace(random.next() * 2 ** 32);
     this.#checkpoint.loadInto(this.keyspace);
     this.keyspace.trackAccess('frequency', { lfuLogFactor: 10, lfuDecayTimeMinutes: 1 }, () => 0);
-    this.#executor = new Executor(this.keyspace, () => undefined);
+    this.#executor = new Executor(this.keyspace);
   }
 }
 

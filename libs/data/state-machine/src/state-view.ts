@@ -18,8 +18,8 @@ export type Applier = Pick<
 /** The executor for commands that are not logged. */
 export type Reader = View<Executor, 'read' | 'readTogether' | 'takeBack' | 'forgetRead'> &
   View<Executor, 'beginReads' | 'nowMs' | 'tickWanted' | 'isPaused' | 'expect' | 'warm'> &
-  View<Executor, 'position' | 'messagesAfter' | 'refusalOf'> &
-  View<Executor, 'observe' | 'useEncodingLimits' | 'replyRoom', 'ownFreeBytes'> & {
+  View<Executor, 'position' | 'messagesAfter'> &
+  View<Executor, 'observe' | 'useEncodingLimits' | 'replyRoom'> & {
     readonly room: Figures<Executor['room'], 'left' | 'reservedSince'>;
   };
 

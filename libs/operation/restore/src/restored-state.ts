@@ -284,8 +284,7 @@ export class RestoredState {
 
   async #refuseCommands(): Promise<void> {
     await this.#finishScript();
-    // A write with a ticket asks the gate by itself, before it runs its calls.
-    this.#stateMachine.executor.exclusionOf = ({ name }) => (name === 'once' ? null : 'ERR');
+    this.#stateMachine.checks.freeze();
   }
 
   #apply(entry: Entry): void {

@@ -1,7 +1,8 @@
 import { silentLogger, stoppableClock } from '@kiwi/kernel';
 import { cutPressure } from '@kiwi/keyspace';
+import type { MemoryGuard } from '@kiwi/memory';
 import { digestStep, KiwiStateMachine } from '@kiwi/state-machine';
-import type { Applier, LocalBatches, StateView } from '@kiwi/state-machine';
+import type { Applier, LocalBatches, NodeMemory, StateView } from '@kiwi/state-machine';
 import { BatchWindow } from './batching/batch-window.ts';
 import { OpenBatches } from './batching/open-batches.ts';
 import { Clocks } from './clock/clocks.ts';
@@ -19,7 +20,7 @@ import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
 import { WriteLane } from './lanes/write-lane.ts';
-import { guardOfNode } from './memory/guard-of-node.ts';
+import { guardOfNode, memoryOfReads } from './memory/guard-of-node.ts';
 import { AnsweredClients } from './operations/answered-clients.ts';
 import { OperationRunner } from './operations/operation-runner.ts';
 import { defaultLimits } from './coordinator-options.ts';
@@ -50,7 +51,8 @@ export type CoordinatorComponents = ReturnType<typeof partsOf>;
  * @param endOfTurn runs at the end of each turn of the event loop in which there was work
  */
 export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfTurn: () => void) {
-  const foundation = foundationOf(options, local, endOfTurn);
+  const nodeMemory: NodeMemory = memoryOfReads((): MemoryGuard => memory);
+  const foundation = foundationOf(options, local, nodeMemory, endOfTurn);
   const lanes = lanesOf(foundation);
   const window = new BatchWindow(foundation);
   const openBatches = new OpenBatches({ ...foundation, ...lanes, window });
@@ -83,7 +85,12 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   return { ...features, timeOuts, comparison, roomLogging };
 }
 
-function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTurn: () => void) {
+function foundationOf(
+  options: CoordinatorOptions,
+  local: LocalBatches,
+  memory: NodeMemory,
+  endOfTurn: () => void,
+) {
   const { logger = silentLogger, logFeaturesOf = () => [], keyspace, commands, scripts } = options;
   const limits = { ...defaultLimits, ...options.limits };
   const run = { node: options.node, incarnation: options.incarnation };
@@ -93,6 +100,7 @@ function foundationOf(options: CoordinatorOptions, local: LocalBatches, endOfTur
     commands,
     ...(scripts !== undefined && { scripts }),
     local,
+    memory,
     onEvicted: (keys) => (statistics.evictedKeys += keys),
     onFault: (command, error) => logger.error('command_failed', { command: command.name, error }),
   });

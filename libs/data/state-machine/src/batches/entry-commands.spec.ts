@@ -11,7 +11,7 @@ describe('EntryCommands', () => {
       i % 7 === 3 ? ['SELECT', String(i % 16)] : i % 7 === 5 ? ['PING'] : ['SET', `key:${i}`, 'v'],
     );
     const frames = Buffer.concat(commands.map((args) => encodeCommand(args)));
-    const read = new EntryCommands(frames, new Executor(new Keyspace(), () => undefined));
+    const read = new EntryCommands(frames, new Executor(new Keyspace()));
     const given: string[][] = [];
     for (let args = read.next(0); args !== null; args = read.next(3)) given.push(args);
     expect(given).toEqual(commands);
@@ -26,7 +26,7 @@ describe('EntryCommands', () => {
       chunkOf(1, bytes, 5, 100).frame,
       encodeCommand(['SET', 'a', 'b']),
     ]);
-    const read = new EntryCommands(frames, new Executor(new Keyspace(), () => undefined));
+    const read = new EntryCommands(frames, new Executor(new Keyspace()));
     const given: unknown[] = [];
     for (let args = read.next(0); args !== null; args = read.next(0)) {
       given.push([args[0], read.part.toString()]);

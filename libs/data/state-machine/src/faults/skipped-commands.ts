@@ -30,6 +30,8 @@ export interface SkippedCommand {
 export class SkippedCommands {
   /** Called for each command that does not run. */
   onSkipped: (command: SkippedCommand) => void = () => undefined;
+  /** Whether the running entry has commands to skip. */
+  affectsEntry = false;
   #requested: readonly string[] = [];
   /** The ids of the committed skip entries that this node knows of. */
   readonly #decided = new Set<string>();
@@ -92,12 +94,11 @@ export class SkippedCommands {
     return held.splice(0, end < 0 ? held.length : end);
   }
 
-  /** Returns whether the entry has commands to skip. */
-  entryBegins(index: number, seed: number): boolean {
-    if (this.#decided.size === 0) return false;
+  entryBegins(index: number, seed: number): void {
+    if (this.#decided.size === 0) return;
     this.#current = [...this.#decided].filter((id) => isOfEntry(id, index, seed));
     for (const id of this.#current) this.#skipped.add(id);
-    return this.#current.length > 0;
+    this.affectsEntry = this.#current.length > 0;
   }
 
   /** Whether this command of the running entry must not run. */

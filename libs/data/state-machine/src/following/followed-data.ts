@@ -41,6 +41,8 @@ export interface FollowedDataHost {
  */
 export class FollowedData {
   readonly following = new FollowedRedis();
+  /** Whether `refusalOf` applies. It does not to the commands of the Redis itself. */
+  isRefusing = false;
   readonly #host: FollowedDataHost;
   readonly #reply = new FailureReply();
 
@@ -89,7 +91,7 @@ export class FollowedData {
     const { keyspace, executor, scripts } = this.#host;
     executor.beginTransaction();
     keyspace.clock.keepsExpired = true;
-    executor.refusalOf = null;
+    this.isRefusing = false;
     executor.repeat(true);
     if (scripts !== null) scripts.isReplica = false;
   }
@@ -153,8 +155,8 @@ export class FollowedData {
   }
 
   #guard(): void {
-    const { executor, scripts } = this.#host;
-    executor.refusalOf = this.isFollowing ? (command, args) => this.refusalOf(command, args) : null;
+    const { scripts } = this.#host;
+    this.isRefusing = this.isFollowing;
     if (scripts !== null) scripts.isReplica = this.isFollowing;
   }
 }

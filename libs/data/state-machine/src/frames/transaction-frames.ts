@@ -58,5 +58,5 @@ export const publishFrame = new FrameKind({
 export const afterFrame = new FrameKind({
   name: 'KIWI.AFTER',
   fields: { positions: text },
-  apply: ({ executor }, { positions }) => (executor.messagesAfter = positions),
+  apply: ({ executor }, { positions }) => executor.publishAfter(positions),
 });

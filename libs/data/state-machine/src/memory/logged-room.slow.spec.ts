@@ -257,9 +257,9 @@ describe('without any room', () => {
     'SRANDMEMBER s -70000',
     'ZSCAN z 0 COUNT 30000',
   ])('%s goes by the memory of its own node', (line) => {
-    member.machine.executor.ownFreeBytes = () => mebibyte;
+    member.memory.freeBytes = () => mebibyte;
     expect(member.read(line)).toBe(refused);
-    member.machine.executor.ownFreeBytes = () => 8 * mebibyte;
+    member.memory.freeBytes = () => 8 * mebibyte;
     expect(member.read(line)[0]).toBe('*');
   });
 

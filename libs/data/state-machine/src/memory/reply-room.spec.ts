@@ -12,7 +12,7 @@ let unread: ReplyEncoder[];
 beforeEach(() => {
   [member, unread] = [new FeedMember(loadLua), []];
   member.apply(`SET k ${'x'.repeat(100_000)}`, `SET huge ${'x'.repeat(2 * bytesMax)}`);
-  member.machine.executor.replyRoom.measure = () => {
+  member.memory.unsentReplies = () => {
     const bytes = unread.reduce((sum, { length }) => sum + length, 0);
     return { bytes, bytesMax, heapBytes: 0, heapBytesMax: bytesMax };
   };

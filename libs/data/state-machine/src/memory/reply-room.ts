@@ -15,22 +15,25 @@ const heapShare = 1 / 2;
 const stepShare = 1 / 128;
 const stepBytesMin = 256 * 1024;
 const stepBytesMax = 16 * 1024 * 1024;
-const none = { bytes: 0, bytesMax: Infinity, heapBytes: 0, heapBytesMax: Infinity };
 
 /**
  * The memory for the replies of all connections of a node. A measurement visits each connection,
  * so the next one waits until the replies since then could matter.
  */
 export class ReplyRoom {
-  measure: () => UnsentReplies = () => none;
   /** Whether replies must take as little of the heap as they can. */
   isCrowded = false;
   #isUsedUp = false;
   #stepBytes = 0;
+  readonly #measure: () => UnsentReplies;
+
+  constructor(measure: () => UnsentReplies) {
+    this.#measure = measure;
+  }
 
   /** What a read may take outside the heap. */
   get freeBytes(): number {
-    const { bytes, bytesMax } = this.measure();
+    const { bytes, bytesMax } = this.#measure();
     return bytesMax - bytes;
   }
 
@@ -46,7 +49,7 @@ export class ReplyRoom {
   }
 
   #refresh(): void {
-    const { bytes, bytesMax, heapBytes, heapBytesMax } = this.measure();
+    const { bytes, bytesMax, heapBytes, heapBytesMax } = this.#measure();
     const freeBytes = Math.min(bytesMax - bytes, heapBytesMax * heapShare - heapBytes);
     this.isCrowded = bytes > heapBytesMax * crowdedShare;
     this.#isUsedUp = freeBytes < 0;

@@ -7,7 +7,7 @@ import type { Plan, PlanOrder, PlanPhase, StoredResharding } from './plan.ts';
 
 export interface ReshardingHost {
   readonly keyspace: Keyspace;
-  readonly executor: Pick<Executor, 'nowMs' | 'exclusionOf'>;
+  readonly executor: Pick<Executor, 'nowMs'>;
   readonly followed: { readonly isFollowing: boolean };
   readonly pinned: { readonly isChanging: boolean };
   /** The number of shards in use. */
@@ -18,6 +18,8 @@ const untouched: StoredResharding = { serial: 0, takesSlots: false, plan: null }
 
 /** The replicated state of a change of the number of shards. */
 export class Resharding {
+  /** Whether `refusalOf` applies to logged commands. */
+  isRefusing = false;
   readonly #host: ReshardingHost;
   #state = untouched;
 
@@ -90,18 +92,18 @@ export class Resharding {
   /** Restores the state of a checkpoint. */
   replaceWith(stored: StoredResharding | null): void {
     this.#state = stored ?? untouched;
-    this.#host.executor.exclusionOf = this.isRunning ? this.#exclusionOf : null;
+    this.isRefusing = this.isRunning;
   }
 
   #advance(plan: Plan): void {
     this.replaceWith({ serial: this.serial + 1, takesSlots: false, plan });
   }
 
-  readonly #exclusionOf = ({ name }: DataCommand, args: readonly string[]): string | null => {
+  refusalOf({ name }: DataCommand, args: readonly string[]): string | null {
     if (!this.#excludes(name, args, this.plan as Plan)) return null;
     const command = name.replace('|', ' ').toUpperCase();
     return `ERR ${command} is not possible while the number of shards changes. "kiwi status" shows the progress; send it again afterwards`;
-  };
+  }
 
   #excludes(name: string, args: readonly string[], { phase, to }: Plan): boolean {
     const isSeeding =

@@ -10,7 +10,7 @@ const table = new CommandTable(dataCommands);
 const scripts = new ScriptEngine({ lua: loadLua, commands: () => table });
 const all = new CommandTable([...dataCommands, ...scripts.commands]);
 const keyspace = new Keyspace();
-const executor = new Executor(keyspace, () => undefined);
+const executor = new Executor(keyspace);
 
 function run(...args: string[]): string {
   const reply = new ReplyEncoder();

@@ -8,6 +8,7 @@ import type { WasmModule } from '@kiwi/scripting';
 import type { Shard } from '@kiwi/sharding';
 import { encodeScriptEntry } from '../entry/control-entries.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
+import { unlimitedMemory } from '../memory/own-room.ts';
 import { ScriptEngine } from '../scripts/script-engine.ts';
 import { entryOf } from './faulty-member.ts';
 import { batchEntry } from './random-commands.ts';
@@ -18,13 +19,15 @@ export type FeedRecord = { readonly id: string } & Readonly<Record<string, strin
 export class FeedMember {
   readonly keyspace = new Keyspace();
   readonly machine: KiwiStateMachine;
+  readonly memory = { ...unlimitedMemory };
   nowMs = 1_800_000_000_000;
   #sequence = 0;
 
   constructor(lua: () => WasmModule, shard: Shard | null = null) {
     const scripts = new ScriptEngine({ lua, shard, commands: () => commands });
     const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands]);
-    this.machine = new KiwiStateMachine({ keyspace: this.keyspace, commands, scripts });
+    const { keyspace, memory } = this;
+    this.machine = new KiwiStateMachine({ keyspace, memory, commands, scripts });
     this.machine.features.enable(logFeatures);
   }
 

@@ -1,6 +1,7 @@
 import { accessKindOf, isVolatile, revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { MemoryGuard } from '@kiwi/memory';
+import type { NodeMemory } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import { peerMessageKind } from '../cluster/peer-channel.ts';
 import { EvictionChoice, evictThroughLog } from './eviction-choice.ts';
@@ -56,4 +57,16 @@ export function guardOfNode(host: GuardedNode) {
   });
   const roomLogging = new RoomLogging(host, memory);
   return { memory, roomLogging };
+}
+
+/** The state machine exists before the guard, but runs no read until then. */
+export function memoryOfReads(guard: () => MemoryGuard): NodeMemory {
+  return {
+    freeBytes: () => guard().ledger.commandBytes,
+    unsentReplies() {
+      const { bytes, heapBytes } = guard().limitOutput();
+      const room = guard().ledger.workingRoom;
+      return { bytes, heapBytes, bytesMax: room.totalBytes, heapBytesMax: room.heapBytes };
+    },
+  };
 }

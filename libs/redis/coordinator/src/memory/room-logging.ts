@@ -30,7 +30,6 @@ export class RoomLogging {
   constructor(host: RoomLoggingHost, memory: MemoryGuard) {
     this.#host = host;
     this.#memory = memory;
-    host.stateMachine.executor.ownFreeBytes = () => memory.ledger.commandBytes;
   }
 
   /** Call it before any batch is sent to the new leader. */

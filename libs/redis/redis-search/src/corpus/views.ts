@@ -124,7 +124,7 @@ export class Views {
   ): Task<T> {
     const live = yield* this.#current(call, target);
     const { coordinator, clock, keyspace, shards } = this.#context;
-    const refusal = coordinator.stateMachine.executor.refusalOf?.(anyQuery, []) ?? null;
+    const refusal = coordinator.stateMachine.followed.refusalOf(anyQuery, []);
     if (refusal !== null) throw new CommandError(refusal);
     const isSlotHidden = narrow?.() ?? null;
     const hidden = isSlotHidden === null ? {} : { isSlotHidden };

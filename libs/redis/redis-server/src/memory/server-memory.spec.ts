@@ -8,7 +8,7 @@ function startupBytesWith(external: number): number {
     process: { memoryUsage: () => ({ heapUsed: 30e6, external }) },
     keyspace: { memoryBytes: 0 },
     tracking: {},
-    coordinator: { memory, stateMachine: { scripts: null, executor: { replyRoom: {} } } },
+    coordinator: { memory, stateMachine: { scripts: null } },
   };
   const given = [sources] as unknown as ConstructorParameters<typeof ServerMemory>;
   const { startup } = new ServerMemory(...given).accounts;

@@ -74,7 +74,6 @@ export class ServerMemory {
     accounts.tracking.measureWith(() => tracking.keyBytes);
     accounts.transactions.measureWith(() => held.transactions);
     tracking.isTooLarge = () => accounts.tracking.remaining() < 0;
-    state.executor.replyRoom.measure = () => this.#unsentReplies();
     const { scripts } = state;
     if (scripts === null) return;
     // The images of function libraries are outside the heap.
@@ -83,13 +82,6 @@ export class ServerMemory {
     accounts.scriptCache.measureWith(
       () => scripts.store.memoryBytes - loaded() + scripts.functions.infoBytes,
     );
-  }
-
-  #unsentReplies() {
-    const { memory } = this.#sources.coordinator;
-    const { bytes, heapBytes } = memory.limitOutput();
-    const room = memory.ledger.workingRoom;
-    return { bytes, heapBytes, bytesMax: room.totalBytes, heapBytesMax: room.heapBytes };
   }
 
   /** Call it after a change of the settings, and once a second, because shards come and go. */

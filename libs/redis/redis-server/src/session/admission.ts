@@ -119,12 +119,12 @@ export class Admission {
     const moved = session.mode === 'redirect' ? redirectionOf(session, command, args) : null;
     if (moved !== null) return moved;
     if (!context.node.isMember) return notAMember;
-    const { executor } = context.coordinator.stateMachine;
-    if (executor.refusalOf !== null && command.data !== null) {
+    const { followed } = context.coordinator.stateMachine;
+    if (followed.isRefusing && command.data !== null) {
       // Another member may have confirmed a takeover already, so apply decides about a write.
       const isForApply =
         command.write && !session.transactions.isOpen && context.node.members.length > 1;
-      const refusal = isForApply ? null : executor.refusalOf(command.data, args);
+      const refusal = isForApply ? null : followed.refusalOf(command.data, args);
       if (refusal !== null) return refusal;
     }
     if (context.keyspace.revision < newestRevision && command.data !== null) {

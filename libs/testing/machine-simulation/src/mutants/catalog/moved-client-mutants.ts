@@ -83,8 +83,8 @@ export const movedClientMutants: readonly Mutant[] = [
     mistake: 'A library changes while slots move.',
     scenario: clients.scriptsFollowTheirKeys,
     file: 'libs/data/state-machine/src/resharding/resharding.ts',
-    find: 'this.isRunning ? this.#exclusionOf : null',
-    replace: 'null',
+    find: 'this.isRefusing = this.isRunning;',
+    replace: '',
   },
   {
     name: 'moved-job-returns-twice',

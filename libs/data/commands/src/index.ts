@@ -37,7 +37,6 @@ export type {
   KeySpec,
   Work,
 } from './table/command.ts';
-export { harmlessParsedBytes } from './table/command.ts';
 export { isLogFeature, logFeatures, logFeaturesOfShards } from './table/log-features.ts';
 export type { LogFeature } from './table/log-features.ts';
 export { keysWithValues } from './string/mset.ts';

@@ -10,9 +10,9 @@ import type { JsonNode } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { harmlessParsedBytes, refusalOfParsing } from '../limits/parsed-arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import { harmlessParsedBytes } from '../table/command.ts';
-import type { CommandContext, DataCommand } from '../table/command.ts';
+import type { CommandContext, DataCommand, FreeMemory } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 import { JsonWork, units } from './json-work.ts';
 
@@ -50,7 +50,7 @@ export function jsonCommand({ access, run, ...info }: JsonCommand): DataCommand 
     revision: revision.second,
     // The handler counts its own work.
     work: 'constant',
-    ...(access === 'grows' && { parsedBytesOf }),
+    ...(access === 'grows' && { checkOnArrival }),
     ...info,
     handler(context, args, reply) {
       const work = new JsonWork(context);
@@ -66,6 +66,10 @@ export function jsonCommand({ access, run, ...info }: JsonCommand): DataCommand 
       }
     },
   };
+}
+
+function checkOnArrival(args: readonly string[], memory: FreeMemory, runsHere: boolean) {
+  return runsHere ? refusalOfParsing(memory, parsedBytesOf(args)) : null;
 }
 
 function parsedBytesOf(args: readonly string[]): number {

@@ -226,7 +226,10 @@ describe('the memory of a command', () => {
     runner.db.put('large', new JsonValue(JsonArray.from(600_000, () => empty)));
     const args = ['RESTORE', 'copy', '0', runner.run('DUMP', 'large') as string];
     expect(run(...args)).toEqual(tooMuchMemory);
-    expect((runner.table.resolve(args) as DataCommand).parsedBytesOf?.(args)).toBeGreaterThan(7e7);
+    const { checkOnArrival } = runner.table.resolve(args) as DataCommand;
+    const memory = { refusalOf: (bytes: number) => (bytes > 7e7 ? 'OOM' : null) };
+    expect(checkOnArrival?.(args, memory, true)).toBe('OOM');
+    expect(checkOnArrival?.(args, memory, false)).toBeNull();
     expect(runner.run(...args)).toBe('OK');
   });
 });

@@ -310,8 +310,11 @@ export type SizeCheck = (
   command: DataCommand,
 ) => string | null;
 
-/** Every node has room for parsed arguments of this size, so `parsedBytesOf` may say 0 instead. */
-export const harmlessParsedBytes = 8 * 1024 * 1024;
+/** The memory of the node that receives a call. */
+export interface FreeMemory {
+  /** An error line if this much does not fit, else null. */
+  refusalOf(bytes: number): string | null;
+}
 
 /**
  * A command that works on the keyspace. A command with the flag `write` goes through the log; any
@@ -381,12 +384,17 @@ export interface DataCommand extends CommandInfo {
    */
   readonly demandOf?: (db: Database, args: readonly string[]) => Demand;
   /**
-   * For a command whose arguments can take far more memory once they are parsed. A node refuses a
-   * call for which it has no room.
+   * For a command whose arguments can take far more memory once they are unpacked or parsed. A node
+   * asks it before the other functions here, and it returns an error line or null. No logged result
+   * depends on it, unlike on `sizeCheck`, `grownKeysOf` and `demandOf`.
+   *
+   * @param runsHere false if the node only forwards the call to another shard
    */
-  readonly parsedBytesOf?: (args: readonly string[]) => number;
-  /** What the other functions here unpack from compressed arguments. A node asks this first. */
-  readonly unpackedBytesOf?: (args: readonly string[]) => number;
+  readonly checkOnArrival?: (
+    args: readonly string[],
+    memory: FreeMemory,
+    runsHere: boolean,
+  ) => string | null;
   /** States what wakes the command when it waits. Default: any change of one of its keys. */
   readonly waitsFor?: WaitsFor;
   /** Only a container has subcommands; `containerOf` creates one. */

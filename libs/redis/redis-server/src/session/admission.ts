@@ -9,7 +9,7 @@ import type { RegisteredCommand } from './command-registry.ts';
 import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';
 import { changesSomething, runsScript } from './logged-call.ts';
-import { refusalOfMemory, refusalOfUnpacking } from './memory-refusal.ts';
+import { refusalOfMemory } from './memory-refusal.ts';
 import { notAMember } from './session-transactions.ts';
 import type { Session } from './session.ts';
 
@@ -33,13 +33,13 @@ export class Admission {
     const { context, destination, publisher } = session;
     if (publisher.isPlainDue && publisher.holds(command)) return later;
     let refusal = this.refusalOfClient(command, args);
-    // A retry may have been executed, and an error would deny that.
-    if (command.unpackedBytesOf !== undefined && !session.isRetry) {
-      refusal ??= refusalOfUnpacking(session, command.unpackedBytesOf(args));
-    }
     const route = refusal === null ? destination.place(command, args) : here;
+    if (route === later || route === refused) return route;
+    // A retry may have been executed, and an error would deny that.
+    if (command.checkOnArrival !== undefined && !session.isRetry) {
+      refusal ??= command.checkOnArrival(args, context.coordinator.memory, route === here);
+    }
     if (route === here) refusal ??= this.refusalOfNode(command, args);
-    else if (route === later || route === refused) return route;
     const { catchUp, configured } = context.access;
     if (refusal === null && (!catchUp.isDone || configured.arePending)) {
       const outcome = (this.presentUsers ??= new PresentUsers(session)).check(command);

@@ -32,8 +32,7 @@ export class RegisteredCommand extends CountedCommand {
   readonly portableArgs: DataCommand['portableArgs'];
   readonly readingForm: DataCommand['readingForm'];
   readonly demandOf: DataCommand['demandOf'];
-  readonly parsedBytesOf: DataCommand['parsedBytesOf'];
-  readonly unpackedBytesOf: DataCommand['unpackedBytesOf'];
+  readonly checkOnArrival: DataCommand['checkOnArrival'];
   readonly subcommands: ReadonlyMap<string, RegisteredCommand> | null;
   /** It is null for most commands; see `CallWatches`. */
   watch: CallWatch | null = null;
@@ -55,8 +54,7 @@ export class RegisteredCommand extends CountedCommand {
     this.portableArgs = this.data?.portableArgs;
     this.readingForm = this.data?.readingForm;
     this.demandOf = this.data?.demandOf;
-    this.parsedBytesOf = this.data?.parsedBytesOf;
-    this.unpackedBytesOf = this.data?.unpackedBytesOf;
+    this.checkOnArrival = this.data?.checkOnArrival;
     const subcommands = this.session?.subcommands ?? this.data?.subcommands;
     this.subcommands =
       subcommands === undefined

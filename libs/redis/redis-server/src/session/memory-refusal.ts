@@ -1,4 +1,4 @@
-import { CommandError, harmlessParsedBytes, refusalOnArrival } from '@kiwi/commands';
+import { CommandError, refusalOnArrival } from '@kiwi/commands';
 import { StorageError } from '@kiwi/kernel';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
@@ -24,11 +24,6 @@ export function refusalOfMemory(
   return mayGrow ? refusalOfGrowth(session, command, args) : null;
 }
 
-/** An error line if this process cannot even look into the arguments of a call, else null. */
-export function refusalOfUnpacking({ context }: Session, bytes: number): string | null {
-  return bytes <= harmlessParsedBytes ? null : context.coordinator.memory.refusalOf(bytes);
-}
-
 /** An error line if a command asks for a value that would not fit, else null. */
 function refusalOfDemand(
   session: Session,
@@ -36,8 +31,6 @@ function refusalOfDemand(
   args: readonly string[],
 ): string | null {
   const { context, db } = session;
-  const refusal = refusalOfUnpacking(session, command.parsedBytesOf?.(args) ?? 0);
-  if (refusal !== null) return refusal;
   if (!command.denyOom || command.demandOf === undefined) return null;
   try {
     const { bytes } = command.demandOf(context.keyspace.databases[db] as Database, args);

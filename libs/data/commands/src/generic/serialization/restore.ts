@@ -14,6 +14,7 @@ import {
 import { tooMuchMemory } from '../../json/json-memory.ts';
 import { units } from '../../json/json-work.ts';
 import { holdingAll } from '../../limits/huge-value-checks.ts';
+import { refusalOfParsing } from '../../limits/parsed-arguments.ts';
 import {
   needMemory,
   reservedBytesOf,
@@ -139,13 +140,14 @@ export const restore = genericCommand({
   since: '2.6.0',
   summary: 'Creates a key from a value serialized by DUMP.',
   complexity: 'O(N) where N is the size of the value.',
-  unpackedBytesOf: (args) => inspectedBytesOf(args[3] as string),
+  checkOnArrival: (args, memory, runsHere) =>
+    refusalOfParsing(memory, inspectedBytesOf(args[3] as string)) ??
+    refusalOfParsing(memory, runsHere ? jsonBytesInPayload(args[3] as string, false) : 0),
   portableArgs(args) {
     const payload = portablePayload(args[3] as string);
     return payload === null ? null : args.with(3, payload);
   },
   revisionOf: (args) => revisionOfPayload(args[3] ?? ''),
-  parsedBytesOf: (args) => jsonBytesInPayload(args[3] as string, false),
   work: 'constant',
   handler: (context, args, reply) => {
     const { db, nowMs, effects } = context;

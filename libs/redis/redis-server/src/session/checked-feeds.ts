@@ -1,5 +1,11 @@
 import { feedAddress } from '@kiwi/keyspace';
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
+
+interface FeedReader {
+  readonly context: Services<'keyspace'>;
+  readonly pending: number;
+  destroy(): void;
+}
 
 /**
  * The feeds by whose prefixes a user's calls were allowed. A call runs later than its check, and
@@ -7,10 +13,10 @@ import type { Session } from './session.ts';
  * the connection ends before it gets their records.
  */
 export class CheckedFeeds {
-  readonly #session: Session;
+  readonly #session: FeedReader;
   readonly #cancels = new Map<string, () => void>();
 
-  constructor(session: Session) {
+  constructor(session: FeedReader) {
     this.#session = session;
   }
 

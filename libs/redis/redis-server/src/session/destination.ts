@@ -1,14 +1,5 @@
-import type { DataCommand } from '@kiwi/commands';
-import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
-import { readingCall } from './client.ts';
 import type { RegisteredCommand } from './command-registry.ts';
-import { loggedCallOf, ownFrame } from './logged-call.ts';
-import type { LoggedCall } from './logged-call.ts';
-import { executeSessionCommand } from './session-command.ts';
-import type { SessionCommand } from './session-command.ts';
-import type { Session } from './session.ts';
-import { steeringOf } from './steering.ts';
 import type { TransactionQueue } from './transaction-queue.ts';
 
 /** Where a command goes. Apart from the three below, only its destination understands a route. */
@@ -20,105 +11,35 @@ export const later = -2;
 /** The command has got its error. */
 export const refused = -3;
 
-/**
- * Where the commands of a session run. This class runs all on this node: a data command goes to the
- * coordinator, and a session command runs in order with the other replies. A subclass may send some
- * elsewhere.
- */
-export class Destination {
+/** Where the commands of a session run: all on this node (`LocalDestination`), or in shards. */
+export interface Destination {
   /** Whether this node has the feeds of all commands, so that it can check permissions at once. */
-  readonly hasAllFeeds: boolean = true;
-  protected readonly session: Session;
-
-  constructor(session: Session) {
-    this.session = session;
-  }
-
+  readonly hasAllFeeds: boolean;
   /** The number of commands without a reply. */
-  get unanswered(): number {
-    return this.session.pending;
-  }
-
+  readonly unanswered: number;
   /** Whether it takes no command before some are answered. `PendingLimit` guards this node. */
-  isFull(): boolean {
-    return false;
-  }
-
+  isFull(): boolean;
   /** Whether the client finds the nodes itself, as with Redis Cluster. */
-  redirects(): boolean {
-    return this.session.mode === 'redirect' && this.session.context.node.clustered;
-  }
-
+  redirects(): boolean;
   /** Whether a follower in mode `redirect` may send this call to its leader. */
   mayRedirect(command: RegisteredCommand, args: readonly string[], db: number): boolean;
-  mayRedirect(command: RegisteredCommand): boolean {
-    return command.write || !this.session.attributes.readOnly;
-  }
-
   place(command: RegisteredCommand, args: readonly string[]): Route;
-  place(): Route {
-    return here;
-  }
-
   /** Returns the call in a form that means the same wherever it runs, usually `args` itself. */
   portableCall(command: RegisteredCommand, args: string[], route: Route): string[];
-  portableCall({ info, portableArgs }: RegisteredCommand, args: string[]): string[] {
-    const reading = this.session.portKind === 'replica' ? readingCall(info, args) : null;
-    return reading ?? portableArgs?.(args) ?? args;
-  }
-
   /** The session's parser holds the frame of the command. */
   execute(command: RegisteredCommand, args: string[], route: Route): void;
-  execute(command: RegisteredCommand, args: string[]): void {
-    if (command.data === null) this.runSession(command, args);
-    else this.runData(command, args);
-    // Counted after the call, as in Redis: INFO does not count itself, but CONFIG RESETSTAT does. A
-    // command that may wait is counted when it has its reply.
-    if (this.session.isBlocked) return;
-    command.calls++;
-    this.session.context.statistics.commandsProcessed++;
-  }
-
   /** Answers a command that was not admitted. */
-  reject(command: RegisteredCommand, line: string): void {
-    command.rejectedCalls++;
-    if (command.info.name === 'exec') this.session.transactions.refuseExec(line);
-    else this.session.transactions.reject(line);
-  }
-
-  watch(watcher: number, keys: readonly string[]): void {
-    this.session.context.coordinator.watch(this.session, watcher, this.session.db, keys);
-  }
-
-  unwatch(watcher: number | null): void {
-    if (watcher !== null) this.session.context.coordinator.unwatch(watcher);
-  }
-
+  reject(command: RegisteredCommand, line: string): void;
+  watch(watcher: number, keys: readonly string[]): void;
+  unwatch(watcher: number | null): void;
   /** Submits a transaction whose EXEC runs on this node. That ends its watch. */
-  commit(queue: TransactionQueue, watcher: number | null, turnedBack?: () => void): void {
-    const { session } = this;
-    const steps = session.transactions.stepsOf(queue);
-    session.context.coordinator.transaction(session, { steps, watcher, turnedBack });
-    if (queue.hasBarrier) session.waitForReplies();
-  }
-
+  commit(queue: TransactionQueue, watcher: number | null): void;
   /** Writes a reply as soon as the earlier ones are written. */
-  answer(write: () => void): void {
-    if (this.session.pending === 0) write();
-    else this.session.context.coordinator.local(this.session, write);
-  }
-
+  answer(write: () => void): void;
   /** Holds the session's next command until all earlier ones are answered. */
-  holdUntilAnswered(): void {
-    this.session.waitForReplies();
-  }
-
+  holdUntilAnswered(): void;
   /** Takes a question of the client's `Inbox`. Returns false if nobody can answer it. */
-  askToReach(route: string, position: number): boolean {
-    const { context, subscriptions } = this.session;
-    context.pubsub.waits.add(route, position, subscriptions.reached);
-    return true;
-  }
+  askToReach(route: string, position: number): boolean;
 
   // Only a destination that reaches beyond this node has the next six.
 
@@ -137,89 +58,4 @@ export class Destination {
   unblock?(ending: (reply: RewindableReply) => void): Promise<boolean> | null;
   /** Runs CLIENT UNBLOCK and replies, if the id is of another process. Returns whether it is. */
   unblockDistant?(id: string, reason: string): boolean;
-
-  /** Hands a data command to the coordinator. */
-  protected submit(command: RegisteredCommand, args: string[], logged: LoggedCall | null): void {
-    const { session } = this;
-    const data = command.data as DataCommand;
-    if (logged !== null) return this.submitLogged(logged, command.write);
-    // A reader that is behind needs no wait, and so costs no log entry.
-    if (command.mayBlock(args) && data.needsNoWait?.(session.context.keyspace, args) !== true) {
-      session.block(command, args);
-      const frame = ownFrame(args, session.parser);
-      return session.context.coordinator.blocking(session, data, args, session.db, frame);
-    }
-    const reading = command.write ? (command.readingForm?.(args) ?? null) : data;
-    if (reading === null) this.write(data, args);
-    else this.read(reading, args);
-  }
-
-  private runData(command: RegisteredCommand, args: string[]): void {
-    const { session } = this;
-    const { sessions, coordinator } = session.context;
-    if (sessions.monitors.isActive) session.show(command, args);
-    const steering = coordinator.longScripts.running === null ? null : steeringOf(command);
-    if (steering !== null) return this.runInOrder(steering, args);
-    this.submit(command, args, session.access.isFree ? null : loggedCallOf(session, command, args));
-  }
-
-  private runSession(command: RegisteredCommand, args: string[]): void {
-    const { session } = this;
-    const logged = loggedCallOf(session, command, args);
-    if (logged !== null) {
-      this.submitLogged(logged, true);
-      // Later commands may depend on the result.
-      session.waitForReplies();
-    } else this.runInOrder(command.session as SessionCommand, args);
-    // Shown after the call: SELECT with the selected database, and EXEC after the commands that it
-    // ran.
-    if (session.context.sessions.monitors.isActive) session.show(command, args);
-  }
-
-  private runInOrder(command: SessionCommand, args: string[]): void {
-    const { session } = this;
-    if (command.atOnce === true) {
-      const { observer } = session.context;
-      observer.begin(command, args, session.reply);
-      command.run(session, args);
-      observer.end(command, args, session.reply);
-      return;
-    }
-    if (command.barrier === true && session.pending > 0) {
-      session.gate.barrier = 'order';
-      session.context.coordinator.local(session, () => {
-        session.gate.barrier = null;
-        executeSessionCommand(session, command, args);
-      });
-      return;
-    }
-    session.answer(() => executeSessionCommand(session, command, args));
-  }
-
-  private read(command: DataCommand, args: readonly string[]): void {
-    const { session } = this;
-    const { coordinator, settings } = session.context;
-    const maxAgeMs = settings.readonlyMaxAgeMs;
-    if (!session.attributes.readOnly || maxAgeMs === 0)
-      return coordinator.read(session, command, args, session.db);
-    // Such a read is answered at once, so only a flush can hold back the rest of its pipeline.
-    if (session.isCongested()) session.flush();
-    if (session.closed) return;
-    coordinator.readRecent(session, command, args, session.db, maxAgeMs);
-  }
-
-  private write(command: DataCommand, args: string[]): void {
-    const { session } = this;
-    const { inline, frame, frameStart, frameEnd } = session.parser;
-    const { coordinator } = session.context;
-    if (inline) this.submitLogged({ command, args, frame: encodeCommand(args) }, true);
-    else coordinator.write(session, command, args, session.db, frame, frameStart, frameEnd);
-  }
-
-  private submitLogged({ command, args, frame }: LoggedCall, isWrite: boolean): void {
-    const { session } = this;
-    const { coordinator } = session.context;
-    if (isWrite) coordinator.write(session, command, args, session.db, frame, 0, frame.length);
-    else coordinator.read(session, command, args, session.db);
-  }
 }

@@ -1,6 +1,15 @@
+import type { CoordinatorClient } from '@kiwi/coordinator';
 import type { PendingLimit } from './pending-limit.ts';
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
 import type { SessionOutput } from './session-output.ts';
+import type { SessionReply } from './session-reply.ts';
+
+interface GatedClient extends Pick<CoordinatorClient, 'pending' | 'postponed' | 'isHeldBack'> {
+  readonly context: Services<'coordinator'>;
+  readonly reply: Pick<SessionReply, 'mode'>;
+  readonly destination: { isFull(): boolean };
+  readonly isEnding: boolean;
+}
 
 /** What an earlier command of the client must finish before the next one runs. */
 export type Barrier =
@@ -44,11 +53,11 @@ export class InputGate {
   barrier: Barrier | null = null;
   /** The client has ended its side. Its earlier commands still run. */
   hasClientEnded = false;
-  private readonly session: Session;
+  private readonly session: GatedClient;
   private readonly output: SessionOutput;
   private readonly pendingLimit: PendingLimit;
 
-  constructor(session: Session, output: SessionOutput, pendingLimit: PendingLimit) {
+  constructor(session: GatedClient, output: SessionOutput, pendingLimit: PendingLimit) {
     this.session = session;
     this.output = output;
     this.pendingLimit = pendingLimit;

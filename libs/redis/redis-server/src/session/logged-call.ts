@@ -3,6 +3,7 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { describedUser } from '@kiwi/state-machine';
 import type { RegisteredCommand } from './command-registry.ts';
+import { runsScript } from './command-traits.ts';
 import type { Session } from './session.ts';
 
 /** A call that is passed to the replica in a different form than the client sent it. */
@@ -12,13 +13,6 @@ export interface LoggedCall {
   readonly args: readonly string[];
   /** The logged form, which has the same effect on all other nodes. */
   readonly frame: Buffer;
-}
-
-/** Commands that run scripts, which call other commands. */
-const callers = new Set(['eval', 'eval_ro', 'evalsha', 'evalsha_ro', 'fcall', 'fcall_ro']);
-
-export function runsScript({ info }: RegisteredCommand): boolean {
-  return callers.has(info.name);
 }
 
 /** The form in which a call is logged. Null if it is the client's own. */

@@ -3,13 +3,23 @@ import { StorageError } from '@kiwi/kernel';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { waitingBytes } from '@kiwi/state-machine';
-import type { RegisteredCommand } from './command-registry.ts';
-import type { Session } from './session.ts';
+import type { CommandTraits } from './command-traits.ts';
+import type { Services } from './server-services.ts';
+
+interface Sender {
+  readonly context: Services<'coordinator' | 'keyspace' | 'memory'>;
+  readonly db: number;
+  readonly isRetry: boolean;
+  readonly transactions: {
+    readonly isOpen: boolean;
+    readonly queued: { readonly memoryBytes: number } | null;
+  };
+}
 
 /** An error line if this node has no memory for a call, else null. */
 export function refusalOfMemory(
-  session: Session,
-  command: RegisteredCommand,
+  session: Sender,
+  command: CommandTraits,
   args: readonly string[],
 ): string | null {
   if (command.data === null) return refusalOfGrowth(session, command, args);
@@ -26,8 +36,8 @@ export function refusalOfMemory(
 
 /** An error line if a command asks for a value that would not fit, else null. */
 function refusalOfDemand(
-  session: Session,
-  command: RegisteredCommand,
+  session: Sender,
+  command: CommandTraits,
   args: readonly string[],
 ): string | null {
   const { context, db } = session;
@@ -43,8 +53,8 @@ function refusalOfDemand(
 
 /** An error line if the values of a call exceed the limits for data on disk, else null. */
 function refusalOfValues(
-  session: Session,
-  { data }: RegisteredCommand,
+  session: Sender,
+  { data }: CommandTraits,
   args: readonly string[],
 ): string | null {
   const { keyspace } = session.context;
@@ -69,8 +79,8 @@ const freeWaitBytes = 4096;
  * for, else null. Calls that add nothing always run, such as SCRIPT LOAD of a known script.
  */
 function refusalOfGrowth(
-  session: Session,
-  command: RegisteredCommand,
+  session: Sender,
+  command: CommandTraits,
   args: readonly string[],
 ): string | null {
   // The first attempt may have been executed, and an error would deny that.
@@ -99,7 +109,7 @@ function refusalOfGrowth(
   }
 }
 
-function growthOfUser({ context }: Session, [, , name = '', ...rules]: readonly string[]): number {
+function growthOfUser({ context }: Sender, [, , name = '', ...rules]: readonly string[]): number {
   const { users } = context.coordinator.stateMachine;
   try {
     return users.growthBy(users.changed(name, rules, null));

@@ -1,4 +1,10 @@
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
+
+export interface PopClient {
+  readonly context: Services<'clock'>;
+  readonly traffic: { readonly bytesOut: number };
+  settled(): void;
+}
 
 /** A reply may leave if the event loop has polled the connections within this time. */
 const freshMs = 50;
@@ -11,14 +17,14 @@ const pollsMax = 4;
  * elements go back if the connection turns out to be closed.
  */
 export class PopReply {
-  readonly #session: Session;
+  readonly #session: PopClient;
   readonly #settle: (isSent: boolean) => void;
   readonly #bytesOutBefore: number;
   #polledMs = -Infinity;
   #polls = 0;
   #isPolling = false;
 
-  constructor(session: Session, settle: (isSent: boolean) => void) {
+  constructor(session: PopClient, settle: (isSent: boolean) => void) {
     this.#session = session;
     this.#settle = settle;
     this.#bytesOutBefore = session.traffic.bytesOut;

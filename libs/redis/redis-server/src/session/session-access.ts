@@ -1,11 +1,30 @@
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
 import type { Denial, FeedPrefixOf, PrefixCall, User } from '@kiwi/access-control';
 import { feedKeysOf } from '@kiwi/commands';
+import type { RewindableReply } from '@kiwi/state-machine';
 import { CheckedFeeds } from './checked-feeds.ts';
-import { clientLine } from './client-line.ts';
-import type { RegisteredCommand } from './command-registry.ts';
+import type { CommandTraits } from './command-traits.ts';
+import type { Services } from './server-services.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
-import type { Session } from './session.ts';
+
+interface CheckedClient {
+  readonly context: Services<'access' | 'audit' | 'clock' | 'keyspace' | 'statistics'>;
+  readonly address: string;
+  readonly closed: boolean;
+  readonly pending: number;
+  readonly isMonitor: boolean;
+  readonly isReplica: boolean;
+  readonly isBlocked: boolean;
+  readonly waitsForClient: boolean;
+  readonly blocked: { readonly command: CommandTraits; readonly args: readonly string[] } | null;
+  readonly parser: { authenticated: boolean };
+  readonly subscriptions: SessionSubscriptions;
+  readonly transactions: Readonly<{ db: number; isOpen: boolean; isRunning: boolean }>;
+  describe(): string;
+  endBlock(ending: (reply: RewindableReply) => void): boolean;
+  end(): void;
+  destroy(): void;
+}
 
 /** The user of a connection, and its permissions. */
 export class SessionAccess {
@@ -13,7 +32,7 @@ export class SessionAccess {
   isFree = false;
   /** Increases whenever the user may have changed. */
   version = 0;
-  readonly #session: Session;
+  readonly #session: CheckedClient;
   #user: User;
   #hasLoggedIn = false;
   /** No password was asked for, by what the node knew before it had caught up with the cluster. */
@@ -25,7 +44,7 @@ export class SessionAccess {
   readonly feedPrefixOf: FeedPrefixOf = (key) =>
     (this.#checkedFeeds ??= new CheckedFeeds(this.#session)).prefixOf(key);
 
-  constructor(session: Session) {
+  constructor(session: CheckedClient) {
     this.#session = session;
     this.#user = session.context.access.defaultUser;
     this.reset();
@@ -94,7 +113,7 @@ export class SessionAccess {
 
   /** Why the user may not make this call, as an error line. Null if it is allowed. */
   refusalOf(
-    command: RegisteredCommand,
+    command: CommandTraits,
     args: readonly string[],
     feeds: FeedPrefixOf | 'later' = this.feedPrefixOf,
   ): string | null {
@@ -116,7 +135,7 @@ export class SessionAccess {
 
   /** The same for a call that was allowed when it was queued in a transaction. */
   refusalInTransaction(
-    { info }: RegisteredCommand,
+    { info }: CommandTraits,
     args: readonly string[],
     db: number,
   ): string | null {
@@ -221,7 +240,7 @@ export class SessionAccess {
     context: 'toplevel' | 'multi' | 'lua' = 'toplevel',
   ): void {
     const session = this.#session;
-    session.context.access.log.add({ reason, context, object, userName }, clientLine(session));
+    session.context.access.log.add({ reason, context, object, userName }, session.describe());
   }
 }
 

@@ -1,9 +1,39 @@
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { Connection } from '../connection/connection.ts';
 import { keptCopy } from '../connection/shared-reads.ts';
-import { CommandDispatcher } from './command-dispatcher.ts';
+import type { InputGate } from './input-gate.ts';
 import type { PendingLimit } from './pending-limit.ts';
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
+import type { SessionOutput } from './session-output.ts';
+import type { SessionReply } from './session-reply.ts';
+
+interface Dispatcher {
+  dispatch(args: string[]): boolean;
+}
+
+interface InputClient {
+  readonly context: Services<
+    'settings' | 'clock' | 'logger' | 'statistics' | 'memory' | 'clientEviction'
+  >;
+  readonly address: string;
+  readonly closed: boolean;
+  readonly isEnding: boolean;
+  readonly isBlocked: boolean;
+  readonly waitsForClient: boolean;
+  readonly parser: RequestParser;
+  readonly gate: InputGate;
+  readonly reply: SessionReply;
+  readonly output: Pick<SessionOutput, 'flush' | 'flushMessages'>;
+  readonly transactions: { readonly isOpen: boolean };
+  readonly traffic: Record<'bytesIn' | 'commands' | 'lastInputMs', number>;
+  readonly totals: { bytesIn: number };
+  setReplyMode(mode: SessionReply['mode']): void;
+  endSkipping(): void;
+  answer(write: () => void): void;
+  refuseUnfinished(line: string): void;
+  end(): void;
+  destroy(): void;
+}
 
 /**
  * Input accepted after a command that waits. With more, the connection is not read, and a
@@ -16,23 +46,28 @@ const blockedInputBytesMax = 1024 * 1024;
  * command holds them back.
  */
 export class SessionInput {
-  private readonly session: Session;
+  private readonly session: InputClient;
   private readonly connection: Connection;
   private readonly parser: RequestParser;
   private readonly pendingLimit: PendingLimit;
-  private readonly dispatcher: CommandDispatcher;
+  private readonly dispatcher: Dispatcher;
   private readonly unfinished: UnfinishedInput;
   /** A command that had to wait. The parser still has its frame. */
   private held: string[] | null = null;
   /** Whether reading from the connection is paused. */
   private paused = false;
 
-  constructor(session: Session, connection: Connection, pendingLimit: PendingLimit) {
+  constructor(
+    session: InputClient,
+    connection: Connection,
+    pendingLimit: PendingLimit,
+    dispatcher: Dispatcher,
+  ) {
     this.session = session;
     this.connection = connection;
     this.parser = session.parser;
     this.pendingLimit = pendingLimit;
-    this.dispatcher = new CommandDispatcher(session);
+    this.dispatcher = dispatcher;
     this.unfinished = new UnfinishedInput(session);
   }
 
@@ -158,10 +193,10 @@ const freeBytes = 16 * 1024;
 
 /** Counts the arguments that a connection has sent of a command whose end is still missing. */
 class UnfinishedInput {
-  private readonly session: Session;
+  private readonly session: InputClient;
   private bytes = 0;
 
-  constructor(session: Session) {
+  constructor(session: InputClient) {
     this.session = session;
   }
 

@@ -1,9 +1,27 @@
+import type { CoordinatorClient } from '@kiwi/coordinator';
 import type { Connection } from '../connection/connection.ts';
 import type { OutputLimit } from '../parameters/formats.ts';
+import type { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { ClientEviction } from './client-eviction.ts';
 import { OutputQueue } from './output-queue.ts';
 import type { PendingLimit } from './pending-limit.ts';
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
+import type { SessionReply } from './session-reply.ts';
+
+interface OutputClient extends Pick<CoordinatorClient, 'pending' | 'turnBacks'> {
+  readonly context: Services<'settings' | 'clock' | 'logger' | 'clientEviction'>;
+  readonly address: string;
+  readonly closed: boolean;
+  readonly reply: SessionReply;
+  readonly traffic: { bytesOut: number };
+  readonly totals: { bytesOut: number };
+  readonly destination: { divert?(): void };
+  readonly subscriptions: { readonly isActive: boolean };
+  readonly isMonitor: boolean;
+  readonly isReplica: boolean;
+  readonly downstream: Pick<DownstreamReplica, 'unsentBytes'> | null;
+  destroy(): void;
+}
 
 /** Commands of a client are held back while it has more unread output than this. */
 const unsentBytesMax = 4 * 1024 * 1024;
@@ -23,7 +41,7 @@ export class SessionOutput {
   stalledSeconds = 0;
   /** What it had received at the last `tick`. It is -1 if it had no backlog. */
   private receivedBytes = -1;
-  private readonly session: Session;
+  private readonly session: OutputClient;
   private readonly eviction: ClientEviction;
   private readonly pendingLimit: PendingLimit;
   private readonly queue: OutputQueue;
@@ -34,7 +52,7 @@ export class SessionOutput {
 
   /** @param drained is called when output that was held back has gone to the connection */
   constructor(
-    session: Session,
+    session: OutputClient,
     connection: Connection,
     pendingLimit: PendingLimit,
     drained: () => void,

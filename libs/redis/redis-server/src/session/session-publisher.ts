@@ -1,8 +1,19 @@
 import { Publisher } from '../pubsub/order/publisher.ts';
 import { labelRoute } from '../pubsub/order/stamp.ts';
-import type { RegisteredCommand } from './command-registry.ts';
-import { runsScript } from './logged-call.ts';
-import type { Session } from './session.ts';
+import { runsScript } from './command-traits.ts';
+import type { CommandTraits } from './command-traits.ts';
+import type { Services } from './server-services.ts';
+
+interface PublishingClient {
+  readonly context: Services<'random' | 'pubsub'>;
+  readonly pendingInLog: number;
+  readonly unanswered: number;
+  readonly destination: { holdUntilAnswered(): void };
+  readonly transactions: {
+    readonly isOpen: boolean;
+    readonly queued: { readonly commands: readonly { readonly command: CommandTraits }[] } | null;
+  };
+}
 
 /**
  * Keeps the messages of a connection in order when it mixes plain PUBLISH with transactions and
@@ -14,9 +25,9 @@ export class SessionPublisher extends Publisher {
   isPlainDue = false;
   /** Whether a transaction or script has ever had to wait for a plain PUBLISH. */
   #hasWaited = false;
-  protected readonly session: Session;
+  protected readonly session: PublishingClient;
 
-  constructor(session: Session) {
+  constructor(session: PublishingClient) {
     super(() => labelRoute(session.context.random.bytes(9).toString('base64url')));
     this.session = session;
   }
@@ -49,7 +60,7 @@ export class SessionPublisher extends Publisher {
   }
 
   /** While `isPlainDue`: sets the session's barrier if the command must come again later. */
-  holds(command: RegisteredCommand): boolean {
+  holds(command: CommandTraits): boolean {
     const session = this.session;
     this.isPlainDue = session.unanswered > 0;
     if (!this.isPlainDue || !this.#mayPublishInLog(command)) return false;
@@ -58,7 +69,7 @@ export class SessionPublisher extends Publisher {
     return true;
   }
 
-  #mayPublishInLog(command: RegisteredCommand): boolean {
+  #mayPublishInLog(command: CommandTraits): boolean {
     const { queued } = this.session.transactions;
     if (queued === null) return runsScript(command);
     if (command.info.name !== 'exec') return false;

@@ -1,5 +1,15 @@
 import { CountedReply } from '../statistics/script-calls.ts';
-import type { Session } from './session.ts';
+import type { Caller } from '../statistics/script-calls.ts';
+import type { Services } from './server-services.ts';
+
+interface RepliedClient extends Caller {
+  readonly context: Services<'statistics'>;
+  readonly closed: boolean;
+  readonly isBlocked: boolean;
+  readonly unanswered: number;
+  readonly publisher: { outcomeUnknown(): void };
+  readonly wait: { dropsError(line: string): boolean };
+}
 
 /**
  * What happens to a connection's replies (CLIENT REPLY).
@@ -17,9 +27,9 @@ export class SessionReply extends CountedReply {
   mode: ReplyMode = 'on';
   /** It is set when this node gives up a write of the client. Its destination clears it. */
   hasUnknownOutcome = false;
-  readonly #session: Session;
+  readonly #session: RepliedClient;
 
-  constructor(session: Session) {
+  constructor(session: RepliedClient) {
     super(session, session.context.statistics);
     this.#session = session;
   }

@@ -12,7 +12,20 @@ import type {
   SubscriptionKind,
   Subscriptions,
 } from '../pubsub/subscriptions.ts';
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
+import type { SessionOutput } from './session-output.ts';
+import type { SessionReply } from './session-reply.ts';
+
+interface SubscribingClient {
+  readonly context: Services<'pubsub' | 'memory'> & {
+    readonly shards: { readonly isServing: boolean } | null;
+  };
+  readonly closed: boolean;
+  readonly reply: SessionReply;
+  readonly output: Pick<SessionOutput, 'hold' | 'release'>;
+  readonly destination: { askToReach(route: string, position: number): boolean };
+  push(encoded: string): void;
+}
 
 /** The maximum number of channels and patterns per connection. */
 const subscriptionsMax = 2 ** 20;
@@ -44,7 +57,7 @@ function emptyKinds({ subscriptions }: PubSub): ByKind<Kind> {
 export class SessionSubscriptions implements Subscriber {
   /** Whether there are any. A field rather than a getter, because it is read for every command. */
   isActive = false;
-  readonly session: Session;
+  readonly session: SubscribingClient;
   readonly #pubsub: PubSub;
   /** Most connections never subscribe, so it is null before its first use. */
   #byKind: ByKind<Kind> | null = null;
@@ -53,7 +66,7 @@ export class SessionSubscriptions implements Subscriber {
   /** The `Census.round` for which the output is held back, or 0. */
   #heldRound = 0;
 
-  constructor(session: Session, pubsub: PubSub) {
+  constructor(session: SubscribingClient, pubsub: PubSub) {
     this.session = session;
     this.#pubsub = pubsub;
   }

@@ -1,10 +1,23 @@
 import { keysOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { NameSet } from '@kiwi/datatypes';
-import type { ReadTracker } from '@kiwi/coordinator';
+import type { ReadTracker, CoordinatorClient } from '@kiwi/coordinator';
 import { encodedReply } from '../encoded-reply.ts';
 import type { Reader, TrackingOptions, TrackingTable } from '../tracking/tracking-table.ts';
-import type { Session } from './session.ts';
+import type { Services } from './server-services.ts';
+import type { SessionOutput } from './session-output.ts';
+import type { SessionReply } from './session-reply.ts';
+
+interface TrackingClient extends CoordinatorClient {
+  readonly context: Services<'tracking' | 'coordinator'> & {
+    readonly sessions: { get(id: number): TrackingClient | undefined };
+  };
+  readonly isEnding: boolean;
+  readonly reply: SessionReply;
+  readonly output: Pick<SessionOutput, 'push'>;
+  readonly subscriptions: { readonly isActive: boolean };
+  readonly tracking: SessionTracking | null;
+}
 
 /** The channel for invalidations in RESP2. */
 const invalidationChannel = '__redis__:invalidate';
@@ -19,12 +32,12 @@ export class SessionTracking implements Reader, ReadTracker {
   /** Whether the connection that receives the redirected invalidations has closed. */
   isRedirectionBroken = false;
   /** It is null after `stop`. */
-  #activeSession: Session | null;
+  #activeSession: TrackingClient | null;
   readonly #table: TrackingTable;
   /** The invalidations that wait for the latest reply that holds any. Null stands for all keys. */
   #held: { keys: string[] | null } | null = null;
 
-  constructor(session: Session, options: TrackingOptions) {
+  constructor(session: TrackingClient, options: TrackingOptions) {
     this.#activeSession = session;
     this.#table = session.context.tracking;
     this.options = { ...options, prefixes: null };
@@ -102,15 +115,15 @@ export class SessionTracking implements Reader, ReadTracker {
       encoder.array(keys.length);
       for (const key of keys) encoder.bulk(key);
     });
-    target.push(message);
+    target.output.push(message);
   }
 
-  protected get session(): Session {
-    return this.#activeSession as Session;
+  protected get session(): TrackingClient {
+    return this.#activeSession as TrackingClient;
   }
 
   /** The connection that receives the messages. Null if it has closed. */
-  #target(): Session | null {
+  #target(): TrackingClient | null {
     const { redirect } = this.options;
     if (redirect === 0) return this.session;
     const target = this.session.context.sessions.get(redirect);
@@ -122,7 +135,7 @@ export class SessionTracking implements Reader, ReadTracker {
       encoder.bulk('tracking-redir-broken');
       encoder.integer(redirect);
     });
-    this.session.push(message);
+    this.session.output.push(message);
     return null;
   }
 }

@@ -1,6 +1,30 @@
-import type { RegisteredCommand } from './command-registry.ts';
+import type { RewindableReply } from '@kiwi/state-machine';
+import type { CommandTraits } from './command-traits.ts';
+import type { InputGate } from './input-gate.ts';
 import { PopReply } from './pop-reply.ts';
-import type { Session } from './session.ts';
+import type { PopClient } from './pop-reply.ts';
+import type { Services } from './server-services.ts';
+
+interface WaitContext extends Services<'clock' | 'coordinator' | 'logger'> {
+  readonly sessions: { readonly isStopping: boolean };
+  readonly shards: {
+    readonly index: number;
+    readonly count: number;
+    readonly isServing: boolean;
+    readonly users: { readonly failingMs: number };
+  } | null;
+}
+
+interface WaitingClient extends PopClient {
+  readonly context: WaitContext;
+  readonly address: string;
+  readonly blocked: { readonly command: CommandTraits } | null;
+  readonly isBlocked: boolean;
+  readonly gate: Pick<InputGate, 'barrier'>;
+  readonly transactions: { readonly isOpen: boolean };
+  endBlock(ending: (reply: RewindableReply) => void): boolean;
+  end(): void;
+}
 
 /** Ends a wait at a shutdown. Like the errors of an outage, it becomes a closed connection. */
 export const shuttingDown = 'CLUSTERDOWN This node is shutting down';
@@ -18,13 +42,13 @@ const promptMs = 1_000;
 export class SessionWait {
   /** When the client last got the reply to a blocking command that writes, in monotonic ms. */
   servedMs = -Infinity;
-  readonly #session: Session;
+  readonly #session: WaitingClient;
   #sentMs = 0;
   #mayWithdraw = false;
   #isDropped = false;
   #popReply: PopReply | null = null;
 
-  constructor(session: Session) {
+  constructor(session: WaitingClient) {
     this.#session = session;
   }
 
@@ -44,7 +68,7 @@ export class SessionWait {
   }
 
   /** While the node stops: sets the session's barrier if the command asks for a job. */
-  holdsAtShutdown(command: RegisteredCommand, args: readonly string[]): boolean {
+  holdsAtShutdown(command: CommandTraits, args: readonly string[]): boolean {
     const { transactions, gate } = this.#session;
     if (transactions.isOpen || !command.write || !command.mayBlock(args)) return false;
     gate.barrier = 'shutdown';
@@ -100,7 +124,7 @@ export class SessionWait {
   }
 
   /** The command is over. No other may run after a dropped reply, and take its place. */
-  ended(command: RegisteredCommand): void {
+  ended(command: CommandTraits): void {
     const session = this.#session;
     const { sessions, clock } = session.context;
     this.#mayWithdraw = false;
@@ -113,7 +137,7 @@ export class SessionWait {
 }
 
 /** Whether this process has not heard of the cluster for the time-out of a request. */
-export function isStranded({ coordinator, shards }: Session['context']): boolean {
+export function isStranded({ coordinator, shards }: WaitContext): boolean {
   // No client depends on a group that is not in use, and a new one has no leader at first.
   if (shards === null || (shards.isServing && shards.index < shards.count))
     return coordinator.isStranded;

@@ -5,12 +5,15 @@ import type { Connection } from '../connection/connection.ts';
 import { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { TrackingOptions } from '../tracking/tracking-table.ts';
+import { clientLine } from './client-line.ts';
 import { ClientAttributes } from './client.ts';
 import type { Client, PortKind } from './client.ts';
+import { CommandDispatcher } from './command-dispatcher.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { CommandResolver } from './command-resolver.ts';
-import { Destination } from './destination.ts';
+import type { Destination } from './destination.ts';
 import { InputGate } from './input-gate.ts';
+import { LocalDestination } from './local-destination.ts';
 import { PendingLimit } from './pending-limit.ts';
 import type { ServerContext } from './server-context.ts';
 import { SessionAccess } from './session-access.ts';
@@ -106,7 +109,7 @@ export class Session implements Client, CoordinatorClient {
     this.context = context;
     this.connection = connection;
     this.portKind = portKind;
-    this.destination = destinationOf?.(this) ?? new Destination(this);
+    this.destination = destinationOf?.(this) ?? new LocalDestination(this);
     this.id = context.sessions.nextId();
     this.reply = new SessionReply(this);
     this.unixSocket = unixSocket;
@@ -120,7 +123,7 @@ export class Session implements Client, CoordinatorClient {
     const output = (this.output = new SessionOutput(this, connection, pendingLimit, drained));
     this.subscriptions = new SessionSubscriptions(this, context.pubsub);
     this.gate = new InputGate(this, output, pendingLimit);
-    this.input = new SessionInput(this, connection, pendingLimit);
+    this.input = new SessionInput(this, connection, pendingLimit, new CommandDispatcher(this));
   }
 
   /** Begins to serve the connection. */
@@ -218,6 +221,11 @@ export class Session implements Client, CoordinatorClient {
   get awaitsSomething(): boolean {
     const isListening = this.subscriptions.isActive || this.isMonitor || this.isReplica;
     return this.unanswered > 0 || this.waitsForClient || isListening;
+  }
+
+  /** Its line in CLIENT LIST. */
+  describe(): string {
+    return clientLine(this);
   }
 
   /** Runs RESET. */

@@ -1,5 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
-import { Destination, loggedCallOf } from '@kiwi/redis-server';
+import { LocalDestination, loggedCallOf } from '@kiwi/redis-server';
 import type { LoggedCall, RegisteredCommand, Session, TransactionQueue } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { SlotRanges } from '@kiwi/sharding';
@@ -12,7 +12,7 @@ import type { HeldShard } from './guest-protocol.ts';
  * Runs the commands of a guest in this process. A write or transaction with a ticket runs only
  * once, whichever members submit it.
  */
-export class GuestDestination extends Destination {
+export class GuestDestination extends LocalDestination {
   /** The ticket of the next write. It is null when the sender will never repeat that write. */
   private ticket: Ticket | null = null;
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
@@ -69,8 +69,8 @@ export class GuestDestination extends Destination {
     this.setTicket(null);
   }
 
-  override execute(command: RegisteredCommand, args: string[], route: number): void {
-    super.execute(command, args, route);
+  override execute(command: RegisteredCommand, args: string[]): void {
+    super.execute(command, args);
     if (command.data !== null || command.info.name === 'exec') this.setTicket(null);
   }
 

@@ -12,6 +12,7 @@ import { encodeNotice, guestNotice } from './guest-protocol.ts';
  * the client's process, unless that runs an earlier release.
  */
 export class GuestMessages extends SessionSubscriptions {
+  declare readonly session: Session;
   #keepsOrder = false;
 
   /** The client's process knows stamps. */
@@ -68,6 +69,10 @@ export class GuestTracking extends SessionTracking {
 }
 
 /** Sends a notice to the client's process, after the completed replies. */
-export function notify({ output }: Session, kind: string, content: string): void {
+export function notify(
+  { output }: { readonly output: Pick<Session['output'], 'push'> },
+  kind: string,
+  content: string,
+): void {
   output.push(encodeNotice(kind, content));
 }

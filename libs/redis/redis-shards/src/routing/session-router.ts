@@ -27,8 +27,8 @@
  * blocking command and a client with tracking take no detour.
  */
 import { feedKeysOf } from '@kiwi/commands';
-import { Destination, here, later, ownFrame, refused, shardOfRoute } from '@kiwi/redis-server';
-import type { RegisteredCommand, Session, TransactionQueue } from '@kiwi/redis-server';
+import { here, later, LocalDestination, ownFrame, refused, shardOfRoute } from '@kiwi/redis-server';
+import type { Destination, RegisteredCommand, Session, TransactionQueue } from '@kiwi/redis-server';
 import type { RequestParser } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import { isPinnedCall, noSlot } from '@kiwi/state-machine';
@@ -65,7 +65,7 @@ const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
 
-export class SessionRouter extends Destination {
+export class SessionRouter implements Destination {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
   readonly order: ReplyOrder;
@@ -74,12 +74,15 @@ export class SessionRouter extends Destination {
   readonly retries: Retries;
   readonly transactions: TransactionRouter;
   readonly figures: ClusterFigures;
-  override readonly hasAllFeeds = false;
+  readonly hasAllFeeds = false;
+  private readonly session: Session;
+  private readonly local: LocalDestination;
   private scripts: SentScripts | null = null;
   private detoursLeft = 0;
 
   constructor(session: Session, network: ShardNetwork, figures: ClusterFigures) {
-    super(session);
+    this.session = session;
+    this.local = new LocalDestination(session);
     this.network = network;
     this.channels = new SessionChannels(session, network);
     this.order = this.channels.order;
@@ -91,23 +94,22 @@ export class SessionRouter extends Destination {
     this.transactions = new TransactionRouter(session, this);
   }
 
-  override get unanswered(): number {
+  get unanswered(): number {
     return this.session.pending + this.order.length;
   }
 
-  override isFull(): boolean {
+  isFull(): boolean {
     return this.order.isFull || this.retries.isActive;
   }
 
-  override redirects(): boolean {
+  redirects(): boolean {
     return this.placement.redirects;
   }
 
   /** Feeds and the keys of pinned databases are not where a cluster client expects them. */
-  override mayRedirect(command: RegisteredCommand, args: readonly string[], db: number): boolean {
+  mayRedirect(command: RegisteredCommand, args: readonly string[], db: number): boolean {
     const { info } = command;
-    if (this.session.attributes.coversAllShards || !super.mayRedirect(command, args, db))
-      return false;
+    if (this.session.attributes.coversAllShards || !this.local.mayRedirect(command)) return false;
     const isPinned = isPinnedCall(this.placement.pinned, db, info, args);
     return !isPinned && feedKeysOf(info, args).length === 0;
   }
@@ -116,7 +118,7 @@ export class SessionRouter extends Destination {
    * Finds the route of the client's next command. It answers a command that no shard can run with
    * an error, and sets the session's barrier for one that must come again later.
    */
-  override place(command: RegisteredCommand, args: readonly string[]): ShardRoute {
+  place(command: RegisteredCommand, args: readonly string[]): ShardRoute {
     const { session, channels } = this;
     if (channels.table !== this.network.table && this.unanswered === 0) channels.takeTable();
     const route =
@@ -186,8 +188,8 @@ export class SessionRouter extends Destination {
   }
 
   /** An EVAL runs instead of an EVALSHA whose shard may lack the script. */
-  override portableCall(command: RegisteredCommand, args: string[], route: ShardRoute): string[] {
-    const call = super.portableCall(command, args, route);
+  portableCall(command: RegisteredCommand, args: string[], route: ShardRoute): string[] {
+    const call = this.local.portableCall(command, args);
     if (command.info.group !== 'scripting' || this.redirects()) return call;
     const name = call[0] === args[0] ? command.info.name : (call[0] as string);
     const isCertain = !this.session.transactions.isOpen && route !== closed;
@@ -195,10 +197,10 @@ export class SessionRouter extends Destination {
     return this.scripts.replacementOf(name, call, route as number, isCertain) ?? call;
   }
 
-  override execute(command: RegisteredCommand, args: string[], route: ShardRoute): void {
+  execute(command: RegisteredCommand, args: string[], route: ShardRoute): void {
     const { data, info } = command;
     const { session, sender } = this;
-    if (route === here || isOfExtension(info)) super.execute(command, args, here);
+    if (route === here || isOfExtension(info)) this.local.execute(command, args);
     else if (route === spanning) runSpanning(session, this, command, args);
     else if (data === null && info.name === 'exec') this.transactions.execute(route);
     else if (data === null && info.name === 'watch') this.transactions.watch(route as number, args);
@@ -217,63 +219,67 @@ export class SessionRouter extends Destination {
     if (this.redirects() && this.unanswered > 0) this.session.gate.barrier ??= 'shards';
   }
 
-  override unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
+  unblock(ending: (reply: RewindableReply) => void): Promise<boolean> | null {
     return this.retries.unblock(ending) ? Promise.resolve(true) : this.sender.unblock(ending);
   }
 
   /** A cluster client sees only the clients of the process that it asks. */
-  override unblockDistant(id: string, reason: string): boolean {
+  unblockDistant(id: string, reason: string): boolean {
     return !this.redirects() && unblockDistant(this.network, this.session, id, reason);
   }
 
-  override askToReach(route: string, position: number): boolean {
+  askToReach(route: string, position: number): boolean {
     const shard = shardOfRoute(route);
-    if (!this.channels.isDistant(shard)) return super.askToReach(route, position);
+    if (!this.channels.isDistant(shard)) return this.local.askToReach(route, position);
     return this.channels.askToReach(shard, route, position);
   }
 
-  override watch(watcher: number, keys: readonly string[]): void {
-    super.watch(watcher, keys);
+  reject(command: RegisteredCommand, line: string): void {
+    this.local.reject(command, line);
+  }
+
+  watch(watcher: number, keys: readonly string[]): void {
+    this.local.watch(watcher, keys);
     this.transactions.watching(keys);
   }
 
-  override unwatch(watcher: number | null): void {
+  unwatch(watcher: number | null): void {
     this.transactions.unwatch();
-    super.unwatch(watcher);
+    this.local.unwatch(watcher);
   }
 
-  override commit(queue: TransactionQueue, watcher: number | null): void {
+  commit(queue: TransactionQueue, watcher: number | null): void {
     const request = { commands: queue.commands, isTransaction: true, isWatched: watcher !== null };
     this.transactions.unwatch();
-    super.commit(queue, watcher, () => this.retries.local(request));
+    this.local.commit(queue, watcher, () => this.retries.local(request));
     this.transactions.sent(queue);
   }
 
-  override answer(write: () => void): void {
+  answer(write: () => void): void {
     if (this.order.length > 0) this.order.add(write);
-    else super.answer(write);
+    else this.local.answer(write);
   }
 
-  override holdUntilAnswered(): void {
+  holdUntilAnswered(): void {
     this.session.gate.barrier = 'shards';
   }
 
-  override deliver(): void {
+  deliver(): void {
     const { gate } = this.session;
     this.order.deliver();
     this.retries.progressed();
     if (gate.barrier === 'shards' && this.unanswered === 0) gate.barrier = null;
   }
 
-  override divert(): void {
+  divert(): void {
     this.order.divert();
   }
 
-  override resume(): void {
+  resume(): void {
     this.channels.resume();
   }
 
-  override close(): void {
+  close(): void {
     this.retries.close();
     this.channels.close();
   }

@@ -21,7 +21,13 @@ export type RaftEvent =
    * idles (see `RaftCore.isIdle`) says in `aheadMs` for how long. A leader then keeps to the idle
    * interval, and sends the heartbeats that would become due meanwhile.
    */
-  | { readonly type: 'tick'; readonly now: MonotonicMs; readonly aheadMs?: number }
+  | {
+      readonly type: 'tick';
+      readonly now: MonotonicMs;
+      readonly aheadMs?: number;
+      /** Learners that a leader must not promote by itself now. */
+      readonly unfit?: readonly NodeId[];
+    }
   /** `now` is used as for `readIndex`, for the reads of followers. */
   | {
       readonly type: 'message';

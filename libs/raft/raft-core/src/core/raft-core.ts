@@ -227,6 +227,7 @@ export class RaftCore {
   #handle(event: RaftEvent): void {
     switch (event.type) {
       case 'tick':
+        this.#reconfiguration.holdBack(event.unfit);
         this.#tick(event.now, event.aheadMs ?? 0);
         break;
       case 'message':

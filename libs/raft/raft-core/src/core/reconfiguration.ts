@@ -30,6 +30,7 @@ export class Reconfiguration {
    * Learners to be promoted, with the number of consecutive checks in which they were caught up.
    */
   readonly #caughtUp = new Map<string, number>();
+  #unfit: readonly string[] | undefined;
 
   constructor(state: CoreState, replication: Replication, proposals: Proposals) {
     this.#state = state;
@@ -56,6 +57,11 @@ export class Reconfiguration {
     const refused = this.#notNow() ?? this.#refusesRebuild(change) ?? this.#start(change);
     if (refused === null) this.#request = id;
     else this.#state.respond(id, { type: 'rejected', reason: refused });
+  }
+
+  /** These learners stay learners, however far they have caught up. */
+  holdBack(unfit: readonly string[] | undefined): void {
+    this.#unfit = unfit;
   }
 
   tick(): void {
@@ -136,6 +142,7 @@ export class Reconfiguration {
     const { log } = this.#state;
     const progress = this.#replication.progress(id);
     const caughtUp =
+      this.#unfit?.includes(id) !== true &&
       progress?.mode === 'replicate' &&
       progress.matchIndex + caughtUpEntriesMax >= log.commitIndex &&
       progress.lastContact >= this.#checkedAt;

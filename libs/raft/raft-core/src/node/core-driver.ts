@@ -66,7 +66,7 @@ export class CoreDriver {
     this.#ticker = new Ticker(settings.clock, settings.config.heartbeatIntervalMs, {
       isIdle: () => this.core.isIdle,
       tick: (event) => {
-        this.step(event);
+        this.step(this.#withUnfit(event));
         this.snapshots?.tick(event.now);
         if (this.core.isDiskSlow && this.core.role === 'leader') host.leadsSlowly();
       },
@@ -116,7 +116,7 @@ export class CoreDriver {
     let effects: readonly RaftEffect[];
     try {
       if (this.#ticker.isIdle && event.type !== 'tick') {
-        this.#stepCore({ type: 'tick', now: this.#settings.clock.now() });
+        this.#stepCore(this.#withUnfit({ type: 'tick', now: this.#settings.clock.now() }));
       }
       effects = this.#stepCore(event);
     } catch (error) {
@@ -241,6 +241,14 @@ export class CoreDriver {
       },
       failed: (error) => this.#host.notify({ type: 'snapshotFailed', error }),
     });
+  }
+
+  #withUnfit(tick: Extract<RaftEvent, { type: 'tick' }>): RaftEvent {
+    const { isFitToVote } = this.#settings.options;
+    if (isFitToVote === undefined || this.core.role !== 'leader') return tick;
+    const { members } = this.core.membership;
+    const unfit = members.filter(({ id, promote }) => promote === true && !isFitToVote(id));
+    return unfit.length === 0 ? tick : { ...tick, unfit: unfit.map(({ id }) => id) };
   }
 
   #stepCore(event: RaftEvent): readonly RaftEffect[] {

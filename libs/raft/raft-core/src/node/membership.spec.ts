@@ -318,3 +318,15 @@ describe('a change is refused', () => {
     expect(node.membership.members.map((m) => m.id)).not.toContain('z');
   });
 });
+
+it('a learner that is not fit to vote is promoted only when it is', async () => {
+  let isFit = false;
+  const c = new TestCluster(1, { isFitToVote: () => isFit });
+  await c.start();
+  const joined = await join(c, 'new');
+  await c.clock.advance(10_000);
+  expect(joined.node.membership.members.map(({ role }) => role)).toEqual(['voter', 'learner']);
+  isFit = true;
+  await c.clock.until(() => votersSeenBy(joined.node).includes('new'));
+  await c.stop();
+});

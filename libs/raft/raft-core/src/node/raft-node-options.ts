@@ -79,6 +79,11 @@ export interface RaftNodeOptions {
    */
   readonly isFitToLead?: (member: NodeId) => boolean;
   /**
+   * Whether a learner that waits for its promotion may have it. The leader asks at every tick, and
+   * not for `promote`. Default: all may.
+   */
+  readonly isFitToVote?: (learner: NodeId) => boolean;
+  /**
    * Index up to which the state machine has already applied the log, if it stores its state on
    * disk. It takes the place of the state machine's `readAppliedIndex`.
    */

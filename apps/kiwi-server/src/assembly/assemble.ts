@@ -23,6 +23,7 @@ export interface NodeComponents
     AdministrationComponents {
   readonly audit: AuditLog;
   readonly capacity: NodeContext['memory'];
+  readonly size: NodeContext['size'];
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
 }
@@ -49,6 +50,7 @@ export async function assemble(input: NodeInput): Promise<NodeComponents> {
     ...components,
     ...administration,
     capacity: node.memory,
+    size: node.size,
     audit: node.audit,
     shard: node.shard,
   };

@@ -1,11 +1,18 @@
 import type { Condition, NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
-import { Founding, openData, reportProtection, withExtraPorts } from '@kiwi/data-directory';
+import {
+  FootprintFile,
+  Founding,
+  openData,
+  reportProtection,
+  withExtraPorts,
+} from '@kiwi/data-directory';
 import { logLookups } from '@kiwi/discovery';
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
 import type { Logger, StorageError } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
 import { assertNoDataLost, fetchBeforeStart, startDespiteDamage } from '@kiwi/membership';
+import { footprintOf } from '@kiwi/memory';
 import { startupLines } from '@kiwi/node-status';
 import { budgetShare, reportLimits } from '@kiwi/process-limits';
 import type { ShardNode } from '@kiwi/shard-node';
@@ -63,6 +70,7 @@ export class KiwiServer {
   readonly #logger: Logger;
   readonly #ports: NodePorts;
   readonly #watchdog: ApplyWatchdog;
+  #footprint: FootprintFile | null = null;
   #port = 0;
   #ended: Promise<void> | null = null;
 
@@ -259,6 +267,8 @@ export class KiwiServer {
     returning.stop();
     await this.#components.diskWatch.stop();
     await this.#completeBackup();
+    this.#footprint?.refresh();
+    await this.#footprint?.stop();
   }
 
   async #stopConsensus(): Promise<void> {
@@ -316,6 +326,7 @@ export class KiwiServer {
     console.stop();
     await admin.close();
     await this.#components.diskWatch.stop();
+    await this.#footprint?.stop();
     peerWatch.stop();
     await transport.stop();
     certificates?.stop();
@@ -355,6 +366,9 @@ export class KiwiServer {
     this.#components.preference.start();
     backup?.start();
     this.loaded = persistence.started();
+    this.#footprint = new FootprintFile(this.#configuration.dataDirectory, this.#world, () =>
+      persistence.loading === null ? footprintOf(this.#components.coordinator.memory.ledger) : null,
+    );
     if (this.#configuration.cluster.enabled) returning.start();
   }
 

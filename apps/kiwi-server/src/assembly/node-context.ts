@@ -4,9 +4,10 @@ import type { Founding, NodeData } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import type { Certificates } from '@kiwi/listener';
 import type { Announcements } from '@kiwi/membership';
+import type { MachineSize } from '@kiwi/memory';
 import { ServerMetrics } from '@kiwi/node-status';
 import { AuditLog } from '@kiwi/observability';
-import { memoryCapacity, shardCapacity } from '@kiwi/process-limits';
+import { machineSize, memoryCapacity, shardCapacity } from '@kiwi/process-limits';
 import type { NodeCapacity } from '@kiwi/process-limits';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { MixedCalls, ShardNode } from '@kiwi/shard-node';
@@ -40,6 +41,7 @@ export interface NodeContext extends NodeInput {
   readonly audit: AuditLog;
   readonly metrics: ServerMetrics;
   readonly memory: NodeCapacity;
+  readonly size: MachineSize;
 }
 
 export function nodeContext(input: NodeInput): NodeContext {
@@ -50,6 +52,7 @@ export function nodeContext(input: NodeInput): NodeContext {
     self: ownMember(configuration),
     audit: new AuditLog(logger),
     metrics: new ServerMetrics(),
+    size: machineSize(world.process, configuration.storage.memoryBytes),
     memory: shard === null ? memoryCapacity(world.process) : shardCapacity(world.process, shard),
   };
 }

@@ -1,3 +1,12 @@
+export {
+  capacityOf,
+  footprintOf,
+  misfitOf,
+  recentLogBytes,
+  reserveShare,
+  restartMisfitOf,
+} from './admission.ts';
+export type { Footprint, Layout, MachineSize } from './admission.ts';
 export { consumers, indexOvershoot } from './consumers.ts';
 export { Ledger } from './ledger.ts';
 export { emptyBytes, noSettings, unlimitedCapacity } from './limits.ts';

@@ -2,6 +2,7 @@ export { clusterControl } from './cluster-control.ts';
 export { ClusterView } from './cluster-view.ts';
 export { adminDefinition, remoteNodes, assertNoDataLost } from './joining/remote-nodes.ts';
 export { ClusterJoiner } from './joining/cluster-joiner.ts';
+export { MemberSizes } from './joining/member-sizes.ts';
 export { ReturningMember } from './joining/returning-member.ts';
 export { LeaderPreference } from './leadership/leader-preference.ts';
 export { Announcements } from './peers/announcements.ts';

@@ -12,6 +12,7 @@ import {
   withMachine,
 } from '@kiwi/sharding';
 import type { ClusterMap, Machine } from '@kiwi/sharding';
+import { rebalancingMisfit } from './room/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** With shards, operators add and remove machines. Rebalancing changes the members of shards. */
@@ -54,7 +55,7 @@ export class MachineAdmin {
     if (peers.map.clusterId === '') {
       throw new ClusterError('no_leader', 'this machine is not part of a running cluster yet');
     }
-    const { machine, map } = await peers
+    const { machine, map, size } = await peers
       .call(firstProcessAt(address), 'describe', null)
       .catch((cause: Error) => {
         throw new ClusterError('unreachable', cause.message, { cause });
@@ -68,11 +69,15 @@ export class MachineAdmin {
       const text = `the machine at ${address} needs cluster.shards = ${groups} or more`;
       throw new ClusterError('refused', text);
     }
+    // This waits for other machines, so it comes before the check against a second addition.
+    const planned = withMachine(peers.map, { ...machine, version: Infinity });
+    const misfit = isNew ? await rebalancingMisfit(peers, planned, machine.id, size) : null;
     const known = peers.map.machines.find(({ id }) => id === machine.id);
     if (known !== undefined && !(isNew ? isGone(peers.map, known) : known.isLeaving)) {
       const text = `machine ${known.id} at ${memberOn(known, 0).address} is a member already`;
       throw new ClusterError('already_member', text);
     }
+    if (misfit !== null) throw new ClusterError('refused', misfit);
     await this.#announce({ ...machine, version: (known?.version ?? 0) + 1 });
     return { nodeId: machine.id, address };
   }

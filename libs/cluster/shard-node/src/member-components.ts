@@ -2,6 +2,7 @@ import type { Condition } from '@kiwi/admin-api';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Certificates, ClusterSecrets } from '@kiwi/listener';
 import type { PeerWatch } from '@kiwi/membership';
+import type { MachineSize } from '@kiwi/memory';
 import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { RedisServer } from '@kiwi/redis-server';
@@ -25,6 +26,7 @@ export interface MemberComponents {
   readonly console: { answer(question: unknown): unknown };
   /** The memory that the data of all shards of the machine may take, and those of one. */
   readonly capacity: { readonly machineBytes: number; readonly processBytes: number };
+  readonly size: MachineSize;
   readonly diskWatch: { readonly spareBytes: number | null };
   /** Null without TLS. */
   readonly certificates: Certificates | null;

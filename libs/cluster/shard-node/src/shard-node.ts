@@ -349,6 +349,7 @@ export class ShardNode implements ShardNetwork {
           ? this.#components.coordinator.stateMachine.features.list()
           : undefined,
         memberId: this.member.id,
+        size: this.#member?.components.size,
       };
     },
     addMachine: (address) => this.admin.add(address),

@@ -1,3 +1,4 @@
+import { ClusterError } from '@kiwi/admin-api';
 import type { AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { memberOn } from '@kiwi/cluster-config';
 import { messageOf } from '@kiwi/kernel';
@@ -12,6 +13,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import { unfinishedAdoption } from './machine-admin.ts';
+import { rebalancingMisfit } from './room/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 const stepTimeoutMs = 15_000;
@@ -76,6 +78,10 @@ async function takeNextStep(peers: ShardPeers): Promise<unknown> {
   const step = nextStep(peers.map);
   if (step === null) return { state: 'balanced' };
   const { shard, type, member, replaced } = step;
+  if (type === 'add' || type === 'promote') {
+    const misfit = await rebalancingMisfit(peers, peers.map, machineOf(member));
+    if (misfit !== null) throw new ClusterError('refused', misfit);
+  }
   try {
     const unfinished = unfinishedAdoption(peers.map);
     if (unfinished !== null) throw new Error(unfinished);

@@ -35,3 +35,5 @@ export {
 } from './shards/machine-file.ts';
 export { hasShards, openMachine, openWithoutShards } from './shards/open-machine.ts';
 export type { MachineFile } from './shards/machine-file.ts';
+export { FootprintFile } from './shards/footprint-file.ts';
+export { checkMoreProcesses } from './shards/more-processes.ts';

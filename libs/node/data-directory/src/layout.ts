@@ -29,6 +29,8 @@ export const dataFiles = {
   configuredUsers: 'configured-users',
   /** The counts of the calls that several shards would refuse. */
   mixedCalls: 'mixed-calls',
+  /** The memory that the data needed when the node last ran. */
+  footprint: 'footprint',
   /** A folder with the RDB file that is being written for a Redis replica. */
   fullSync: 'full-sync',
   /** Changes that do not fit into memory. It loses its name as soon as it is open. */

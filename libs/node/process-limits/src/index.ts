@@ -2,8 +2,14 @@ export { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
 export { budgetShare, diskSettings } from './disk-settings.ts';
 export { engineEnvironment, engineFlags } from './engine-flags.ts';
 export { LoadingWatch } from './loading-watch.ts';
-export { memoryCapacity, shardCapacity, stateMemory } from './memory-capacity.ts';
-export type { NodeCapacity } from './memory-capacity.ts';
+export {
+  machineSize,
+  memoryCapacity,
+  memoryFacts,
+  shardCapacity,
+  stateMemory,
+} from './memory-capacity.ts';
+export type { MemoryFacts, NodeCapacity } from './memory-capacity.ts';
 export { clientsAllowedBy, spareConnections } from './open-files.ts';
 export { processFacts } from './process-facts.ts';
 export type { ProcessFacts } from './process-facts.ts';

@@ -1,15 +1,13 @@
 import type { StateMemory } from '@kiwi/checkpoint';
 import type { Keyspace } from '@kiwi/keyspace';
-import type { MemoryCapacity } from '@kiwi/coordinator';
+import { capacityOf, wholeBytes } from '@kiwi/memory';
+import type { MachineSize, MemoryCapacity } from '@kiwi/memory';
 import { availableMemoryBytes, heapLimitBytes, sharedMemoryBytes } from './heap-limit.ts';
 
-/** Memory of Node.js itself: code, stacks and buffers. */
-const processBytes = 128 * 1024 * 1024;
 /** Heap size of a node without data. */
 const emptyHeapBytes = 32 * 1024 * 1024;
 /** The rest is for garbage, for commands in flight, and for checkpoints. */
 const heapShare = 0.75;
-const memoryShare = 0.7;
 
 /** Batches that are in the log and not yet applied, with their parsed commands. */
 const batchesBytes = 16 * 1024 * 1024;
@@ -45,7 +43,7 @@ export function memoryFacts(): MemoryFacts {
 export function memoryCapacity(facts: MemoryFacts): NodeCapacity {
   const { heapLimitBytes, memoryBytes } = facts;
   const heapBytes = Math.max(0, heapLimitBytes - emptyHeapBytes - batchesBytes);
-  const totalBytes = Math.max(0, (memoryBytes - processBytes) * memoryShare);
+  const totalBytes = capacityOf(memoryBytes);
   return {
     heapBytes: heapBytes * heapShare,
     totalBytes,
@@ -64,16 +62,24 @@ export function shardCapacity(
   },
 ): NodeCapacity {
   const own = memoryCapacity(facts);
-  const machine = memoryCapacity({
-    ...facts,
-    memoryBytes: (facts.sharedMemoryBytes ?? facts.memoryBytes) - shard.processCount * processBytes,
-  });
+  const machineBytes = capacityOf(facts.sharedMemoryBytes ?? facts.memoryBytes, shard.processCount);
   return {
-    ...machine,
-    processBytes: own.totalBytes,
+    ...own,
+    machineBytes,
     get totalBytes() {
-      return Math.min(own.totalBytes, shard.memory.capacityOf(machine.totalBytes));
+      return Math.min(own.totalBytes, shard.memory.capacityOf(machineBytes));
     },
+  };
+}
+
+/** What a machine tells those who decide whether it is large enough. */
+export function machineSize(facts: MemoryFacts, budgetBytes: number | null): MachineSize {
+  const { processBytes, heapBytes } = memoryCapacity(facts);
+  return {
+    memoryBytes: wholeBytes(facts.sharedMemoryBytes ?? facts.memoryBytes),
+    processBytes: wholeBytes(processBytes),
+    heapBytes: wholeBytes(heapBytes),
+    hasBudget: budgetBytes !== null,
   };
 }
 

@@ -58,6 +58,7 @@ export async function assembleAdministration(
       checkpoint: components.donor,
       clusterId: () => transport.clusterId,
       lacksSpace: () => components.diskWatch.lacksSpace,
+      size: node.size,
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),
   );
@@ -91,7 +92,7 @@ export async function assembleAdministration(
     routes: [
       ...console.routes,
       ...pinningRoutes(pinning),
-      ...reshardingRoutes(shard?.resharding.port ?? withoutShards(components.keyspace, pinning)),
+      ...reshardingRoutes(shard?.resharding.port ?? withoutShards(components, pinning)),
       ...(shard === null
         ? []
         : [...shardRoutes(shard.peers), targetsRoute(shard.peers, server.adminPort)]),

@@ -8,7 +8,7 @@ import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
-import { CheckpointTurns, followMembership } from '@kiwi/membership';
+import { CheckpointTurns, followMembership, MemberSizes } from '@kiwi/membership';
 import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
 import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
@@ -46,6 +46,7 @@ export interface ConsensusComponents {
   readonly incarnationRepair: IncarnationRepair;
   readonly raft: RaftNode;
   readonly firstMembers: readonly Member[];
+  readonly sizes: MemberSizes;
   readonly persistence: PersistenceReport;
   /** Null without one. */
   readonly backup: Backup | null;
@@ -76,7 +77,8 @@ export async function assembleConsensus(
     keyspace.disk === null ? Infinity : firstNeededIndex(),
   );
   const firstMembers = await firstMembersOf(node);
-  const start = { members: firstMembers, snapshots };
+  const sizes = createSizes(node, peers, coordinator, () => raft);
+  const start = { members: firstMembers, snapshots, sizes };
   const raft: RaftNode = createRaft(node, peers, coordinator, start, (ms, entries, bytes) => {
     metrics.logWrite(ms, entries, bytes);
     redis.logWritten(ms);
@@ -110,7 +112,16 @@ export async function assembleConsensus(
     backup,
     logger: logger.child({ component: 'checkpoint' }),
   });
-  return { keyspace, coordinator, incarnationRepair, raft, firstMembers, persistence, backup };
+  return {
+    keyspace,
+    coordinator,
+    incarnationRepair,
+    raft,
+    firstMembers,
+    sizes,
+    persistence,
+    backup,
+  };
 }
 
 function createReplica(
@@ -200,15 +211,31 @@ function createCheckpoints(
   return { checkpoints, turns };
 }
 
+function createSizes(
+  { nodeId, size, logger }: NodeContext,
+  { announcements, peerWatch }: TransportComponents,
+  { memory }: Coordinator,
+  raft: () => RaftNode,
+): MemberSizes {
+  const isLiveVoter = ({ id, role }: Member) =>
+    role === 'voter' && peerWatch.monitor.health(id)?.state !== 'failed';
+  const liveVoters = () =>
+    raft()
+      .membership.members.filter(isLiveVoter)
+      .map(({ id }) => id);
+  return new MemberSizes({ nodeId, size, memory, announcements, liveVoters, logger });
+}
+
 function createRaft(
   context: NodeContext,
   { transport }: TransportComponents,
   coordinator: Coordinator,
-  { members, snapshots }: { members: readonly Member[]; snapshots: SnapshotOptions },
+  start: { members: readonly Member[]; snapshots: SnapshotOptions; sizes: MemberSizes },
   onWrite: (ms: number, entries: number, bytes: number) => void,
 ): RaftNode {
   const { configuration, world, data, nodeId } = context;
   const { cluster, server, raft: raftLimits } = configuration;
+  const { members, snapshots, sizes } = start;
   return new RaftNode({
     id: nodeId,
     members,
@@ -232,6 +259,7 @@ function createRaft(
     },
     readStamp: () => coordinator.readStamp(),
     isFitToLead: (member) => coordinator.flow.hasCaughtUp(member),
+    isFitToVote: (learner) => sizes.isFitToVote(learner),
     onWrite,
   });
 }

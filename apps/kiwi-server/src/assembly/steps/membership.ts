@@ -48,6 +48,7 @@ export async function assembleMembership(
     found: () => founding.found(raft),
     onTransferred: () => preference.transferred(),
     enabledFeatures: () => coordinator.stateMachine.features.list(),
+    misfitOf: (id, size) => consensus.sizes.misfitOf(id, size),
     clusterId: () => transport.clusterId,
     firstMembers: consensus.firstMembers,
   });

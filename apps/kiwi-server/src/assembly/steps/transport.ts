@@ -76,7 +76,7 @@ export async function assembleTransport(
   };
   const announcements = new Announcements(
     transport,
-    announced,
+    shard === null ? { ...announced, size: node.size } : announced,
     shard === null || shard.member.isAdopted ? [] : logFeaturesOfShards,
   );
   // A successor keeps the ports of its process.

@@ -8,8 +8,10 @@ import {
   configuredHeapBytes,
   engineEnvironment,
   engineFlags,
+  memoryFacts,
   processorTimeOf,
 } from '@kiwi/process-limits';
+import type { MemoryFacts } from '@kiwi/process-limits';
 import type { World } from '../../assembly/world.ts';
 import { reportReady } from '../../service-manager.ts';
 import { stopSignal } from '../../signals.ts';
@@ -20,6 +22,7 @@ export type ShardProcess = Pick<ChildProcess, 'on' | 'once' | 'send' | 'kill' | 
 export interface SupervisorWorld extends Pick<World, 'clock' | 'random' | 'disk'> {
   /** The arguments that the configuration was read from. */
   readonly argv: readonly string[];
+  readonly memory: MemoryFacts;
   readonly startShard: (shard: number) => ShardProcess;
   /** A text that changes while the process computes, or null if that is not known. */
   readonly processorTime: (child: ShardProcess) => string | null;
@@ -36,6 +39,7 @@ export function realSupervisorWorld(): SupervisorWorld {
     random: realRandomness,
     disk: realDisk,
     argv: process.argv.slice(2),
+    memory: memoryFacts(),
     startShard,
     processorTime: ({ pid }) => (pid === undefined ? null : processorTimeOf(pid)),
     stopSignal,

@@ -1,9 +1,10 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
-import { openMachine, withMap, writeMachineFile } from '@kiwi/data-directory';
+import { checkMoreProcesses, openMachine, withMap, writeMachineFile } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError, onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Logger, Randomness } from '@kiwi/kernel';
 import { reportClusterPorts, startupLines } from '@kiwi/node-status';
+import { machineSize } from '@kiwi/process-limits';
 import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, hasSameLayout, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
@@ -45,12 +46,14 @@ export class Supervisor {
     this.#logger = logger;
   }
 
-  /** @throws StorageError when the data directory does not fit the configuration */
+  /** @throws KiwiError when the data directory does not fit the configuration, or the memory */
   static async open(
     configured: Configuration,
     logger: Logger,
     world = realSupervisorWorld(),
   ): Promise<Supervisor> {
+    const size = machineSize(world.memory, configured.storage.memoryBytes);
+    await checkMoreProcesses(configured, size, world.disk);
     const { configuration, file } = await openMachine(configured, world, logger);
     return new Supervisor(configuration, file, logger, world);
   }

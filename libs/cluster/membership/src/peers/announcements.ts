@@ -1,5 +1,6 @@
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { peerMessageKind } from '@kiwi/coordinator';
+import type { MachineSize } from '@kiwi/memory';
 import { logFeatures } from '@kiwi/state-machine';
 
 /** The address of a node for clients. */
@@ -13,6 +14,8 @@ interface Announcement extends Announced {
   readonly logFeatures: readonly string[];
   /** 0 if it has none. */
   readonly replicaPort: number;
+  /** A process of a shard announces none, because it shares its machine. */
+  readonly size?: MachineSize | undefined;
 }
 
 /** The limit of `announce_host`. */
@@ -38,7 +41,11 @@ export class Announcements {
   readonly #assumedFeatures: readonly string[];
 
   /** @param assumedFeatures of a node that has not connected since this node started */
-  constructor(transport: PeerMessages, own: Announced, assumedFeatures: readonly string[] = []) {
+  constructor(
+    transport: PeerMessages,
+    own: Announced & Pick<Announcement, 'size'>,
+    assumedFeatures: readonly string[] = [],
+  ) {
     this.#assumedFeatures = assumedFeatures;
     transport.onPeerState((peer, state) => {
       if (state !== 'connected') return;
@@ -67,6 +74,10 @@ export class Announcements {
     return this.#others.get(id)?.replicaPort ?? null;
   }
 
+  sizeOf(id: string): MachineSize | null {
+    return this.#others.get(id)?.size ?? null;
+  }
+
   /** The log features that a node supports. */
   logFeaturesOf(id: string): readonly string[] {
     return this.#others.get(id)?.logFeatures ?? this.#assumedFeatures;
@@ -77,11 +88,17 @@ function isPort(value: unknown): value is number {
   return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= portMax;
 }
 
+function parseSize(value: unknown): MachineSize | undefined {
+  const { memoryBytes, processBytes, heapBytes, hasBudget } = (value ?? {}) as MachineSize;
+  if (![memoryBytes, processBytes, heapBytes].every(Number.isSafeInteger)) return undefined;
+  return { memoryBytes, processBytes, heapBytes, hasBudget: Boolean(hasBudget) };
+}
+
 /** Returns null for an invalid message. */
 function parse(payload: Uint8Array): Announcement | null {
   try {
     const parsed = JSON.parse(Buffer.from(payload).toString()) as Record<string, unknown>;
-    const { host, port, logFeatures: features = [], replicaPort } = parsed;
+    const { host, port, logFeatures: features = [], replicaPort, size } = parsed;
     if (typeof host !== 'string' || host === '' || host.length > hostCharactersMax) return null;
     if (!isPort(port)) return null;
     if (!Array.isArray(features) || features.length > featuresMax) return null;
@@ -90,6 +107,7 @@ function parse(payload: Uint8Array): Announcement | null {
       port,
       logFeatures: features.filter((name) => typeof name === 'string'),
       replicaPort: isPort(replicaPort) ? replicaPort : 0,
+      size: parseSize(size),
     };
   } catch {
     return null;

@@ -1,5 +1,6 @@
 import type { StoredUser } from '@kiwi/access-control';
 import type { NewMember } from '@kiwi/admin-api';
+import type { MachineSize } from '@kiwi/memory';
 import type { Answer, Question } from '@kiwi/redis-shards';
 import type {
   ClusterMap,
@@ -23,6 +24,7 @@ import {
   text,
   wellKnown,
 } from './json-shape.ts';
+import { machineSize } from './room-messages.ts';
 
 // The messages of `proto/kiwi/shard/v1/control.proto`, which explains their fields.
 
@@ -33,6 +35,7 @@ export interface Description {
   readonly isIdle: boolean;
   readonly logFeatures: readonly string[] | undefined;
   readonly enabledFeatures: readonly string[] | undefined;
+  readonly size?: MachineSize | undefined;
 }
 
 export interface UsersAnswer {
@@ -116,6 +119,7 @@ export const description = message<Description>({
   isIdle: flag,
   logFeatures: orMissing(repeated(text)),
   enabledFeatures: orMissing(repeated(text)),
+  size: orMissing(machineSize),
 });
 
 export const addedMachine = message<NewMember>({ nodeId: integer, address: text });

@@ -1,4 +1,5 @@
-import { flag, integer, message, orNull } from './json-shape.ts';
+import type { Footprint, MachineSize } from '@kiwi/memory';
+import { flag, integer, message, orMissing, orNull } from './json-shape.ts';
 
 export const roomRequest = message<{ readonly bytes: number }>({ bytes: integer });
 
@@ -15,7 +16,23 @@ export interface MemberRoom {
   readonly isOnDisk: boolean;
   readonly evicts: boolean;
   readonly hasFairShare: boolean;
+  readonly headroomBytes?: number | undefined;
+  readonly footprint?: Footprint | undefined;
 }
+
+export const machineSize = message<MachineSize>({
+  memoryBytes: integer,
+  processBytes: integer,
+  heapBytes: integer,
+  hasBudget: flag,
+});
+
+const footprint = message<Footprint>({
+  baseBytes: integer,
+  keyBytes: integer,
+  residentBytes: integer,
+  heapBytes: integer,
+});
 
 export const memberRoom = message<MemberRoom>({
   shareBytes: integer,
@@ -29,4 +46,6 @@ export const memberRoom = message<MemberRoom>({
   isOnDisk: flag,
   evicts: flag,
   hasFairShare: flag,
+  headroomBytes: orMissing(integer),
+  footprint: orMissing(footprint),
 });

@@ -2,6 +2,7 @@ import { messageOf } from '@kiwi/kernel';
 import { allShards, machineOf, machinesOf, processCountOf } from '@kiwi/sharding';
 import type { Machine } from '@kiwi/sharding';
 import type { LogFeature } from '@kiwi/state-machine';
+import { restartAdvice, restartedLayout } from '../room/machine-fit.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
 const feature: LogFeature = 'movingSlots';
@@ -44,7 +45,10 @@ async function obstacleOfMachine(
     return `machine ${id} runs an earlier release; upgrade it (docs/upgrades.md)`;
   // Its own record may not have arrived by gossip yet.
   const processes = processCountOf(peers.merge(answer.map), peers.machine(id));
-  return processes < count ? `machine ${id} has cluster.shards = ${processes}; ${restart}` : null;
+  if (processes >= count) return null;
+  const layout = await restartedLayout(peers, id, count);
+  const advice = `machine ${id} has cluster.shards = ${processes}; ${restart}`;
+  return restartAdvice(advice, new Map(layout && [[`machine ${id}`, layout]]));
 }
 
 async function obstacleOfShard(peers: ShardPeers, shard: number): Promise<string | null> {

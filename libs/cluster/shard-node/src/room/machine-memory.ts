@@ -1,9 +1,10 @@
 import { sumOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { slotCount } from '@kiwi/keyspace';
+import { reserveShare } from '@kiwi/memory';
 import { allShards, foundingCountOf, machineOf, slotCountOf } from '@kiwi/sharding';
 import type { ClusterMap, SlotTable } from '@kiwi/sharding';
-import { budgetParts, memoryShares, reserveShare } from './memory-shares.ts';
+import { budgetParts, memoryShares } from './memory-shares.ts';
 import type { MemoryClaim, MemoryShare } from './memory-shares.ts';
 
 /** By process. Null stands for one that has not loaded its data since the machine started. */

@@ -1,5 +1,6 @@
 import { sumOf } from '@kiwi/kernel';
 import { slotCount } from '@kiwi/keyspace';
+import { reserveShare } from '@kiwi/memory';
 
 /** What a process tells the others of its machine, through their supervisor. */
 export interface MemoryClaim {
@@ -20,8 +21,6 @@ export interface MemoryShare {
   readonly fairBytes: number;
 }
 
-/** Shards beyond their fair share leave this much of the machine to those below theirs. */
-export const reserveShare = 1 / 32;
 /** A process without slots needs some room for its clients. */
 const slotsMin = slotCount / 64;
 /** This share of a budget is divided equally, so that a shard without data can begin. */
@@ -49,16 +48,9 @@ export function memoryShares(machineBytes: number, claims: readonly MemoryClaim[
   const reserve = Math.min(machineBytes * reserveShare, sumOf(lacks));
   const reserved = divided(Math.max(0, Math.min(free, reserve)), lacks);
   // Memory that is not free yet goes to nobody.
-  const changes =
-    free >= reserve
-      ? divided(
-          free - reserve,
-          claims.map(({ slots }) => Math.max(slots, slotsMin)),
-        )
-      : divided(
-          free - reserve,
-          gaps.map((gap) => Math.max(0, -gap)),
-        );
+  const bySlots = claims.map(({ slots }) => Math.max(slots, slotsMin));
+  const bySurplus = gaps.map((gap) => Math.max(0, -gap));
+  const changes = divided(free - reserve, free >= reserve ? bySlots : bySurplus);
   return claims.map((_, i) => {
     const bytes = Math.max(0, at(held, i) + at(reserved, i) + at(changes, i));
     const reachableBytes = free >= reserve ? bytes - at(changes, i) + free - reserve : bytes;

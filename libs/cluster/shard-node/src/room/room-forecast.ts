@@ -1,9 +1,9 @@
 import { sumOf } from '@kiwi/kernel';
+import { recentLogBytes } from '@kiwi/memory';
 import { foundersFor, machineOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import type { MemberRoom } from '../control/room-messages.ts';
-import { shortageText } from './shortage.ts';
-import type { Limit } from './shortage.ts';
+import { lack, processName } from './shortage.ts';
 
 /** Keys that one shard will give to another, with about the memory that they take. */
 export interface SizedTransfer {
@@ -30,10 +30,13 @@ const diskBytesPerByte = 3 / 2;
 /** Rejects if the process does not answer. */
 type AskRoom = (machine: number, shard: number) => Promise<MemberRoom>;
 
-interface Member {
-  readonly machine: number;
-  readonly shard: number;
-  readonly room: MemberRoom;
+type Place = Readonly<Record<'machine' | 'shard', number>>;
+export type Member = Place & { readonly room: MemberRoom };
+
+/** Returns the processes that answer. */
+export async function askAll(places: readonly Place[], ask: AskRoom): Promise<Member[]> {
+  const asked = places.map(async (one) => ({ ...one, room: await ask(one.machine, one.shard) }));
+  return (await Promise.allSettled(asked)).flatMap((one) => ('value' in one ? [one.value] : []));
 }
 
 /** Says whether all members and their machines can hold what these transfers bring them. */
@@ -42,25 +45,11 @@ export async function forecastRoom(
   transfers: readonly SizedTransfer[],
   ask: AskRoom,
 ): Promise<RoomForecast> {
-  const shards = [...new Set(transfers.flatMap(({ from, to }) => [from, to]))].sort(
-    (a, b) => a - b,
-  );
-  const places = placesOf(map, shards);
-  const answers = await Promise.allSettled(places.map(({ machine, shard }) => ask(machine, shard)));
-  const members = places.flatMap((place, i): Member[] => {
-    const answer = answers[i];
-    return answer?.status === 'fulfilled' ? [{ ...place, room: answer.value }] : [];
-  });
+  const places = placesOf(map, transfers);
+  const members = await askAll(places, ask);
   const [obstacles, evictions]: [string[], string[]] = [[], []];
-  const check = (
-    who: string,
-    limit: Limit,
-    free: number | null,
-    bytes: number,
-    evicts: boolean,
-  ) => {
-    if (free === null || bytes <= free) return;
-    (evicts ? evictions : obstacles).push(shortageText(who, limit, free, bytes));
+  const note = (text: string | null, evicts = false) => {
+    if (text !== null) (evicts ? evictions : obstacles).push(text);
   };
   const gainOf = (shard: number, shareOf: (from: number) => number = () => 1) =>
     sumOf(
@@ -74,35 +63,36 @@ export async function forecastRoom(
     return room === undefined ? 0 : room.heapDataBytes / Math.max(1, room.dataBytes);
   };
   for (const { machine, shard, room } of members) {
-    const who = processName(machine, shard);
-    check(who, 'maxmemory', room.allowedBytes, gainOf(shard), room.evicts);
+    const who = processName({ machine, shard });
+    note(lack(who, 'maxmemory', room.allowedBytes, gainOf(shard)), room.evicts);
     if (room.isOnDisk) continue;
-    check(who, 'memory', room.processBytes, gainOf(shard), room.evicts);
-    check(who, 'heap', room.heapBytes, gainOf(shard, heapShareOf), room.evicts);
+    note(lack(who, 'memory', room.processBytes, gainOf(shard)), room.evicts);
+    note(lack(who, 'heap', room.heapBytes, gainOf(shard, heapShareOf)), room.evicts);
   }
   for (const [machine, room] of new Map(members.map((one) => [one.machine, one.room]))) {
-    const gains = places.filter((one) => one.machine === machine).map(({ shard }) => gainOf(shard));
     const who = `Machine ${machine}`;
-    if (!room.isOnDisk) check(who, 'memory', room.machineBytes, sumOf(gains), room.evicts);
-    const arriving = sumOf(gains.map((gain) => Math.max(0, gain)));
+    const isHere = (one: Place) => one.machine === machine;
+    const shards = places.filter(isHere).map(({ shard }) => shard);
+    const arriving = sumOf(shards.map((shard) => Math.max(0, gainOf(shard))));
+    if (arriving === 0) continue;
+    // Even keys that stay on their machine need room to move, and fill the log of a new shard.
+    const logOf = (shard: number) =>
+      map.shards[shard] ? 0 : Math.min(gainOf(shard), recentLogBytes);
+    const bytes = sumOf(shards.map((one) => gainOf(one) + logOf(one))) + (room.headroomBytes ?? 1);
+    if (!room.isOnDisk) note(lack(who, 'memory', room.machineBytes, bytes), room.evicts);
     // Each shard keeps room on the shared disk for its own data, so the fullest one counts.
-    const spare = members.flatMap((one) =>
-      one.machine === machine ? (one.room.diskBytes ?? []) : [],
-    );
-    const diskBytes = spare.length === 0 ? null : Math.min(...spare);
-    check(who, 'disk', diskBytes, arriving * diskBytesPerByte, false);
+    const spare = members.filter(isHere).map((one) => one.room.diskBytes ?? Infinity);
+    note(lack(who, 'disk', Math.min(...spare), arriving * diskBytesPerByte));
   }
-  const silent = places.filter((_, i) => answers[i]?.status === 'rejected');
-  const unanswered = silent.map(({ machine, shard }) => `shard ${shard} on machine ${machine}`);
-  return { obstacles, evictions, unanswered };
+  const answered = new Set(members.map(processName));
+  const silent = places.map(processName).filter((name) => !answered.has(name));
+  return { obstacles, evictions, unanswered: silent.map((name) => name.toLowerCase()) };
 }
 
-export function processName(machine: number, shard: number): string {
-  return `Shard ${shard} on machine ${machine}`;
-}
-
-/** Where these shards have their members, or will get them when they are founded. */
-function placesOf(map: ClusterMap, shards: readonly number[]): Omit<Member, 'room'>[] {
+/** Where the shards of these transfers have their members, or will when they are founded. */
+function placesOf(map: ClusterMap, transfers: readonly SizedTransfer[]): Place[] {
+  const named = new Set(transfers.flatMap(({ from, to }) => [from, to]));
+  const shards = [...named].sort((a, b) => a - b);
   const voters = [
     ...map.shards.map(({ members }) => members.map(({ id }) => machineOf(id))),
     ...foundersFor(map, Math.max(0, ...shards) + 1),

@@ -69,8 +69,17 @@ describe('the room for a move', () => {
 });
 
 describe('the forecast of room', () => {
-  it('needs no memory for keys that stay on their machine, also in groups to be founded', async () => {
-    const { forecast } = clusterWith({ machineBytes: 0 });
+  it.each([
+    [{ machineBytes: 0, headroomBytes: 900 }, '0B left of memory, and needs 900B'],
+    [{ machineBytes: 29, headroomBytes: 30 }, '29B left of memory, and needs 30B'],
+    [{ machineBytes: 0 }, '0B left of memory'],
+  ])('refuses moves within a full machine with %j', async (room, reason) => {
+    const { obstacles } = await clusterWith(room).forecast([0, 1, 400]);
+    expect(obstacles).toEqual([expect.stringContaining(`Machine 2 has ${reason}`)]);
+  });
+
+  it('needs only headroom and the logs of new shards for keys that stay on their machine', async () => {
+    const { forecast } = clusterWith({ machineBytes: 430, headroomBytes: 30 });
     expect(await forecast([0, 1, 400], [0, 3, 400])).toEqual({
       obstacles: [],
       evictions: [],

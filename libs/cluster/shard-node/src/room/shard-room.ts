@@ -1,12 +1,13 @@
 import type { Clock } from '@kiwi/kernel';
+import { footprintOf, reserveShare, wholeBytes } from '@kiwi/memory';
 import { machineOf } from '@kiwi/sharding';
 import type { MemberRoom } from '../control/room-messages.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { MachineMemory, MemoryUser } from './machine-memory.ts';
-import { forecastRoom, processName } from './room-forecast.ts';
-import type { RoomForecast, SizedTransfer } from './room-forecast.ts';
-import { shortageOf, shortageText } from './shortage.ts';
+import { askAll, forecastRoom } from './room-forecast.ts';
+import type { Member, RoomForecast, SizedTransfer } from './room-forecast.ts';
+import { processName, shortageOf } from './shortage.ts';
 
 /** The answers of the members serve all moves of this long, as far as their room goes. */
 const validMs = 1_000;
@@ -23,7 +24,7 @@ export class ShardRoom {
   readonly #peers: Peers;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #ownRoom: (bytes: number) => MemberRoom;
-  #answers: readonly { readonly machine: number; readonly room: MemberRoom }[] = [];
+  #answers: readonly Member[] = [];
   #askedMs = -Infinity;
   #takenBytes = 0;
 
@@ -55,17 +56,14 @@ export class ShardRoom {
 
   /** Says beforehand whether these transfers fit. Their targets need not be founded yet. */
   forecast(transfers: readonly SizedTransfer[]): Promise<RoomForecast> {
-    return forecastRoom(this.#peers.map, transfers, (machine, shard) =>
-      this.#ask(machine, shard, 0),
-    );
+    return forecastRoom(this.#peers.map, transfers, (...place) => this.#ask(...place, 0));
   }
 
   #shortage(bytes: number): string | null {
-    for (const { machine, room } of this.#answers) {
-      const shortage = bytes === 0 ? null : shortageOf(room, this.#takenBytes + bytes);
-      if (shortage !== null) return shortageText(processName(machine, this.#index), ...shortage);
-    }
-    return null;
+    const shortages = (bytes === 0 ? [] : this.#answers).flatMap(
+      (one) => shortageOf(processName(one), one.room, this.#takenBytes + bytes) ?? [],
+    );
+    return shortages[0] ?? null;
   }
 
   async #askMembers(bytes: number): Promise<void> {
@@ -73,23 +71,13 @@ export class ShardRoom {
     const members =
       map.shards[this.#index]?.members.filter(({ health }) => health !== 'down') ?? [];
     const machines = new Set([own.id, ...members.map(({ id }) => machineOf(id))]);
-    const answers = await Promise.allSettled(
-      [...machines].map(async (machine) => ({
-        machine,
-        room: await this.#ask(machine, this.#index, bytes, answerMs),
-      })),
-    );
-    this.#answers = answers.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+    const places = [...machines].map((machine) => ({ machine, shard: this.#index }));
+    this.#answers = await askAll(places, (...place) => this.#ask(...place, bytes, answerMs));
     this.#askedMs = this.#clock.now();
     this.#takenBytes = 0;
   }
 
-  async #ask(
-    machine: number,
-    shard: number,
-    bytes: number,
-    timeoutMs?: number,
-  ): Promise<MemberRoom> {
+  async #ask(machine: number, shard: number, bytes: number, timeoutMs?: number) {
     const peers = this.#peers;
     if (machine === peers.own.id && shard === this.#index) return this.#ownRoom(bytes);
     return peers.call(peers.addressOf(machine, shard), 'measureRoom', { bytes }, timeoutMs);
@@ -108,18 +96,22 @@ export function roomOf(
   const isOnDisk = keyspace.disk !== null || keyspace.diskSettings.memoryBytes !== null;
   if (bytes > 0) machine.expect(isOnDisk ? 0 : bytes);
   const { spareBytes } = diskWatch;
+  const machineBytes = capacity.machineBytes - machine.usedBytes;
   return {
-    shareBytes: whole(ledger.freeForKeys('memory')),
-    processBytes: whole(capacity.processBytes - usedBytes),
-    machineBytes: whole(capacity.machineBytes - machine.usedBytes),
-    heapBytes: whole(ledger.freeForKeys('heap')),
-    allowedBytes: settings.maxmemoryBytes === 0 ? null : whole(ledger.freeForKeys('maxmemory')),
-    diskBytes: spareBytes === null ? null : whole(spareBytes),
-    dataBytes: whole(keyspace.contentBytes),
-    heapDataBytes: whole(Math.min(keyspace.heapBytes, keyspace.contentBytes)),
+    shareBytes: wholeBytes(ledger.freeForKeys('memory')),
+    processBytes: wholeBytes(capacity.processBytes - usedBytes),
+    machineBytes: wholeBytes(machineBytes),
+    heapBytes: wholeBytes(ledger.freeForKeys('heap')),
+    allowedBytes:
+      settings.maxmemoryBytes === 0 ? null : wholeBytes(ledger.freeForKeys('maxmemory')),
+    diskBytes: spareBytes === null ? null : wholeBytes(spareBytes),
+    dataBytes: wholeBytes(keyspace.contentBytes),
+    heapDataBytes: wholeBytes(Math.min(keyspace.heapBytes, keyspace.contentBytes)),
     isOnDisk,
     evicts: ledger.evicts && refusal === null,
     hasFairShare: usedBytes >= machine.shareOf(capacity.machineBytes).fairBytes * fairShareMin,
+    headroomBytes: wholeBytes(capacity.machineBytes * reserveShare - Math.min(0, machineBytes)),
+    footprint: footprintOf(ledger),
   };
 }
 
@@ -134,8 +126,4 @@ export function memoryUser(member: () => MemberComponents | undefined): MemoryUs
       return { usedBytes, dataBytes: components.redis.context.keyspace.contentBytes };
     },
   };
-}
-
-function whole(bytes: number): number {
-  return Math.max(0, Math.min(Math.floor(bytes), Number.MAX_SAFE_INTEGER));
 }

@@ -1,44 +1,37 @@
 import { humanBytes } from '@kiwi/redis-server';
 import type { MemberRoom } from '../control/room-messages.ts';
 
-const advice = {
-  maxmemory: 'Raise maxmemory, which counts for each shard, or delete keys.',
-  memory: 'Give it more memory, add machines, or keep the data on disk with storage.memory_bytes.',
-  heap: 'Start it with a larger heap, or keep the data on disk with storage.memory_bytes.',
-  disk: 'Give it a larger disk, or add machines.',
+const onDisk = 'keep the data on disk with storage.memory_bytes';
+const limits = {
+  maxmemory: ['below maxmemory', 'Raise maxmemory, which counts for each shard, or delete keys'],
+  memory: ['of memory', `Give it more memory, add machines, or ${onDisk}`],
+  heap: ['on its JavaScript heap', `Start it with a larger heap, or ${onDisk}`],
+  disk: ['on its disk', 'Give it a larger disk, or add machines'],
 } as const;
-
-const places = {
-  maxmemory: 'below maxmemory',
-  memory: 'of memory',
-  heap: 'on its JavaScript heap',
-  disk: 'on its disk',
-} as const;
-
-export type Limit = keyof typeof advice;
 
 /** Keys go into the log, and then into a checkpoint. */
 const diskBytesPerByte = 2;
 
-/** Says that somebody lacks room, and what to do. */
-export function shortageText(who: string, limit: Limit, freeBytes: number, bytes: number): string {
-  const [free, needed] = [humanBytes(freeBytes), humanBytes(Math.ceil(bytes))];
-  return `${who} has ${free} left ${places[limit]}, and needs ${needed}. ${advice[limit]}`;
+export function processName({ machine, shard }: Record<'machine' | 'shard', number>): string {
+  return `Shard ${shard} on machine ${machine}`;
 }
 
-/** The limit that keeps a member from taking so many bytes now, with what it leaves; or null. */
-export function shortageOf(room: MemberRoom, bytes: number): [Limit, number, number] | null {
-  const { allowedBytes, diskBytes, shareBytes, heapBytes } = room;
-  const diskNeed = bytes * diskBytesPerByte;
-  if (diskBytes !== null && diskNeed > diskBytes) return ['disk', diskBytes, diskNeed];
+/** Says that somebody lacks room, and what to do. Returns null if the bytes fit. */
+export function lack(who: string, limit: keyof typeof limits, free: number | null, bytes: number) {
+  if (free === null || bytes <= free) return null;
+  const [place, advice] = limits[limit];
+  return `${who} has ${humanBytes(free)} left ${place}, and needs ${humanBytes(Math.ceil(bytes))}. ${advice}.`;
+}
+
+/** Why a member cannot take so many bytes now, or null. */
+export function shortageOf(who: string, room: MemberRoom, bytes: number): string | null {
   // A cache is always full, and makes room by itself.
-  const makesRoom = room.evicts && bytes <= room.dataBytes;
-  if (bytes > (allowedBytes ?? Infinity) && !makesRoom)
-    return ['maxmemory', allowedBytes ?? 0, bytes];
-  if (room.isOnDisk) return null;
-  if (bytes > heapBytes && !makesRoom) return ['heap', heapBytes, bytes];
+  const added = room.evicts && bytes <= room.dataBytes ? 0 : bytes;
+  const ofAny =
+    lack(who, 'disk', room.diskBytes, bytes * diskBytesPerByte) ??
+    lack(who, 'maxmemory', room.allowedBytes, added);
+  if (ofAny !== null || room.isOnDisk) return ofAny;
   // Below its fair share, it gets more memory soon, and need not evict.
-  return bytes > shareBytes && !(makesRoom && room.hasFairShare)
-    ? ['memory', shareBytes, bytes]
-    : null;
+  const ofShare = lack(who, 'memory', room.shareBytes, room.hasFairShare ? added : bytes);
+  return lack(who, 'heap', room.heapBytes, added) ?? ofShare;
 }

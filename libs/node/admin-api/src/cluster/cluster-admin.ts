@@ -25,6 +25,8 @@ export interface ClusterAdminOptions {
   readonly onTransferred?: () => void;
   /** The log features that a new member must support. Default: none. */
   readonly enabledFeatures?: () => readonly string[];
+  /** Says why a node is too small for the data. A learner has told its size before. */
+  readonly misfitOf?: (id: string, size: NodeIdentity['size']) => string | null;
   /** Returns the id of the cluster, or an empty text. Default: none. */
   readonly clusterId?: () => string;
   /** The members with which the cluster began. Default: none. */
@@ -206,6 +208,7 @@ export class ClusterAdmin {
     }
     const nodeId = checkIdentity(identity, request.nodeId, address, this.#cluster);
     checkIsNew(this.#consensus.status.membership.members, nodeId, address);
+    this.#checkSize(identity);
     const member = { id: String(nodeId), address };
     await this.#consensus.addLearner(member, { promoteWhenCaughtUp: promote });
     return { nodeId, address };
@@ -215,6 +218,11 @@ export class ClusterAdmin {
     const identity = await this.#options.remote.identify(address);
     checkRelease(identity, this.#options.enabledFeatures?.() ?? [], address);
     return identity;
+  }
+
+  #checkSize({ nodeId, size }: Pick<NodeIdentity, 'nodeId' | 'size'>): void {
+    const misfit = this.#options.misfitOf?.(String(nodeId), size) ?? null;
+    if (misfit !== null) throw new ClusterError('refused', misfit);
   }
 
   async #remove(nodeId: number): Promise<void> {
@@ -241,10 +249,13 @@ export class ClusterAdmin {
     if (request.addVoters.length + request.addLearners.length > 0) checkMembersReachable(members);
     const added = [...request.addVoters, ...request.addLearners];
     await Promise.all(
-      added.map(async ({ nodeId, address }) =>
-        checkIdentity(await this.#identify(address), nodeId, address, this.#cluster),
-      ),
+      added.map(async ({ nodeId, address }) => {
+        const identity = await this.#identify(address);
+        checkIdentity(identity, nodeId, address, this.#cluster);
+        this.#checkSize(identity);
+      }),
     );
+    for (const nodeId of request.promote) this.#checkSize({ nodeId });
     await this.#consensus.changeMembership({
       addVoters: request.addVoters.map(idAndAddress),
       addLearners: request.addLearners.map(idAndAddress),

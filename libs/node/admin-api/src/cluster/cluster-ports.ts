@@ -1,3 +1,4 @@
+import type { MachineSize } from '@kiwi/memory';
 import type { ClusterAnswer, ClusterRequest } from './cluster-request.ts';
 
 interface IdAndAddress {
@@ -70,6 +71,8 @@ export interface NodeIdentity {
   readonly offersCheckpoint?: boolean;
   /** Whether its disk is nearly full or fails. Earlier releases do not tell. */
   readonly lacksSpace?: boolean;
+  /** Earlier releases do not tell. */
+  readonly size?: MachineSize | null;
 }
 
 /** Asks for the next piece of a node's checkpoint; see `ReadCheckpoint` in `admin.proto`. */

@@ -1,6 +1,7 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import type { ServerUnaryCall, UntypedServiceImplementation, sendUnaryData } from '@grpc/grpc-js';
 import { messageOf } from '@kiwi/kernel';
+import type { MachineSize } from '@kiwi/memory';
 import { openAccess } from '../access/admin-access.ts';
 import type { AccessPurpose, AdminAccess, AdminCaller } from '../access/admin-access.ts';
 import type { AdminPort } from '../admin-port.ts';
@@ -46,6 +47,7 @@ export interface AdminServiceOptions {
   readonly clusterId?: () => string;
   /** Whether this node's disk is nearly full or fails. */
   readonly lacksSpace?: () => boolean;
+  readonly size?: MachineSize;
   /** Default: the node sends its checkpoint to nobody. */
   readonly checkpoint?: CheckpointOffer;
   /** Who may call the methods. Default: everybody. */
@@ -90,6 +92,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       clusterId: options.clusterId?.() ?? '',
       offersCheckpoint: checkpoint?.isOpen ?? false,
       lacksSpace: options.lacksSpace?.() ?? false,
+      size: options.size,
     })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),

@@ -94,6 +94,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     },
     warn: {
       join_failed: 'No member has added this node yet. It asks again.',
+      promotion_postponed: 'A learner is too small for the data. It votes once they fit.',
       return_failed:
         'After a restart, this node could not reach its cluster or record its new address there. It tries again.',
     },

@@ -26,7 +26,8 @@ export class Machine {
   /** A change of the host or of the settings takes effect at the next start. */
   host: string;
   readonly settings: Settings;
-  /** The heap that its processes plan with from their next start on. */
+  /** The memory and the heap that its processes plan with from their next start on. */
+  memoryBytes = 16 * 2 ** 30;
   heapLimitBytes = 4 * 2 ** 30;
   /** A fault that stops or starts the machine sets this, so that no other one interferes. */
   isReserved = false;
@@ -180,6 +181,7 @@ export class Machine {
       random: randomnessOf(this.#random.fork()),
       disk: this.disk.attach(main.loop),
       argv: this.argv,
+      memory: this,
       startShard: (shard) => {
         const child = this.#spawn(shard);
         return forkShard(main, child, this.#startUpMs(), () => this.#worldOf(child));

@@ -6,7 +6,6 @@ import type { SimulatedProcess } from './simulated-process.ts';
 import type { Surroundings } from './surroundings.ts';
 
 const gibibyte = 2 ** 30;
-const memoryBytes = 16 * gibibyte;
 
 /** Everything outside the node of one simulated process. */
 export function processWorld(
@@ -23,7 +22,7 @@ export function processWorld(
     openBackupTarget: backupStore.attach(loop),
     process: {
       heapLimitBytes: machine.heapLimitBytes,
-      memoryBytes,
+      memoryBytes: machine.memoryBytes,
       configuredHeapBytes: null,
       // The real heap belongs to all machines, and differs between two runs of a seed.
       liveHeapBytes: () => 0,
@@ -34,7 +33,7 @@ export function processWorld(
       isOwn: false,
       crash: (error) => process.exit(error),
     },
-    processView: processView(machine.host, machine.heapLimitBytes),
+    processView: processView(machine),
     ...(plan.disk !== null && { runLimits: plan.disk.limits }),
     ...(plan.resharding !== null && { moveLimits: plan.resharding.limits }),
     // Short queries then meet writes between their slices.
@@ -67,7 +66,11 @@ export function randomnessOf(random: SeededRandom): Randomness {
   };
 }
 
-function processView(host: string, heapLimitBytes: number): ProcessView {
+function processView({
+  host,
+  heapLimitBytes,
+  memoryBytes,
+}: SimulatedProcess['machine']): ProcessView {
   const used = gibibyte / 16;
   return {
     pid: 1,

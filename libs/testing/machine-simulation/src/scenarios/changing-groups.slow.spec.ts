@@ -153,7 +153,7 @@ it(
       const count = counterOn(stage);
       for (const machine of stage.cluster.machines) {
         expect(await leadingNode(stage).groups.obstacles(3)).toContain(
-          `machine ${machine.id} has cluster.shards = 2; restart it with cluster.shards = 3`,
+          `machine ${machine.id} has cluster.shards = 2; restart it with cluster.shards = 3, which leaves 11110 MiB of memory for data`,
         );
         await restart(stage, machine, 3);
         await count();

@@ -5,6 +5,8 @@ import { mebibyte } from './limits.ts';
 
 /** The limit for each replicated consumer while writes are refused, as for a smaller member. */
 const bytesMaxWhileFull = 16 * mebibyte;
+/** Clients may count on this share of a cache before its eviction, which the heap can bridge. */
+const evictableShare = 1 / 6;
 
 export type Usage = Readonly<Record<'bytes' | 'heapBytes', number>>;
 
@@ -51,7 +53,11 @@ export class Account {
     const ledger = this.#ledger;
     const { capacity, data } = ledger;
     const freeHeap = ledger.free('heap', this.consumer.overshoot);
-    if (this.consumer.isOnHeap) return this.#within(capacity.heapBytes, freeHeap, bytes);
+    if (this.consumer.isOnHeap) {
+      const isCache = ledger.evicts && data.disk === null && !ledger.isRefusing();
+      const evictable = isCache ? data.heapBytes * evictableShare : 0;
+      return this.#within(capacity.heapBytes, freeHeap + evictable, bytes);
+    }
     // With data on disk, the cache is about to shrink to its budget.
     const surplus = Math.max(0, data.memoryBytes - (data.disk?.budgetBytes ?? Infinity));
     return Math.min(

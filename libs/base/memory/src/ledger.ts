@@ -68,6 +68,14 @@ export class Ledger {
     return isSettingIncluded && this.free('maxmemory') < 0 ? 'maxmemory' : null;
   }
 
+  /** Whether writers must wait for a checkpoint, which holds on to what has been evicted. */
+  get awaitsCheckpoint(): boolean {
+    const { pinnedBytes = 0 } = this.data;
+    if (pinnedBytes <= workingBytesMin) return false;
+    const overshoot = workingShare / 2;
+    return pinnedBytes > Math.min(this.free('heap', overshoot), this.free('memory', overshoot));
+  }
+
   get evicts(): boolean {
     return this.settings.maxmemoryPolicy !== 'noeviction';
   }

@@ -24,6 +24,7 @@ export class MemberReports {
   /** What the last review has found among the voters. */
   full: readonly Entry[] = [];
   fullDisk: string | null = null;
+  awaitsCheckpoint = false;
   capacities: readonly MemoryCapacity[] = [];
   readonly #entries = new Map<string, Entry>();
   readonly #ledger: Ledger;
@@ -48,6 +49,7 @@ export class MemberReports {
     const recent = entries.filter(({ atMs }) => nowMs - atMs <= validMs.complaint);
     this.full = recent.filter(({ capacity }) => capacity !== null);
     this.fullDisk = recent.find(({ fullDisk }) => fullDisk !== null)?.fullDisk ?? null;
+    this.awaitsCheckpoint = recent.some(({ pressure }) => pressure === 'backpressure');
     const named = entries.flatMap((entry) => entry.named ?? []);
     this.capacities = named.filter(({ atMs }) => nowMs - atMs <= validMs.size);
   }

@@ -56,7 +56,7 @@ function start(settings: Partial<MemorySettings> = {}) {
     for (const guard of [...guards.values()].reverse()) guard.refresh();
     return [...new Set(Array.from(guards.values(), ({ refusal }) => refusal))];
   };
-  return { world, feeds, steps, guards, member, use, pass };
+  return { data, world, feeds, steps, guards, member, use, pass };
 }
 
 describe.each(['1', '2'])('pressure on member %s', (id) => {
@@ -92,6 +92,15 @@ describe.each(['1', '2'])('pressure on member %s', (id) => {
     expect(pass()).toEqual([expect.stringContaining(oom)]);
   });
 
+  it('slows writers down while a checkpoint holds on to evicted values', () => {
+    const { pass, member, data, steps } = start(cache);
+    const own = { ...data, pinnedBytes: 40 * mebibyte };
+    Object.assign(member(id).ledger, { data: own });
+    expect([pass(), member('3').isOverloaded, steps]).toEqual([[null], true, []]);
+    own.pinnedBytes = 0;
+    expect([pass(), member('3').isOverloaded]).toEqual([[null], false]);
+  });
+
   it('is named by all members, with what fills it', () => {
     const { use, pass } = start();
     use(id, 'indexes', 30);
@@ -123,6 +132,17 @@ it('a full member that falls silent stops holding the others back', () => {
   pass();
   guards.delete('3');
   expect([pass(3000), pass(1)]).toEqual([[expect.stringContaining('Member 3')], [null]]);
+});
+
+it('a cache whose eviction lags still takes transactions', () => {
+  const refusals = [cache, {}].map((settings) => {
+    const { data, member } = start(settings);
+    const { ledger } = member('2');
+    ledger.capacity = { heapBytes: 90 * mebibyte, totalBytes: Infinity };
+    data.heapBytes = 100 * mebibyte;
+    return ledger.accounts.transactions.refusalOf(5 * mebibyte);
+  });
+  expect(refusals).toEqual([null, expect.stringMatching(/^OOM .* open transactions/)]);
 });
 
 it('a cache takes any value that fits once the other keys are evicted', () => {

@@ -145,7 +145,7 @@ export class MemoryGuard {
     const { now, leader, otherVoters } = this.#host;
     const report = decodeReport(payload);
     const isVerdict = member === leader();
-    const own = isVerdict ? { ...report, capacity: null, fullDisk: null } : report;
+    const own: MemoryReport = isVerdict ? { ...report, pressure: 'none', capacity: null, fullDisk: null } : report;
     this.members.add(member, own, now());
     if (this.#isLeader) this.members.review(otherVoters(), now());
     else if (isVerdict) {
@@ -184,7 +184,9 @@ export class MemoryGuard {
   #report(): void {
     const { ledger } = this;
     const isLeader = this.#isLeader;
-    const pressure = isLeader ? this.#pressure : this.exceededLimit === null ? 'none' : 'full';
+    const isOver = this.exceededLimit !== null;
+    const ownPressure = ledger.awaitsCheckpoint ? 'backpressure' : isOver ? 'full' : 'none';
+    const pressure = isLeader ? this.#pressure : ownPressure;
     const fullDisk = isLeader ? this.fullDisk : this.#ownFullDisk;
     const cause = pressure === 'full' ? this.#cause() : '';
     if (isLeader) this.#adopt(pressure, fullDisk, cause);
@@ -201,7 +203,7 @@ export class MemoryGuard {
     if (!isDue) return;
     // The leader must not evict keys for a member whose memory does not depend on them.
     const own = isOnDisk ? unlimitedCapacity : ledger.dataCapacity;
-    const capacity = isComplaint && !isLeader ? own : null;
+    const capacity = !isLeader && (isOver || fullDisk !== null) ? own : null;
     const report = { pressure, cause, fullDisk, capacity, room };
     if (!this.#host.send(encodeReport(report))) return;
     this.#sent = report;

@@ -47,6 +47,12 @@ export class PressureOrder {
 
   /** Takes the leader's steps, for its own exceeded limit and for the voters that are full. */
   relieve(own: MemoryLimit | null, present: Pressure, isDiskFull: boolean): Pressure {
+    const pressure = this.#makeRoom(own, present, isDiskFull);
+    const isPinned = this.#ledger.awaitsCheckpoint || this.#members.awaitsCheckpoint;
+    return pressure === 'none' && isPinned ? 'backpressure' : pressure;
+  }
+
+  #makeRoom(own: MemoryLimit | null, present: Pressure, isDiskFull: boolean): Pressure {
     const ledger = this.#ledger;
     this.#feeds.check();
     if (own === null && this.#members.full.length === 0) return 'none';

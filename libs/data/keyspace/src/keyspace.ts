@@ -70,6 +70,7 @@ export class Keyspace {
   #observers: readonly KeyObserver[] = [];
   /** The value of `changes` at the last committed cut. */
   #changesAtCut = 0;
+  #evictedSinceCut = 0;
   readonly #writeLoad = new WriteLoadMeter();
   #movedChanges = 0;
   #shownSlots: SlotFilter | null = null;
@@ -266,6 +267,15 @@ export class Keyspace {
     return bytes;
   }
 
+  /** The heap of evicted values that a checkpoint in progress may still hold. */
+  get pinnedBytes(): number {
+    return this.#cut === null || this.#disk !== null ? 0 : this.#evictedSinceCut;
+  }
+
+  countEvicted(heapBytes: number): void {
+    this.#evictedSinceCut += heapBytes;
+  }
+
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
     let bytes = this.#disk?.heapBytes ?? 0;
@@ -457,6 +467,7 @@ export class Keyspace {
       if (isCommitted) this.#changesAtCut = changes;
     });
     this.#cut = cut;
+    this.#evictedSinceCut = 0;
     return cut;
   }
 

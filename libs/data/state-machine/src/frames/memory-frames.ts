@@ -31,6 +31,7 @@ export const evictFrame = new FrameKind({
     const { keyspace, executor, effects, followed } = state;
     const database = keyspace.databases[db];
     if (database === undefined || followed.isFollowing) return;
+    const { heapBytes } = keyspace;
     let evicted = 0;
     for (const key of keys) {
       if (keyspace.isResting(db, key)) continue;
@@ -41,6 +42,7 @@ export const evictFrame = new FrameKind({
       evicted++;
       keyspace.makeRoom();
     }
+    keyspace.countEvicted(Math.max(0, heapBytes - keyspace.heapBytes));
     if (evicted > 0) state.onEvicted(evicted);
   },
 });

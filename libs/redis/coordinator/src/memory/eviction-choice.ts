@@ -11,6 +11,7 @@ import type { LogSubmitter } from '../submitting/log-submitter.ts';
  */
 const evictedPerEntryMax = 1000;
 const choosingMsMax = 2;
+const effortMax = 8;
 /** A full node asks after every batch, so steps in vain may take only this share of the time. */
 const vainShare = 1 / 4;
 
@@ -48,11 +49,13 @@ export class EvictionChoice {
     const isTaken = ({ db, key }: EvictionCandidate) => taken.has(`${db} ${key}`);
     const startMs = this.#now();
     if (startMs < this.#restsUntilMs) return chosen;
+    // Writers wait for a large excess, so each MiB of it adds to the limits.
+    const effort = Math.min(effortMax, Math.ceil(bytes / 2 ** 20));
     const endMs = startMs + choosingMsMax;
     let freed = 0;
     try {
-      while (freed < bytes && taken.size < evictedPerEntryMax) {
-        if (taken.size % 16 === 15 && this.#now() > endMs) break;
+      while (freed < bytes && taken.size < evictedPerEntryMax * effort) {
+        if (taken.size % 16 === 15 && this.#now() > startMs + choosingMsMax * effort) break;
         const candidate = this.#candidates.next(maxmemoryPolicy, maxmemorySamples, isTaken, onHeap);
         if (candidate === null) {
           this.isSearching = this.#candidates.isSearching;

@@ -9,6 +9,7 @@ import type { RegisteredCommand } from './command-registry.ts';
 import { runsScript } from './command-traits.ts';
 import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';
+import { EvictionWait } from './eviction-wait.ts';
 import { changesSomething } from './logged-call.ts';
 import { refusalOfMemory } from './memory-refusal.ts';
 import { notAMember } from './session-transactions.ts';
@@ -23,6 +24,7 @@ const monitorError = "ERR Replica can't interact with the keyspace";
 /** Checks the commands of a connection, in the same order as Redis, and finds where they run. */
 export class Admission {
   private readonly session: Session;
+  private evictionWait: EvictionWait | null = null;
   private presentUsers: PresentUsers | null = null;
 
   constructor(session: Session) {
@@ -52,7 +54,18 @@ export class Admission {
       return refused;
     }
     if (context.sessions.isStopping && session.wait.holdsAtShutdown(command, args)) return later;
+    if (
+      context.coordinator.memory.isOverloaded &&
+      route === here &&
+      this.awaitsEviction(command, args)
+    )
+      return later;
     return context.sessions.pause.isActive && this.isPaused(command, args) ? later : route;
+  }
+
+  private awaitsEviction(command: RegisteredCommand, args: readonly string[]): boolean {
+    if (this.session.isRetry || !(command.denyOom || runsScript(command))) return false;
+    return (this.evictionWait ??= new EvictionWait()).holds(this.session, args);
   }
 
   private isPaused(command: RegisteredCommand, args: readonly string[]): boolean {

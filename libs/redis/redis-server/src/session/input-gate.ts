@@ -25,6 +25,8 @@ export type Barrier =
   | 'shutdown'
   /** It has written more documents than the search indexes have taken. */
   | 'indexing'
+  /** It adds data, and eviction is behind. */
+  | 'eviction'
   /** CLIENT PAUSE holds it. */
   | 'clientPause';
 

@@ -82,6 +82,33 @@ describe('kiwi-storage-memory-bytes', () => {
   });
 });
 
+describe('while eviction is behind', () => {
+  function setBehind(value: boolean): void {
+    const { memory } = server.redis.context.coordinator;
+    Object.defineProperty(memory, 'isOverloaded', { value, configurable: true });
+  }
+
+  it('a large write waits, while reads and small writes go on', async () => {
+    setBehind(true);
+    const writer = await server.connect();
+    const replies = writer.pipeline([
+      ['SET', 'large', 'x'.repeat(500_000)],
+      ['STRLEN', 'large'],
+    ]);
+    const { sessions } = server.redis.context;
+    await until(async () => [...sessions].some(({ gate }) => gate.barrier === 'eviction'));
+    const small = await client.pipeline([
+      ['INCR', 'n'],
+      ['INCR', 'n'],
+      ['EXISTS', 'large'],
+    ]);
+    expect(small.map((reply) => plainReply(reply))).toEqual([1, 2, 0]);
+    setBehind(false);
+    expect((await replies).map((reply) => plainReply(reply))).toEqual(['OK', 500_000]);
+    await writer.close();
+  });
+});
+
 describe('maxmemory', () => {
   it('rejects only commands that may use memory, also in transactions', async () => {
     await run('SET', 'a', '1');

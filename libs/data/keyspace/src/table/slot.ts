@@ -25,7 +25,7 @@ export class Slot implements PartOwner {
    * For each part, the large strings of its last page, so that unchanged ones are not written
    * again.
    */
-  largeStrings: (ReadonlyMap<string, LargeString> | null)[] | null = null;
+  largeStrings: (Map<string, LargeString> | null)[] | null = null;
   // `private`, not `#private`: plain fields measure faster here.
   private first: SlotPart;
   /** All parts if there are several; null while there is only the first. */
@@ -63,7 +63,10 @@ export class Slot implements PartOwner {
 
   /** Removes the key at the table's cursor, after {@link willChange}. */
   remove(key: string): void {
-    this.partOf(key).remove();
+    const part = this.partOf(key);
+    part.remove();
+    // Otherwise a large string would stay on the heap until the next checkpoint.
+    this.largeStrings?.[part.index]?.delete(key);
     if (this.several === null) return;
     if (--this.total < this.several.length * partKeysMin) this.merge(this.several);
   }

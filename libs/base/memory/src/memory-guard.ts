@@ -145,7 +145,9 @@ export class MemoryGuard {
     const { now, leader, otherVoters } = this.#host;
     const report = decodeReport(payload);
     const isVerdict = member === leader();
-    const own: MemoryReport = isVerdict ? { ...report, pressure: 'none', capacity: null, fullDisk: null } : report;
+    const own: MemoryReport = isVerdict
+      ? { ...report, pressure: 'none', capacity: null, fullDisk: null }
+      : report;
     this.members.add(member, own, now());
     if (this.#isLeader) this.members.review(otherVoters(), now());
     else if (isVerdict) {

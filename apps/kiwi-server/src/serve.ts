@@ -4,6 +4,7 @@ import { hasShards, lockData, realDisk } from '@kiwi/data-directory';
 import { ConfigError } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
+import { lacksEngineFlags } from '@kiwi/process-limits/engine-flags';
 import { checkPlatform } from './platform.ts';
 import { Supervisor } from './shards/machine/supervisor.ts';
 import { onHangUp, stopSignal } from './signals.ts';
@@ -46,6 +47,10 @@ async function run(
   onServing: () => void,
 ): Promise<void> {
   const signal = stopSignal();
+  if (lacksEngineFlags()) {
+    const advice = "use pm2's fork mode, or give node --max-old-space-size with half of the memory";
+    logger.warn('engine_flags_missing', { advice });
+  }
   // A supervisor starts sooner without the code of a node.
   const { realProcessWorld } = await import('./node-process/process-world.ts');
   const { runNode } = await import('./node-process/run-node.ts');

@@ -8,7 +8,7 @@ import type { Clock, Randomness } from '@kiwi/kernel';
 import type { DiskSettings } from '@kiwi/keyspace';
 import { realNetwork } from '@kiwi/listener';
 import type { Network } from '@kiwi/listener';
-import { processFacts } from '@kiwi/process-limits';
+import { garbageCollector, processFacts } from '@kiwi/process-limits';
 import type { ProcessFacts } from '@kiwi/process-limits';
 import type { SearchPace } from '@kiwi/redis-search';
 import { realProcess } from '@kiwi/redis-server';
@@ -44,8 +44,8 @@ export function realWorld(): World {
     disk: realDisk,
     network: realNetwork,
     openBackupTarget: openTarget,
-    process: processFacts(() => realProcess.collectGarbage()),
-    processView: realProcess,
+    process: processFacts(),
+    processView: { ...realProcess, ...garbageCollector },
     startThread: (file, options) => new Worker(file, options),
   };
 }

@@ -1,6 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
 import { LoadingWatch } from '@kiwi/process-limits';
-import { realProcess } from '@kiwi/redis-server';
 import type { KiwiServer } from '../assembly/kiwi-server.ts';
 import { realWorld } from '../assembly/world.ts';
 import type { World } from '../assembly/world.ts';
@@ -25,7 +24,7 @@ export function realProcessWorld(stopSignal: Promise<string>, onServing: () => v
   return {
     ...realWorld(),
     stopSignal,
-    watchLoading: () => new LoadingWatch(() => realProcess.collectGarbage()),
+    watchLoading: () => new LoadingWatch(),
     reportReady,
     onServing,
     exit: (status) => process.exit(status),

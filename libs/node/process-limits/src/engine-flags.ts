@@ -1,4 +1,8 @@
-import { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
+// Every flag that Kiwi gives to V8 or to the C library, at the start or later.
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { availableMemoryBytes, configuredHeapBytes, flagValue, startFlags } from './heap-limit.ts';
+import { parentChannel } from './parent-channel.ts';
 import { replaceProcess } from './replace-process.ts';
 import { isNodeJs } from './runtime.ts';
 import { dataLimitBytes } from './system-limits.ts';
@@ -19,27 +23,26 @@ export const fullHeapFlag = '--no-detect-ineffective-gcs-near-heap-limit';
  */
 const withUnsafeFastCalls = /^(25|26)\./;
 
-/**
- * V8 flags suitable for a database. By default, V8 limits its heap to 4 GiB whatever the machine
- * has.
- */
-export function engineFlags(
-  memoryBytes: number,
-  heapBytes: number | null = null,
-  nodeVersion = process.versions.node,
-): readonly string[] {
-  const heapMebibytes = Math.floor((heapBytes ?? memoryBytes * heapShare) / mebibyte);
-  return [
-    `--max-old-space-size=${heapMebibytes}`,
-    // A small young generation stays in the processor's caches.
-    '--max-semi-space-size=8',
-    fullHeapFlag,
-    ...(withUnsafeFastCalls.test(nodeVersion) ? ['--no-turbo-fast-api-calls'] : []),
-  ];
+/** The flags that keep V8 from ending a healthy process. They also work after the start. */
+export function safetyFlags(nodeVersion = process.versions.node): readonly string[] {
+  const isUnsafe = withUnsafeFastCalls.test(nodeVersion);
+  return [fullHeapFlag, ...(isUnsafe ? ['--no-turbo-fast-api-calls'] : [])];
 }
 
+/** The heap that Kiwi chooses. By default, V8 limits it to 4 GiB whatever the machine has. */
+export function suitableHeapBytes(memoryBytes: number): number {
+  return Math.floor((memoryBytes * heapShare) / mebibyte) * mebibyte;
+}
+
+export function heapFlag(heapBytes: number): string {
+  return `--max-old-space-size=${Math.ceil(heapBytes / mebibyte)}`;
+}
+
+/** A small young generation stays in the processor's caches. */
+const youngFlag = '--max-semi-space-size=8';
+
 /** Makes the C library allocate large memory ranges as huge pages, where Linux supports them. */
-export const engineEnvironment = { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' };
+const withHugePages = { flags: [], env: { GLIBC_TUNABLES: 'glibc.malloc.hugetlb=1' } };
 
 /**
  * `ulimit -d` counts the whole stack of each thread, and the buffers that the C library keeps after
@@ -51,25 +54,60 @@ const underDataLimit = {
 };
 
 /**
- * Starts Node.js again with {@link engineFlags} in the same process, because the flags only take
- * effect at the start. A heap size from `NODE_OPTIONS` stays. It does nothing if the command line
- * of Node.js has a heap size, as it has the second time.
+ * Whether Node.js runs without Kiwi's flags. A heap size on its command line shows that Kiwi or
+ * the user has chosen them. V8 refuses Kiwi's sizes beside one for the whole heap.
  */
-export function replaceEngineFlags(): void {
-  if (process.platform === 'win32' || !isNodeJs) return;
-  // With a parent process, the channel to it would be lost.
-  if (configuredHeapBytes(process.execArgv, '') !== null || process.channel) return;
-  const tuning =
-    dataLimitBytes() < Infinity ? underDataLimit : { flags: [], env: engineEnvironment };
-  const flags = [
-    ...tuning.flags,
-    ...process.execArgv,
-    ...engineFlags(availableMemoryBytes(), configuredHeapBytes()),
-  ];
+export function lacksEngineFlags(): boolean {
+  const hasSize = flagValue(startFlags(process.execArgv, ''), 'max-old-space-size') > 0;
+  return isNodeJs && !hasSize && flagValue(startFlags(), 'max-heap-size') === 0;
+}
+
+/** The flags and variables for the process of a node. A heap size from `NODE_OPTIONS` stays. */
+export function engineOptions(): { execArgv: string[]; env: NodeJS.ProcessEnv } {
+  const tuning = dataLimitBytes() < Infinity ? underDataLimit : withHugePages;
   const env = { ...tuning.env, ...process.env };
+  if (!lacksEngineFlags()) return { execArgv: process.execArgv, env };
+  const heapBytes = configuredHeapBytes() ?? suitableHeapBytes(availableMemoryBytes());
+  // A size of 0 would make the new process start anew as well.
+  const flags = [heapFlag(Math.max(1, heapBytes)), youngFlag, ...safetyFlags()];
+  return { execArgv: [...tuning.flags, ...process.execArgv, ...flags], env };
+}
+
+/** Starts Node.js again in the same process, because most flags only take effect at the start. */
+export function replaceEngineFlags(): void {
+  if (process.platform === 'win32' || !lacksEngineFlags()) return;
+  const channel = parentChannel();
+  if (channel === null) return;
+  const { execArgv, env } = engineOptions();
+  const args = [process.execPath, ...execArgv, ...process.argv.slice(1)];
   try {
-    replaceProcess(process.execPath, [process.execPath, ...flags, ...process.argv.slice(1)], env);
+    replaceProcess(process.execPath, args, { ...env, ...channel.env }, channel.descriptors);
   } catch {
-    // Not permitted here. The node works with less memory, and logs this when it starts.
+    // Not permitted here. The node works with less memory, and warns when it starts.
+  }
+}
+
+/** Sets only those that are missing, because V8 rejects all cached code after a change. */
+export function setSafetyFlags(): void {
+  if (!isNodeJs) return;
+  for (const flag of safetyFlags()) if (!process.execArgv.includes(flag)) setFlagsFromString(flag);
+}
+
+/** V8 otherwise lets the heap grow to four times what the last collection has left. */
+export function keepHeapTight(): void {
+  if (!startFlags().includes('--heap-growing')) setFlagsFromString('--heap-growing-percent=25');
+}
+
+export type Collect = (options?: { readonly type: 'minor' }) => void;
+
+/** The flag gives every new context a global `gc`, so it is set only for this moment. */
+export function exposedCollector(): Collect {
+  const exposed = runInNewContext('globalThis.gc') as Collect | undefined;
+  if (exposed !== undefined) return exposed;
+  setFlagsFromString('--expose-gc');
+  try {
+    return runInNewContext('gc') as Collect;
+  } finally {
+    setFlagsFromString('--no-expose-gc');
   }
 }

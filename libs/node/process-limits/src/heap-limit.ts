@@ -31,23 +31,44 @@ export function availableMemoryBytes(): number {
  */
 const youngShare = 1 / 16;
 
-/**
- * The value of `--max-old-space-size` that this process was started with, in bytes; null without
- * one.
- */
-export function configuredHeapBytes(
+/** The young generation has two semi-spaces, and as much as one for large objects. */
+const semiSpaces = 3;
+
+/** The flags of Node.js as one text. Those of the command line come last, because they win. */
+export function startFlags(
   execArgv: readonly string[] = process.execArgv,
   nodeOptions = process.env['NODE_OPTIONS'] ?? '',
-): number | null {
-  // Flags on the command line override those in the environment.
-  for (const flag of [...nodeOptions.split(/\s+/), ...execArgv].reverse()) {
-    const found = /^--max[-_]old[-_]space[-_]size=(\d+)$/.exec(flag);
-    if (found !== null) return Number(found[1]) * mebibyte;
-  }
-  return null;
+): string {
+  return [nodeOptions.replaceAll('"', ''), ...execArgv].join(' ').replaceAll('_', '-');
 }
 
-/** The heap size available for long-lived objects. V8 terminates a process that needs more. */
-export function heapLimitBytes(): number {
-  return configuredHeapBytes() ?? getHeapStatistics().heap_size_limit * (1 - youngShare);
+/** The last value of a numeric flag. As for V8, 0 means that it is not set. */
+export function flagValue(flags: string, name: string): number {
+  const found = flags.matchAll(new RegExp(`(?:^|\\s)--${name}[=\\s]+([\\d.]+)`, 'g'));
+  return Number([...found].at(-1)?.[1] ?? 0);
+}
+
+/** The size of the heap that the flags ask for, in bytes; null if they leave it to V8. */
+export function configuredHeapBytes(flags = startFlags()): number | null {
+  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  const share = flagValue(flags, 'max-old-space-size-percentage') / 100;
+  // Node.js prefers the percentage, wherever it stands.
+  const size = Math.floor((memoryBytes * share) / mebibyte) || flagValue(flags, 'max-old-space-size');
+  return size > 0 ? size * mebibyte : null;
+}
+
+/**
+ * The heap size available for long-lived objects. V8 terminates a process that needs more. It
+ * reports only the limit of both generations together, so the flags tell how that is divided.
+ */
+export function heapLimitBytes(
+  flags = startFlags(),
+  totalBytes = getHeapStatistics().heap_size_limit,
+): number {
+  const configuredBytes = configuredHeapBytes(flags) ?? Infinity;
+  // V8 may round a semi-space up to a power of two.
+  const semiSpace = 2 ** Math.ceil(Math.log2(flagValue(flags, 'max-semi-space-size')));
+  const oldBytes = totalBytes - semiSpaces * semiSpace * mebibyte;
+  if (semiSpace > 0 && oldBytes > 0) return Math.min(configuredBytes, oldBytes);
+  return configuredBytes < totalBytes ? configuredBytes : totalBytes * (1 - youngShare);
 }

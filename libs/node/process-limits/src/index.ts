@@ -1,6 +1,6 @@
-export { availableMemoryBytes, configuredHeapBytes } from './heap-limit.ts';
 export { budgetShare, diskSettings } from './disk-settings.ts';
-export { engineEnvironment, engineFlags } from './engine-flags.ts';
+export { engineOptions } from './engine-flags.ts';
+export { garbageCollector } from './garbage-collector.ts';
 export { LoadingWatch } from './loading-watch.ts';
 export {
   machineSize,

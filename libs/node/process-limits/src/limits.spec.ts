@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { diskSettings } from './disk-settings.ts';
-import { engineFlags } from './engine-flags.ts';
-import { configuredHeapBytes } from './heap-limit.ts';
+import { safetyFlags, suitableHeapBytes } from './engine-flags.ts';
 import { memoryCapacity, shardCapacity } from './memory-capacity.ts';
 import { clientsAllowedBy, openFilesLimit } from './open-files.ts';
 
@@ -34,17 +33,8 @@ describe('the budget for data in memory', () => {
 });
 
 describe('the size of the heap', () => {
-  it('is read from the flags of Node.js; the last one and those of the command line win', () => {
-    expect(configuredHeapBytes([], '')).toBeNull();
-    expect(configuredHeapBytes(['--enable-source-maps'], '--max_old_space_size=100')).toBe(
-      100 * mebibyte,
-    );
-    const flags = ['--max-old-space-size=1', '--max-old-space-size=2'];
-    expect(configuredHeapBytes(flags, '--max-old-space-size=3')).toBe(2 * mebibyte);
-  });
-
   it('is half of the memory when Kiwi chooses it', () => {
-    expect(configuredHeapBytes(engineFlags(24 * gibibyte), '')).toBe(12 * gibibyte);
+    expect(suitableHeapBytes(24 * gibibyte)).toBe(12 * gibibyte);
   });
 });
 
@@ -52,7 +42,7 @@ describe('fast calls into C++', () => {
   it('are off only in the releases of Node.js that can abort in them', () => {
     const releases = ['20.19.0', '22.25.0', '24.26.0', '25.0.0', '26.15.0', '27.0.0'];
     const areOff = (release: string) =>
-      engineFlags(gibibyte, null, release).includes('--no-turbo-fast-api-calls');
+      safetyFlags(release).includes('--no-turbo-fast-api-calls');
     expect(releases.filter(areOff)).toEqual(['25.0.0', '26.15.0']);
   });
 });

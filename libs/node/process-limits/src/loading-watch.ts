@@ -1,7 +1,8 @@
-import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
+import { getHeapSpaceStatistics } from 'node:v8';
 import { ConfigError } from '@kiwi/kernel';
-import { engineFlags, fullHeapFlag } from './engine-flags.ts';
-import { availableMemoryBytes, configuredHeapBytes, heapLimitBytes } from './heap-limit.ts';
+import { heapFlag, setSafetyFlags, suitableHeapBytes } from './engine-flags.ts';
+import { collectGarbage } from './garbage-collector.ts';
+import { availableMemoryBytes, heapLimitBytes } from './heap-limit.ts';
 import { isNodeJs } from './runtime.ts';
 import { mappedFileBytes } from './system-limits.ts';
 
@@ -24,13 +25,12 @@ export class LoadingWatch {
   readonly exceeded: Promise<never>;
   readonly #timer: NodeJS.Timeout;
 
-  constructor(collectGarbage: () => void) {
+  constructor() {
     let reject: (error: ConfigError) => void = () => undefined;
     this.exceeded = new Promise((_resolve, fail) => (reject = fail));
     // The promise may reject when it is no longer awaited.
     this.exceeded.catch(() => undefined);
-    // A flag that changes after the start makes V8 reject all cached code.
-    if (isNodeJs && !process.execArgv.includes(fullHeapFlag)) setFlagsFromString(fullHeapFlag);
+    setSafetyFlags();
     const heapMax = heapLimitBytes();
     const memoryMax = availableMemoryBytes();
     const excess = (): ConfigError | null => {
@@ -64,12 +64,11 @@ function oldGenerationBytes(): number {
 }
 
 function heapTooSmall(usedBytes: number, limitBytes: number, memoryBytes: number): ConfigError {
-  const [flag = ''] = engineFlags(memoryBytes);
-  const isKiwisChoice = configuredHeapBytes([flag], '') === limitBytes;
+  const isKiwisChoice = suitableHeapBytes(memoryBytes) === limitBytes;
   const advice = isKiwisChoice
     ? 'Start the node where it has more memory, or keep its data on disk with storage.memory_bytes.'
     : 'Start the node with a larger heap, for example with the environment variable ' +
-      `NODE_OPTIONS=--max-old-space-size=${Math.ceil((limitBytes * 2) / mebibyte)} (MiB), on a machine that has this much memory.`;
+      `NODE_OPTIONS=${heapFlag(limitBytes * 2)} (MiB), on a machine that has this much memory.`;
   return new ConfigError(
     'KIWI_MEMORY_EXCEEDED',
     `the data do not fit into the JavaScript heap: ${inMebibytes(usedBytes)} of at most ${inMebibytes(limitBytes)} are in use, and ` +

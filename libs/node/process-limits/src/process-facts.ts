@@ -1,4 +1,5 @@
 import { avoidUntouchedMemory } from '@kiwi/keyspace';
+import { collectGarbage } from './garbage-collector.ts';
 import { configuredHeapBytes } from './heap-limit.ts';
 import { liveHeap } from './live-heap.ts';
 import { memoryFacts } from './memory-capacity.ts';
@@ -8,7 +9,7 @@ import { dataLimitBytes } from './system-limits.ts';
 
 /** What a node knows about the process that it runs in. */
 export interface ProcessFacts extends MemoryFacts {
-  /** The value of `--max-old-space-size` in bytes, or null without that flag. */
+  /** The size of the heap that flags ask for, in bytes, or null without such a flag. */
   readonly configuredHeapBytes: number | null;
   /**
    * The heap in use after the last major collection, or 0 before the first. An idle process
@@ -31,7 +32,7 @@ export interface ProcessFacts extends MemoryFacts {
 }
 
 /** The facts of this process. It also adapts the keyspace's allocations to them. */
-export function processFacts(collectGarbage: () => void): ProcessFacts {
+export function processFacts(): ProcessFacts {
   if (dataLimitBytes() < Infinity) avoidUntouchedMemory();
   const heap = liveHeap(collectGarbage);
   return {

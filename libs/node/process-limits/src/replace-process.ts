@@ -8,16 +8,23 @@ const F_SETFD = 2;
 /**
  * Runs another program in this process, which keeps its id and so receives the same signals. It
  * returns or throws only if that is impossible.
+ *
+ * @param descriptors stay open besides the standard streams
  */
-export const replaceProcess: Execve = (process as { execve?: Execve }).execve ?? throughLibc;
-
-/** Node.js has no `execve` before 22.15. */
-function throughLibc(file: string, args: readonly string[], env: NodeJS.ProcessEnv): void {
+export function replaceProcess(
+  file: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  descriptors: readonly number[],
+): void {
+  // Node.js has no `execve` before 22.15, and its own keeps only the standard streams.
+  const builtIn = (process as { execve?: Execve }).execve;
+  if (builtIn !== undefined && descriptors.length === 0) return builtIn(file, args, env);
   const libc = (createRequire(import.meta.url)('koffi') as typeof Koffi).load(null);
   const fcntl = libc.func('int fcntl(int, int, ...)');
   const execve = libc.func('int execve(const char *, const char **, const char **)');
-  // Node.js has marked the standard streams to be closed.
-  for (const stream of [0, 1, 2]) fcntl(stream, F_SETFD, 'int', 0);
+  // Node.js has marked all of them to be closed.
+  for (const kept of [0, 1, 2, ...descriptors]) fcntl(kept, F_SETFD, 'int', 0);
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
   execve(file, [...args, null], [...variables, null]);
 }

@@ -1,8 +1,7 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import type { MemoryCapacity } from '@kiwi/coordinator';
-import { engineFlags } from './engine-flags.ts';
-import { configuredHeapBytes } from './heap-limit.ts';
+import { heapFlag, suitableHeapBytes } from './engine-flags.ts';
 import type { ProcessFacts } from './process-facts.ts';
 
 const mebibyte = 1024 * 1024;
@@ -54,9 +53,8 @@ export function reportLimits(
 
 /** Null when the heap has the recommended size or was chosen by the user. */
 function heapAdvice(facts: ProcessFacts): string | null {
-  const [flag = ''] = engineFlags(facts.memoryBytes);
-  const suitable = configuredHeapBytes([flag], '') ?? 0;
+  const suitable = suitableHeapBytes(facts.memoryBytes);
   if (facts.configuredHeapBytes !== null || facts.heapLimitBytes > suitable * smallHeapShare)
     return null;
-  return `NODE_OPTIONS=${flag} allows more memory for large values and collections`;
+  return `NODE_OPTIONS=${heapFlag(suitable)} allows more memory for large values and collections`;
 }

@@ -6,6 +6,7 @@ import { dataFiles, removeCopies } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import { repeat } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
+import { heapFlag } from '@kiwi/process-limits/engine-flags';
 import type { FullSync } from '@kiwi/redis-server';
 import type { WrittenFullSync } from './full-sync-command.ts';
 
@@ -114,8 +115,7 @@ function convert(
   { dataDirectory, clock, heapBytes }: FullSyncFilesOptions,
   { program, path, isUrgent, signal }: Conversion,
 ): Promise<WrittenFullSync> {
-  const heap = Math.ceil((heapBytes ?? 2 ** 32) / 2 ** 20);
-  const start = [`--max-old-space-size=${heap}`, program];
+  const start = [heapFlag(heapBytes ?? 2 ** 32), program];
   const child = spawn(process.execPath, [...start, 'full-sync', dataDirectory, path], {
     stdio: ['pipe', 'pipe', 'pipe'],
     signal,

@@ -3,14 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { realDisk } from '@kiwi/data-directory';
 import { realClock, realRandomness } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import {
-  availableMemoryBytes,
-  configuredHeapBytes,
-  engineEnvironment,
-  engineFlags,
-  memoryFacts,
-  processorTimeOf,
-} from '@kiwi/process-limits';
+import { engineOptions, memoryFacts, processorTimeOf } from '@kiwi/process-limits';
 import type { MemoryFacts } from '@kiwi/process-limits';
 import type { World } from '../../assembly/world.ts';
 import { reportReady } from '../../service-manager.ts';
@@ -48,10 +41,8 @@ export function realSupervisorWorld(): SupervisorWorld {
 }
 
 function startShard(shard: number): ShardProcess {
-  const flags = configuredHeapBytes() === null ? engineFlags(availableMemoryBytes()) : [];
   return fork(process.argv[1] as string, ['shard-process', String(shard)], {
-    execArgv: [...process.execArgv, ...flags],
-    env: { ...engineEnvironment, ...process.env },
+    ...engineOptions(),
     serialization: 'advanced',
   });
 }

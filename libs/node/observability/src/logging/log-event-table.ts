@@ -272,6 +272,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       memory_budget_lowered:
         '`storage.memory_bytes` is more than this node has room for, so it keeps less in memory.',
       maxmemory_out_of_reach: '`maxmemory` is higher than what this node can hold.',
+      engine_flags_missing:
+        'Kiwi could not restart Node.js with its own flags, as in the cluster mode of pm2. The node is slower, and its heap may be smaller.',
       maxclients_lowered: 'The process may not open enough files for `maxclients`.',
       query_buffer_limit: 'A client sent too much unfinished input. Its connection was closed.',
       client_evicted: 'Clients held too much memory together. This one was disconnected.',

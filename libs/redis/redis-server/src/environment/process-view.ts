@@ -1,10 +1,8 @@
 import { networkInterfaces, totalmem } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import process from 'node:process';
-import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
-import { YoungGeneration } from './young-generation.ts';
 
 /** What a server knows about its process and machine, mostly for INFO and MEMORY. */
 export interface ProcessView {
@@ -34,20 +32,11 @@ export interface ProcessView {
   ownAddresses(): readonly string[];
 }
 
-type Collect = (options?: { readonly type: 'minor' }) => void;
-let collector: Collect | undefined;
 // As in Redis, the machine's memory is read once. V8 fixes the limit of its heap at the start.
 let machineMemoryBytes: number | undefined;
 let heapLimitBytes: number | undefined;
 
-const youngGeneration = new YoungGeneration({
-  bytes: () =>
-    getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.space_size ?? 0,
-  times: () => ({ nowMs: performance.now(), busyMs: performance.eventLoopUtilization().active }),
-  collect: () => (collector ??= garbageCollector())({ type: 'minor' }),
-});
-
-/** The process that runs this code. */
+/** The process that runs this code. It leaves garbage to V8, unless the program steers that. */
 export const realProcess: ProcessView = {
   pid: process.pid,
   executable: process.execPath,
@@ -65,13 +54,9 @@ export const realProcess: ProcessView = {
         `${space.space_name}: ${space.space_used_size} used of ${space.space_size}, ${space.space_available_size} available`,
     ),
   ],
-  collectGarbage: () => (collector ??= garbageCollector())(),
-  keepHeapTight: () => {
-    // V8 otherwise lets the heap grow to four times what the last collection has left.
-    if (process.execArgv.some((flag) => /^--heap[-_]growing/.test(flag))) return;
-    setFlagsFromString('--heap-growing-percent=25');
-  },
-  shrinkWhenIdle: () => youngGeneration.shrinkWhenIdle(),
+  collectGarbage: () => undefined,
+  keepHeapTight: () => undefined,
+  shrinkWhenIdle: () => undefined,
   eventLoop: () => ({
     // Bun and Deno do not count them.
     cycles: performance.nodeTiming?.uvMetricsInfo?.loopCount ?? 0,
@@ -80,15 +65,3 @@ export const realProcess: ProcessView = {
   ownAddresses: () =>
     Object.values(networkInterfaces()).flatMap((ends) => ends?.map((end) => end.address) ?? []),
 };
-
-/** The flag gives every new context a global `gc`, so it is set only for this moment. */
-function garbageCollector(): Collect {
-  const exposed = runInNewContext('globalThis.gc') as Collect | undefined;
-  if (exposed !== undefined) return exposed;
-  setFlagsFromString('--expose-gc');
-  try {
-    return runInNewContext('gc') as Collect;
-  } finally {
-    setFlagsFromString('--no-expose-gc');
-  }
-}

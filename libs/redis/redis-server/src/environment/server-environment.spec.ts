@@ -1,4 +1,3 @@
-import { runInNewContext } from 'node:vm';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { realRandomness } from '@kiwi/kernel';
 import { VirtualServers } from '../testing/virtual-servers.ts';
@@ -20,6 +19,14 @@ describe('A server with an environment', () => {
     expect(held.received).toBe('+PONG\r\n');
   });
 
+  it('asks its process to collect garbage for MEMORY PURGE', async () => {
+    let collections = 0;
+    const process = { ...realProcess, collectGarbage: () => void collections++ };
+    const { ask } = await start({ environment: { process } });
+    expect((await ask('MEMORY PURGE')).received).toBe('+OK\r\n');
+    expect(collections).toBe(1);
+  });
+
   it('takes randomness and the figures of its process from it', async () => {
     const random = { ...realRandomness, bytes: (length: number) => Buffer.alloc(length, 0xab) };
     const process = { ...realProcess, pid: 77, machineMemoryBytes: () => 4096 };
@@ -38,13 +45,6 @@ describe('Servers in one process', () => {
     await stop(one.server);
     expect((await other.ask('GET k')).received).toBe('$-1\r\n');
     expect((await other.ask('INFO commandstats')).received).not.toContain('cmdstat_set');
-  });
-
-  it('add no global to the program for MEMORY PURGE', async () => {
-    const before: unknown = runInNewContext('typeof gc');
-    const { ask } = await start();
-    expect((await ask('MEMORY PURGE')).received).toBe('+OK\r\n');
-    expect(runInNewContext('typeof gc')).toBe(before);
   });
 });
 

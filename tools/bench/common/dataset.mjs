@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { withClient } from './client.mjs';
 import { fill, repeating } from './command-load.mjs';
 import { frame, keyOf, randomBelow } from './commands.mjs';
@@ -38,6 +40,20 @@ export class Dataset {
       runs.push(await fill({ port, from, to, framesOf }));
     }
     return combine(runs);
+  }
+
+  /** Creates the keys in one burst, as fast as the server reads them. */
+  async pipe(port) {
+    const commands = this.#parts.flatMap(([kind, length]) =>
+      Array.from({ length }, (_, n) => Buffer.from(kind.create(keyOf(n, kind.prefix), n).join(''))),
+    );
+    const client = spawn('redis-cli', ['-p', `${port}`, '--pipe'], {
+      stdio: ['pipe', 'ignore', 2],
+    });
+    // A client that ends early also reports that by its status.
+    client.stdin.on('error', () => undefined).end(Buffer.concat(commands));
+    const [status] = await once(client, 'exit');
+    if (status !== 0) throw new Error(`redis-cli --pipe has failed on port ${port}.`);
   }
 
   /** A `commandsOf` that writes to random keys, equally often to each kind. */

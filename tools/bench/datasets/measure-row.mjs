@@ -4,6 +4,7 @@ import { timedRestart } from '../common/timed-restart.mjs';
 import { settle } from '../common/turns.mjs';
 
 const shareAfterDeleting = 0.25;
+const shareAfterBurst = 1.3;
 const deletionWaitMs = 60_000;
 
 export const measurements = ['memory', 'restart', 'delete'];
@@ -20,13 +21,18 @@ export async function measureRow(row) {
   const beyondEmpty = (which) =>
     servers.map((server, i) => server.memory()[which] - empty[i].memory().now);
 
-  await Promise.all(servers.map(({ port }) => dataset.fill(port)));
+  const isBurst = row.name === 'burst';
+  // This Kiwi comes last, so the others get at least as much time to settle.
+  if (isBurst) for (const { port } of servers.toReversed()) await dataset.pipe(port);
+  else await Promise.all(servers.map(({ port }) => dataset.fill(port)));
   await settle(servers);
 
   if (wants('memory', 'delete')) await pause(options['idle-seconds'] * 1000);
   const filled = beyondEmpty('now');
   if (wants('memory')) {
-    card.compare('memory beyond the empty process', filled, megabytes, (own) => atMost(own, 1));
+    card.compare('memory beyond the empty process', filled, megabytes, (own) =>
+      atMost(own, isBurst ? shareAfterBurst : 1),
+    );
     card.compare('  at its peak', beyondEmpty('highest'), megabytes);
   }
   if (wants('restart')) await compareRestarts(row);

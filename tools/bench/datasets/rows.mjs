@@ -5,6 +5,7 @@ import { counters, hashes, leaderboards, queues, strings } from '../common/kinds
 export const rows = {
   strings: ['strings of 100 bytes', new Dataset([strings(100), 10_000_000])],
   hashes: ['hashes of 10 fields', new Dataset([hashes(), 500_000])],
+  burst: ['hashes of 10 fields, by redis-cli --pipe', new Dataset([hashes(), 400_000])],
   'many-hashes': ['hashes of 10 fields', new Dataset([hashes(), 5_000_000])],
   'long-strings': [
     'strings of 2,000 bytes with a TTL',

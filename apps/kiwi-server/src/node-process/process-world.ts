@@ -1,5 +1,6 @@
 import type { Logger } from '@kiwi/kernel';
-import { LoadingWatch } from '@kiwi/process-limits';
+import { LoadingWatch, processCollector } from '@kiwi/process-limits';
+import { realProcess } from '@kiwi/redis-server';
 import type { KiwiServer } from '../assembly/kiwi-server.ts';
 import { realWorld } from '../assembly/world.ts';
 import type { World } from '../assembly/world.ts';
@@ -23,6 +24,7 @@ export interface ProcessWorld extends World {
 export function realProcessWorld(stopSignal: Promise<string>, onServing: () => void): ProcessWorld {
   return {
     ...realWorld(),
+    processView: { ...realProcess, ...processCollector },
     stopSignal,
     watchLoading: () => new LoadingWatch(),
     reportReady,

@@ -1,4 +1,4 @@
-export { avoidUntouchedMemory } from './arena/slab-memory.ts';
+export { avoidUntouchedMemory, requestCollection } from './arena/slab-memory.ts';
 export { Database } from './database.ts';
 export type { KeyFacts } from './database-reader.ts';
 export { ArenaKey } from './table/arena-keys.ts';

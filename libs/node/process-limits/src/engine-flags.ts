@@ -98,6 +98,20 @@ export function keepHeapTight(): void {
   if (!startFlags().includes('--heap-growing')) setFlagsFromString('--heap-growing-percent=25');
 }
 
+/**
+ * A collection that starts within the action also shrinks the heap. After an ordinary one, Node.js
+ * 22 and later keep the empty pages in a pool.
+ */
+export function favoringSize(action: () => void): void {
+  if (startFlags().includes('--optimize-for-size')) return action();
+  setFlagsFromString('--optimize-for-size');
+  try {
+    action();
+  } finally {
+    setFlagsFromString('--no-optimize-for-size');
+  }
+}
+
 export type Collect = (options?: { readonly type: 'minor' }) => void;
 
 /** The flag gives every new context a global `gc`, so it is set only for this moment. */

@@ -1,7 +1,11 @@
 import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
-import { exposedCollector, keepHeapTight } from './engine-flags.ts';
+import { requestCollection } from '@kiwi/keyspace';
+import { trimAllocator } from './c-library.ts';
+import { exposedCollector, favoringSize, keepHeapTight } from './engine-flags.ts';
 import type { Collect } from './engine-flags.ts';
+import { IdleRelease } from './idle-release.ts';
+import { isNodeJs } from './runtime.ts';
 import { YoungGeneration } from './young-generation.ts';
 
 let collector: Collect | undefined;
@@ -11,10 +15,15 @@ export function collectGarbage(): void {
   (collector ??= exposedCollector())();
 }
 
+const times = () => ({
+  nowMs: performance.now(),
+  busyMs: performance.eventLoopUtilization().active,
+});
+
 const youngGeneration = new YoungGeneration({
   bytes: () =>
     getHeapSpaceStatistics().find((space) => space.space_name === 'new_space')?.space_size ?? 0,
-  times: () => ({ nowMs: performance.now(), busyMs: performance.eventLoopUtilization().active }),
+  times,
   collect: () => (collector ??= exposedCollector())({ type: 'minor' }),
 });
 
@@ -23,4 +32,33 @@ export const garbageCollector = {
   collectGarbage,
   keepHeapTight,
   shrinkWhenIdle: (): void => youngGeneration.shrinkWhenIdle(),
+};
+
+function residentBytes(): number {
+  try {
+    return process.memoryUsage.rss();
+  } catch {
+    // Linux reports it in a file, and the process may have no descriptor left.
+    return 0;
+  }
+}
+
+const release = new IdleRelease({
+  residentBytes,
+  times,
+  collect: () => favoringSize(requestCollection),
+  trim: trimAllocator,
+});
+
+/** The same for a node that has its process to itself, and so accounts for all resident memory. */
+export const processCollector = {
+  ...garbageCollector,
+  collectGarbage(): void {
+    collectGarbage();
+    if (isNodeJs) trimAllocator();
+  },
+  shrinkWhenIdle(usedBytes: number): void {
+    youngGeneration.shrinkWhenIdle();
+    if (isNodeJs) release.tick(usedBytes);
+  },
 };

@@ -53,7 +53,8 @@ export function configuredHeapBytes(flags = startFlags()): number | null {
   const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
   const share = flagValue(flags, 'max-old-space-size-percentage') / 100;
   // Node.js prefers the percentage, wherever it stands.
-  const size = Math.floor((memoryBytes * share) / mebibyte) || flagValue(flags, 'max-old-space-size');
+  const size =
+    Math.floor((memoryBytes * share) / mebibyte) || flagValue(flags, 'max-old-space-size');
   return size > 0 ? size * mebibyte : null;
 }
 

@@ -1,6 +1,6 @@
 export { budgetShare, diskSettings } from './disk-settings.ts';
 export { engineOptions } from './engine-flags.ts';
-export { garbageCollector } from './garbage-collector.ts';
+export { garbageCollector, processCollector } from './garbage-collector.ts';
 export { LoadingWatch } from './loading-watch.ts';
 export {
   machineSize,

@@ -41,8 +41,7 @@ describe('the size of the heap', () => {
 describe('fast calls into C++', () => {
   it('are off only in the releases of Node.js that can abort in them', () => {
     const releases = ['20.19.0', '22.25.0', '24.26.0', '25.0.0', '26.15.0', '27.0.0'];
-    const areOff = (release: string) =>
-      safetyFlags(release).includes('--no-turbo-fast-api-calls');
+    const areOff = (release: string) => safetyFlags(release).includes('--no-turbo-fast-api-calls');
     expect(releases.filter(areOff)).toEqual(['25.0.0', '26.15.0']);
   });
 });

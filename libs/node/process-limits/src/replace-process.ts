@@ -1,5 +1,4 @@
-import { createRequire } from 'node:module';
-import type * as Koffi from 'koffi';
+import { cFunction } from './c-library.ts';
 
 type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => void;
 
@@ -20,9 +19,8 @@ export function replaceProcess(
   // Node.js has no `execve` before 22.15, and its own keeps only the standard streams.
   const builtIn = (process as { execve?: Execve }).execve;
   if (builtIn !== undefined && descriptors.length === 0) return builtIn(file, args, env);
-  const libc = (createRequire(import.meta.url)('koffi') as typeof Koffi).load(null);
-  const fcntl = libc.func('int fcntl(int, int, ...)');
-  const execve = libc.func('int execve(const char *, const char **, const char **)');
+  const fcntl = cFunction('int fcntl(int, int, ...)');
+  const execve = cFunction('int execve(const char *, const char **, const char **)');
   // Node.js has marked all of them to be closed.
   for (const kept of [0, 1, 2, ...descriptors]) fcntl(kept, F_SETFD, 'int', 0);
   const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);

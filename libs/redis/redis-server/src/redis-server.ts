@@ -253,7 +253,7 @@ export class RedisServer {
     this.#cancelSweep = onSharedTimer(this.context.clock, idleSweepMs, () => {
       this.context.memory.logChanges();
       this.context.memory.refreshBudget();
-      this.context.process.shrinkWhenIdle();
+      this.context.process.shrinkWhenIdle(this.context.coordinator.memory.ledger.usedBytes);
       this.context.statistics.rates.sample();
       this.context.pubsub.tick();
       this.#watches?.tick();

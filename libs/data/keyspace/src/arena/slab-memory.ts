@@ -14,7 +14,7 @@ export const mappedSlabBytesMin = hugePageBytes - headerBytes;
 const collectedBytesMin = 2 * mappedSlabBytesMin;
 /** While writes go on, dropped slabs may amount to this share of the data. */
 const droppedShareMax = 1 / 4;
-/** V8 starts a collection when this much was allocated outside its heap since the last one. */
+/** V8 starts a collection when more than this was allocated outside its heap since the last. */
 const collectionBytes = 64 * 1024 * 1024;
 
 /** The bytes of mapped slabs since the last request for a collection, in the whole process. */
@@ -45,9 +45,9 @@ export function slabMemory(length: number): Latin1Buffer {
 }
 
 /** Makes V8 collect garbage soon, in small steps. The requested memory is never touched. */
-function requestCollection(): void {
+export function requestCollection(): void {
   unreportedBytes = 0;
-  if (isUntouchedFree) Buffer.allocUnsafeSlow(collectionBytes);
+  if (isUntouchedFree) Buffer.allocUnsafeSlow(collectionBytes + 1);
 }
 
 /**

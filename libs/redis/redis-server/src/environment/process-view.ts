@@ -24,8 +24,8 @@ export interface ProcessView {
   collectGarbage(): void;
   /** From now on, the heap holds little garbage, at the cost of more collections. */
   keepHeapTight(): void;
-  /** Returns unused memory to the system while the process idles. Call it once a second. */
-  shrinkWhenIdle(): void;
+  /** Returns memory beyond the estimate to the system when idle. Call it once a second. */
+  shrinkWhenIdle(usedBytes: number): void;
   /** How often the event loop has turned since the start, and how long it was busy. */
   eventLoop(): { readonly cycles: number; readonly busyMs: number };
   /** The IP addresses of this machine. Protected mode admits clients from them. */

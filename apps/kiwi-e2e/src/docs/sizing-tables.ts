@@ -2,6 +2,7 @@ import { CommandTable, dataCommands } from '@kiwi/commands';
 import { Keyspace } from '@kiwi/keyspace';
 import { capacityOf, consumers, recentLogBytes } from '@kiwi/memory';
 import { memoryCapacity } from '@kiwi/process-limits';
+import { suitableHeapBytes } from '@kiwi/process-limits/engine-flags';
 import { KiwiStateMachine, logFeatures } from '@kiwi/state-machine';
 import { batchEntry } from '@kiwi/state-machine/testing';
 
@@ -66,7 +67,7 @@ function costOf({ sample, command }: Kind) {
 
 const sizes = Object.values(machines);
 const capacities = sizes.map((memoryBytes) => ({
-  ...memoryCapacity({ memoryBytes, heapLimitBytes: memoryBytes / 2 }),
+  ...memoryCapacity({ memoryBytes, heapLimitBytes: suitableHeapBytes(memoryBytes) }),
   memoryBytes,
 }));
 

@@ -27,6 +27,16 @@ describe('whole machines', () => {
   );
 
   it(
+    'refuse no write while something that ranks lower could be freed',
+    async () => {
+      const output = await machines('--workloads=memory-pressure', '--first=1', '--seeds=8');
+      expect(output).toMatch(/^seeds=8 operations=\d+ violations=0$/m);
+      expect(output).toContain('eviction for');
+    },
+    timeoutMs,
+  );
+
+  it(
     'give the same trace for the same seed, also after another seed in the process',
     async () => {
       const output = await machines('--seed=391,192,391', '--trace');

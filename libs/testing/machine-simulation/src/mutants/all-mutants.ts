@@ -6,6 +6,7 @@ import { dataMutants, scriptMutants } from './catalog/data-mutants.ts';
 import { feedMutants } from './catalog/feed-mutants.ts';
 import { forwardingMutants, pinnedMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
+import { memoryMutants } from './catalog/memory-mutants.ts';
 import { messageMutants } from './catalog/message-mutants.ts';
 import { gateMutants } from './catalog/gate-mutants.ts';
 import { moveMutants } from './catalog/move-mutants.ts';
@@ -47,4 +48,5 @@ export const allMutants: readonly Mutant[] = [
   messageMutants,
   checkpointMutants,
   searchMutants,
+  memoryMutants,
 ].flat();

@@ -11,11 +11,13 @@ import { allWorkloads } from '../workloads/all-workloads.ts';
 import type { RunningWorkload, Workload } from '../workloads/workload.ts';
 import { beginCalm } from './calm.ts';
 import { createStage, forkStage } from './create-stage.ts';
+import type { StageObservers } from './create-stage.ts';
 import { checkKeyListing } from './key-listing.ts';
 import { checkLiveness } from './liveness.ts';
 import { checkMembersAgree } from './members-agree.ts';
 import { checkMovesHaveEnded } from './moves-are-sound.ts';
 import { countMovesUnder } from './moves-under-workloads.ts';
+import { runUnderPressure } from './run-under-pressure.ts';
 import { violationIn } from './violation-in.ts';
 
 export interface SeedOptions {
@@ -36,8 +38,25 @@ export interface SeedReport {
   readonly violation: string | null;
 }
 
+/** As the only workload, this name selects the run that is short of memory. */
+const memoryPressure = 'memory-pressure';
+
 /** Runs one seed. A thread can run only one at a time, because it claims all uncaught errors. */
 export async function runSeed(seed: number, options: SeedOptions = {}): Promise<SeedReport> {
+  const reached: Record<string, number> = {};
+  const onReached = (path: string): void => void (reached[path] = (reached[path] ?? 0) + 1);
+  const observers = { onLine: options.onLine, onReached };
+  if (options.workloads?.join() === memoryPressure)
+    return { seed, reached, ...(await runUnderPressure(seed, observers)) };
+  const first = await runWorkloads(seed, options, observers);
+  const hasSecondRun = seed % 5 === 4 && (options.faults ?? options.workloads) === undefined;
+  if (!hasSecondRun || first.violation !== null) return { seed, reached, ...first };
+  const second = await runUnderPressure(seed, observers);
+  const operations = first.operations + second.operations;
+  return { seed, reached, ...second, operations, virtualMs: first.virtualMs + second.virtualMs };
+}
+
+async function runWorkloads(seed: number, options: SeedOptions, observers: StageObservers) {
   const random = new SeededRandom(seed);
   const drawnPlan = drawPlan(random.fork(), options.faults?.includes(resharding.name));
   const some = <T extends Choice>(
@@ -55,9 +74,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
     drawnPlan.settings,
   );
   const plan = { ...drawnPlan, settings };
-  const reached: Record<string, number> = {};
-  const onReached = (path: string): void => void (reached[path] = (reached[path] ?? 0) + 1);
-  const stage = createStage(plan, random, { onLine: options.onLine, onReached });
+  const stage = createStage(plan, random, observers);
   stage.note('plan', JSON.stringify(plan));
   stage.note('faults', faults.map(({ name }) => name).join(', '));
   stage.note('workloads', workloads.map(({ name }) => name).join(', '));
@@ -65,7 +82,7 @@ export async function runSeed(seed: number, options: SeedOptions = {}): Promise<
   const running = new Map<string, RunningWorkload>();
   const violation = await violationIn(stage, () => perform(stage, faults, workloads, running));
   const operations = [...running.values()].reduce((sum, one) => sum + one.operations, 0);
-  return { seed, operations, virtualMs: stage.scheduler.now, reached, violation };
+  return { operations, virtualMs: stage.scheduler.now, violation };
 }
 
 async function perform(

@@ -19,6 +19,7 @@ export function roundOf(seed, isShort) {
     agent: [`${e2e}/agent-main.js --kills=${size(8, 1)} --shards=${shards}`],
     feeds: [`${e2e}/feeds-main.js --kills=${size(10, 1)} --shards=${shards}`],
     fill: [`${e2e}/fill-main.js --first=${seed * 10} --seeds=${size(10, 1)}`],
+    cache: [`${e2e}/cache-main.js --seconds=${size(120, 5)} --seed=${seed}`],
     rebalance: [`${e2e}/rebalance-main.js --seed=${seed}`],
     reshard: [`${e2e}/reshard-main.js ${size('--kills=2', '--shards=2 --kills=1 --keys=20000')}`],
     upgrade: size([1, 4], [shards]).map(

@@ -49,7 +49,8 @@ export class CacheLoad {
   async stall(): Promise<void> {
     const sockets: Socket[] = [];
     const reads = Array.from({ length: 1000 }, () => ['GET', 'hot']);
-    const messages = Array.from({ length: 50 }, () => ['PUBLISH', 'news', 'x'.repeat(10_000)]);
+    // Equal messages would share their memory.
+    const publish = () => ['PUBLISH', 'news', `${this.#dice.next()}`.padEnd(10_000)];
     await this.#repeat(async () => {
       const commands = this.counts.stalledClients++ % 2 === 0 ? [['SUBSCRIBE', 'news']] : reads;
       const socket = connect(this.#node.port, '127.0.0.1').pause();
@@ -57,7 +58,7 @@ export class CacheLoad {
       socket.on('error', () => undefined).write(Buffer.concat(commands.map(encodeCommand)));
       if (sockets.push(socket) > stalledClientsMax) sockets.shift()?.destroy();
       await sleep(stallEveryMs);
-      return [['SET', 'hot', 'x'.repeat(200_000)], ...messages];
+      return [['SET', 'hot', 'x'.repeat(200_000)], ...Array.from({ length: 50 }, publish)];
     }).finally(() => sockets.forEach((socket) => socket.destroy()));
   }
 

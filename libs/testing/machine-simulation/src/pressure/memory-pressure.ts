@@ -140,7 +140,7 @@ export class MemoryPressure {
         ...Array.from(redis.context.sessions, (one) => one.outputBufferBytes),
       );
       if (unread > model.roomBytes + capacity.totalBytes * outputShare)
-        return `a client still has ${unread} bytes of unread output`;
+        return `a client has ${unread} bytes of unread output`;
     }
     return null;
   }

@@ -23,7 +23,8 @@ export async function stallSubscribers(stage: Stage, address: string, bytes: num
     subscriber.connection?.stopReading();
   }
   await withClient(stage, 'publisher', { address }, async (publisher) => {
+    // Equal messages would share their memory.
     for (let sent = 0; sent < bytes; sent += messageBytes)
-      await publisher.send(['PUBLISH', 'news', 'x'.repeat(messageBytes)]);
+      await publisher.send(['PUBLISH', 'news', `${stage.scheduler.now}`.padEnd(messageBytes, 'x')]);
   });
 }

@@ -101,6 +101,37 @@ describe('clients that do not read their replies', () => {
     expect(reader?.received.startsWith(bulk(value).repeat(100))).toBe(true);
   });
 
+  /** Sends 20 MB worth of GETs, and then commands of 10 kB in chunks that split them. */
+  async function longPipeline(count: number) {
+    const node = await start(smallNode);
+    await node.run(`SET k ${value}`);
+    const client = node.connect(...times(100, () => 'GET k'));
+    await node.wait(0.1);
+    const rest = Buffer.concat(times(count, (i) => encodeCommand(['ECHO', textOf(10_000, i)])));
+    for (let at = 0; at < rest.length; at += 7_001) client.push(rest.subarray(at, at + 7_001));
+    return { ...node, client };
+  }
+
+  it('may send a whole pipeline first, and then get its replies in order', async () => {
+    const { client, wait, unreadMiB } = await longPipeline(500);
+    await wait(8);
+    expect([client.readableLength, client.destroyed]).toEqual([0, false]);
+    client.accept();
+    await wait(5);
+    const echoes = times(500, (i) => bulk(textOf(10_000, i))).join('');
+    expect(client.received === bulk(value).repeat(100) + echoes).toBe(true);
+    expect(unreadMiB()).toBe(0);
+  });
+
+  it('are disconnected, and not left waiting, if that pipeline exceeds the limit', async () => {
+    const { client, wait, run, unreadMiB } = await longPipeline(5_000);
+    await wait(3);
+    expect(unreadMiB()).toBeLessThan(30);
+    expect(await run('SET a 1')).toBe('+OK\r\n');
+    await wait(5);
+    expect(client.destroyed).toBe(true);
+  });
+
   it('are disconnected within the turn if their replies are those of writes', async () => {
     const { run, connect, unreadMiB, statistics } = await start(smallNode);
     await run(`SET k ${value}`);

@@ -47,6 +47,7 @@ interface EvictableClient {
   /** The reads that wait until it has read more, or null. */
   readonly postponed: object | null;
   readonly pendingInLog: number;
+  readonly input: { readonly readAheadBytes: number; tick(): void };
   /** See `SessionOutput`. */
   readonly output: Readonly<
     Record<'bytes' | 'ownBytes' | 'backlogBytes' | 'waitingMessages' | 'stalledSeconds', number>
@@ -73,6 +74,8 @@ export class ClientEviction {
   allowanceBytes = pendingReplyBytesMax;
   /** See `OutputQueue`. */
   windowBytes = windowBytesMax;
+  /** Whether stalled clients may send more; see `ReadAhead`. */
+  isWithinLimit = true;
   #host: EvictionHost;
   /** A measurement visits each connection, so the next waits until this much has been added. */
   #stepBytes = 0;
@@ -91,7 +94,10 @@ export class ClientEviction {
   /** Call it once a second. */
   tick(): void {
     this.#garbageBytes = Math.floor(this.#garbageBytes / 4);
-    for (const { output } of this.#host.clients()) output.tick();
+    for (const { output, input } of this.#host.clients()) {
+      output.tick();
+      input.tick();
+    }
   }
 
   /** A client holds this much more. */
@@ -108,6 +114,7 @@ export class ClientEviction {
     if (configuredBytes < Infinity) this.#keepConfigured(usage, configuredBytes);
     if (usage.bytes > limitBytes) this.#keepLimit(usage, limitBytes);
     this.#pace(usage, Math.min(limitBytes, configuredBytes));
+    this.isWithinLimit = usage.bytes <= limitBytes;
     this.unread.bytes = usage.bytes;
     this.unread.heapBytes = usage.heapBytes;
     return this.unread;
@@ -126,7 +133,7 @@ export class ClientEviction {
     let inputBytes = sumOf(usage.clients, (client) => client.inputBytes);
     const fits = () => inputBytes + usage.bytes <= bytesMax;
     if (fits()) return;
-    const sizeOf = (client: EvictableClient) => client.inputBytes + client.output.bytes;
+    const sizeOf = (client: EvictableClient) => client.inputBytes + unreadBytesOf(client);
     for (const client of usage.clients.toSorted((a, b) => sizeOf(b) - sizeOf(a))) {
       if (fits()) return;
       if (!client.isEvictable) continue;
@@ -139,7 +146,7 @@ export class ClientEviction {
     const { totalBytes, heapBytes } = this.#host.memory.ledger.workingRoom;
     const behind = usage.clients
       .filter(({ output }) => output.backlogBytes > backlogBytesMin || output.bytes > burstBytesMin)
-      .sort((a, b) => b.output.bytes - a.output.bytes);
+      .sort((a, b) => unreadBytesOf(b) - unreadBytesOf(a));
     const evictWhile = (isOver: () => boolean, isCause: (client: EvictableClient) => boolean) => {
       for (const client of behind) {
         if (client.closed || !client.isEvictable || !isCause(client)) continue;
@@ -154,7 +161,10 @@ export class ClientEviction {
     // A subscriber does not pay for the large reply of another client.
     const hasMessages = ({ output }: EvictableClient) => output.waitingMessages > 1;
     const readers = usage.clients.filter((client) => !client.closed && !hasMessages(client));
-    const replyBytes = sumOf(readers, ({ output }) => output.ownBytes);
+    const replyBytes = sumOf(
+      readers,
+      ({ output, input }) => output.ownBytes + input.readAheadBytes,
+    );
     evictWhile(() => usage.bytes - replyBytes > limitBytes, hasMessages);
     // One reply or message always fits, however large it is.
     const largest = behind.find(({ closed }) => !closed);
@@ -180,7 +190,7 @@ export class ClientEviction {
 
   #evict(client: EvictableClient, usage: Usage, limit: string): void {
     const { statistics, logger } = this.#host;
-    const bytes = client.inputBytes + client.output.bytes;
+    const bytes = client.inputBytes + unreadBytesOf(client);
     statistics.evictedClients++;
     logger.warn('client_evicted', { client: client.address, bytes, limit });
     this.#garbageBytes += client.output.ownBytes;
@@ -212,13 +222,17 @@ class Usage {
     return this.#ownHeapBytes + this.#messages.bytes;
   }
 
-  count({ output }: EvictableClient, sign: 1 | -1): void {
-    const { ownBytes } = output;
+  count({ output, input }: EvictableClient, sign: 1 | -1): void {
+    const ownBytes = output.ownBytes + input.readAheadBytes;
     if (ownBytes === 0) return;
     this.#ownBytes += sign * ownBytes;
     this.#ownHeapBytes += sign * Math.min(ownBytes, outputHeapBytesMax);
     if (output.backlogBytes > backlogBytesMin) this.backlogs += sign;
   }
+}
+
+function unreadBytesOf({ output, input }: EvictableClient): number {
+  return output.bytes + input.readAheadBytes;
 }
 
 function clientsBytesMaxOf({ maxmemoryBytes, maxmemoryClients }: EvictionHost['settings']): number {

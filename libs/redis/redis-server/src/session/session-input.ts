@@ -3,6 +3,7 @@ import type { Connection } from '../connection/connection.ts';
 import { keptCopy } from '../connection/shared-reads.ts';
 import type { InputGate } from './input-gate.ts';
 import type { PendingLimit } from './pending-limit.ts';
+import { ReadAhead } from './read-ahead.ts';
 import type { Services } from './server-services.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
@@ -23,7 +24,7 @@ interface InputClient {
   readonly parser: RequestParser;
   readonly gate: InputGate;
   readonly reply: SessionReply;
-  readonly output: Pick<SessionOutput, 'flush' | 'flushMessages'>;
+  readonly output: Pick<SessionOutput, 'flush' | 'flushMessages' | 'stalledSeconds'>;
   readonly transactions: { readonly isOpen: boolean };
   readonly traffic: Record<'bytesIn' | 'commands' | 'lastInputMs', number>;
   readonly totals: { bytesIn: number };
@@ -56,6 +57,8 @@ export class SessionInput {
   private held: string[] | null = null;
   /** Whether reading from the connection is paused. */
   private paused = false;
+  /** While it exists, all input passes through it. */
+  private ahead: ReadAhead | null = null;
 
   constructor(
     session: InputClient,
@@ -73,7 +76,18 @@ export class SessionInput {
 
   /** Whether there may be commands that had to wait. */
   get isWaiting(): boolean {
-    return this.parser.buffered > 0 || this.paused;
+    return this.parser.buffered > 0 || this.paused || this.ahead !== null;
+  }
+
+  get readAheadBytes(): number {
+    return this.ahead?.bytes ?? 0;
+  }
+
+  /** Reads on if the client may be waiting for that. Call it once a second. */
+  tick(): void {
+    if (!this.paused || !this.mayReadAhead()) return;
+    this.ahead ??= new ReadAhead();
+    this.resume();
   }
 
   /** Processes received bytes. Lent bytes are copied. */
@@ -85,13 +99,15 @@ export class SessionInput {
     session.traffic.bytesIn += bytes.length;
     session.traffic.lastInputMs = clock.wallClock();
     this.session.output.flushMessages();
-    if (!isLent) this.parser.feed(bytes);
+    if (this.ahead !== null) this.ahead.add(isLent ? keptCopy(bytes) : bytes);
+    else if (!isLent) this.parser.feed(bytes);
     else if (!this.parser.absorb(bytes)) this.parser.feed(keptCopy(bytes));
     this.process();
-    if (this.parser.buffered > freeBytes || session.transactions.isOpen) {
+    const buffered = this.parser.buffered + this.readAheadBytes;
+    if (buffered > freeBytes || session.transactions.isOpen) {
       session.context.clientEviction.grew(bytes.length);
     }
-    if (this.parser.buffered > settings.queryBufferBytesMax) {
+    if (buffered > settings.queryBufferBytesMax) {
       logger.warn('query_buffer_limit', { client: session.address });
       session.destroy();
     }
@@ -108,6 +124,7 @@ export class SessionInput {
   /** The connection has closed. */
   closed(): void {
     this.unfinished.changed(0);
+    this.ahead = null;
   }
 
   /** Runs received commands until something holds the next one, and reads no more meanwhile. */
@@ -144,7 +161,7 @@ export class SessionInput {
 
   private nextCommand(): string[] | null {
     try {
-      return this.parser.next();
+      return this.parser.next() ?? this.nextAhead();
     } catch (fault) {
       const session = this.session;
       const message = (fault as { message: string }).message;
@@ -153,6 +170,25 @@ export class SessionInput {
       session.end();
       return null;
     }
+  }
+
+  private nextAhead(): string[] | null {
+    while (this.ahead !== null) {
+      const chunk = this.ahead.take();
+      if (chunk === null) break;
+      this.parser.feed(chunk);
+      const args = this.parser.next();
+      if (args !== null) return args;
+      // This may close the connection, if the arguments so far take too much memory.
+      this.unfinished.changed(this.parser.unfinishedBytes);
+      if (this.session.isEnding) break;
+    }
+    return (this.ahead = null);
+  }
+
+  private mayReadAhead(): boolean {
+    const { output, context } = this.session;
+    return output.stalledSeconds > 0 && context.clientEviction.isWithinLimit;
   }
 
   /** Dispatches a command whose reply CLIENT REPLY SKIP drops. */
@@ -170,9 +206,10 @@ export class SessionInput {
    * client has disconnected.
    */
   private readsOnWhileWaiting(): boolean {
+    if (this.ahead !== null && this.mayReadAhead()) return true;
     const { waitsForClient, gate } = this.session;
     const waits = waitsForClient || gate.barrier === 'laterReply';
-    return waits && this.parser.buffered <= blockedInputBytesMax;
+    return waits && this.parser.buffered + this.readAheadBytes <= blockedInputBytesMax;
   }
 
   private pause(): void {

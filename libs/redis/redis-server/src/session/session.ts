@@ -94,7 +94,7 @@ export class Session implements Client, CoordinatorClient {
   tracking: SessionTracking | null = null;
   private replica: DownstreamReplica | null = null;
   private readonly connection: Connection;
-  private readonly input: SessionInput;
+  readonly input: SessionInput;
   /** Ends the wait for a later reply. Null without such a wait, or when it must not end early. */
   private endWait: ((reason: UnblockReason) => void) | null = null;
   private closing = false;

@@ -4,6 +4,7 @@ import { requestCollection } from '@kiwi/keyspace';
 import { trimAllocator } from './c-library.ts';
 import { exposedCollector, favoringSize, keepHeapTight } from './engine-flags.ts';
 import type { Collect } from './engine-flags.ts';
+import { sharedMemoryBytes } from './heap-limit.ts';
 import { IdleRelease } from './idle-release.ts';
 import { isNodeJs } from './runtime.ts';
 import { YoungGeneration } from './young-generation.ts';
@@ -45,6 +46,7 @@ function residentBytes(): number {
 
 const release = new IdleRelease({
   residentBytes,
+  limitBytes: sharedMemoryBytes,
   times,
   collect: () => favoringSize(requestCollection),
   trim: trimAllocator,

@@ -4,11 +4,12 @@ import { IdleRelease } from './idle-release.ts';
 const mebibyte = 1024 * 1024;
 
 /** A process that has idled for a while. Its sizes are in MiB. */
-function idleProcess(data = 100) {
+function idleProcess(data = 100, limit = Infinity) {
   const state = { data, fixed: 90, garbage: 0, freed: 0, collections: 0 };
   const times = { nowMs: 0, busyMs: 0 };
   const release = new IdleRelease({
     residentBytes: () => (state.data + state.fixed + state.garbage + state.freed) * mebibyte,
+    limitBytes: () => limit * mebibyte,
     times: () => ({ ...times }),
     collect: () => {
       [state.freed, state.garbage] = [state.freed + state.garbage, 0];
@@ -33,6 +34,14 @@ it('returns the garbage of a burst within four seconds, beside light traffic', (
   run(5, 1);
   run(4);
   expect(state).toMatchObject({ garbage: 0, freed: 0 });
+});
+
+it('does not wait for a calm moment near the limit, and collects only after growth', () => {
+  const { state, run } = idleProcess(330, 512);
+  run(5, 1);
+  Object.assign(state, { garbage: 40, freed: 40, collections: 0 });
+  run(20, 1);
+  expect(state).toMatchObject({ garbage: 0, freed: 0, collections: 1 });
 });
 
 it('returns deleted data, although the process has not grown', () => {

@@ -24,6 +24,9 @@ const steps: Readonly<Record<number, 'collect' | 'trim'>> = {
 };
 /** No release begins within this many calm seconds of the last one. */
 const spacingSeconds = 8;
+/** Above this share of its memory, a busy process collects each time it has grown by the step. */
+const tightShare = 0.8;
+const tightStepShare = 1 / 64;
 
 interface Times {
   readonly nowMs: number;
@@ -32,6 +35,8 @@ interface Times {
 
 export interface IdleReleaseHost {
   residentBytes(): number;
+  /** The system may kill the process above this resident memory. */
+  limitBytes(): number;
   /** The time since the start of the process, and how much of it the event loop was busy. */
   times(): Times;
   /** Starts a major collection, which runs in small steps. */
@@ -50,6 +55,9 @@ export class IdleRelease {
   /** The least resident memory beyond the estimate since the last release began. */
   #overheadBytes = startOverheadBytes;
   #second = Infinity;
+  #limitBytes: number | undefined;
+  /** The least resident memory since the last collection under load. */
+  #lowestBytes = 0;
 
   constructor(host: IdleReleaseHost) {
     this.#host = host;
@@ -57,11 +65,23 @@ export class IdleRelease {
 
   /** Call it once a second, with an estimate of the memory that the process needs. */
   tick(usedBytes: number): void {
-    if (!this.#isCalm()) return;
+    if (!this.#isCalm()) return this.#releaseIfTight();
     this.#second++;
     if (this.#hasSurplus(usedBytes) && this.#second > spacingSeconds) this.#begin(usedBytes);
     const step = steps[this.#second];
     if (step !== undefined) this.#host[step]();
+  }
+
+  /** A cache whose keys give way to large values grows in V8, and leaves gaps in the C library. */
+  #releaseIfTight(): void {
+    const limitBytes = (this.#limitBytes ??= this.#host.limitBytes());
+    const isTight = this.#host.residentBytes() > limitBytes * tightShare;
+    if (isTight) this.#host.trim();
+    const residentBytes = isTight ? this.#host.residentBytes() : 0;
+    this.#lowestBytes = Math.min(this.#lowestBytes, residentBytes);
+    if (residentBytes - this.#lowestBytes < limitBytes * tightStepShare) return;
+    this.#lowestBytes = residentBytes;
+    this.#host.collect();
   }
 
   #begin(usedBytes: number): void {

@@ -49,6 +49,11 @@ describe('administration', () => {
       expect(await call(2, 'Identify')).toEqual({
         nodeId: 2,
         offersCheckpoint: true,
+        size: {
+          memoryBytes: expect.stringMatching(/^[1-9]\d+$/),
+          processBytes: expect.stringMatching(/^[1-9]\d+$/),
+          heapBytes: expect.stringMatching(/^[1-9]\d+$/),
+        },
         version: expect.any(String),
         committed: {},
         logFeatures: expect.arrayContaining(['secondRevision']),

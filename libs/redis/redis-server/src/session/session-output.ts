@@ -145,6 +145,11 @@ export class SessionOutput {
   private sendMessages(messages: readonly string[]): void {
     const { reply } = this.session;
     let { freeWindowBytes } = this.queue;
+    const joined = this.eviction.messages.join(messages);
+    if (joined !== null && reply.length + joined.length <= freeWindowBytes) {
+      reply.raw(joined);
+      return this.sendReply();
+    }
     for (let i = 0; i < messages.length; i++) {
       const message = messages[i] as string;
       if (reply.length + message.length > freeWindowBytes) {

@@ -1,4 +1,5 @@
 import { unshared } from '@kiwi/datatypes';
+import { sumOf } from '@kiwi/kernel';
 
 /** The memory of a message besides its text, and that of each place in a queue. */
 const messageBytes = 64;
@@ -23,6 +24,23 @@ export interface SharedMessage {
 export class SharedMessages {
   bytes = 0;
   readonly #recent = new Map<string, SharedMessage>();
+  #lastParts: readonly string[] = [];
+  #lastJoined = '';
+
+  /**
+   * One text for the messages of a turn, or null if it would be long. It saves a call into Node.js
+   * for each message, and the next subscriber usually gets the same ones.
+   */
+  join(parts: readonly string[]): string | null {
+    if (parts.length === 1) return parts[0] as string;
+    const last = this.#lastParts;
+    if (parts.length !== last.length || parts.some((part, i) => part !== last[i])) {
+      if (sumOf(parts, ({ length }) => length) > copiedLengthMax) return null;
+      this.#lastParts = parts;
+      this.#lastJoined = parts.join('');
+    }
+    return this.#lastJoined;
+  }
 
   hold(text: string): SharedMessage {
     let message = this.#recent.get(keyOf(text));

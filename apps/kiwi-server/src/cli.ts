@@ -1,6 +1,5 @@
 import { runCommand } from '@kiwi/cli';
 import { completeFileHandles } from '@kiwi/kernel/files';
-import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
 import { stopSignal } from './signals.ts';
 
 /**
@@ -8,10 +7,12 @@ import { stopSignal } from './signals.ts';
  * shards load the server, so that the other commands start at once.
  *
  * @param onServing learns that a node in this process has started
+ * @param enlargeHeap may start the whole program again, so only the program itself supplies it
  */
 export async function runCli(
   argv: readonly string[],
   onServing = (): void => undefined,
+  enlargeHeap = (): void => undefined,
 ): Promise<void> {
   const { env, stdout, stderr } = process;
   // Without a listener, a closed pipe would end the process: `kiwi --help | head -1`.
@@ -24,7 +25,7 @@ export async function runCli(
     stderr,
     stdin: () => process.stdin,
     stopSignal,
-    enlargeHeap: replaceEngineFlags,
+    enlargeHeap,
     parameterRules: async () => (await import('./assembly/server-settings.ts')).parameterRules,
     async serve(request) {
       isNode = true;

@@ -15,4 +15,4 @@ const { exports, storeCode } =
     : { exports: await import('./cli.ts'), storeCode: undefined };
 // Short commands run without the flags of a node, so they need a cache of their own.
 if (process.execArgv.length === 0 && storeCode !== undefined) process.once('exit', storeCode);
-await exports.runCli(argv, storeCode);
+await exports.runCli(argv, storeCode, replaceEngineFlags);

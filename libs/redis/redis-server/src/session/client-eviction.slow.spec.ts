@@ -132,6 +132,15 @@ describe('clients that do not read their replies', () => {
     expect(client.destroyed).toBe(true);
   });
 
+  it('are disconnected for that input even if their unread reply is short', async () => {
+    const { connect, wait, unreadMiB } = await start(smallNode);
+    const client = connect('PING', 'BLPOP missing 0');
+    await wait(0.1);
+    for (let i = 0; i < 5_000; i++) client.push(encodeCommand(['ECHO', textOf(10_000)]));
+    await wait(8);
+    expect([client.destroyed, unreadMiB()]).toEqual([true, 0]);
+  });
+
   it('are disconnected within the turn if their replies are those of writes', async () => {
     const { run, connect, unreadMiB, statistics } = await start(smallNode);
     await run(`SET k ${value}`);

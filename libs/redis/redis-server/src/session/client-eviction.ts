@@ -145,7 +145,7 @@ export class ClientEviction {
   #keepLimit(usage: Usage, limitBytes: number): void {
     const { totalBytes, heapBytes } = this.#host.memory.ledger.workingRoom;
     const behind = usage.clients
-      .filter(({ output }) => output.backlogBytes > backlogBytesMin || output.bytes > burstBytesMin)
+      .filter(isBehind)
       .sort((a, b) => unreadBytesOf(b) - unreadBytesOf(a));
     const evictWhile = (isOver: () => boolean, isCause: (client: EvictableClient) => boolean) => {
       for (const client of behind) {
@@ -161,10 +161,7 @@ export class ClientEviction {
     // A subscriber does not pay for the large reply of another client.
     const hasMessages = ({ output }: EvictableClient) => output.waitingMessages > 1;
     const readers = usage.clients.filter((client) => !client.closed && !hasMessages(client));
-    const replyBytes = sumOf(
-      readers,
-      ({ output, input }) => output.ownBytes + input.readAheadBytes,
-    );
+    const replyBytes = sumOf(readers, ownBytesOf);
     evictWhile(() => usage.bytes - replyBytes > limitBytes, hasMessages);
     // One reply or message always fits, however large it is.
     const largest = behind.find(({ closed }) => !closed);
@@ -222,13 +219,23 @@ class Usage {
     return this.#ownHeapBytes + this.#messages.bytes;
   }
 
-  count({ output, input }: EvictableClient, sign: 1 | -1): void {
-    const ownBytes = output.ownBytes + input.readAheadBytes;
+  count(client: EvictableClient, sign: 1 | -1): void {
+    const ownBytes = ownBytesOf(client);
     if (ownBytes === 0) return;
     this.#ownBytes += sign * ownBytes;
     this.#ownHeapBytes += sign * Math.min(ownBytes, outputHeapBytesMax);
-    if (output.backlogBytes > backlogBytesMin) this.backlogs += sign;
+    if (client.output.backlogBytes > backlogBytesMin) this.backlogs += sign;
   }
+}
+
+function isBehind({ output, input }: EvictableClient): boolean {
+  return (
+    output.backlogBytes + input.readAheadBytes > backlogBytesMin || output.bytes > burstBytesMin
+  );
+}
+
+function ownBytesOf({ output, input }: EvictableClient): number {
+  return output.ownBytes + input.readAheadBytes;
 }
 
 function unreadBytesOf({ output, input }: EvictableClient): number {

@@ -62,8 +62,6 @@ describe('a hash as a document', () => {
     ['GEO', '13.4', 'not a place'],
     ['GEO', '0,90', 'not a place'],
     [vector('FLOAT32'), 'abc', 'has 3 bytes, but 2 numbers of FLOAT32 have 8'],
-    [vector('FLOAT32'), floats(1, NaN), 'infinite or NaN'],
-    [vector('FLOAT16'), '\0\0\0\xfc', 'infinite or NaN'],
   ])('cannot read %s from %j', (type, text, reason) => {
     expect(inHash(type, text)).toMatch(new RegExp(`^Field \`f\`: .*${reason}`));
   });

@@ -33,10 +33,17 @@ function faultOfBytes(field: VectorFieldDefinition, bytes: string): string | nul
   if (bytes.length !== expected) {
     return `the vector has ${bytes.length} bytes, but ${dimensions} numbers of ${elementType} have ${expected}`;
   }
+  return null;
+}
+
+/** Unlike the vector of a document, that of a query must be finite, or no neighbour is nearest. */
+export function faultOfQueryVector(field: VectorFieldDefinition, bytes: string): string | null {
+  const { elementType } = field;
+  const fault = faultOfBytes(field, bytes);
   const bits = exponentBits[elementType];
-  if (bits === null) return null;
+  if (fault !== null || bits === null) return fault;
   const [high, low, size] = [bits >>> 8, bits & 0xff, elementBytes[elementType]];
-  for (let at = size - 1; at < expected; at += size) {
+  for (let at = size - 1; at < bytes.length; at += size) {
     if ((bytes.charCodeAt(at) & high) === high && (bytes.charCodeAt(at - 1) & low) === low) {
       return 'the vector has a number that is infinite or NaN';
     }

@@ -50,5 +50,6 @@ export function readFusion(args: QueryArguments): Fusion {
 
 /** A score that is 1 for equal vectors, and falls towards 0 with their distance. */
 export function similarityOf(distance: number, metric: DistanceMetric): number {
+  if (Number.isNaN(distance)) return 0;
   return metric === 'L2' ? 1 / (1 + distance) : (2 - distance) / 2;
 }

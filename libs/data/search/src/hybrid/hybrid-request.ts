@@ -4,6 +4,7 @@ import type { Step } from '../aggregate/pipeline-steps.ts';
 import { fieldNamed } from '../definition/index-definition.ts';
 import type { IndexDefinition, VectorFieldDefinition } from '../definition/index-definition.ts';
 import { vectorBytesOf } from '../definition/vector-definition.ts';
+import { faultOfQueryVector } from '../documents/vector-fault.ts';
 import { hybridWindowMax } from '../limits.ts';
 import { CommonOptions, QueryArguments } from '../queries/query-arguments.ts';
 import { parseQuery } from '../query/parse-query.ts';
@@ -176,8 +177,12 @@ function vectorOf(
     throw new CommandError(`ERR No such parameter ${quoted(vector.slice(1))}`);
   }
   const [blob, bytes] = [parameter ?? vector, vectorBytesOf(field)];
-  if (blob.length === bytes) return blob;
-  throw new CommandError(`ERR the vector of VSIM has ${blob.length} bytes, and not ${bytes}`);
+  if (blob.length !== bytes) {
+    throw new CommandError(`ERR the vector of VSIM has ${blob.length} bytes, and not ${bytes}`);
+  }
+  const fault = faultOfQueryVector(field, blob);
+  if (fault !== null) throw new CommandError(`ERR VSIM: ${fault}`);
+  return blob;
 }
 
 function vectorQuery(

@@ -1,6 +1,6 @@
 import { fieldNamed } from '../definition/index-definition.ts';
 import type { Field, VectorFieldDefinition } from '../definition/index-definition.ts';
-import { faultOfVector } from '../documents/vector-fault.ts';
+import { faultOfQueryVector } from '../documents/vector-fault.ts';
 import { foldCase } from '../text/fold-case.ts';
 import { quoted } from '../text/quoted.ts';
 import type { QueryScanner } from './query-scanner.ts';
@@ -108,7 +108,7 @@ function readVector(scanner: QueryScanner, field: VectorFieldDefinition): string
   if (scanner.skipBlanks() !== '$') throw scanner.error('expected a parameter with the vector');
   const start = scanner.at;
   const vector = scanner.parameter();
-  const fault = faultOfVector(field, vector);
+  const fault = faultOfQueryVector(field, vector);
   if (fault !== null) throw scanner.error(fault, start);
   return vector;
 }

@@ -168,3 +168,49 @@ describe('FT.SEARCH', () => {
     }
   });
 });
+
+describe.each(['L2', 'IP', 'COSINE'])('vectors that are not finite, with %s', (metric) => {
+  const indexOf = (type: string, documents: Record<string, Fields>) =>
+    new QueriedIndex(
+      `SCHEMA t TEXT v VECTOR FLAT 6 TYPE ${type} DIM 2 DISTANCE_METRIC ${metric}`,
+      documents,
+    );
+  const floats = indexOf('FLOAT32', {
+    b: { v: vectorBlob(0, NaN) },
+    a: { v: vectorBlob(NaN, 0), t: 'fox' },
+    c: { v: vectorBlob(-1, 0) },
+    d: { v: vectorBlob(1, 0) },
+  });
+  const ask = (query: string, options = 'NOCONTENT', vector = vectorBlob(1, 0), index = floats) =>
+    index.ask('search', [[query], 'DIALECT 2 PARAMS 2 q', [vector], options], 2);
+
+  it('leave their documents searchable, at the distance nan', () => {
+    expect(ask('fox=>[KNN 1 @v $q AS d]', 'RETURN 1 d')).toEqual([1, 'a', ['d', 'nan']]);
+    const halves = indexOf('FLOAT16', { a: { v: '\0\0\0\x7e' } });
+    expect(ask('*=>[KNN 1 @v $q AS d]', 'RETURN 1 d', '\0\x3c\0\0', halves)).toEqual([
+      1,
+      'a',
+      ['d', 'nan'],
+    ]);
+  });
+
+  it('rank last, and lie in no range', () => {
+    expect(ask('*=>[KNN 2 @v $q]')).toEqual([2, 'd', 'c']);
+    expect(ask('*=>[KNN 3 @v $q]')).toEqual([3, 'd', 'c', 'a']);
+    expect(ask('*=>[KNN 9 @v $q AS d]', 'NOCONTENT SORTBY d DESC')).toEqual([
+      4,
+      'c',
+      'd',
+      'a',
+      'b',
+    ]);
+    expect(ask('@v:[VECTOR_RANGE 1e300 $q]')).toEqual([2, 'c', 'd']);
+  });
+
+  it('are refused in a query', () => {
+    expect(ask('*=>[KNN 1 @v $q]', 'NOCONTENT', vectorBlob(1, NaN))).toContain('infinite or NaN');
+    expect(ask('*=>[KNN 1 @v $q]', 'NOCONTENT', '\0\0\0\xfc', indexOf('FLOAT16', {}))).toContain(
+      'infinite or NaN',
+    );
+  });
+});

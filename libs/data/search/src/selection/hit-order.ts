@@ -2,7 +2,7 @@ import type { SortKey } from '../documents/document.ts';
 import { compareTexts } from '../tables/sorting.ts';
 import type { Hit, Selection } from './selection.ts';
 
-/** Null comes last in both directions. */
+/** NaN and then null come last in both directions. */
 export function compareSortKeys(
   a: SortKey | null,
   b: SortKey | null,
@@ -10,6 +10,7 @@ export function compareSortKeys(
 ): number {
   if (a === b) return 0;
   if (a === null || b === null) return a === null ? 1 : -1;
+  if (Number.isNaN(a) || Number.isNaN(b)) return Number(Number.isNaN(a)) - Number(Number.isNaN(b));
   return a < b === isDescending ? 1 : -1;
 }
 

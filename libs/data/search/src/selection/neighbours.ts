@@ -7,6 +7,7 @@ import type { DocumentSet } from '../tables/document-set.ts';
 import { sorted } from '../tables/sorting.ts';
 import type { Neighbour, VectorField, VectorFilter, VectorQuery } from '../vectors/vector-field.ts';
 import type { Evaluation, Scope } from './evaluation.ts';
+import { compareSortKeys } from './hit-order.ts';
 
 /** The nearest documents of a scope, with their distances as values. Ties are decided by key. */
 export function* nearestOf(run: Evaluation, knn: KnnClause, scope: Scope): Steps<DocumentSet> {
@@ -14,9 +15,7 @@ export function* nearestOf(run: Evaluation, knn: KnnClause, scope: Scope): Steps
   const found = yield* vectorsOf(run, knn).nearest(queryOf(run, knn, scope), knn.count);
   if (found.length <= knn.count) return yield* setOf(run, found);
   const compare = (a: Neighbour, b: Neighbour) =>
-    a.distance === b.distance
-      ? keys.texts.compare(a.document, b.document)
-      : a.distance - b.distance;
+    compareSortKeys(a.distance, b.distance, false) || keys.texts.compare(a.document, b.document);
   return yield* setOf(run, (yield* sorted(found, compare, run.pace)).slice(0, knn.count));
 }
 

@@ -37,6 +37,9 @@ export function normalize(vector: Float64Array): boolean {
   return normalize(vector);
 }
 
+const areFinite = (a: Float64Array, b: Float64Array): boolean =>
+  a.every(Number.isFinite) && b.every(Number.isFinite);
+
 function cosine(a: Float64Array, b: Float64Array): number {
   let product = 0;
   let squaresOfA = 0;
@@ -51,6 +54,7 @@ function cosine(a: Float64Array, b: Float64Array): number {
   if (isModerate(squaresOfA) && isModerate(squaresOfB)) {
     return product / Math.sqrt(squaresOfA * squaresOfB);
   }
+  if (!areFinite(a, b)) return NaN;
   const [unitA, unitB] = [Float64Array.from(a), Float64Array.from(b)];
   return normalize(unitA) && normalize(unitB) ? cosine(unitA, unitB) : 0;
 }
@@ -77,9 +81,9 @@ export function inPrecisionOf(shape: VectorShape, distance: number): number {
 
 /**
  * The distance that clients see. A zero vector has the cosine distance 1 from every vector. A sum
- * that overflows in both directions counts as infinitely far, so no distance is NaN.
+ * that overflows in both directions counts as infinitely far, so finite vectors never give NaN.
  */
 export function distanceBetween(shape: VectorShape, a: Float64Array, b: Float64Array): number {
   const distance = inPrecisionOf(shape, formulas[shape.metric](a, b));
-  return Number.isNaN(distance) ? Infinity : distance;
+  return Number.isNaN(distance) && areFinite(a, b) ? Infinity : distance;
 }

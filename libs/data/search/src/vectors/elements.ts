@@ -24,7 +24,9 @@ class ShortFloat {
     const exponent = (bits & 0x7fff) >> this.#fractionBits;
     const one = 1 << this.#fractionBits;
     const digits = (bits & (one - 1)) + (exponent === 0 ? 0 : one);
-    return (bits & 0x8000 ? -digits : digits) * (this.#units[exponent] as number);
+    const signed = bits & 0x8000 ? -digits : digits;
+    if (exponent === this.#units.length - 1) return digits === one ? signed * Infinity : NaN;
+    return signed * (this.#units[exponent] as number);
   }
 
   /** The nearest such float, and the even one of two. */

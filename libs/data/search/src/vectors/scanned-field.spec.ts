@@ -130,8 +130,8 @@ describe('the exact scan', () => {
     expect(model.nearest(model.query([0, 0]), 2).map(({ distance }) => distance)).toEqual([
       25,
       Infinity,
-      Infinity,
     ]);
+    expect(model.nearest(model.query([0, 0]), 3)).toContainEqual({ document: 0, distance: NaN });
   });
 });
 

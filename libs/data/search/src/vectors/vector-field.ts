@@ -25,7 +25,7 @@ export interface VectorQuery {
 
 export interface Neighbour {
   readonly document: number;
-  /** The distance of the document's nearest vector. It is never NaN. */
+  /** The distance of the document's nearest vector. Only a vector that is not finite gives NaN. */
   readonly distance: number;
 }
 

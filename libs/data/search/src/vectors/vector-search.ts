@@ -20,6 +20,8 @@ const candidatesFor = (count: number): number => Math.max(200, 20 * count);
 /** The most documents whose originals come from disk together. */
 const prefetchedMax = 64;
 
+const rankOf = (distance: number): number => (Number.isNaN(distance) ? Infinity : distance);
+
 /** One query. It goes from the bits to the 8-bit copies, and from those to the originals. */
 export class VectorSearch {
   readonly #shape: VectorShape;
@@ -60,7 +62,7 @@ export class VectorSearch {
     const scan = new BitScan(this.#rows, query, this.#query.filter, this.#effort);
     const first = yield* scan.candidates({ count: candidatesFor(count), radius: Infinity });
     const found = yield* this.#nearestOf(first.documents, count);
-    const radius = found.at(-1)?.distance ?? -Infinity;
+    const radius = rankOf(found.at(-1)?.distance ?? -Infinity);
     if (radius <= first.cut) return found;
     const second = yield* scan.candidates({ count: Infinity, radius });
     return yield* this.#nearestOf(second.documents.concat(first.documents), count);
@@ -79,6 +81,7 @@ export class VectorSearch {
     const loaded = new Marks(this.#rows.documentLimit);
     const limit = new Limit(goal.count, goal.radius);
     const measured = new Heap();
+    const unordered: number[] = [];
     const { prefetch } = this.#query;
     while (ranked.size > 0 && ranked.topKey <= limit.value) {
       const batch: number[] = [];
@@ -91,8 +94,9 @@ export class VectorSearch {
       if (prefetch !== undefined) yield* prefetch(batch);
       for (const document of batch) {
         const distance = this.#distanceOf(document);
-        limit.note(distance);
+        limit.note(rankOf(distance));
         if (distance <= limit.value) measured.push(distance, document);
+        else if (Number.isNaN(distance)) unordered.push(document);
         if (this.#effort.isStepOver(heapWork)) yield;
       }
     }
@@ -102,7 +106,9 @@ export class VectorSearch {
       found.push({ document: measured.pop(), distance });
       if (this.#effort.isStepOver(heapWork)) yield;
     }
-    return found;
+    // A distance of NaN lies in no range, and comes after all others.
+    if (goal.count === Infinity || found.length >= goal.count) return found;
+    return found.concat(unordered.map((document) => ({ document, distance: NaN })));
   }
 
   #distanceOf(document: number): number {

@@ -24,6 +24,7 @@ import {
   text,
   value,
 } from './data.mjs';
+import { searchLoads } from './search-loads.mjs';
 
 /**
  * @typedef {object} Load
@@ -175,6 +176,7 @@ export const loads = {
   'queues-apart': { data: { fill: fillQueues }, connect: sequences(pushesAndPops) },
   mixed: { data: mixed, connect: sequences(mixed.writes) },
   bullmq: { data: absent(0), connect: bullmq },
+  ...searchLoads,
   // Its records outlast a flush, so it is the last load on one node.
   'once-set': { ...on(strings, (key, n) => ['ONCE', `order-${n}`, ...set(key)]), needs: 'ONCE' },
   // Kiwi takes a round trip that grows for load, so the writes get the shortest one last.

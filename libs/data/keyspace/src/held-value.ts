@@ -27,12 +27,14 @@ export function heldPage({ contents }: Database, cursor: number, count: number) 
  *
  * @param isCached whether a value from disk stays in memory. Otherwise a walk over many keys leaves
  *   the cache as it is.
+ * @param isBorrowed whether the value is needed only until the next look-up, which spares a copy
  */
 export function heldValue(
   { contents: table }: Database,
   key: string,
   type: ValueType,
   isCached = false,
+  isBorrowed = false,
 ): HeldValue | null {
   const [slot, hash] = [keySlot(key), keyHash(key, table.hashSeed)];
   const stored = storedOf(table);
@@ -48,7 +50,7 @@ export function heldValue(
   const unloaded = stored?.unloadedValue ?? null;
   if (unloaded !== null && typeWithTag(unloaded.tag) !== type) return null;
   const { deadlineMs } = table.cursor;
-  const value = table.valueOf(key);
+  const value = isBorrowed ? table.lent.lend(key) : table.valueOf(key);
   // An indexed collection needs its key in memory to read its elements.
   if (passes && unloaded !== null && !isIndexedCollection(value)) {
     const mayLeave = table.seekInMemory(slot, key, hash) && !table.cursor.has(changedFlag);

@@ -12,6 +12,9 @@ export class ArgumentReader {
   field: string | null = null;
   private readonly args: readonly string[];
   private at = 0;
+  /** A parser tries many keywords on one argument. */
+  private lastText = '';
+  private lastKeyword = '';
 
   constructor(args: readonly string[]) {
     this.args = args;
@@ -24,7 +27,9 @@ export class ArgumentReader {
   /** A coming argument in capitals, or `''`. */
   keyword(ahead = 0): string {
     const text = this.args[this.at + ahead] ?? '';
-    return text.length > keywordBytesMax ? '' : upperCase(text);
+    if (text.length > keywordBytesMax) return '';
+    if (text !== this.lastText) this.lastKeyword = upperCase((this.lastText = text));
+    return this.lastKeyword;
   }
 
   /** Takes the next argument if it is this keyword. */

@@ -55,7 +55,7 @@ export interface FinishingHost extends Host {
 
 /** The documents of one moment. */
 export interface ShardValues extends Host {
-  /** The value that a key of the view had at the pin. It is valid until the next pause. */
+  /** The value that a key of the view had at the pin. It is valid until the next call or pause. */
   readonly valueOf: (key: string) => ReadonlyValue;
   /** Announces up to 128 keys for `valueOf`, so that their values can come from disk meanwhile. */
   readonly prefetch?: ((keys: readonly string[]) => Steps) | undefined;

@@ -74,8 +74,7 @@ function hashField(name: string, isNumber: boolean): Source {
   return (value) => {
     const text = (value as ReadonlyHashValue).get(name);
     if (text === undefined) return absent;
-    // A slice would keep the whole hash alive, which the budget does not count.
-    return (isNumber ? parseDouble(text) : null) ?? unshared(text);
+    return (isNumber ? parseDouble(text) : null) ?? text;
   };
 }
 

@@ -78,7 +78,7 @@ export interface SelectionInputs {
   readonly statistics: TermStatistics | null;
   /**
    * The value of a key of the view, for the originals of vectors and for sorting by a field that
-   * the index does not keep. It is that of the pin, and valid until the next pause.
+   * the index does not keep. It is that of the pin, and valid until the next call or pause.
    */
   readonly valueOf: (key: string) => ReadonlyValue;
   /** Brings values from the disk, so that `valueOf` need not wait for them. */

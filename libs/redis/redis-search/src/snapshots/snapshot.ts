@@ -85,9 +85,12 @@ export class Snapshot implements Moment {
     }
   }
 
-  sightOf(key: string, isCached = false): Sight {
+  sightOf(key: string, isCached = false, isBorrowed = false): Sight {
     const former = this.#former?.get(key);
-    return former ?? sightOf(this.#owner.keyspace, this.#definition, key, this.timeMs, isCached);
+    return (
+      former ??
+      sightOf(this.#owner.keyspace, this.#definition, key, this.timeMs, isCached, isBorrowed)
+    );
   }
 
   /** It runs inside `apply`, before the key changes. */
@@ -145,7 +148,7 @@ export class Snapshot implements Moment {
 
   #valueOf(key: string): ReadonlyValue {
     if (this.isEnded || this.#wanted?.has(key) === false) throw outdated;
-    const { value } = this.sightOf(key, this.#loaded++ < cachedValues);
+    const { value } = this.sightOf(key, this.#loaded++ < cachedValues, true);
     if (value === null) throw outdated;
     return value;
   }

@@ -73,16 +73,17 @@ export interface Sight {
 const nothing: Sight = { value: null, untilMs: Infinity, hidesAny: false };
 const overdue: Sight = { ...nothing, hidesAny: true };
 
-/** @param isCached whether a value from disk stays in memory */
+/** The last two arguments are those of {@link heldValue}. */
 export function sightOf(
   keyspace: Keyspace,
   { keyType }: IndexDefinition,
   key: string,
   timeMs: number,
   isCached = false,
+  isBorrowed = false,
 ): Sight {
   const type = keyType === 'HASH' ? 'hash' : 'ReJSON-RL';
-  const held = heldValue(indexedDatabase(keyspace), key, type, isCached);
+  const held = heldValue(indexedDatabase(keyspace), key, type, isCached, isBorrowed);
   if (held === null) return nothing;
   const { value } = held;
   const untilMs = held.deadlineMs ?? Infinity;

@@ -101,6 +101,13 @@ export interface RaftConfig {
    */
   readonly trailingPeers: boolean;
   /**
+   * With up to three voters, a follower commits an entry once both it and the leader have synced
+   * it, which saves its forwarded writes a round trip (see `peerAwaits`). It may then apply entries
+   * before the leader does, and all reads wait for those, also with a lease. It takes effect when
+   * all voters have it. Default false.
+   */
+  readonly followerCommit?: boolean;
+  /**
    * How early this node campaigns, from 0 to 1 (the default). At 0, it waits longer by
    * `electionTimeoutMaxMs` minus `electionTimeoutMinMs`, so that every node of priority 1 can
    * campaign first. A leader transfers leadership to a voter of higher priority once that voter has
@@ -129,6 +136,7 @@ export function raftConfig(
     fastFailoverDelayMaxMs: leaseReads === null ? fastFailoverDelayMaxMs : null,
     leaseReads,
     trailingPeers: options.trailingPeers ?? false,
+    followerCommit: options.followerCommit ?? false,
     priority: options.priority ?? 1,
     limits: { ...defaultLimits, ...options.limits },
   };

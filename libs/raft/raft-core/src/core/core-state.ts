@@ -114,6 +114,10 @@ export class CoreState {
   get membershipIndex(): LogIndex {
     return this.#memberships.current.index;
   }
+  /** Whether they are committed, and not joint. */
+  get isMembershipSettled(): boolean {
+    return this.#quorum.outgoing.length === 0 && this.log.commitIndex >= this.membershipIndex;
+  }
   get quorum(): Quorum {
     return this.#quorum;
   }

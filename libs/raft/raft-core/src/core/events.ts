@@ -103,7 +103,7 @@ export type RaftEvent =
   /**
    * The peer has forwarded a request of its own client to this leader, and answers it once the
    * entry is applied there. For a while, the leader sends it entries immediately; see
-   * `RaftConfig.trailingPeers`.
+   * `RaftConfig.trailingPeers` and `RaftConfig.followerCommit`.
    */
   | { readonly type: 'peerAwaits'; readonly peer: NodeId }
   /** Transfers leadership to `target`, or to the most up-to-date voter when it is null. */

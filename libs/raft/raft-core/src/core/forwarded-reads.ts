@@ -1,7 +1,7 @@
 import type { CoreState } from './core-state.ts';
 import type { ReadIndexResponse } from './messages.ts';
 import { ReadWindow } from './read-window.ts';
-import type { MonotonicMs, NodeId, RequestId } from './types.ts';
+import type { LogIndex, MonotonicMs, NodeId, RequestId, Term } from './types.ts';
 
 interface Read {
   readonly id: RequestId;
@@ -18,6 +18,14 @@ interface Question {
   readonly reads: readonly Read[];
 }
 
+/** A read with its answer. */
+interface AnsweredRead {
+  readonly id: RequestId;
+  readonly term: Term;
+  readonly index: LogIndex;
+  readonly stamp: number;
+}
+
 /**
  * ReadIndex on a follower or learner: one message to the leader serves all waiting reads. Every
  * message has a new id, even a repeated one, so that a late answer is never used for a later read.
@@ -29,6 +37,11 @@ export class ForwardedReads {
   #waiting: Read[] = [];
   /** In the order in which they were sent. */
   #questions: Question[] = [];
+  /**
+   * Reads that wait for the commit of their index. With `RaftConfig.followerCommit` it may only be
+   * offered, and the log of the next leader may never reach it.
+   */
+  readonly #held: AnsweredRead[] = [];
   /** The `clockAtSend` of the question that this step has answered. */
   #answeredClock: MonotonicMs | null = null;
 
@@ -43,7 +56,7 @@ export class ForwardedReads {
     const { leader, now, config } = this.#state;
     if (leader === null) {
       this.#state.respond(id, { type: 'notLeader', leader: null });
-    } else if (this.#waiting.length >= config.limits.pendingReadsMax) {
+    } else if (this.#waiting.length + this.#held.length >= config.limits.pendingReadsMax) {
       this.#state.respond(id, { type: 'overloaded' });
     } else {
       this.#waiting.push({ id, askedAt: now });
@@ -55,11 +68,13 @@ export class ForwardedReads {
     const last = this.#questions.findLastIndex(
       ({ leader, id }) => leader === from && id === response.id,
     );
-    const { index, stamp } = response;
+    const { term, index, stamp } = response;
+    const mayBeOffered = this.#state.config.followerCommit === true;
     for (const { reads, clockAtSend } of this.#questions.splice(0, last + 1)) {
       this.#answeredClock = clockAtSend;
       for (const { id } of reads) {
         if (index === null) this.#state.respond(id, { type: 'notLeader', leader: null });
+        else if (mayBeOffered) this.#held.push({ id, term, index, stamp });
         else this.#state.respond(id, { type: 'readReady', index, stamp });
       }
     }
@@ -73,6 +88,7 @@ export class ForwardedReads {
     const { leader } = this.#state;
     this.#window.answered(this.#answeredClock, now);
     this.#answeredClock = null;
+    if (this.#held.length > 0) this.#answerCommitted();
     if (!this.isIdle && this.#questions[0]?.leader !== leader) this.fail();
     if (this.#waiting.length === 0) return;
     if (leader === null) this.fail();
@@ -95,9 +111,22 @@ export class ForwardedReads {
   }
 
   fail(): void {
+    this.#refuse(this.#held.splice(0));
     this.#refuse([...this.#questions.flatMap(({ reads }) => reads), ...this.#waiting]);
     this.#questions = [];
     this.#waiting = [];
+  }
+
+  #answerCommitted(): void {
+    const { log, term } = this.#state;
+    if (this.#held[0]?.term !== term) return this.#refuse(this.#held.splice(0));
+    let count = 0;
+    for (const { id, index, stamp } of this.#held) {
+      if (index > log.commitIndex) break;
+      this.#state.respond(id, { type: 'readReady', index, stamp });
+      count++;
+    }
+    this.#held.splice(0, count);
   }
 
   /** Drops the oldest questions until one has a read that is younger than an election time-out. */
@@ -110,7 +139,7 @@ export class ForwardedReads {
     }
   }
 
-  #refuse(reads: readonly Read[]): void {
+  #refuse(reads: readonly Pick<Read, 'id'>[]): void {
     const { leader } = this.#state;
     for (const { id } of reads) this.#state.respond(id, { type: 'notLeader', leader });
   }

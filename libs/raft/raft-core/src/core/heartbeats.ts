@@ -106,10 +106,11 @@ export class Heartbeats {
     return this.#round;
   }
 
-  answered(from: NodeId, { round, priority = 1 }: HeartbeatResponse): void {
+  answered(from: NodeId, { round, priority = 1, followerCommit }: HeartbeatResponse): void {
     const progress = this.#replication.progress(from);
     if (progress === undefined) return;
     progress.priority = priority;
+    progress.followerCommit = followerCommit === true;
     if (round > progress.ackedRound) progress.ackedRound = round;
     this.#noteOrder(from, round);
     this.#lease.roundAnswered(progress, round);

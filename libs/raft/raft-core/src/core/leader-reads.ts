@@ -2,6 +2,7 @@ import type { CoreState } from './core-state.ts';
 import type { Heartbeats } from './heartbeats.ts';
 import type { LeaderLease } from './leader-lease.ts';
 import { ReadWindow } from './read-window.ts';
+import type { Replication } from './replication.ts';
 import type { LogIndex, MonotonicMs, NodeId, RequestId } from './types.ts';
 
 /**
@@ -15,13 +16,17 @@ interface RemoteRead {
   readonly id: number;
 }
 
-/** Reads confirmed by the same round of heartbeats. */
-interface Batch {
-  readonly round: number;
-  readonly sentAt: MonotonicMs | null;
+/** Reads that get the same answer. */
+interface Reads {
   readonly index: LogIndex;
   readonly local: readonly RequestId[];
   readonly remote: readonly RemoteRead[];
+}
+
+/** Reads confirmed by the same round of heartbeats. */
+interface Batch extends Reads {
+  readonly round: number;
+  readonly sentAt: MonotonicMs | null;
 }
 
 /**
@@ -37,6 +42,7 @@ interface Batch {
  */
 export class LeaderReads {
   readonly #state: CoreState;
+  readonly #replication: Replication;
   readonly #heartbeats: Heartbeats;
   readonly #lease: LeaderLease;
   readonly #window = new ReadWindow(roundsMax);
@@ -44,18 +50,27 @@ export class LeaderReads {
   #remote: RemoteRead[] = [];
   /** The batches are in the order of their rounds. */
   #underWay: Batch[] = [];
+  /** Confirmed reads whose index is offered but not committed yet, and their number. */
+  #held: { readonly reads: Reads; readonly leased: boolean }[] = [];
+  #heldCount = 0;
   #seenRound = 0;
   /** A round without reads whose answers are being timed. */
   #timed: Pick<Batch, 'round' | 'sentAt'> | null = null;
 
-  constructor(state: CoreState, heartbeats: Heartbeats, lease: LeaderLease) {
+  constructor(
+    state: CoreState,
+    replication: Replication,
+    heartbeats: Heartbeats,
+    lease: LeaderLease,
+  ) {
     this.#state = state;
+    this.#replication = replication;
     this.#heartbeats = heartbeats;
     this.#lease = lease;
   }
 
   addLocal(id: RequestId): void {
-    if (this.#local.length >= this.#state.config.limits.pendingReadsMax) {
+    if (this.#local.length + this.#heldCount >= this.#state.config.limits.pendingReadsMax) {
       this.#state.respond(id, { type: 'overloaded' });
       return;
     }
@@ -63,7 +78,7 @@ export class LeaderReads {
   }
 
   addRemote(from: NodeId, id: number): void {
-    if (this.#remote.length >= this.#state.config.limits.pendingReadsMax) {
+    if (this.#remote.length + this.#heldCount >= this.#state.config.limits.pendingReadsMax) {
       this.#answerRemote({ from, id }, null);
       return;
     }
@@ -78,16 +93,18 @@ export class LeaderReads {
   advance(now: MonotonicMs | null): void {
     const { log, term, quorum, id } = this.#state;
     this.#timeHeartbeats(now);
+    this.#answerCommitted();
     this.#answerConfirmedRounds(now);
     if (this.#local.length === 0 && this.#remote.length === 0) return;
     if (log.termAt(log.commitIndex) !== term) return;
+    this.#preferReads();
     this.#answerConfirmed();
     if (this.#local.length === 0 && this.#remote.length === 0) return;
     const isLeased = now !== null && this.#lease.isHeldAt(now);
     const isSure = isLeased || quorum.isOnly(id);
     if (!isSure && !this.#window.hasRoom(this.#underWay.length, now)) return;
     const round = isSure ? 0 : this.#heartbeats.beginSmall();
-    const index = log.commitIndex;
+    const index = this.#replication.readIndex;
     const batch = { round, sentAt: now, index, local: this.#local, remote: this.#remote };
     this.#local = [];
     this.#remote = [];
@@ -100,16 +117,26 @@ export class LeaderReads {
   /** The node no longer leads, so no read can be confirmed any more. */
   fail(): void {
     const { leader } = this.#state;
-    for (const id of [...this.#underWay.flatMap(({ local }) => local), ...this.#local]) {
+    const open = [...this.#held.map(({ reads }) => reads), ...this.#underWay];
+    for (const id of [...open.flatMap(({ local }) => local), ...this.#local]) {
       this.#state.respond(id, { type: 'notLeader', leader });
     }
-    for (const read of [...this.#underWay.flatMap(({ remote }) => remote), ...this.#remote]) {
+    for (const read of [...open.flatMap(({ remote }) => remote), ...this.#remote]) {
       this.#answerRemote(read, null);
     }
     this.#timed = null;
+    this.#held = [];
+    this.#heldCount = 0;
     this.#underWay = [];
     this.#local = [];
     this.#remote = [];
+  }
+
+  /** Between near nodes, an offer saves a write less than the sync that it may cost a read. */
+  #preferReads(): void {
+    const { log, clockAtTick } = this.#state;
+    const mustWait = this.#replication.readIndex > log.commitIndex;
+    if (mustWait && this.#window.isNearAt(clockAtTick)) this.#replication.pauseOffers();
   }
 
   /** Ordinary heartbeats show the round trip before a load of reads prolongs it. */
@@ -135,17 +162,37 @@ export class LeaderReads {
 
   /** Answers the requests that need no round because they confirm themselves. */
   #answerConfirmed(): void {
-    const { log, quorum, id } = this.#state;
+    const { quorum, id } = this.#state;
+    const { readIndex } = this.#replication;
     const unconfirmed: RemoteRead[] = [];
     for (const read of this.#remote) {
       if (quorum.reached((voter) => voter === id || voter === read.from)) {
-        this.#answerRemote(read, log.commitIndex);
+        const offeredIndex = this.#replication.progress(read.from)?.offeredIndex ?? 0;
+        // A follower with the offer commits the index before this node does.
+        if (offeredIndex >= readIndex) this.#answerRemote(read, readIndex);
+        else this.#answer({ index: readIndex, local: [], remote: [read] });
       } else unconfirmed.push(read);
     }
     this.#remote = unconfirmed;
   }
 
-  #answer({ index, local, remote }: Batch, leased = false): void {
+  #answerCommitted(): void {
+    for (;;) {
+      const first = this.#held[0];
+      if (first === undefined || first.reads.index > this.#state.log.commitIndex) return;
+      this.#held.shift();
+      this.#heldCount -= first.reads.local.length + first.reads.remote.length;
+      this.#answer(first.reads, first.leased);
+    }
+  }
+
+  #answer(reads: Reads, leased = false): void {
+    const { index, local, remote } = reads;
+    if (index > this.#state.log.commitIndex) {
+      this.#held.push({ reads, leased });
+      this.#heldCount += local.length + remote.length;
+      return;
+    }
     for (const id of local) {
       const ready = { type: 'readReady', index, stamp: null } as const;
       this.#state.respond(id, leased ? { ...ready, leased: true } : ready);

@@ -1,6 +1,6 @@
 import { invariant } from '../errors.ts';
 import type { CoreState } from './core-state.ts';
-import type { AppendRequest, HeartbeatRequest } from './messages.ts';
+import type { AppendRequest, HeartbeatRequest, HeartbeatResponse } from './messages.ts';
 import type { Entry, LogIndex, NodeId, Term } from './types.ts';
 
 /**
@@ -12,6 +12,9 @@ export class LogReceiver {
   /** The highest index acknowledged in `#ackedTerm`. */
   #ackedIndex: LogIndex = 0;
   #ackedTerm: Term = 0;
+  /** The highest offer of the leader of `#offerTerm`; see `CommitOffers`. */
+  #offeredIndex: LogIndex = 0;
+  #offerTerm: Term = 0;
 
   constructor(state: CoreState) {
     this.#state = state;
@@ -34,20 +37,32 @@ export class LogReceiver {
     // Only entries that this message has verified may be committed. Later ones may be from another
     // leader.
     const committed = this.#state.commitTo(Math.min(request.commitIndex, lastNewIndex));
+    const offered = this.#takeOffer(request);
     const known = this.#ackedTerm === request.term && lastNewIndex <= this.#ackedIndex;
-    // An empty append that only raises the commit index for acknowledged entries needs no answer.
-    if (entries.length === 0 && committed && known) return;
+    // An empty append that only helps to commit acknowledged entries needs no answer.
+    if (entries.length === 0 && (committed || offered) && known) return;
     this.acknowledge(from, lastNewIndex);
   }
 
+  /** Commits the entries that both the leader and this node have synced. */
+  commitOffered(): void {
+    const { log, term } = this.#state;
+    const index = Math.min(this.#offeredIndex, log.persistedIndex);
+    if (index <= log.commitIndex || this.#offerTerm !== term) return;
+    if (log.termAt(index) === term && this.#state.isMembershipSettled) this.#state.commitTo(index);
+  }
+
   handleHeartbeat(from: NodeId, request: HeartbeatRequest): void {
-    const { log, priority, termWrite } = this.#state;
+    const { log, priority, termWrite, config, isDiskSlow } = this.#state;
     // The leader sends no higher index than this node has acknowledged in this term. If the log is
     // still shorter, the disk has lost acknowledged entries. Then only appends raise the commit
     // index, because they verify the log.
     if (request.commitIndex <= log.lastIndex) this.#state.commitTo(request.commitIndex);
     const { term, round } = request;
-    const answer = { type: 'heartbeatResponse', term, round } as const;
+    const answer: HeartbeatResponse =
+      config.followerCommit === true && !isDiskSlow
+        ? { type: 'heartbeatResponse', term, round, followerCommit: true }
+        : { type: 'heartbeatResponse', term, round };
     this.#state.send(from, priority === 1 ? answer : { ...answer, priority }, termWrite);
   }
 
@@ -76,6 +91,16 @@ export class LogReceiver {
     if (log.memoryBytes >= config.limits.memoryBytesMax + config.limits.inflightBytesMax) return;
     const receipt = { term, success: true, index: 0, hintIndex, hintTerm: 0 };
     this.#state.send(to, { type: 'appendResponse', ...receipt }, null);
+  }
+
+  /** Returns whether the append has a new offer. */
+  #takeOffer({ term, syncedIndex }: AppendRequest): boolean {
+    if (syncedIndex === undefined || this.#state.config.followerCommit !== true) return false;
+    if (term === this.#offerTerm && syncedIndex <= this.#offeredIndex) return false;
+    this.#offerTerm = term;
+    this.#offeredIndex = syncedIndex;
+    this.commitOffered();
+    return true;
   }
 
   /** Appends new entries. If an entry conflicts, truncates the log from there on. */

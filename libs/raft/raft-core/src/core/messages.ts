@@ -61,6 +61,11 @@ export interface AppendRequest {
   readonly prevLogTerm: Term;
   readonly entries: readonly Entry[];
   readonly commitIndex: LogIndex;
+  /**
+   * The leader has synced its log up to here, and forms a majority with the receiver. See
+   * `RaftConfig.followerCommit`.
+   */
+  readonly syncedIndex?: LogIndex;
 }
 
 export interface AppendResponse {
@@ -143,6 +148,8 @@ export interface HeartbeatResponse {
   readonly round: number;
   /** The sender's `RaftConfig.priority`, or 0 while its disk is slow. Omitted when it is 1. */
   readonly priority?: number;
+  /** Whether the sender has `RaftConfig.followerCommit`. Omitted while its disk is slow. */
+  readonly followerCommit?: boolean;
 }
 
 /**

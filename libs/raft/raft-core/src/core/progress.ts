@@ -51,6 +51,13 @@ export class Progress {
   loadingFrom: LogIndex | null = null;
   /** The highest commit index sent to the peer in this mode. */
   sentCommitIndex: LogIndex = 0;
+  /** Whether the peer takes offers; see `CommitOffers`. Null until it answers a heartbeat. */
+  followerCommit: boolean | null = null;
+  /** The highest offer for the peer, and the highest one sent to it in this mode. */
+  offeredIndex: LogIndex = 0;
+  sentOfferedIndex: LogIndex = 0;
+  /** The time until which it gets the commit index in spite of an offer. */
+  lateUntil: MonotonicMs = -Infinity;
   /**
    * In replicate mode: `RaftLog.appendedBytes` when the whole log had last been sent. -Infinity:
    * not yet.
@@ -101,6 +108,14 @@ export class Progress {
   }
   get inflightBytes(): number {
     return this.#inflightBytes;
+  }
+
+  /** Whether an append without entries would let the peer commit more, or sooner. */
+  lacksCommitNews(commitIndex: LogIndex, now: MonotonicMs): boolean {
+    if (this.offeredIndex > Math.max(this.sentOfferedIndex, commitIndex)) return true;
+    if (this.sentCommitIndex >= commitIndex) return false;
+    if (this.sentOfferedIndex < commitIndex) return true;
+    return now < this.lateUntil && this.matchIndex < commitIndex;
   }
 
   becomeProbe(): void {
@@ -170,6 +185,7 @@ export class Progress {
     this.probeIndex = 0;
     this.loadingFrom = null;
     this.sentCommitIndex = 0;
+    this.sentOfferedIndex = 0;
     this.sentBytes = -Infinity;
     this.held = false;
     this.#inflight = [];

@@ -59,6 +59,7 @@ const noData = new Uint8Array(0);
 export class RaftCore {
   readonly #state: CoreState;
   readonly #election: Election;
+  readonly #logReceiver: LogReceiver;
   readonly #snapshotReceiver: SnapshotReceiver;
   readonly #replication: Replication;
   readonly #compaction: Compaction;
@@ -80,14 +81,14 @@ export class RaftCore {
       becomeFollower: (term, leader) => this.#becomeFollower(term, leader),
       becomeLeader: () => this.#becomeLeader(),
     });
-    const logReceiver = new LogReceiver(state);
-    this.#snapshotReceiver = new SnapshotReceiver(state, logReceiver);
+    this.#logReceiver = new LogReceiver(state);
+    this.#snapshotReceiver = new SnapshotReceiver(state, this.#logReceiver);
     this.#replication = new Replication(state);
     this.#compaction = new Compaction(state, this.#replication);
     this.#lease = new LeaderLease(state, this.#replication);
     this.#heartbeats = new Heartbeats(state, this.#replication, this.#lease);
     this.#proposals = new Proposals(state);
-    this.#leaderReads = new LeaderReads(state, this.#heartbeats, this.#lease);
+    this.#leaderReads = new LeaderReads(state, this.#replication, this.#heartbeats, this.#lease);
     this.#forwardedReads = new ForwardedReads(state);
     this.#transfer = new LeadershipTransfer(state, this.#replication, this.#lease);
     this.#priorityHandover = new PriorityHandover(state, this.#replication, this.#transfer);
@@ -95,7 +96,7 @@ export class RaftCore {
     this.#diskPace = new DiskPace(state);
     this.#messages = new MessageRouter(state, {
       election: this.#election,
-      logReceiver,
+      logReceiver: this.#logReceiver,
       snapshotReceiver: this.#snapshotReceiver,
       replication: this.#replication,
       heartbeats: this.#heartbeats,
@@ -277,7 +278,7 @@ export class RaftCore {
         else if (event.peer === this.#state.leader) this.#election.leaderBusy(event.peer);
         return;
       case 'peerAwaits':
-        this.#replication.peerAwaits(event.peer);
+        this.#replication.peerWrites(event.peer);
         return;
       case 'transferLeadership':
         this.#transferLeadership(event.id, event.target);
@@ -363,8 +364,9 @@ export class RaftCore {
   #persisted(ticket: WriteTicket): void {
     const { writes, log, role } = this.#state;
     log.markPersisted(writes.acknowledge(ticket));
-    if (role === 'leader') this.#replication.advanceCommit();
-    else this.#election.persisted();
+    if (role === 'leader') return this.#replication.advanceCommit();
+    this.#logReceiver.commitOffered();
+    this.#election.persisted();
   }
 
   /** Nothing can be promised any more: resign, and neither vote nor acknowledge from now on. */

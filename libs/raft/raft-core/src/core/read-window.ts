@@ -27,10 +27,14 @@ export class ReadWindow {
     this.#nearMax = nearMax;
   }
 
+  isNearAt(now: MonotonicMs): boolean {
+    return now < this.#nearUntil;
+  }
+
   hasRoom(inFlight: number, now: MonotonicMs | null): boolean {
     if (inFlight < this.#nearMax) return true;
     const roundTripMs = Math.min(this.#shortestMs, this.#shortestBeforeMs);
-    if (now === null || now < this.#nearUntil || roundTripMs === Infinity) return false;
+    if (now === null || this.isNearAt(now) || roundTripMs === Infinity) return false;
     if (roundTripMs < farMs) return false;
     const perRoundTrip = Math.min(roundTripMs, perRoundTripMax);
     if (inFlight < perRoundTrip) return true;

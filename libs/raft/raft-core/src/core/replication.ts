@@ -1,4 +1,5 @@
 import { invariant } from '../errors.ts';
+import { CommitOffers } from './commit-offers.ts';
 import type { CoreState } from './core-state.ts';
 import type { RaftEvent } from './events.ts';
 import type { AppendResponse, SnapshotResponse } from './messages.ts';
@@ -16,11 +17,13 @@ export class Replication {
   readonly #state: CoreState;
   readonly #snapshots: SnapshotSender;
   readonly #trailing: TrailingPeers;
+  readonly #offers: CommitOffers;
   #peers = new Map<NodeId, Progress>();
 
   constructor(state: CoreState) {
     this.#state = state;
     this.#snapshots = new SnapshotSender(state);
+    this.#offers = new CommitOffers(state, () => this.#peers.values());
     this.#trailing = new TrailingPeers(
       state,
       () => this.#peers.values(),
@@ -30,6 +33,7 @@ export class Replication {
 
   start(): void {
     this.#peers = new Map();
+    this.#offers.reset();
     this.membershipChanged();
   }
 
@@ -60,6 +64,7 @@ export class Replication {
       this.#snapshots.tick(progress);
       if (parting !== null && this.#state.now >= parting.until) this.forget(id);
     }
+    if (this.#offers.tick()) this.#announceCommit();
     this.#trailing.tick();
   }
 
@@ -107,6 +112,15 @@ export class Replication {
     return index;
   }
 
+  /** The index that a read must wait for. It may not be committed yet; see `CommitOffers`. */
+  get readIndex(): LogIndex {
+    return this.#offers.readIndex;
+  }
+
+  pauseOffers(): void {
+    this.#offers.pause();
+  }
+
   progress(id: NodeId): Progress | undefined {
     return this.#peers.get(id);
   }
@@ -136,6 +150,14 @@ export class Replication {
   peerAwaits(id: NodeId): void {
     const progress = this.#peers.get(id);
     if (progress !== undefined) this.#trailing.awaits(progress);
+  }
+
+  /** The peer waits for a write that it has forwarded. */
+  peerWrites(id: NodeId): void {
+    const progress = this.#peers.get(id);
+    if (progress === undefined) return;
+    this.#offers.wantedBy(progress);
+    this.#trailing.awaits(progress);
   }
 
   /**
@@ -217,19 +239,28 @@ export class Replication {
     this.#send(progress);
   }
 
+  /** Some node has synced more entries. Tells the peers what they may commit now. */
+  advanceCommit(): void {
+    this.#trailing.settle();
+    const hasCommitted = this.#commit();
+    if (this.#offers.advance() || hasCommitted) this.#announceCommit();
+  }
+
   /**
    * Commits entries that a majority has. Only entries of the leader's own term are counted (Raft
    * paper, figure 8).
    */
-  advanceCommit(): void {
-    this.#trailing.settle();
+  #commit(): boolean {
     const { quorum, log, id, term } = this.#state;
     const index = quorum.reachedValue((voter) =>
       // The leader counts only what is on its own disk, as for any other node.
       voter === id ? log.persistedIndex : (this.#peers.get(voter)?.matchIndex ?? 0),
     );
-    if (index <= log.commitIndex || log.termAt(index) !== term) return;
-    this.#state.commitTo(index);
+    if (index <= log.commitIndex || log.termAt(index) !== term) return false;
+    return this.#state.commitTo(index);
+  }
+
+  #announceCommit(): void {
     for (const progress of this.#peers.values()) {
       if (!this.#trailing.holdsBackCommit(progress)) this.#sendCommitIndex(progress);
     }
@@ -361,11 +392,15 @@ export class Replication {
       return false;
     }
     const { commitIndex } = log;
+    const syncedIndex = progress.offeredIndex;
     this.#state.send(
       progress.id,
-      { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex },
+      syncedIndex > commitIndex
+        ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex }
+        : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex },
       null,
     );
+    if (syncedIndex > commitIndex) progress.sentOfferedIndex = syncedIndex;
     progress.sentCommitIndex = commitIndex;
     if (progress.sendsLeft > 0) progress.sendsLeft--;
     return true;
@@ -377,7 +412,8 @@ export class Replication {
    */
   #sendCommitIndex(progress: Progress): void {
     if (progress.mode !== 'replicate' || progress.loadingFrom !== null) return;
-    if (progress.sentCommitIndex < this.#state.log.commitIndex) this.#sendAppend(progress, []);
+    const { log, now } = this.#state;
+    if (progress.lacksCommitNews(log.commitIndex, now)) this.#sendAppend(progress, []);
   }
 
   #setMode(progress: Progress, mode: PeerMode): void {

@@ -88,8 +88,8 @@ export class TrailingPeers {
   holdsBackCommit(progress: Progress): boolean {
     if (!this.#known || progress.mode !== 'replicate') return false;
     const { log, now, config } = this.#state;
-    const { nextIndex, sentCommitIndex } = progress;
-    if (nextIndex > log.lastIndex && sentCommitIndex >= log.commitIndex) return false;
+    const lacksEntries = progress.nextIndex <= log.lastIndex;
+    if (!lacksEntries && !progress.lacksCommitNews(log.commitIndex, now)) return false;
     if (progress.sendsLeft > 0 || now < progress.awaitsUntil) return false;
     if (progress.priority > config.priority) return false;
     if (log.appendedBytes - progress.sentBytes > config.limits.appendBytesMax) return false;
@@ -167,10 +167,10 @@ export class TrailingPeers {
 
   /** Starts a race, unless one is in progress or there are no new entries. */
   #setMark(): void {
-    const { log, quorum, membershipIndex } = this.#state;
+    const { log, isMembershipSettled } = this.#state;
     if (this.#mark !== null || log.lastIndex === this.#lastMark) return;
     // All peers must learn of a change of the members immediately, especially the removed ones.
-    if (quorum.outgoing.length > 0 || log.commitIndex < membershipIndex) return;
+    if (!isMembershipSettled) return;
     this.#mark = log.lastIndex;
     this.#lastMark = log.lastIndex;
     this.settle();

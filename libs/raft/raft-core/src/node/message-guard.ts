@@ -101,8 +101,9 @@ export class MessageGuard {
   }
 
   #contradictionInEntries(request: AppendRequest): string | null {
-    const { term, prevLogIndex } = request;
-    if (!isCount(prevLogIndex) || !isCount(request.commitIndex)) return 'it has no valid position';
+    const { term, prevLogIndex, commitIndex, syncedIndex = 0 } = request;
+    if (!isCount(prevLogIndex) || !isCount(commitIndex) || !isCount(syncedIndex))
+      return 'it has no valid position';
     let [lastIndex, lastTerm] = [prevLogIndex, request.prevLogTerm];
     for (const entry of request.entries) {
       const follows = entry.index === lastIndex + 1 && entry.term >= lastTerm && entry.term <= term;

@@ -63,6 +63,11 @@ export interface RaftNodeOptions {
    */
   readonly trailingPeers?: boolean;
   /**
+   * Default false. If true, a write that a follower forwards takes one round trip among three
+   * voters. See `RaftConfig.followerCommit`.
+   */
+  readonly followerCommit?: boolean;
+  /**
    * The priority ranges from 0 to 1, and is 1 by default. A node with a lower priority campaigns
    * later than others. See `RaftConfig.priority`.
    */

@@ -142,10 +142,11 @@ export class RaftNode<Result = unknown> {
    * Reports that another node has forwarded a request of its own client to this one, and answers it
    * once its entry is applied there. While this node leads, it sends that node entries immediately
    * for a while. Call it before the entry is offered. Does nothing without the option
-   * `trailingPeers`.
+   * `trailingPeers` or `followerCommit`.
    */
   peerAwaits(peer: NodeId): void {
-    if (!this.#settings.config.trailingPeers) return;
+    const { trailingPeers, followerCommit } = this.#settings.config;
+    if (!trailingPeers && followerCommit !== true) return;
     this.#life.activeDriver?.step({ type: 'peerAwaits', peer });
   }
 

@@ -7,7 +7,14 @@ import { noBytes, varintBytes } from './protobuf.ts';
  */
 export const batchFrameTag = 0x0a;
 export const frameTag = { append: 0x4a, appendResponse: 0x52 } as const;
-const appendTag = { term: 0x08, prevIndex: 0x10, prevTerm: 0x18, commit: 0x20, entry: 0x2a };
+const appendTag = {
+  term: 0x08,
+  prevIndex: 0x10,
+  prevTerm: 0x18,
+  commit: 0x20,
+  entry: 0x2a,
+  synced: 0x30,
+};
 const entryTag = { index: 0x08, term: 0x10, kind: 0x18, data: 0x22 };
 const answerTag = { term: 0x08, success: 0x10, index: 0x18, hintIndex: 0x20, hintTerm: 0x28 };
 
@@ -35,11 +42,13 @@ export function writeAppendFrame(writer: ProtoWriter, append: Append): void {
     writer.number(entryTag.kind, entry.kind);
     writer.bytes(entryTag.data, entry.data);
   }
+  if (append.syncedIndex !== undefined) writer.number(appendTag.synced, append.syncedIndex);
 }
 
 function appendBytes(append: Append): number {
   let bytes = 4 + varintBytes(append.term) + varintBytes(append.prevLogIndex);
   bytes += varintBytes(append.prevLogTerm) + varintBytes(append.commitIndex);
+  if (append.syncedIndex !== undefined) bytes += 1 + varintBytes(append.syncedIndex);
   for (const entry of append.entries) {
     const size = entryBytes(entry);
     bytes += 1 + varintBytes(size) + size;
@@ -71,6 +80,7 @@ export function writeAppendAnswerFrame(writer: ProtoWriter, answer: AppendAnswer
 export function readAppend(reader: ProtoReader): Append {
   const end = reader.end();
   let [term, prevLogIndex, prevLogTerm, commitIndex] = [0, 0, 0, 0];
+  let syncedIndex: number | undefined;
   const entries: WireEntry[] = [];
   while (reader.position < end) {
     const tag = reader.varint();
@@ -79,9 +89,11 @@ export function readAppend(reader: ProtoReader): Append {
     else if (tag === appendTag.prevIndex) prevLogIndex = reader.varint();
     else if (tag === appendTag.prevTerm) prevLogTerm = reader.varint();
     else if (tag === appendTag.commit) commitIndex = reader.varint();
+    else if (tag === appendTag.synced) syncedIndex = reader.varint();
     else reader.skip(tag);
   }
-  return { term, prevLogIndex, prevLogTerm, commitIndex, entries };
+  if (syncedIndex === undefined) return { term, prevLogIndex, prevLogTerm, commitIndex, entries };
+  return { term, prevLogIndex, prevLogTerm, commitIndex, entries, syncedIndex };
 }
 
 function readEntry(reader: ProtoReader): WireEntry {

@@ -77,6 +77,21 @@ const anyMessage: fc.Arbitrary<RaftMessage> = fc.oneof(
     round: position,
     priority: fc.double({ min: 0, max: 1, noNaN: true, noDefaultInfinity: true }),
   }),
+  fc.record({
+    type: fc.constant('heartbeatResponse'),
+    term: position,
+    round: position,
+    followerCommit: fc.constant(true),
+  }),
+  fc.record({
+    type: fc.constant('append'),
+    term: position,
+    prevLogIndex: position,
+    prevLogTerm: position,
+    entries: fc.array(entry, { maxLength: 1 }),
+    commitIndex: position,
+    syncedIndex: position,
+  }),
   fc.record({ type: fc.constant('readIndex'), term: position, id: position }),
   fc.record({
     type: fc.constant('readIndexResponse'),

@@ -62,18 +62,23 @@ export function frameOfMessage(message: RaftMessage): RaftFrame {
  */
 export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
   if (frame.append !== undefined) {
-    const { term, prevLogIndex, prevLogTerm, commitIndex, entries } = frame.append;
-    const decoded = entriesOfWire(entries);
-    if (decoded === null) return null;
-    return { type: 'append', term, prevLogIndex, prevLogTerm, entries: decoded, commitIndex };
+    const { term, prevLogIndex, prevLogTerm, commitIndex, syncedIndex } = frame.append;
+    const entries = entriesOfWire(frame.append.entries);
+    if (entries === null) return null;
+    return syncedIndex === undefined
+      ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex }
+      : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex };
   }
   if (frame.appendResponse !== undefined) {
     return { type: 'appendResponse', ...frame.appendResponse };
   }
   if (frame.snapshot !== undefined) return snapshotMessageOf(frame.snapshot);
   if (frame.heartbeatResponse !== undefined) {
-    const { term, round, priority } = frame.heartbeatResponse;
-    const answer = { type: 'heartbeatResponse', term, round } as const;
+    const { term, round, priority, followerCommit } = frame.heartbeatResponse;
+    const answer: RaftMessage =
+      followerCommit === true
+        ? { type: 'heartbeatResponse', term, round, followerCommit }
+        : { type: 'heartbeatResponse', term, round };
     return priority === undefined ? answer : { ...answer, priority };
   }
   if (frame.readIndexResponse !== undefined) {

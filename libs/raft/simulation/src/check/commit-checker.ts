@@ -56,6 +56,17 @@ export class CommitChecker {
     this.#commitIndex[node.position] = index;
   }
 
+  /** Call when a leader sends an offer, which lets `to` commit up to `index` by itself. */
+  offering(node: ObservedNode, to: NodeId, index: LogIndex): void {
+    const offer = `${node.id} offers ${index} to ${to}`;
+    if (this.#committed.termIn(node.disk.durableLog, index) !== node.term) {
+      violated('durable-before-send', `${offer}, its disk has no entry of its term there`);
+    }
+    if (!this.#memberships.isMajority(node, (id) => id === node.id || id === to, index)) {
+      violated('commit-quorum', `${offer}, the two are no majority`);
+    }
+  }
+
   /** Call before the state machine gets these entries. */
   applying(node: ObservedNode, entries: readonly Entry[]): void {
     let applied = this.#appliedIndex[node.position] ?? 0;
@@ -106,7 +117,7 @@ export class CommitChecker {
       const where = [...durable].join(' ');
       violated('commit-quorum', `${node.id} commits ${index}@${last.term}, durable on ${where}`);
     }
-    if (node.role === 'leader' && last.term !== node.term) {
+    if (last.term !== node.term) {
       violated('commit-own-term', `${node.id} in term ${node.term} commits ${index}@${last.term}`);
     }
     for (let at = known + 1; at <= index; at += 1) {

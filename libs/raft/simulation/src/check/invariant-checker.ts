@@ -117,6 +117,9 @@ export class InvariantChecker {
 
   leaving(node: ObservedNode, to: NodeId, message: RaftMessage): void {
     this.#durability.leaving(node, to, message);
+    if (message.type === 'append' && message.syncedIndex !== undefined) {
+      this.#commits.offering(node, to, message.syncedIndex);
+    }
     if (message.type !== 'voteResponse') return;
     this.#elections.voting(node, this.#nodes.find(({ id }) => id === to) ?? null, message);
   }

@@ -103,10 +103,11 @@ export class MembershipChecker {
 
   /**
    * Whether the nodes for which `has` is true form a majority of the latest membership in this
-   * node's log.
+   * node's log up to the index `at`.
    */
-  isMajority(node: ObservedNode, has: (id: NodeId) => boolean): boolean {
-    const { voters, outgoing } = this.#latest(node);
+  isMajority(node: ObservedNode, has: (id: NodeId) => boolean, at = Infinity): boolean {
+    const versions = this.#versions[node.position];
+    const { voters, outgoing } = versions?.findLast(({ index }) => index <= at) ?? this.#first;
     return isMajorityOf(voters, has) && (outgoing.length === 0 || isMajorityOf(outgoing, has));
   }
 

@@ -82,6 +82,9 @@ export class RequestChecker {
 
   /** A read point was returned. */
   readReady(node: ObservedNode, request: PendingRequest, index: LogIndex): void {
+    if (index > this.#committed.lastIndex) {
+      violated('read-linearizable', `${node.id} reads at ${index}, which may never be committed`);
+    }
     if (index < request.readFloor) {
       violated(
         'read-linearizable',

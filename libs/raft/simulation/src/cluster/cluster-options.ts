@@ -35,6 +35,8 @@ export interface SimulatedClusterOptions {
   readonly leaseReads?: LeaseReads | null | undefined;
   /** Default: false, as in `RaftConfig`. */
   readonly trailingPeers?: boolean | undefined;
+  /** Default: false, as in `RaftConfig`. `allButFirst` is like a rolling upgrade. */
+  readonly followerCommit?: boolean | 'allButFirst' | undefined;
   /** Default: 0, as in `RaftConfig`. */
   readonly slowDiskTimeoutMs?: number | undefined;
   /** Default: a tick every 10 ms, and the state machine is called immediately. */

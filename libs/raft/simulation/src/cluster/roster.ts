@@ -66,7 +66,7 @@ export class Roster {
   /** Creates the next node but does not start it. */
   add(voters: readonly NodeId[]): SimulatedNode {
     const { timing, limits, leaseReads = null, trailingPeers = false } = this.#options;
-    const { slowDiskTimeoutMs = 0 } = this.#options;
+    const { slowDiskTimeoutMs = 0, followerCommit = false } = this.#options;
     const random = this.#random;
     const position = this.#all.length;
     const id = `n${position + 1}`;
@@ -76,7 +76,15 @@ export class Roster {
     const node = new SimulatedNode({
       id,
       position,
-      config: raftConfig({ id, ...timing, leaseReads, trailingPeers, slowDiskTimeoutMs, limits }),
+      config: raftConfig({
+        id,
+        ...timing,
+        leaseReads,
+        trailingPeers,
+        slowDiskTimeoutMs,
+        limits,
+        followerCommit: followerCommit === 'allButFirst' ? position > 0 : followerCommit,
+      }),
       membership: {
         members: voters.map((voter) => ({ id: voter, address: voter, role: 'voter' })),
         outgoing: [],

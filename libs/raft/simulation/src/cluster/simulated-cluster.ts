@@ -180,6 +180,11 @@ export class SimulatedCluster {
     return this.#ask(to, 'read', { type: 'readIndex', id: ++this.#lastRequestId }, query);
   }
 
+  /** Tells a leader that `peer` has forwarded the next proposal, as `RaftNode.peerAwaits` does. */
+  peerAwaits(at: NodeId, peer: NodeId): void {
+    this.node(at).act({ type: 'step', event: { type: 'peerAwaits', peer } });
+  }
+
   /** Asks a leader to transfer its leadership. */
   transferLeadership(from: NodeId, target: NodeId | null = null): SimulatedRequest {
     const id = ++this.#lastRequestId;

@@ -1,4 +1,5 @@
 import { electionMutants } from './election-mutants.ts';
+import { followerCommitMutants } from './follower-commit-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -12,6 +13,7 @@ export const allMutants: readonly Mutant[] = [
   ...electionMutants,
   ...replicationMutants,
   ...readMutants,
+  ...followerCommitMutants,
   ...leaseMutants,
   ...membershipMutants,
   ...snapshotMutants,

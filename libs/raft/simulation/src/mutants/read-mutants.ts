@@ -63,7 +63,7 @@ export const readMutants: readonly Mutant[] = [
     file: 'leader-reads.ts',
     find: '    this.#remote = unconfirmed;',
     replace:
-      "    if (unconfirmed.length < this.#remote.length) {\n      for (const local of this.#local) this.#state.respond(local, { type: 'readReady', index: log.commitIndex, stamp: null });\n      this.#local = [];\n    }\n    this.#remote = unconfirmed;",
+      "    if (unconfirmed.length < this.#remote.length) {\n      for (const local of this.#local) this.#state.respond(local, { type: 'readReady', index: readIndex, stamp: null });\n      this.#local = [];\n    }\n    this.#remote = unconfirmed;",
   },
   {
     name: 'read-without-asking-a-majority',

@@ -38,6 +38,8 @@ export interface WorkloadPlan {
   readonly readShare: number;
   /** Share of requests sent to any node instead of the leader. */
   readonly strayShare: number;
+  /** Share of proposals that count as forwarded by a peer. Default 0. */
+  readonly forwardedShare?: number;
   readonly batchMax: number;
   readonly valueBytesMax: number;
 }
@@ -52,6 +54,7 @@ export interface SimulationPlan {
   readonly limits: Partial<RaftLimits>;
   readonly leaseReads: LeaseReads | null;
   readonly trailingPeers: boolean;
+  readonly followerCommit?: boolean | 'allButFirst';
   readonly slowDiskTimeoutMs: number;
   readonly snapshots: SnapshotBehaviour | null;
   readonly nemesis: NemesisPlan;
@@ -111,16 +114,24 @@ export function drawPlan(random: SeededRandom): SimulationPlan {
 }
 
 /**
- * Adds voter changes, leases, membership changes, snapshots, trailing peers and the judging of
- * disks to a plan. They use separate random numbers, so a seed without them always gives the same
- * run.
+ * Adds voter changes, leases, membership changes, snapshots, trailing peers, the judging of disks
+ * and follower commit to a plan. They use separate random numbers, so a seed without them always
+ * gives the same run.
  */
 export function withLaterAdditions(plan: SimulationPlan, random: SeededRandom): SimulationPlan {
   const leased = withLeases(plan, random);
   const changing = withMemberChanges(withVoterChanges(leased, random), random);
   const snapshotting = withSnapshots(changing, random);
   const trailingPeers = random.chance(0.5);
-  return { ...snapshotting, trailingPeers, slowDiskTimeoutMs: random.pick([0, 20, 200]) };
+  const slowDiskTimeoutMs = random.pick([0, 20, 200]);
+  return withFollowerCommit({ ...snapshotting, trailingPeers, slowDiskTimeoutMs }, random);
+}
+
+/** Adds follower commit. A node without it stands for one of an earlier release. */
+function withFollowerCommit(plan: SimulationPlan, random: SeededRandom): SimulationPlan {
+  if (!random.chance(0.6)) return plan;
+  const workload = { ...plan.workload, forwardedShare: random.pick([0.1, 1, 1]) };
+  return { ...plan, workload, followerCommit: random.chance(0.8) ? true : 'allButFirst' };
 }
 
 /** Adds voter changes to a plan. */

@@ -61,6 +61,7 @@ export function runSeed(options: SeedOptions): SeedReport {
     limits: plan.limits,
     leaseReads: plan.leaseReads,
     trailingPeers: plan.trailingPeers,
+    followerCommit: plan.followerCommit,
     slowDiskTimeoutMs: plan.slowDiskTimeoutMs,
     snapshots: plan.snapshots,
     bounds: { heldMessagesMax: 2_000, scheduledMax: 10_000 },

@@ -92,6 +92,10 @@ export class Workload {
       this.#cluster.readIndex(to);
       return;
     }
+    const { forwardedShare = 0 } = this.#plan;
+    if (forwardedShare > 0 && this.#random.chance(forwardedShare)) {
+      this.#cluster.peerAwaits(to, this.#random.pick(this.#cluster.nodes).id);
+    }
     const count = this.#random.integer(1, this.#plan.batchMax);
     this.#cluster.propose(
       to,

@@ -11,8 +11,9 @@ export function describeMessage(message: RaftMessage): string {
     case 'voteResponse':
       return `${type} t${term} ${message.granted ? 'granted' : 'refused'}`;
     case 'append': {
-      const { prevLogIndex, prevLogTerm, entries, commitIndex } = message;
-      return `append t${term} prev=${prevLogIndex}@${prevLogTerm} +${entries.length} commit=${commitIndex}`;
+      const { prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex } = message;
+      const offer = syncedIndex === undefined ? '' : ` synced=${syncedIndex}`;
+      return `append t${term} prev=${prevLogIndex}@${prevLogTerm} +${entries.length} commit=${commitIndex}${offer}`;
     }
     case 'appendResponse': {
       const { success, index, hintIndex, hintTerm } = message;

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { plainReply } from '@kiwi/resp-protocol/testing';
@@ -155,6 +155,18 @@ it('a server without checkpoints says that it cannot be followed', async () => {
   server = await MemoryServer.start();
   client = await server.connect();
   await follow('PSYNC ? -1')(/^\n*-NOMASTERLINK this server keeps no checkpoints\r\n$/);
+});
+
+it('an export waits for a read point, because other members may be ahead', async () => {
+  await start();
+  const { coordinator, statistics } = server.redis.context;
+  const read = jest.spyOn(coordinator, 'transaction').mockImplementationOnce(() => undefined);
+  const received = follow('REPLCONF rdb-only 1', 'SYNC');
+  await until(() => read.mock.calls.length > 0);
+  await client.command('PING');
+  expect(statistics.synchronizations.full).toBe(0);
+  for (const args of read.mock.calls.slice(0, 1)) coordinator.transaction(...args);
+  await received(/all data$/);
 });
 
 it('no replica and no export begins while the number of shards changes', async () => {

@@ -2,6 +2,7 @@ import { messageOf } from '@kiwi/kernel';
 import type { Clock, Logger, Randomness } from '@kiwi/kernel';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { EffectStream } from '@kiwi/state-machine';
+import { reachReadPoint } from '../access/catch-up.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { ServerStatistics } from '../statistics/server-statistics.ts';
 import type { Backlog, SavedBacklog } from './backlog.ts';
@@ -135,7 +136,11 @@ export class DownstreamReplicas {
     const { synchronizations } = statistics;
     const { effects } = coordinator.stateMachine;
     const namesPosition = continuation !== 'sync';
-    if (downstream.wantsOnlyData) return this.#sendAll(downstream, answer, namesPosition);
+    if (downstream.wantsOnlyData) {
+      // Even the leader may lack an acknowledged write. Without a quorum, a node gives what it has.
+      if (!coordinator.isStranded) await reachReadPoint(coordinator);
+      return this.#sendAll(downstream, answer, namesPosition);
+    }
     // After this entry, this node has everything that other nodes may have sent.
     await this.#prolong();
     // A move ends the stream, so the slots of this moment are those of all that follows.

@@ -3,8 +3,9 @@ import { lacksData } from '@kiwi/state-machine';
 import { isLinkStalled, waitsForRoom } from '../../replication/stalled-link.ts';
 import type { Client } from '../../session/client.ts';
 import { groupsOf } from '../../session/cluster-view.ts';
-import type { ServerCommand } from '../../session/session-command.ts';
+import type { SessionCommand } from '../../session/session-command.ts';
 import { administrative } from '../definitions.ts';
+import { catchUpBriefly, finishAfter, mayLag } from '../server/cluster-config.ts';
 
 const invalidPort = 'ERR Invalid master port';
 const ownMember = 'ERR A cluster cannot follow itself: this is the address of one of its members';
@@ -33,6 +34,16 @@ function isDone({ context }: Client, args: readonly string[]): boolean {
   return state.host === args[1] && state.port === Number(args[2]) && state.fault === '';
 }
 
+function answerUnchanged(client: Client, args: readonly string[]): void {
+  const { reply, context } = client;
+  const fault = isEnd(args) ? null : faultOf(client, args);
+  if (fault !== null) reply.error(fault);
+  else if (!isDone(client, args))
+    reply.error(isEnd(args) && isLinkStalled(context.coordinator) ? stalled : changed);
+  else if (isEnd(args)) reply.ok();
+  else reply.simple('OK Already connected to specified master');
+}
+
 const common = {
   ...administrative,
   syntax: 'args(host-port{host port:integer} | no-one{NO ONE})',
@@ -53,24 +64,29 @@ const common = {
     return { command, args: change, frame: encodeCommand(change) };
   },
   /** Runs only if there is nothing to change, or the change is refused. */
-  run(client, args) {
-    const { reply } = client;
-    const fault = isEnd(args) ? null : faultOf(client, args);
-    if (fault !== null) reply.error(fault);
-    else if (!isEnd(args)) reply.simple('OK Already connected to specified master');
-    else if (isDone(client, args)) reply.ok();
-    else reply.error(isLinkStalled(client.context.coordinator) ? stalled : changed);
+  run(session, args): void {
+    const { context, transactions } = session;
+    const finish = () => answerUnchanged(session, args);
+    if (transactions.isRunning || context.shards !== null || !mayLag(context)) return finish();
+    // Another member may have confirmed a change that this one has not applied yet.
+    finishAfter(
+      session,
+      /^slaveof$/i.test(args[0] ?? '') ? slaveof : replicaof,
+      args,
+      catchUpBriefly(context),
+      finish,
+    );
   },
-} satisfies Partial<ServerCommand>;
+} satisfies Partial<SessionCommand>;
 
-export const replicaof: ServerCommand = {
+export const replicaof: SessionCommand = {
   ...common,
   name: 'replicaof',
   since: '5.0.0',
   summary: 'Makes the cluster follow a Redis, or makes it independent again.',
 };
 
-export const slaveof: ServerCommand = {
+export const slaveof: SessionCommand = {
   ...common,
   name: 'slaveof',
   since: '1.0.0',

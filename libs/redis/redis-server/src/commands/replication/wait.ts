@@ -7,6 +7,8 @@ import { unblockedError } from '../connection/client-unblock.ts';
 
 /** Interval for asking the leader again. */
 const askEveryMs = 20;
+/** So many questions stay open, because a round trip may take many intervals. */
+const questionsMax = 50;
 
 const common = {
   group: 'generic',
@@ -39,12 +41,14 @@ function waitFor(
   const deadline = timeoutMs === 0 ? Infinity : clock.now() + timeoutMs;
   // It ends when enough nodes have the entries, at the deadline, or when the client stops waiting.
   const poll = async (): Promise<void> => {
+    const questions: { forget(): void }[] = [];
     while (count < wanted && !session.closed && !end.signal.aborted && clock.now() < deadline) {
-      const question = progress.ask(index, (answer) => (count = Math.max(count, answer)));
+      questions.push(progress.ask(index, (answer) => (count = Math.max(count, answer))));
       await pause(clock, Math.min(askEveryMs, Math.max(0, deadline - clock.now())), end.signal);
-      question.forget();
+      if (questions.length >= questionsMax) questions.shift()?.forget();
       count = Math.max(count, progress.known(index));
     }
+    for (const question of questions) question.forget();
   };
   session.replyLater(
     poll().then(() => (reply) => {

@@ -18,6 +18,7 @@ const definition = {
     `whose clients send WAITAOF. Both must be on the PATH.\n${buildHelp}`,
   numbers: {
     seconds: [1.2, 0.1, 600, 'length of each load'],
+    writers: [0, 0, 1000, 'clients that write at the other follower during each load of reads'],
     warming: [12, 0.1, 600, 'seconds of load before Kiwi is measured; rivals get a quarter'],
   },
   lists: {
@@ -68,9 +69,11 @@ function entrantsOf({ kiwi, against, rivals, warming, nodeFlags }) {
   return entrants;
 }
 
-function loadsOf({ kinds, places, clients }) {
+function loadsOf({ kinds, places, clients, writers }) {
   return kinds.flatMap((kind) =>
-    places.flatMap((place) => clients.map((count) => ({ kind, place, clients: Number(count) }))),
+    places.flatMap((place) =>
+      clients.map((count) => ({ kind, place, clients: Number(count), writers })),
+    ),
   );
 }
 

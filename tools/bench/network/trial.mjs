@@ -43,12 +43,18 @@ export async function runNetworkTrial(clusterOf, trial, { directory, cleanup }) 
   return trial.loads.map((load) => results.get(load) ?? null);
 }
 
-async function measure(cluster, { kind, place, clients }, seconds) {
+async function measure(cluster, { kind, place, clients, writers }, seconds) {
   const { deployment } = cluster;
   const leader = await cluster.leader();
-  const { port } = place === 'leader' ? leader : deployment.servers.find((one) => one !== leader);
+  const [follower, other] = deployment.servers.filter((one) => one !== leader);
+  const { port } = place === 'leader' ? leader : follower;
   const before = deployment.processorSeconds();
-  const run = await cluster.run({ port, kind, clients, isOver: after(seconds) });
+  const loads = [{ port, kind, clients }];
+  if (kind === 'read' && writers > 0)
+    loads.push({ port: other.port, kind: 'write', clients: writers });
+  const [run] = await Promise.all(
+    loads.map((load) => cluster.run({ ...load, isOver: after(seconds) })),
+  );
   const microseconds = (1e6 * (deployment.processorSeconds() - before)) / run.count;
   return { rate: run.rate, p50Ms: run.p50Ms, p99Ms: run.p99Ms, microseconds };
 }

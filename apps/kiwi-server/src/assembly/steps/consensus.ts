@@ -253,6 +253,8 @@ function createRaft(
     slowDiskTimeoutMs,
     leaseReads: server.readMode === 'lease' ? { maxClockDrift } : null,
     trailingPeers: raftLimits.trailingPeers,
+    // Reads would wait for the followers' writes, which is the round trip that a lease saves.
+    followerCommit: server.readMode !== 'lease',
     limits: {
       inflightBytesMax: raftLimits.inflightBytesMax,
       uncommittedBytesMax: raftLimits.uncommittedBytesMax,

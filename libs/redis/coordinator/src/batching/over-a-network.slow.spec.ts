@@ -60,6 +60,15 @@ describe.each(['leader', 'follower'] as const)('at the %s', (place) => {
   });
 });
 
+test('writes at a follower, and reads at all members beside them, take one round trip', async () => {
+  const follower = await start('follower', 60);
+  for (const node of cluster.nodes) await cluster.client(node).run(...read);
+  const reads = cluster.nodes.map((node) => load(node, read, 10, 600));
+  for (const { p99 } of await Promise.all([load(follower, write, 10, 600), ...reads])) {
+    expect(p99).toBeLessThan(1.2 * 60);
+  }
+});
+
 describe('writes still share large batches', () => {
   async function writesPerBatch(node: MemoryNode): Promise<number> {
     const before = node.coordinator.statistics.batches;

@@ -169,6 +169,7 @@ export class MemoryCluster {
         stateMachine: coordinator.applier,
         ...(roundTripMs === 0 && shortTimes),
         trailingPeers: true,
+        followerCommit: true,
         readStamp: () => coordinator.readStamp(),
         isFitToLead: (member) => coordinator.flow.hasCaughtUp(member),
       });

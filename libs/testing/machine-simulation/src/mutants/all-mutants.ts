@@ -5,6 +5,7 @@ import { clockMutants, expiryMutants } from './catalog/time-mutants.ts';
 import { dataMutants, scriptMutants } from './catalog/data-mutants.ts';
 import { definitionMutants } from './catalog/definition-mutants.ts';
 import { feedMutants } from './catalog/feed-mutants.ts';
+import { followerCommitMutants } from './catalog/follower-commit-mutants.ts';
 import { forwardingMutants, pinnedMutants } from './catalog/forwarding-mutants.ts';
 import { memberMutants } from './catalog/member-mutants.ts';
 import { memoryMutants } from './catalog/memory-mutants.ts';
@@ -31,6 +32,7 @@ import type { Mutant } from './mutant.ts';
 /** All mutants that must be found. */
 export const allMutants: readonly Mutant[] = [
   sessionMutants,
+  followerCommitMutants,
   forwardingMutants,
   pinnedMutants,
   tokenMutants,

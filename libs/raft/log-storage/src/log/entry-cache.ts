@@ -27,6 +27,7 @@ export class EntryCache {
 
   /** Appends the next entry. Evicts the oldest ones when the limit is exceeded. */
   append(entry: Entry): void {
+    if (this.#bytesMax === 0) return;
     this.#entries.push(entry);
     this.#bytes += costOf(entry);
     while (this.#bytes > this.#bytesMax && this.#head < this.#entries.length) this.#evictOldest();

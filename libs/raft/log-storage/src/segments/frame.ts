@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { packr } from '../database/record.ts';
-import { packChange, unpackChange } from './log-change.ts';
+import { unpackChange } from './log-change.ts';
 import type { EntryHead, LogChange } from './log-change.ts';
 
 /*
@@ -28,25 +28,6 @@ export interface Frame {
   readonly bytes: number;
   /** Position of the data within the frame. */
   readonly dataOffset: number;
-}
-
-/** Encodes everything but the data, which follows. */
-export function encodeFrameHead(
-  salt: Uint8Array,
-  sequence: number,
-  changes: readonly LogChange[],
-  dataBytes: number,
-): Buffer {
-  const packed = packr.pack(changes.map(packChange));
-  const head = Buffer.allocUnsafe(frameHeadBytes + packed.length);
-  head.set(frameMagic);
-  head.writeUInt32BE(Math.floor(sequence / 0x1_0000_0000), 8);
-  head.writeUInt32BE(sequence % 0x1_0000_0000, 12);
-  head.writeUInt32BE(packed.length, 16);
-  head.writeUInt32BE(dataBytes, 20);
-  head.set(packed, frameHeadBytes);
-  head.writeUInt32BE(crc32(head.subarray(8), crc32(salt)), 4);
-  return head;
 }
 
 /**

@@ -59,9 +59,9 @@ function headOf({ index, term, kind, data }: Entry): EntryHead {
   return { index, term, kind, bytes: data.length, checksum: crc32(data) };
 }
 
-const kinds: readonly EntryKind[] = ['command', 'noop', 'membership'];
+export const entryKinds: readonly EntryKind[] = ['command', 'noop', 'membership'];
 
-const tags = {
+export const changeTags = {
   hardState: 0,
   reset: 1,
   truncate: 2,
@@ -71,15 +71,12 @@ const tags = {
   segment: 6,
 } as const;
 
-/**
- * Returns a change as plain values for MessagePack. Frequent values are positional, and entries
- * form one flat list.
- */
-export function packChange(change: LogChange): unknown[] {
-  const tag = tags[change.type];
+/** Returns a rare change as plain values for MessagePack. `FrameEncoder` writes the others. */
+export function packChange(
+  change: Exclude<LogChange, { type: 'entries' | 'hardState' }>,
+): unknown[] {
+  const tag = changeTags[change.type];
   switch (change.type) {
-    case 'hardState':
-      return [tag, ...packHardState(change.hardState)];
     case 'reset': {
       const { index, term, membership } = change.snapshot;
       return [tag, index, term, ...packMembership(membership)];
@@ -88,13 +85,6 @@ export function packChange(change: LogChange): unknown[] {
       return [tag, change.from];
     case 'compact':
       return [tag, change.index, change.term];
-    case 'entries': {
-      const packed: unknown[] = [tag, change.heads[0]?.index ?? 0];
-      for (const { term, kind, bytes, checksum } of change.heads) {
-        packed.push(term, kinds.indexOf(kind), bytes, checksum);
-      }
-      return packed;
-    }
     case 'membership':
       return [tag, ...packMembership(change.membership)];
     case 'segment': {
@@ -105,31 +95,29 @@ export function packChange(change: LogChange): unknown[] {
   }
 }
 
-/**
- * Null for an unknown kind of change. The checksum is valid, so the format is that of `packChange`.
- */
+/** Null for an unknown kind of change. The checksum is valid, so the format is too. */
 export function unpackChange(packed: readonly unknown[]): LogChange | null {
   const [tag, ...rest] = packed;
   const numbers = rest as number[];
   const [first = 0, second = 0] = numbers;
   switch (tag) {
-    case tags.hardState:
+    case changeTags.hardState:
       return { type: 'hardState', hardState: unpackHardState(rest) };
-    case tags.reset: {
+    case changeTags.reset: {
       const [index, term, at, data] = rest as [LogIndex, Term, LogIndex, Buffer];
       return { type: 'reset', snapshot: { index, term, membership: { index: at, data } } };
     }
-    case tags.truncate:
+    case changeTags.truncate:
       return { type: 'truncate', from: first };
-    case tags.compact:
+    case changeTags.compact:
       return { type: 'compact', index: first, term: second };
-    case tags.entries:
+    case changeTags.entries:
       return { type: 'entries', heads: unpackHeads(numbers) };
-    case tags.membership: {
+    case changeTags.membership: {
       const [index, data] = rest as [LogIndex, Buffer];
       return { type: 'membership', membership: { index, data } };
     }
-    case tags.segment: {
+    case changeTags.segment: {
       const [state, index, term, lastIndex, members] = rest as [
         unknown[],
         LogIndex,
@@ -169,7 +157,7 @@ function unpackHeads([firstIndex = 0, ...values]: readonly number[]): EntryHead[
   for (let i = 0; i < values.length; i += 4) {
     const [term = 0, kind = 0, bytes = 0, checksum = 0] = values.slice(i, i + 4);
     const index = firstIndex + i / 4;
-    heads.push({ index, term, kind: kinds[kind] ?? 'command', bytes, checksum });
+    heads.push({ index, term, kind: entryKinds[kind] ?? 'command', bytes, checksum });
   }
   return heads;
 }

@@ -1,7 +1,8 @@
+import { crc32 } from 'node:zlib';
 import type { StorageError } from '@kiwi/kernel';
 import { writeError } from '../database/storage-errors.ts';
 import { GroupCommit } from '../log/group-commit.ts';
-import { encodeFrameHead } from './frame.ts';
+import { FrameEncoder } from './frame-encoder.ts';
 import type { LogChange } from './log-change.ts';
 import type { LogReplay } from './log-replay.ts';
 import {
@@ -33,7 +34,8 @@ const bulkFrameBytesMin = 64 * 1024;
 /** The position for the next frame. */
 interface WritePlace {
   readonly file: SegmentFile;
-  readonly salt: Buffer;
+  /** The CRC-32 of the segment's salt. */
+  readonly seed: number;
   readonly number: number;
   readonly capacity: number;
   /** Sequence number of the segment's first frame. */
@@ -63,7 +65,7 @@ export interface SegmentWriterOptions {
  */
 export class SegmentWriter {
   readonly #options: SegmentWriterOptions;
-  readonly #staging = Buffer.allocUnsafeSlow(writeNowBytesMax);
+  readonly #encoder = new FrameEncoder(writeNowBytesMax);
   #place: WritePlace | null;
   #sequence: number;
   readonly #groups: GroupCommit<FrameContent>;
@@ -89,7 +91,8 @@ export class SegmentWriter {
    * when the promise resolves.
    */
   enqueue(changes: readonly LogChange[], data: readonly Uint8Array[] = []): Promise<void> {
-    const dataBytes = data.reduce((sum, { length }) => sum + length, 0);
+    let dataBytes = 0;
+    for (const { length } of data) dataBytes += length;
     return this.#groups.enqueue(dataBytes, (content) => {
       for (const change of changes) content.changes.push(change);
       for (const bytes of data) content.data.push(bytes);
@@ -108,76 +111,71 @@ export class SegmentWriter {
     this.#place = null;
   }
 
-  async #write({ changes, data, dataBytes }: FrameContent): Promise<void> {
-    let place = this.#place;
-    let head = place === null ? null : this.#headOf(place, changes, dataBytes);
-    if (place === null || head === null || !fits(place, head.length + dataBytes)) {
-      // The size of the head is the same in any segment, because only the salt differs.
-      const headBytes = (head ?? encodeFrameHead(Buffer.alloc(0), 0, changes, dataBytes)).length;
-      place = await this.#beginSegment(headBytes + dataBytes);
-      head = this.#headOf(place, changes, dataBytes);
+  #write(content: FrameContent): Promise<void> {
+    const place = this.#place;
+    // The length of a frame is the same in any segment.
+    const bytes = this.#encode(place?.seed ?? 0, content);
+    if (place === null || !fits(place, bytes)) {
+      return this.#beginSegment(bytes).then(() => this.#write(content));
     }
-    await this.#writeFrame(place, head, data, dataBytes, changes);
-    const { pool, capacityAfter } = this.#options;
-    if (place.offset > place.capacity / 2 && !pool.isPreparing) {
-      const frameBytes = place.offset / (this.#sequence - place.firstSequence);
-      const isBulk = frameBytes >= bulkFrameBytesMin;
-      pool.prepare(place.number + 1, capacityAfter(place.capacity), isBulk);
-    }
+    return this.#store(place, content, bytes).then(() => {
+      this.#stored(place, content, bytes);
+      if (place.offset > place.capacity / 2) this.#prepareAfter(place);
+    });
   }
 
-  #headOf({ salt }: WritePlace, changes: readonly LogChange[], dataBytes: number): Buffer {
-    return encodeFrameHead(salt, this.#sequence, changes, dataBytes);
+  /** Begins the next frame, and returns its length. */
+  #encode(seed: number, { changes, dataBytes }: FrameContent): number {
+    return this.#encoder.begin(seed, this.#sequence, changes, dataBytes);
   }
 
-  async #writeFrame(
-    place: WritePlace,
-    head: Buffer,
-    data: readonly Uint8Array[],
-    dataBytes: number,
-    changes: readonly LogChange[],
-  ): Promise<void> {
-    const { file, offset } = place;
-    const bytes = head.length + dataBytes;
-    if (bytes <= writeNowBytesMax && file.isBlocking !== true) {
-      let filled = head.copy(this.#staging);
-      for (const part of data) {
-        this.#staging.set(part, filled);
-        filled += part.length;
-      }
-      file.writeNow(this.#staging.subarray(0, filled), offset);
-    } else {
-      await file.writeParts([head, ...data], offset);
+  /** Writes and syncs the frame that was encoded last. */
+  #store({ file, offset }: WritePlace, { data }: FrameContent, bytes: number): Promise<void> {
+    if (bytes > writeNowBytesMax || file.isBlocking === true) {
+      const head = this.#encoder.finish([]).slice();
+      return file.writeParts([head, ...data], offset).then(() => file.sync());
     }
-    await file.sync();
-    this.#options.replay.frame(changes, offset);
+    file.writeNow(this.#encoder.finish(data), offset);
+    return file.sync();
+  }
+
+  #stored(place: WritePlace, { changes }: FrameContent, bytes: number): void {
+    this.#options.replay.frame(changes, place.offset);
     this.#sequence++;
     place.offset += bytes;
+  }
+
+  #prepareAfter(place: WritePlace): void {
+    const { pool, capacityAfter } = this.#options;
+    if (pool.isPreparing) return;
+    const frameBytes = place.offset / (this.#sequence - place.firstSequence);
+    pool.prepare(place.number + 1, capacityAfter(place.capacity), frameBytes >= bulkFrameBytesMin);
   }
 
   /**
    * Starts a new segment with room for a frame of this size. Its first frame is made durable before
    * the next one, so that a crash can tear only one frame.
    */
-  async #beginSegment(frameBytes: number): Promise<WritePlace> {
+  async #beginSegment(frameBytes: number): Promise<void> {
     const { pool, replay, release, newSalt, capacityAfter, onBegun } = this.#options;
-    const beginning = [replay.state.segmentBeginning()];
+    const beginning = { changes: [replay.state.segmentBeginning()], data: [], dataBytes: 0 };
     const salt = newSalt();
-    const head = encodeFrameHead(salt, this.#sequence, beginning, 0);
+    const seed = crc32(salt);
+    const bytes = this.#encode(seed, beginning);
     const before = this.#place;
-    const capacityMin = segmentHeaderBytes + head.length + frameBytes;
+    const capacityMin = segmentHeaderBytes + bytes + frameBytes;
     const wanted = Math.max(capacityMin, capacityAfter(before?.capacity ?? 0));
     const { number, file, capacity } = await pool.take((before?.number ?? 0) + 1, wanted);
     const firstSequence = this.#sequence;
-    const place = { file, salt, number, capacity, firstSequence, offset: segmentHeaderBytes };
+    const place = { file, seed, number, capacity, firstSequence, offset: segmentHeaderBytes };
     this.#place = place;
     await before?.file.close();
     const header = { format: segmentFormat, release, number, firstSequence, salt };
     await file.write(encodeSegmentHeader(header), 0);
     replay.begin({ name: nameOfSegment(number), header, capacity, lastIndex: 0 });
-    await this.#writeFrame(place, head, [], 0, beginning);
+    await this.#store(place, beginning, bytes);
+    this.#stored(place, beginning, bytes);
     onBegun(number);
-    return place;
   }
 }
 
@@ -212,5 +210,5 @@ export async function reopenLastSegment(
   }
   const { number, salt, firstSequence } = header;
   const offset = lastFrame.offset + lastFrame.bytes;
-  return { file, salt, number, capacity, firstSequence, offset };
+  return { file, seed: crc32(salt), number, capacity, firstSequence, offset };
 }

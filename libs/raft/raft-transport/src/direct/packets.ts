@@ -25,6 +25,9 @@ export const packetType = {
  */
 export const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 
+/** gRPC frames a message like a packet, with this byte in place of the type. */
+export const uncompressedFlag = 0;
+
 const headBytes = 5;
 const noBytes = Buffer.alloc(0);
 
@@ -93,7 +96,7 @@ export class PacketReader {
       this.#head = bytes.subarray(position);
       return start;
     }
-    const type = bytes.readUInt8(position);
+    const type = bytes[position] as number;
     const length = bytes.readUInt32BE(position + 1);
     const end = start + length;
     if (length > this.bytesMax) {

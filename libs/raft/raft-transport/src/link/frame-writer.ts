@@ -61,7 +61,8 @@ export class FrameWriter<F> {
     this.#queuedBytes += bytes;
     if (!this.#isFlushScheduled && !this.#isWriting) {
       this.#isFlushScheduled = true;
-      queueMicrotask(this.#flushTurn);
+      // `queueMicrotask` would also create an async resource and a bound function.
+      void Promise.resolve().then(this.#flushTurn);
     }
     return true;
   }

@@ -7,6 +7,7 @@ import { grpcSlackBytes } from '../transport-options.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import type { FrameBatch, HandshakeFrame } from '../wire/frames.ts';
 import type { StreamMethod } from '../wire/services.ts';
+import { CallWriter } from './call-writer.ts';
 import { FrameWriter } from './frame-writer.ts';
 
 export interface OutgoingStreamEvents<F> {
@@ -25,6 +26,7 @@ const handshakeFrameBytes = 256;
 export class OutgoingStream<F extends HandshakeFrame> {
   readonly writer: FrameWriter<F>;
   readonly #call: GrpcStream<FrameBatch<F>>;
+  readonly #callWriter: CallWriter<F>;
   readonly #events: OutgoingStreamEvents<F>;
   readonly #handshake: DialingHandshake;
   #isReady = false;
@@ -39,8 +41,10 @@ export class OutgoingStream<F extends HandshakeFrame> {
     const { path, codec } = method;
     this.#events = events;
     this.#handshake = handshake;
-    this.#call = channel.openStream(path, codec.encoderOfStream(), codec.decode);
-    this.writer = new FrameWriter<F>(this.#call, queueBytesMax);
+    const encode = codec.encoderOfStream();
+    this.#call = channel.openStream(path, encode, codec.decode);
+    this.#callWriter = new CallWriter(this.#call, encode);
+    this.writer = new FrameWriter<F>(this.#callWriter, queueBytesMax);
     this.#call.on('data', (batch: FrameBatch<F>) => this.#receive(batch));
     // The status contains all details, but an 'error' event without a listener would be thrown.
     this.#call.on('error', () => undefined);
@@ -79,6 +83,7 @@ export class OutgoingStream<F extends HandshakeFrame> {
     if (step.answer !== null) this.writer.offer(step.answer as F, handshakeFrameBytes);
     if (step.isDone) {
       this.#isReady = true;
+      this.#callWriter.established();
       this.#events.ready();
     }
     return true;

@@ -6,6 +6,7 @@ import type { AcceptingHandshake } from '../handshake/handshake.ts';
 import { FrameWriter } from '../link/frame-writer.ts';
 import type { BatchStream } from '../link/frame-writer.ts';
 import type { FrameBatch, HandshakeFrame, HelloFrame } from '../wire/frames.ts';
+import { readCall } from './call-reader.ts';
 import { widenReceiveWindow } from './receive-window.ts';
 
 /** A call of gRPC's server, or a direct stream. */
@@ -40,6 +41,7 @@ export class IncomingStream<F extends HandshakeFrame> {
   readonly #handshake: AcceptingHandshake;
   readonly #pending: PendingHandshakes;
   readonly #events: IncomingStreamEvents<F>;
+  readonly #limitGrpcMessages: (bytesMax: number) => void;
   #hello: HelloFrame | null = null;
   #state: 'new' | 'accepted' | 'ended' = 'new';
 
@@ -56,10 +58,10 @@ export class IncomingStream<F extends HandshakeFrame> {
     this.#pending = pending;
     this.#events = events;
     this.writer = new FrameWriter<F>(call, limits.queueBytesMax);
+    this.#limitGrpcMessages = readCall(call, (batch: FrameBatch<F>) => this.#receive(batch));
     this.#limitMessages(handshakeBytesMax);
     widenReceiveWindow(call, limits.receiveWindowBytes);
     pending.add(this);
-    call.on('data', (batch: FrameBatch<F>) => this.#receive(batch));
     // The other side has ended its direction, so end this one too.
     call.on('end', () => this.writer.end());
     call.on('cancelled', () => this.#end());
@@ -106,7 +108,7 @@ export class IncomingStream<F extends HandshakeFrame> {
 
   #limitMessages(bytesMax: number): void {
     if (this.#call instanceof AcceptedStream) this.#call.limitMessages(bytesMax);
-    else limitMessages(this.#call, bytesMax);
+    else this.#limitGrpcMessages(bytesMax);
   }
 
   #end(): void {
@@ -116,29 +118,6 @@ export class IncomingStream<F extends HandshakeFrame> {
     this.writer.close();
     if (wasAccepted) this.#events.ended();
   }
-}
-
-/** The parts of a server call of grpc-js that limit its messages. They are not documented. */
-interface CallInternals {
-  readonly call?: {
-    maxReceiveMessageSize?: number;
-    readonly decoder?: { maxReadMessageLength?: number };
-  };
-}
-
-/**
- * Sets the maximum size of the messages that this call accepts from now on. grpc-js has this limit
- * only for a whole server, but strangers must not send as much as members. Returns false if grpc-js
- * hides the limit. Then that of the server remains.
- */
-function limitMessages(serverCall: unknown, bytesMax: number): boolean {
-  const { call } = serverCall as CallInternals;
-  const decoder = call?.decoder;
-  if (typeof call?.maxReceiveMessageSize !== 'number') return false;
-  if (typeof decoder?.maxReadMessageLength !== 'number') return false;
-  call.maxReceiveMessageSize = bytesMax;
-  decoder.maxReadMessageLength = bytesMax;
-  return true;
 }
 
 /** This is many times more than the members of a cluster open at once. */

@@ -39,8 +39,11 @@ export class DiskWriter {
   /** Starts writing immediately when the disk is idle. */
   submit(write: PersistEffect): void {
     if (this.#broken) return;
+    const { ticket, hardState, reset, truncateFrom, entries } = write;
     this.#next =
-      this.#next === null ? { ...write, entries: [...write.entries] } : merge(this.#next, write);
+      this.#next === null
+        ? { ticket, hardState, reset, truncateFrom, entries: entries.slice() }
+        : merge(this.#next, write);
     if (this.#current === null) this.#begin();
   }
 

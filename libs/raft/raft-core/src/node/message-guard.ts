@@ -47,7 +47,7 @@ export class MessageGuard {
    */
   listensTo(peer: NodeId): boolean {
     const { membership, leader } = this.#core;
-    if (membership.members.some(({ id }) => id === peer) || peer === leader) return true;
+    if (peer === leader || membership.members.some(({ id }) => id === peer)) return true;
     const { outgoing, leaving = [] } = membership;
     if (outgoing.includes(peer) || leaving.some(({ id }) => id === peer)) return true;
     return !this.#hearsLeader();
@@ -104,7 +104,8 @@ export class MessageGuard {
     const { term, prevLogIndex, commitIndex, syncedIndex = 0 } = request;
     if (!isCount(prevLogIndex) || !isCount(commitIndex) || !isCount(syncedIndex))
       return 'it has no valid position';
-    let [lastIndex, lastTerm] = [prevLogIndex, request.prevLogTerm];
+    let lastIndex = prevLogIndex;
+    let lastTerm = request.prevLogTerm;
     for (const entry of request.entries) {
       const follows = entry.index === lastIndex + 1 && entry.term >= lastTerm && entry.term <= term;
       if (!follows) return `entry ${entry.index} does not follow entry ${lastIndex}`;
@@ -112,7 +113,8 @@ export class MessageGuard {
         this.#conflict(term, entry.index, entry.term) ??
         (entry.kind === 'membership' ? unreadableMembership(entry.data) : null);
       if (fault !== null) return fault;
-      [lastIndex, lastTerm] = [entry.index, entry.term];
+      lastIndex = entry.index;
+      lastTerm = entry.term;
     }
     return null;
   }

@@ -64,23 +64,23 @@ function entryBytes({ index, term, kind, data }: WireEntry): number {
 /** Writes `frames: { append_response }` of a batch. */
 export function writeAppendAnswerFrame(writer: ProtoWriter, answer: AppendAnswer): void {
   const { term, success, index, hintIndex, hintTerm } = answer;
-  const numbers = varintBytes(term) + varintBytes(index);
-  const bodyBytes = 6 + numbers + varintBytes(hintIndex) + varintBytes(hintTerm);
-  writer.reserve(bodyBytes + 2 * numberFieldBytesMax);
-  writer.number(batchFrameTag, 1 + varintBytes(bodyBytes) + bodyBytes);
-  writer.number(frameTag.appendResponse, bodyBytes);
+  writer.beginShort(batchFrameTag, frameTag.appendResponse);
   writer.number(answerTag.term, term);
   writer.number(answerTag.success, success ? 1 : 0);
   writer.number(answerTag.index, index);
   writer.number(answerTag.hintIndex, hintIndex);
   writer.number(answerTag.hintTerm, hintTerm);
+  writer.endShort();
 }
 
 /** Reads an `AppendRequest` after its tag. The data of entries are views. */
 export function readAppend(reader: ProtoReader): Append {
   const end = reader.end();
-  let [term, prevLogIndex, prevLogTerm, commitIndex] = [0, 0, 0, 0];
   let syncedIndex: number | undefined;
+  let term = 0;
+  let prevLogIndex = 0;
+  let prevLogTerm = 0;
+  let commitIndex = 0;
   const entries: WireEntry[] = [];
   while (reader.position < end) {
     const tag = reader.varint();
@@ -98,7 +98,9 @@ export function readAppend(reader: ProtoReader): Append {
 
 function readEntry(reader: ProtoReader): WireEntry {
   const end = reader.end();
-  let [index, term, kind] = [0, 0, 0];
+  let index = 0;
+  let term = 0;
+  let kind = 0;
   let data = noBytes;
   while (reader.position < end) {
     const tag = reader.varint();
@@ -114,7 +116,10 @@ function readEntry(reader: ProtoReader): WireEntry {
 /** Reads an `AppendResponse` after its tag. */
 export function readAppendAnswer(reader: ProtoReader): AppendAnswer {
   const end = reader.end();
-  let [term, index, hintIndex, hintTerm] = [0, 0, 0, 0];
+  let term = 0;
+  let index = 0;
+  let hintIndex = 0;
+  let hintTerm = 0;
   let success = false;
   while (reader.position < end) {
     const tag = reader.varint();

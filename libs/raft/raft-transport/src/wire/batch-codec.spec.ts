@@ -70,6 +70,19 @@ const raftFrame: fc.Arbitrary<RaftFrame> = fc.oneof(
     }),
   }),
   fc.record({ heartbeat: fc.record({ term: number, commitIndex: number, round: number }) }),
+  fc.record({
+    heartbeatResponse: fc.record(
+      { term: number, round: number, priority: fc.double(), followerCommit: fc.constant(true) },
+      { requiredKeys: ['term', 'round'] },
+    ),
+  }),
+  fc.record({ readIndex: fc.record({ term: number, id: number }) }),
+  fc.record({
+    readIndexResponse: fc.record(
+      { term: number, id: number, index: number, stamp: fc.double() },
+      { requiredKeys: ['term', 'id', 'stamp'] },
+    ),
+  }),
   fc.record({ ping: fc.record({ stamp: fc.double({ noNaN: true }) }) }),
   fc.record({ bye: fc.record({ reason: fc.constantFrom(1, 2, 3) }) }),
 );
@@ -88,9 +101,12 @@ const peerFrame: fc.Arbitrary<PeerFrame> = fc.oneof(
   fc.record({ proof: fc.record({ macs: fc.array(bytes, { maxLength: 3 }) }) }),
 );
 
-/** Without the property `body`, which proto-loader adds. */
-const bare = <F extends object>({ frames }: FrameBatch<F>): object[] =>
-  frames.map((frame) => ({ ...frame, body: undefined }));
+/** Without `body` and names like `_index`, by which proto-loader says which fields are set. */
+function bare(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return value;
+  const fields = Object.entries(value).filter(([name]) => name !== 'body' && !name.startsWith('_'));
+  return Object.fromEntries(fields.map(([name, field]) => [name, bare(field)]));
+}
 
 function checkAgainst<F extends object>(
   generic: Generic<F>,

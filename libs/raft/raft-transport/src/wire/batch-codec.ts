@@ -7,13 +7,14 @@ import {
   writeAppendAnswerFrame,
   writeAppendFrame,
 } from './append-codec.ts';
+import { readControlFrame, writeControlFrame } from './control-codec.ts';
 import type { FrameBatch, PeerFrame, RaftFrame } from './frames.ts';
 import { noBytes, ProtoReader, ProtoWriter, varintBytes } from './protobuf.ts';
 
 /**
  * Converts batches of frames to bytes and back, according to the `.proto` files.
  *
- * The most frequent frames (append, its answer, application messages) have
+ * The most frequent frames (appends, heartbeats, reads, their answers, application messages) have
  * hand-written codecs; proto-loader handles all others. Compared with proto-loader for everything
  * (two processes, both sides of a round trip), this saves a quarter of the CPU time per 7 kB
  * message, and almost half on the sender of 100 kB messages, because it creates no intermediate
@@ -93,7 +94,7 @@ function batchCodec<F>(
 function writeRaftFrame(writer: ProtoWriter, frame: RaftFrame): boolean {
   if (frame.append !== undefined) writeAppendFrame(writer, frame.append);
   else if (frame.appendResponse !== undefined) writeAppendAnswerFrame(writer, frame.appendResponse);
-  else return false;
+  else return writeControlFrame(writer, frame);
   return true;
 }
 
@@ -102,7 +103,7 @@ function readRaftFrame(reader: ProtoReader, end: number): RaftFrame | null {
   const tag = reader.varint();
   if (tag === frameTag.append) return { append: readAppend(reader) };
   if (tag === frameTag.appendResponse) return { appendResponse: readAppendAnswer(reader) };
-  return null;
+  return readControlFrame(reader, tag);
 }
 
 function writePeerFrame(writer: ProtoWriter, frame: PeerFrame): boolean {

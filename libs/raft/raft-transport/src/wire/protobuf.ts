@@ -19,6 +19,7 @@ export class ProtoWriter {
   readonly #keptBytesMax: number;
   #buffer: Buffer = Buffer.alloc(0);
   #position = 0;
+  #shortStart = 0;
 
   /** @param keptBytesMax a buffer above this size is not kept. 0: every message gets its own. */
   constructor(keptBytesMax: number) {
@@ -51,6 +52,28 @@ export class ProtoWriter {
   number(tag: number, value: number): void {
     this.#buffer[this.#position++] = tag;
     this.varint(value);
+  }
+
+  double(tag: number, value: number): void {
+    this.#buffer[this.#position] = tag;
+    this.#position = this.#buffer.writeDoubleLE(value, this.#position + 1);
+  }
+
+  /**
+   * Begins a message of up to 125 bytes, as the only field of another one, and makes room for it.
+   * Each of the two lengths then takes one byte, so `endShort` can fill them in.
+   */
+  beginShort(outerTag: number, innerTag: number): void {
+    this.reserve(129);
+    this.#buffer[this.#position] = outerTag;
+    this.#buffer[this.#position + 2] = innerTag;
+    this.#shortStart = this.#position += 4;
+  }
+
+  endShort(): void {
+    const bytes = this.#position - this.#shortStart;
+    this.#buffer[this.#shortStart - 3] = bytes + 2;
+    this.#buffer[this.#shortStart - 1] = bytes;
   }
 
   bytes(tag: number, bytes: Uint8Array): void {
@@ -109,6 +132,12 @@ export class ProtoReader {
       scale *= 128;
     }
     throw unreadable('a number without end');
+  }
+
+  double(): number {
+    this.#position += 8;
+    if (this.#position > this.#buffer.length) throw unreadable('a number without end');
+    return this.#buffer.readDoubleLE(this.#position - 8);
   }
 
   /** Reads a length, and returns the position where the data of this length ends. */

@@ -9,8 +9,6 @@ const snapshotOverheadBytes = 28;
 
 /** These messages have the same fields in a frame. */
 const plainTypes = [
-  'readIndex',
-  'heartbeat',
   'snapshotResponse',
   'preVote',
   'preVoteResponse',
@@ -41,11 +39,19 @@ export function frameOfMessage(message: RaftMessage): RaftFrame {
       return { append: { ...message, entries: message.entries.map(wireEntryOf) } };
     case 'appendResponse':
       return { appendResponse: message };
+    case 'heartbeat':
+      return { heartbeat: message };
+    case 'heartbeatResponse':
+      return { heartbeatResponse: message };
+    case 'readIndex':
+      return { readIndex: message };
     case 'snapshot':
       return { snapshot: wireSnapshotOf(message) };
     case 'readIndexResponse': {
-      const { index, ...rest } = message;
-      return { readIndexResponse: index === null ? rest : { ...rest, index } };
+      const { term, id, index, stamp } = message;
+      return {
+        readIndexResponse: index === null ? { term, id, stamp } : { term, id, index, stamp },
+      };
     }
     default:
       return { [message.type]: message };
@@ -70,9 +76,16 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
       : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex };
   }
   if (frame.appendResponse !== undefined) {
-    return { type: 'appendResponse', ...frame.appendResponse };
+    const { term, success, index, hintIndex, hintTerm } = frame.appendResponse;
+    return { type: 'appendResponse', term, success, index, hintIndex, hintTerm };
   }
-  if (frame.snapshot !== undefined) return snapshotMessageOf(frame.snapshot);
+  if (frame.heartbeat !== undefined) {
+    const { term, commitIndex, round } = frame.heartbeat;
+    return { type: 'heartbeat', term, commitIndex, round };
+  }
+  if (frame.readIndex !== undefined) {
+    return { type: 'readIndex', term: frame.readIndex.term, id: frame.readIndex.id };
+  }
   if (frame.heartbeatResponse !== undefined) {
     const { term, round, priority, followerCommit } = frame.heartbeatResponse;
     const answer: RaftMessage =
@@ -85,6 +98,7 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
     const { term, id, index, stamp } = frame.readIndexResponse;
     return { type: 'readIndexResponse', term, id, index: index ?? null, stamp };
   }
+  if (frame.snapshot !== undefined) return snapshotMessageOf(frame.snapshot);
   const type = plainTypes.find((one) => frame[one] !== undefined);
   return type === undefined ? null : ({ type, ...frame[type] } as RaftMessage);
 }

@@ -11,6 +11,7 @@ export const otherProjects = Object.keys(rootManifest.dependencies);
 /** A node starts these threads from files beside its code. */
 export const threads = {
   'watchdog-thread': join(server, 'watchdog/watchdog-thread.js'),
+  'compaction-thread': join(server, 'compaction/compaction-thread.js'),
   'sign-thread': join(root, 'libs/raft/raft-transport/dist/busy/sign-thread.js'),
 };
 

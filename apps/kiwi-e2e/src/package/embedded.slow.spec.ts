@@ -56,6 +56,29 @@ describe('startKiwi', () => {
     expect(String(records)).toMatch(/,op,expired,key,key,.*,value,last,/);
   });
 
+  it('compacts data on disk on a thread', async () => {
+    const lines: string[] = [];
+    const options = {
+      dataDirectory: await newDirectory(),
+      settings: { 'storage-memory-bytes': '64mb' },
+      log: (line: string) => void lines.push(line),
+    };
+    const kiwi = await kiwiWith(options);
+    const keys = Array.from({ length: 2000 }, (_, n) => `key:${n}`);
+    const valueOf = (key: string, filler: string) => key.padEnd(1000, filler);
+    const datasetAfter = async (filler: string) => {
+      await ask(kiwi, 'MSET', ...keys.flatMap((key) => [key, valueOf(key, filler)]));
+      expect(await ask(kiwi, 'SAVE')).toBe('OK');
+      return Number(/used_memory_dataset:(\d+)/.exec(String(await ask(kiwi, 'INFO')))?.[1]);
+    };
+    const withoutThread = await datasetAfter('a');
+    expect((await datasetAfter('b')) - withoutThread).toBeGreaterThan(12 << 20);
+    await kiwi.close();
+    const values = await ask(await kiwiWith(options), 'MGET', ...keys);
+    expect(values).toEqual(keys.map((key) => valueOf(key, 'b')));
+    expect(lines.join()).not.toContain('compaction_thread_failed');
+  });
+
   it('frees its port and forgets its data when it is closed, however often', async () => {
     const kiwi = await kiwiWith();
     await ask(kiwi, 'SET', 'key', 'value');

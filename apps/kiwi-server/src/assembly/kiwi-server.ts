@@ -277,6 +277,7 @@ export class KiwiServer {
     persistence.stop();
     await raft.stop();
     this.#watchdog.stop();
+    this.#components.compactor?.stop();
     await transport.stop();
     secrets.stop();
   }
@@ -320,6 +321,7 @@ export class KiwiServer {
     fullSyncs.stop();
     persistence.stop();
     this.#watchdog.stop();
+    this.#components.compactor?.stop();
     const closed = this.#ports.close();
     await redis.stop(0);
     await coordinator.stop(0);
@@ -376,7 +378,7 @@ export class KiwiServer {
   #startWatchdog(): void {
     const { startThread } = this.#world;
     const { raft, shard } = this.#components;
-    if (startThread === null) return;
+    if (startThread === null || !this.#world.process.isOwn) return;
     const start = () => this.#watchdog.start(startThread);
     if (shard === null) return start();
     // Entries come from a leader, or from the own log, whose members Raft reports at its start.

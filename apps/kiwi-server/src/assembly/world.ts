@@ -32,7 +32,7 @@ export interface World {
   readonly moveLimits?: MoveLimits;
   /** The same for the slices of search. */
   readonly searchPace?: SearchPace;
-  /** With null, the node has no watchdog, which reports a command that blocks it. */
+  /** With null, the node has no watchdog, and compacts data on disk between commands. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }
 

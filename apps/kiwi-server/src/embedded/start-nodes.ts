@@ -68,7 +68,6 @@ function createNodes(plan: Plan, ports: readonly number[], partitions: Partition
       disk: plan.dataDirectory === undefined ? memoryDisk() : realDisk,
       network: partitions.networkOf(`${host}:${port}`),
       process: { ...real.process, env: {}, argv: [], program: null, isOwn: false },
-      startThread: null,
     };
     return new EmbeddedNode(configuration, nodeLogger(plan.log, configuration), world);
   });

@@ -7,3 +7,6 @@ export { RecordStore } from './store/record-store.ts';
 export { RunBuilder } from './store/run-builder.ts';
 export type { Section } from './store/section.ts';
 export type { StoreCut } from './store/store-cut.ts';
+export { CompactionService } from './thread/compaction-service.ts';
+export { Compactor, compactorBytes } from './thread/compactor.ts';
+export type { CompactionData } from './thread/messages.ts';

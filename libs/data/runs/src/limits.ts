@@ -57,6 +57,11 @@ const lowest: Partial<RunLimits> = {
   blockCacheBytes: 0,
 };
 
+/** A longer page is stored in pieces of this size. */
+export function pieceBytesOf({ pageBytes }: RunLimits): number {
+  return Math.ceil(2 * pageBytes);
+}
+
 /** @throws RangeError if a limit is too low to work */
 export function limitsWith(changes: Partial<RunLimits> = {}): RunLimits {
   const limits = { ...defaultLimits, ...changes };

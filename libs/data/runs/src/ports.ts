@@ -1,11 +1,19 @@
 import type { StorageError } from '@kiwi/kernel';
 
+/** Where the data of a page begin in a file of the operating system. */
+export interface PageLocation {
+  readonly path: string;
+  readonly position: number;
+}
+
 /** The pages of a checkpoint. A read fills `target` completely, or fails with a `StorageError`. */
 export interface PageSource {
   readSync(page: string, offset: number, target: Uint8Array): void;
   read(page: string, offset: number, target: Uint8Array): Promise<void>;
   /** Whether a small `readSync` now costs less than a `read`, and holds nobody up for long. */
   isQuick?(): boolean;
+  /** Returns null if another thread cannot read the page. */
+  locate?(page: string): PageLocation | null;
   /** Learns of a wrong checksum in a page. The store throws the result. */
   damaged?(page: string, error: StorageError): StorageError;
 }

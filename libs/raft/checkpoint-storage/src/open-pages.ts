@@ -75,6 +75,16 @@ export class OpenPages {
     return this.#core.files.fileSystem.isQuick?.() ?? false;
   }
 
+  /**
+   * Where another thread finds the page's data until `release`. Returns null unless the file is one
+   * of the operating system.
+   */
+  locate(page: string): { readonly path: string; readonly position: number } | null {
+    if (this.#core.files.fileSystem.isNative !== true) return null;
+    const entry = this.#entryOf(page);
+    return { path: this.#pathOf(entry), position: this.#positionOf(entry, 0, 0) };
+  }
+
   /** As `readSync`, without blocking. */
   async read(page: string, offset: number, target: Uint8Array): Promise<void> {
     const entry = this.#entryOf(page);

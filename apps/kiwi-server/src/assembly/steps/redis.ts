@@ -9,9 +9,11 @@ import { UpstreamLink } from '@kiwi/redis-following';
 import { searchExtension } from '@kiwi/redis-search';
 import { RedisServer } from '@kiwi/redis-server';
 import type { PubSubPeers, ServerSettings } from '@kiwi/redis-server';
+import type { Compactor } from '@kiwi/runs';
 import { openMixedCalls } from '@kiwi/shard-node';
 import type { MixedCalls } from '@kiwi/shard-node';
 import type { LogFeature } from '@kiwi/state-machine';
+import { threadCompactor } from '../../compaction/thread-compactor.ts';
 import type { NodeContext } from '../node-context.ts';
 import { RewritableConfig } from '../rewritable-config.ts';
 import { serverSettings } from '../server-settings.ts';
@@ -25,6 +27,8 @@ export interface RedisComponents {
   readonly backlogFile: BacklogFile;
   readonly fullSyncs: FullSyncFiles;
   readonly mixedCalls: MixedCalls;
+  /** Null in a world without threads. */
+  readonly compactor: Compactor | null;
 }
 
 /** Creates the server for Redis clients. */
@@ -51,6 +55,7 @@ export async function assembleRedis(
   const backlogFile = new BacklogFile(configuration.dataDirectory, world.disk);
   const settings = await settingsOf(node);
   const mixedCalls = predecessor?.mixedCalls ?? (await openMixedCalls(node));
+  const compactor = world.startThread && threadCompactor(world.startThread, world.clock, logger);
   const redis = new RedisServer({
     watches: mixedCalls,
     shards: shard,
@@ -64,6 +69,7 @@ export async function assembleRedis(
     diskSettingsOf: (otherBytes) => ({
       ...diskSettings(settings.storageMemoryBytes, memory, shard, otherBytes),
       limits: world.runLimits ?? {},
+      compactor,
       openScratch: world.disk.openScratch?.bind(world.disk, scratchPath) ?? null,
     }),
     ...(settings.configFile !== '' && {
@@ -104,7 +110,7 @@ export async function assembleRedis(
     },
   });
   coordinator.memory.watchHeap(world.process);
-  return { redis, shutdown, backlogFile, fullSyncs, mixedCalls };
+  return { redis, shutdown, backlogFile, fullSyncs, mixedCalls, compactor };
 }
 
 async function settingsOf(node: NodeContext): Promise<ServerSettings> {

@@ -1,5 +1,5 @@
 import type { ScratchFile } from '@kiwi/kernel';
-import type { RunLimits } from '@kiwi/runs';
+import type { Compactor, RunLimits } from '@kiwi/runs';
 
 /** How much of its data a node keeps in memory. Members need not agree on it. */
 export interface DiskSettings {
@@ -11,6 +11,8 @@ export interface DiskSettings {
   readonly heapBytes: number;
   /** Opens a file for the changes of a burst that do not fit into memory. */
   readonly openScratch?: (() => ScratchFile) | null;
+  /** Without it, merges run in slices between commands. */
+  readonly compactor?: Compactor | null;
   /** The keys that one step of the move to disk takes. Specs make it small. */
   readonly movedPerStep?: number;
   /** Specs make runs small with them. */

@@ -1,4 +1,5 @@
-import type { PageSource, RecordStore } from '@kiwi/runs';
+import { compactorBytes } from '@kiwi/runs';
+import type { Compactor, PageSource, RecordStore } from '@kiwi/runs';
 import type { ChangeTracker } from '../table/change-tracker.ts';
 import type { Table } from '../table/table.ts';
 import type { ValueType } from '../value.ts';
@@ -38,6 +39,8 @@ const leafShare = 1 / 4;
 const bufferShare = 1 / 4;
 const smallBudgetBytes = 128 * mebibyte;
 const bufferBytesMax = 96 * mebibyte;
+/** The compaction thread may take this share of the budget. */
+const compactorShare = 1 / 4;
 /** The keys of busy values need this much, so that the hand comes to rest. */
 const busyKeysBytes = mebibyte / 4;
 
@@ -90,10 +93,16 @@ export class DiskStore {
     return Math.min(this.budgetBytes, this.#settings.heapBytes);
   }
 
-  /** The memory of changed records, of what the store has cached of its runs, and of leaves. */
+  /** Null if the node has no threads, or the budget no room for one. */
+  get compactor(): Compactor | null {
+    const hasRoom = compactorBytes <= this.budgetBytes * compactorShare;
+    return hasRoom ? (this.#settings.compactor ?? null) : null;
+  }
+
+  /** The memory of changed records, cached parts of runs, leaves and the compaction thread. */
   get recordBytes(): number {
     const { dirtyBytes, cacheBytes } = this.records.statistics;
-    return dirtyBytes + cacheBytes + this.heapBytes;
+    return dirtyBytes + cacheBytes + this.heapBytes + this.#threadBytes;
   }
 
   /** The share of that which is on the heap. */
@@ -231,6 +240,10 @@ export class DiskStore {
     void this.#pages?.release();
   }
 
+  get #threadBytes(): number {
+    return this.#settings.compactor?.memoryBytes ?? 0;
+  }
+
   get #changedBytesDue(): number {
     return Math.min(Math.max(this.budgetBytes * changedShare, changedBytesMin), changedBytesMax);
   }
@@ -242,7 +255,7 @@ export class DiskStore {
     const recordBytes = Math.max(dirtyBytes, 2 * this.#changedBytesDue) + cacheBytes + leafBytes;
     const excessBytes = Math.max(0, this.budgetBytes - smallBudgetBytes);
     const bufferBytes = Math.min(excessBytes * bufferShare, bufferBytesMax);
-    const keyBytes = this.budgetBytes - bufferBytes - recordBytes;
+    const keyBytes = this.budgetBytes - bufferBytes - this.#threadBytes - recordBytes;
     return (
       largestAbove(this.#tables, this.#withBusy(keyBytes), cachedBytesOf) ??
       largestAbove(this.#tables, this.#withBusy(this.#settings.heapBytes - leafBytes), heapBytesOf)

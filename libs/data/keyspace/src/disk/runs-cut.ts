@@ -29,7 +29,8 @@ export class RunsCut {
   async write(sink: PageSink, pace: Pace): Promise<Uint8Array> {
     const steps = this.#disk.changedParts.draw();
     while (steps.next().done !== true) if (pace.over) await pace.yield();
-    return Buffer.concat([this.#head, await this.#records.write(sink, pace)]);
+    const catalog = await this.#records.write(sink, pace, this.#disk.compactor);
+    return Buffer.concat([this.#head, catalog]);
   }
 
   /** The names of all pages that the header lists. Call it after `write`. */

@@ -16,8 +16,8 @@ export interface Catalog {
   readonly sections: ReadonlyMap<string, readonly Stack[]>;
 }
 
-type PositionRow = [place: number, key: string] | null;
-type PageRow = [
+export type PositionRow = [place: number, key: string] | null;
+export type PageRow = [
   number: number,
   bytes: number,
   pieceBytes: number,
@@ -28,7 +28,7 @@ type PageRow = [
   lastPlace: number,
   separator: PositionRow,
 ];
-type RunRow = [
+export type RunRow = [
   bytes: number,
   records: number,
   tombstones: number,
@@ -86,19 +86,19 @@ export function pagesOf({ sections }: Catalog): Set<Page> {
   return pages;
 }
 
-function positionRow(position: Position | null): PositionRow {
+export function positionRow(position: Position | null): PositionRow {
   return position === null || position === beforeAll ? null : [position.place, position.key];
 }
 
-function positionFrom(row: PositionRow): Position | null {
+export function positionFrom(row: PositionRow): Position | null {
   return row === null ? null : lastingPosition(...row);
 }
 
-function runRow({ bytes, records, tombstones, from, to, pages }: Run): RunRow {
+export function runRow({ bytes, records, tombstones, from, to, pages }: Run): RunRow {
   return [bytes, records, tombstones, positionRow(from), positionRow(to), pages.map(pageRow)];
 }
 
-function runFrom(
+export function runFrom(
   [bytes, records, tombstones, from, to, rows]: RunRow,
   known: Map<number, Page>,
 ): Run {
@@ -110,13 +110,13 @@ function runFrom(
   return { pages, bytes, records, tombstones, from: positionFrom(from), to: positionFrom(to) };
 }
 
-function pageRow(page: Page): PageRow {
+export function pageRow(page: Page): PageRow {
   const { number, bytes, pieceBytes, summaryAt, blocks, records, tombstones, lastPlace } = page;
   const separator = positionRow(page.separator);
   return [number, bytes, pieceBytes, summaryAt, blocks, records, tombstones, lastPlace, separator];
 }
 
-function pageFrom(row: PageRow): Page {
+export function pageFrom(row: PageRow): Page {
   const [number, bytes, pieceBytes, summaryAt, blocks, records, tombstones, lastPlace] = row;
   const separator = positionFrom(row[8]) ?? beforeAll;
   return new Page({

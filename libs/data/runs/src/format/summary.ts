@@ -91,6 +91,10 @@ export class Summary {
     this.#separator.bytes = bytes;
   }
 
+  get bytes(): Uint8Array {
+    return this.#separator.bytes;
+  }
+
   /** Where a block begins, and the one before it ends. */
   offsetOf(block: number): number {
     return this.#view.getInt32(this.#rowsAt + rowBytes * block, true);

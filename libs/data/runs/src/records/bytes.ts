@@ -14,8 +14,16 @@ type Memory = Buffer & { words?: DataView };
 
 /** Returns memory with any content. It is outside the pool, so it keeps nothing else alive. */
 export function allocate(bytes: number): Latin1Buffer {
-  const memory: Memory = Buffer.allocUnsafeSlow(bytes);
-  memory.words = new DataView(memory.buffer, memory.byteOffset, bytes);
+  return withWords(Buffer.allocUnsafeSlow(bytes));
+}
+
+/** Memory that two threads share, in the same form. */
+export function bytesIn(shared: SharedArrayBuffer): Latin1Buffer {
+  return withWords(Buffer.from(shared));
+}
+
+function withWords(memory: Memory): Latin1Buffer {
+  memory.words = new DataView(memory.buffer, memory.byteOffset, memory.length);
   return memory as Latin1Buffer;
 }
 

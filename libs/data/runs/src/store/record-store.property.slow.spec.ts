@@ -3,6 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import { StorageError } from '@kiwi/kernel';
 import type { Pace } from '../ports.ts';
 import { MemoryPages, tinyLimits, unpaced } from '../testing/index.ts';
+import { LocalCompactor } from '../testing/local-compactor.ts';
 import { byPosition, Model, put, retried, rowsOf, seeded, valueOf } from '../testing/model.ts';
 import type { Row } from '../testing/model.ts';
 import { RecordStore } from './record-store.ts';
@@ -19,6 +20,7 @@ class Trial {
   readonly #options;
   #store: RecordStore;
   #pages = new MemoryPages();
+  readonly #local = new LocalCompactor(() => this.#pages);
   #model = new Model();
   /** The sections and records that have changed since the open cut began. */
   readonly #newer = new Set<string>();
@@ -166,7 +168,10 @@ class Trial {
       },
     };
     const next = this.#pages.fork();
-    const catalog = await cut.write(next, pace).catch((error: unknown) => {
+    await this.#local.clock.advance(20_000);
+    this.#local.dies = () => random(100) === 0;
+    const compactor = random(3) === 0 ? null : this.#local.compactor;
+    const catalog = await cut.write(next, pace, compactor).catch((error: unknown) => {
       if (fate === 0 || isReadError(error)) return null;
       throw error;
     });

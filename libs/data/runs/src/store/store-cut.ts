@@ -4,6 +4,7 @@ import type { Catalog } from '../format/catalog.ts';
 import type { Page } from '../format/page.ts';
 import { noStacks } from '../format/stack.ts';
 import type { Pace, PageSink, PageSource } from '../ports.ts';
+import type { Compactor } from '../thread/compactor.ts';
 import { CutWriter } from '../writing/cut-writer.ts';
 import type { CutWriterOptions } from '../writing/cut-writer.ts';
 import type { SectionState } from './section-state.ts';
@@ -58,11 +59,11 @@ export class StoreCut {
    * Flushes, merges and drops the replaced pages. The sink must begin with the pages of the last
    * committed cut. It resolves with the catalog. After a failure, call `abandoned`.
    */
-  async write(sink: PageSink, pace: Pace): Promise<Uint8Array> {
+  async write(sink: PageSink, pace: Pace, compactor: Compactor | null = null): Promise<Uint8Array> {
     this.#expect('open');
     this.#phase = 'being written';
     const core = this.#core;
-    const options = this.#writerOptions(sink, pace);
+    const options = this.#writerOptions(sink, pace, compactor);
     const writer = new CutWriter(options);
     const sections = await writer.write(new Map(this.#owner.sections));
     this.#expect('being written');
@@ -113,7 +114,7 @@ export class StoreCut {
   }
 
   /** The writer must not go on if the cut was abandoned while it waited. */
-  #writerOptions(sink: PageSink, pace: Pace): CutWriterOptions {
+  #writerOptions(sink: PageSink, pace: Pace, compactor: Compactor | null): CutWriterOptions {
     const core = this.#core;
     const { limits, counters, reader } = core;
     const check = () => this.#expect('being written');
@@ -127,6 +128,8 @@ export class StoreCut {
       counters,
       numbers: core,
       check,
+      compactor,
+      locate: (page) => reader.source.locate?.(page.nameAt(0)) ?? null,
       read: (page, offset, target) => {
         counters.mergeBytesRead += target.length;
         return guarded(() => page.read(reader.source, offset, target));

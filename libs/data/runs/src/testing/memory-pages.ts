@@ -1,5 +1,5 @@
 import { StorageError } from '@kiwi/kernel';
-import type { PageSink, PageSource } from '../ports.ts';
+import type { PageLocation, PageSink, PageSource } from '../ports.ts';
 
 /** The pages of a checkpoint in memory. */
 export class MemoryPages implements PageSource, PageSink {
@@ -22,6 +22,11 @@ export class MemoryPages implements PageSource, PageSink {
 
   drop(page: string): void {
     this.pages.delete(page);
+  }
+
+  /** Each page counts as a file. */
+  locate(page: string): PageLocation {
+    return { path: page, position: 0 };
   }
 
   readSync(page: string, offset: number, target: Uint8Array): void {

@@ -1,70 +1,23 @@
-import type { BlockReader } from '../format/block.ts';
 import type { Page } from '../format/page.ts';
 import { indexOf } from '../format/separator.ts';
 import { bytesOf, firstPlaceOf, lastPlaceOf, rangeOf, runOf } from '../format/stack.ts';
 import type { Extent, Run, Stack } from '../format/stack.ts';
 import { Summary } from '../format/summary.ts';
-import type { RunLimits } from '../limits.ts';
 import type { Memtable } from '../memtable/memtable.ts';
-import type { Pace, PageSink } from '../ports.ts';
-import { BlockWindow, RunCursor } from '../reading/run-cursor.ts';
-import type { BlockFeed } from '../reading/run-cursor.ts';
+import type { PageLocation } from '../ports.ts';
 import { allocate } from '../records/bytes.ts';
 import type { Latin1Buffer } from '../records/bytes.ts';
-import { Merger } from '../records/merger.ts';
 import type { Cursor } from '../records/merger.ts';
-import { beforeAll, RecordView } from '../records/record-view.ts';
+import { RecordView } from '../records/record-view.ts';
 import type { Position } from '../records/record-view.ts';
 import type { Counters } from '../statistics.ts';
 import { DiscardedRanges } from './discarded-ranges.ts';
 import type { PlaceRange } from './discarded-ranges.ts';
 import { chooseDepths } from './merge-policy.ts';
 import type { Demand } from './merge-policy.ts';
-import { RunOutput } from './run-writer.ts';
+import { RunMerger } from './run-merger.ts';
+import type { Merge, MergeHost } from './run-merger.ts';
 import { splitRun, tidy } from './stack-layout.ts';
-
-type ReadPage = (page: Page, offset: number, target: Uint8Array) => Promise<void>;
-
-/** Feeds one input of a merge with large asynchronous reads. It adds nothing to the cache. */
-class MergeFeed implements BlockFeed {
-  /** The longest read, unless one block is longer. */
-  readBytes = 0;
-  readonly #read: ReadPage;
-  readonly #window = new BlockWindow();
-  #summary: Summary | null = null;
-  #wanted: (() => Promise<void>) | null = null;
-
-  constructor(read: ReadPage) {
-    this.#read = read;
-  }
-
-  summary(page: Page): Summary | null {
-    if (this.#summary?.page === page) return this.#summary;
-    if (page.cachedSummary !== null) return page.cachedSummary.value;
-    this.#wanted = async () => {
-      const bytes = allocate(page.bytes - page.summaryAt);
-      await this.#read(page, page.summaryAt, bytes);
-      this.#summary = new Summary(page, bytes);
-    };
-    return null;
-  }
-
-  open(summary: Summary, block: number, reader: BlockReader): boolean {
-    if (this.#window.open(summary, block, reader)) return true;
-    this.#wanted = () => {
-      const target = this.#window.move(summary, block, this.readBytes);
-      return this.#read(summary.page, summary.offsetOf(block), target);
-    };
-    return false;
-  }
-
-  /** Reads what the cursor has stalled on, if anything. */
-  load(): Promise<void> | undefined {
-    const wanted = this.#wanted;
-    this.#wanted = null;
-    return wanted?.();
-  }
-}
 
 /** About what a record takes in a page beside its key and value. */
 const recordOverheadBytes = 9;
@@ -76,21 +29,27 @@ export interface FrozenSection {
   readonly frozenDiscards: readonly PlaceRange[];
 }
 
-export interface CutWriterOptions {
-  readonly limits: RunLimits;
-  readonly counters: Counters;
-  readonly numbers: { nextPage: number };
-  readonly read: ReadPage;
-  readonly sink: PageSink;
-  readonly pace: Pace;
-  readonly onPage: (summary: Summary) => void;
-  /** Throws if the cut has ended, after which its memtables may change. */
-  readonly check: () => void;
+export interface MeasuredMerge extends Merge {
+  /** The key and value of the largest flushed record. */
+  readonly largestChangeBytes: number;
 }
+
+export interface CutWriterOptions extends MergeHost {
+  readonly counters: Counters;
+  readonly locate: (page: Page) => PageLocation | null;
+  /** See `Compactor`. */
+  readonly compactor: {
+    merge(merge: MeasuredMerge, host: CutWriterOptions): Promise<Page[] | null>;
+  } | null;
+}
+
+/** The records of a memtable for one stack. */
+type Flushed = Record<keyof Extent | 'largestBytes', number>;
 
 /** The work on one stack. */
 interface Job extends Demand {
   readonly separator: Position;
+  readonly flushed: Flushed;
   readonly memtable: Memtable;
   readonly range: [Position, Position | null];
   readonly discarded: DiscardedRanges;
@@ -102,14 +61,13 @@ interface Job extends Demand {
 /** Writes the pages of one cut. It changes nothing that the store reads. */
 export class CutWriter {
   readonly #options: CutWriterOptions;
-  readonly #output: RunOutput;
-  readonly #feeds: MergeFeed[] = [];
+  readonly #merger: RunMerger;
   /** The bytes since the last `separate`. */
   #fileBytes = 0;
 
   constructor(options: CutWriterOptions) {
     this.#options = options;
-    this.#output = new RunOutput(options);
+    this.#merger = new RunMerger(options);
   }
 
   /** Flushes and merges, and returns the new stacks of each section. */
@@ -159,7 +117,7 @@ export class CutWriter {
         at = summary.verify(block, bytes, at);
         if (block % 32 === 31 && pace.over) await pace.yield();
       }
-      await this.#output.put(page, bytes);
+      await this.#merger.output.put(page, bytes);
     }
   }
 
@@ -174,7 +132,7 @@ export class CutWriter {
       check();
       const range = rangeOf(stacks, index);
       const cursor = discarded.skipping(memtable.cursor(...range));
-      const flushed = { bytes: 0, records: 0, tombstones: 0 };
+      const flushed = { bytes: 0, records: 0, tombstones: 0, largestBytes: 0 };
       while (measure(cursor, flushed)) {
         if (pace.over) await pace.yield();
         check();
@@ -188,44 +146,28 @@ export class CutWriter {
 
   async #merge(job: Job): Promise<Stack[]> {
     const { separator, runs, depth, memtable, range, discarded } = job;
-    const { limits, counters, read, check } = this.#options;
-    const merged = runs.slice(0, depth);
+    const { limits, counters, compactor, check } = this.#options;
     const older: Run[] = [];
     for (const run of runs.slice(depth)) {
-      older.push(...(await discarded.clean(run, (some) => this.#copy(some, discarded))));
+      older.push(...(await discarded.clean(run, (some) => this.#merger.copy(some, discarded))));
     }
     check();
-    const cursors = merged.map((run, index) => {
-      const feed = (this.#feeds[index] ??= new MergeFeed(read));
-      // A run that shares its pages must not read much beyond its own part of them.
-      feed.readBytes = Math.min(Math.ceil(limits.mergeBufferBytes / Math.max(depth, 4)), run.bytes);
-      return new RunCursor(run, range[0], feed);
-    });
-    const pages = await this.#output.write({
-      records: new Merger(
-        [memtable.cursor(...range), ...cursors].map((one) => discarded.skipping(one)),
-      ),
-      load: async () => void (await Promise.all(this.#feeds.map((feed) => feed.load()))),
+    const merge: MeasuredMerge = {
+      changes: () => discarded.skipping(memtable.cursor(...range)),
+      largestChangeBytes: job.flushed.largestBytes,
+      runs: runs.slice(0, depth),
+      from: range[0],
+      discarded,
       older: [Math.min(...older.map(firstPlaceOf)), Math.max(...older.map(lastPlaceOf))],
-    });
+    };
+    const pages =
+      (await compactor?.merge(merge, this.#options)) ?? (await this.#merger.merge(merge));
     if (depth > 0) counters.merges++;
     this.#fileBytes += bytesOf(pages);
     if (older.length === 0) return splitRun(separator, pages, limits);
     const removedBytes = depth === 0 ? 0 : Math.max(0, inputBytesOf(job) - bytesOf(pages));
     const deadBytes = Math.max(0, job.deadBytes - removedBytes);
     return [{ separator, runs: pages.length === 0 ? older : [runOf(pages), ...older], deadBytes }];
-  }
-
-  /** Writes the records and tombstones of some pages again, without the discarded ones. */
-  #copy(run: Run, discarded: DiscardedRanges): Promise<Page[]> {
-    const { limits, read } = this.#options;
-    const feed = (this.#feeds[0] ??= new MergeFeed(read));
-    feed.readBytes = limits.readAheadBytes;
-    return this.#output.write({
-      records: new Merger([discarded.skipping(new RunCursor(run, beforeAll, feed))]),
-      load: async () => feed.load(),
-      older: [-Infinity, Infinity],
-    });
   }
 
   async #separate(followingBytes: number): Promise<void> {
@@ -249,11 +191,12 @@ function deadBytesOf(stacks: readonly Stack[], memtable: Memtable): number[] {
 }
 
 /** Adds some records to an extent, and tells whether more may follow. */
-function measure(cursor: Cursor, extent: { -readonly [Field in keyof Extent]: number }): boolean {
+function measure(cursor: Cursor, extent: Flushed): boolean {
   const { record } = cursor;
   for (let count = 0; count < 1024; count++) {
     if (cursor.next() === 'end') return false;
     extent.bytes += recordOverheadBytes + record.to - record.keyFrom;
+    extent.largestBytes = Math.max(extent.largestBytes, record.to - record.keyFrom);
     extent.records++;
     if (record.isTombstone) extent.tombstones++;
   }

@@ -8,15 +8,15 @@ export type PlaceRange = readonly [from: number, to: number];
 
 /** The ranges of a section whose records a cut leaves out. They do not overlap. */
 export class DiscardedRanges {
-  readonly #ranges: readonly PlaceRange[];
+  readonly ranges: readonly PlaceRange[];
 
   constructor(ranges: readonly PlaceRange[]) {
-    this.#ranges = ranges.toSorted((a, b) => a[0] - b[0]);
+    this.ranges = ranges.toSorted((a, b) => a[0] - b[0]);
   }
 
   /** The stacks without the pages that lie within a range. It reads nothing. */
   trim(stacks: readonly Stack[]): readonly Stack[] {
-    if (this.#ranges.length === 0) return stacks;
+    if (this.ranges.length === 0) return stacks;
     const isKept = ({ separator, lastPlace }: Page) =>
       lastPlace >= this.#endOfLastFrom(separator.place);
     return stacks.map((stack) => ({
@@ -27,7 +27,7 @@ export class DiscardedRanges {
 
   /** Whether a run may have records in a range. */
   touches({ pages }: Run): boolean {
-    return this.#ranges.length > 0 && pages.some((page) => this.#touchesPage(page));
+    return this.ranges.length > 0 && pages.some((page) => this.#touchesPage(page));
   }
 
   /**
@@ -53,7 +53,7 @@ export class DiscardedRanges {
 
   /** A cursor that passes over the discarded records of another. */
   skipping(cursor: Cursor): Cursor {
-    if (this.#ranges.length === 0) return cursor;
+    if (this.ranges.length === 0) return cursor;
     const { record } = cursor;
     const next = () => {
       for (;;) {
@@ -70,7 +70,7 @@ export class DiscardedRanges {
 
   /** The end of the last range that does not begin after a place. */
   #endOfLastFrom(place: number): number {
-    const ranges = this.#ranges;
+    const ranges = this.ranges;
     let [low, high] = [0, ranges.length];
     while (low < high) {
       const middle = (low + high) >> 1;

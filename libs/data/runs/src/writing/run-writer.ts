@@ -10,6 +10,7 @@ import {
   writeSummary,
 } from '../format/summary.ts';
 import type { BlockStart } from '../format/summary.ts';
+import { pieceBytesOf } from '../limits.ts';
 import type { RunLimits } from '../limits.ts';
 import type { Pace, PageSink } from '../ports.ts';
 import { allocate, noBytes } from '../records/bytes.ts';
@@ -170,7 +171,7 @@ class RunWriter {
     const page = new Page({
       number: this.#numbers.nextPage,
       bytes: this.#at + summary.length,
-      pieceBytes: Math.ceil(2 * this.#limits.pageBytes),
+      pieceBytes: pieceBytesOf(this.#limits),
       summaryAt: this.#at,
       blocks: blocks.length,
       records: this.#records,

@@ -204,6 +204,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The checkpoint at a stop failed or took too long. The next start replays the log instead.',
       checkpoint_stale_pages:
         'A new checkpoint has dropped pages that nothing refers to. An older release can leave them behind. No data is lost.',
+      compaction_thread_failed:
+        'The thread that merges data on disk has failed. The main thread repeats that merge, and does those of the next 30 seconds.',
       repair_failed: 'The copy failed. The node keeps its own checkpoint, and tries again.',
       disk_slow: 'The disk hangs, or is much slower than those of a majority. A leader hands over.',
       checkpoint_file_not_removed: 'An unused file stays until the next start.',

@@ -4,6 +4,8 @@
  * as in Node.js.
  */
 export interface FileSystem {
+  /** Whether `node:fs` finds the same bytes under the same paths. */
+  readonly isNative?: boolean;
   /** Creates the directory and its parents durably. An existing one is left as it is. */
   createDirectory(directory: string): Promise<void>;
   /** The names of the files in it. */

@@ -9,6 +9,7 @@ import { QuickReads } from './quick-reads.ts';
 
 /** The file system of the machine. */
 export const nodeFileSystem: FileSystem = {
+  isNative: true,
   createDirectory,
   list: (directory) => readdir(directory),
   size: async (path) => {

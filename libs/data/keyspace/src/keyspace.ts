@@ -266,15 +266,15 @@ export class Keyspace {
     this.settle();
     if (this.#disk?.isMoving) this.#moveKeys(1);
     const recent = this.#writeLoad.next(this.changes);
-    // A node with a budget must keep to it under any load.
-    const load = this.#disk === null ? recent : 'none';
+    // With a budget, gaps take the room of keys. Only heavy writes are a reason to leave some.
+    const load = this.#disk === null || recent === 'heavy' ? recent : 'none';
     for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
       if (this.#tracker.isCompact) contents.open.packLoose();
       contents.compaction.step(this.#tracker.dropped, load);
     }
-    // A node that evicts has little memory to spare for garbage.
-    const busyBytes = this.#hasEvicted ? this.memoryBytes / 8 : this.memoryBytes;
+    // A node that evicts or has a budget has little memory to spare for garbage.
+    const busyBytes = this.memoryBytes / (this.#hasEvicted ? 8 : this.#disk === null ? 1 : 4);
     this.#tracker.dropped.collect(load === 'heavy' ? busyBytes : 0);
     this.#hasEvicted = false;
   }

@@ -164,7 +164,7 @@ export class ChangedKeys {
   }
 
   #recordAtCursor(): KeyRecord {
-    const { kind, deadlineMs, bytes, valueStart, room } = this.#table.cursor;
-    return this.#record.set(kind, deadlineMs, bytes, valueStart, valueStart + room);
+    const { kind, deadlineMs, bytes, view, valueStart, room } = this.#table.cursor;
+    return this.#record.set(kind, deadlineMs, bytes, valueStart, valueStart + room, view);
   }
 }

@@ -68,6 +68,7 @@ export class DiskStore {
   readonly paging = new Paging();
   readonly busy = new BusyValues();
   statistics = new CacheStatistics();
+  readonly #tracker: ChangeTracker;
   #settings = inMemory;
   #tables: StoredTable[] = [];
   #pages: RunPages | null;
@@ -78,6 +79,7 @@ export class DiskStore {
 
   /** @param pages null while no checkpoint has the records */
   constructor(tracker: ChangeTracker, records: RecordStore, pages: RunPages | null) {
+    this.#tracker = tracker;
     this.records = records;
     this.changedParts = new ChangedParts(tracker);
     this.#pages = pages;
@@ -188,7 +190,8 @@ export class DiskStore {
 
   /** Whether so much has come in that changes cannot wait for the end of their log entry. */
   get isWriteDue(): boolean {
-    for (const { table } of this.#tables) table.memory.recount();
+    if (this.#tracker.isRecountDue) for (const { table } of this.#tables) table.memory.recount();
+    this.#tracker.isRecountDue = false;
     return this.#unwrittenBytes > unwrittenBytesMax;
   }
 

@@ -57,7 +57,7 @@ export class EntryCursor {
     return this.entries.bytes[this.slab] as Latin1Buffer;
   }
 
-  private get view(): DataView {
+  get view(): DataView {
     return this.entries.views[this.slab] as DataView;
   }
 

@@ -37,6 +37,8 @@ export class ChangeTracker implements PartTracker {
   readonly dropped = new DroppedMemory();
   /** By how much values have grown since the small ones were last packed. */
   grownBytes = 0;
+  /** Whether a table may have changed collections that it has not added up. */
+  isRecountDue = false;
   epoch = 1;
   /** The epoch that the current cut writes; 0 without a cut. */
   cutEpoch = 0;

@@ -155,6 +155,7 @@ export class TableMemory {
     // A short command can add much to a document, which must not stay uncounted for long.
     if (changed.length >= changedMax || collection.type === 'ReJSON-RL') this.recount();
     changed.push(collection);
+    this.table.tracker.isRecountDue = true;
   }
 
   /** Adds up the collections that have changed. */

@@ -27,6 +27,11 @@ function withWords(memory: Memory): Latin1Buffer {
   return memory as Latin1Buffer;
 }
 
+/** A view of the bytes of a record or a room. It seldom has to make one. */
+export function wordsOf(bytes: Memory): DataView {
+  return bytes.words ?? new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+}
+
 export const noBytes = allocate(0);
 
 export function writeText(bytes: Latin1Buffer, at: number, text: string): void {

@@ -219,9 +219,11 @@ class RunWriter {
   #reserve(bytes: number): void {
     const needed = this.#at + bytes;
     if (needed <= this.#bytes.length) return;
-    // The headroom is for the summary, so that a huge record is not copied a second time.
-    const headroom = Math.min(3 * needed, Math.ceil(this.#limits.pageBytes / 2));
-    const larger = allocate(needed + headroom);
+    // Each step leaves garbage, so a page that is not small gets its full size at once. The
+    // headroom is for the summary, so that a huge record is not copied a second time.
+    const { pageBytes } = this.#limits;
+    const fullBytes = Math.ceil(Math.max(needed, pageBytes) + pageBytes / 8);
+    const larger = allocate(needed < pageBytes / 32 ? 4 * needed : fullBytes);
     this.#bytes.copy(larger, 0, 0, this.#at);
     this.#bytes = larger;
   }

@@ -1,4 +1,6 @@
+import { wordsOf } from '@kiwi/runs';
 import type { Section, StoredRecord } from '@kiwi/runs';
+import { copyBytes } from '../../arena/bytes.ts';
 import type { Latin1Buffer } from '../../arena/bytes.ts';
 import {
   firstDeadlineBytes,
@@ -82,6 +84,8 @@ export class KeyRecord {
   bytes = Buffer.alloc(0) as Latin1Buffer;
   from = 0;
   to = 0;
+  /** A view of `bytes`, if their owner has one. It copies a short value several times faster. */
+  #view: DataView | null = null;
 
   /** Null unless the kind is `storedKind`. */
   get large(): LargeReference | null {
@@ -101,7 +105,15 @@ export class KeyRecord {
     return entryHeaderBytes + bucketBytes + earliestDeadline + key.length + value;
   }
 
-  set(kind: number, deadlineMs: number, bytes: Latin1Buffer, from: number, to: number): this {
+  set(
+    kind: number,
+    deadlineMs: number,
+    bytes: Latin1Buffer,
+    from: number,
+    to: number,
+    view: DataView | null = null,
+  ): this {
+    this.#view = view;
     this.kind = kind;
     this.deadlineMs = deadlineMs;
     this.bytes = bytes;
@@ -138,7 +150,8 @@ export class KeyRecord {
     const { bytes, from } = keys.put(keyPlace(slotIndex, key), key, length, formerBytes);
     bytes[from] = hasDeadline ? this.kind | deadlineFlag : this.kind;
     if (hasDeadline) bytes.writeDoubleLE(this.deadlineMs, from + 1);
-    this.bytes.copy(bytes, from + headBytes, this.from, this.to);
+    if (this.#view === null) this.bytes.copy(bytes, from + headBytes, this.from, this.to);
+    else copyBytes(this.#view, this.from, wordsOf(bytes), from + headBytes, this.to - this.from);
   }
 }
 

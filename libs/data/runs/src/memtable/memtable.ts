@@ -38,7 +38,7 @@ export class Memtable {
   /** Points the view at the record or tombstone, if there is one. */
   find(target: Position, view: RecordView): boolean {
     const index = this.#index;
-    if (!index.seek(target)) return false;
+    if (!index.mayHave(target.place) || !index.seek(target)) return false;
     view.place = index.placeAt(index.rank, index.slot);
     this.#heap.show(index.addressAt(index.rank, index.slot), view);
     return true;
@@ -110,6 +110,8 @@ export class Memtable {
 
 class MemtableCursor implements Cursor {
   readonly record = new RecordView();
+  /** Without a use, V8 would remove the reads that warm a leaf. */
+  seen = 0;
   readonly #heap: RecordHeap;
   readonly #index: OrderedIndex;
   readonly #to: Position | null;
@@ -129,10 +131,21 @@ class MemtableCursor implements Cursor {
     if (this.#slot === index.countOf(this.#rank)) {
       this.#rank++;
       this.#slot = 0;
+      if (this.#rank < index.leaves) this.#warmLeaf();
     }
     if (this.#rank >= index.leaves) return 'end';
     this.record.place = index.placeAt(this.#rank, this.#slot);
     this.#heap.show(index.addressAt(this.#rank, this.#slot++), this.record);
     return this.#to !== null && compare(this.record, this.#to) >= 0 ? 'end' : 'record';
+  }
+
+  /** The records of a leaf lie anywhere, and in a tight loop their waits for memory overlap. */
+  #warmLeaf(): void {
+    const index = this.#index;
+    let seen = 0;
+    for (let slot = index.countOf(this.#rank) - 1; slot >= 0; slot--) {
+      seen ^= this.#heap.warm(index.addressAt(this.#rank, slot));
+    }
+    this.seen = seen;
   }
 }

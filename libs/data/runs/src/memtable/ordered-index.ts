@@ -1,4 +1,5 @@
 import type { Position } from '../records/record-view.ts';
+import { PlaceFilter } from './place-filter.ts';
 import type { MemtableMemory, RecordHeap } from './record-heap.ts';
 
 const leafEntries = 64;
@@ -10,6 +11,9 @@ const slabShift = 7;
 const slabLeaves = 1 << slabShift;
 /** The entries in one cache line. */
 const stride = 4;
+/** With so many leaves, the filter is built for four times as many. More would cause a pause. */
+const filteredLeaves = [128, 512, 2048, 8192];
+const filterBytesPerLeaf = 32;
 
 /**
  * The addresses of a memtable's records in their order: a sorted directory of sorted leaves. An
@@ -25,6 +29,7 @@ export class OrderedIndex {
   readonly #memory: MemtableMemory;
   #slabs: Float64Array[] = [];
   #capacity = 0;
+  #filter: PlaceFilter | null = null;
   /** By rank: the place of the leaf's first entry, the leaf's number, and its count of entries. */
   #firstPlaces = new Float64Array(0);
   #numbers = new Int32Array(0);
@@ -45,6 +50,11 @@ export class OrderedIndex {
 
   addressAt(rank: number, slot: number): number {
     return this.#slabOf(rank)[this.#startOf(rank) + 2 * slot + 1] as number;
+  }
+
+  /** Spares most lookups of absent records a `seek`. Every new or cold key makes two of them. */
+  mayHave(place: number): boolean {
+    return this.#filter === null || this.#filter.mayHave(place);
   }
 
   /** Moves to the first entry that is not before the target, and tells whether it is the target. */
@@ -103,10 +113,12 @@ export class OrderedIndex {
     slab[at + 1] = address;
     this.#counts[rank] = count + 1;
     if (slot === 0) this.#firstPlaces[rank] = place;
+    this.#filter?.add(place);
   }
 
   release(): void {
-    this.#memory.count(-this.#capacity * leafBytes);
+    this.#memory.count(-this.#capacity * leafBytes - (this.#filter?.bytes ?? 0));
+    this.#filter = null;
     this.#slabs = [];
     this.leaves = this.#capacity = 0;
   }
@@ -157,7 +169,17 @@ export class OrderedIndex {
     this.leaves++;
   }
 
+  #buildFilter(): void {
+    const filter = new PlaceFilter(4 * this.leaves * filterBytesPerLeaf);
+    for (let rank = 0; rank < this.leaves; rank++) {
+      for (let slot = 0; slot < this.countOf(rank); slot++) filter.add(this.placeAt(rank, slot));
+    }
+    this.#memory.count(filter.bytes - (this.#filter?.bytes ?? 0));
+    this.#filter = filter;
+  }
+
   #grow(): void {
+    if (filteredLeaves.includes(this.leaves)) this.#buildFilter();
     const added = Math.min(Math.max(this.#capacity, 1), slabLeaves);
     this.#memory.count(added * leafBytes);
     const capacity = (this.#capacity += added);

@@ -121,6 +121,12 @@ export class RecordHeap {
     view.isTombstone = length === tombstone;
   }
 
+  /** Brings the start of a record into the processor's cache. The result has no meaning. */
+  warm(address: number): number {
+    const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer | null;
+    return chunk === null ? 0 : (chunk[offsetOf(address)] as number);
+  }
+
   compareKey(address: number, other: Position): number {
     const held = this.#chunks[chunkOf(address)] as Latin1Buffer | null;
     const chunk = held ?? this.#read(address);

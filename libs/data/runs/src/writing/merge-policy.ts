@@ -16,6 +16,13 @@ interface Merge {
   readonly urgency: number;
 }
 
+/**
+ * This share of the budget is only for merges of this urgency. Writers wait for a long cut, while
+ * short ones run beside them.
+ */
+const overdueShare = 3 / 4;
+const overdue = 1.25;
+
 const nothing: Extent = { bytes: 0, records: 0, tombstones: 0 };
 
 /**
@@ -25,12 +32,13 @@ const nothing: Extent = { bytes: 0, records: 0, tombstones: 0 };
 export function chooseDepths(demands: readonly Demand[], limits: RunLimits): number[] {
   const depths = demands.map((demand) => forcedDepth(demand, limits));
   const flushedBytes = bytesOf(demands.map(({ flushed }) => flushed));
-  let budget = limits.mergeBytesMin + limits.mergeFactor * flushedBytes;
+  const earnedBytes = limits.mergeFactor * flushedBytes;
+  let budget = limits.mergeBytesMin + earnedBytes;
   const due = demands
     .flatMap((demand, index) => dueMerges(demand, limits).map((merge) => ({ ...merge, index })))
     .sort((a, b) => b.urgency - a.urgency);
-  for (const { index, depth } of due) {
-    if (budget <= 0) break;
+  for (const { index, depth, urgency } of due) {
+    if (budget <= (urgency < overdue ? earnedBytes * overdueShare : 0)) break;
     const chosen = depths[index] as number;
     if (depth <= chosen) continue;
     budget -= bytesOf((demands[index] as Demand).runs.slice(chosen, depth));

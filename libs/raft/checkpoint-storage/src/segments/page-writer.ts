@@ -21,6 +21,9 @@ import type { PageEntry } from './segment.ts';
 const alignedPageBytesMin = 128 * 1024;
 const gap = new Uint8Array(4096);
 
+/** A checkpoint takes over the blocks of the last one, unless they have been collected. */
+const lastPools = new WeakMap<StorageCore, WeakRef<BlockPool>>();
+
 /** Writes pages into new segments, which can be discarded until a manifest refers to them. */
 export class PageWriter {
   readonly #core: StorageCore;
@@ -33,7 +36,8 @@ export class PageWriter {
   constructor(core: StorageCore) {
     this.#core = core;
     this.#queue = new WriteQueue(2 * core.limits.blockBytes);
-    this.#blocks = new BlockPool(core.limits.blockBytes);
+    this.#blocks = lastPools.get(core)?.deref() ?? new BlockPool(core.limits.blockBytes);
+    lastPools.set(core, new WeakRef(this.#blocks));
   }
 
   /** Bytes of the segments so far. */

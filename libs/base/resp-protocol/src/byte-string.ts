@@ -18,35 +18,52 @@ const text = String.fromCharCode as (...codes: (number | undefined)[]) => string
  *
  * Most arguments are short. For them, the call into Node.js took 70 ns regardless of the length, as
  * long as everything else in the parser. V8 creates a string from a fixed number of character codes
- * within JavaScript, which takes 7 to 45 ns.
+ * within JavaScript, which takes 7 to 45 ns. All lengths share their reads, because a switch with
+ * its own reads in each case is slow to compile, and V8 compiles again for each new length.
  */
 export function byteString(bytes: Buffer, start: number, end: number): string {
-  const b = bytes;
-  const i = start;
-  // prettier-ignore
-  switch (end - start) {
-    case 1: return text(b[i]);
-    case 2: return text(b[i], b[i + 1]);
-    case 3: return text(b[i], b[i + 1], b[i + 2]);
-    case 4: return text(b[i], b[i + 1], b[i + 2], b[i + 3]);
-    case 5: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4]);
-    case 6: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5]);
-    case 7: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6]);
-    case 8: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7]);
-    case 9: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8]);
-    case 10: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9]);
-    case 11: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10]);
-    case 12: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11]);
-    case 13: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12]);
-    case 14: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13]);
-    case 15: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14]);
-    case 16: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15]);
-    case 17: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16]);
-    case 18: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16], b[i + 17]);
-    case 19: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16], b[i + 17], b[i + 18]);
-    case 20: return text(b[i], b[i + 1], b[i + 2], b[i + 3], b[i + 4], b[i + 5], b[i + 6], b[i + 7], b[i + 8], b[i + 9], b[i + 10], b[i + 11], b[i + 12], b[i + 13], b[i + 14], b[i + 15], b[i + 16], b[i + 17], b[i + 18], b[i + 19]);
-    default: return latin1Slice.call(bytes, start, end);
-  }
+  const length = end - start;
+  if (length < 1 || length > 20) return latin1Slice.call(bytes, start, end);
+  const a = bytes[start];
+  if (length === 1) return text(a);
+  const b = bytes[start + 1];
+  if (length === 2) return text(a, b);
+  const c = bytes[start + 2];
+  if (length === 3) return text(a, b, c);
+  const d = bytes[start + 3];
+  if (length === 4) return text(a, b, c, d);
+  const e = bytes[start + 4];
+  if (length === 5) return text(a, b, c, d, e);
+  const f = bytes[start + 5];
+  if (length === 6) return text(a, b, c, d, e, f);
+  const g = bytes[start + 6];
+  if (length === 7) return text(a, b, c, d, e, f, g);
+  const h = bytes[start + 7];
+  if (length === 8) return text(a, b, c, d, e, f, g, h);
+  const i = bytes[start + 8];
+  if (length === 9) return text(a, b, c, d, e, f, g, h, i);
+  const j = bytes[start + 9];
+  if (length === 10) return text(a, b, c, d, e, f, g, h, i, j);
+  const k = bytes[start + 10];
+  if (length === 11) return text(a, b, c, d, e, f, g, h, i, j, k);
+  const l = bytes[start + 11];
+  if (length === 12) return text(a, b, c, d, e, f, g, h, i, j, k, l);
+  const m = bytes[start + 12];
+  if (length === 13) return text(a, b, c, d, e, f, g, h, i, j, k, l, m);
+  const n = bytes[start + 13];
+  if (length === 14) return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n);
+  const o = bytes[start + 14];
+  if (length === 15) return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o);
+  const p = bytes[start + 15];
+  if (length === 16) return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p);
+  const q = bytes[start + 16];
+  if (length === 17) return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q);
+  const r = bytes[start + 17];
+  if (length === 18) return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r);
+  const s = bytes[start + 18];
+  if (length === 19) return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s);
+  const t = bytes[start + 19];
+  return text(a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t);
 }
 
 /** Works like {@link byteString} on a view. */

@@ -2,6 +2,7 @@ import type { PartList } from '../part/part-list.ts';
 import { untracked } from '../part/part.ts';
 import type { Part, PartedValue, PartTracker } from '../part/part.ts';
 import { PackedBytes } from '../string/packed-bytes.ts';
+import type { Workspace } from '../string/workspace.ts';
 
 /** The content of a value that is no longer small. */
 export interface PartedBody {
@@ -35,7 +36,7 @@ export abstract class CompactValue<Body extends PartedBody>
   implements PartedValue, Part
 {
   /** It is this object itself while the value is packed. */
-  protected body: PackedBytes | Body = this;
+  protected body: PackedBytes | Body;
   private tracking: PartTracker | Captured = untracked;
   /** The share of `memoryBytes` that the store has already counted. */
   countedBytes = 0;
@@ -43,6 +44,12 @@ export abstract class CompactValue<Body extends PartedBody>
   epoch = 0;
   /** Whether the value came from `unpackValue`; see `unpackedLimits`. */
   protected wasUnpacked = false;
+
+  constructor(content?: string | Workspace) {
+    super(content);
+    // With an initializer, V8 would deoptimize all readers when the first value outgrows its bytes.
+    this.body = this;
+  }
 
   /** The elements while they are packed. */
   get packedBytes(): PackedBytes | null {

@@ -52,8 +52,8 @@ export type MapEntry<V> = readonly [key: string, value: V];
 export class PartitionedMap<V> implements PartedValue {
   private first: EntriesPart<V>;
   /** All parts if there are several; null while there is only the first. */
-  private several: EntriesPart<V>[] | null = null;
-  private total = 0;
+  private several: EntriesPart<V>[] | null;
+  private total: number;
   /** The sum of `MapPart.places`. */
   private places = 0;
   private tracker: PartTracker = untracked;
@@ -61,6 +61,9 @@ export class PartitionedMap<V> implements PartedValue {
   /** @param first an empty first part */
   constructor(first: EntriesPart<V> = new MapPart<V>(0)) {
     this.first = first;
+    // With initializers, V8 would deoptimize all readers when the first map splits.
+    this.several = null;
+    this.total = 0;
   }
 
   get size(): number {

@@ -44,7 +44,8 @@ export function parseInt64(text: string): Int64 | null {
     if (code < zero || code > nine) return null;
     value = value * 10 + (code - zero);
   }
-  if (length - start <= safeDigits) return negative ? -value : value;
+  // Rounding never brings a larger number down to this one.
+  if (value <= Number.MAX_SAFE_INTEGER) return negative ? -value : value;
   return fitInt64(BigInt(text));
 }
 

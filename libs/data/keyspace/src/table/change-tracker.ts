@@ -39,7 +39,7 @@ export class ChangeTracker implements PartTracker {
   grownBytes = 0;
   /** Whether a table may have changed collections that it has not added up. */
   isRecountDue = false;
-  epoch = 1;
+  epoch = 0;
   /** The epoch that the current cut writes; 0 without a cut. */
   cutEpoch = 0;
   /** Page ids of large collections, kept while the collection lives. */
@@ -57,6 +57,9 @@ export class ChangeTracker implements PartTracker {
 
   constructor(hashSeed: number) {
     this.hashSeed = hashSeed;
+    // V8 takes a field for a constant until it changes, and then deoptimizes all its readers.
+    this.epoch = this.cutEpoch = 1;
+    this.cutEpoch = 0;
   }
 
   touch(owner: PartOwner, part: Part): void {

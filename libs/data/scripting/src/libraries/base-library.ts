@@ -54,7 +54,11 @@ const chunkNameBytesMax = 1000;
 const unitsPerPiece = 20;
 const noSource = "bad argument #1 to 'loadstring' (string expected, got no value)";
 /** The first byte of compiled code. */
-const compiledMark = 0x1b;
+export const compiledMark = 0x1b;
+
+/** The syntax error for compiled code, which could break out of Lua. */
+export const noCompiledCode = (name: string): string =>
+  `${chunkId(name)}:1: unexpected symbol near 'char(27)'`;
 
 /** Global functions of Lua that Redis changes, or that need 64-bit integers. */
 export function baseFunctions(context: LuaContext): Readonly<Record<string, HostFunction>> {
@@ -229,7 +233,7 @@ function loadText(
   context.charge(source.length);
   if (firstByte === compiledMark) {
     api.lua_pushnil(state);
-    machine.pushText(state, `${chunkId(name)}:1: unexpected symbol near 'char(27)'`);
+    machine.pushText(state, noCompiledCode(name));
     return 2;
   }
   source.push();

@@ -10,6 +10,8 @@ export const stateOffsets = {
   top: 8,
   /** The first argument of the running function. */
   base: 12,
+  /** The `global_State`, which begins with the table of strings. */
+  global: 16,
   /** The `CallInfo` of the running function. */
   call: 20,
   savedInstruction: 24,
@@ -27,12 +29,18 @@ export const nativeFunctionAt = 16;
 export const valueBytes = 16;
 export const typeAt = 8;
 
-/** A string: its length, and its first byte. */
+export const stringTableOffsets = { count: 4 } as const;
+
+/** A string: its hash, its length, and its first byte. */
+export const textHashAt = 8;
 export const textLengthAt = 12;
 export const textBytesAt = 16;
 
-/** A table's hash part: the logarithm of its size, and its nodes, which begin with a value. */
-export const tableOffsets = { sizeBits: 7, nodes: 16 } as const;
+/**
+ * A table's array part, and its hash part: the logarithm of its size, and its nodes, which begin
+ * with a value.
+ */
+export const tableOffsets = { array: 12, arraySize: 28, sizeBits: 7, nodes: 16 } as const;
 
 /** The byte of a table or another object in which the garbage collector marks it. */
 export const markedAt = 5;

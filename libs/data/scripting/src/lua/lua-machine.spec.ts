@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { loadLua } from '../node/load-lua.ts';
-import { hasFreedAddress } from '../wasm/allocator.ts';
+import { creditAddress } from '../wasm/credit.ts';
 import { LuaMachine } from './lua-machine.ts';
 import { firstVariable } from './lua-module.ts';
 
@@ -30,7 +30,7 @@ it('never writes to its constants, so memory images leave them out', () => {
   });
   const { api, state } = machine;
   const constants = (): string =>
-    machine.bytes.toString('latin1', hasFreedAddress + 4, firstVariable);
+    machine.bytes.toString('latin1', creditAddress + 4, firstVariable);
   const before = constants();
   machine.pushText(state, source);
   const address = machine.addressOf(state, -1);

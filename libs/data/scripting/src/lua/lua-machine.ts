@@ -1,3 +1,4 @@
+import { copyBytes } from '@kiwi/resp-protocol';
 import { webAssembly } from '@kiwi/wasm';
 import type { WasmModule } from '@kiwi/wasm';
 import { arenaHeaderBytes, encodeAllocator, limitAt } from '../wasm/allocator.ts';
@@ -30,7 +31,7 @@ export const heapBytesMax = 64 * 1024 * 1024;
 const creditBytes = 16 * 1024;
 
 /** Strings up to this length pass through a fixed buffer. */
-const scratchBytes = 1024 * 1024;
+export const scratchBytes = 1024 * 1024;
 
 /** Shorter texts are copied out of Lua for the price of the call. */
 const longTextBytes = 256;
@@ -188,7 +189,6 @@ export class LuaMachine {
     // Blocks are multiples of 8 bytes.
     if (usedUpTo > heapEnd) words.fill(0, heapEnd >> 2, usedUpTo >> 2);
     this.api.stackRestore(this.#stackTop);
-    this.stack.forgetTexts();
   }
 
   /** Whether `lua_pcall` or {@link resume} returned in the middle of the run. */
@@ -266,9 +266,14 @@ export class LuaMachine {
   /** Pushes a part of a string of Lua. Old logs need it to cost the same work as `pushText`. */
   pushSubstring(state: LuaStatePointer, address: number, length: number): void {
     if (length >= longTextBytes) return this.pushText(state, this.textAt(address, length));
-    const { bytes } = this;
-    for (let i = 0; i < length; i++) bytes[this.#scratch + i] = bytes[address + i] as number;
-    this.#pushFrom(state, this.#scratch, length);
+    this.pushBytes(state, this.memory.data, address, length);
+  }
+
+  /** Works like {@link pushText}, for the same work. */
+  pushBytes(state: LuaStatePointer, source: DataView, from: number, length: number): void {
+    const address = this.#roomFor(state, length);
+    copyBytes(source, from, this.memory.data, address, length);
+    this.#pushFrom(state, address, length);
   }
 
   /** Pushes one string with the bytes of all blocks. */

@@ -17,6 +17,7 @@ export class LuaMemory {
   #bytes: Latin1Buffer = noBytes;
   #words = new Int32Array();
   #doubles = new Float64Array();
+  #data = new DataView<ArrayBufferLike>(noBytes.buffer);
 
   constructor(memory: WasmMemory) {
     this.#memory = memory;
@@ -42,11 +43,18 @@ export class LuaMemory {
     return this.#doubles;
   }
 
+  /** Valid until Lua allocates again. */
+  get data(): DataView {
+    if (this.#words.length === 0) this.#view();
+    return this.#data;
+  }
+
   #view(): void {
     const { buffer } = this.#memory;
     this.#bytes = Buffer.from(buffer) as Latin1Buffer;
     this.#words = new Int32Array(buffer);
     this.#doubles = new Float64Array(buffer);
+    this.#data = new DataView(buffer);
   }
 
   growTo(end: number): void {

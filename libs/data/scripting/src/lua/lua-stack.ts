@@ -1,7 +1,15 @@
 import { formatDouble } from '@kiwi/datatypes';
+import type { ReplySink } from '@kiwi/resp-protocol';
 import { luaType } from './lua-api.ts';
 import type { LuaStatePointer } from './lua-api.ts';
-import { stateOffsets, tableOffsets, textLengthAt, typeAt, valueBytes } from './lua-layout.ts';
+import {
+  stateOffsets,
+  tableOffsets,
+  textBytesAt,
+  textLengthAt,
+  typeAt,
+  valueBytes,
+} from './lua-layout.ts';
 import type { LuaMemory } from './lua-memory.ts';
 import { TextCache } from './text-cache.ts';
 
@@ -20,22 +28,16 @@ export class LuaStack {
     this.#cache = new TextCache(memory);
   }
 
-  /** Call it when the memory was restored. */
-  forgetTexts(): void {
-    this.#cache.invalidate();
-  }
-
   /** All arguments of the running function as Redis converts them; null if one has another type. */
   texts(state: LuaStatePointer): string[] | null {
     const { words, doubles } = this.#memory;
     const start = words[(state + stateOffsets.base) >> 2] as number;
     const count = ((words[(state + stateOffsets.top) >> 2] as number) - start) / valueBytes;
-    this.#cache.refresh(words);
     const texts = new Array<string>(count);
     for (let i = 0; i < count; i++) {
       const at = start + i * valueBytes;
       const type = words[(at + typeAt) >> 2];
-      if (type === luaType.string) texts[i] = this.#cache.textOf(words[at >> 2] as number);
+      if (type === luaType.string) texts[i] = this.#cache.textOf(words, words[at >> 2] as number);
       else if (type === luaType.number) texts[i] = formatDouble(doubles[at >> 3] as number);
       else return null;
     }
@@ -74,14 +76,24 @@ export class LuaStack {
     return words[(this.#last(state) + typeAt) >> 2] as number;
   }
 
-  /** The last value, which must be a string. */
-  lastText(state: LuaStatePointer): string {
-    return this.#cache.textOf(this.#lastString(state));
+  /** The elements before the first nil in the array part of the last value, a table. */
+  lastLeadingElements(state: LuaStatePointer): number {
+    const { words } = this.#memory;
+    const table = words[this.#last(state) >> 2] as number;
+    const size = words[(table + tableOffsets.arraySize) >> 2] as number;
+    const types = (words[(table + tableOffsets.array) >> 2] as number) + typeAt;
+    let count = 0;
+    while (count < size && words[(types + count * valueBytes) >> 2] !== luaType.nil) count++;
+    return count;
   }
 
-  /** The last value is this string, which will probably be read again. */
-  rememberLast(state: LuaStatePointer, text: string): void {
-    this.#cache.remember(this.#lastString(state), text);
+  /** Writes the last value, which must be a string. */
+  writeLast(state: LuaStatePointer, reply: ReplySink): void {
+    const { words, data } = this.#memory;
+    const string = words[this.#last(state) >> 2] as number;
+    if (reply.bulkBytes === undefined) return reply.bulk(this.#cache.textOf(words, string));
+    const from = string + textBytesAt;
+    reply.bulkBytes(data, from, from + this.lastLength(state));
   }
 
   /** @param value not NaN, whose bytes differ between processors */
@@ -103,12 +115,6 @@ export class LuaStack {
 
   #last(state: LuaStatePointer): number {
     return (this.#memory.words[(state + stateOffsets.top) >> 2] as number) - valueBytes;
-  }
-
-  #lastString(state: LuaStatePointer): number {
-    const { words } = this.#memory;
-    this.#cache.refresh(words);
-    return words[this.#last(state) >> 2] as number;
   }
 }
 

@@ -59,9 +59,12 @@ export class LuaReply implements ScriptReply {
   }
 
   bulk(value: string): void {
-    const { machine } = this.#context;
-    machine.pushText(this.#state, value);
-    machine.stack.rememberLast(this.#state, value);
+    this.#context.machine.pushText(this.#state, value);
+    this.#pushed();
+  }
+
+  bulkBytes(source: DataView, from: number, to: number): void {
+    this.#context.machine.pushBytes(this.#state, source, from, to - from);
     this.#pushed();
   }
 

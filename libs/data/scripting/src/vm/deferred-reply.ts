@@ -35,8 +35,11 @@ const partBytes = 40;
 /** Keeps a reply until it is complete. */
 export class DeferredReply implements ReplySink {
   protocol: 2 | 3 = 2;
+  /** Most replies have one part, which needs no array. */
+  #firstWriter: Writer<unknown> | null = null;
+  #firstValue: unknown = null;
   /** Each writer is followed by its value. A closure for each would need five times the memory. */
-  #parts: unknown[] = [];
+  #rest: unknown[] | null = null;
   #bytes = 0;
   #bytesMax = Infinity;
   /** Whether the reply has gone on after its limit. It is incomplete then. */
@@ -47,22 +50,28 @@ export class DeferredReply implements ReplySink {
     this.#bytesMax = bytesMax;
     this.isDropped = false;
     this.protocol = protocol;
-    this.#parts = [];
+    this.#firstWriter = this.#firstValue = this.#rest = null;
   }
 
   writeTo(reply: ReplySink): void {
-    const parts = this.#parts;
+    this.#firstWriter?.(reply, this.#firstValue);
+    const parts = this.#rest;
+    if (parts === null) return;
     for (let i = 0; i < parts.length; i += 2) (parts[i] as Writer<unknown>)(reply, parts[i + 1]);
   }
 
   #add<Value>(writer: Writer<Value>, value: Value): void {
     if (this.#bytes > this.#bytesMax) {
       this.isDropped = true;
-      this.#parts.length = 0;
+      this.#firstWriter = this.#firstValue = this.#rest = null;
       return;
     }
     this.#bytes += partBytes + (typeof value === 'string' ? value.length : 0);
-    this.#parts.push(writer, value);
+    if (this.#firstWriter === null) {
+      this.#firstWriter = writer as Writer<unknown>;
+      this.#firstValue = value;
+    } else if (this.#rest === null) this.#rest = [writer, value];
+    else this.#rest.push(writer, value);
   }
 
   ok(): void {

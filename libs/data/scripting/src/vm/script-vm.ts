@@ -1,11 +1,12 @@
 import { NameMap } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { WasmModule } from '@kiwi/wasm';
-import { compileChunk } from '../libraries/base-library.ts';
+import { compileChunk, compiledMark, noCompiledCode } from '../libraries/base-library.ts';
 import { arraySettingName } from '../libraries/json/json-settings.ts';
 import { globalsIndex, luaType } from '../lua/lua-api.ts';
 import type { LuaStatePointer } from '../lua/lua-api.ts';
 import type { MemoryImage } from '../lua/lua-memory.ts';
+import { isWorthReloading, reloadFunction, reserveStrings } from './compact-image.ts';
 import { DeferredReply } from './deferred-reply.ts';
 import type { FunctionInfo } from './function-registration.ts';
 import { Sandbox } from './sandbox.ts';
@@ -80,17 +81,22 @@ export class ScriptVm {
   }
 
   /**
-   * The image is the same for all revisions, so that it does not matter when a node compiled it.
+   * The image is the same for all revisions up to the fourth, which is the default. The fifth
+   * makes a smaller one that runs faster, and refuses bytecode.
    *
    * @throws ScriptSyntaxError
    */
-  compile(source: string): CompiledScript {
+  compile(source: string, revision: LuaRevision = 4): CompiledScript {
     const sandbox = this.#sandbox;
-    sandbox.begin(sandbox.base, 1);
-    this.#compile(source, chunkName);
-    sandbox.budget.start(Infinity);
-    const machine = this.#machine;
+    const isCompact = revision >= 5;
+    if (isCompact && source.charCodeAt(0) === compiledMark)
+      throw new ScriptSyntaxError(noCompiledCode(chunkName));
+    this.#compileScript(source);
     try {
+      if (isCompact && isWorthReloading(source) && !reloadFunction(sandbox))
+        this.#compileScript(source);
+      const machine = this.#machine;
+      if (isCompact) reserveStrings(machine);
       this.#addTable('KEYS');
       this.#addTable('ARGV');
       machine.api.lua_pushvalue(machine.state, scriptAt);
@@ -98,6 +104,13 @@ export class ScriptVm {
     } catch (error) {
       throw new ScriptSyntaxError(sandbox.reasonOf(error));
     }
+  }
+
+  #compileScript(source: string): void {
+    const sandbox = this.#sandbox;
+    sandbox.begin(sandbox.base, 1);
+    this.#compile(source, chunkName);
+    sandbox.budget.start(Infinity);
   }
 
   /** Adds a global table, and leaves it on the stack. */
@@ -347,12 +360,10 @@ export class ScriptVm {
 
   #addTexts(index: number, values: readonly string[]): void {
     const machine = this.#machine;
-    const { api, state, stack } = machine;
+    const { api, state } = machine;
     this.#sandbox.budget.charge(values.length);
     for (let i = 0; i < values.length; i++) {
-      const value = values[i] as string;
-      machine.pushText(state, value);
-      stack.rememberLast(state, value);
+      machine.pushText(state, values[i] as string);
       api.lua_rawseti(state, index, i + 1);
     }
   }

@@ -44,7 +44,7 @@ export function writeResult(
   switch (stack.lastType(state)) {
     case luaType.string:
       hold(context, stack.lastLength(state));
-      reply.bulk(stack.lastText(state));
+      stack.writeLast(state, reply);
       break;
     case luaType.number:
       reply.integer(toInt64(api.lua_tonumber(state, -1)));
@@ -122,8 +122,8 @@ function writeArray(
   reply: ReplySink,
   depth: number,
 ): void {
-  const { api } = context.machine;
-  let length = 0;
+  const { api, stack } = context.machine;
+  let length = stack.lastLeadingElements(state);
   for (;;) {
     api.lua_rawgeti(state, -1, length + 1);
     const isEnd = api.lua_type(state, -1) === luaType.nil;

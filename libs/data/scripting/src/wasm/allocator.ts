@@ -48,9 +48,6 @@ const freeListsAt = 8;
 /** Bytes at the start of the arena that belong to the allocator. */
 export const arenaHeaderBytes = freeListsAt + 4 * classCount;
 
-/** The allocator writes 1 here whenever it frees a block. Only `TextCache` reads it. */
-export const hasFreedAddress = 12;
-
 const pageShift = 16;
 
 const [creditUsed, cannotGrow, sizeClass, take, release, reallocate] = [0, 1, 2, 3, 4, 5];
@@ -99,7 +96,6 @@ export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
       set(2),
     ],
     ...[get(0), get(2), load(), store(), get(2), get(0), store()],
-    ...[constant(0), constant(1), store(hasFreedAddress)],
   ];
   const [oldBlock, oldSize, newSize, newBlock] = [1, 2, 3, 4];
   /** (user data, old address, old size, new size) -> address */

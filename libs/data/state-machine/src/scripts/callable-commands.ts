@@ -10,6 +10,7 @@ export interface CallableCommand {
   readonly info: CommandInfo;
   /** Null for a command of the connection. */
   readonly data: DataCommand | null;
+  readonly arity: number;
   readonly work: Work | null;
   /** Under an earlier revision, scripts do not know the command. */
   readonly revision: Revision;
@@ -58,6 +59,7 @@ function describe(info: CommandInfo): CallableCommand {
   return {
     info,
     data,
+    arity: info.arity,
     work: typeof data?.work === 'function' ? data.work : null,
     revision: info.revision ?? revision.first,
     isForbidden: flags.includes('noscript'),

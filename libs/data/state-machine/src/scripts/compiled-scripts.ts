@@ -1,7 +1,7 @@
 import { CommandError } from '@kiwi/commands';
 import { NameMap } from '@kiwi/datatypes';
 import { imageBytes, ScriptSyntaxError, sha1 } from '@kiwi/scripting';
-import type { CompiledScript, ScriptVm } from '@kiwi/scripting';
+import type { CompiledScript, LuaRevision, ScriptVm } from '@kiwi/scripting';
 import { parseScriptHeader } from './script-header.ts';
 
 /** Memory limit for compiled scripts. An evicted script is compiled again when needed. */
@@ -21,6 +21,7 @@ export class CompiledScripts {
   readonly #bySha = new Map<string, ReadyScript>();
   readonly #shaBySource = new NameMap<string>();
   #bytes = 0;
+  #revision: LuaRevision = 1;
 
   constructor(vm: () => ScriptVm) {
     this.#vm = vm;
@@ -32,7 +33,8 @@ export class CompiledScripts {
   }
 
   /** @throws CommandError for a script that does not compile */
-  get(sha: string, source: string): ReadyScript {
+  get(sha: string, source: string, revision: LuaRevision): ReadyScript {
+    if (revision !== this.#revision) this.#follow(revision);
     const known = this.#bySha.get(sha);
     if (known !== undefined) {
       known.isUsed = true;
@@ -46,10 +48,20 @@ export class CompiledScripts {
     return script;
   }
 
+  /** A script can see its image, which must not depend on when this node compiled it. */
+  #follow(revision: LuaRevision): void {
+    this.#revision = revision;
+    this.#bySha.clear();
+    this.#shaBySource.clear();
+    this.#bytes = 0;
+  }
+
   #compile(source: string): ReadyScript {
     const { code, flags } = parseScriptHeader(source);
     try {
-      return { ...this.#vm().compile(code), source, flags, isUsed: false };
+      // A spread would give the scripts different shapes, each of which deoptimizes their callers.
+      const { image, namesArraySetting = false } = this.#vm().compile(code, this.#revision);
+      return { image, namesArraySetting, source, flags, isUsed: false };
     } catch (error) {
       if (!(error instanceof ScriptSyntaxError)) throw error;
       throw new CommandError(`ERR Error compiling script (new function): ${error.message}`);

@@ -10,6 +10,7 @@ import { parseLibraryHeader } from './library-header.ts';
 
 /** The rules that Lua follows at a revision. Only the third has left them as they were. */
 export function luaRevision(rules: Revision): LuaRevision {
+  if (rules >= revision.sixth) return 5;
   if (rules >= revision.fifth) return 4;
   if (rules >= revision.fourth) return 3;
   return rules === revision.first ? 1 : 2;

@@ -1,10 +1,10 @@
 import { denialText } from '@kiwi/access-control';
 import type { AccessCheck, Denial, FeedPrefixOf, User } from '@kiwi/access-control';
 import {
-  checkArity,
   CommandError,
   defaultEncodingLimits,
   feedKeysIn,
+  fitsArity,
   refusalOfSize,
   runWithRoom,
 } from '@kiwi/commands';
@@ -128,7 +128,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   fitsArity(args: readonly string[]): boolean {
     const command = this.#resolve(args);
-    return command !== undefined && checkArity(command.info, args.length);
+    return command !== undefined && fitsArity(command.arity, args.length);
   }
 
   log(level: number, text: string): void {
@@ -162,7 +162,7 @@ export class ScriptCommandsHost implements ScriptHost {
   #refusalOf(command: CallableCommand, args: readonly string[]): string | null {
     const { isReadOnly, isMemoryFull, isReplica, slots } = this.#options;
     const { info, data } = command;
-    if (!checkArity(info, args.length)) {
+    if (!fitsArity(command.arity, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
     }
     // Later releases of Redis allow WAITAOF, but COMMAND has the flags of 7.2.

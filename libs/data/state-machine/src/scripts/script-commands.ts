@@ -133,7 +133,8 @@ export function scriptCommands(engine: ScriptEngine): readonly DataCommand[] {
           tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
           isLogged: true,
           logFeature: 'scripts',
-          handler: (_, args, reply) => reply.bulk(engine.load(args[2] as string)),
+          handler: ({ keyspace }, args, reply) =>
+            reply.bulk(engine.load(args[2] as string, keyspace.revision)),
         },
         {
           ...subcommand,

@@ -209,19 +209,20 @@ export class ScriptEngine {
   }
 
   /** SCRIPT LOAD. Returns the SHA-1. */
-  load(source: string): string {
+  load(source: string, rules: Revision): string {
     const sha = sha1(source);
-    this.#compiled.get(sha, source);
+    this.#compiled.get(sha, source, luaRevision(rules));
     this.store.load(sha, source);
     return sha;
   }
 
   #run(request: ScriptRequest, sha: string, source: string): void {
     const keyCount = keyCountOf(request.args);
-    const script = this.#compiled.get(sha, source);
+    const rules = request.context.keyspace.revision;
+    const script = this.#compiled.get(sha, source, luaRevision(rules));
     // A read runs on one node only, so it must not change replicated state.
     if (!request.isReadOnly) {
-      this.store.used(sha, source, request.context.keyspace.revision >= revision.second);
+      this.store.used(sha, source, rules >= revision.second);
     }
     const call = this.#callOf(request, keyCount, script.flags, sha);
     this.#ran(request, call, null, this.#machine().run(script, call, request.reply));

@@ -33,6 +33,13 @@ type Token =
   | { readonly kind: 'true' | 'false' | 'null' | 'end' | 'error'; readonly reason?: string }
   | { readonly kind: 'sign'; readonly sign: string };
 
+/** The tokens of one character, by its code. */
+const signs = Array.from({ length: 256 }, (_, code): Token | null => {
+  const sign = String.fromCharCode(code);
+  return sign in tokenNames ? { kind: 'sign', sign } : null;
+});
+const [quote, backslash, nine] = [0x22, 0x5c, 0x39];
+
 /** Work for each value beside its text. */
 const unitsPerRead = 40;
 const unitsPerEscape = 4;
@@ -156,15 +163,18 @@ export class JsonDecoder {
 
   #token(): Token {
     const text = this.#text;
-    while (isSpace(text.charCodeAt(this.#at))) this.#at++;
+    // V8 discards its optimized code after a read beyond the end.
+    while (this.#at < text.length && isSpace(text.charCodeAt(this.#at))) this.#at++;
     this.#tokenAt = this.#at;
-    const character = text[this.#at];
-    if (character === undefined) return { kind: 'end' };
-    if (character in tokenNames) {
+    if (this.#at >= text.length) return { kind: 'end' };
+    const code = text.charCodeAt(this.#at);
+    const sign = signs[code];
+    if (sign) {
       this.#at++;
-      return { kind: 'sign', sign: character };
+      return sign;
     }
-    if (character === '"') return this.#string();
+    if (code === quote) return this.#string();
+    if (code <= nine) return this.#numeral();
     for (const word of ['true', 'false', 'null'] as const) {
       if (text.startsWith(word, this.#at)) {
         this.#at += word.length;
@@ -201,18 +211,14 @@ export class JsonDecoder {
     const result = new TextBuilder(this.#context, this.#state);
     let from = ++this.#at;
     for (;;) {
-      const character = text[this.#at];
-      if (character === undefined) {
+      this.#at = endOfPlainText(text, this.#at);
+      if (this.#at >= text.length) {
         this.#tokenAt = this.#at;
         return { kind: 'error', reason: 'unexpected end of string' };
       }
-      if (character === '"') {
+      if (text.charCodeAt(this.#at) === quote) {
         result.add(text.slice(from, this.#at++));
         return { kind: 'string', text: result };
-      }
-      if (character !== '\\') {
-        this.#at++;
-        continue;
       }
       result.add(text.slice(from, this.#at));
       const escaped = text[this.#at + 1] ?? '';
@@ -239,6 +245,14 @@ export class JsonDecoder {
   #fail(state: LuaStatePointer, text: string): never {
     return this.#context.machine.raise(state, text);
   }
+}
+
+function endOfPlainText(text: string, from: number): number {
+  for (let at = from; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === quote || code === backslash) return at;
+  }
+  return text.length;
 }
 
 /** `\uXXXX`, or two of them for a surrogate pair, as UTF-8 bytes; null if it is invalid. */

@@ -92,6 +92,7 @@ export class JsonEncoder {
     if (Number.isNaN(precision)) refuse(this.#context, state, 'the precision is not a number');
     if (Number.isInteger(value) && value > 0 && value < 10 ** precision) return String(value);
     this.#context.surcharge(unitsOfFloat(value, precision));
+    if (Object.is(value, 0)) return '0';
     return formatFloat(value, { flags: '', width: 0, precision, conversion: 'g' });
   }
 

@@ -9,20 +9,23 @@ const unitsPerRead = 25;
 /** At this depth, Lua's stack is full in Redis. */
 const depthMax = 4000;
 
-type NumberFormat = readonly [size: number, read: (bytes: Buffer, at: number) => number | bigint];
+interface NumberFormat {
+  readonly size: number;
+  readonly read: (data: DataView, at: number) => number;
+}
 
-/** The formats of numbers, from the tag 0xca on. */
+/** The formats of numbers, from the tag 0xca on. A sum of two halves is rounded only once. */
 const numberFormats: readonly NumberFormat[] = [
-  [4, (bytes, at) => bytes.readFloatBE(at)],
-  [8, (bytes, at) => bytes.readDoubleBE(at)],
-  [1, (bytes, at) => bytes.readUInt8(at)],
-  [2, (bytes, at) => bytes.readUInt16BE(at)],
-  [4, (bytes, at) => bytes.readUInt32BE(at)],
-  [8, (bytes, at) => bytes.readBigUInt64BE(at)],
-  [1, (bytes, at) => bytes.readInt8(at)],
-  [2, (bytes, at) => bytes.readInt16BE(at)],
-  [4, (bytes, at) => bytes.readInt32BE(at)],
-  [8, (bytes, at) => bytes.readBigInt64BE(at)],
+  { size: 4, read: (data, at) => data.getFloat32(at) },
+  { size: 8, read: (data, at) => data.getFloat64(at) },
+  { size: 1, read: (data, at) => data.getUint8(at) },
+  { size: 2, read: (data, at) => data.getUint16(at) },
+  { size: 4, read: (data, at) => data.getUint32(at) },
+  { size: 8, read: (data, at) => data.getUint32(at) * 2 ** 32 + data.getUint32(at + 4) },
+  { size: 1, read: (data, at) => data.getInt8(at) },
+  { size: 2, read: (data, at) => data.getInt16(at) },
+  { size: 4, read: (data, at) => data.getInt32(at) },
+  { size: 8, read: (data, at) => data.getInt32(at) * 2 ** 32 + data.getUint32(at + 4) },
 ];
 
 /** A table whose elements are still to come. */
@@ -91,9 +94,9 @@ export class Unpacker {
     else if (tag >= 0xd9 && tag <= 0xdb) this.#pushText(this.#unsigned(1 << (tag - 0xd9)));
     else if (tag >= 0xdc) this.#begin(tag >= 0xde, this.#unsigned(2 << (tag & 1)));
     else {
-      const [size, read] =
+      const { size, read } =
         numberFormats[tag - 0xca] ?? machine.raise(state, 'Bad data format in input.');
-      api.lua_pushnumber(state, Number(read(machine.bytes, this.#take(size))));
+      api.lua_pushnumber(state, read(machine.memory.data, this.#take(size)));
     }
   }
 
@@ -108,9 +111,10 @@ export class Unpacker {
   }
 
   #unsigned(size: number): number {
-    const { bytes } = this.#context.machine;
+    const { data } = this.#context.machine.memory;
     const at = this.#take(size);
-    return size === 1 ? (bytes[at] as number) : bytes.readUIntBE(at, size);
+    if (size === 1) return data.getUint8(at);
+    return size === 2 ? data.getUint16(at) : data.getUint32(at);
   }
 
   #pushText(length: number): void {

@@ -12,6 +12,7 @@ const logPerCheckpoint = 1.25;
 /** While writes pause, a checkpoint delays no writer, and it shortens the next restart. */
 const logPerIdleCheckpoint = 1 / 8;
 const idleMs = 2_000;
+const recountMs = 50;
 
 /** A restart reads the key of each write in the log again. So many reads take a few seconds. */
 const coldWritesMax = 32_768;
@@ -100,8 +101,10 @@ export class CheckpointSchedule {
   }
 
   #isIdle(): boolean {
-    const { changes } = this.#keyspace;
     const nowMs = this.#now();
+    // Every entry asks, and the count is a sum over all databases.
+    if (this.#changes > 0 && nowMs - this.#changedMs < recountMs) return false;
+    const { changes } = this.#keyspace;
     if (changes !== this.#changes) [this.#changes, this.#changedMs] = [changes, nowMs];
     return nowMs - this.#changedMs >= idleMs;
   }

@@ -280,12 +280,14 @@ export class Database extends DatabaseReader {
   /** Exchanges all keys with another database in O(1). */
   swapContents(other: Database): void {
     [this.table, other.table] = [other.table, this.table];
+    this.table.tracker.hasNewTables = true;
     this.changeCounter.add(1);
   }
 
   /** Replaces the content of the database. */
   replaceContents(table: Table): void {
     this.table = table;
+    table.tracker.hasNewTables = true;
     this.changeCounter.add(1);
   }
 

@@ -33,6 +33,21 @@ describe('swap', () => {
   });
 });
 
+describe('a database that was empty so far', () => {
+  it.each(['write', 'swap'])('counts as memory and expires its keys after a %s', (way) => {
+    const keyspace = new Keyspace();
+    expect([keyspace.memoryBytes, keyspace.nextDeadline()]).toEqual([0, null]);
+    const database = keyspace.databases[7] as Database;
+    database.put('key', 'value');
+    database.setDeadline('key', 5);
+    const { memoryBytes } = database;
+    expect(keyspace.memoryBytes).toBe(memoryBytes);
+    if (way === 'swap') keyspace.swap(7, 9);
+    keyspace.clock.appliedMs = 5;
+    expect([keyspace.memoryBytes, keyspace.expireDue(10)]).toEqual([memoryBytes, 1]);
+  });
+});
+
 describe('clearing', () => {
   it('one database does not affect the others and their deadlines', () => {
     const { keyspace, db } = createKeyspace();

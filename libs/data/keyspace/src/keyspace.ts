@@ -89,6 +89,7 @@ export class Keyspace {
   #shownSlots: SlotFilter | null = null;
   #unmovedDatabases: readonly number[] = [];
   #movedDatabases: readonly Database[];
+  #used: readonly Database[] = [];
 
   /**
    * @param hashSeed 32 random bits that clients do not know, so that they cannot choose colliding
@@ -221,8 +222,19 @@ export class Keyspace {
     } else if (this.#tracker.grownBytes > openBytesMax) this.#pack();
   }
 
+  /** The databases that may have keys or take memory. Most never do, and each entry would ask. */
+  #inUse(): readonly Database[] {
+    if (this.#disk !== null) return this.allDatabases;
+    if (!this.#tracker.hasNewTables) return this.#used;
+    this.#tracker.hasNewTables = false;
+    this.#used = this.allDatabases.filter(
+      ({ contents }) => contents.hasSlots || contents.access !== null,
+    );
+    return this.#used;
+  }
+
   #pack(): void {
-    for (const { contents } of this.allDatabases) {
+    for (const { contents } of this.#inUse()) {
       if (!contents.hasSlots) continue;
       contents.open.close();
       contents.compaction.keepUp();
@@ -298,14 +310,14 @@ export class Keyspace {
   /** Estimated memory of all databases, in bytes. Keys that are only on disk take none. */
   get memoryBytes(): number {
     let bytes = this.#disk?.recordBytes ?? 0;
-    for (const database of this.allDatabases) bytes += database.memoryBytes;
+    for (const database of this.#inUse()) bytes += database.memoryBytes;
     return bytes;
   }
 
   /** The memory of all keys and values, as if those on disk were loaded. */
   get contentBytes(): number {
     let bytes = 0;
-    for (const { contents } of this.allDatabases) {
+    for (const { contents } of this.#inUse()) {
       bytes += storedOf(contents)?.contentBytes ?? contents.memory.contentBytes;
     }
     return bytes;
@@ -328,7 +340,7 @@ export class Keyspace {
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
     let bytes = this.#disk?.heapBytes ?? 0;
-    for (const { contents } of this.allDatabases) {
+    for (const { contents } of this.#inUse()) {
       if (contents.hasSlots) bytes += contents.memory.heapBytes;
     }
     return bytes;
@@ -363,6 +375,7 @@ export class Keyspace {
   }
 
   #beginAccess(): void {
+    this.#tracker.hasNewTables = true;
     for (const { contents } of this.databases) {
       contents.access = this.#newAccess?.(contents.memory.keys) ?? null;
     }
@@ -592,8 +605,9 @@ export class Keyspace {
   #earliest(): Database | null {
     let earliest: Database | null = null;
     let deadlineMs = Infinity;
-    for (const database of this.slottedDatabases) {
-      if (database.firstDeadline() < deadlineMs) {
+    for (const database of this.#inUse()) {
+      // The database of the feeds has no TTLs.
+      if (database.index !== databaseCount && database.firstDeadline() < deadlineMs) {
         earliest = database;
         deadlineMs = database.firstDeadline();
       }

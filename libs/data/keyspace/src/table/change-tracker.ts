@@ -40,6 +40,8 @@ export class ChangeTracker implements PartTracker {
   /** Whether a table may have changed collections that it has not added up. */
   isRecountDue = false;
   epoch = 0;
+  /** Whether a table has got its first key, or another place, since the keyspace last looked. */
+  hasNewTables = true;
   /** The epoch that the current cut writes; 0 without a cut. */
   cutEpoch = 0;
   /** Page ids of large collections, kept while the collection lives. */

@@ -302,6 +302,7 @@ export class Table {
   private addSlot(slotIndex: number): Slot {
     const slot = new Slot(this, slotIndex);
     this.memory.slotAdded();
+    if (!this.hasSlots) this.tracker.hasNewTables = true;
     const slots = this.hasSlots ? (this.slots as (Slot | undefined)[]) : emptySlots.slice();
     slots[slotIndex] = slot;
     if (this.accessedMs === noTimes) this.accessedMs = new Float64Array(slotCount);

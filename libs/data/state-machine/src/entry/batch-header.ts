@@ -25,6 +25,10 @@ export const formatVersion = 1;
 const kindBatch = 1;
 const commandCountAt = 28;
 
+/** Headers pass through here, because the methods of Buffer check their arguments at length. */
+const scratch = new Uint8Array(batchHeaderBytes);
+const fields = new DataView(scratch.buffer);
+
 /**
  * How far the log's clock may run ahead of the leader's, in ms. Healthy clocks differ by less, so
  * the log's clock is set back only when one of them was wrong.
@@ -64,14 +68,15 @@ export function writeBatchHeader(
   commandCount: number,
   timestampMinMs: number,
 ): void {
-  target.fill(0, 0, batchHeaderBytes);
-  target[0] = formatVersion;
-  target[1] = kindBatch;
-  target.writeDoubleLE(timestampMinMs, 16);
-  target.writeUInt32LE(origin.node, 24);
-  setCommandCount(target, commandCount);
-  target.writeDoubleLE(origin.incarnation, 32);
-  target.writeDoubleLE(origin.sequence, 40);
+  scratch.fill(0);
+  scratch[0] = formatVersion;
+  scratch[1] = kindBatch;
+  fields.setFloat64(16, timestampMinMs, true);
+  fields.setUint32(24, origin.node, true);
+  fields.setUint32(commandCountAt, commandCount, true);
+  fields.setFloat64(32, origin.incarnation, true);
+  fields.setFloat64(40, origin.sequence, true);
+  target.set(scratch);
 }
 
 /** Changes the number of commands, for a batch that was cut off. */
@@ -133,13 +138,14 @@ export function readBatchHeader(entry: Buffer): BatchHeader {
       `log entry has format ${entry[0]} kind ${entry[1]}; this release reads format ${formatVersion} kind ${kindBatch}`,
     );
   }
+  for (let at = 0; at < batchHeaderBytes; at++) scratch[at] = entry[at] as number;
   return {
-    seed: entry.readUInt32LE(4),
-    timestampMs: entry.readDoubleLE(8),
-    node: entry.readUInt32LE(24),
-    commandCount: entry.readUInt32LE(commandCountAt),
-    incarnation: entry.readDoubleLE(32),
-    sequence: entry.readDoubleLE(40),
+    seed: fields.getUint32(4, true),
+    timestampMs: fields.getFloat64(8, true),
+    node: fields.getUint32(24, true),
+    commandCount: fields.getUint32(commandCountAt, true),
+    incarnation: fields.getFloat64(32, true),
+    sequence: fields.getFloat64(40, true),
   };
 }
 

@@ -126,7 +126,7 @@ export class MemoryGuard {
     this.#report();
   }
 
-  /** On the leader, relieves any pressure. Call it at the end of each turn. */
+  /** On the leader, relieves any pressure. Call it after each turn that has applied entries. */
   check(): void {
     if (!this.#isLeader) return;
     const own = (this.exceededLimit = this.ledger.exceeded(!this.#host.isFollowing()));

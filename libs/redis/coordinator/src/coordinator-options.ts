@@ -34,6 +34,8 @@ export interface CoordinatorOptions {
   readonly newClusterId?: () => string;
   /** The configured pinned databases, which this node logs as the leader. Default: none. */
   readonly pinnedDatabases?: readonly number[];
+  /** Whether a leader's reads need no messages, so that delaying them would save nothing. */
+  readonly hasLeaseReads?: boolean;
   readonly clock: Clock;
   /** Returns the time in Unix ms. */
   readonly wallClock: () => number;

@@ -77,6 +77,8 @@ export class Coordinator implements LocalBatches {
   readonly #housekeeping: Housekeeping;
   /** The batch of this node that is being applied, or has paused. */
   #unfinished: OwnFrames | null = null;
+  /** The applied index at the last check of memory. */
+  #checkedIndex = 0;
   readonly #leaderListeners: ((leader: NodeId | null) => void)[] = [];
 
   constructor(options: CoordinatorOptions) {
@@ -373,14 +375,16 @@ export class Coordinator implements LocalBatches {
   }
 
   framesOf(sequence: number): FrameSource {
-    const { clock, observer, reads, turn, writes } = this.#components;
+    const { clock, observer, reads, turn, window, writes } = this.#components;
     const batch = writes.applied(sequence);
     reads.runBefore(batch.readsBefore);
+    const beganMs = clock.now();
     return (this.#unfinished = new OwnFrames(this.#components, batch, () => {
       const now = clock.now();
       this.#unfinished = null;
       this.statistics.batchApplied(batch);
       observer?.writeBatch(batch.operations.length, now - batch.formedMs);
+      window.applied(batch.operations.length, now - beganMs);
       writes.progressed(now);
       turn.schedule();
     }));
@@ -438,9 +442,18 @@ export class Coordinator implements LocalBatches {
     );
   }
 
+  /** Only entries add data. Housekeeping notices what else has grown. */
+  #checkMemory(): void {
+    const { memory } = this;
+    const { appliedIndex } = this.stateMachine;
+    if (appliedIndex === this.#checkedIndex && !memory.isOverloaded && !memory.isFull) return;
+    this.#checkedIndex = appliedIndex;
+    memory.check();
+  }
+
   #endOfTurn(): void {
     const { answered, openBatches, reads, writes } = this.#components;
-    this.memory.check();
+    this.#checkMemory();
     this.stateMachine.scripts?.work.turnBegins();
     this.longScripts.resume();
     // Reads may have waited for entries applied in this turn.

@@ -5,19 +5,19 @@ export class Turn {
   /** Whether the task will run at the end of this turn. */
   isScheduled = false;
   readonly #atEndOfTurn: (task: () => void) => void;
-  readonly #work: () => void;
+  readonly #task: () => void;
 
   constructor(atEndOfTurn: (task: () => void) => void, work: () => void) {
     this.#atEndOfTurn = atEndOfTurn;
-    this.#work = work;
+    this.#task = () => {
+      this.isScheduled = false;
+      work();
+    };
   }
 
   schedule(): void {
     if (this.isScheduled) return;
     this.isScheduled = true;
-    this.#atEndOfTurn(() => {
-      this.isScheduled = false;
-      this.#work();
-    });
+    this.#atEndOfTurn(this.#task);
   }
 }

@@ -155,6 +155,7 @@ function createReplica(
       newClusterId: () => randomUuid(world.random),
     }),
     pinnedDatabases: cluster.pinnedDatabases,
+    hasLeaseReads: server.readMode === 'lease',
     clock: world.clock,
     wallClock: world.clock.wallClock,
     random: world.random.next,

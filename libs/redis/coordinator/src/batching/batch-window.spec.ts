@@ -5,7 +5,7 @@ import { defaultLimits } from '../coordinator-options.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import { Turn } from '../turn.ts';
 import { BatchWindow } from './batch-window.ts';
-import type { Traffic } from './batch-window.ts';
+import type { BatchWindowHost, Traffic } from './batch-window.ts';
 
 let nowMs = 0;
 /** What the window has scheduled: another turn, or a timer. */
@@ -15,10 +15,10 @@ beforeEach(() => {
   scheduled = [];
 });
 
-function windowOf(members: number): BatchWindow {
+function windowOf(members: number, host: Partial<BatchWindowHost> = {}): BatchWindow {
   const schedule = (delayMs: number): (() => void) => {
     scheduled.push(`timer of ${delayMs} ms`);
-    return () => undefined;
+    return () => void scheduled.push('cancelled');
   };
   return new BatchWindow({
     clock: { now: () => nowMs, schedule },
@@ -27,8 +27,9 @@ function windowOf(members: number): BatchWindow {
       () => undefined,
     ),
     limits: defaultLimits,
-    consensus: { isAlone: members === 1 },
-    distance: { isFar: false },
+    consensus: { isAlone: members === 1, isLeader: true },
+    distance: { isFar: false, isNear: true },
+    ...host,
   });
 }
 
@@ -36,7 +37,8 @@ function windowOf(members: number): BatchWindow {
 function decide(window: BatchWindow, traffic: Partial<Traffic>, atMs = 0): string {
   nowMs = atMs;
   const nothing = { logged: 0, unlogged: 0, hasRoom: true, inFlight: 0, isBusy: false };
-  return window.decide({ ...nothing, batchesInFlight: 0, ...traffic });
+  const crowd = { readsInFlight: 0, isOnlyReading: false, isOneClient: false };
+  return window.decide({ ...nothing, ...crowd, batchesInFlight: 0, ...traffic });
 }
 
 describe('a batch in a cluster', () => {
@@ -83,10 +85,11 @@ describe('a batch in a cluster', () => {
 // On a single node, batches do not stay open for more turns. So these show only the delay.
 
 /** Lets a batch leave after a delay, with this number of operations at a time. */
-function leave(window: BatchWindow, atOnce: number, atMs: number): void {
+function leave(window: BatchWindow, atOnce: number, atMs: number, tookMs = 0): void {
   const traffic = { logged: 8, inFlight: atOnce - 8 };
-  expect(decide(window, traffic, atMs - 4)).toBe('delayed');
+  expect(decide(window, traffic, atMs - 10)).toBe('delayed');
   expect(decide(window, traffic, atMs)).toBe('closes');
+  decide(window, {}, atMs + tookMs);
 }
 
 /** A window that has recently seen fifty operations at a time. */
@@ -97,18 +100,18 @@ function afterFifty(): BatchWindow {
 }
 
 describe('a small batch', () => {
-  test('waits while others are in flight, up to four milliseconds', () => {
+  test('waits while others are in flight, up to ten milliseconds', () => {
     const window = windowOf(1);
     const traffic = { logged: 3, inFlight: 20 };
-    const decisions = [10, 13.9, 14].map((atMs) => decide(window, traffic, atMs));
+    const decisions = [10, 19.9, 20].map((atMs) => decide(window, traffic, atMs));
     expect(decisions).toEqual(['delayed', 'delayed', 'closes']);
-    expect(scheduled).toEqual(['timer of 1 ms']);
+    expect(scheduled).toEqual(['timer of 10 ms', 'cancelled']);
   });
 
   test('leaves at once when there are few operations at a time', () => {
     const window = windowOf(1);
     for (let atMs = 0; atMs < 10; atMs++) {
-      expect(decide(window, { logged: 3, inFlight: 4 }, atMs)).toBe('closes');
+      expect(decide(window, { logged: 1, inFlight: 2 }, atMs)).toBe('closes');
     }
   });
 
@@ -118,30 +121,81 @@ describe('a small batch', () => {
     expect(decisions).toEqual(['delayed', 'delayed', 'closes']);
   });
 
+  test.each([
+    [3, 3],
+    [50, 4],
+  ])('waits for them longer after a batch of %d ms', (tookMs, waitMs) => {
+    const window = windowOf(1);
+    leave(window, 50, 10, tookMs);
+    const decisions = [0, waitMs - 0.1, waitMs].map((ms) =>
+      decide(window, { logged: 3 }, 100 + ms),
+    );
+    expect(decisions).toEqual(['delayed', 'delayed', 'closes']);
+  });
+
+  test('of a lone writer sets no timer, also if its pipelines vary', () => {
+    const window = windowOf(1);
+    for (const logged of [1, 7, 1, 5, 2, 1]) {
+      expect(decide(window, { logged, isOneClient: true })).toBe('closes');
+    }
+    expect(scheduled).toEqual([]);
+  });
+
+  test('does not wait if its commands have been slow twice in a row', () => {
+    const window = afterFifty();
+    const decisions = [1, 2].map(() => {
+      window.applied(10, 3);
+      return decide(window, { logged: 2, inFlight: 10 }, 10);
+    });
+    expect(decisions).toEqual(['delayed', 'closes']);
+  });
+
   test('leaves when most of them have sent their next command', () => {
     const window = afterFifty();
-    const decisions = [10, 39, 40].map((logged) => decide(window, { logged }, 10));
+    const decisions = [10, 46, 47].map((logged) => decide(window, { logged }, 10));
     expect(decisions).toEqual(['delayed', 'delayed', 'closes']);
   });
 
   test('waits less often the more often it waited in vain', () => {
     const window = afterFifty();
     const waits: number[] = [];
-    for (let batch = 0; batch < 30; batch++) {
+    for (let batch = 0; batch < 34; batch++) {
       const atMs = 10 + batch * 10;
       leave(window, 79, atMs);
       if (decide(window, { logged: 3 }, atMs) === 'closes') continue;
       waits.push(batch);
       expect(decide(window, { logged: 3 }, atMs + 1)).toBe('closes');
     }
-    expect(waits).toEqual([0, 2, 6, 14]);
+    expect(waits).toEqual([0, 1, 2, 4, 8, 16, 32]);
   });
 
   test('does not wait for a number of operations that is no longer usual', () => {
     const window = afterFifty();
-    for (let batch = 1; batch <= 50; batch++) leave(window, 13, 10 * batch);
+    for (let batch = 1; batch <= 60; batch++) leave(window, 13, 10 * batch);
     expect(decide(window, { logged: 15 }, 1000)).toBe('closes');
     expect(decide(afterFifty(), { logged: 15 }, 1000)).toBe('delayed');
+  });
+});
+
+describe('a small batch of reads', () => {
+  const reads = { unlogged: 1, readsInFlight: 20, isOnlyReading: true };
+
+  test('waits for the one before it, and then for its clients', () => {
+    const window = windowOf(3);
+    expect(decide(window, reads, 0)).toBe('growing');
+    const decisions = [1, 1.9, 2].map((atMs) =>
+      decide(window, { ...reads, readsInFlight: 0 }, atMs),
+    );
+    expect(decisions).toEqual(['growing', 'growing', 'closes']);
+  });
+
+  test('does not wait without messages, beside writes, or if members may be far', () => {
+    expect(decide(windowOf(1), reads)).toBe('closes');
+    expect(decide(windowOf(3, { hasLeaseReads: true }), reads)).toBe('closes');
+    expect(decide(windowOf(3), { ...reads, isOnlyReading: false })).toBe('closes');
+    expect(decide(windowOf(3, { distance: { isFar: false, isNear: false } }), reads)).toBe(
+      'closes',
+    );
   });
 });
 
@@ -194,12 +248,16 @@ describe('commands of immediately successive turns', () => {
     }
   }
 
+  test('share a batch on a single node too, until it has the usual size', async () => {
+    expect(await batchesOf(1, 12, 4, 4, 4)).toBe(rounds * 2);
+  });
+
   test('share a batch in a cluster', async () => {
-    expect(await batchesOf(3, 2, 2)).toBe(rounds);
+    expect(await batchesOf(3, 2, 1)).toBe(rounds);
   });
 
   test('do not share a batch on a single node', async () => {
-    expect(await batchesOf(1, 2, 2)).toBe(rounds * 2);
+    expect(await batchesOf(1, 2, 1)).toBe(rounds * 2);
   });
 
   test('do not share a batch when the first command was alone', async () => {

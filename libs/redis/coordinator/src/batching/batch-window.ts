@@ -4,31 +4,22 @@ import type { Distance } from '../cluster/distance.ts';
 import type { WriteBatch } from '../operations/batch.ts';
 import type { CoordinatorLimits } from '../coordinator-options.ts';
 import type { Turn } from '../turn.ts';
+import { enoughOperations, GroupDelay } from './group-delay.ts';
 
 /** A batch stays open for up to this many more turns while each adds operations… */
 const moreTurnsMax = 3;
 /** …and for up to this time, in ms. */
 const moreTurnsMaxMs = 0.5;
 
-/** A batch with this many operations is not delayed: its fixed cost is small in comparison. */
-const enoughOperations = 60;
-/** With fewer operations at a time, a delay costs more than an additional batch. */
-const manyOperations = 8;
-/** How long a batch is delayed at most for the batches in flight, in ms… */
-const forBatchesMaxMs = 4;
-/** …and then for the clients that these answered. */
-const forClientsMaxMs = 1;
-/** The clients have returned when the batch has this share of the usual number of operations. */
-const returnedShare = 0.8;
-/** Factor per batch by which the usual number of operations decays. */
-const forgetting = 0.98;
-/** After waiting in vain for clients, up to this many batches do not wait for them. */
-const skipsMax = 31;
+/** A batch that takes this long to apply is not delayed, because it outweighs its fixed cost. */
+const enoughWorkMs = { alone: 0.5, cluster: 3 };
 
 /** Between far members, a small batch leaves at least this long after the one before, in ms… */
 const smallGapMs = 1.25;
 /** …and any batch this long for each one in flight. */
 const gapPerBatchMs = 1 / 16;
+/** Fewer operations at a time need no gaps. */
+const pacedOperationsMin = 8;
 
 /** What is collected and what is in flight at the end of a turn. */
 export interface Traffic {
@@ -41,6 +32,12 @@ export interface Traffic {
   /** The number of operations in batches that were sent and are not yet applied. */
   readonly inFlight: number;
   readonly batchesInFlight: number;
+  /** The number of reads that wait for their read point. */
+  readonly readsInFlight: number;
+  /** Whether no batch for the log is open or in flight. */
+  readonly isOnlyReading: boolean;
+  /** Whether one connection has sent all that is collected or in flight. */
+  readonly isOneClient: boolean;
   /** Whether earlier operations of this node are not answered yet. */
   readonly isBusy: boolean;
 }
@@ -48,7 +45,7 @@ export interface Traffic {
 /**
  * What happens at the end of a turn.
  * - `closes`: everything collected leaves.
- * - `growing`: everything stays for one more turn, because more operations are arriving.
+ * - `growing`: everything stays open, because more operations are arriving.
  * - `delayed`: the batch for the log stays, so that more operations can join it. Reads leave.
  * - `noRoom`: the batch for the log stays, because enough batches are in flight. Reads leave.
  */
@@ -58,8 +55,9 @@ export interface BatchWindowHost {
   readonly clock: Clock;
   readonly turn: Turn;
   readonly limits: Pick<CoordinatorLimits, 'batchBytesMax' | 'batchOperationsMax'>;
-  readonly consensus: Pick<Consensus, 'isAlone'>;
-  readonly distance: Pick<Distance, 'isFar'>;
+  readonly consensus: Pick<Consensus, 'isAlone' | 'isLeader'>;
+  readonly hasLeaseReads?: boolean;
+  readonly distance: Pick<Distance, 'isFar' | 'isNear'>;
 }
 
 /**
@@ -69,9 +67,8 @@ export interface BatchWindowHost {
  *
  * - **More turns.** Data that arrived while this turn's commands were parsed is already in the
  *   sockets. An additional turn of the event loop costs some ten microseconds.
- * - **Group commit with a delay** (PostgreSQL: `commit_delay`, `commit_siblings`). A small batch
- *   waits for the one before it, and then for the clients that this one answered and that are about
- *   to send their next command. If they do not, the next batches do not wait for them.
+ * - **Group commit with a delay**; see `GroupDelay`. Reads have it too, if their read point costs
+ *   messages.
  * - **Pacing** replaces that delay between far members, where the batch before is only on the wire.
  *   Batches keep a short gap, so that a burst does not use up the room for a whole round trip.
  */
@@ -85,26 +82,32 @@ export class BatchWindow {
   #moreTurnsSinceMs = 0;
   #collected = 0;
 
-  /** The batch for the log could first leave at this time. It is null before that. */
-  #readySinceMs: number | null = null;
-  /** The recent maximum number of operations at a time. */
-  #usual = 0;
-  /** The batch began to wait for answered clients at this time. It is null if it does not wait. */
-  #forClientsSinceMs: number | null = null;
-  /** Whether the batch does not wait for them, because that was in vain recently. */
-  #isSkipped = false;
-  /** The number of batches that will still not wait, and the number after the last vain wait. */
-  #skips = 0;
-  #skipsLast = 0;
+  readonly #writes = new GroupDelay();
+  readonly #reads = new GroupDelay();
+  /** The time to apply an operation, in the last batch and in the quicker of the last two. */
+  #lastWorkMs = 0;
+  #workMs = 0;
   /** When the last batch left for the log. */
   #leftMs = -Infinity;
-  /** Whether a timer for another decision is set. */
-  #isTimed = false;
+  /** The timer for another decision. */
+  #timer: { readonly atMs: number; readonly cancel: () => void } | null = null;
 
   constructor(host: BatchWindowHost) {
     this.#host = host;
     this.#bytesMax = host.limits.batchBytesMax;
     this.#operationsMax = host.limits.batchOperationsMax;
+  }
+
+  /** Until it has this many operations, the open batch for the log needs no further decision. */
+  get awaitedWrites(): number {
+    return this.#host.distance.isFar ? 0 : Math.min(this.#writes.awaited, this.#costlyOperations());
+  }
+
+  /** A batch was applied in this time. A single slow one may only have met a pause. */
+  applied(operations: number, ms: number): void {
+    const workMs = ms / Math.max(1, operations);
+    this.#workMs = Math.min(workMs, this.#lastWorkMs);
+    this.#lastWorkMs = workMs;
   }
 
   /** Whether a batch closes before it takes another operation. */
@@ -117,17 +120,22 @@ export class BatchWindow {
    * When they may close soon, it schedules the turn in which to ask again.
    */
   decide(traffic: Traffic): BatchDecision {
-    const { hasRoom, unlogged } = traffic;
-    const nowMs = unlogged + traffic.logged > 0 ? this.#host.clock.now() : 0;
+    const { hasRoom, unlogged, isOneClient } = traffic;
+    const nowMs = this.#host.clock.now();
     const logged = hasRoom ? traffic.logged : 0;
-    const isDelayed = logged > 0 && this.#isDelayed(traffic, nowMs);
-    if (isDelayed) this.#askAgainSoon();
+    const grouped = traffic.isOnlyReading && unlogged > 0 && this.#groupsReads() ? unlogged : 0;
+    const readsUntilMs = this.#reads.untilMs(grouped, traffic.readsInFlight, isOneClient, nowMs);
+    const writesUntilMs = this.#writesUntilMs(logged, traffic, nowMs);
+    this.#askAgainAt(readsUntilMs ?? writesUntilMs, nowMs);
+    if (readsUntilMs !== null) return 'growing';
+    const isDelayed = writesUntilMs !== null;
     if (this.#isGrowing(unlogged + (isDelayed ? 0 : logged), traffic.isBusy, nowMs)) {
       this.#host.turn.schedule();
       return 'growing';
     }
+    if (unlogged > 0) this.#reads.left(unlogged, isOneClient, nowMs);
     if (isDelayed) return 'delayed';
-    if (logged > 0) this.#batchLeaves(nowMs);
+    if (logged > 0) this.#writes.left(logged, isOneClient, (this.#leftMs = nowMs));
     return hasRoom ? 'closes' : 'noRoom';
   }
 
@@ -144,51 +152,42 @@ export class BatchWindow {
     return isGrowing;
   }
 
-  #isDelayed(traffic: Traffic, nowMs: number): boolean {
-    if (this.#host.distance.isFar) return nowMs - this.#leftMs < gapMsOf(traffic);
-    const { logged, inFlight } = traffic;
-    this.#usual = Math.max(this.#usual, logged + inFlight);
-    if (logged >= enoughOperations || this.#usual < manyOperations) return false;
-    const readySinceMs = (this.#readySinceMs ??= nowMs);
-    if (inFlight > 0) return nowMs - readySinceMs < forBatchesMaxMs;
-    return logged < this.#usual * returnedShare && this.#awaitsClients(logged, nowMs);
+  /** From this size on, it pays to sync a batch while the last one is applied. */
+  #costlyOperations(): number {
+    return (
+      (this.#host.consensus.isAlone ? enoughWorkMs.alone : enoughWorkMs.cluster) / this.#workMs
+    );
   }
 
-  #awaitsClients(logged: number, nowMs: number): boolean {
-    if (this.#isSkipped) return false;
-    if (this.#forClientsSinceMs === null) {
-      this.#isSkipped = this.#skips > 0;
-      if (this.#isSkipped) this.#skips--;
-      else this.#forClientsSinceMs = nowMs;
-      return !this.#isSkipped;
+  #groupsReads(): boolean {
+    const { consensus, distance, hasLeaseReads = false } = this.#host;
+    return !consensus.isAlone && distance.isNear && !(hasLeaseReads && consensus.isLeader);
+  }
+
+  #writesUntilMs(logged: number, traffic: Traffic, nowMs: number): number | null {
+    if (!this.#host.distance.isFar) {
+      const cheap = logged < this.#costlyOperations() ? logged : 0;
+      return this.#writes.untilMs(cheap, traffic.inFlight, traffic.isOneClient, nowMs);
     }
-    if (nowMs - this.#forClientsSinceMs < forClientsMaxMs) return true;
-    this.#skips = this.#skipsLast = Math.min(2 * this.#skipsLast + 1, skipsMax);
-    this.#forClientsSinceMs = null;
-    this.#isSkipped = true;
-    this.#usual = logged;
-    return false;
+    const untilMs = this.#leftMs + gapMsOf(traffic);
+    return logged > 0 && nowMs < untilMs ? untilMs : null;
   }
 
-  #batchLeaves(nowMs: number): void {
-    this.#leftMs = nowMs;
-    if (this.#forClientsSinceMs !== null) this.#skipsLast = 0;
-    this.#readySinceMs = this.#forClientsSinceMs = null;
-    this.#isSkipped = false;
-    this.#usual *= forgetting;
-  }
-
-  #askAgainSoon(): void {
-    if (this.#isTimed) return;
-    this.#isTimed = true;
-    this.#host.clock.schedule(1, () => {
-      this.#isTimed = false;
+  /** Most waits end early, and their timer must not wake the process for nothing. */
+  #askAgainAt(atMs: number | null, nowMs: number): void {
+    if (atMs !== null && this.#timer !== null && this.#timer.atMs <= atMs) return;
+    this.#timer?.cancel();
+    this.#timer = null;
+    if (atMs === null) return;
+    const cancel = this.#host.clock.schedule(Math.max(1, Math.round(atMs - nowMs)), () => {
+      this.#timer = null;
       this.#host.turn.schedule();
     });
+    this.#timer = { atMs, cancel };
   }
 }
 
 function gapMsOf({ logged, inFlight, batchesInFlight }: Traffic): number {
-  if (logged + inFlight < manyOperations) return 0;
+  if (logged + inFlight < pacedOperationsMin) return 0;
   return Math.max(logged < enoughOperations ? smallGapMs : 0, batchesInFlight * gapPerBatchMs);
 }

@@ -27,8 +27,12 @@ export class OpenBatches {
   private writeBatch: WriteBatch | null = null;
   /** The number of its operations from earlier turns. */
   private earlier = 0;
+  /** While it has fewer operations, a write needs no turn, because the batch would stay open. */
+  private awaited = 0;
   /** Reads of clients that have no write in flight. */
   private readOperations: Operation[] = [];
+  /** The end of the turn in which the first of them arrived, if they have stayed beyond it. */
+  private readsFormedMs: number | null = null;
 
   constructor({ clock, window, turn, writes, reads }: OpenBatchesHost) {
     this.clock = clock;
@@ -56,7 +60,7 @@ export class OpenBatches {
     if (operation.epoch !== null) batch.frames.routeAt(operation.epoch);
     client.pending++;
     client.pendingInLog++;
-    if (!this.turn.isScheduled) this.turn.schedule();
+    if (!this.turn.isScheduled && batch.operations.length >= this.awaited) this.turn.schedule();
     return batch.frames;
   }
 
@@ -101,15 +105,26 @@ export class OpenBatches {
     const batch = this.writeBatch;
     const operations = batch?.operations.length ?? 0;
     const isLogged = batch?.logged === true;
+    const inFlight = this.writes.operationsInFlight;
+    const readsInFlight = this.reads.unconfirmed;
+    const first = batch?.operations[0] ?? this.readOperations.at(0);
+    const all = operations + this.readOperations.length + inFlight + readsInFlight;
     const decision = this.window.decide({
       logged: isLogged ? operations : 0,
       unlogged: this.readOperations.length + (isLogged ? 0 : operations),
       hasRoom: !isLogged || this.writes.open,
-      inFlight: this.writes.operationsInFlight,
+      inFlight,
       batchesInFlight: this.writes.sent.length,
+      readsInFlight,
+      isOneClient: first !== undefined && first.client.pending >= all,
+      isOnlyReading: batch === null && this.writes.idle,
       isBusy: !this.writes.idle || !this.reads.idle,
     });
-    if (decision === 'growing') return;
+    this.awaited = decision === 'delayed' ? this.window.awaitedWrites : 0;
+    if (decision === 'growing') {
+      if (this.readOperations.length > 0) this.readsFormedMs ??= this.clock.now();
+      return;
+    }
     if (decision === 'closes') {
       this.close();
       return;
@@ -134,6 +149,7 @@ export class OpenBatches {
     this.closeReads();
     const batch = this.writeBatch;
     if (batch === null) return;
+    if (this.awaited > 0) this.turn.schedule();
     this.forgetBatch();
     if (batch.logged) {
       batch.readsBefore = this.reads.lastId;
@@ -155,13 +171,16 @@ export class OpenBatches {
   private forgetBatch(): void {
     this.writeBatch = null;
     this.earlier = 0;
+    this.awaited = 0;
   }
 
   private closeReads(): void {
+    const formedMs = this.readsFormedMs;
+    this.readsFormedMs = null;
     if (this.readOperations.length === 0) return;
     const operations = this.withoutThoseOfBatch(this.readOperations);
     this.readOperations = [];
-    if (operations.length > 0) this.reads.add(operations, this.clock.now(), null);
+    if (operations.length > 0) this.reads.add(operations, formedMs ?? this.clock.now(), null);
   }
 
   /**

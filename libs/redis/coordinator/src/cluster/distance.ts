@@ -24,6 +24,8 @@ interface Answers {
 export class Distance {
   /** Whether the leader is far, or a majority needs a far member. */
   isFar = false;
+  /** Whether the leader and a majority have answered quickly. At first, neither flag is set. */
+  isNear = false;
   readonly #host: Host<'clock' | 'consensus' | 'peers'>;
   readonly #answers = new Map<NodeId, Answers>();
 
@@ -52,6 +54,7 @@ export class Distance {
     }
     const voters = members.filter(({ role }) => role === 'voter');
     const far: (NodeId | null)[] = [];
+    const quick: (NodeId | null)[] = [consensus.node];
     let near = 0;
     for (const { id } of voters) {
       if (id === consensus.node) near++;
@@ -59,10 +62,12 @@ export class Distance {
       if (answers === undefined || nowMs - answers.lastMs >= silentAfterMs) continue;
       if (answers.slow >= slowAnswersMin) far.push(id);
       else near++;
+      if (answers.slow === 0) quick.push(id);
       if (isWriting && answers.slow > 0) {
         peers.send(id, ...peerMessage.clockQuestion.of({ askedMs: nowMs }));
       }
     }
+    this.isNear = quick.includes(consensus.leader) && 2 * quick.length > voters.length;
     this.isFar = far.includes(consensus.leader) || (far.length > 0 && 2 * near <= voters.length);
   }
 }

@@ -75,6 +75,11 @@ export class ReadLane {
     return this.#waiting.length === 0;
   }
 
+  /** The number of operations in the last batch, while it has no read point. */
+  get unconfirmed(): number {
+    return this.#lastId > this.#readyThrough ? (this.#waiting.at(-1)?.operations.length ?? 0) : 0;
+  }
+
   /**
    * Adds a batch and requests its read point. `after` is a write batch of this node that must be
    * applied first.

@@ -184,4 +184,5 @@ export const loads = {
   'three-follower-get-60ms': { ...on(fewStrings, get, crowd), roundTripMs: 60, atFollower: true },
   'three-set-no-pipeline-4ms': { ...on(fewStrings, set, crowd), roundTripMs: 4 },
   'three-set-no-pipeline': { ...on(fewStrings, set, crowd), roundTripMs: 0 },
+  'three-get-no-pipeline': { ...on(fewStrings, get, crowd), roundTripMs: 0 },
 };

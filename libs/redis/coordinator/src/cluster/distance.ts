@@ -28,6 +28,7 @@ export class Distance {
   isNear = false;
   readonly #host: Host<'clock' | 'consensus' | 'peers'>;
   readonly #answers = new Map<NodeId, Answers>();
+  #wasWriting = false;
 
   constructor(host: Host<'clock' | 'consensus' | 'peers'>) {
     this.#host = host;
@@ -48,6 +49,9 @@ export class Distance {
   refresh(isWriting: boolean): void {
     const { clock, consensus, peers } = this.#host;
     const nowMs = clock.now();
+    // Under load, near members can look far. The pause after it shows the truth.
+    const asks = isWriting || (this.isFar && this.#wasWriting);
+    this.#wasWriting = isWriting;
     const { members } = consensus.raft.membership;
     for (const id of this.#answers.keys()) {
       if (!members.some((member) => member.id === id)) this.#answers.delete(id);
@@ -63,7 +67,7 @@ export class Distance {
       if (answers.slow >= slowAnswersMin) far.push(id);
       else near++;
       if (answers.slow === 0) quick.push(id);
-      if (isWriting && answers.slow > 0) {
+      if (asks && answers.slow > 0) {
         peers.send(id, ...peerMessage.clockQuestion.of({ askedMs: nowMs }));
       }
     }

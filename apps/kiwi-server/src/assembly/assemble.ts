@@ -24,6 +24,7 @@ export interface NodeComponents
   readonly audit: AuditLog;
   readonly capacity: NodeContext['memory'];
   readonly size: NodeContext['size'];
+  readonly latencySeconds: NodeContext['metrics']['latencySeconds'];
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
 }
@@ -51,6 +52,7 @@ export async function assemble(input: NodeInput): Promise<NodeComponents> {
     ...administration,
     capacity: node.memory,
     size: node.size,
+    latencySeconds: node.metrics.latencySeconds,
     audit: node.audit,
     shard: node.shard,
   };

@@ -3,7 +3,7 @@ import type { ClusterMap } from './cluster-map.ts';
 import { foundingOwnership } from './ownership.ts';
 import type { Ownership } from './ownership.ts';
 import type { PinnedList } from './pinned-databases.ts';
-import { slotCountOf, unionOf } from './slot-ranges.ts';
+import { allSlots, differenceOf, unionOf } from './slot-ranges.ts';
 import type { SlotRanges } from './slot-ranges.ts';
 import { allShards, shardsMax, slotCount } from './slots.ts';
 import type { SlotRange } from './slots.ts';
@@ -36,7 +36,10 @@ export class SlotTable {
     this.shards = shards;
     this.hasOneOwner = this.count === 1 || this.first.keepsAllSlots === true;
     const entries = former?.slice() ?? new Uint16Array(slotCount);
-    for (let slot = 0; slot < slotCount; slot++) (entries[slot] as number) |= unclaimedMark;
+    const unclaimed = differenceOf(allSlots, unionOf(shards.flatMap((one) => one?.slots ?? [])));
+    for (const { first, last } of unclaimed) {
+      for (let slot = first; slot <= last; slot++) (entries[slot] as number) |= unclaimedMark;
+    }
     const byEpoch = allShards(shards.length).sort((a, b) => this.epochOf(a) - this.epochOf(b));
     for (const index of byEpoch) {
       const { slots = [], frozen = [] } = shards[index] ?? {};
@@ -48,9 +51,8 @@ export class SlotTable {
     this.undecided = [...new Set(used.flatMap(({ pinned }) => pinned))].filter(
       (db) => !this.pinned.includes(db),
     );
-    const claimed = unionOf(shards.flatMap((one) => one?.slots ?? []));
     const isAnyFrozen = shards.some((one) => one !== undefined && one.frozen.length > 0);
-    this.isSettled = !isAnyFrozen && slotCountOf(claimed) === slotCount;
+    this.isSettled = !isAnyFrozen && unclaimed.length === 0;
   }
 
   /** The table of a cluster that has never moved a slot. */

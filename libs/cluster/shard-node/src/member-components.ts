@@ -19,6 +19,7 @@ export interface MemberComponents {
   readonly pinning: ClusterPinning;
   readonly keyspace: Keyspace;
   readonly audit: Pick<AuditLog, 'record'>;
+  readonly latencySeconds: Readonly<Record<'read' | 'write', { readonly sum: number }>>;
   readonly peerWatch: PeerWatch;
   readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;

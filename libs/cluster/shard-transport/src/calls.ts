@@ -40,7 +40,9 @@ export async function answerCall(
 }
 
 function send(stream: ShardStream, message: unknown): void {
-  stream.write(Buffer.from(`${JSON.stringify(message)}\n`));
+  const line = `${JSON.stringify(message)}\n`;
+  // A link sends byte strings. ASCII is one already, which saves two copies of moving keys.
+  stream.write(Buffer.byteLength(line) === line.length ? line : Buffer.from(line));
 }
 
 async function receive<T>(clock: Timers, stream: ShardStream, timeoutMs: number): Promise<T> {

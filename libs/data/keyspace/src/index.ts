@@ -26,7 +26,7 @@ export type { EvictionCandidate, EvictionPolicy } from './eviction.ts';
 export type { KeyChange, KeyEventClass, KeyEventListener, KeyObserver } from './key-observer.ts';
 export { keySlot, slotCount, tagOfSlot } from './key-slot.ts';
 export type { SlotRange } from './key-slot.ts';
-export { dropSlots } from './moving/drop-slots.ts';
+export { droppedKeysMax, dropSlots } from './moving/drop-slots.ts';
 export { measureSlots, prefetchSlots } from './moving/measure-slots.ts';
 export { shownExpiring, slotBytes } from './moving/slot-figures.ts';
 export { slotPieces } from './moving/slot-pieces.ts';

@@ -22,7 +22,7 @@ export interface ShardGroups {
 }
 
 const patienceMs = 5_000;
-const lookMs = 100;
+const lookMs = 25;
 /**
  * A group can take slots without the later features, as it must during a rolling upgrade. It
  * decides for itself whether it needs the limits of size.

@@ -6,26 +6,28 @@
 import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf, pause, withTimeout } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
-import { databaseCount, measureSlots, prefetchSlots, slotPieces } from '@kiwi/keyspace';
+import {
+  databaseCount,
+  droppedKeysMax,
+  measureSlots,
+  prefetchSlots,
+  slotPieces,
+} from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { differenceOf, intersectionOf } from '@kiwi/sharding';
 import type { Ownership, SlotRange } from '@kiwi/sharding';
-import {
-  addressFrame,
-  cancelFrame,
-  dropFrame,
-  forgetFrame,
-  freezeFrame,
-  releaseFrame,
-  slotOfCall,
-} from '@kiwi/state-machine';
-import type { EncodedFrame, OutgoingMove, Stray } from '@kiwi/state-machine';
+import { cancelFrame, dropFrame, freezeFrame, releaseFrame } from '@kiwi/state-machine';
+import type { EncodedFrame, OutgoingMove } from '@kiwi/state-machine';
 import type { MovedSlots, MoveRequest } from '../control/move-messages.ts';
+import type { SlotsSize } from '../control/resharding-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { KnownSlots } from './known-slots.ts';
-import { heavyBytes, weightOf } from './move-pause.ts';
+import { MovePace } from './move-pace.ts';
+import type { ClientLoad } from './move-pace.ts';
+import { firstMoveKeys, heavyBytes, nextMoveKeys, weightOf } from './move-pause.ts';
 import { obstacleIn } from './move-target.ts';
 import { nextPieces, pieceBytes } from './next-pieces.ts';
+import { passOnStrays } from './pass-on-strays.ts';
 import { ScriptCopy } from './script-copy.ts';
 
 export interface MoveLimits {
@@ -38,14 +40,12 @@ export interface MoveLimits {
 }
 
 export const defaultMoveLimits: MoveLimits = {
-  keysMax: 1_000,
+  keysMax: 8_000,
   bytesMax: 2 ** 20,
   pieceBytes,
   heavyBytes,
 };
 
-/** One request makes moves for this long. */
-const requestMs = 1_000;
 /** A copy is cancelled after this time without progress. Each failure doubles it. */
 const patienceMs = 1_000;
 const patienceMsMax = 16_000;
@@ -58,13 +58,19 @@ export interface SlotMoverHost {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly limits: MoveLimits;
-  /** How many commands the clients of this process have sent so far. */
-  commandCount(): number;
+  /** The load of this process. Its latencies include those of the mover's own frames. */
+  load(): ClientLoad;
 }
 
 export class SlotMover {
   readonly #host: SlotMoverHost;
   readonly #slots: Coordinator['stateMachine']['slots'];
+  readonly #pace: MovePace;
+  /** How long the frames of this mover have taken in all. */
+  #committingMs = 0;
+  /** The DROP of the last move, which overlaps the first steps of the next. It never rejects. */
+  #dropping: Promise<void> | null = null;
+  #nextKeys = firstMoveKeys;
   #isWorking = false;
   #patienceMs = patienceMs;
   #lastFailure = '';
@@ -72,6 +78,10 @@ export class SlotMover {
   constructor(host: SlotMoverHost) {
     this.#host = host;
     this.#slots = host.coordinator.stateMachine.slots;
+    this.#pace = new MovePace(host.clock, () => {
+      const { commands, waitedMs } = host.load();
+      return { commands, waitedMs: waitedMs - this.#committingMs };
+    });
   }
 
   /** Call it ten times a second. */
@@ -87,37 +97,48 @@ export class SlotMover {
   }
 
   /** Answers `moveSlots`. */
-  move({ to, slots, allowsPause }: MoveRequest): Promise<MovedSlots> {
-    const { clock, keyspace, limits, coordinator, peers } = this.#host;
+  move(request: MoveRequest): Promise<MovedSlots> {
     return this.#alone(async () => {
       await this.#finish();
-      const scripts = new ScriptCopy(to, coordinator.stateMachine, peers);
-      const moved = { keys: 0, bytes: 0, heavy: [] as number[] };
-      let left = intersectionOf(slots, this.#slots.slots);
-      for (const endMs = clock.now() + requestMs; left.length > 0 && clock.now() < endMs;) {
-        const { first, last: lastMax } = left[0] as SlotRange;
-        await this.#untilReadable();
-        // Measuring walks through the keys, and would block on those that are on disk.
-        await prefetchSlots(keyspace, { first, last: lastMax }, limits.keysMax);
-        await this.#untilReadable();
-        const { last, keys, bytes } = measureSlots(keyspace, first, lastMax, limits);
+      return this.#pace.burst((endMs) => this.#moveUntil(endMs, request));
+    });
+  }
+
+  async #moveUntil(endMs: number, { to, slots, allowsPause }: MoveRequest): Promise<MovedSlots> {
+    const { clock, limits, coordinator, peers } = this.#host;
+    const scripts = new ScriptCopy(to, coordinator.stateMachine, peers);
+    const moved = { keys: 0, bytes: 0, heavy: [] as number[] };
+    let left = intersectionOf(slots, this.#slots.slots);
+    try {
+      while (left.length > 0 && clock.now() < endMs) {
+        const { first, last, keys, bytes } = await this.#measure(left[0] as SlotRange);
         left = differenceOf(left, [{ first, last }]);
         if (first === last && weightOf({ keys, bytes }) > limits.heavyBytes && !allowsPause) {
           moved.heavy.push(first);
           continue;
         }
-        try {
-          await this.#paced(() => this.#moveRange(to, { first, last }, Math.ceil(bytes), scripts));
-        } catch (error) {
-          // What has moved must be counted. The next request reports an obstacle that lasts.
-          if (moved.keys > 0) break;
-          throw error;
-        }
+        await this.#moveRange(to, { first, last }, { keys, bytes: Math.ceil(bytes) }, scripts);
         moved.keys += keys;
         moved.bytes += Math.ceil(bytes);
       }
-      return { ...moved, ownership: this.#slots.ownership };
-    });
+    } catch (error) {
+      // What has moved must be counted. The next request reports an obstacle that lasts.
+      if (moved.keys === 0) throw error;
+    } finally {
+      await this.#dropping;
+    }
+    return { ...moved, ownership: this.#slots.ownership };
+  }
+
+  /** The first slots of a range that fit into one move. */
+  async #measure({ first, last: lastMax }: SlotRange) {
+    const { keyspace, limits: outer } = this.#host;
+    const limits = { ...outer, keysMax: Math.min(outer.keysMax, this.#nextKeys) };
+    await this.#untilReadable();
+    // Measuring walks through the keys, and would block on those that are on disk.
+    await prefetchSlots(keyspace, { first, last: lastMax }, limits.keysMax);
+    await this.#untilReadable();
+    return { first, ...measureSlots(keyspace, first, lastMax, limits) };
   }
 
   async #alone<Result>(work: () => Promise<Result>): Promise<Result> {
@@ -128,22 +149,14 @@ export class SlotMover {
     return work().finally(() => (this.#isWorking = false));
   }
 
-  /** While clients are at work, they get three times as long as a move has taken. */
-  async #paced(work: () => Promise<void>): Promise<void> {
-    const host = this.#host;
-    const [startMs, commands] = [host.clock.now(), host.commandCount()];
-    await work();
-    const restMs = Math.min(requestMs, 3 * (host.clock.now() - startMs));
-    if (host.commandCount() !== commands) await pause(host.clock, restMs);
-  }
-
+  /** Resolves once the target serves the slots, and their DROP is on its way. */
   async #moveRange(
     to: number,
     range: SlotRange,
-    bytes: number,
+    { keys, bytes }: SlotsSize,
     scripts: ScriptCopy,
   ): Promise<void> {
-    const { peers } = this.#host;
+    const { clock, limits, peers } = this.#host;
     const offer = { bytes, listsScripts: !scripts.hasBegun };
     const consent = await peers.callLeader(to, 'offerMove', offer);
     await scripts.begin(consent);
@@ -159,16 +172,26 @@ export class SlotMover {
       // A script may have run for these slots up to the moment of their freezing.
       await scripts.update();
       await this.#checkTokens(move);
+      const startMs = clock.now();
       const target = await this.#copy(move);
+      this.#nextKeys = nextMoveKeys(keys, clock.now() - startMs);
       await this.#commit(releaseFrame.of({ number: move.number, after: target.epoch }));
       if (this.#slots.outgoing?.phase !== 'released') throw this.#cancellation();
       this.#patienceMs = patienceMs;
     } catch (error) {
       this.#patienceMs = Math.min(2 * this.#patienceMs, patienceMsMax);
-      throw error;
-    } finally {
+      this.#nextKeys = firstMoveKeys;
       await this.#finish();
+      throw error;
     }
+    const { outgoing: released, strays } = this.#slots;
+    const isLarge = keys > limits.keysMax || bytes > limits.bytesMax;
+    if (isLarge || strays.length > 0) return this.#finish();
+    // One entry ends this move, so the next FREEZE may follow it at once. If clients have added
+    // too many keys for that, the log refuses that FREEZE. `tick` repeats a DROP that has failed.
+    const target = await this.#tellTarget(released);
+    const steps = Math.ceil(limits.keysMax / droppedKeysMax);
+    this.#dropping = this.#drop(released, target, steps).catch(() => undefined);
   }
 
   /** A member of Kiwi 1.1 would stop at a piece with records of ONCE. */
@@ -186,20 +209,23 @@ export class SlotMover {
 
   /** Resolves with what the target says once it has all pieces. */
   async #copy({ to, number, basis, first, last }: OutgoingMove): Promise<Ownership> {
-    const { keyspace, limits, peers } = this.#host;
+    const { clock, keyspace, limits, peers } = this.#host;
     const pieces = slotPieces(keyspace, { first, last }, limits.pieceBytes);
     const move = { from: this.#slots.index, number, basis, first, last };
-    for (let index = 0; ;) {
+    const encode = async (index: number) => {
       await this.#untilReadable();
       const { outgoing } = this.#slots;
       if (outgoing?.number !== number || outgoing.phase !== 'frozen') {
         throw this.#cancellation();
       }
-      const { contents, isLast } = nextPieces(pieces, index);
-      const sent = { ...move, index, isLast, contents };
-      const target = await peers.callLeader(to, 'stagePieces', sent, this.#patienceMs);
-      if (isLast) return target;
-      index += contents.length;
+      return { ...move, index, ...nextPieces(pieces, index) };
+    };
+    for (let sent = await encode(0); ;) {
+      const staged = peers.callLeader(to, 'stagePieces', sent, this.#patienceMs);
+      if (sent.isLast) return staged;
+      const index = sent.index + sent.contents.length;
+      // The pause lets the call leave, so the target logs these pieces while the next are encoded.
+      [sent] = await Promise.all([pause(clock, 0).then(() => encode(index)), staged]);
     }
   }
 
@@ -210,18 +236,23 @@ export class SlotMover {
   /** Ends the open move, and passes on the strays. */
   async #finish(): Promise<void> {
     const slots = this.#slots;
+    await this.#dropping;
     if (slots.outgoing?.phase === 'frozen') {
       await this.#commit(cancelFrame.of({ number: slots.outgoing.number }));
     }
     const move = slots.outgoing;
     if (move !== null && move.phase !== 'frozen') {
-      const target = await this.#tellTarget(move);
-      this.#host.known.learn(move.to, target);
-      while (slots.outgoing?.number === move.number) {
-        await this.#commit(dropFrame.of({ number: move.number, after: target.epoch }));
-      }
+      await this.#drop(move, await this.#tellTarget(move));
     }
-    for (const stray of slots.strays) if (!(await this.#passOn(stray))) break;
+    await passOnStrays(this.#host, (frame) => this.#commit(frame));
+  }
+
+  async #drop({ to, number }: OutgoingMove, target: Ownership, stepsPerEntry = 1): Promise<void> {
+    this.#host.known.learn(to, target);
+    while (this.#slots.outgoing?.number === number) {
+      const step = () => dropFrame.of({ number, after: target.epoch });
+      await this.#commit(...Array.from({ length: stepsPerEntry }, step));
+    }
   }
 
   #tellTarget({ to, number, basis, clockMs, phase }: OutgoingMove): Promise<Ownership> {
@@ -233,29 +264,6 @@ export class SlotMover {
     return peers.callLeader(to, 'activateMove', { from, number, after, ...clocks });
   }
 
-  /**
-   * Passes on the first stray, and returns false if its owner is not known yet. A stale table only
-   * costs a hop, because the receiver passes it on in turn.
-   */
-  async #passOn({ db, args, address }: Stray): Promise<boolean> {
-    const { coordinator, known, peers } = this.#host;
-    const slots = this.#slots;
-    if (address === null) {
-      const { table } = known;
-      const slot = slotOfCall(coordinator.stateMachine.commands.commandOf(args), args);
-      const to = slots.pinned.includes(db) ? 0 : table.ownerOf(slot);
-      if (to === slots.index && !slots.isOpenIn(db, slot, true)) return false;
-      await this.#commit(addressFrame.of({ to, epoch: slots.epoch, after: table.epochOf(to) }));
-    }
-    const [first] = slots.strays;
-    if (!first?.address) return true;
-    const { to, number } = first.address;
-    const stray = { from: slots.index, number, db: first.db, args: first.args };
-    const receiver = await peers.callLeader(to, 'receiveStray', stray);
-    await this.#commit(forgetFrame.of({ number, after: receiver.epoch }));
-    return true;
-  }
-
   /** Nobody may read the keys while a long script has paused. */
   async #untilReadable(): Promise<void> {
     const { coordinator, clock } = this.#host;
@@ -265,8 +273,10 @@ export class SlotMover {
     }
   }
 
-  #commit(frame: EncodedFrame): Promise<void> {
+  async #commit(...frames: EncodedFrame[]): Promise<void> {
     const { coordinator, clock } = this.#host;
-    return withTimeout(clock, patienceMsMax, coordinator.commit(frame));
+    const startMs = clock.now();
+    await withTimeout(clock, patienceMsMax, coordinator.commit(...frames));
+    this.#committingMs += clock.now() - startMs;
   }
 }

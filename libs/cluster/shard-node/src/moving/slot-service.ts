@@ -9,7 +9,7 @@ import { SlotMover } from './slot-mover.ts';
 import type { MoveLimits } from './slot-mover.ts';
 import { SlotNews } from './slot-news.ts';
 
-type Member = Pick<MemberComponents, 'coordinator' | 'redis'>;
+type Member = Pick<MemberComponents, 'coordinator' | 'redis' | 'latencySeconds'>;
 
 interface Process {
   readonly index: number;
@@ -33,13 +33,16 @@ export class SlotService {
   }
 
   /** The process has a new member. */
-  use({ coordinator, redis }: Member): void {
+  use({ coordinator, redis, latencySeconds }: Member): void {
     const { index, slots: known, peers } = this.#process;
     const { keyspace, statistics } = redis.context;
     const { slots } = coordinator.stateMachine;
-    const commandCount = () => statistics.commandsProcessed;
-    const host = { ...this.#world, coordinator, keyspace, peers, known, commandCount };
-    this.#member = { coordinator, redis, mover: new SlotMover(host) };
+    const load = () => ({
+      commands: statistics.commandsProcessed,
+      waitedMs: 1000 * (latencySeconds.read.sum + latencySeconds.write.sum),
+    });
+    const host = { ...this.#world, coordinator, keyspace, peers, known, load };
+    this.#member = { coordinator, redis, latencySeconds, mover: new SlotMover(host) };
     const learn = () => known.learn(index, slots.ownership);
     slots.onChanged(learn);
     learn();

@@ -5,7 +5,7 @@ import { keysByPlace } from '../table/key-order.ts';
 import type { Table } from '../table/table.ts';
 
 /** This takes about a millisecond in memory, and ten on disk. */
-const droppedKeysMax = 2048;
+export const droppedKeysMax = 2048;
 
 /**
  * Deletes a bounded number of keys in these slots, the same ones on every member. Only `keyMoved`

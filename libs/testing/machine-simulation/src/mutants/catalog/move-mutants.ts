@@ -90,6 +90,14 @@ export const moveMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'move-overtakes-drop',
+    mistake: 'The next move is refused, because the last one still has keys to drop.',
+    scenario: moves.movesOverlap,
+    file: moverFile,
+    find: 'Math.ceil(limits.keysMax / droppedKeysMax)',
+    replace: '1',
+  },
+  {
     name: 'move-lets-keys-expire',
     mistake: 'A frozen key expires in both shards.',
     scenario: moves.expiryWhileFrozen,

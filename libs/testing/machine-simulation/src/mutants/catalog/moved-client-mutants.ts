@@ -58,7 +58,7 @@ export const movedClientMutants: readonly Mutant[] = [
     name: 'moved-job-is-forgotten',
     mistake: 'The source forgets a job that it has not passed on.',
     scenario: clients.jobReturnsToMovedQueue,
-    file: 'libs/cluster/shard-node/src/moving/slot-mover.ts',
+    file: 'libs/cluster/shard-node/src/moving/pass-on-strays.ts',
     find: "await peers.callLeader(to, 'receiveStray', stray)",
     replace: 'slots',
   },

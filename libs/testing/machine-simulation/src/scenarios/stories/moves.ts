@@ -120,6 +120,15 @@ export const twoLeadersPlanOneMove: Scenario = {
     const coordinator = former.server?.components.coordinator;
     assert.ok(coordinator !== undefined);
     const commit = coordinator.commit.bind(coordinator);
+    let [hasLateFreeze, strayCalls] = [false, 0];
+    for (const process of cluster.processes.filter(({ shard }) => shard === 1)) {
+      interceptCalls(process, 'stagePieces', async (send) => {
+        if (process === former && !coordinator.isLeader) strayCalls++;
+        // The successor's move stays frozen until the former leader has seen it.
+        while (!hasLateFreeze) await scheduler.sleep(10);
+        return send();
+      });
+    }
     const frozen = moveUntil(stage, 'FREEZE');
     coordinator.commit = async (...frames) => {
       if (!frames[0]?.args.includes('KIWI.FREEZE')) return commit(...frames);
@@ -127,16 +136,40 @@ export const twoLeadersPlanOneMove: Scenario = {
       former.loop.pause();
       await frozen;
       former.loop.resume();
-      return commit(...frames);
+      await commit(...frames);
+      hasLateFreeze = true;
     };
     await frozen;
-    await scheduler.sleep(15);
-    const successor = cluster.leaderOf(1) as SimulatedProcess;
-    successor.loop.pause();
-    await scheduler.sleep(150);
-    successor.loop.resume();
     await endMoves(stage);
+    assert.equal(strayCalls, 0, 'the former leader has sent pieces');
     await expectMany(client);
+  },
+};
+
+/** Moves grow beyond one DROP, and each follows the last in the same request. */
+export const movesOverlap: Scenario = {
+  ...shrinking,
+  async story(stage) {
+    const { source } = await movingCastOf(stage);
+    const client = await clientAt(stage, source);
+    const tags = Array.from({ length: 100 }, (_, i) => `{${i}}`);
+    for (const tag of tags.filter((one) => stage.cluster.slots.ownerOf(one) === 1).slice(0, 20)) {
+      await client.demand(['MSET', ...manyKeys.flatMap((key) => [tag + key, 'v'])]);
+    }
+    const coordinator = source.server?.components.coordinator;
+    assert.ok(coordinator !== undefined);
+    const commit = coordinator.commit.bind(coordinator);
+    // With a slow log, the next FREEZE is on its way before a second DROP could be.
+    coordinator.commit = (...frames) => commit(...frames).then(() => stage.scheduler.sleep(20));
+    let offers = 0;
+    interceptCalls(source, 'offerMove', (send) => {
+      offers++;
+      return send();
+    });
+    await beginResharding(stage, 1);
+    await endMoves(stage);
+    await expectReply(client, 'DBSIZE', 10_000);
+    assert.equal(offers, 4, `${offers} offers for moves of 1,000, 2,000, 4,000 and 3,000 keys`);
   },
 };
 

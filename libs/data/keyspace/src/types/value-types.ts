@@ -51,6 +51,9 @@ const valueTypes: { readonly [Type in ValueType]: TypeInKeyspace<Type> } = {
 const byTag = new Map(Object.values(valueTypes).map(({ codec }) => [codec.tag, codec]));
 
 export function elementsOf(value: ValueOfType<ValueType>): number {
+  // Each write to a collection asks twice, and V8 cannot inline a call through the table.
+  const { type } = value;
+  if (type === 'hash' || type === 'list' || type === 'zset' || type === 'set') return value.size;
   return (valueTypes[value.type] as TypeInKeyspace<ValueType>).elements(value);
 }
 

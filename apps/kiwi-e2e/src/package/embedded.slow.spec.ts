@@ -60,7 +60,7 @@ describe('startKiwi', () => {
     const lines: string[] = [];
     const options = {
       dataDirectory: await newDirectory(),
-      settings: { 'storage-memory-bytes': '64mb' },
+      settings: { 'storage-memory-bytes': '128mb' },
       log: (line: string) => void lines.push(line),
     };
     const kiwi = await kiwiWith(options);

@@ -1,5 +1,4 @@
 import { pageRow, positionFrom, runFrom } from '../format/catalog.ts';
-import type { Summary } from '../format/summary.ts';
 import type { PageLocation } from '../ports.ts';
 import { beforeAll } from '../records/record-view.ts';
 import { DiscardedRanges } from '../writing/discarded-ranges.ts';
@@ -25,7 +24,6 @@ export class CompactionService {
   /** It holds a token while the shared page is free. */
   readonly #freePage = new Inbox<void>();
   readonly #numbers = { nextPage: 0 };
-  readonly #summaries: Summary[] = [];
   #locations: MergeOrder['locations'] = new Map();
   #bytesRead = 0;
 
@@ -41,7 +39,8 @@ export class CompactionService {
       read: async (from, offset, target) => this.#read(from.nameAt(0), offset, target),
       sink: { put: (name, data) => this.#put(name, data), drop: () => undefined },
       pace: { over: false, yield: () => Promise.resolve() },
-      onPage: (summary) => this.#summaries.push(summary),
+      onPage: (summary) =>
+        host.send({ kind: 'summary', page: pageRow(summary.page), bytes: summary.bytes }),
       check: () => undefined,
     });
   }
@@ -66,10 +65,7 @@ export class CompactionService {
       discarded: new DiscardedRanges(order.discarded),
       older: order.older,
     });
-    const pages = this.#summaries
-      .splice(0)
-      .map(({ page, bytes }) => [pageRow(page), bytes] as const);
-    this.#host.send({ kind: 'merged', pages, bytesRead: this.#bytesRead });
+    this.#host.send({ kind: 'merged', bytesRead: this.#bytesRead });
   }
 
   async #takeChanges(): Promise<void> {

@@ -38,7 +38,7 @@ describe('a compactor', () => {
   it('writes the same pages as the cut itself', async () => {
     const { local, save } = await dueStore();
     expect(await save()).toEqual(await (await dueStore()).save(null));
-    expect(new Set(local.sent)).toEqual(new Set(['changesTaken', 'page', 'merged']));
+    expect(new Set(local.sent)).toEqual(new Set(['changesTaken', 'summary', 'page', 'merged']));
   });
 
   it('has a thread, and counts its memory, only from a merge until it is idle', async () => {

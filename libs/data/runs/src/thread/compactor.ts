@@ -9,8 +9,8 @@ import type { CompactionData, FromThread, ToThread } from './messages.ts';
 import { mergeRemotely, orderOf, portionBytes } from './remote-merge.ts';
 import type { ThreadLink } from './remote-merge.ts';
 
-/** About what the thread adds to the resident memory: its V8 instance, heap and buffers. */
-export const compactorBytes = 16 * 1024 * 1024;
+/** The resident memory of the thread, less the read buffers that it spares the cut. */
+export const compactorBytes = 24 * 1024 * 1024;
 /** A thread without work ends after this time. After a failure, none starts for as long. */
 const idleMs = 30_000;
 

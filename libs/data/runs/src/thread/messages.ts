@@ -34,11 +34,8 @@ export type ToThread = MergeOrder | Changes | { readonly kind: 'pageTaken' };
 export type FromThread =
   | { readonly kind: 'changesTaken' }
   | { readonly kind: 'page'; readonly name: string; readonly length: number }
-  | {
-      readonly kind: 'merged';
-      readonly pages: readonly (readonly [page: PageRow, summary: Uint8Array])[];
-      readonly bytesRead: number;
-    };
+  | { readonly kind: 'summary'; readonly page: PageRow; readonly bytes: Uint8Array }
+  | { readonly kind: 'merged'; readonly bytesRead: number };
 
 /** Keeps messages until their one reader asks for them. */
 export class Inbox<Message> {

@@ -4,7 +4,7 @@ import { bytesOf } from '../format/stack.ts';
 import { Summary } from '../format/summary.ts';
 import type { RunLimits } from '../limits.ts';
 import type { PageLocation } from '../ports.ts';
-import { allocate } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import type { CutWriterOptions, MeasuredMerge } from '../writing/cut-writer.ts';
 import { ChangeWriter } from './change-stream.ts';
 import type { CompactionData, FromThread, Inbox, MergeOrder, ToThread } from './messages.ts';
@@ -58,6 +58,7 @@ export async function mergeRemotely(
   host: CutWriterOptions,
 ): Promise<Page[] | null> {
   const changes = new ChangeWriter(merge.changes(), data.changes);
+  const summaries: Summary[] = [];
   const names: string[] = [];
   thread.postMessage(order);
   thread.postMessage(await changes.fill(host));
@@ -74,19 +75,19 @@ export async function mergeRemotely(
         await host.sink.put(message.name, Buffer.from(data.page, 0, message.length));
         thread.postMessage({ kind: 'pageTaken' });
         break;
+      case 'summary': {
+        const { buffer, byteOffset, length } = message.bytes;
+        const bytes = Buffer.from(buffer, byteOffset, length) as Latin1Buffer;
+        summaries.push(new Summary(pageFrom(message.page), bytes));
+        break;
+      }
       case 'merged':
         host.counters.mergeBytesRead += message.bytesRead;
-        return message.pages.map(([row, summary]) => adopt(pageFrom(row), summary, host));
+        for (const summary of summaries) host.onPage(summary);
+        return summaries.map(({ page }) => page);
       default:
         for (const name of names) host.sink.drop(name);
         return null;
     }
   }
-}
-
-function adopt(page: Page, summary: Uint8Array, { onPage }: CutWriterOptions): Page {
-  const bytes = allocate(summary.length);
-  bytes.set(summary);
-  onPage(new Summary(page, bytes));
-  return page;
 }

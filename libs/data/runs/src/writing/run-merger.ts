@@ -6,7 +6,8 @@ import type { RunLimits } from '../limits.ts';
 import type { Pace, PageSink } from '../ports.ts';
 import { BlockWindow, RunCursor } from '../reading/run-cursor.ts';
 import type { BlockFeed } from '../reading/run-cursor.ts';
-import { allocate } from '../records/bytes.ts';
+import { allocate, noBytes } from '../records/bytes.ts';
+import type { Latin1Buffer } from '../records/bytes.ts';
 import { Merger } from '../records/merger.ts';
 import type { Cursor } from '../records/merger.ts';
 import { beforeAll } from '../records/record-view.ts';
@@ -23,6 +24,8 @@ class MergeFeed implements BlockFeed {
   readonly #read: ReadPage;
   readonly #window = new BlockWindow();
   #summary: Summary | null = null;
+  /** It is reused, because the compaction thread seldom collects its old garbage. */
+  #summaryBytes = noBytes;
   #wanted: (() => Promise<void>) | null = null;
 
   constructor(read: ReadPage) {
@@ -33,7 +36,10 @@ class MergeFeed implements BlockFeed {
     if (this.#summary?.page === page) return this.#summary;
     if (page.cachedSummary !== null) return page.cachedSummary.value;
     this.#wanted = async () => {
-      const bytes = allocate(page.bytes - page.summaryAt);
+      const length = page.bytes - page.summaryAt;
+      if (this.#summaryBytes.length < length) this.#summaryBytes = allocate(2 * length);
+      const bytes = this.#summaryBytes.subarray(0, length) as Latin1Buffer;
+      this.#summary = null;
       await this.#read(page, page.summaryAt, bytes);
       this.#summary = new Summary(page, bytes);
     };

@@ -33,7 +33,7 @@ export const cases = Object.entries(sources).map(([name, source]) => ({
   start() {
     shared ??= new ScriptVm({ module: loadLua(), redisVersion: '7.2.4' });
     const vm = shared;
-    const script = vm.compile(source);
+    const script = vm.compile(source, 5);
     const reply = new ReplyEncoder();
     return {
       round: (count) => {

@@ -27,7 +27,7 @@ for (let i = 0; i < count; i++) {
   const before = cpuMs();
   try {
     const settings = { ...plainCall, budget: i % 200 === 0 ? largeBudget : budget };
-    vm.run(vm.compile(source), settings, new NullReply());
+    vm.run(vm.compile(source, 5), settings, new NullReply());
     if (cpuMs() - before > cpuMsMax) throw new Error('it took too long');
   } catch (error) {
     failures++;

@@ -2,7 +2,7 @@ import { textBytesAt, textHashAt, textLengthAt } from './lua-layout.ts';
 import type { LuaMemory } from './lua-memory.ts';
 
 const slotCount = 1024;
-/** A slot has the length of its text in the first word, and then the bytes. */
+/** The first word of a slot has the length and up to three last bytes. The others follow. */
 const slotWords = 32;
 const keptBytesMax = 4 * (slotWords - 1);
 
@@ -26,16 +26,16 @@ export class TextCache {
     if (length > keptBytesMax) return this.#memory.textAt(string + textBytesAt, length);
     const slot = (words[(string + textHashAt) >> 2] as number) & (slotCount - 1);
     const slots = this.#slots;
-    let at = slot * slotWords;
-    let difference = (slots[at] as number) ^ length;
-    slots[at] = length;
-    for (let from = (string + textBytesAt) >> 2, left = length; left > 0; left -= 4) {
-      // The bytes after the end of a string are arbitrary.
-      const word = (words[from++] as number) << (left < 4 ? 32 - 8 * left : 0);
-      difference |= (slots[++at] as number) ^ word;
-      slots[at] = word;
-    }
-    if (difference !== 0) this.#texts[slot] = this.#memory.textAt(string + textBytesAt, length);
-    return this.#texts[slot] as string;
+    const first = slot * slotWords + 1;
+    const from = (string + textBytesAt) >> 2;
+    const whole = length >> 2;
+    // The last word has the terminating zero, after which the bytes are arbitrary.
+    const head = ((words[from + whole] as number) & ~(-1 << (8 * (length & 3)))) | (length << 24);
+    let same = 0;
+    while (same < whole && slots[first + same] === words[from + same]) same++;
+    if (same === whole && slots[first - 1] === head) return this.#texts[slot] as string;
+    slots[first - 1] = head;
+    for (let i = same; i < whole; i++) slots[first + i] = words[from + i] as number;
+    return (this.#texts[slot] = this.#memory.textAt(string + textBytesAt, length));
   }
 }

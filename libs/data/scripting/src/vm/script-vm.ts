@@ -82,19 +82,18 @@ export class ScriptVm {
 
   /**
    * The image is the same for all revisions up to the fourth, which is the default. The fifth
-   * makes a smaller one that runs faster, and refuses bytecode.
+   * makes a smaller one of a large script, and refuses bytecode.
    *
    * @throws ScriptSyntaxError
    */
   compile(source: string, revision: LuaRevision = 4): CompiledScript {
     const sandbox = this.#sandbox;
-    const isCompact = revision >= 5;
-    if (isCompact && source.charCodeAt(0) === compiledMark)
+    const isCompact = revision >= 5 && isWorthReloading(source);
+    if (revision >= 5 && source.charCodeAt(0) === compiledMark)
       throw new ScriptSyntaxError(noCompiledCode(chunkName));
     this.#compileScript(source);
     try {
-      if (isCompact && isWorthReloading(source) && !reloadFunction(sandbox))
-        this.#compileScript(source);
+      if (isCompact && !reloadFunction(sandbox)) this.#compileScript(source);
       const machine = this.#machine;
       if (isCompact) reserveStrings(machine);
       this.#addTable('KEYS');

@@ -144,7 +144,7 @@ withChromium('the web console in a browser', () => {
       await dialog.getByText('The list has changed').waitFor();
       await dialog.getByRole('button', { name: 'Cancel' }).click();
       expect(await redis.lrange('new:list', 0, -1)).toEqual(['in between', 'first']);
-      await page.getByRole('button', { name: 'Delete' }).click();
+      await page.getByRole('button', { name: 'Delete', exact: true }).click();
       await dialog.getByRole('button', { name: 'Delete' }).click();
       await dialog.waitFor({ state: 'detached' });
       expect(await redis.exists('new:list')).toBe(0);

@@ -9,6 +9,14 @@ class RefusedError extends Error {}
 export const isError = (reply: CommandReply | undefined): reply is CommandError =>
   typeof reply === 'object' && reply !== null && 'error' in reply;
 
+export function itemsOf(reply: CommandReply): readonly CommandReply[] {
+  return Array.isArray(reply) ? reply : [];
+}
+
+export function pairsOf(items: readonly CommandReply[]): [string, CommandReply][] {
+  return items.flatMap((item, i) => (i % 2 === 0 ? [[String(item), items[i + 1] ?? null]] : []));
+}
+
 /**
  * An error for one key means that the user may not see it, or that its shard does not serve.
  *

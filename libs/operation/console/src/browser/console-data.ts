@@ -147,6 +147,8 @@ export interface CommandError {
 export const requestBytesMax = 4 * 1024 * 1024;
 /** Maximum number of commands in a request. */
 export const commandsMax = 1_000;
+/** How long a request waits for its replies. Blocking commands end with the connection. */
+export const replyTimeoutMs = 10_000;
 
 /** The commands that the page uses. */
 export const consoleCommands = [

@@ -1,3 +1,4 @@
+import { CommandLine } from './command-line/command-line.ts';
 import type { ConsoleSession, StreamUpdate } from './console-data.ts';
 import { KeyBrowser } from './keys/key-browser.ts';
 import { LiveStream } from './live/live-stream.ts';
@@ -17,16 +18,19 @@ interface LiveView {
   show(update: StreamUpdate): Verdict;
 }
 
-/** The page: one live stream, and three views of which the address bar chooses one. */
+/** The page: one live stream, and four views of which the address bar chooses one. */
 class Page {
   readonly #overview: LiveView;
-  readonly #keys: KeyBrowser;
-  readonly #search = new SearchView();
+  readonly #views: Readonly<Record<string, { readonly root: HTMLElement; show(): void }>>;
   #lastMs: number | null = null;
 
   constructor(session: ConsoleSession) {
     this.#overview = session.hasShards ? new ShardsOverview(session) : new Overview(session);
-    this.#keys = new KeyBrowser(session);
+    this.#views = {
+      keys: new KeyBrowser(session),
+      search: new SearchView(),
+      commands: new CommandLine(session.user),
+    };
     const user = byId('user');
     setText(user, session.user);
     user.setAttribute('href', `/console/login?leave=${encodeURIComponent(session.user)}`);
@@ -40,8 +44,8 @@ class Page {
   }
 
   #route(): void {
-    const name = (['keys', 'search'] as const).find((one) => location.hash.startsWith(`#/${one}`));
-    const view = name && { keys: this.#keys, search: this.#search }[name];
+    const [name, view] =
+      Object.entries(this.#views).find(([one]) => location.hash.startsWith(`#/${one}`)) ?? [];
     const { root } = view ?? this.#overview;
     document.body.dataset['view'] = name ?? 'overview';
     if (!root.isConnected) content.replaceChildren(root);

@@ -45,7 +45,7 @@ export class LocalConnection {
     this.#line = connect({
       remote,
       received: (bytes) => this.#received(bytes),
-      closed: () => this.#fail('The node closed the connection.'),
+      closed: () => this.#fail('The node closed the connection. The command may have run.'),
     });
   }
 

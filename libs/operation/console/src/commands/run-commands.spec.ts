@@ -62,7 +62,9 @@ describe('runCommands', () => {
   test('gives up if the server closes the connection', async () => {
     const connect: Connect = (client) => ({ send: () => client.closed(), destroy: ignore });
     const replies = await runCommands(connect, caller, one, realClock);
-    expect(replies).toEqual([{ error: 'ERR The node closed the connection.' }]);
+    expect(replies).toEqual([
+      { error: 'ERR The node closed the connection. The command may have run.' },
+    ]);
   });
 
   test('drops a reply that no page can show', async () => {

@@ -2,15 +2,13 @@ import { ClusterError } from '@kiwi/admin-api';
 import type { BasicCredentials } from '@kiwi/admin-api';
 import type { Timers } from '@kiwi/kernel';
 import type { Reply } from '@kiwi/resp-protocol';
-import { commandsMax } from '../browser/console-data.ts';
+import { commandsMax, replyTimeoutMs } from '../browser/console-data.ts';
 import type { CommandReply } from '../browser/console-data.ts';
 import { ConnectionEndedError, LocalConnection } from './local-connection.ts';
 import type { Connect, RemoteEnd } from './local-connection.ts';
 
 /** Maximum size of all replies to one request. */
 const replyBytesMax = 16 * 1024 * 1024;
-/** Blocking commands end with the connection. */
-const defaultTimeoutMs = 10_000;
 
 export interface CommandRequest {
   readonly database: number;
@@ -33,7 +31,7 @@ export async function runCommands(
   { remote, credentials }: CommandCaller,
   { database, commands }: CommandRequest,
   clock: Timers,
-  timeoutMs = defaultTimeoutMs,
+  timeoutMs = replyTimeoutMs,
 ): Promise<readonly CommandReply[]> {
   const connection = new LocalConnection(connect, remote, replyBytesMax);
   const cancelTimeout = clock.schedule(timeoutMs, () => {

@@ -1,12 +1,15 @@
 import { run } from '../commands.ts';
 import type { ConsoleSession } from '../console-data.ts';
+import { patternOfSearch } from '../scan/key-pattern.ts';
 import { byteStringOf } from '../view/byte-text.ts';
 import { button, element } from '../view/dom.ts';
 import { openForm } from '../view/form-dialog.ts';
 import { bloomType } from './bloom-view.ts';
+import { DeletionDialog } from './deletion-dialog.ts';
 import { hashOf, keyAddressOf } from './key-address.ts';
 import type { KeyAddress } from './key-address.ts';
 import { KeyList } from './key-list.ts';
+import { KeyTree } from './key-tree.ts';
 import { KeyView } from './key-view.ts';
 import { jsonType } from './text-view.ts';
 import { collectionTypes } from './value-types.ts';
@@ -22,7 +25,13 @@ export class KeyBrowser {
   });
   readonly #type: HTMLSelectElement;
   readonly #database: HTMLSelectElement;
-  readonly #list = new KeyList();
+  readonly #layout = element(
+    'select',
+    { 'aria-label': 'Layout' },
+    element('option', {}, 'list'),
+    element('option', {}, 'tree'),
+  );
+  #list: KeyList | KeyTree = new KeyList();
   readonly #view: KeyView;
 
   constructor({ commands, databases }: ConsoleSession) {
@@ -39,14 +48,25 @@ export class KeyBrowser {
       element('option', { value: String(i) }, `db ${i}`),
     );
     this.#database = element('select', { 'aria-label': 'Database' }, ...numbers);
-    const filter = element('form', { role: 'search' }, this.#search, this.#type, this.#database);
+    const filter = element(
+      'form',
+      { role: 'search' },
+      this.#search,
+      this.#type,
+      this.#database,
+      this.#layout,
+    );
     if (may('set')) filter.append(button('New key', () => this.#create(), 'primary'));
+    if (may('scan') && may('del')) {
+      filter.append(button('Delete by pattern', () => this.#deleteByPattern(), 'danger'));
+    }
     filter.addEventListener('submit', (event) => event.preventDefault());
     filter.addEventListener('change', () =>
       this.#go({
         search: this.#search.value,
         type: this.#type.value,
         database: Number(this.#database.value),
+        isTree: this.#layout.value === 'tree',
         key: null,
       }),
     );
@@ -62,9 +82,26 @@ export class KeyBrowser {
     this.#type.value = address.type;
     this.#database.value = String(address.database);
     this.root.classList.toggle('has-key', address.key !== null);
+    this.#layout.value = address.isTree ? 'tree' : 'list';
+    const { root } = this.#list;
+    const showsTree = this.#list instanceof KeyTree;
+    if (address.isTree !== showsTree) {
+      this.#list = address.isTree ? new KeyTree() : new KeyList();
+      root.replaceWith(this.#list.root);
+    }
     this.#list.show(address);
     if (address.key === null) this.#view.clear();
     else void this.#view.show(address.database, address.key);
+  }
+
+  #deleteByPattern(): void {
+    const { database, search, type } = keyAddressOf(location.hash);
+    // Whoever means all keys must type the star.
+    const pattern = search === '' ? '' : patternOfSearch(search);
+    new DeletionDialog({ database, pattern, type }, () => {
+      this.#go({ key: null });
+      this.#list.reload();
+    }).open();
   }
 
   #go(change: Partial<KeyAddress>): void {

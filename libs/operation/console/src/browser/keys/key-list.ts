@@ -1,9 +1,11 @@
-import { run, runAll } from '../commands.ts';
+import { runAll } from '../commands.ts';
 import type { CommandReply } from '../console-data.ts';
-import { byteStringOf, shown } from '../view/byte-text.ts';
+import { patternOfSearch } from '../scan/key-pattern.ts';
+import { KeyScan } from '../scan/key-scan.ts';
+import { shown } from '../view/byte-text.ts';
 import { button, element, setText } from '../view/dom.ts';
 import { plural } from '../view/format.ts';
-import { hashOf } from './key-address.ts';
+import { hashOf, isSameSearch, keyAddressOf, markCurrentKey } from './key-address.ts';
 import type { KeyAddress } from './key-address.ts';
 
 const shownPerPage = 100;
@@ -16,86 +18,66 @@ export class KeyList {
   readonly #note = element('p', { class: 'empty', role: 'status' });
   readonly #more = button('More', () => void this.#read());
   readonly root = element('nav', { 'aria-label': 'Keys' }, this.#list, this.#note, this.#more);
-  #address: KeyAddress = { database: 0, search: '', type: '', key: null };
-  #cursor = '0';
-  #seen = new Set<string>();
+  #address = keyAddressOf('');
+  #scan: KeyScan | null = null;
 
   /** Reads again only if the search has changed. */
   show(address: KeyAddress): void {
-    const before = this.#address;
+    const isSame = isSameSearch(this.#address, address);
     this.#address = address;
-    const isSame =
-      before.database === address.database &&
-      before.search === address.search &&
-      before.type === address.type;
-    if (isSame && this.#list.childElementCount > 0) this.#markCurrent();
+    if (isSame && this.#list.childElementCount > 0) markCurrentKey(this.#list);
     else this.reload();
   }
 
   reload(): void {
-    this.#cursor = '0';
-    this.#seen = new Set();
+    this.#scan = new KeyScan({ ...this.#address, pattern: patternOfSearch(this.#address.search) });
     this.#list.replaceChildren();
     void this.#read();
   }
 
   async #read(): Promise<void> {
-    const { database, search, type } = this.#address;
-    // Each search has its own set, so an answer to an older search is recognized.
-    const seen = this.#seen;
-    // Without a wildcard, people mean a part of the name.
-    const pattern = /[*?[\]]/.test(search) ? search : `*${search}*`;
-    const options = ['MATCH', byteStringOf(pattern), 'COUNT', '1000'];
-    const filter = type === '' ? [] : ['TYPE', type];
+    const { database } = this.#address;
+    // Each search has its own scan, so an answer to an older search is recognized.
+    const scan = this.#scan;
+    if (scan === null) return;
     this.#more.hidden = true;
     setText(this.#note, 'Reading …');
     try {
-      const found: string[] = [];
-      for (let step = 0; step < stepsMax && found.length < shownPerPage; step++) {
-        const reply = await run(database, 'SCAN', this.#cursor, ...options, ...filter);
-        if (seen !== this.#seen) return;
-        const [cursor, keys] = reply as [string, string[]];
-        this.#cursor = cursor;
-        found.push(...keys.filter((key) => !seen.has(key)));
-        for (const key of keys) seen.add(key);
-        if (cursor === '0') break;
+      const found: (readonly [key: string, type: CommandReply | undefined])[] = [];
+      for (
+        let step = 0;
+        step < stepsMax && found.length < shownPerPage && !scan.isComplete;
+        step++
+      ) {
+        await scan.step(async (keys) => {
+          const types = await runAll(
+            database,
+            keys.map((key) => ['TYPE', key]),
+          );
+          found.push(...keys.map((key, i) => [key, types[i]] as const));
+        });
+        if (scan !== this.#scan) return;
       }
-      const keys = found.sort();
-      const types = await runAll(
-        database,
-        keys.map((key) => ['TYPE', key]),
-      );
-      if (seen !== this.#seen) return;
-      this.#append(keys, types);
-      const isComplete = this.#cursor === '0';
-      this.#more.hidden = isComplete;
-      const counted = `${plural(seen.size, 'key')}${isComplete ? '' : ' so far'}`;
-      setText(this.#note, seen.size === 0 ? 'No keys.' : counted);
+      found.sort(([a], [b]) => (a < b ? -1 : 1));
+      this.#list.append(...found.map(([key, type]) => this.#item(key, type)));
+      markCurrentKey(this.#list);
+      this.#more.hidden = scan.isComplete;
+      const size = this.#list.childElementCount;
+      const counted = `${plural(size, 'key')}${scan.isComplete ? '' : ' so far'}`;
+      setText(this.#note, size === 0 && scan.isComplete ? 'No keys.' : counted);
     } catch (error) {
       const lack = this.#list.childElementCount === 0 ? '' : 'This list is incomplete. ';
-      if (seen === this.#seen) setText(this.#note, lack + (error as Error).message);
+      if (scan === this.#scan) setText(this.#note, lack + (error as Error).message);
     }
   }
 
-  #append(keys: readonly string[], types: readonly CommandReply[]): void {
-    const items = keys.map((key, i) => {
-      const type = types[i];
-      const link = element(
-        'a',
-        { href: hashOf({ ...this.#address, key }), 'data-key': key },
-        element('span', {}, shown(key) || '(empty name)'),
-        element('small', {}, typeof type === 'string' ? type : ''),
-      );
-      return element('li', {}, link);
-    });
-    this.#list.append(...items);
-    this.#markCurrent();
-  }
-
-  #markCurrent(): void {
-    for (const link of this.#list.querySelectorAll('a')) {
-      if (link.dataset['key'] === this.#address.key) link.setAttribute('aria-current', 'true');
-      else link.removeAttribute('aria-current');
-    }
+  #item(key: string, type: CommandReply | undefined): HTMLElement {
+    const link = element(
+      'a',
+      { href: hashOf({ ...this.#address, key }), 'data-key': key },
+      element('span', {}, shown(key) || '(empty name)'),
+      element('small', {}, typeof type === 'string' ? type : ''),
+    );
+    return element('li', {}, link);
   }
 }

@@ -1,4 +1,4 @@
-import { run } from '../commands.ts';
+import { itemsOf, pairsOf, run } from '../commands.ts';
 import type { CommandReply } from '../console-data.ts';
 import { keyLink } from '../keys/key-address.ts';
 import { byteStringOf, shown, textOf } from '../view/byte-text.ts';
@@ -101,12 +101,4 @@ function lineOf(name: string, value: string): string {
   const text = textOf(value) ?? `(${bytes(value.length)})`;
   const short = text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)} …` : text;
   return name === '$' ? short : `${shown(name)}: ${short}`;
-}
-
-function itemsOf(reply: CommandReply): readonly CommandReply[] {
-  return Array.isArray(reply) ? reply : [];
-}
-
-function pairsOf(items: readonly CommandReply[]): [string, CommandReply][] {
-  return items.flatMap((item, i) => (i % 2 === 0 ? [[String(item), items[i + 1] ?? null]] : []));
 }

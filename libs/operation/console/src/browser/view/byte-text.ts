@@ -18,15 +18,12 @@ export function textOf(byteString: string): string | null {
   }
 }
 
+export const hexEscape = (character: string): string =>
+  `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
+
 /** For people: text as it is, and other bytes as `\x00`. */
 export function shown(byteString: string): string {
-  return (
-    textOf(byteString) ??
-    byteString.replace(
-      /[^ -[\]-~]/g,
-      (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
-    )
-  );
+  return textOf(byteString) ?? byteString.replace(/[^ -[\]-~]/g, hexEscape);
 }
 
 export function byteStringOf(text: string): string {

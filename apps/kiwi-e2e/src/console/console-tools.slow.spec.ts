@@ -162,6 +162,12 @@ needs(describe, 'chromium')(
         await enter('ECHO "open', 'Close each quote');
         await enter('ECHO "\\x3cb>ä"', '"<b>ä"');
         await enter('SUBSCRIBE news', 'needs a lasting connection');
+        await enter('CLIENT GETNAME', '"kiwi-command-line"');
+        await page.context().grantPermissions(['clipboard-write']);
+        await page.evaluate("navigator.clipboard.writeText('DEL a\\nGET b')");
+        await keyboard.press('ControlOrMeta+V');
+        await see('Paste one line at a time.');
+        expect(await field().inputValue()).toBe('');
         await enter('SELECT 2', 'db 2>');
         await enter('INCRBY n 7', '(integer) 7');
         expect(await redis.exists('n')).toBe(0);

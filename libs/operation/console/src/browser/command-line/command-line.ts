@@ -9,6 +9,8 @@ import { replyText } from './command-text.ts';
 
 const entriesMax = 100;
 const echoLengthMax = 1_000;
+/** The list of slow commands hides the page's own client name. Every user may send HELLO. */
+const naming = ['HELLO', '2', 'SETNAME', 'kiwi-command-line'];
 
 /** Runs typed commands as the user of the page, one at a time, and shows their replies. */
 export class CommandLine {
@@ -67,7 +69,7 @@ export class CommandLine {
     const isSelect = command[0]?.toLowerCase() === 'select';
     try {
       // SELECT must also lead out of a database that the user may no longer use.
-      const [reply = null] = await runAll(isSelect ? 0 : this.#database, [command]);
+      const [, reply = null] = await runAll(isSelect ? 0 : this.#database, [naming, command]);
       if (isSelect && reply === 'OK') this.#select(Number(command[1]));
       this.#print(output, replyText(command, reply), isError(reply));
     } catch (error) {

@@ -59,6 +59,12 @@ withChromium('the web console in a browser', () => {
         .getByRole('row', { name: `Node ${old}` })
         .getByText('Unreachable')
         .waitFor();
+      const lagOf = (id: number) =>
+        page.getByRole('row', { name: `Node ${id}` }).locator('.column-lag');
+      await lagOf(6 - old - next)
+        .getByText(/entr/)
+        .waitFor();
+      expect(await lagOf(old).textContent()).toBe('–');
 
       leader.launch();
       await leader.ready(longMs);
@@ -146,6 +152,7 @@ withChromium('the web console in a browser', () => {
       expect(await redis.lrange('new:list', 0, -1)).toEqual(['in between', 'first']);
       await page.getByRole('button', { name: 'Delete', exact: true }).click();
       await dialog.getByRole('button', { name: 'Delete' }).click();
+      await dialog.getByRole('button', { name: 'Delete anyway' }).click();
       await dialog.waitFor({ state: 'detached' });
       expect(await redis.exists('new:list')).toBe(0);
       await page.context().close();

@@ -4,8 +4,12 @@ import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import { requestBytesMax } from './browser/console-data.ts';
 import type { ConsoleSession } from './browser/console-data.ts';
+import type { EditResult } from './browser/edit-data.ts';
 import type { LocalClient, ServerLine } from './commands/local-connection.ts';
-import { readCommandRequest, runCommands } from './commands/run-commands.ts';
+import { converse, readCommandRequest, runCommands } from './commands/run-commands.ts';
+import type { CommandCaller, Send } from './commands/run-commands.ts';
+import { readEditRequest, RecentEdits } from './edits/edit-requests.ts';
+import { runEdit } from './edits/run-edit.ts';
 import { pageHeaders, pageRoutes } from './page-routes.ts';
 import type { ProcessReport, ShardProcesses } from './shards/shard-processes.ts';
 import { ShardsWatch } from './shards/shards-watch.ts';
@@ -39,6 +43,7 @@ export class Console {
   readonly #port: ConsolePort;
   readonly #own: OwnRecord;
   readonly #streams: LiveStreams;
+  readonly #edits = new RecentEdits();
   readonly #clock: Clock;
   readonly #stopMeasuring: Cancel;
 
@@ -113,6 +118,14 @@ export class Console {
         bodyBytesMax: requestBytesMax,
         handle: (request) => this.#run(request),
       },
+      {
+        method: 'POST',
+        path: '/console/edit',
+        summary: 'Changes a key for the web console, if it is still what the user saw.',
+        purpose: 'user',
+        bodyBytesMax: requestBytesMax,
+        handle: (request) => this.#edit(request),
+      },
     ];
   }
 
@@ -124,20 +137,40 @@ export class Console {
     return { headers, body: this.#streams.open(mayStay) };
   }
 
-  async #run({ caller, callerPort, body }: AdminRequest): Promise<AdminResponse> {
-    const { authorization, host } = caller;
+  async #run(request: AdminRequest): Promise<AdminResponse> {
     const replies = await runCommands(
       (connection) => this.#port.connect(connection),
-      {
-        remote: { host, port: callerPort },
-        credentials: authorization === undefined ? null : parseBasic(authorization),
-      },
-      readCommandRequest(body),
+      callerOf(request),
+      readCommandRequest(request.body),
       this.#clock,
     );
     return { headers: json, body: JSON.stringify({ replies }) };
   }
+
+  async #edit(request: AdminRequest): Promise<AdminResponse> {
+    const edit = readEditRequest(request.body);
+    const { user, commands } = this.#port.session(userOf(request.caller.authorization));
+    const conversation = {
+      database: edit.database,
+      run: (send: Send) => runEdit(send, edit, commands),
+      failed: (reason: string): EditResult => ({ outcome: 'refused', reason }),
+    };
+    const result = await this.#edits.once(user, edit.id, () =>
+      converse(
+        (client) => this.#port.connect(client),
+        callerOf(request),
+        conversation,
+        this.#clock,
+      ),
+    );
+    return { headers: json, body: JSON.stringify(result) };
+  }
 }
+
+const callerOf = ({ caller, callerPort }: AdminRequest): CommandCaller => ({
+  remote: { host: caller.host, port: callerPort },
+  credentials: caller.authorization === undefined ? null : parseBasic(caller.authorization),
+});
 
 const userOf = (authorization: string | undefined): string =>
   authorization === undefined ? 'default' : parseBasic(authorization).name;

@@ -70,8 +70,9 @@ export class ConsoleView implements ConsolePort {
     const data = metrics.data();
     const storage = metrics.storage();
     const feeds = role === 'leader' ? metrics.feeds() : [];
-    const known = peers.flatMap(({ id, lagEntries }) =>
-      lagEntries === null ? [] : [[id, lagEntries] as const],
+    // A new leader's match index is 0 until the member answers, whatever its log holds.
+    const known = peers.flatMap(({ id, matchIndex, lagEntries }) =>
+      lagEntries === null || matchIndex === 0 ? [] : [[id, lagEntries] as const],
     );
     return {
       version,

@@ -73,7 +73,7 @@ export async function run(database: number, ...command: Command): Promise<Comman
 }
 
 /** Error lines begin with a code for programs. */
-function inWords(line: string): string {
+export function inWords(line: string): string {
   const moved = /^MOVED \d+ (\S+)/.exec(line)?.[1];
   if (moved !== undefined) return `The leader serves this: open ${location.protocol}//${moved}/.`;
   return line.replace(/^(ERR|NOPERM|WRONGPASS|LOADING|CLUSTERDOWN) /, '');

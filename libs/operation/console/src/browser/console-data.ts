@@ -143,6 +143,8 @@ export interface CommandError {
   readonly error: string;
 }
 
+/** The name of the console's connections, as CLIENT LIST and the slow log show it. */
+export const consoleClientName = 'kiwi-console';
 /** Maximum size of a request with commands. Long enough for a value that people edit. */
 export const requestBytesMax = 4 * 1024 * 1024;
 /** Maximum number of commands in a request. */
@@ -157,34 +159,53 @@ export const consoleCommands = [
   'bf.info',
   'del',
   'eval',
+  'exec',
   'expire',
   'ft._list',
   'ft.info',
   'ft.search',
   'getrange',
   'hdel',
+  'hget',
+  'hlen',
+  'hpttl',
   'hscan',
   'hset',
+  'hsetex',
+  'hsetnx',
   'json.get',
   'json.set',
+  'llen',
   'lrange',
+  'lrem',
+  'lset',
   'memory|usage',
+  'multi',
   'persist',
   'pttl',
   'rpush',
+  'rpushx',
   'sadd',
   'scan',
+  'scard',
   'set',
   'slowlog|get',
   'srem',
   'sscan',
   'type',
+  'watch',
   'xadd',
   'xdel',
+  'xinfo|consumers',
+  'xinfo|groups',
+  'xlen',
+  'xpending',
   'xrevrange',
   'zadd',
+  'zcard',
   'zrange',
   'zrem',
+  'zscore',
 ] as const;
 
 export type ConsoleCommand = (typeof consoleCommands)[number];

@@ -2,7 +2,7 @@ import { ClusterError } from '@kiwi/admin-api';
 import type { BasicCredentials } from '@kiwi/admin-api';
 import type { Timers } from '@kiwi/kernel';
 import type { Reply } from '@kiwi/resp-protocol';
-import { commandsMax, replyTimeoutMs } from '../browser/console-data.ts';
+import { commandsMax, consoleClientName, replyTimeoutMs } from '../browser/console-data.ts';
 import type { CommandReply } from '../browser/console-data.ts';
 import { ConnectionEndedError, LocalConnection } from './local-connection.ts';
 import type { Connect, RemoteEnd } from './local-connection.ts';
@@ -26,13 +26,36 @@ export interface CommandCaller {
  * Runs commands on a new connection of the user, one after the other. The reply to each is in its
  * place. If the login fails, its error is the reply to all.
  */
-export async function runCommands(
+export function runCommands(
   connect: Connect,
-  { remote, credentials }: CommandCaller,
+  caller: CommandCaller,
   { database, commands }: CommandRequest,
   clock: Timers,
-  timeoutMs = replyTimeoutMs,
+  timeoutMs?: number,
 ): Promise<readonly CommandReply[]> {
+  const run = (send: Send) => send(commands);
+  const failed = (error: string): readonly CommandReply[] => commands.map(() => ({ error }));
+  return converse(connect, caller, { database, run, failed }, clock, timeoutMs);
+}
+
+/** Rejects with a ConnectionEndedError. */
+export type Send = (commands: CommandRequest['commands']) => Promise<readonly CommandReply[]>;
+
+interface Conversation<Result> {
+  readonly database: number;
+  readonly run: (send: Send) => Promise<Result>;
+  /** The result if the login fails or the connection ends. */
+  readonly failed: (error: string) => Result;
+}
+
+/** Lends a new connection of the user, for commands that depend on earlier replies. */
+export async function converse<Result>(
+  connect: Connect,
+  { remote, credentials }: CommandCaller,
+  { database, run, failed }: Conversation<Result>,
+  clock: Timers,
+  timeoutMs = replyTimeoutMs,
+): Promise<Result> {
   const connection = new LocalConnection(connect, remote, replyBytesMax);
   const cancelTimeout = clock.schedule(timeoutMs, () => {
     const text = `There is no reply after ${timeoutMs / 1000} s. A change may still happen.`;
@@ -40,14 +63,14 @@ export async function runCommands(
   });
   try {
     const login = credentials === null ? [] : ['AUTH', credentials.name, credentials.password];
-    const opening = [['HELLO', '2', ...login, 'SETNAME', 'kiwi-console']];
+    const opening = [['HELLO', '2', ...login, 'SETNAME', consoleClientName]];
     if (database !== 0) opening.push(['SELECT', String(database)]);
     const refusal = (await connection.run(opening)).find(({ type }) => type === 'error');
-    if (refusal !== undefined) return commands.map(() => plain(refusal));
-    return (await connection.run(commands)).map(plain);
+    if (refusal?.type === 'error') return failed(refusal.line);
+    return await run(async (commands) => (await connection.run(commands)).map(plain));
   } catch (error) {
     if (!(error instanceof ConnectionEndedError)) throw error;
-    return commands.map(() => ({ error: `ERR ${error.message}` }));
+    return failed(`ERR ${error.message}`);
   } finally {
     cancelTimeout();
     connection.close();
@@ -55,7 +78,7 @@ export async function runCommands(
 }
 
 /** For JSON. The connection uses RESP2, which has no maps. */
-function plain(reply: Reply): CommandReply {
+export function plain(reply: Reply): CommandReply {
   switch (reply.type) {
     case 'simple':
     case 'verbatim':
@@ -102,5 +125,5 @@ export function readCommandRequest(body: unknown): CommandRequest {
   return { database, commands: commands as string[][] };
 }
 
-const invalid = (message: string): ClusterError =>
+export const invalid = (message: string): ClusterError =>
   new ClusterError('invalid_request', `${message}.`);

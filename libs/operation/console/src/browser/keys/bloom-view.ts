@@ -1,17 +1,16 @@
 import { run } from '../commands.ts';
 import type { CommandReply } from '../console-data.ts';
+import { hasType, sendEdit } from '../edits/send-edit.ts';
 import { byteStringOf } from '../view/byte-text.ts';
 import { button, element, setText } from '../view/dom.ts';
 import { openForm } from '../view/form-dialog.ts';
-import type { KeyOfUser } from './collection-view.ts';
+import type { OpenKey, ValueView } from './open-key.ts';
 
 export const bloomType = 'MBbloom--';
 
 /** The figures of a Bloom filter. It cannot list its items, so the user asks for one at a time. */
-export async function bloomView(
-  { database, key, may }: KeyOfUser,
-  reload: () => void,
-): Promise<HTMLElement> {
+export async function bloomView(open: OpenKey): Promise<ValueView> {
+  const { database, key, may, reload } = open;
   const info = (await run(database, 'BF.INFO', key)) as readonly CommandReply[];
   const rows = info.flatMap((label, i) => (i % 2 === 0 ? [row(label, info[i + 1])] : []));
   const table = element('table', { class: 'elements' }, element('tbody', {}, ...rows));
@@ -30,11 +29,13 @@ export async function bloomView(
     setText(answer, `"${item}" was ${isFound ? 'probably' : 'never'} added.`);
   });
   const add = itemButton('Add an item', async (item) => {
-    await run(database, 'BF.ADD', key, byteStringOf(item));
-    reload();
+    const commands = [['BF.ADD', key, byteStringOf(item)]];
+    await sendEdit(open, { checks: [hasType(key, bloomType)], commands });
+    reload('Added.');
   });
   const actions = [...(may('bf.exists') ? [check] : []), ...(may('bf.add') ? [add] : [])];
-  return element('div', {}, table, answer, element('div', { class: 'buttons' }, ...actions));
+  const root = element('div', {}, table, answer, element('div', { class: 'buttons' }, ...actions));
+  return { root, seen: [{ command: ['BF.INFO', key], reply: info }] };
 }
 
 function row(label: CommandReply, figure: CommandReply | undefined): HTMLElement {

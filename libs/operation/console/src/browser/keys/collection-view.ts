@@ -1,121 +1,66 @@
 import { run } from '../commands.ts';
-import type { ConsoleCommand } from '../console-data.ts';
-import { byteStringOf, shown, textOf } from '../view/byte-text.ts';
+import type { Check } from '../edit-data.ts';
+import type { SeenElement } from '../edits/element-edits.ts';
+import { shown } from '../view/byte-text.ts';
 import { button, element } from '../view/dom.ts';
-import { openForm } from '../view/form-dialog.ts';
-import type { CollectionType, Row } from './value-types.ts';
-
-/** A long element is shown in part; its dialog has all of it. */
-const charactersMax = 2_000;
-
-export interface KeyOfUser {
-  readonly database: number;
-  readonly key: string;
-  readonly may: (command: ConsoleCommand) => boolean;
-}
+import { count, duration } from '../view/format.ts';
+import { pagedTable, tableRow } from '../view/paged-table.ts';
+import { editableOf, shownValue } from '../view/value-text.ts';
+import { ElementDialogs } from './element-dialogs.ts';
+import type { OpenKey, ValueView } from './open-key.ts';
+import { charactersMax } from './value-types.ts';
+import type { CollectionType } from './value-types.ts';
 
 /** The elements of a hash, list, set, sorted set or stream, page by page. */
-export class CollectionView {
-  readonly root: HTMLElement;
-  readonly #type: CollectionType;
-  readonly #key: KeyOfUser;
-  readonly #onChanged: () => void;
-  readonly #body = element('tbody');
-  readonly #more: HTMLButtonElement;
-  #next: string | null;
+export async function collectionView(open: OpenKey, type: CollectionType): Promise<ValueView> {
+  const { database, key, may } = open;
+  const seen: Check[] = [];
+  const read = async (command: readonly string[]) => {
+    const reply = await run(database, ...command);
+    seen.push({ command, reply });
+    return reply;
+  };
+  const length = may(type.length) ? Number(await read([type.length.toUpperCase(), key])) : null;
+  const dialogs = new ElementDialogs(open, type, length);
+  const hasTtls = open.type === 'hash' && may('hpttl');
+  const titles = [...type.columns.map(String), ...(hasTtls ? ['TTL'] : [])];
+  // The fields of a stream's entry are shortened one by one, so that none is left out.
+  const valueMax = open.type === 'stream' ? Infinity : charactersMax;
 
-  constructor(type: CollectionType, key: KeyOfUser, onChanged: () => void) {
-    this.#type = type;
-    this.#key = key;
-    this.#onChanged = onChanged;
-    this.#next = type.first;
-    this.#more = button('More', () => void this.read());
-    const heads = type.columns.map((title) => element('th', { scope: 'col' }, title));
-    const actions = element('span', { class: 'hidden' }, 'Actions');
-    const head = element('tr', {}, ...heads, element('th', { scope: 'col' }, actions));
-    const table = element('table', { class: 'elements' }, element('thead', {}, head), this.#body);
-    this.root = element('div', {}, table, this.#more);
-  }
-
-  async read(): Promise<void> {
-    if (this.#next === null) return;
-    const { database, key } = this.#key;
-    const from = this.#next;
-    const reply = await run(database, ...this.#type.read(key, from));
-    const { rows, next } = this.#type.page(reply, from);
-    this.#next = next;
-    this.#more.hidden = next === null;
-    this.#body.append(...rows.map((row) => this.#row(row)));
-  }
-
-  #row(row: Row): HTMLElement {
-    const { edit, remove } = this.#type;
-    const { may } = this.#key;
-    const cells = row.map((value) => element('td', {}, shown(value).slice(0, charactersMax)));
-    const actions = element('td', { class: 'actions' });
-    const name = shown(row[0] ?? '').slice(0, 40);
-    const isText = row.every((value) => textOf(value) !== null);
-    if (edit !== undefined && may(edit.needs) && isText) {
-      const change = button('Edit', () => this.#edit(row));
-      change.setAttribute('aria-label', `Edit ${name}`);
-      actions.append(change);
+  const rowOf = (one: SeenElement, ttl: string | undefined): HTMLElement => {
+    const texts = [shown(one.name).slice(0, charactersMax), shownValue(one.value, valueMax)];
+    const row = tableRow(...texts.slice(0, type.columns.length));
+    if (ttl !== undefined) row.append(element('td', { class: 'ttl' }, ttl));
+    const actions = row.appendChild(element('td', { class: 'actions' }));
+    const offer = (label: string, onClick: () => void): void => {
+      const name = `${label} ${shown(one.name).slice(0, 40)}`;
+      actions.appendChild(button(label, onClick)).setAttribute('aria-label', name);
+    };
+    if (type.change?.needs.every(may) && editableOf(one.value) !== null) {
+      offer('Edit', () => dialogs.change(one));
     }
-    if (may(remove.needs)) {
-      const drop = button('Remove', () => this.#remove(row));
-      drop.setAttribute('aria-label', `Remove ${name}`);
-      actions.append(drop);
-    }
-    return element('tr', {}, ...cells, actions);
-  }
+    if (type.remove.needs.every(may)) offer('Remove', () => dialogs.remove(one));
+    return row;
+  };
 
-  /** Asks for a new element. */
-  add(): void {
-    const { columns, entered, add } = this.#type;
-    openForm({
-      title: 'Add an element',
-      fields: entered.map((column) => ({ label: columns[column] ?? '', isLong: column > 0 })),
-      action: 'Add',
-      submit: (values) => this.#change(add.command, entered, values, []),
-    });
-  }
+  const actionsTitle = element('span', { class: 'hidden' }, 'Actions');
+  const root = await pagedTable([...titles, actionsTitle], type.first, async (from) => {
+    const { elements, next } = type.page(await read(type.read(key, from)), key, from);
+    const ttls = hasTtls && elements.length > 0 ? await fieldTtls(open, elements) : [];
+    return { rows: elements.map((one, i) => rowOf(one, ttls[i])), next };
+  });
+  return {
+    root,
+    seen,
+    amount: length === null ? undefined : `${count(length)} ${type.nouns[length === 1 ? 0 : 1]}`,
+    actions: type.add.needs.every(may) ? [button('Add', () => dialogs.add(), 'primary')] : [],
+  };
+}
 
-  #edit(row: Row): void {
-    const { columns, edit } = this.#type;
-    if (edit === undefined) return;
-    openForm({
-      title: `Edit ${shown(row[0] ?? '')}`,
-      fields: edit.columns.map((column) => ({
-        label: columns[column] ?? '',
-        value: textOf(row[column] ?? '') ?? '',
-        isLong: true,
-      })),
-      action: 'Save',
-      submit: (values) => this.#change(edit.command, edit.columns, values, row),
-    });
-  }
-
-  #remove(row: Row): void {
-    openForm({
-      title: 'Remove this element?',
-      text: row.map((value) => shown(value).slice(0, 200)).join(' · '),
-      action: 'Remove',
-      isDangerous: true,
-      submit: (values) => this.#change(this.#type.remove.command, [], values, row),
-    });
-  }
-
-  /** @param changed the columns that the texts are for */
-  async #change(
-    command: CollectionType['add']['command'],
-    changed: readonly number[],
-    texts: readonly string[],
-    before: Row,
-  ): Promise<void> {
-    const row = this.#type.columns.map((_title, column) => {
-      const text = texts[changed.indexOf(column)];
-      return text === undefined ? (before[column] ?? '') : byteStringOf(text);
-    });
-    await run(this.#key.database, ...command(this.#key.key, row, before));
-    this.#onChanged();
-  }
+async function fieldTtls({ database, key }: OpenKey, fields: readonly SeenElement[]) {
+  const names = fields.map(({ name }) => name);
+  const ttls = await run(database, 'HPTTL', key, 'FIELDS', String(names.length), ...names);
+  return (ttls as readonly number[]).map((ms) =>
+    ms >= 0 ? duration(ms) : ms === -1 ? 'none' : 'gone',
+  );
 }

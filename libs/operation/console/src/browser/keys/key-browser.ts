@@ -1,20 +1,13 @@
-import { run } from '../commands.ts';
 import type { ConsoleSession } from '../console-data.ts';
 import { patternOfSearch } from '../scan/key-pattern.ts';
-import { byteStringOf } from '../view/byte-text.ts';
 import { button, element } from '../view/dom.ts';
-import { openForm } from '../view/form-dialog.ts';
-import { bloomType } from './bloom-view.ts';
 import { DeletionDialog } from './deletion-dialog.ts';
 import { hashOf, keyAddressOf } from './key-address.ts';
 import type { KeyAddress } from './key-address.ts';
 import { KeyList } from './key-list.ts';
 import { KeyTree } from './key-tree.ts';
 import { KeyView } from './key-view.ts';
-import { jsonType } from './text-view.ts';
-import { collectionTypes } from './value-types.ts';
-
-const types = ['string', ...Object.keys(collectionTypes), jsonType, bloomType];
+import { askForNewKey, keyTypes } from './new-key.ts';
 
 /** Finds, shows and changes keys. */
 export class KeyBrowser {
@@ -41,7 +34,7 @@ export class KeyBrowser {
       this.#list.reload();
     });
     this.#search.setAttribute('aria-label', 'Find keys');
-    const options = types.map((type) => element('option', { value: type }, type));
+    const options = keyTypes.map((type) => element('option', { value: type }, type));
     const all = element('option', { value: '' }, 'all types');
     this.#type = element('select', { 'aria-label': 'Type' }, all, ...options);
     const numbers = Array.from({ length: databases }, (_, i) =>
@@ -109,37 +102,9 @@ export class KeyBrowser {
   }
 
   #create(): void {
-    openForm({
-      title: 'New key',
-      fields: [
-        { label: 'Name' },
-        { label: 'Type', options: types },
-        { label: 'Field, or score of a sorted set' },
-        { label: 'Value', isLong: true },
-      ],
-      action: 'Create',
-      submit: async ([name = '', type = '', first = '', value = '']) => {
-        const key = byteStringOf(name);
-        const { database } = keyAddressOf(location.hash);
-        if ((await run(database, 'TYPE', key)) !== 'none') {
-          throw new Error('There is a key with this name already.');
-        }
-        await run(database, ...creation(type, key, byteStringOf(first), byteStringOf(value)));
-        this.#list.reload();
-        this.#go({ key });
-      },
+    askForNewKey(keyAddressOf(location.hash).database, (key) => {
+      this.#list.reload();
+      this.#go({ key });
     });
   }
-}
-
-/** The command that creates a key with its first element. */
-function creation(type: string, key: string, first: string, value: string): readonly string[] {
-  if (type === jsonType) return ['JSON.SET', key, '$', value, 'NX'];
-  if (type === bloomType) return ['BF.ADD', key, value];
-  const collection = collectionTypes[type];
-  if (collection === undefined) return ['SET', key, value, 'NX'];
-  const row = type === 'zset' ? [value, first] : collection.columns.map(() => value);
-  if (type === 'hash') row[0] = first;
-  if (type === 'stream') row[1] = first;
-  return collection.add.command(key, row, []);
 }

@@ -1,24 +1,32 @@
-import { assertServed, run, runAll } from '../commands.ts';
-import type { CommandReply, ConsoleCommand } from '../console-data.ts';
+import { inWords, isError, runAll } from '../commands.ts';
+import type { CommandReply } from '../console-data.ts';
 import { shown } from '../view/byte-text.ts';
-import { button, element } from '../view/dom.ts';
-import { openForm } from '../view/form-dialog.ts';
-import { bytes, duration } from '../view/format.ts';
+import { button, element, problemOf } from '../view/dom.ts';
+import { bytes } from '../view/format.ts';
 import { bloomType, bloomView } from './bloom-view.ts';
-import { CollectionView } from './collection-view.ts';
-import type { KeyOfUser } from './collection-view.ts';
+import { collectionView } from './collection-view.ts';
+import { askToDelete } from './delete-key.ts';
+import { groupsView } from './groups-view.ts';
+import { KeyTtl } from './key-ttl.ts';
+import type { OpenKey, ValueView } from './open-key.ts';
 import { jsonType, jsonView, textView } from './text-view.ts';
 import { collectionTypes } from './value-types.ts';
+
+interface Content {
+  readonly facts?: readonly (HTMLElement | string)[];
+  readonly actions?: readonly HTMLElement[];
+  readonly body?: readonly (HTMLElement | string)[];
+}
 
 /** One key: its type, size and time to live, and its value. */
 export class KeyView {
   readonly root = element('article', { class: 'key' });
-  readonly #may: KeyOfUser['may'];
+  readonly #may: OpenKey['may'];
   readonly #onDeleted: () => void;
   /** Changes with each key, so that a late answer does not replace a newer one. */
   #turn = 0;
 
-  constructor(may: (command: ConsoleCommand) => boolean, onDeleted: () => void) {
+  constructor(may: OpenKey['may'], onDeleted: () => void) {
     this.#may = may;
     this.#onDeleted = onDeleted;
   }
@@ -28,89 +36,61 @@ export class KeyView {
     this.root.replaceChildren(element('p', { class: 'empty' }, 'Choose a key to see its value.'));
   }
 
-  async show(database: number, key: string): Promise<void> {
+  /** @param notice says what the user has just done */
+  async show(database: number, key: string, notice?: string): Promise<void> {
     const turn = ++this.#turn;
-    const user = { database, key, may: this.#may };
-    const reload = (): void => void this.show(database, key);
-    try {
-      const [type, ttl, size] = await runAll(database, [
-        ['TYPE', key],
-        ['PTTL', key],
-        ['MEMORY', 'USAGE', key],
-      ]);
-      assertServed([type]);
-      const head = this.#head(user, [type, ttl, size], reload);
-      const collection = collectionTypes[String(type)];
-      let value: HTMLElement | string = '';
-      if (collection !== undefined) {
-        const view = new CollectionView(collection, user, reload);
-        await view.read();
-        const add = button('Add', () => view.add(), 'primary');
-        if (this.#may(collection.add.needs)) head.querySelector('.buttons')?.prepend(add);
-        value = view.root;
-      } else if (type === 'string') value = await textView(user);
-      else if (type === jsonType) value = await jsonView(user, size);
-      else if (type === bloomType) value = await bloomView(user, reload);
-      if (turn === this.#turn) this.root.replaceChildren(head, value);
-    } catch (error) {
-      const problem = element('p', { class: 'problem', role: 'alert' }, (error as Error).message);
-      if (turn === this.#turn) this.root.replaceChildren(problem);
-    }
-  }
-
-  #head(
-    user: KeyOfUser,
-    [type, ttl, size]: readonly (CommandReply | undefined)[],
-    reload: () => void,
-  ): HTMLElement {
-    const exists = type !== 'none';
-    const facts = exists
-      ? [
-          typeof type === 'string' ? type : 'unknown type',
-          typeof size === 'number' ? bytes(size) : '',
-          typeof ttl === 'number' && ttl >= 0 ? `expires in ${duration(ttl)}` : 'never expires',
-        ]
-      : ['This key does not exist.'];
-    const actions = exists ? this.#actions(user, reload) : [];
-    return element(
+    const reload = (text = ''): void => {
+      if (turn === this.#turn) void this.show(database, key, text);
+    };
+    const content = await this.#read({ database, key, may: this.#may, reload }).catch(
+      (error): Content => ({ body: [problemOf(error)] }),
+    );
+    if (turn !== this.#turn) return;
+    const { facts = [], actions = [], body = [] } = content;
+    const again = button('Reload', () => reload());
+    const status = element('span', { class: 'notice', role: 'status' }, notice ?? '');
+    const head = element(
       'header',
       {},
-      element('h2', {}, shown(user.key)),
-      element('p', {}, facts.filter((fact) => fact !== '').join(' · ')),
-      element('div', { class: 'buttons' }, button('Reload', reload), ...actions),
+      element('h2', {}, shown(key)),
+      element('p', {}, ...facts),
+      element('div', { class: 'buttons' }, again, ...actions, status),
     );
+    this.root.replaceChildren(head, ...body);
+    // The button that had the focus has just left the page.
+    if (notice !== undefined && document.activeElement === document.body) again.focus();
   }
 
-  #actions({ database, key, may }: KeyOfUser, reload: () => void): readonly HTMLElement[] {
-    const expire = button('Expiry', () =>
-      openForm({
-        title: 'When does this key expire?',
-        text: 'Leave the field empty to keep the key for ever.',
-        fields: [{ label: 'Seconds from now' }],
-        action: 'Save',
-        submit: async ([seconds = '']) => {
-          if (seconds.trim() === '') await run(database, 'PERSIST', key);
-          else await run(database, 'EXPIRE', key, seconds.trim());
-          reload();
-        },
-      }),
-    );
-    const remove = button(
-      'Delete',
-      () =>
-        openForm({
-          title: 'Delete this key?',
-          text: shown(key),
-          action: 'Delete',
-          isDangerous: true,
-          submit: async () => {
-            await run(database, 'DEL', key);
-            this.#onDeleted();
-          },
-        }),
-      'danger',
-    );
-    const mayExpire = may('expire') && may('persist');
-    return [...(mayExpire ? [expire] : []), ...(may('del') ? [remove] : [])];
+  async #read(place: Omit<OpenKey, 'type'>): Promise<Content> {
+    const { database, key, may } = place;
+    const [type, size] = await runAll(database, [
+      ['TYPE', key],
+      ['MEMORY', 'USAGE', key],
+    ]);
+    if (isError(type)) throw new Error(inWords(type.error));
+    if (type === 'none') return { facts: ['This key does not exist.'] };
+    const open = { ...place, type: String(type) };
+    const ttl = new KeyTtl(open);
+    const [value, groups] = await Promise.all([
+      valueView(open, size),
+      type === 'stream' && may('xinfo|groups') ? groupsView(open).catch(problemOf) : '',
+      ttl.read(),
+    ]);
+    const facts = [open.type, value.amount, typeof size === 'number' && bytes(size)];
+    const remove = button('Delete', () => askToDelete(open, value, this.#onDeleted), 'danger');
+    return {
+      facts: [`${facts.filter(Boolean).join(' · ')} · `, ttl.text],
+      actions: [...(value.actions ?? []), ...ttl.actions, ...(may('del') ? [remove] : [])],
+      body: [groups, value.root],
+    };
   }
+}
+
+async function valueView(open: OpenKey, size: CommandReply | undefined): Promise<ValueView> {
+  const collection = collectionTypes[open.type];
+  if (collection !== undefined) return collectionView(open, collection);
+  if (open.type === 'string') return textView(open);
+  if (open.type === jsonType) return jsonView(open, size);
+  if (open.type === bloomType) return bloomView(open);
+  return { root: element('p', { class: 'empty' }, 'This page cannot show this type.'), seen: [] };
 }

@@ -1,9 +1,14 @@
 import { run } from '../commands.ts';
+import type { Command } from '../commands.ts';
 import type { CommandReply } from '../console-data.ts';
-import { byteStringOf, shown, textOf } from '../view/byte-text.ts';
-import { element, setText } from '../view/dom.ts';
+import type { Edit } from '../edit-data.ts';
+import { sendEdit } from '../edits/send-edit.ts';
+import { element } from '../view/dom.ts';
 import { bytes } from '../view/format.ts';
-import type { KeyOfUser } from './collection-view.ts';
+import { ConflictError, handleSubmission } from '../view/submission.ts';
+import type { Submit } from '../view/submission.ts';
+import { editableOf, editedValue, shownValue } from '../view/value-text.ts';
+import type { OpenKey, ValueView } from './open-key.ts';
 
 export const jsonType = 'ReJSON-RL';
 
@@ -13,52 +18,92 @@ const bytesMax = 256 * 1024;
 const documentBytesMax = 2 * 1024 * 1024;
 const jsonLayout = ['INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' '];
 
-/** Stores a byte string. The reply is null if the key does not exist. */
-type Save = (value: string) => Promise<CommandReply>;
+interface TextType {
+  readonly read: Command;
+  readonly mayWrite: boolean;
+  readonly replace: (seen: string, value: string) => Edit;
+}
 
 /** The value of a string. */
-export async function textView({ database, key, may }: KeyOfUser): Promise<HTMLElement> {
-  const value = String(await run(database, 'GETRANGE', key, '0', String(bytesMax)));
-  const save: Save = (text) => run(database, 'SET', key, text, 'XX', 'KEEPTTL');
-  return editor(value, may('set') ? save : null);
+export function textView(open: OpenKey): Promise<ValueView> {
+  const { key, may } = open;
+  return view(open, {
+    read: ['GETRANGE', key, '0', String(bytesMax)],
+    mayWrite: may('set'),
+    replace: (seen, value) => ({
+      checks: [],
+      commands: [['SET', key, value, 'IFEQ', seen, 'KEEPTTL']],
+      declined: null,
+    }),
+  });
 }
 
 /**
- * A JSON document. The server indents it, because the browser would round its numbers.
+ * A JSON document. It stays text, and the server indents it: the browser would round its numbers.
  * @param size the reply of MEMORY USAGE
  */
-export async function jsonView(
-  { database, key, may }: KeyOfUser,
-  size: CommandReply | undefined,
-): Promise<HTMLElement> {
+export async function jsonView(open: OpenKey, size: CommandReply | undefined): Promise<ValueView> {
   if (typeof size === 'number' && size > documentBytesMax) {
     const text =
       'This document is too large for this page. JSON.GET with a path reads a part of it.';
-    return element('p', { class: 'empty' }, text);
+    return { root: element('p', { class: 'empty' }, text), seen: [] };
   }
-  const value = String((await run(database, 'JSON.GET', key, ...jsonLayout)) ?? '');
-  const save: Save = (text) => run(database, 'JSON.SET', key, '$', text, 'XX');
-  return editor(value, may('json.set') ? save : null);
+  const { key, may } = open;
+  const read = ['JSON.GET', key, ...jsonLayout];
+  return view(open, {
+    read,
+    mayWrite: may('json.set'),
+    replace: (seen, value) => ({
+      checks: [{ command: read, reply: seen }],
+      commands: [['JSON.SET', key, '$', value, 'XX']],
+      declined: null,
+    }),
+  });
 }
 
-function editor(value: string, save: Save | null): HTMLElement {
-  const text = textOf(value);
-  const isPart = value.length > bytesMax;
+async function view(open: OpenKey, type: TextType): Promise<ValueView> {
+  const read = async () => String((await run(open.database, ...type.read)) ?? '');
+  const value = await read();
+  const seen = [{ command: type.read, reply: value }];
   const area = element('textarea', { 'aria-label': 'Value', spellcheck: 'false' });
-  area.value = isPart ? shown(value.slice(0, bytesMax)) : shown(value);
+  area.value = shownValue(value.slice(0, bytesMax));
   area.rows = Math.min(24, Math.max(4, area.value.split('\n').length + 1));
-  area.readOnly = isPart || text === null || save === null;
-  const note = element('p', { class: 'empty', role: 'status' });
-  if (isPart) setText(note, `These are the first ${bytes(bytesMax)}.`);
-  else if (text === null) setText(note, 'This value is not text, so it cannot be edited here.');
-  if (area.readOnly) return element('div', {}, area, note);
-  const form = element('form', {}, area, note, element('button', { class: 'primary' }, 'Save'));
-  form.addEventListener('submit', (event) => {
-    event.preventDefault();
-    save?.(byteStringOf(area.value)).then(
-      (reply) => setText(note, reply === null ? 'The key does not exist any more.' : 'Saved.'),
-      (error: unknown) => setText(note, (error as Error).message),
-    );
-  });
-  return form;
+  const obstacle = obstacleOf(value);
+  area.readOnly = obstacle !== null || !type.mayWrite;
+  if (area.readOnly) {
+    return {
+      root: element('div', {}, area, element('p', { class: 'empty' }, obstacle ?? '')),
+      seen,
+    };
+  }
+
+  const saveOver =
+    (expected: string): Submit =>
+    ([text = '']) => {
+      // The reload after a success would drop what the user types meanwhile.
+      area.readOnly = true;
+      return sendEdit(open, type.replace(expected, editedValue(value, text)), async () => {
+        const now = await read();
+        const override = { label: 'Overwrite', submit: saveOver(now) };
+        return new ConflictError('The value has changed since you read it.', {
+          current: shownValue(now, bytesMax),
+          ...(obstacleOf(now) === null && { override }),
+        });
+      });
+    };
+  const onSettled = (isDone: boolean): void => {
+    area.readOnly = isDone;
+    if (isDone) open.reload('Saved.');
+  };
+  const send = element('button', { class: 'primary' }, 'Save');
+  const form = element('form', {}, area, send);
+  form.append(
+    handleSubmission({ form, send, controls: [area], submit: saveOver(value), onSettled }),
+  );
+  return { root: form, seen };
+}
+
+function obstacleOf(value: string): string | null {
+  if (value.length > bytesMax) return `These are the first ${bytes(bytesMax)}.`;
+  return editableOf(value) === null ? 'This value is not text, so it cannot be edited here.' : null;
 }

@@ -1,154 +1,147 @@
+import { pairsOf } from '../commands.ts';
 import type { Command } from '../commands.ts';
 import type { CommandReply, ConsoleCommand } from '../console-data.ts';
-
-/** A row of a collection. All texts are byte strings. */
-export type Row = readonly string[];
+import {
+  hashEdits,
+  listEdits,
+  setEdits,
+  sortedSetEdits,
+  streamEdits,
+} from '../edits/element-edits.ts';
+import type { ElementEdits, SeenElement } from '../edits/element-edits.ts';
+import { byteStringOf, shown } from '../view/byte-text.ts';
+import { shownValue } from '../view/value-text.ts';
 
 interface Page {
-  readonly rows: readonly Row[];
+  readonly elements: readonly SeenElement[];
   /** Where the next page begins, or null. */
   readonly next: string | null;
 }
 
-interface Change {
-  /** What the user needs to be allowed. */
-  readonly needs: ConsoleCommand;
-  readonly command: (key: string, row: Row, before: Row) => Command;
-}
-
 /** How the page reads and changes the values of one type. */
-export interface CollectionType {
-  readonly columns: readonly string[];
+export interface CollectionType extends ElementEdits {
+  readonly nouns: readonly [one: string, several: string];
+  readonly columns: readonly [name: string, value?: string];
+  /** What the user enters for a new element. */
+  readonly entered: readonly string[];
+  readonly length: ConsoleCommand;
+  /** The command that reads the value of one element by its name. */
+  readonly lookup?: string;
   readonly first: string;
   readonly read: (key: string, from: string) => Command;
-  readonly page: (reply: CommandReply, from: string) => Page;
-  /** The columns that a new row needs. */
-  readonly entered: readonly number[];
-  readonly add: Change;
-  readonly remove: Change;
-  /** Absent where the elements cannot change. */
-  readonly edit?: Change & { readonly columns: readonly number[] };
+  readonly page: (reply: CommandReply, key: string, from: string) => Page;
 }
 
-const pageSize = 100;
-
-/** Fails if the list has changed since it was read: the index may mean another element now. */
-const ifUnchanged = `if redis.call('LINDEX', KEYS[1], ARGV[1]) ~= ARGV[2] then
-  return redis.error_reply('ERR The list has changed. Reload it and try again.')
-end
-`;
-const replaceElement = `${ifUnchanged}return redis.call('LSET', KEYS[1], ARGV[1], ARGV[3])`;
-/** LREM finds elements by their value, so the element first gets one that no other has. */
-const removeElement = `${ifUnchanged}local mark = 'removed'
-while redis.call('LPOS', KEYS[1], mark) do mark = mark .. '.' end
-redis.call('LSET', KEYS[1], ARGV[1], mark)
-return redis.call('LREM', KEYS[1], 1, mark)`;
-
-/** These add an element, or change the one that is there. */
-const setField: Change = {
-  needs: 'hset',
-  command: (key, [field = '', value = '']) => ['HSET', key, field, value],
-};
-const setScore: Change = {
-  needs: 'zadd',
-  command: (key, [member = '', score = '']) => ['ZADD', key, score, member],
-};
+export const pageSize = 100;
+/** A long value is shown in part; the dialog that edits it has all of it. */
+export const charactersMax = 2_000;
 
 export const collectionTypes: Readonly<Record<string, CollectionType>> = {
   hash: {
+    ...hashEdits,
+    nouns: ['field', 'fields'],
     columns: ['Field', 'Value'],
+    entered: ['Field', 'Value'],
+    length: 'hlen',
+    lookup: 'HGET',
     first: '0',
     read: (key, from) => ['HSCAN', key, from, 'COUNT', String(pageSize)],
-    page: (reply) => scanned(reply, 2),
-    entered: [0, 1],
-    add: setField,
-    edit: { ...setField, columns: [1] },
-    remove: { needs: 'hdel', command: (key, [field = '']) => ['HDEL', key, field] },
+    page: (reply, key) =>
+      scanned(reply, (items) => textPairsOf(items).map((pair) => lookedUp('HGET', key, ...pair))),
   },
   list: {
+    ...listEdits,
+    nouns: ['element', 'elements'],
     columns: ['Index', 'Element'],
+    entered: ['Element'],
+    length: 'llen',
+    lookup: 'LINDEX',
     first: '0',
-    read: (key, from) => ['LRANGE', key, from, String(Number(from) + pageSize - 1)],
-    page: (reply, from) =>
-      ranged(
-        texts(reply).map((element, i) => [String(Number(from) + i), element]),
-        from,
-      ),
-    entered: [1],
-    add: { needs: 'rpush', command: (key, [, element = '']) => ['RPUSH', key, element] },
-    edit: {
-      needs: 'eval',
-      columns: [1],
-      command: (key, [index = '', element = ''], [, before = '']) => [
-        ...['EVAL', replaceElement, '1', key],
-        ...[index, before, element],
-      ],
-    },
-    remove: {
-      needs: 'eval',
-      command: (key, [index = '', element = '']) => [
-        ...['EVAL', removeElement, '1', key],
-        ...[index, element],
-      ],
+    read: (key, from) => ['LRANGE', key, ...rangeAt(from)],
+    page: (reply, key, from) => {
+      const indexOf = (i: number): string => String(Number(from) + i);
+      const elements = (reply as readonly string[]).map((value, i, all) => {
+        // The neighbors reveal a shift that has brought an equal element to this index.
+        const [start, end] = [Math.max(0, i - 1), Math.min(all.length - 1, i + 1)];
+        const command = ['LRANGE', key, indexOf(start), indexOf(end)];
+        return { name: indexOf(i), value, checks: [{ command, reply: all.slice(start, end + 1) }] };
+      });
+      return ranged(elements, from);
     },
   },
   set: {
+    ...setEdits,
+    nouns: ['member', 'members'],
     columns: ['Member'],
+    entered: ['Member'],
+    length: 'scard',
     first: '0',
     read: (key, from) => ['SSCAN', key, from, 'COUNT', String(pageSize)],
-    page: (reply) => scanned(reply, 1),
-    entered: [0],
-    add: { needs: 'sadd', command: (key, [member = '']) => ['SADD', key, member] },
-    remove: { needs: 'srem', command: (key, [member = '']) => ['SREM', key, member] },
+    page: (reply) =>
+      scanned(reply, (items) => items.map((name) => ({ name, value: '', checks: [] }))),
   },
   zset: {
+    ...sortedSetEdits,
+    nouns: ['member', 'members'],
     columns: ['Member', 'Score'],
+    entered: ['Member', 'Score'],
+    length: 'zcard',
+    lookup: 'ZSCORE',
     first: '0',
-    read: (key, from) => [
-      ...['ZRANGE', key, from, String(Number(from) + pageSize - 1)],
-      'WITHSCORES',
-    ],
-    page: (reply, from) => ranged(inRows(texts(reply), 2), from),
-    entered: [0, 1],
-    add: setScore,
-    edit: { ...setScore, columns: [1] },
-    remove: { needs: 'zrem', command: (key, [member = '']) => ['ZREM', key, member] },
+    read: (key, from) => ['ZRANGE', key, ...rangeAt(from), 'WITHSCORES'],
+    page: (reply, key, from) =>
+      ranged(
+        textPairsOf(reply as readonly string[]).map((pair) => lookedUp('ZSCORE', key, ...pair)),
+        from,
+      ),
   },
   stream: {
-    columns: ['Id', 'Field', 'Value'],
+    ...streamEdits,
+    nouns: ['entry', 'entries'],
+    columns: ['ID', 'Fields'],
+    entered: ['Field', 'Value'],
+    length: 'xlen',
     first: '+',
     read: (key, from) => ['XREVRANGE', key, from, '-', 'COUNT', String(pageSize)],
-    page: (reply) => {
+    page: (reply, key) => {
       const entries = (reply ?? []) as readonly (readonly [string, readonly string[]])[];
-      const rows = entries.flatMap(([id, fields]) =>
-        inRows(fields, 2).map((field) => [id, ...field]),
-      );
-      const last = entries.at(-1)?.[0];
-      return { rows, next: entries.length < pageSize || last === undefined ? null : `(${last}` };
+      const elements = entries.map(([id, fields]) => {
+        const lines = textPairsOf(fields).map(
+          ([name, value]) => `${shown(name)}: ${shownValue(value, charactersMax)}`,
+        );
+        const check = { command: ['XREVRANGE', key, id, id], reply: [[id, fields]] };
+        return { name: id, value: byteStringOf(lines.join('\n')), checks: [check] };
+      });
+      return { elements, next: afterIds(entries) };
     },
-    entered: [1, 2],
-    add: {
-      needs: 'xadd',
-      command: (key, [, field = '', value = '']) => ['XADD', key, '*', field, value],
-    },
-    remove: { needs: 'xdel', command: (key, [id = '']) => ['XDEL', key, id] },
   },
 };
 
-const texts = (reply: CommandReply): readonly string[] => (reply ?? []) as readonly string[];
-
-function scanned(reply: CommandReply, width: number): Page {
-  const [cursor, items] = reply as readonly [string, readonly string[]];
-  return { rows: inRows(items, width), next: cursor === '0' ? null : cursor };
-}
-
-const ranged = (rows: readonly Row[], from: string): Page => ({
-  rows,
-  next: rows.length < pageSize ? null : String(Number(from) + pageSize),
+export const lookedUp = (
+  lookup: string,
+  key: string,
+  name: string,
+  value: string,
+): SeenElement => ({
+  name,
+  value,
+  checks: [{ command: [lookup, key, name], reply: value }],
 });
 
-function inRows(items: readonly string[], width: number): readonly Row[] {
-  const rows: Row[] = [];
-  for (let i = 0; i < items.length; i += width) rows.push(items.slice(i, i + width));
-  return rows;
+/** Where the page after these rows begins, each of which starts with the ID of a stream's entry. */
+export const afterIds = (rows: readonly (readonly [string, ...unknown[]])[]): string | null =>
+  rows.length < pageSize ? null : `(${rows.at(-1)?.[0]}`;
+
+const textPairsOf = (items: readonly string[]) => pairsOf(items) as [string, string][];
+
+function scanned(reply: CommandReply, parse: (items: readonly string[]) => SeenElement[]): Page {
+  const [cursor, items] = reply as readonly [string, readonly string[]];
+  return { elements: parse(items), next: cursor === '0' ? null : cursor };
 }
+
+const rangeAt = (from: string): readonly string[] => [from, String(Number(from) + pageSize - 1)];
+
+const ranged = (elements: readonly SeenElement[], from: string): Page => ({
+  elements,
+  next: elements.length < pageSize ? null : String(Number(from) + pageSize),
+});

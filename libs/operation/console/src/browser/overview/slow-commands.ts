@@ -1,13 +1,16 @@
 import { run } from '../commands.ts';
+import { consoleClientName } from '../console-data.ts';
 import type { CommandReply } from '../console-data.ts';
 import { shown } from '../view/byte-text.ts';
 import { element, setText } from '../view/dom.ts';
 import { milliseconds, time } from '../view/format.ts';
 
 const shownMax = 10;
+/** The newest entries may all be the console's own. */
+const readMax = 1_000;
 const charactersMax = 200;
 
-/** The slow log. It is read again when it has a new entry. */
+/** The slow log without the console's own requests. It is read again when it has a new entry. */
 export class SlowCommands {
   readonly root: HTMLElement;
   readonly #content = element('div');
@@ -32,8 +35,11 @@ export class SlowCommands {
     this.#isReading = true;
     const options = hasGaps ? ['REACHABLE'] : [];
     try {
-      const reply = await run(0, 'SLOWLOG', 'GET', ...options, String(shownMax));
-      this.#content.replaceChildren(content(Array.isArray(reply) ? reply : [], atMs));
+      const reply = await run(0, 'SLOWLOG', 'GET', ...options, String(readMax));
+      const calls = (reply as readonly (readonly CommandReply[])[]).filter(
+        ([, , , , , clientName]) => clientName !== consoleClientName,
+      );
+      this.#content.replaceChildren(content(calls.slice(0, shownMax), atMs));
     } catch (error) {
       this.#content.replaceChildren(element('p', { class: 'empty' }, (error as Error).message));
     }
@@ -43,7 +49,7 @@ export class SlowCommands {
 
 function content(calls: readonly CommandReply[], nowMs: number): HTMLElement {
   if (calls.length === 0) {
-    return element('p', { class: 'empty' }, 'No command took longer than slowlog-log-slower-than.');
+    return element('p', { class: 'empty' }, 'The slow log has no command of another client.');
   }
   const items = calls.map((call) => {
     const [, atS, microseconds, args, client] = call as readonly CommandReply[];

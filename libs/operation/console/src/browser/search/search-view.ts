@@ -1,9 +1,10 @@
 import { itemsOf, pairsOf, run } from '../commands.ts';
 import type { CommandReply } from '../console-data.ts';
 import { keyLink } from '../keys/key-address.ts';
-import { byteStringOf, shown, textOf } from '../view/byte-text.ts';
+import { byteStringOf, shown } from '../view/byte-text.ts';
 import { element, setText } from '../view/dom.ts';
 import { bytes, count } from '../view/format.ts';
+import { editableOf } from '../view/value-text.ts';
 
 const start = '#/search';
 const hitsMax = 20;
@@ -98,7 +99,7 @@ function tableOf(hits: readonly CommandReply[]): HTMLElement {
 
 /** A value that is no text is usually a vector, whose bytes tell nobody anything. */
 function lineOf(name: string, value: string): string {
-  const text = textOf(value) ?? `(${bytes(value.length)})`;
+  const text = editableOf(value) ?? `(${bytes(value.length)})`;
   const short = text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)} …` : text;
   return name === '$' ? short : `${shown(name)}: ${short}`;
 }

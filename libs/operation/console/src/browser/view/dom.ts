@@ -36,6 +36,9 @@ export function button(label: string, onClick: () => void, className = ''): HTML
   return created;
 }
 
+export const problemOf = (error: unknown): HTMLElement =>
+  element('p', { class: 'problem', role: 'alert' }, (error as Error).message);
+
 /** Leaves the node alone if nothing changes, for the sake of selections and screen readers. */
 export function setText(node: Node, text: string): void {
   if (node.textContent !== text) node.textContent = text;

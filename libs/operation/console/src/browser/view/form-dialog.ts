@@ -1,4 +1,6 @@
-import { button, element, setText } from './dom.ts';
+import { button, element } from './dom.ts';
+import { handleSubmission } from './submission.ts';
+import type { Submit } from './submission.ts';
 
 interface FormField {
   readonly label: string;
@@ -15,8 +17,8 @@ export interface FormOptions {
   /** What the button does: `Save`. */
   readonly action: string;
   readonly isDangerous?: boolean;
-  /** Receives the texts of the fields. If it fails, the dialog stays open and says why. */
-  readonly submit: (values: readonly string[]) => Promise<void>;
+  /** If it fails, the dialog stays open and says why. */
+  readonly submit: Submit;
 }
 
 type Control = HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement;
@@ -25,7 +27,6 @@ type Control = HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement;
 export function openForm(options: FormOptions): void {
   const { title, text, fields = [], action, isDangerous = false, submit } = options;
   const controls = fields.map(controlOf);
-  const problem = element('p', { class: 'problem', role: 'alert' });
   const send = element('button', { class: isDangerous ? 'danger' : 'primary' }, action);
   const form = element(
     'form',
@@ -35,7 +36,6 @@ export function openForm(options: FormOptions): void {
     ...controls.map((control, i) =>
       element('label', {}, element('span', {}, fields[i]?.label ?? ''), control),
     ),
-    problem,
     element(
       'footer',
       {},
@@ -44,20 +44,14 @@ export function openForm(options: FormOptions): void {
     ),
   );
   const dialog = element('dialog', { 'aria-label': title }, form);
-  form.addEventListener('submit', (event) => {
-    event.preventDefault();
-    send.disabled = true;
-    submit(controls.map(({ value }) => value)).then(
-      () => dialog.close(),
-      (error: unknown) => {
-        setText(problem, (error as Error).message);
-        send.disabled = false;
-      },
-    );
-  });
+  const show = (): void => {
+    if (!dialog.open) document.body.appendChild(dialog).showModal();
+  };
+  // A user who has closed the dialog without waiting must still learn of a failure.
+  const onSettled = (isDone: boolean): void => (isDone ? dialog.close() : show());
+  form.lastElementChild?.before(handleSubmission({ form, send, controls, submit, onSettled }));
   dialog.addEventListener('close', () => dialog.remove());
-  document.body.append(dialog);
-  dialog.showModal();
+  show();
 }
 
 function controlOf({ value = '', options, isLong = false }: FormField): Control {

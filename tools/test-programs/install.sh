@@ -26,7 +26,7 @@ if [ ${#packages[@]} -gt 0 ]; then
   done
 fi
 
-# Usage: from_conda_forge NAME PROGRAM VERSION
+# Usage: from_conda_forge NAME PROGRAM VERSION [PACKAGE]
 from_conda_forge() {
   has "$1" && return
   if ! has micromamba; then
@@ -34,7 +34,7 @@ from_conda_forge() {
     exit 1
   fi
   micromamba create --yes --quiet --prefix "$prefix/lib/$1" --channel conda-forge \
-    --override-channels "$2=$3"
+    --override-channels "${4:-$2}=$3"
   ln -sf "$prefix/lib/$1/bin/$2" "$prefix/bin/$1"
 }
 
@@ -43,6 +43,7 @@ from_conda_forge redis-server-8.8 redis-server 8.8.0
 from_conda_forge valkey-server-9.1 valkey-server 9.1
 from_conda_forge grpcurl grpcurl 1
 from_conda_forge go go 1.26
+from_conda_forge helm helm 4.2 kubernetes-helm
 
 # Node.js on an emulated arm64 processor, for the determinism test.
 if ! has node-arm64; then

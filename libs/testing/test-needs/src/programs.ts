@@ -10,6 +10,7 @@ export const programs = [
   'go',
   'grpcurl',
   'haproxy',
+  'helm',
   'langgraph-python',
   'moto_server',
   'node-arm64',

@@ -1,58 +1,75 @@
-# A cluster of three nodes. First create its secrets and set the image:
-#   kubectl create secret generic kiwi --from-literal=password=… --from-literal=secret="$(openssl rand -base64 32)"
-#   kubectl apply -f deploy/kubernetes/kiwi.yaml
-# kustomization.yaml adds shards. docs/deployment.md says how to grow, shrink and upgrade.
+# Generated from deploy/helm/kiwi by "npm run manifest".
+# A cluster of three nodes. docs/deployment.md says how to install, scale and upgrade it.
+---
+# Source: kiwi/templates/poddisruptionbudget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: kiwi
+  labels:
+    app.kubernetes.io/name: "kiwi"
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: "kiwi"
+
+---
+# Source: kiwi/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
   name: kiwi
-  labels: { app.kubernetes.io/name: kiwi }
+  labels:
+    app.kubernetes.io/name: "kiwi"
 spec:
   # For clients: any node serves reads and writes.
-  selector: { app.kubernetes.io/name: kiwi }
+  selector:
+    app.kubernetes.io/name: "kiwi"
   ports:
     - { name: redis, port: 7379, targetPort: kiwi }
 ---
+# Source: kiwi/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
   name: kiwi-members
-  labels: { app.kubernetes.io/name: kiwi }
+  labels:
+    app.kubernetes.io/name: "kiwi"
+    app.kubernetes.io/component: members
 spec:
   # Gives each node a name. They must find each other before any of them is ready. All ports of a
   # pod answer at its name, also those of further shards, cluster clients and Sentinel clients.
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: { app.kubernetes.io/name: kiwi }
+  selector:
+    app.kubernetes.io/name: "kiwi"
   ports:
     - { name: kiwi, port: 7379, targetPort: kiwi }
+
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: kiwi
-  labels: { app.kubernetes.io/name: kiwi }
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: { app.kubernetes.io/name: kiwi }
----
+# Source: kiwi/templates/statefulset.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: kiwi
-  labels: { app.kubernetes.io/name: kiwi }
+  labels:
+    app.kubernetes.io/name: "kiwi"
 spec:
   serviceName: kiwi-members
   replicas: 3
   # A single node is not ready without a majority, so the nodes start together.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: { app.kubernetes.io/name: kiwi }
+    matchLabels:
+      app.kubernetes.io/name: "kiwi"
   template:
     metadata:
-      labels: { app.kubernetes.io/name: kiwi }
-      annotations: { prometheus.io/scrape: 'true', prometheus.io/port: '7379' }
+      labels:
+        app.kubernetes.io/name: "kiwi"
+      annotations:
+        prometheus.io/port: "7379"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -70,7 +87,8 @@ spec:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
-                matchLabels: { app.kubernetes.io/name: kiwi }
+                matchLabels:
+                  app.kubernetes.io/name: "kiwi"
       containers:
         - name: kiwi
           image: registry.example/kiwi:1.1.0
@@ -105,21 +123,23 @@ spec:
               fi
               exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
           env:
-            # The first three nodes found the cluster. Set it to false once they run, so that a node
-            # that has lost its volume joins as a new member.
+            # The first three nodes bootstrap the cluster. Set it to false once they run, so that a
+            # node that has lost its volume joins as a new member.
             - name: FOUNDING
               value: 'true'
             - name: KIWI_BINDING
-              value: 0.0.0.0
+              value: "0.0.0.0"
             - name: KIWI_DATA_DIR
-              value: /data
+              value: "/data"
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             # The names by which browsers and tools reach the nodes.
             - name: KIWI_SERVER_HOST_NAMES
-              value: kiwi
+              value: "kiwi,kiwi.$(NAMESPACE),kiwi.$(NAMESPACE).svc,kiwi.$(NAMESPACE).svc.cluster.local"
             - name: KIWI_REQUIREPASS
-              valueFrom: { secretKeyRef: { name: kiwi, key: password } }
+              valueFrom: { secretKeyRef: { name: "kiwi", key: "password" } }
             - name: KIWI_CLUSTER_SECRET
-              valueFrom: { secretKeyRef: { name: kiwi, key: secret } }
+              valueFrom: { secretKeyRef: { name: "kiwi", key: "secret" } }
           ports:
             - { name: kiwi, containerPort: 7379 }
           # Kiwi closes its port at SIGTERM, so the Service must stop sending clients first.
@@ -144,8 +164,11 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
           resources:
-            requests: { cpu: '1', memory: 2Gi }
-            limits: { memory: 2Gi }
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: "1"
+              memory: 2Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

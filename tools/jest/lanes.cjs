@@ -9,7 +9,7 @@ const coresPerCluster = 2;
 const portRanges = 4;
 /** These specs of kiwi-e2e put no load on a cluster while they watch the clock. */
 const lightSpecs = [
-  /^(deployment|docs|examples|oracle|package|quick-start|releases|users)\b/,
+  /^(deployment(?!.pods)|docs|examples|oracle|package|quick-start|releases|users)\b/,
   /^(determinism|heap-estimates|backup.s3|feeds.feed-operation|security(?!.tls|.members))\b/,
   /^(migration.import-export|shards.moving-data|operation.(command-line|data-limit|full-disk))\b/,
 ];

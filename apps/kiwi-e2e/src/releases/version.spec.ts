@@ -8,10 +8,11 @@ import { kindsIn } from './stored-data.ts';
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
-it('all packages and the image for Kubernetes have the version that the program reports', () => {
+it('all packages, the Helm chart and its image have the version that the program reports', () => {
   const manifests = repositoryFiles().filter((file) => basename(file) === 'package.json');
   expect(manifests).toContain('package.json');
   expect(manifests.filter((file) => JSON.parse(read(file)).version !== release)).toEqual([]);
+  expect(read('deploy/helm/kiwi/Chart.yaml')).toContain(`\nversion: ${release}\n`);
   expect(read('deploy/kubernetes/kiwi.yaml')).toContain(`/kiwi:${release}\n`);
 });
 

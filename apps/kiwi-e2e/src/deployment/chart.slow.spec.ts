@@ -1,0 +1,113 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
+import { parse } from 'yaml';
+import { runProgram } from '../harness/child-process.ts';
+import { readDeployFile } from './deploy-files.ts';
+import { chart, parseManifest, renderChart, statefulSetOf } from './manifest.ts';
+import type { Manifest } from './manifest.ts';
+
+const example = parse(
+  /```yaml\n([^]*?)```/.exec(readDeployFile('../docs/deployment.md'))?.[1] ?? '',
+);
+
+/** The resources by name, without the fields that an upgrade may change. */
+function immutableFields(manifest: Manifest): Record<string, unknown> {
+  const mutable = { replicas: null, template: null, ports: null };
+  return Object.fromEntries(
+    manifest.map(({ kind, metadata, spec }) => [
+      `${kind}/${metadata.name}`,
+      { ...spec, ...mutable },
+    ]),
+  );
+}
+
+needs(describe, 'helm')('The Helm chart', () => {
+  it.each([
+    ['its defaults', {}],
+    ['the values of the manual', example],
+  ])('passes helm lint with %s', async (_, values) => {
+    const args = ['lint', '--strict', chart, `--set-json=${JSON.stringify(values)}`];
+    expect(await runProgram('helm', args)).toEqual({
+      code: 0,
+      output: expect.stringContaining(' 0 chart(s) failed'),
+    });
+  });
+
+  it('renders kiwi.yaml, which "npm run manifest" updates', () => {
+    expect(parseManifest(readDeployFile('kubernetes/kiwi.yaml'))).toEqual(renderChart());
+  });
+
+  it('keeps the names and immutable fields of the manifest of 1.1', () => {
+    const old = parseManifest(readFileSync(new URL('kiwi-1.1.yaml', import.meta.url), 'utf8'));
+    for (const values of [{}, { ...example, nodes: 5, storage: {}, serviceMonitor: {} }]) {
+      expect(immutableFields(renderChart(values))).toEqual(immutableFields(old));
+    }
+  });
+
+  it('scales without a restart', () => {
+    const { spec } = statefulSetOf(renderChart());
+    expect(statefulSetOf(renderChart({ nodes: 5 })).spec).toEqual({ ...spec, replicas: 5 });
+  });
+
+  it('shares no name or selector between two releases', () => {
+    const manifest = renderChart({ serviceMonitor: { enabled: true } }, 'jobs');
+    expect(new Set(manifest.map(({ metadata }) => metadata.name))).toEqual(
+      new Set(['jobs', 'jobs-members']),
+    );
+    expect(JSON.stringify(manifest)).not.toMatch(/kiwi-|io\/name":"kiwi/);
+  });
+
+  it('lets Prometheus scrape each shard once, with TLS', () => {
+    const manifest = renderChart({ ...example, shards: 2 });
+    const [clients, members] = manifest.filter(({ kind }) => kind === 'Service');
+    const names = ['kiwi', 'kiwi-1'];
+    const tlsConfig = { serverName: 'kiwi', ca: { secret: { name: 'kiwi-tls', key: 'ca.crt' } } };
+    expect(manifest.find(({ kind }) => kind === 'ServiceMonitor')?.spec).toMatchObject({
+      selector: { matchLabels: members?.metadata.labels },
+      endpoints: names.map((port) => ({ port, scheme: 'https', tlsConfig })),
+    });
+    expect(clients?.metadata.labels).not.toEqual(members?.metadata.labels);
+    expect(members?.spec['ports']).toMatchObject(names.map((name) => ({ name, targetPort: name })));
+    expect(statefulSetOf(manifest).spec.template.spec.containers[0].ports).toEqual(
+      names.map((name, shard) => ({ name, containerPort: 7379 + shard })),
+    );
+    expect(JSON.stringify(manifest)).not.toContain('prometheus.io/scrape');
+  });
+
+  it('passes resources, storage and scheduling on', () => {
+    const pod = { nodeSelector: { disk: 'ssd' }, tolerations: [{ key: 'database' }] };
+    const { spec } = statefulSetOf(
+      renderChart({ ...example, ...pod, antiAffinityTopologyKey: '' }),
+    );
+    expect(spec).toMatchObject({
+      template: { spec: { ...pod, containers: [{ resources: example.resources }] } },
+      volumeClaimTemplates: [
+        { spec: { storageClassName: 'ssd', resources: { requests: { storage: '100Gi' } } } },
+      ],
+    });
+    expect(spec.template.spec).not.toHaveProperty('affinity');
+  });
+
+  it('refuses an upgrade that does not say whether to bootstrap', () => {
+    expect(() => renderChart({}, 'kiwi', '--is-upgrade')).toThrow('Set bootstrap to false');
+    expect(renderChart({ bootstrap: true }, 'kiwi', '--is-upgrade')).toEqual(renderChart());
+  });
+
+  it('refuses a release name that cannot name a Service', () => {
+    expect(() => renderChart({}, 'my.kiwi')).toThrow('The release name');
+  });
+
+  it.each([
+    [{ nodes: 2 }, 'nodes'],
+    [{ replicas: 5 }, 'replicas'],
+    [{ bootstrap: 'false' }, 'bootstrap'],
+    [{ storage: { size: '20GB' } }, 'size'],
+    [{ tls: { enabled: true } }, 'enabled'],
+    [{ backup: { existingClaim: 'a', s3: { url: 's3://b' } } }, 'only one of'],
+    [{ backup: { s3: { existingSecret: 'a' } } }, 'need backup.s3.url'],
+    [{ settings: { 'cluster-shards': 2 } }, 'settings.cluster-shards'],
+  ])('refuses %j', (values, text) => {
+    expect(() => renderChart(values)).toThrow(text);
+  });
+});

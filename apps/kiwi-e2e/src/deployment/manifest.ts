@@ -1,0 +1,65 @@
+import { execFileSync } from 'node:child_process';
+import { parseAllDocuments } from 'yaml';
+import { deployPath } from './deploy-files.ts';
+
+/** These types have only the fields that the specs read. */
+interface Resource<Spec = Record<string, unknown>> {
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly labels: Record<string, string> };
+  readonly spec: Spec;
+}
+
+interface Container {
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly env: readonly {
+    readonly name: string;
+    readonly value?: string;
+    readonly valueFrom?: {
+      readonly secretKeyRef?: { readonly name: string; readonly key: string };
+      readonly fieldRef?: { readonly fieldPath: string };
+    };
+  }[];
+  readonly ports: readonly object[];
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
+  readonly readinessProbe: { readonly httpGet: { readonly path: string } };
+}
+
+interface Volume {
+  readonly name: string;
+  readonly secret?: { readonly secretName: string };
+  readonly persistentVolumeClaim?: { readonly claimName: string };
+}
+
+export type StatefulSet = Resource<{
+  readonly serviceName: string;
+  readonly replicas: number;
+  readonly template: {
+    readonly spec: {
+      readonly containers: readonly [Container];
+      readonly volumes?: readonly Volume[];
+    };
+  };
+}>;
+
+export type Manifest = readonly Resource[];
+
+export const chart = deployPath('helm/kiwi');
+
+export function parseManifest(text: string): Manifest {
+  return parseAllDocuments(text).map((document) => {
+    if (document.errors.length > 0) throw document.errors[0];
+    return document.toJS() as Resource;
+  });
+}
+
+/** Renders the chart, which needs no Kubernetes. */
+export function renderChart(values: object = {}, release = 'kiwi', ...flags: string[]): Manifest {
+  const args = ['template', release, chart, '--values=-', ...flags];
+  const input = JSON.stringify(values);
+  return parseManifest(execFileSync('helm', args, { input, encoding: 'utf8', stdio: 'pipe' }));
+}
+
+export function statefulSetOf(manifest: Manifest): StatefulSet {
+  return manifest.find(({ kind }) => kind === 'StatefulSet') as StatefulSet;
+}

@@ -1,0 +1,80 @@
+# docs/deployment.md says how to install, scale, reshard and upgrade.
+
+# Build the image from deploy/container/Containerfile, and push it to your registry.
+image:
+  repository: registry.example/kiwi
+  # The default is the chart's appVersion.
+  tag: ''
+imagePullSecrets: []
+
+# The number of pods, at least 3. Remove their members before you lower it.
+nodes: 3
+# The number of processes in each pod. Run "kiwi reshard" after you raise it, or before you lower it.
+shards: 1
+
+# Whether the first three pods bootstrap a cluster if their volumes are empty. An installation
+# assumes true, and an upgrade needs a value. Set it to false once the cluster runs, so that a pod
+# that has lost its volume joins as a new member.
+bootstrap: null
+
+# The resources of a pod. Request a core for each shard. The shards share the memory.
+resources:
+  requests: { cpu: '1', memory: 2Gi }
+  limits: { memory: 2Gi }
+
+# The volume of a pod. Kubernetes refuses a change of these values after the installation.
+storage:
+  size: 20Gi
+  # An empty name means the default class.
+  className: ''
+
+auth:
+  # The Secret with the password and the cluster secret. The default is the name of the release.
+  existingSecret: ''
+  passwordKey: password
+  clusterSecretKey: secret
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt turns TLS on. For the release "kiwi", the certificate
+  # must name kiwi, each pod as kiwi-0.kiwi-members and so on, and the address 127.0.0.1.
+  existingSecret: ''
+  # Whether clients use TLS: "required", "allowed" or "off".
+  clients: required
+  # Whether members use TLS among themselves.
+  members: true
+
+# Either existingClaim or s3.url turns the continuous backup on.
+backup:
+  # A ReadWriteMany claim, to which the user 1000 can write.
+  existingClaim: ''
+  s3:
+    # For example, s3://bucket/prefix.
+    url: ''
+    # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    existingSecret: ''
+    # The URL of a store other than Amazon S3.
+    endpoint: ''
+    region: ''
+  keepDays: 7
+
+# Lets the Prometheus Operator scrape every process. The job has the name of the release.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  # Further fields of each endpoint, such as basicAuth.
+  endpoint: { interval: 10s }
+
+# Further settings of docs/configuration.md by the names of their flags, such as "maxmemory: 1gb".
+settings: {}
+# The names by which browsers reach the console, besides those of the Service.
+hostNames: []
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# No two pods share a value of this node label. An empty key lets them share a machine, for trials.
+antiAffinityTopologyKey: kubernetes.io/hostname
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+podAnnotations: {}

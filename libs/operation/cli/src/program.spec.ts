@@ -167,6 +167,11 @@ describe('kiwi', () => {
     expect(await runKiwi(['add', 'new:7379'], { env })).toMatchObject({ exitCode: 0, stderr: '' });
   });
 
+  it('the member with the highest id can be removed', async () => {
+    answers['POST /cluster/leave'] = { body: {} };
+    expect((await kiwi('remove', '4294967295')).stdout).toMatch(/Member 4294967295 was removed/);
+  });
+
   it('a refusal is printed with its reason', async () => {
     const error = { code: 'last_voter', message: 'the cluster would have no voter' };
     answers['POST /cluster/leave'] = { status: 409, body: { error } };

@@ -57,7 +57,7 @@ async function nextLeader(client: AdminClient): Promise<number | null> {
 }
 
 function nodeIdOf(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) {
+  if (!/^\d{1,10}$/.test(text)) {
     throw new CliError(`"${text}" is not the id of a member. "kiwi status" lists them.`);
   }
   return Number(text);

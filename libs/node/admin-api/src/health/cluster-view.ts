@@ -35,7 +35,8 @@ export function isAlive(view: MemberView): boolean {
 
 /** Log entries that a member lacks. Null when nobody knows. */
 export function lagOf({ status }: ClusterView, view: MemberView): number | null {
-  const position = view.member.match_index ?? view.status?.last_index ?? null;
+  // A new leader's match index is 0 until the member answers, whatever its log holds.
+  const position = view.member.match_index || (view.status?.last_index ?? null);
   return position === null ? null : Math.max(0, status.last_index - position);
 }
 

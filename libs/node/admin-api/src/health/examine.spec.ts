@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Member, NodeStatus } from './answers.ts';
+import { lagOf } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
 import { examine, examineMember } from './examine.ts';
 
@@ -90,6 +91,11 @@ describe('kiwi doctor', () => {
   it('finds nothing in a healthy cluster', () => {
     expect(examine(cluster(3), nowMs)).toEqual([]);
     expect(examine(cluster(1, {}, { mode: 'standalone' }), nowMs)).toEqual([]);
+  });
+
+  it('knows no lag of a dead member that the leader has never heard', () => {
+    const view = cluster(3, { 3: { isSilent: true, member: { match_index: 0 } } });
+    expect(view.members.map((one) => lagOf(view, one))).toEqual([0, 0, null]);
   });
 
   it('finds what is wrong with data on disk', () => {

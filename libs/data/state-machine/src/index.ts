@@ -106,7 +106,7 @@ export type { RoomMeasurement } from './entry/control-entries.ts';
 export { unlimitedBytes } from './memory/logged-room.ts';
 export type { StoredRoom } from './memory/logged-room.ts';
 export { narrowedRead } from './moves/narrowed-read.ts';
-export type { OutgoingMove, StoredSlots, Stray } from './moves/stored-slots.ts';
+export type { OutgoingMove, StoredSlots } from './moves/stored-slots.ts';
 export { errorOfOutcome } from './indexes/catalog-outcome.ts';
 export type { CatalogOutcome } from './indexes/catalog-outcome.ts';
 export { catalogLimits, isStoredCatalog } from './indexes/stored-catalog.ts';

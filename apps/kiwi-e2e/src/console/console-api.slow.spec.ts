@@ -34,6 +34,16 @@ describe('the web console of a node with a password', () => {
     return ((await response.json()) as { replies: unknown }).replies;
   };
 
+  it('does not run a repeated request again', async () => {
+    const send = async (id: string) => (await post({ id, commands: [['INCR', 'typed']] })).json();
+    expect(await send('a')).toEqual({ replies: [1] });
+    expect(await send('a')).toEqual({
+      replies: [{ error: expect.stringMatching(/^INDETERMINATE/) }],
+    });
+    expect(await send('b')).toEqual({ replies: [2] });
+    expect(await run([['GETDEL', 'typed']])).toEqual(['2']);
+  });
+
   it('serves its page to browsers, and nothing from elsewhere', async () => {
     const page = await get('/', { accept: 'text/html' });
     expect(page.headers.get('content-type')).toBe('text/html; charset=utf-8');

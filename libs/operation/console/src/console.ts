@@ -3,12 +3,13 @@ import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import { requestBytesMax } from './browser/console-data.ts';
-import type { ConsoleSession } from './browser/console-data.ts';
+import type { CommandReply, ConsoleSession } from './browser/console-data.ts';
 import type { EditResult } from './browser/edit-data.ts';
 import type { LocalClient, ServerLine } from './commands/local-connection.ts';
+import { readRequestId, RecentRequests } from './commands/recent-requests.ts';
 import { converse, readCommandRequest, runCommands } from './commands/run-commands.ts';
 import type { CommandCaller, Send } from './commands/run-commands.ts';
-import { readEditRequest, RecentEdits } from './edits/edit-requests.ts';
+import { readEditRequest } from './edits/edit-requests.ts';
 import { runEdit } from './edits/run-edit.ts';
 import { pageHeaders, pageRoutes } from './page-routes.ts';
 import type { ProcessReport, ShardProcesses } from './shards/shard-processes.ts';
@@ -43,7 +44,8 @@ export class Console {
   readonly #port: ConsolePort;
   readonly #own: OwnRecord;
   readonly #streams: LiveStreams;
-  readonly #edits = new RecentEdits();
+  readonly #edits = new RecentRequests<Promise<EditResult>>();
+  readonly #writes = new RecentRequests<Promise<readonly CommandReply[] | null>>();
   readonly #clock: Clock;
   readonly #stopMeasuring: Cancel;
 
@@ -138,12 +140,16 @@ export class Console {
   }
 
   async #run(request: AdminRequest): Promise<AdminResponse> {
-    const replies = await runCommands(
-      (connection) => this.#port.connect(connection),
-      callerOf(request),
-      readCommandRequest(request.body),
-      this.#clock,
-    );
+    const asked = readCommandRequest(request.body);
+    const { id } = request.body as { readonly id?: unknown };
+    const user = userOf(request.caller.authorization);
+    const run = () =>
+      runCommands((client) => this.#port.connect(client), callerOf(request), asked, this.#clock);
+    const running =
+      id === undefined
+        ? run()
+        : this.#writes.once(user, readRequestId(id), run, Promise.resolve(null));
+    const replies = (await running) ?? asked.commands.map(() => repeated);
     return { headers: json, body: JSON.stringify({ replies }) };
   }
 
@@ -166,6 +172,10 @@ export class Console {
     return { headers: json, body: JSON.stringify(result) };
   }
 }
+
+const repeated = {
+  error: 'INDETERMINATE The browser repeated this request. The first one may have taken effect.',
+};
 
 const callerOf = ({ caller, callerPort }: AdminRequest): CommandCaller => ({
   remote: { host: caller.host, port: callerPort },

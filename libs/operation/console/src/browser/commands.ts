@@ -42,11 +42,18 @@ export async function runAll(
   return replies;
 }
 
+/** `crypto.randomUUID` exists only on pages with HTTPS. */
+export const randomId = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-');
+
+/** Runs the commands of one request, and only once even if the browser repeats it. */
+export const runOnce: typeof runAll = (database, commands) => send(database, commands, randomId());
+
 async function send(
   database: number,
   commands: readonly Command[],
+  id?: string,
 ): Promise<readonly CommandReply[]> {
-  const request = new Blob([JSON.stringify({ database, commands })]);
+  const request = new Blob([JSON.stringify({ database, commands, id })]);
   // The node would close the connection in the middle of it.
   if (request.size > requestBytesMax) throw new RefusedError('This is too long to edit it here.');
   const response = await fetch('/console/commands', {

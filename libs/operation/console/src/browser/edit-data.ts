@@ -15,7 +15,7 @@ export interface Edit {
 }
 
 export interface EditRequest extends Edit {
-  /** A browser repeats a request by itself when a connection breaks. The id makes it run once. */
+  /** It makes a repeated request run once. */
   readonly id: string;
   readonly database: number;
   readonly key: string;

@@ -1,4 +1,4 @@
-import { isError, runAll } from '../commands.ts';
+import { isError, runOnce } from '../commands.ts';
 import type { Command } from '../commands.ts';
 import { element, setText } from '../view/dom.ts';
 import { openForm } from '../view/form-dialog.ts';
@@ -69,7 +69,7 @@ export class CommandLine {
     const isSelect = command[0]?.toLowerCase() === 'select';
     try {
       // SELECT must also lead out of a database that the user may no longer use.
-      const [, reply = null] = await runAll(isSelect ? 0 : this.#database, [naming, command]);
+      const [, reply = null] = await runOnce(isSelect ? 0 : this.#database, [naming, command]);
       if (isSelect && reply === 'OK') this.#select(Number(command[1]));
       this.#print(output, replyText(command, reply), isError(reply));
     } catch (error) {

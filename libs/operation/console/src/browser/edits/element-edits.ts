@@ -1,7 +1,8 @@
+import { randomId } from '../commands.ts';
 import type { Command } from '../commands.ts';
 import type { ConsoleCommand } from '../console-data.ts';
 import type { Check, Edit } from '../edit-data.ts';
-import { hasType, randomId } from './send-edit.ts';
+import { hasType } from './send-edit.ts';
 
 /** An element of a collection, as the user saw it. All texts are byte strings. */
 export interface SeenElement {

@@ -1,4 +1,4 @@
-import { inWords, run } from '../commands.ts';
+import { inWords, randomId, run } from '../commands.ts';
 import { requestBytesMax } from '../console-data.ts';
 import type { Check, Edit, EditRequest, EditResult } from '../edit-data.ts';
 import { ConflictError, UnknownOutcomeError } from '../view/submission.ts';
@@ -9,9 +9,6 @@ export interface TypedKey {
   /** The reply of TYPE when the user opened the key. */
   readonly type: string;
 }
-
-/** `crypto.randomUUID` exists only on pages with HTTPS. */
-export const randomId = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
 export const hasType = (key: string, type: string): Check => ({
   command: ['TYPE', key],

@@ -1,4 +1,4 @@
-import { runAll } from '../commands.ts';
+import { runOnce } from '../commands.ts';
 import { deleteKeys } from '../scan/key-deletion.ts';
 import { KeyScan } from '../scan/key-scan.ts';
 import type { KeyFilter } from '../scan/key-scan.ts';
@@ -122,7 +122,7 @@ export class DeletionDialog {
     this.#leave.focus();
     const outcome = await deleteKeys({
       scan: new KeyScan(this.#filter),
-      send: (commands) => runAll(this.#filter.database, commands),
+      send: (commands) => runOnce(this.#filter.database, commands),
       signal,
       onProgress: (deleted) => {
         if (expected !== null) this.#progress.value = deleted / expected;

@@ -5,7 +5,7 @@ const benchmarks = {
   compare: ['compare/main.mjs', 'everyday commands, beside Redis or other builds (default)'],
   gate: ['compare/gate.mjs', 'fails if Kiwi is clearly slower than the previous release'],
   sustained: ['sustained/main.mjs', 'lasting loads on millions of keys, with their latencies'],
-  figures: ['figures/main.mjs', 'measures and rewrites the figures of docs/performance.md'],
+  figures: ['figures/main.mjs', 'measures and rewrites the tables and charts in the docs'],
   network: ['network/main.mjs', 'three nodes with delays between them, beside etcd and Redis'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   checkpoints: ['latency/checkpoints.mjs', 'what checkpoints add to that latency'],

@@ -1,17 +1,17 @@
 import { grouped } from '../common/program.mjs';
 
-const [width, left, longest, top] = [720, 130, 510, 44];
+const [width, right, top] = [720, 640, 44];
 const [barHeight, gap] = [12, 10];
 /** These colours are legible on a light and on a dark page. */
 const grey = '#7d8590';
 export const colours = { green: '#3f9d4f', lightGreen: '#9bcf8f', red: '#d1493f', blue: '#6a8fc7' };
 
 /**
- * Draws the rates of each load. Each has its own scale, because they differ by a hundred times.
+ * Draws the values of each group. Each has its own scale, because they differ by a hundred times.
  *
- * @param chart `series` are pairs of name and colour, and `groups` have a `label` and their `rates`
+ * @param chart `series` are pairs of name and colour, and `groups` have a `label` and their `values`
  */
-export function renderChart({ title, caption, series, groups }) {
+export function renderChart({ title, caption, series, groups, labelWidth: left = 130 }) {
   const groupHeight = series.length * barHeight + gap;
   const height = top + groups.length * groupHeight;
   const legend = series.map(
@@ -21,17 +21,17 @@ export function renderChart({ title, caption, series, groups }) {
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="11" fill="${grey}" role="img">
 <title>${title}</title>
 ${text(left, 12, caption)}
-${[...legend, ...groups.flatMap((group, i) => renderGroup(group, series, top + i * groupHeight))].join('\n')}
+${[...legend, ...groups.flatMap((group, i) => renderGroup(group, series, left, top + i * groupHeight))].join('\n')}
 </svg>
 `;
 }
 
-function renderGroup({ label, rates }, series, y) {
-  const bars = rates.flatMap((rate, i) => {
-    if (rate === 0) return [];
-    const length = Math.max(1, Math.round((longest * rate) / Math.max(...rates)));
+function renderGroup({ label, values }, series, left, y) {
+  const bars = values.flatMap((value, i) => {
+    if (value === 0) return [];
+    const length = Math.max(1, Math.round(((right - left) * value) / Math.max(...values)));
     const at = y + i * barHeight;
-    return bar(left, at, length, series[i][1]) + text(left + length + 5, at + 9, grouped(rate));
+    return bar(left, at, length, series[i][1]) + text(left + length + 5, at + 9, grouped(value));
   });
   return [text(0, y + (series.length * barHeight) / 2 + 2, label, ' font-size="13"'), ...bars];
 }

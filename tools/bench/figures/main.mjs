@@ -1,15 +1,15 @@
-// Measures all figures of docs/performance.md at one commit: npm run bench -- figures.
+// Measures the published figures at one commit: npm run bench -- figures.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describeEnvironment, kvrocksVersion, newestRedis } from '../common/environment.mjs';
 import { runProgram, say } from '../common/program.mjs';
 import { sections } from './sections.mjs';
 
-const page = 'docs/performance.md';
+const page = 'docs/reference/benchmarks.md';
 
 const definition = {
   command: 'bench -- figures',
   summary:
-    `Runs the benchmarks behind ${page}, and rewrites its tables and charts.\n` +
+    `Rewrites the tables of ${page} and the charts of docs/performance.md.\n` +
     'It needs a quiet machine for half an hour, and redis-server, kvrocks and etcd on the PATH.',
   numbers: {},
   lists: { only: [Object.keys(sections), 'tables to print, without changing the page'] },
@@ -33,12 +33,14 @@ await runProgram(definition, async ({ options }) => {
     for (const [path, content] of Object.entries(files)) writeFileSync(path, content);
   }
   writeFileSync(page, markdown);
-  say(`${page} has the new figures. Run npm run format, and check its sentences against them.`);
+  say(`${page} and the charts have the new figures. Run npm run format.`);
+  say('Then update the text of that page, docs/performance.md and README.md to match.');
 });
 
 function methodOf({ commit, date, cores, cpu, node }) {
+  const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
   return (
-    `\`npm run bench -- figures\` measured the tables that name no other command at commit ` +
+    `\`npm run bench -- figures\` measured Kiwi ${version} at commit ` +
     `${commit.slice(0, 8)} on ${date.slice(0, 10)}, with ${cores} cores (${cpu}), ` +
     `Node.js ${node.slice(1)}, Redis ${newestRedis().version} and Kvrocks ${kvrocksVersion()}.\n`
   );

@@ -26,7 +26,7 @@ export function renderNetwork({ loads, results }) {
         .filter((run) => run.kind === kind && run.place === 'leader' && run.clients === 50)
         .map(({ roundTripMs, all }) => ({
           label: `${label}, ${roundTripMs} ms`,
-          rates: all.map((one) => one?.rate ?? 0),
+          values: all.map((one) => one?.rate ?? 0),
         })),
     ),
   });

@@ -1,5 +1,6 @@
 import { grouped } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
+import { compared, figureOf, ratioOfCells, withRatio } from './cells.mjs';
 import { colours, renderChart } from './chart.mjs';
 import { renderNetwork } from './network.mjs';
 import { Output } from './output.mjs';
@@ -24,6 +25,17 @@ function table(head, rows) {
   return { text: renderTable([head, ...rows]) };
 }
 
+/** Draws rows that begin with a label, Kiwi's cell and the rival's cell. */
+function chartAgainst(rival, caption, rows) {
+  return renderChart({
+    title: `Kiwi compared with ${rival[0]}`,
+    caption,
+    labelWidth: 220,
+    series: [['Kiwi', colours.green], rival],
+    groups: rows.map(([label, own, other]) => ({ label, values: [own, other].map(figureOf) })),
+  });
+}
+
 async function speed() {
   const output = await Output.of(`sustained --with-kvrocks --loads ${Object.keys(loads).join()}`);
   const { results } = output.runs();
@@ -37,9 +49,18 @@ async function speed() {
   const rows = groups.map(({ label, one, three, redis, kvrocks }) => [
     label,
     ...[one, three, redis, kvrocks].map(rate),
-    ...[redis.ratios.rate, redis.ratios.p99Ms].map((ratio) => ratio.toFixed(2)),
+    ratioOfCells(rate(one), rate(redis)),
+    redis.ratios.p99Ms.toFixed(2),
   ]);
-  const head = ['Per second', 'One node', 'Three', 'Redis', 'Kvrocks', 'Rate', 'p99'];
+  const head = [
+    'Per second',
+    'One node',
+    'Three nodes',
+    'Redis',
+    'Kvrocks',
+    'Throughput ratio',
+    'p99 ratio',
+  ];
   const chart = renderChart({
     title: 'The speed of Kiwi beside Redis and Kvrocks',
     caption: 'Requests per second, with every write synced to disk before its reply',
@@ -51,7 +72,7 @@ async function speed() {
     ],
     groups: groups.map(({ label, one, three, redis, kvrocks }) => ({
       label,
-      rates: [one, three, redis, kvrocks].map((row) => row?.medians.rate ?? 0),
+      values: [one, three, redis, kvrocks].map((row) => row?.medians.rate ?? 0),
     })),
   });
   return { ...table(head, rows), files: { 'docs/speed.svg': chart } };
@@ -68,12 +89,18 @@ async function memory() {
   const rows = [
     ['strings', '10 million strings of 100 bytes'],
     ['hashes', '500,000 hashes of 10 fields'],
-    ['mixed', 'The mixed data'],
+    ['mixed', 'Mixed data'],
   ].map(([name, label]) => {
     const own = output.from(`(${name})`);
-    return [label, ...['memory beyond', 'restart'].flatMap((start) => own.row(start).slice(0, 2))];
+    return [label, ...['memory beyond', 'restart'].flatMap((start) => compared(own.row(start)))];
   });
-  return table(['Data', 'Memory', 'Redis', 'Restart', 'Redis'], rows);
+  const chart = chartAgainst(
+    ['Redis', colours.red],
+    'Resident memory in MB (less is better, scaled per row)',
+    rows,
+  );
+  const head = ['Data', 'Memory', 'Redis', 'Restart', 'Redis'];
+  return { ...table(head, rows), files: { 'docs/memory.svg': chart } };
 }
 
 async function disk() {
@@ -95,11 +122,13 @@ async function disk() {
     ['Hash fields of 1 kB per second', values.row('elements per second into a hash')],
     ['Jobs scheduled per second', values.row('jobs per second into')],
     ['Jobs taken per second', values.row('jobs per second out')],
-  ];
-  return table(
-    ['Figure', 'Kiwi', 'Compared with'],
-    rows.map(([label, cells]) => [label, ...cells.slice(0, 2)]),
+  ].map(([label, cells]) => [label, ...compared(cells)]);
+  const chart = chartAgainst(
+    ['Kvrocks', colours.blue],
+    'Throughput with more data than memory (scaled per row)',
+    rows.filter(([label, , other]) => label.endsWith('per second') && other.includes('Kvrocks')),
   );
+  return { ...table(['Figure', 'Kiwi', 'Compared with'], rows), files: { 'docs/disk.svg': chart } };
 }
 
 async function latency() {
@@ -121,16 +150,19 @@ async function feeds() {
   return table(
     ['Figure', 'One node', 'Two shards'],
     [
-      ['Rate of SETs beside a feed, against none', ratio(output, 'Beside'), ''],
-      ['Rate of SETs into a feed, against none', ratio(output, 'Into'), ''],
-      ['Time from a write to its reader, against BLPOP', ...both('Write to reader')],
-      ['Rate of catching up, against XRANGE', ...both('Pages')],
+      ['SET throughput outside a feed, vs. no feed', ratio(output, 'Beside'), ''],
+      ['SET throughput into a feed, vs. no feed', ratio(output, 'Into'), ''],
+      ['Latency from write to reader, vs. BLPOP', ...both('Write to reader')],
+      ['Catch-up throughput, vs. XRANGE', ...both('Pages')],
     ],
   );
 }
 
 async function shards() {
   const output = await Output.of('shards --depths 16 --rounds 5 --seconds 1');
-  const rows = ['SET', 'GET'].map((name) => [name, ...output.row(`${name}, 16`).slice(2)]);
+  const rows = ['SET', 'GET'].map((name) => {
+    const [nodes, ...sharded] = output.row(`${name}, 16`).slice(2);
+    return [name, nodes, ...sharded.map((cell) => withRatio(cell, ratioOfCells(cell, nodes)))];
+  });
   return table(['Per command', 'Four nodes', 'Four shards', 'Forwarded'], rows);
 }

@@ -1,4 +1,4 @@
-/** The kinds of operating errors; see `docs/errors.md` for every code. */
+/** The kinds of operating errors; see `docs/reference/error-codes.md` for every code. */
 export type KiwiErrorKind = 'config' | 'network' | 'storage' | 'raft';
 
 type ErrorOptions = { cause?: unknown; details?: Readonly<Record<string, unknown>> };

@@ -9,7 +9,7 @@ export const colours = { green: '#3f9d4f', lightGreen: '#9bcf8f', red: '#d1493f'
 /**
  * Draws the values of each group. Each has its own scale, because they differ by a hundred times.
  *
- * @param chart `series` are pairs of name and colour, and `groups` have a `label` and their `values`
+ * @param chart `series` are pairs of name and colour, and `groups` have a `label` and `values`
  */
 export function renderChart({ title, caption, series, groups, labelWidth: left = 130 }) {
   const groupHeight = series.length * barHeight + gap;

@@ -7,7 +7,11 @@ const layer = (name, ...below) => ({
 });
 
 const clockAndRandomness = [
-  { object: 'Date', property: 'now', message: 'Time is injected: see docs/architecture.md.' },
+  {
+    object: 'Date',
+    property: 'now',
+    message: 'Time is injected: see docs/internals/architecture.md.',
+  },
   { object: 'Math', property: 'random', message: 'Randomness is injected.' },
   { object: 'performance', property: 'now', message: 'Time is injected.' },
 ];
@@ -20,7 +24,7 @@ const timers = [
   'fetch',
 ].map((name) => ({ name, message: 'Timers and I/O are injected: this layer is deterministic.' }));
 
-const message = 'A node receives this as part of its World: see docs/architecture.md.';
+const message = 'A node receives this as part of its World: see docs/internals/architecture.md.';
 const outsideGlobals = ['setTimeout', 'setInterval', 'setImmediate', 'performance', 'process'].map(
   (name) => ({ name, message }),
 );

@@ -1,5 +1,5 @@
 # Generated from deploy/helm/kiwi by "npm run manifest".
-# A cluster of three nodes. docs/deployment.md says how to install, scale and upgrade it.
+# A cluster of three nodes. docs/operating/deployment.md says how to install, scale and upgrade it.
 ---
 # Source: kiwi/templates/poddisruptionbudget.yaml
 apiVersion: policy/v1

@@ -1,4 +1,4 @@
-# The cluster of kiwi.yaml with four shards. Prepare it as docs/deployment.md says, then:
+# The cluster of kiwi.yaml with four shards. Prepare it as docs/operating/deployment.md says, then:
 #   kubectl apply -k deploy/kubernetes
 # For more shards, raise KIWI_SHARDS, add resources and ports, apply, and run "kiwi reshard".
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -151,7 +151,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The data of member {{ $labels.member }} differs from that of the others.
-          description: Its clients may get wrong answers. "kiwi doctor" names the slot, and docs/recovery.md says how to rebuild the member.
+          description: Its clients may get wrong answers. "kiwi doctor" names the slot, and docs/operating/recovery.md says how to rebuild the member.
 
       - alert: KiwiDiskDamaged
         expr: kiwi_disk_damaged == 1 or increase(kiwi_disk_repairs_total[1h]) > 0

@@ -1,4 +1,4 @@
-// Draws docs/failover.svg from a real failover: npm run picture.
+// Draws docs/images/failover.svg from a real failover: npm run picture.
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { runProgram, say } from '../bench/common/program.mjs';
@@ -6,13 +6,13 @@ import { Nodes } from '../bench/failover/nodes.mjs';
 import { drawFailover } from './draw-failover.mjs';
 import { recordFailover } from './record-failover.mjs';
 
-const target = fileURLToPath(new URL('../../docs/failover.svg', import.meta.url));
+const target = fileURLToPath(new URL('../../docs/images/failover.svg', import.meta.url));
 
 const definition = {
   command: 'picture --',
   summary:
     'Kills the leader of three nodes with kill -9 while a client counts, and draws what happened\n' +
-    'into docs/failover.svg. Fails if the client gets an error, or a write is lost or doubled.',
+    'into docs/images/failover.svg. Fails if the client gets an error, or a write is lost or doubled.',
   numbers: {},
 };
 

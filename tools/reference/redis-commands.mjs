@@ -91,7 +91,7 @@ function refusedSection() {
     `${reason}.`
       .replace(/\bkiwi [a-z]+/g, code)
       .replace(/^./, (letter) => letter.toUpperCase())
-      .replace(/docs\/(\S+)\.md/, '[$1](../$1.md)'),
+      .replace(/docs\/(\w+)\/(\S+)\.md/, '[$2](../$1/$2.md)'),
   ]);
   const text = 'These commands of Redis get an error that gives the reason.';
   return section('Refused commands', text, table(['Commands', 'Reason'], rows));

@@ -1,4 +1,4 @@
-// Draws docs/console.png from three nodes under a light load: npm run picture:console.
+// Draws docs/images/console.png from three nodes under a light load: npm run picture:console.
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ try {
   const page = await browser.newPage({ viewport: { width: 1280, height: 600 } });
   await page.goto(`http://127.0.0.1:${ports[0]}/`);
   const picture = sleep(loadMs - 3000).then(() =>
-    page.screenshot({ path: join(root, 'docs/console.png') }),
+    page.screenshot({ path: join(root, 'docs/images/console.png') }),
   );
   await Promise.all([picture, ...ports.map(load)]);
 } finally {

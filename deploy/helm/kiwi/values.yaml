@@ -1,4 +1,4 @@
-# docs/deployment.md says how to install, scale, reshard and upgrade.
+# docs/operating/deployment.md says how to install, scale, reshard and upgrade.
 
 # Build the image from deploy/container/Containerfile, and push it to your registry.
 image:
@@ -64,7 +64,7 @@ serviceMonitor:
   # Further fields of each endpoint, such as basicAuth.
   endpoint: { interval: 10s }
 
-# Further settings of docs/configuration.md by the names of their flags, such as "maxmemory: 1gb".
+# Further settings of docs/reference/configuration.md by the names of their flags, such as "maxmemory: 1gb".
 settings: {}
 # The names by which browsers reach the console, besides those of the Service.
 hostNames: []

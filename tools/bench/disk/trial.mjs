@@ -16,7 +16,7 @@ const usualBudget = 512 * mebibyte;
 export const memoryTargets = {
   /** That is 670 MB with the usual budget. */
   tight: (budget) => budget + 670e6 - usualBudget,
-  /** The rule for sizing a machine in docs/sizing.md. */
+  /** The rule for sizing a machine in docs/operating/sizing.md. */
   manual: (budget) => 1.7 * budget + 300 * mebibyte,
 };
 

@@ -9,7 +9,7 @@ const page = 'docs/reference/benchmarks.md';
 const definition = {
   command: 'bench -- figures',
   summary:
-    `Rewrites the tables of ${page} and the charts of docs/performance.md.\n` +
+    `Rewrites the tables of ${page} and the charts of docs/internals/performance.md.\n` +
     'It needs a quiet machine for half an hour, and redis-server, kvrocks and etcd on the PATH.',
   numbers: {},
   lists: { only: [Object.keys(sections), 'tables to print, without changing the page'] },
@@ -34,7 +34,7 @@ await runProgram(definition, async ({ options }) => {
   }
   writeFileSync(page, markdown);
   say(`${page} and the charts have the new figures. Run npm run format.`);
-  say('Then update the text of that page, docs/performance.md and README.md to match.');
+  say('Then update the text of that page, docs/internals/performance.md and README.md to match.');
 });
 
 function methodOf({ commit, date, cores, cpu, node }) {

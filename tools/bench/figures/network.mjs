@@ -31,5 +31,5 @@ export function renderNetwork({ loads, results }) {
     ),
   });
   const text = renderTable([['Round trip', 'Clients', ...names], ...rows]);
-  return { text, files: { 'docs/network.svg': chart } };
+  return { text, files: { 'docs/images/network.svg': chart } };
 }

@@ -75,7 +75,7 @@ async function speed() {
       values: [one, three, redis, kvrocks].map((row) => row?.medians.rate ?? 0),
     })),
   });
-  return { ...table(head, rows), files: { 'docs/speed.svg': chart } };
+  return { ...table(head, rows), files: { 'docs/images/speed.svg': chart } };
 }
 
 async function network() {
@@ -100,7 +100,7 @@ async function memory() {
     rows,
   );
   const head = ['Data', 'Memory', 'Redis', 'Restart', 'Redis'];
-  return { ...table(head, rows), files: { 'docs/memory.svg': chart } };
+  return { ...table(head, rows), files: { 'docs/images/memory.svg': chart } };
 }
 
 async function disk() {
@@ -128,7 +128,10 @@ async function disk() {
     'Throughput with more data than memory (scaled per row)',
     rows.filter(([label, , other]) => label.endsWith('per second') && other.includes('Kvrocks')),
   );
-  return { ...table(['Figure', 'Kiwi', 'Compared with'], rows), files: { 'docs/disk.svg': chart } };
+  return {
+    ...table(['Figure', 'Kiwi', 'Compared with'], rows),
+    files: { 'docs/images/disk.svg': chart },
+  };
 }
 
 async function latency() {

@@ -10,7 +10,7 @@ import { keysOf, stepsToBuild } from './values.ts';
 import type { Command, Shape } from './values.ts';
 
 const budgetMebibytes = 8;
-/** The rule of `docs/sizing.md` sizes the machine, and Kiwi takes half of that for its heap. */
+/** The rule of `docs/operating/sizing.md` sizes the machine. Half of that is the heap. */
 const heapFor = (valueMebibytes: number): number =>
   Math.floor((1.7 * budgetMebibytes + 300 + 8 * valueMebibytes) / 2);
 export const heaps = { smallest: heapFor(0), forLargestValues: heapFor(64), withoutBudget: 128 };

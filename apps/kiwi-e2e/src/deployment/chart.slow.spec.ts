@@ -8,7 +8,7 @@ import { chart, parseManifest, renderChart, statefulSetOf } from './manifest.ts'
 import type { Manifest } from './manifest.ts';
 
 const example = parse(
-  /```yaml\n([^]*?)```/.exec(readDeployFile('../docs/deployment.md'))?.[1] ?? '',
+  /```yaml\n([^]*?)```/.exec(readDeployFile('../docs/operating/deployment.md'))?.[1] ?? '',
 );
 
 /** The resources by name, without the fields that an upgrade may change. */

@@ -16,7 +16,7 @@ it.each([
   'container/Containerfile',
   'systemd/kiwi.service',
 ])('%s uses only variables that Kiwi reads', (file) => {
-  const manual = readDeployFile('../docs/configuration.md');
+  const manual = readDeployFile('../docs/reference/configuration.md');
   const names = readDeployFile(file).match(/\bKIWI_[A-Z_]+/g) ?? [];
   expect(names).not.toEqual([]);
   expect(names.filter((name) => !manual.includes(`\`${name}\``))).toEqual([]);

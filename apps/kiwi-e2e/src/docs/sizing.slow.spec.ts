@@ -2,12 +2,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { expect, it } from '@jest/globals';
 import { sizingTables } from './sizing-tables.ts';
 
-const page = new URL('../../../../docs/sizing.md', import.meta.url);
+const page = new URL('../../../../docs/operating/sizing.md', import.meta.url);
 
 /** The formatter aligns the columns of a narrow table. */
 const unaligned = (text: string) => text.replace(/ +\|/g, ' |').replace(/-{4,}/g, '---');
 
-it('docs/sizing.md has the figures of the source (UPDATE_DOCS=1 writes them)', async () => {
+it('docs/operating/sizing.md has the figures of the source (UPDATE_DOCS=1 writes them)', async () => {
   const text = await readFile(page, 'utf8');
   let current = text;
   for (const [name, [head = [], ...rows]] of Object.entries(sizingTables())) {

@@ -9,7 +9,7 @@ import { killChildren, runKiwi, serverProgram, startChild } from '../harness/chi
 import { freePorts } from '../harness/free-ports.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-const manual = readFileSync(join(root, 'docs/members.md'), 'utf8');
+const manual = readFileSync(join(root, 'docs/operating/members.md'), 'utf8');
 const section = /^## From one node to three$[^]*?^## /m.exec(manual)?.[0] ?? '';
 const [alone = '', first = '', second = '', third = '', members = '', rebalance = '', ...untested] =
   section.match(/(?<=^ {4}kiwi ).*/gm) ?? [];

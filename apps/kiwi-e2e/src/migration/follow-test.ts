@@ -115,7 +115,7 @@ export class FollowTest {
   }
 }
 
-/** After these calls, a replica of Redis itself may differ; see docs/migration.md. */
+/** After these calls, a replica of Redis itself may differ; see docs/operating/migration.md. */
 function isReplicated(args: readonly string[]): boolean {
   const words = args.map((word) => word.toUpperCase());
   const has = (...wanted: string[]) => wanted.every((word) => words.includes(word));

@@ -7,7 +7,7 @@ import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { pathOf } from '../harness/programs.ts';
 import { waitUntil } from '../harness/wait-until.ts';
 
-const manual = new URL('../../../../docs/clients.md', import.meta.url);
+const manual = new URL('../../../../docs/using/clients.md', import.meta.url);
 
 /** Starts HAProxy for three nodes, with the configuration of the manual. Returns its port. */
 export async function startLoadBalancer(cluster: KiwiCluster): Promise<number> {

@@ -95,7 +95,7 @@ describe('the package kiwi, installed from its tarball in an empty project', () 
 
 describe('Kiwi inside a program of that project', () => {
   it('runs the first example of its page, prints nothing, and lets the process end', async () => {
-    await project.write('first.mjs', firstExample(fileOfRepository('docs/embedding.md')));
+    await project.write('first.mjs', firstExample(fileOfRepository('docs/using/embedding.md')));
     expect(project.node('first.mjs')).toBe('hello\n');
   }, 60_000);
 

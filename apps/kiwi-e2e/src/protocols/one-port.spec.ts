@@ -47,7 +47,10 @@ describe('the single port of a node', () => {
   });
 
   withGrpcurl('answers the calls of grpcurl that the manual shows', async () => {
-    const manual = readFileSync(new URL('../../../../docs/operations.md', import.meta.url), 'utf8');
+    const manual = readFileSync(
+      new URL('../../../../docs/operating/operations.md', import.meta.url),
+      'utf8',
+    );
     const calls = [...manual.matchAll(/^ +grpcurl -plaintext \S+ (.+)$/gm)];
     const address = `127.0.0.1:${(await cluster.leader()).port}`;
     let outputs = '';

@@ -67,7 +67,7 @@ export function misfitOf(who: string, planned: Layout, present: readonly Layout[
   const accepted = present.map((layout) => tightestLimitOf(layout).load * tolerance);
   if (load <= Math.max(1, ...accepted)) return null;
   const [has, needs] = [Math.round(bytesMax / mebibyte), Math.ceil(bytes / mebibyte)];
-  return `${who} would have ${has} MiB of ${limit} for data, and needs ${needs} MiB. Give it more ${limit}, delete keys, or start it with storage.memory_bytes (docs/sizing.md)`;
+  return `${who} would have ${has} MiB of ${limit} for data, and needs ${needs} MiB. Give it more ${limit}, delete keys, or start it with storage.memory_bytes (docs/operating/sizing.md)`;
 }
 
 /** The same for a start with more processes. The resharding that follows ends equal shares. */

@@ -53,7 +53,7 @@ export function reportClusterPorts({ server, cluster }: Configuration, logger: L
     logger.warn(
       'This machine has no ports for cluster clients, so SCAN, KEYS and DBSIZE show them each key ' +
         'once per shard. Set server.cluster_port on every machine to a port that they can reach, ' +
-        'or to 0 if you have no cluster clients (docs/clients.md).',
+        'or to 0 if you have no cluster clients (docs/using/clients.md).',
     );
   }
 }

@@ -40,7 +40,7 @@ import { replyLost } from './waiting/time-outs.ts';
 /**
  * Receives the operations of all connections of this node. It groups those that arrive within one
  * turn of the event loop into batches, submits the batches to the log through the leader, and
- * answers the operations when they are applied here (docs/architecture.md).
+ * answers the operations when they are applied here (docs/internals/architecture.md).
  */
 export class Coordinator implements LocalBatches {
   readonly node: number;

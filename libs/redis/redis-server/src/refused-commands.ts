@@ -3,14 +3,15 @@ import { lookUp } from '@kiwi/datatypes';
 
 const modules = 'Kiwi loads no modules';
 const replication =
-  'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/members.md)';
+  'Kiwi replicates through Raft, not from a master: change the members with RAFT.NODE ADD and RAFT.NODE REMOVE (docs/operating/members.md)';
 const migration =
   'keys move within a Kiwi cluster only with kiwi reshard; use DUMP and RESTORE to copy a key to another server';
-const slots = 'Kiwi assigns its slots itself, and kiwi reshard moves them (docs/shards.md)';
+const slots =
+  'Kiwi assigns its slots itself, and kiwi reshard moves them (docs/operating/shards.md)';
 const epochs = 'the epoch of a Kiwi cluster is the term of Raft, which only elections raise';
 const failover = 'use FAILOVER or RAFT.TRANSFER_LEADER to move leadership';
 const masters = 'the only master is the leader, which the members elect';
-const slotMoves = 'kiwi reshard moves the slots of a Kiwi cluster (docs/shards.md)';
+const slotMoves = 'kiwi reshard moves the slots of a Kiwi cluster (docs/operating/shards.md)';
 const documents =
   'indexes follow the keys, so use HSET, JSON.SET, DEL and the commands that read them';
 const words = 'Kiwi has no spelling correction';
@@ -29,7 +30,8 @@ export const refusedCommands: Readonly<Record<string, string>> = {
   hotkeys: 'Kiwi keeps no ranking of keys; OBJECT FREQ and MONITOR show which keys are used',
   clusterscan: 'use SCAN, whose cursor is valid on every node',
   trimslots: slotMoves,
-  'client|import-source': 'use REPLICAOF or kiwi import to bring data in (docs/migration.md)',
+  'client|import-source':
+    'use REPLICAOF or kiwi import to bring data in (docs/operating/migration.md)',
   'cluster|cancelslotmigrations': slotMoves,
   'cluster|flushslot': 'list the keys with CLUSTER GETKEYSINSLOT, and delete them with UNLINK',
   'cluster|getslotmigrations': slotMoves,

@@ -193,7 +193,7 @@ export function laterSequences(seed: number, count: number): Script[] {
   });
 }
 
-/** Scripts cannot call these in Kiwi; see docs/scripting.md. */
+/** Scripts cannot call these in Kiwi; see docs/using/scripting.md. */
 const refused = new Set(['object|freq', 'object|idletime']);
 
 /** Random scripts and functions that use Lua's libraries. The same seed gives the same calls. */

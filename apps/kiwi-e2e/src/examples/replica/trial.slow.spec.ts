@@ -14,7 +14,7 @@ const timeoutMs = 120_000 + 10_000 * kills;
 const compactedAfterBytes = 40 * 1024 * 1024;
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
 const [machine = '', server = '', typedMachine = '', machineTest = '', diskMachine = ''] =
-  read('docs/replica.md').match(/(?<=^```[jt]s\n).*?(?=^```$)/gms) ?? [];
+  read('docs/using/replica.md').match(/(?<=^```[jt]s\n).*?(?=^```$)/gms) ?? [];
 
 let project: EmptyProject;
 beforeAll(async () => {

@@ -3,7 +3,7 @@ import type { Unit } from './quantity.ts';
 export const mebibyte = 1024 * 1024;
 
 interface Described {
-  /** One or more sentences for the sample file, `--help` and `docs/configuration.md`. */
+  /** One or more sentences for the sample file, `--help` and `docs/reference/configuration.md`. */
   readonly doc: string;
   /** A second, shorter flag without its dashes: `node-id` for `--cluster-node-id`. */
   readonly shortFlag?: string;

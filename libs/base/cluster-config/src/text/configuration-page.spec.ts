@@ -2,9 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { expect, it } from '@jest/globals';
 import { redisReference, settingsReference } from './reference.ts';
 
-const page = new URL('../../../../../docs/configuration.md', import.meta.url);
+const page = new URL('../../../../../docs/reference/configuration.md', import.meta.url);
 
-it('docs/configuration.md matches the schema (UPDATE_DOCS=1 writes it)', async () => {
+it('docs/reference/configuration.md matches the schema (UPDATE_DOCS=1 writes it)', async () => {
   const text = await readFile(page, 'utf8');
   let current = text;
   for (const [part, content] of [

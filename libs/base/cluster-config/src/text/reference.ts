@@ -7,7 +7,7 @@ import { repeatedDirectives } from '../sources/named-value.ts';
 
 /**
  * The reference of all settings as Markdown, with one heading for each. It is the main part of
- * `docs/configuration.md`.
+ * `docs/reference/configuration.md`.
  */
 export function settingsReference(): string {
   return Object.entries(sections)
@@ -41,7 +41,7 @@ function escaped(text: string): string {
   return text.replaceAll('<', '&lt;').replaceAll('*', '\\*');
 }
 
-/** How Kiwi treats the directives of redis.conf, as Markdown for `docs/configuration.md`. */
+/** How Kiwi treats the directives of redis.conf, for `docs/reference/configuration.md`. */
 export function redisReference(): string {
   const known = settings
     .filter(({ redisName }) => redisName !== undefined && !redisName.startsWith('kiwi-'))

@@ -38,7 +38,7 @@ export function checkRecovery(merged: MergedSettings): void {
   merged.refuse(
     recover,
     `false when ${merged.quote(enabled)}; a standalone node has no peers to recover from, ` +
-      'so restore a backup of its data directory (docs/backup.md)',
+      'so restore a backup of its data directory (docs/operating/backup.md)',
   );
 }
 

@@ -93,6 +93,6 @@ export async function assertNoDataLost(
     'KIWI_DATA_HIDDEN',
     `Node ${alone.id} is the only member of its cluster, so this node would bootstrap another one ` +
       'without its data. Start this node on an empty data directory, with cluster.join instead of ' +
-      'cluster.members (docs/members.md).',
+      'cluster.members (docs/operating/members.md).',
   );
 }

@@ -20,8 +20,8 @@ import { requestRebuild } from './request-rebuild.ts';
 
 const retryMs = 1_000;
 const memberAdvice =
-  'Start the node with --recover-from-peers to have it rebuilt from the other members (docs/recovery.md).';
-const standaloneAdvice = 'Restore a backup (docs/backup.md).';
+  'Start the node with --recover-from-peers to have it rebuilt from the other members (docs/operating/recovery.md).';
+const standaloneAdvice = 'Restore a backup (docs/operating/backup.md).';
 
 /**
  * Starts a node whose data may be damaged. A member replaces a damaged checkpoint by that of

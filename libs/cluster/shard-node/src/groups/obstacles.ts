@@ -45,7 +45,7 @@ async function obstacleOfMachine(
     return `machine ${id} does not answer; start it, or run ${removal}`;
   }
   if (!needed.every((one) => answer.logFeatures?.includes(one)))
-    return `machine ${id} runs an earlier release; upgrade it (docs/upgrades.md)`;
+    return `machine ${id} runs an earlier release; upgrade it (docs/operating/upgrades.md)`;
   // Its own record may not have arrived by gossip yet.
   const processes = processCountOf(peers.merge(answer.map), peers.machine(id));
   if (processes >= count) return null;

@@ -48,6 +48,6 @@ export function withoutShards(
 
 function idRefusals({ members }: Pick<Membership, 'members'>) {
   const ids = members.map(({ id }) => id).filter((id) => Number(id) > machineIdMax);
-  const message = `Shards need node ids up to ${machineIdMax}, so no node would start with them. Before any restart, replace these members by ones with lower ids (docs/members.md): ${ids.join(', ')}.`;
+  const message = `Shards need node ids up to ${machineIdMax}, so no node would start with them. Before any restart, replace these members by ones with lower ids (docs/operating/members.md): ${ids.join(', ')}.`;
   return ids.length === 0 ? [] : [{ code: 'machines', message } as const];
 }

@@ -190,7 +190,7 @@ export interface CommandInfo {
 /**
  * What a data command may access. Each state machine reuses one object for all calls, so handlers
  * must not keep it. Time and randomness come from the log entry and from nowhere else (see
- * `docs/architecture.md`, Determinism).
+ * `docs/internals/architecture.md`, Determinism).
  */
 export interface CommandContext {
   /** The selected database. */

@@ -7,10 +7,10 @@ export class ApplyError extends Error {
 }
 
 export const formatAdvice =
-  'If a newer release wrote it, start this node with that release. Otherwise rebuild the node from the other members, or restore a backup: see docs/recovery.md.';
+  'If a newer release wrote it, start this node with that release. Otherwise rebuild the node from the other members, or restore a backup: see docs/operating/recovery.md.';
 
 const diskAdvice =
-  'The fault is in the disk of this node, not in the command. See "Damage on a running node" in docs/recovery.md.';
+  'The fault is in the disk of this node, not in the command. See "Damage on a running node" in docs/operating/recovery.md.';
 
 /** Wraps an unexpected exception, and names the command that raised it. */
 export function applyErrorAt(position: ApplyPosition, cause: unknown): ApplyError {

@@ -7,7 +7,8 @@ const nameBytesMax = 32;
 /** The expiry of a field counts as a command with this name. */
 export const fieldExpiry = 'field expiry';
 
-export const stuckEntryAdvice = 'See "A command that stops the cluster" in docs/recovery.md.';
+export const stuckEntryAdvice =
+  'See "A command that stops the cluster" in docs/operating/recovery.md.';
 
 /**
  * Names one command in the log: its entry, its number among the commands that the entry runs, and

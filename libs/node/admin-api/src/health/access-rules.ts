@@ -40,7 +40,7 @@ function openFindings(members: readonly MemberView[]): Finding[] {
       severity: 'critical',
       what: `${namesOf(toClients)} can be used from the network without a password.`,
       why: 'Everybody there can read, change and delete the data.',
-      advice: 'Set server.requirepass on all members. See docs/security.md.',
+      advice: 'Set server.requirepass on all members. See docs/operating/security.md.',
     });
   }
   const toMembers = having('kiwi_open_to_members');

@@ -15,7 +15,7 @@ export function backupFindings(view: Members): readonly Finding[] {
         'no_backup',
         'There is no backup.',
         'Nothing brings data back after a wrong command or the loss of a majority.',
-        'Set backup.target on all members. See docs/backup.md.',
+        'Set backup.target on all members. See docs/operating/backup.md.',
       ),
     ];
   }
@@ -37,7 +37,7 @@ export function backupFindings(view: Members): readonly Finding[] {
           'backup_files_lost',
           `${nameOf(one)} misses ${lost} of the backup's files, which were removed or archived.`,
           'Some moments of the last days cannot be restored.',
-          'Exempt the backup from lifecycle rules and clean-up jobs. See docs/backup.md.',
+          'Exempt the backup from lifecycle rules and clean-up jobs. See docs/operating/backup.md.',
         ),
       );
     }

@@ -13,6 +13,6 @@ export function discoveryFinding({ members }: Members): Finding | null {
     `${namesOf(serving)} can look like a Redis Cluster to connected clients of rueidis or valkey-go.`,
     'They then refuse keys of several slots, and programs on them may name their keys differently.',
     'If these programs come from a single Redis, set server.cluster_discovery = false and restart ' +
-      'them. See docs/clients.md.',
+      'them. See docs/using/clients.md.',
   );
 }

@@ -77,7 +77,7 @@ function releaseFinding({ members }: ClusterView): Finding | null {
   };
 }
 
-const steps = 'See "A member that differs" in docs/recovery.md.';
+const steps = 'See "A member that differs" in docs/operating/recovery.md.';
 
 /** Whether the members hold the same data. */
 export function differenceFindings(view: Members): readonly Finding[] {

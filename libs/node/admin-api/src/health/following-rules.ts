@@ -8,7 +8,7 @@ const dataMissing: Finding = {
   why: 'A takeover would lose them.',
   advice:
     'INFO replication has the reason (kiwi_master_link_fault). Remove it, and send REPLICAOF ' +
-    'with the address again. See docs/migration.md.',
+    'with the address again. See docs/operating/migration.md.',
 };
 
 const linkDown: Finding = {
@@ -26,7 +26,7 @@ const keysLeftOut: Finding = {
   severity: 'warning',
   what: 'The cluster follows a Redis without the keys of types that Kiwi lacks.',
   why: 'After a takeover, clients will not find them.',
-  advice: 'INFO replication names them (kiwi_left_out). See docs/migration.md.',
+  advice: 'INFO replication names them (kiwi_left_out). See docs/operating/migration.md.',
 };
 
 /** Whether the cluster could take over from the Redis that it follows. */

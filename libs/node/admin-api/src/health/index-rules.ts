@@ -19,6 +19,6 @@ export function indexFinding(member: MemberView): Finding | null {
     why: `Queries through it get an error: ${failed[0]?.fault}`,
     advice:
       'It builds the index again once that fits. Delete keys, add memory or drop an index. See ' +
-      'docs/search.md.',
+      'docs/using/search.md.',
   };
 }

@@ -27,18 +27,24 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
     warn('member_not_ready', `does not serve clients: ${reason}.`, why, 'Its log has the details.');
   }
   for (const warning of readiness?.warnings ?? []) {
-    const advice = 'See "Clocks" in docs/operations.md, and docs/upgrades.md.';
+    const advice = 'See "Clocks" in docs/operating/operations.md, and docs/operating/upgrades.md.';
     warn('member_warning', `warns: ${warning}`, 'It works, but not as it should.', advice);
   }
   for (const { state, description } of one.status?.lookups ?? []) {
     const why = 'It reaches that host late, only at its last address, or not at all.';
-    const advice = 'Check the name, and the name servers of its machine. See docs/members.md.';
+    const advice =
+      'Check the name, and the name servers of its machine. See docs/operating/members.md.';
     warn(`lookup_${state}`, `reports that ${description}.`, why, advice);
   }
   if (hasSlowDisk(one)) {
     const what = 'has a disk that hangs, or is much slower than those of the others.';
     const why = 'It avoids leading. If another member fails, writes may wait for this disk.';
-    warn('disk_slow', what, why, 'Check the disk, and what else uses it. See docs/recovery.md.');
+    warn(
+      'disk_slow',
+      what,
+      why,
+      'Check the disk, and what else uses it. See docs/operating/recovery.md.',
+    );
   }
   if (lag !== null && lag > lagEntriesMax) {
     const why = 'It cannot replace a member that fails.';

@@ -42,7 +42,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
       'storage_budget_waits',
       'keeps all data in memory, although storage.memory_bytes is set.',
       'The budget waits until all members run this release and are connected.',
-      'Upgrade or start the other members. See docs/upgrades.md.',
+      'Upgrade or start the other members. See docs/operating/upgrades.md.',
     );
   }
   const hitRate = storage.hit_rate ?? 1;
@@ -53,7 +53,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
       'storage_hit_rate_low',
       `has found ${Math.round(hitRate * 100)} % of the keys in memory since its start, with ${Math.round(readsPerSecond)} disk reads per second.`,
       'Most commands wait for the disk.',
-      'Raise storage.memory_bytes until the keys in use fit. See docs/disk.md.',
+      'Raise storage.memory_bytes until the keys in use fit. See docs/operating/disk.md.',
     );
   }
   if (storage.runs_per_stack >= runsPerStackMax) {
@@ -94,7 +94,7 @@ function damageOf(member: MemberView): Finding | null {
       obstacle === null
         ? 'Some reads fail there until it has repaired itself.'
         : `It cannot repair itself: ${obstacle}.`,
-    advice: 'Check the disk. See "Damage on a running node" in docs/recovery.md.',
+    advice: 'Check the disk. See "Damage on a running node" in docs/operating/recovery.md.',
   };
 }
 

@@ -151,5 +151,5 @@ function belongsTo(id: number, parent: string): StorageError {
 
 function hidden(text: string): StorageError {
   const advice = 'To start without data, choose another cluster.data_dir.';
-  return new StorageError('KIWI_DATA_HIDDEN', `${text} (docs/members.md). ${advice}`);
+  return new StorageError('KIWI_DATA_HIDDEN', `${text} (docs/operating/members.md). ${advice}`);
 }

@@ -51,7 +51,7 @@ export async function adoptedFile(
     throw mismatch(
       `The cluster of ${dataDirectory} has the member ${tooHigh}, but shards need ids up to ` +
         `${machineIdMax}. Start this node with cluster.shards = 1, and replace that member by one ` +
-        'with a lower id (docs/members.md).',
+        'with a lower id (docs/operating/members.md).',
     );
   }
   const map = {

@@ -105,7 +105,7 @@ function checkFit({ cluster, server, dataDirectory }: Configuration, stored: Mac
     throw mismatch(
       `${dataDirectory} belongs to a cluster with ${groups} shards, so cluster.shards = ` +
         `${cluster.shards} is too low. Start it with ${groups}, run "kiwi reshard ` +
-        `${cluster.shards}", and lower the setting when that has ended (docs/shards.md).`,
+        `${cluster.shards}", and lower the setting when that has ended (docs/operating/shards.md).`,
     );
   }
   // A machine with a wrong list never learns the id of its cluster, so it may correct the list.

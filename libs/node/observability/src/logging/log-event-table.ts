@@ -9,7 +9,7 @@ export const auditEvents = {
     member_left: 'A member was removed from the cluster.',
     disk_failed: 'The disk refused a write. The error of the same name has the details.',
     recovery_started:
-      'The [damaged data](../recovery.md#a-damaged-node) was moved aside, and the node fetches everything from the others.',
+      'The [damaged data](../operating/recovery.md#a-damaged-node) was moved aside, and the node fetches everything from the others.',
     auth_failed:
       'A login failed. `attempts` counts the attempts of the same host since its last record.',
   },
@@ -67,21 +67,21 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       commands_timed_out:
         'Clients got `-CLUSTERDOWN` (`notExecuted`) or `-INDETERMINATE` (`outcomeUnknown`).',
       apply_interrupted:
-        'The last run ended in the middle of a log entry, perhaps for lack of memory. The event says [what to do](../recovery.md#a-command-that-stops-the-cluster) if that happens again.',
+        'The last run ended in the middle of a log entry, perhaps for lack of memory. The event says [what to do](../operating/recovery.md#a-command-that-stops-the-cluster) if that happens again.',
       command_skipped:
-        'A logged command [did not run](../recovery.md#a-command-that-stops-the-cluster).',
+        'A logged command [did not run](../operating/recovery.md#a-command-that-stops-the-cluster).',
     },
     info: {
       role: 'This node has a new role in this term.',
       election: 'This node has started an election, or with `pre` the trial vote before one.',
       leader_returning:
-        'The leader hands over to a [preferred member](../members.md#say-where-the-leader-should-be).',
+        'The leader hands over to a [preferred member](../operating/members.md#say-where-the-leader-should-be).',
       hand_over_failed:
         'The leader could not hand over leadership. If it stops, the others hold an election.',
       message_ignored:
         'A node that this one does not know as a member sent a message. If it has joined meanwhile, this node listens to it once it has caught up, or its leader has been silent for an election time-out.',
       log_features_enabled:
-        'This node has applied the entry that [switches to a new release](../upgrades.md#the-switch).',
+        'This node has applied the entry that [switches to a new release](../operating/upgrades.md#the-switch).',
     },
     debug: {
       peer_mode: 'The leader has changed how it sends its log to a member.',
@@ -237,7 +237,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   'Disks and recovery': {
     error: {
       disk_failed:
-        'The disk [refused a write](../recovery.md#when-a-disk-is-full-or-fails). The node leaves consensus until the disk works.',
+        'The disk [refused a write](../operating/recovery.md#when-a-disk-is-full-or-fails). The node leaves consensus until the disk works.',
       data_damaged: 'Startup with `--recover-from-peers` found this damage.',
     },
     warn: {
@@ -288,7 +288,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       'pubsub.too_many_for_scripts':
         'The names of all subscriptions are too large for the log. Until they shrink, PUBLISH and PUBSUB fail in scripts that may write.',
       configured_parameter_overridden:
-        'The [value of the cluster](../configuration.md#config-set) wins over the `configured` one of this node. CONFIG UNSET ends that.',
+        'The [value of the cluster](configuration.md#config-set) wins over the `configured` one of this node. CONFIG UNSET ends that.',
       output_buffer_limit: 'A client left too many replies unread. Its connection was closed.',
     },
     info: {
@@ -322,7 +322,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     },
     info: {
       configured_users_applied:
-        'The users of the cluster are now the [configured ones](../security.md#users-in-the-configuration).',
+        'The users of the cluster are now the [configured ones](../operating/security.md#users-in-the-configuration).',
       certificate_changed: 'New certificate files are in use.',
       secret_changed: 'A new cluster secret is in use.',
     },
@@ -333,7 +333,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   'Comparison of members': {
     error: {
       member_differs:
-        'The data of `member` [differs](../recovery.md#a-member-that-differs) from that of the others in `area`.',
+        'The data of `member` [differs](../operating/recovery.md#a-member-that-differs) from that of the others in `area`.',
       digest_failed: 'This node could not digest a piece of its data. Report it as a bug.',
     },
     warn: {
@@ -347,7 +347,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   Clocks: {
     warn: {
       clock_differs:
-        'The [clock](../operations.md#clocks) of this node differs from those of the other members.',
+        'The [clock](../operating/operations.md#clocks) of this node differs from those of the other members.',
       log_clock_ahead: "The log's clock is ahead of the present time, so keys expire late.",
       log_clock_set_back: "The leader has set the log's clock back to the present time.",
     },
@@ -355,7 +355,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   'Following a Redis': {
     error: {
       following_halted:
-        'That Redis has data that the cluster [cannot take over](../migration.md#what-cannot-be-followed).',
+        'That Redis has data that the cluster [cannot take over](../operating/migration.md#what-cannot-be-followed).',
     },
     warn: {
       not_following: 'The link to that Redis failed. The leader tries again every second.',

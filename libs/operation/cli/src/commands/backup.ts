@@ -29,7 +29,7 @@ function linesOf({ target, index, lostFiles = 0 }: MadeBackup): string[] {
   const done = `The backup in ${target} contains everything up to log entry ${index}.`;
   const warning =
     `Warning: something else has removed or archived ${lostFiles} of its files, so some earlier ` +
-    'moments cannot be restored. See docs/backup.md.';
+    'moments cannot be restored. See docs/operating/backup.md.';
   return lostFiles === 0 ? [done] : [done, warning];
 }
 

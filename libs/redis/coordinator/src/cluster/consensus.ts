@@ -2,7 +2,7 @@ import type { Membership, NodeId, RaftNode } from '@kiwi/raft-core';
 
 /**
  * The error replies while this node's disk rejects writes. Clients know the prefixes.
- * `docs/errors.md` lists the texts.
+ * `docs/using/errors.md` lists the texts.
  */
 export class Suspension {
   /** The reply to every write, which was not executed. */

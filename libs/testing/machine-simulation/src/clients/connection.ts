@@ -44,7 +44,7 @@ const confirmation = /^[ps]?(un)?subscribe$/;
 
 /**
  * One connection of a client. A subscription must name one channel, so that it has one reply. A
- * reply that breaks the protocol or docs/errors.md ends the run with a violation.
+ * reply that breaks the protocol or docs/using/errors.md ends the run with a violation.
  */
 export class Connection {
   readonly name: string;

@@ -40,7 +40,7 @@ const refusals = [
 const discardedBecause = 'EXECABORT Transaction discarded because of: ';
 
 /**
- * Reads a reply as docs/errors.md describes it. It returns null for an error that neither a fault
+ * Reads a reply as docs/using/errors.md says. It returns null for an error that neither a fault
  * nor `expected` explains.
  */
 export function outcomeOf(value: PlainReply, expected?: RegExp): Outcome | null {

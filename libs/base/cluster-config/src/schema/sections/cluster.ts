@@ -178,7 +178,7 @@ export const cluster = {
     doc:
       'Logged commands that hang or crash every member, by the ids that the nodes have ' +
       'reported. The cluster records in its log that they do not run, and ' +
-      'keeps all other writes. See "A command that stops the cluster" in docs/recovery.md.',
+      'keeps all other writes. See "A command that stops the cluster" in docs/operating/recovery.md.',
   }),
   logEngine: choice({
     default: 'segments',

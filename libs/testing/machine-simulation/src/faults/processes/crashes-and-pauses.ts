@@ -82,7 +82,7 @@ export const rollingRestart: Fault = {
 
 /** A link within a machine fails after 20 s of silence. */
 const longPauseMs = { min: 19_000, max: 35_000 };
-/** What docs/recovery.md promises. */
+/** What docs/operating/recovery.md promises. */
 const replacedMs = 30_000;
 const pollMs = 100;
 

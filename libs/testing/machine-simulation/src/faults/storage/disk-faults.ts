@@ -119,6 +119,6 @@ function tolerateDiskErrors(machine: Machine): void {
     return Number(member) > (process?.server?.components.coordinator.node ?? Infinity);
   };
   machine.tolerateExits((error) => isDiskError(error) && (!isServing() || isOfNewMember(error)));
-  // docs/recovery.md names this exception.
+  // docs/operating/recovery.md names this exception.
   machine.tolerateExits((error) => String(error).includes('the state would go back'));
 }

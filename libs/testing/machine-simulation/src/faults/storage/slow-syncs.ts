@@ -7,7 +7,7 @@ import type { Stage } from '../../stage/stage.ts';
 import { Violation } from '../../violation.ts';
 import type { Fault } from '../fault.ts';
 
-/** What docs/recovery.md promises. */
+/** What docs/operating/recovery.md promises. */
 const handOverMs = 10_000;
 const lastsMs = 16_000;
 const pauseMs = 100;

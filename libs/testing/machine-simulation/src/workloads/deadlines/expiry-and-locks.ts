@@ -34,7 +34,7 @@ interface Mortal {
   readonly looks: Call[];
 }
 
-/** docs/operations.md promises this precision. */
+/** docs/operating/operations.md promises this precision. */
 const latenessMaxMs = 1_000;
 
 const looksAt = (key: string): Command[] => [

@@ -12,7 +12,7 @@ const crowdSize = 1_200;
 /** A read looks at this many of them. */
 const sampleSize = 20;
 const ttlMs = 500;
-/** docs/operations.md promises this precision once the clocks are right. */
+/** docs/operating/operations.md promises this precision once the clocks are right. */
 const latenessMaxMs = 1_000;
 
 /** The commands for many keys, or for many fields of a hash, with one deadline. */

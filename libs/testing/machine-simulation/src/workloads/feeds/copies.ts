@@ -14,7 +14,7 @@ interface Copy {
   readonly values: Values;
 }
 
-/** Copies the keys in the way that docs/feeds.md describes, while they change. */
+/** Copies the keys in the way that docs/using/feeds.md describes, while they change. */
 export class Copies {
   readonly #stage: Stage;
   readonly #copies: Copy[] = [];

@@ -50,7 +50,7 @@ const roundingMs = 2;
 /** The log's clock may lead by a second, and is set back within another. */
 const clockMarginMs = 2_500;
 
-/** The refusals that docs/backup.md describes, for a moment that the backup does not have. */
+/** The refusals that docs/operating/backup.md describes, for a moment that the backup lacks. */
 const lacksMoment =
   /no backup in|no checkpoint yet|does not reach back|log is incomplete|complete only up to|clock was set back|has no command|do not fit together|of which there is no backup/;
 const unbounded: Bounds = { hasAllBefore: () => -Infinity, hasNoneAfter: Infinity };

@@ -106,7 +106,7 @@ class Accounts {
     return machine?.hasSupervisor === false && node?.isMember === false;
   }
 
-  /** Whether docs/security.md promises that the process of this connection knows the change. */
+  /** Whether docs/operating/security.md promises that this connection knows the change. */
   async #mustKnow(
     connection: Connection,
     { witnesses }: NonNullable<Account['revocation']>,

@@ -3,13 +3,11 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { killChildren, KiwiCluster, KiwiProcess } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { launchBrowser } from './console/browser.ts';
 import { root } from './docs/repository-files.ts';
-import { killChildren } from './harness/child-process.ts';
 import { exitAtSignals } from './harness/command-line.ts';
-import { KiwiCluster } from './harness/kiwi-cluster.ts';
-import { KiwiProcess } from './harness/kiwi-process.ts';
 
 /** The picture shows the ports of the README's tour. */
 const ports = [7379, 7380, 7381];

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { killChildren } from '@kiwi/test-cluster';
 import { soakFeed } from './feeds/feed-soak.ts';
 import {
   describeCounts,
@@ -6,7 +7,6 @@ import {
   programArguments,
   wholeNumber,
 } from './harness/command-line.ts';
-import { killChildren } from './harness/child-process.ts';
 
 /**
  * The feed soak: `nx run kiwi-e2e:feeds -- [--kills=50] [--shards=4]`. Exits with status 1 if a

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
+import { killChildren } from '@kiwi/test-cluster';
 import { fillCluster } from './fill/fill-test.ts';
-import { killChildren } from './harness/child-process.ts';
 import {
   describeCounts,
   exitAtSignals,

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { followedRedis, newestRedis, newestValkey, OracleServer } from '@kiwi/redis-oracle';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { describeCounts, exitAtSignals, programArguments } from './harness/command-line.ts';
-import { KiwiCluster } from './harness/kiwi-cluster.ts';
 import { importFiles } from './migration/compared-data.ts';
 import { FollowTest, runReplicaTest } from './migration/follow-test.ts';
 

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { describeCounts, exitAtSignals, programArguments } from './harness/command-line.ts';
-import { KiwiCluster } from './harness/kiwi-cluster.ts';
 import { JobQueueTest } from './job-queue/job-queue-test.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
+import { killChildren } from '@kiwi/test-cluster';
 import { testMemory } from './bounded-memory/memory-test.ts';
 import { valueTypes } from './bounded-memory/values.ts';
-import { killChildren } from './harness/child-process.ts';
 import { programArguments, wholeNumber } from './harness/command-line.ts';
 
 /**

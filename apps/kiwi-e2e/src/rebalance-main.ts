@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { killChildren } from './harness/child-process.ts';
+import { killChildren } from '@kiwi/test-cluster';
 import { exitAtSignals, programArguments } from './harness/command-line.ts';
 import { rebalanceTest } from './shards/rebalance-test.ts';
 

@@ -1,5 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
-import { killChildren } from './harness/child-process.ts';
+import { killChildren } from '@kiwi/test-cluster';
 import { exitAtSignals } from './harness/command-line.ts';
 import { listPresentRelease, presentNumber, recordOf, releases } from './releases/release-list.ts';
 import { recordPrograms } from './releases/release-programs.ts';

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { killChildren } from './harness/child-process.ts';
+import { killChildren } from '@kiwi/test-cluster';
 import { exitAtSignals, programArguments, wholeNumber } from './harness/command-line.ts';
 import { allKinds } from './queues/queue-soak.ts';
 import { allPushers } from './reshard/pushers.ts';

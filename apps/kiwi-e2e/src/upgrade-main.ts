@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { parseArgs } from 'node:util';
 import { messageOf } from '@kiwi/kernel';
+import { killChildren } from '@kiwi/test-cluster';
 import { root } from './docs/repository-files.ts';
-import { killChildren } from './harness/child-process.ts';
 import {
   describeCounts,
   exitAtSignals,

@@ -2,11 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { describeCounts } from '../harness/command-line.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
 import { pathOf } from '../harness/programs.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { AgentRecord } from './agent-record.ts';
 import type { AgentReport } from './agent-record.ts';
 

@@ -4,11 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { runKiwi } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, KiwiCluster, runKiwi, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { findLosses, WriteLedger, writeLoad } from '../harness/write-load.ts';
 
 let folder: string;

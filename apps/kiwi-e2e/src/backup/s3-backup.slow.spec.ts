@@ -1,10 +1,15 @@
 import { afterEach, expect, it } from '@jest/globals';
+import {
+  ask,
+  freePorts,
+  KiwiCluster,
+  runKiwi,
+  runProgram,
+  serverProgram,
+  startChild,
+  waitUntil,
+} from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { runKiwi, runProgram, serverProgram, startChild } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const withMoto = needs(it, 'moto_server');
 const target = 's3://backups/kiwi';

@@ -1,8 +1,7 @@
 /** The work on large values that no command causes. */
 import type { ValueType } from '@kiwi/keyspace';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { callsOf, forms } from './calls.ts';
 import { creations, queriesOf } from './indexes.ts';
 import {

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { ask, KiwiCluster } from '@kiwi/test-cluster';
 import { callsOf, isRefused, namesOf } from './calls.ts';
 import { casesOf } from './memory-test.ts';
 import { fill, send, smallNodeFlags } from './small-node.ts';

@@ -6,7 +6,7 @@
 import { rmSync } from 'node:fs';
 import { messageOf } from '@kiwi/kernel';
 import type { ValueType } from '@kiwi/keyspace';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { backgroundWork } from './background-work.ts';
 import type { Databases } from './background-work.ts';
 import { callsOf, forms } from './calls.ts';

@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import type { ValueType } from '@kiwi/keyspace';
 import { fullHeapFlag } from '@kiwi/process-limits/engine-flags';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { withClient } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { keysOf, stepsToBuild } from './values.ts';
 import type { Command, Shape } from './values.ts';
 

@@ -2,11 +2,10 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import { sleep, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { stepsToBuild, valueTypes } from '../bounded-memory/values.ts';
 import type { Command } from '../bounded-memory/values.ts';
-import { withClient } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep } from '../harness/wait-until.ts';
 
 const [valueBytesMin, valueBytesMax] = [50, 1_000_000];
 const elementsMax = 500;

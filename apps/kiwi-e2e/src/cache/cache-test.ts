@@ -1,11 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { messageOf } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { KiwiCluster, sleep } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { deathOf, patienceMs } from '../bounded-memory/small-node.ts';
 import { figuresOf } from '../fill/cluster-data.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep } from '../harness/wait-until.ts';
 import { CacheLoad } from './cache-load.ts';
 
 const mebibyte = 2 ** 20;

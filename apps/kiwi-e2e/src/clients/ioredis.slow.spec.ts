@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { Cluster, Redis } from 'ioredis';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 
 describe('ioredis', () => {
   let cluster: KiwiCluster;

@@ -1,5 +1,5 @@
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep } from '../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import type { Driver, DriverConnection } from './drivers.ts';
 
 const workerCount = 10;

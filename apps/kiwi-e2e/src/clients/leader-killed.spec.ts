@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, sleep, waitUntil } from '@kiwi/test-cluster';
 import { createClient } from 'redis';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { allDrivers, nodeRedisDriver } from './drivers.ts';
 import type { Driver, DriverConnection } from './drivers.ts';
 import { JobQueue } from './job-queue.ts';

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { ask, KiwiCluster } from '@kiwi/test-cluster';
 import { createClient, createCluster } from 'redis';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { expectJsonAndBloom, withNodeRedis } from './json-and-bloom.ts';
 
 describe('node-redis', () => {

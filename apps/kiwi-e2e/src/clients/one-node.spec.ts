@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import { createClient } from 'redis';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { allDrivers } from './drivers.ts';
 import type { DriverConnection } from './drivers.ts';
 import { JobQueue } from './job-queue.ts';

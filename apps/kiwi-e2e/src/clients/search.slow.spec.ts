@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { ask, KiwiCluster, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { createClient } from 'redis';
-import { ask, withClient } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
 
 const documents = 3000;
 const vectorOf = (i: number) => Buffer.from(Float32Array.of(i, i % 7, 1).buffer);

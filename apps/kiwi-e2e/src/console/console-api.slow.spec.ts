@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 
 const password = 'correct horse';
 const basic = (user: string, secret: string): string =>

@@ -1,10 +1,9 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import type { Browser, Page } from 'playwright-core';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
 import { keyOfShard } from '../harness/slot-leaders.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { accessibilityFaults, launchBrowser, watchFaults } from './browser.ts';
 
 /** For a machine that is busy with other tests. */

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { accessibilityFaults, launchBrowser, watchFaults } from './browser.ts';
 
 const withChromium = needs(describe, 'chromium');

@@ -1,6 +1,6 @@
 import { messageOf } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { faults } from './faults/faults.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { QueueLoad } from './queue/queue-load.ts';

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { messageOf } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { crashRound } from './crash-round.ts';
 import type { RoundResult } from './crash-round.ts';
 import { QueueLedger } from './queue/queue-ledger.ts';

@@ -1,5 +1,5 @@
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { waitUntil } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { differingKeys, dumpDatabase } from './node-dump.ts';
 import type { DatabaseDump } from './node-dump.ts';
 import { ListContent } from './model/types/list-model.ts';

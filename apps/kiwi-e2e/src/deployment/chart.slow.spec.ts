@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
+import { runProgram } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { parse } from 'yaml';
-import { runProgram } from '../harness/child-process.ts';
 import { readDeployFile } from './deploy-files.ts';
 import { chart, parseManifest, renderChart, statefulSetOf } from './manifest.ts';
 import type { Manifest } from './manifest.ts';

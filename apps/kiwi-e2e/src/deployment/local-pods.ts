@@ -3,10 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { runProgram, serverProgram, startChild } from '../harness/child-process.ts';
-import type { RunningProgram } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, runProgram, serverProgram, startChild, waitUntil } from '@kiwi/test-cluster';
+import type { RunningProgram } from '@kiwi/test-cluster';
 import { TestNames } from '../names/test-names.ts';
 import { statefulSetOf } from './manifest.ts';
 import type { Manifest, StatefulSet } from './manifest.ts';

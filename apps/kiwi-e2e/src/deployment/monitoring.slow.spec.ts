@@ -2,9 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, runProgram } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram } from '../harness/child-process.ts';
 import { deployPath, readDeployFile } from './deploy-files.ts';
 
 const alertTests = ['prometheus/alerts.test.yml', 'prometheus/alerts-shards.test.yml'];

@@ -2,9 +2,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { plainReply } from '@kiwi/resp-protocol/testing';
+import { waitUntil, withClient } from '@kiwi/test-cluster';
 import { needs, needsThat } from '@kiwi/test-needs';
-import { withClient } from '../harness/ask.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { LocalPods } from './local-pods.ts';
 import { renderChart } from './manifest.ts';
 

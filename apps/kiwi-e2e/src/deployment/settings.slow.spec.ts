@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
+import { runProgram, serverProgram } from '@kiwi/test-cluster';
 import { deployPath, readDeployFile } from './deploy-files.ts';
 
 const secrets = { KIWI_REQUIREPASS: 'password', KIWI_CLUSTER_SECRET: 'a-secret-for-the-members' };

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from '../harness/child-process.ts';
-import type { ProgramResult } from '../harness/child-process.ts';
+import { runProgram } from '@kiwi/test-cluster';
+import type { ProgramResult } from '@kiwi/test-cluster';
 import { root } from './repository-files.ts';
 
 export interface Program {

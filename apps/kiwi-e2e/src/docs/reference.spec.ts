@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { runProgram } from '../harness/child-process.ts';
+import { runProgram } from '@kiwi/test-cluster';
 import { root } from './repository-files.ts';
 
 it('docs/reference matches the source, and describes every log event', async () => {

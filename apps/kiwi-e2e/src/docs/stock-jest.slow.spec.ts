@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { runProgram } from '../harness/child-process.ts';
+import { runProgram } from '@kiwi/test-cluster';
 import { root } from './repository-files.ts';
 
 const election = 'src/core/election.spec.ts';

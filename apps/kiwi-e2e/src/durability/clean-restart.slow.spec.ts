@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { KiwiCluster } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 const fieldCount = 100_000;
 const largeBytes = 1_000_000;

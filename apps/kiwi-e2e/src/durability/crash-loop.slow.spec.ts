@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
+import { KiwiCluster, sleep, waitUntil } from '@kiwi/test-cluster';
 import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 
 const rounds = 6;

@@ -3,7 +3,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { KiwiCluster } from '@kiwi/test-cluster';
 
 const mebibyte = 1 << 20;
 const rounds = 6;

@@ -1,6 +1,6 @@
 import { plainReply } from '@kiwi/resp-protocol/testing';
-import { withClient } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 /** So small that checkpoints and compactions happen within a second of `writeSample`. */
 export const smallLimits = ['--checkpoint-log-bytes=20000', '--checkpoint-trailing-bytes=2000'];

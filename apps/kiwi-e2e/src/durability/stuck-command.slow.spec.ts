@@ -1,9 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 const hang = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
 const crash = 'throw new TypeError("a bug")';

@@ -1,7 +1,6 @@
 import { fileURLToPath } from 'node:url';
-import { startChild } from '../harness/child-process.ts';
-import type { RunningProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { startChild, waitUntil } from '@kiwi/test-cluster';
+import type { RunningProgram } from '@kiwi/test-cluster';
 
 const examples = fileURLToPath(new URL('../../../../examples/', import.meta.url));
 

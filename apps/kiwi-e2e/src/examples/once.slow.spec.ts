@@ -3,12 +3,9 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { ask, KiwiCluster, runProgram, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { runProgram } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { pythonOf } from '../harness/programs.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const folder = fileURLToPath(new URL('../../../../examples/once/', import.meta.url));
 

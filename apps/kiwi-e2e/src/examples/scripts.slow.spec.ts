@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import { ExampleProcess } from './example-process.ts';
 
 const jobs = 100;

@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { KiwiCluster, sleep, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { inSoak } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 
 const failovers = inSoak(10, 3);

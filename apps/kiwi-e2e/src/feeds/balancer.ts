@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 /** A load balancer for one client. It sends each connection to the next node that runs. */
 export class Balancer {

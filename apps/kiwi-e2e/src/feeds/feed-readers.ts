@@ -1,11 +1,10 @@
 /** The XREAD loop that an application would write for each client. After an error it goes on. */
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { sleep, startChild } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { createClient } from 'redis';
-import { startChild } from '../harness/child-process.ts';
 import { pythonOf } from '../harness/programs.ts';
-import { sleep } from '../harness/wait-until.ts';
 import type { SeenRecord } from './change-ledger.ts';
 
 export interface Reading {

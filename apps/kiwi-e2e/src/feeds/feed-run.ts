@@ -1,9 +1,7 @@
 import { setMaxListeners } from 'node:events';
-import { ask, withClient } from '../harness/ask.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { ask, sleep, waitUntil, withClient } from '@kiwi/test-cluster';
+import type { KiwiCluster, KiwiProcess } from '@kiwi/test-cluster';
 import { outcomeOf } from '../harness/outcome.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { Balancer } from './balancer.ts';
 import { ChangeLedger } from './change-ledger.ts';
 import type { Faults, SeenRecord } from './change-ledger.ts';

@@ -1,6 +1,5 @@
 /** Readers of a feed miss and repeat nothing while nodes are killed and writers go on. */
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { sleep } from '../harness/wait-until.ts';
+import { KiwiCluster, secretFlag, sleep } from '@kiwi/test-cluster';
 import { FeedRun, patienceMs, randomBelow } from './feed-run.ts';
 
 export interface FeedSoakOptions {

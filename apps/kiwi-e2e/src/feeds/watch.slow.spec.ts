@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, runKiwi, serverProgram, startChild, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { ExampleProcess } from '../examples/example-process.ts';
-import { runKiwi, serverProgram, startChild } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from '../shards/connections.ts';
 import type { Connection } from '../shards/connections.ts';
 import { fieldsOf } from './feed-readers.ts';

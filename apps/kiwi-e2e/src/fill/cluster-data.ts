@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
-import { ask, withClient } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { ask, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 /** Returns a function that gives the numbers of a node's INFO by name. */
 export async function figuresOf(node: KiwiProcess): Promise<(name: string) => number> {

@@ -1,9 +1,9 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ValueType } from '@kiwi/keyspace';
 import { fullHeapFlag } from '@kiwi/process-limits/engine-flags';
+import type { ProcessLimits } from '@kiwi/test-cluster';
 import { heaps } from '../bounded-memory/small-node.ts';
 import { valueTypes } from '../bounded-memory/values.ts';
-import type { ProcessLimits } from '../harness/kiwi-process.ts';
 
 /** What a seed decides before its nodes start. */
 export interface FillPlan {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { ask, KiwiCluster } from '@kiwi/test-cluster';
 import { expectEqualData } from './cluster-data.ts';
 import { fillCluster } from './fill-test.ts';
 

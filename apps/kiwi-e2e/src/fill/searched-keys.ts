@@ -1,10 +1,9 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import { ErrorReply } from '@kiwi/resp-protocol/testing';
+import { ask, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { creations, queriesOf } from '../bounded-memory/indexes.ts';
 import type { Command } from '../bounded-memory/values.ts';
-import { ask } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const dimensions = 256;
 /** Such a document takes about this much with its share of the index. */

@@ -1,5 +1,4 @@
 import { afterAll } from '@jest/globals';
-import { killChildren } from './child-process.ts';
-import { releasePorts } from './free-ports.ts';
+import { killChildren, releasePorts } from '@kiwi/test-cluster';
 
 afterAll(() => killChildren().then(releasePorts));

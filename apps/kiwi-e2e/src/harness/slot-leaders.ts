@@ -1,8 +1,7 @@
 import { keySlot } from '@kiwi/keyspace';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { shardOfSlot } from '@kiwi/sharding';
-import { testsClusterClient } from './kiwi-cluster.ts';
-import { waitUntil } from './wait-until.ts';
+import { testsClusterClient, waitUntil } from '@kiwi/test-cluster';
 
 export interface SlotLeader {
   readonly first: number;

@@ -1,5 +1,5 @@
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { withClient } from './ask.ts';
+import { withClient } from '@kiwi/test-cluster';
 
 /** Records what a load has sent and what was acknowledged, to check a server after a crash. */
 export class WriteLedger {

@@ -1,7 +1,7 @@
+import { sleep, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { FlowProducer, Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 
 const childrenPerFlow = 4;
 const addedAtOnce = 250;

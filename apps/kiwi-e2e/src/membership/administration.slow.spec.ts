@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { runProgram, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { runProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { ElasticCluster } from './elastic-cluster.ts';
 
 const itWithGrpcurl = needs(it, 'grpcurl');

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { freePorts } from '../harness/free-ports.ts';
+import { freePorts } from '@kiwi/test-cluster';
 import { ElasticCluster } from './elastic-cluster.ts';
 
 describe('invalid membership requests', () => {

@@ -1,9 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
 
 export interface MemberJson {
   readonly node_id: number;

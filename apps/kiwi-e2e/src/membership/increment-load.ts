@@ -1,5 +1,5 @@
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep } from '../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
 
 /** Errors that mean that the command was not executed and is safe to retry. */
 const retriable = /^(CLUSTERDOWN|TRYAGAIN|LOADING) /;

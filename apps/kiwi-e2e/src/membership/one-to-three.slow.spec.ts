@@ -3,11 +3,16 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import {
+  ask,
+  freePorts,
+  killChildren,
+  runKiwi,
+  serverProgram,
+  startChild,
+  waitUntil,
+} from '@kiwi/test-cluster';
 import { root } from '../docs/repository-files.ts';
-import { ask } from '../harness/ask.ts';
-import { killChildren, runKiwi, serverProgram, startChild } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const manual = readFileSync(join(root, 'docs/operating/members.md'), 'utf8');
 const section = /^## From one node to three$[^]*?^## /m.exec(manual)?.[0] ?? '';

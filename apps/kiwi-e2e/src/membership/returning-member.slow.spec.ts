@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { waitUntil } from '../harness/wait-until.ts';
+import { waitUntil } from '@kiwi/test-cluster';
 import { ElasticCluster } from './elastic-cluster.ts';
 
 describe('a member that was away', () => {

@@ -3,9 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { visibleDataOf } from '@kiwi/redis-oracle';
 import type { OracleServer } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { ask } from '../harness/ask.ts';
-import { runKiwi } from '../harness/child-process.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { ask, runKiwi } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 
 /** No comparison takes this long. */
 const nearMs = 600_000;

@@ -1,10 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
+import { ask, KiwiCluster, runProgram, serverProgram, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { FollowTest } from './follow-test.ts';
 
 const itWithRedis = needs(it, 'redis-server-7.2');

@@ -1,8 +1,7 @@
 import type { OracleServer } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { ask } from '../harness/ask.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { dataAt, differencesOf, removeNearDeadlines } from './compared-data.ts';
 import { removeDeadlines, writeRandomly } from './random-load.ts';
 import type { LoadOptions } from './random-load.ts';

@@ -4,11 +4,9 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { newestRedis, OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { ask, KiwiCluster, runProgram, serverProgram } from '@kiwi/test-cluster';
+import type { ProgramResult } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
-import type { ProgramResult } from '../harness/child-process.ts';
 
 const itWithRedis = needs(it, 'redis-server-7.2');
 

@@ -1,7 +1,7 @@
 import { laterSequences, randomWrites } from '@kiwi/redis-oracle';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep } from '../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
 
 const commandsPerStep = 200;
 /** Blocking commands would stop the load, and FLUSHALL would leave nothing to compare. */

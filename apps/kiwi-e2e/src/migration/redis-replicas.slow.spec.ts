@@ -4,11 +4,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { KiwiCluster, runProgram, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { runProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const itWithRedis = needs(it, 'redis-server-7.2');
 const itWithCli = needs(it, 'redis-cli', 'redis-check-rdb');

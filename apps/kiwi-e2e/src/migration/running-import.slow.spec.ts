@@ -5,12 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { OracleServer, randomWrites } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { ask, KiwiCluster, serverProgram, startChild, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { serverProgram, startChild } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const describeWithRedis = needs(describe, 'redis-server-7.2');
 

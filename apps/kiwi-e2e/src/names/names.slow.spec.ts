@@ -2,13 +2,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import {
+  ask,
+  freePorts,
+  KiwiProcess,
+  runProgram,
+  secretFlag,
+  serverProgram,
+  waitUntil,
+} from '@kiwi/test-cluster';
 import { inSoak, needs, needsThat } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { secretFlag } from '../harness/kiwi-cluster.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { TestNames } from './test-names.ts';
 
 /** It outlasts the test, so nothing that succeeds has waited for such a look-up. */

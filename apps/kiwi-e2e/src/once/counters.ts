@@ -1,5 +1,5 @@
+import { sleep } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
-import { sleep } from '../harness/wait-until.ts';
 
 const counterCount = 300;
 const patienceMs = 120_000;

@@ -1,11 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ask } from '../harness/ask.ts';
-import { startChild } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
+import { ask, freePorts, startChild, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { pathOf } from '../harness/programs.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const manual = new URL('../../../../docs/using/clients.md', import.meta.url);
 

@@ -1,7 +1,6 @@
 import type { ReshardProgress } from '@kiwi/sharding';
+import { KiwiCluster, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import { describeCounts } from '../harness/command-line.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { operate } from '../shards/machines.ts';
 import { Counters } from './counters.ts';
 import { startLoadBalancer } from './load-balancer.ts';

@@ -2,8 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runKiwi } from '../harness/child-process.ts';
+import { KiwiCluster, runKiwi } from '@kiwi/test-cluster';
 
 let cluster: KiwiCluster;
 afterEach(() => cluster.destroy());

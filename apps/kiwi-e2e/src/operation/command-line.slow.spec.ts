@@ -1,10 +1,8 @@
 import { copyFile, mkdtemp, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
+import { KiwiCluster, runKiwi, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runKiwi } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { CertificateAuthority } from '../security/certificate-authority.ts';
 
 let cluster: KiwiCluster;

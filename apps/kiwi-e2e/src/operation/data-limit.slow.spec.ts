@@ -1,11 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { sealPayload } from '@kiwi/rdb/testing';
+import { ask, KiwiCluster, withClient } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { callsOf } from '../bounded-memory/calls.ts';
 import { send } from '../bounded-memory/small-node.ts';
 import { shapes } from '../bounded-memory/values.ts';
-import { ask, withClient } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 
 needs(it, 'prlimit').each([200, 16_000])(
   'a node under `ulimit -d` refuses values of %d bytes in time, and starts again',

@@ -3,11 +3,9 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmdirSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { ask, KiwiCluster, secretFlag, waitUntil, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { inSoak, needsThat } from '@kiwi/test-needs';
-import { ask, withClient } from '../harness/ask.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const volumeBytes = 50_000_000;
 const value = 'x'.repeat(500_000);

@@ -1,9 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
+import { ask, KiwiCluster, sleep, waitUntil, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { needsThat } from '@kiwi/test-needs';
-import { ask, withClient } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 
 /** Each burst leaves more than twice as much if nothing gives it back. */
 const slackBytes = 50e6;

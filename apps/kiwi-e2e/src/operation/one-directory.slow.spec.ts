@@ -5,9 +5,14 @@ import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { startKiwi } from '@kiwi/kiwi-server/embedded';
-import { killChildren, runKiwi, serverProgram, startChild } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import {
+  freePorts,
+  killChildren,
+  runKiwi,
+  serverProgram,
+  startChild,
+  waitUntil,
+} from '@kiwi/test-cluster';
 
 const locked = { code: 'KIWI_STORAGE_LOCKED' };
 let [parent, data] = ['', ''];

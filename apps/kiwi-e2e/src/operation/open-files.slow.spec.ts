@@ -2,9 +2,8 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 needs(describe, 'prlimit')('a server with a low limit of open files', () => {
   let cluster: KiwiCluster;

@@ -1,10 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 it('tells systemd when it serves', async () => {
   const cluster = await KiwiCluster.prepared(1);

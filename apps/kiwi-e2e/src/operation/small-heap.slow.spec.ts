@@ -1,8 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { runKiwi } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { KiwiCluster, runKiwi } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 /** Shorter strings take no heap. */
 const longString = 'x'.repeat(17_000);

@@ -3,9 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { runKiwi } from '../harness/child-process.ts';
+import { freePorts, KiwiProcess, runKiwi } from '@kiwi/test-cluster';
 
 describe('starting and stopping the server', () => {
   let directory: string;

@@ -12,8 +12,8 @@ import {
   stateCommands,
 } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { KiwiCluster } from '@kiwi/test-cluster';
 import { inSoak, needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { handWrittenCases, randomCase } from './oracle-run.ts';
 import { OracleTarget } from './oracle-target.ts';
 

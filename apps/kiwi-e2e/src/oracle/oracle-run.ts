@@ -15,7 +15,7 @@ import {
 } from '@kiwi/redis-oracle';
 import type { Script } from '@kiwi/redis-oracle';
 import { sessionCommands } from '@kiwi/redis-server';
-import { KiwiCluster, testsClusterClient, testShards } from '../harness/kiwi-cluster.ts';
+import { KiwiCluster, testsClusterClient, testShards } from '@kiwi/test-cluster';
 import { waitForSpreadLeaders } from '../harness/slot-leaders.ts';
 import { connectionScript, sessionCases } from './session-cases.ts';
 import { CrossSlotFilter } from './cross-slot-filter.ts';

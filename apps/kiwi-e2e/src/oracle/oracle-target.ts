@@ -12,7 +12,7 @@ import {
 } from '@kiwi/redis-oracle';
 import type { Mismatch, RedisProgram, Script, Subject } from '@kiwi/redis-oracle';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { testsClusterClient } from '../harness/kiwi-cluster.ts';
+import { testsClusterClient } from '@kiwi/test-cluster';
 import { ClusterSubject } from './cluster-subject.ts';
 
 /**

@@ -8,7 +8,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { startCluster, startKiwi } from '@kiwi/kiwi-server/embedded';
 import type { ClusterOptions, Endpoint, Kiwi, KiwiOptions } from '@kiwi/kiwi-server/embedded';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { freePorts } from '../harness/free-ports.ts';
+import { freePorts } from '@kiwi/test-cluster';
 
 const cleanUps: (() => Promise<void>)[] = [];
 afterEach(async () => {

@@ -3,8 +3,8 @@ import { mkdtemp, readdir, readFile, realpath, rm, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { startChild } from '../harness/child-process.ts';
-import type { RunningProgram } from '../harness/child-process.ts';
+import { startChild } from '@kiwi/test-cluster';
+import type { RunningProgram } from '@kiwi/test-cluster';
 
 export const root = fileURLToPath(new URL('../../../../', import.meta.url));
 const environment = { ...process.env, NODE_OPTIONS: '' };

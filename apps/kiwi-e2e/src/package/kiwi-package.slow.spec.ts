@@ -2,8 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { freePorts } from '../harness/free-ports.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, waitUntil } from '@kiwi/test-cluster';
 import { EmptyProject, firstExample, pack, root } from './empty-project.ts';
 
 const manifest = JSON.parse(

@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import type { RunningProgram } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, waitUntil } from '@kiwi/test-cluster';
+import type { RunningProgram } from '@kiwi/test-cluster';
 import { EmptyProject, exampleBelow, firstExample, pack, root } from './empty-project.ts';
 
 /** The libraries for other projects, and what the first example of each README prints. */

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
+import { sleep, waitUntil } from '@kiwi/test-cluster';
 import { PartitionedCluster } from './partitioned-cluster.ts';
 
 describe('a follower that is only cut off from the leader', () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
+import { sleep, waitUntil } from '@kiwi/test-cluster';
 import { PartitionedCluster } from './partitioned-cluster.ts';
 
 const electionTimeoutMaxMs = 2000;

@@ -3,10 +3,7 @@ import { createConnection, createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, KiwiCluster, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
 
 const recordedBytesMax = 1024 * 1024;
 

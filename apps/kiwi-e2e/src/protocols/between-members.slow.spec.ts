@@ -1,8 +1,7 @@
 import { createServer } from 'node:http2';
 import { Duplex } from 'node:stream';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ask } from '../harness/ask.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, waitUntil } from '@kiwi/test-cluster';
 import { PartitionedCluster } from '../partition/partitioned-cluster.ts';
 
 const value = 'a value that travels between the members';

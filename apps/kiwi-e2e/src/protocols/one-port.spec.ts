@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, runProgram } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram } from '../harness/child-process.ts';
 
 const withGrpcurl = needs(it, 'grpcurl');
 const withRedisCli = needs(it, 'redis-cli');

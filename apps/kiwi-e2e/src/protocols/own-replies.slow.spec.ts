@@ -7,10 +7,8 @@ import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { encodeCommand } from '@kiwi/resp-protocol';
+import { ask, KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
 import { inSoak, needs } from '@kiwi/test-needs';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { CertificateAuthority } from '../security/certificate-authority.ts';
 
 type Exchange = readonly [command: readonly string[], reply: string];

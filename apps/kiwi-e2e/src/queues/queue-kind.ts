@@ -1,4 +1,4 @@
-import { sleep } from '../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
 
 /** What producers and workers report. It never passes through Kiwi. */
 export interface Reports {

@@ -1,9 +1,9 @@
 import { createWriteStream } from 'node:fs';
 import type { WriteStream } from 'node:fs';
 import { join } from 'node:path';
+import { sleep, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { explainMissing, runMs } from './causes.ts';
 import type { Job, Kill, MissingJob } from './causes.ts';
 import { jobPrefix, jobsIn } from './queue-kind.ts';

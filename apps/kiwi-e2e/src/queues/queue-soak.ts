@@ -1,6 +1,5 @@
 import { parseArgs } from 'node:util';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { sleep } from '../harness/wait-until.ts';
+import { KiwiCluster, secretFlag, sleep } from '@kiwi/test-cluster';
 import { describeCounts, wholeNumber } from '../harness/command-line.ts';
 import { allowedCauses, lagMs } from './causes.ts';
 import { bullmq } from './kinds/bullmq.ts';

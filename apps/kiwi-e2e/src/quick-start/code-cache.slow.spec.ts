@@ -3,10 +3,8 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
+import { KiwiCluster, runProgram, serverProgram, waitUntil } from '@kiwi/test-cluster';
 import { root } from '../docs/repository-files.ts';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kiwi-installation-'));
 afterAll(() => rmSync(folder, { recursive: true }));

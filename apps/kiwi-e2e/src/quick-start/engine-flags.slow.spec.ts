@@ -2,11 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { ask } from '../harness/ask.ts';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, KiwiCluster, runProgram, serverProgram, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 let cluster: KiwiCluster;
 let node: KiwiProcess;

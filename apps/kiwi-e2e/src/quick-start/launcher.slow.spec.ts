@@ -2,8 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
+import { freePorts, runProgram, serverProgram } from '@kiwi/test-cluster';
 
 const cwd = mkdtempSync(join(tmpdir(), 'kiwi-launcher-'));
 afterAll(() => rmSync(cwd, { recursive: true }));

@@ -4,9 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { runProgram, startChild } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, runProgram, startChild, waitUntil } from '@kiwi/test-cluster';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 

@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runProgram } from '../harness/child-process.ts';
-import type { ProgramResult } from '../harness/child-process.ts';
+import { runProgram } from '@kiwi/test-cluster';
+import type { ProgramResult } from '@kiwi/test-cluster';
 
 export async function succeeds(program: Promise<ProgramResult>): Promise<void> {
   const { code, output } = await program;

@@ -1,6 +1,6 @@
 // The changes of shards that a release makes for its record.
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { operate } from '../shards/machines.ts';
 
 interface Change {

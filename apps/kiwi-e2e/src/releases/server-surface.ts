@@ -1,10 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ask, KiwiCluster, runKiwi } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { repositoryFiles, root } from '../docs/repository-files.ts';
-import { ask } from '../harness/ask.ts';
-import { runKiwi } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
 
 /** The flags, settings, gRPC methods, Redis commands, routes and metrics of the program. */
 export async function serverSurface(): Promise<string[]> {

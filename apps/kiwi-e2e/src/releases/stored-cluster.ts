@@ -1,7 +1,4 @@
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { isFree } from '../harness/free-ports.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { isFree, KiwiCluster, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
 
 /** Data directories contain the addresses of their members, so the ports are fixed. */
 const ports = [21_951, 21_952, 21_953];

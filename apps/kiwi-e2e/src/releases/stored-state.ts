@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { ErrorReply, plainReply } from '@kiwi/resp-protocol/testing';
-import { withClient } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
+import { withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 
 export type Command = readonly string[];
 

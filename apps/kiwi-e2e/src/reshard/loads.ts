@@ -1,8 +1,7 @@
+import { sleep } from '@kiwi/test-cluster';
+import type { KiwiCluster, KiwiProcess } from '@kiwi/test-cluster';
 import { FeedRun } from '../feeds/feed-run.ts';
 import { describeCounts } from '../harness/command-line.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep } from '../harness/wait-until.ts';
 import type { QueueKind } from '../queues/queue-kind.ts';
 import { QueueRun } from '../queues/queue-run.ts';
 import { finishQueues, pinnedDatabase } from '../queues/queue-soak.ts';

@@ -1,8 +1,7 @@
 import { plainReply } from '@kiwi/resp-protocol/testing';
-import { withClient } from '../harness/ask.ts';
+import { waitUntil, withClient } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { describeCounts } from '../harness/command-line.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { errorsBeside, faultsOfPushes } from './push-ledger.ts';
 import type { Outage, Push } from './push-ledger.ts';
 import { listCount } from './pushers.ts';

@@ -3,12 +3,11 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { runProgram, sleep, startChild } from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 import { Cluster } from 'ioredis';
-import { runProgram, startChild } from '../harness/child-process.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
 import { outcomeOf } from '../harness/outcome.ts';
 import { pathOf, pythonOf } from '../harness/programs.ts';
-import { sleep } from '../harness/wait-until.ts';
 import type { Push } from './push-ledger.ts';
 
 export const listCount = 500;

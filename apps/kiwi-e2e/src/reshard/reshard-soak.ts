@@ -1,9 +1,7 @@
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { ReshardChange, ReshardProgress } from '@kiwi/sharding';
-import { withClient } from '../harness/ask.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { KiwiCluster, secretFlag, waitUntil, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import type { QueueKind } from '../queues/queue-kind.ts';
 import { pinnedDatabase } from '../queues/queue-soak.ts';
 import { operate } from '../shards/machines.ts';

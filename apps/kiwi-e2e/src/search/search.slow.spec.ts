@@ -3,14 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
+import { ask, KiwiCluster, runKiwi, waitUntil, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { accessibilityFaults, launchBrowser, watchFaults } from '../console/browser.ts';
 import { ExampleProcess } from '../examples/example-process.ts';
-import { ask, withClient } from '../harness/ask.ts';
-import { runKiwi } from '../harness/child-process.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const testMs = 120_000;
 const say = (node: KiwiProcess, line: string) => ask(node, ...line.split(' '));

@@ -6,10 +6,8 @@ import type { RaftMessage } from '@kiwi/raft-core';
 import { GrpcTransport } from '@kiwi/raft-transport';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '@kiwi/state-machine';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 
 const secret = 'the first secret of this cluster'.replaceAll(' ', '-');

@@ -3,10 +3,9 @@ import { readdirSync, statSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, runProgram } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram } from '../harness/child-process.ts';
 
 const withPs = needs(it, 'ps');
 const withGrpcurl = needs(it, 'grpcurl');

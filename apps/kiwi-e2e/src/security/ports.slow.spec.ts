@@ -1,9 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { freePorts, KiwiCluster, runProgram, waitUntil } from '@kiwi/test-cluster';
 import { needs, needsSystem } from '@kiwi/test-needs';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 
 const withGrpcurl = needs(it, 'grpcurl');
 const withRedisCli = needs(it, 'redis-cli');

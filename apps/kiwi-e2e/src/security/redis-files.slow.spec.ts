@@ -8,11 +8,15 @@ import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import {
+  freePorts,
+  KiwiProcess,
+  runKiwi,
+  runProgram,
+  startChild,
+  waitUntil,
+} from '@kiwi/test-cluster';
 import { inSoak, needs, needsSystem } from '@kiwi/test-needs';
-import { runKiwi, runProgram, startChild } from '../harness/child-process.ts';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { CertificateAuthority } from './certificate-authority.ts';
 
 let directory: string;

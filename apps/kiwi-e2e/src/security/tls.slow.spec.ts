@@ -4,11 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { KiwiCluster, runProgram, waitUntil } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { CertificateAuthority } from './certificate-authority.ts';
 
 const withPrograms = needs(describe, 'openssl', 'redis-cli', 'curl', 'grpcurl');

@@ -1,13 +1,10 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { keySlot } from '@kiwi/keyspace';
+import { ask, KiwiCluster, runProgram, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { allDrivers } from '../clients/drivers.ts';
 import { expectJsonAndBloom } from '../clients/json-and-bloom.ts';
 import { firstUpdate } from '../console/first-update.ts';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { runProgram } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from './connections.ts';
 import { keyOfShard } from '../harness/slot-leaders.ts';
 import { layoutOf } from './machines.ts';

@@ -1,9 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, KiwiCluster, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import { keyOfShard } from '../harness/slot-leaders.ts';
 import { launchMachine, operate } from './machines.ts';
 

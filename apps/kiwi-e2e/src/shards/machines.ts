@@ -1,7 +1,11 @@
-import { freePorts } from '../harness/free-ports.ts';
-import type { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { KiwiProcess, shardCountOf } from '../harness/kiwi-process.ts';
-import { runProgram, serverProgram } from '../harness/child-process.ts';
+import {
+  freePorts,
+  KiwiProcess,
+  runProgram,
+  serverProgram,
+  shardCountOf,
+} from '@kiwi/test-cluster';
+import type { KiwiCluster } from '@kiwi/test-cluster';
 
 export interface Layout {
   readonly machines: readonly { readonly id: number }[];

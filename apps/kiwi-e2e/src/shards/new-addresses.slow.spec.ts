@@ -3,9 +3,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { freePorts, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
 import { Connections } from './connections.ts';
 import { layoutOf, operate } from './machines.ts';
 

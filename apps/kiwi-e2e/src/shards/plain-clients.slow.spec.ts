@@ -1,11 +1,8 @@
 import { createHash } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { ask, KiwiCluster, runKiwi, waitUntil } from '@kiwi/test-cluster';
 import { Cluster } from 'ioredis';
 import { createCluster } from 'redis';
-import { ask } from '../harness/ask.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runKiwi } from '../harness/child-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from './connections.ts';
 import type { Connection } from './connections.ts';
 import { keyOfShard } from '../harness/slot-leaders.ts';

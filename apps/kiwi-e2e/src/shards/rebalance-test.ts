@@ -1,10 +1,9 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { verifyCluster } from '../crash/verify-cluster.ts';
 import { GroupPool } from '../crash/workload/group-pool.ts';
 import { Writer } from '../crash/workload/writer.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { launchMachine, layoutOf, operate } from './machines.ts';
 
 const patienceMs = 120_000;

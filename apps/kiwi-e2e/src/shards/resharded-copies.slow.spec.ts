@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
+import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
 import { Connections } from './connections.ts';
 import type { Connection } from './connections.ts';
 import { operate } from './machines.ts';

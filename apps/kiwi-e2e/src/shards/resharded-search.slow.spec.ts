@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import { Connections } from './connections.ts';
 import type { Connection } from './connections.ts';
 import { operate } from './machines.ts';

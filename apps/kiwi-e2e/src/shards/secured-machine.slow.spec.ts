@@ -1,9 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { freePorts, KiwiCluster, runKiwi } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { freePorts } from '../harness/free-ports.ts';
-import { KiwiCluster } from '../harness/kiwi-cluster.ts';
-import { runKiwi } from '../harness/child-process.ts';
 import { CertificateAuthority } from '../security/certificate-authority.ts';
 import { Connections } from './connections.ts';
 import { keyOfShard } from '../harness/slot-leaders.ts';

@@ -1,7 +1,6 @@
 // A command that the previous release lacks, and that waits for the switch: ONCE.
-import { ask } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { previousRelease } from '../releases/release-list.ts';
 
 /** After a later release, the feature works at once, so the test needs a newer one. */

@@ -1,8 +1,7 @@
 // Release 1.0 has no search, so the first index waits until every member has a later release.
 import { ErrorReply } from '@kiwi/resp-protocol/testing';
-import { ask } from '../harness/ask.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { waitUntil } from '../harness/wait-until.ts';
+import { ask, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { previousRelease } from '../releases/release-list.ts';
 
 const lastReleaseWithout = '1.0';

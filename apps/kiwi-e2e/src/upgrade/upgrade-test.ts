@@ -1,16 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { release } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { ask, KiwiCluster, secretFlag, serverProgram, sleep, waitUntil } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import { crashRound } from '../crash/crash-round.ts';
 import type { Nemesis } from '../crash/faults/nemesis.ts';
 import { QueueLedger } from '../crash/queue/queue-ledger.ts';
 import { GroupPool } from '../crash/workload/group-pool.ts';
 import type { Expectations } from '../crash/workload/group-pool.ts';
-import { ask } from '../harness/ask.ts';
-import { serverProgram } from '../harness/child-process.ts';
-import { KiwiCluster, secretFlag } from '../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../harness/kiwi-process.ts';
-import { sleep, waitUntil } from '../harness/wait-until.ts';
 import { expectFeatureWaits, expectFeatureWorks, waitForSwitch } from './new-feature.ts';
 import { expectSearchWaits, expectSearchWorks } from './new-search.ts';
 

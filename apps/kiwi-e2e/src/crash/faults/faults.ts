@@ -1,5 +1,5 @@
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import type { KiwiProcess } from '../../harness/kiwi-process.ts';
+import type { KiwiProcess } from '@kiwi/test-cluster';
 import type { Nemesis } from './nemesis.ts';
 
 /** A fault in an active cluster. The end of the round repairs what it leaves broken. */

@@ -1,7 +1,6 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import type { KiwiCluster } from '../../harness/kiwi-cluster.ts';
-import type { KiwiProcess } from '../../harness/kiwi-process.ts';
-import { sleep } from '../../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
+import type { KiwiCluster, KiwiProcess } from '@kiwi/test-cluster';
 
 /** A restart replays everything since the last checkpoint. */
 const readyTimeoutMs = 60_000;

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { Reply, RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep } from '../../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
 import type { QueueLedger } from './queue-ledger.ts';
 import { connectFor } from '../../harness/slot-leaders.ts';
 

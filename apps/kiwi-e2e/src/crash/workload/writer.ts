@@ -1,8 +1,8 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { Reply, RespClient } from '@kiwi/resp-protocol/testing';
+import { sleep } from '@kiwi/test-cluster';
 import { replyText } from '../model/operation.ts';
 import type { Operation } from '../model/operation.ts';
-import { sleep } from '../../harness/wait-until.ts';
 import type { GroupPool, WritableGroup } from './group-pool.ts';
 import type { KeyGroup } from '../model/key-group.ts';
 import { connectFor } from '../../harness/slot-leaders.ts';

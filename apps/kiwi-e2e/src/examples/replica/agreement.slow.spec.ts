@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { foundCluster, openReplica, recoverCluster } from '@kiwi/replica';
 import type { DiskMachine, Machine, Replica } from '@kiwi/replica';
-import { freePorts } from '../../harness/free-ports.ts';
-import { waitUntil } from '../../harness/wait-until.ts';
+import { freePorts, waitUntil } from '@kiwi/test-cluster';
 
 type InMemory = Machine<{ n: number; waiting?: number[] }, number, unknown>;
 type OnDisk = DiskMachine<number, number, unknown>;

@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { foundCluster, openReplica } from '@kiwi/replica';
 import type { DiskMachine, Machine, Replica, ReplicaOptions } from '@kiwi/replica';
+import { freePorts, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { freePorts } from '../../harness/free-ports.ts';
-import { waitUntil } from '../../harness/wait-until.ts';
 import { CertificateAuthority } from '../../security/certificate-authority.ts';
 
 type List = Machine<number[], number, number>;

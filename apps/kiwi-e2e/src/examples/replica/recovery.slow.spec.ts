@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { foundCluster, openReplica, recoverCluster, restoreCluster } from '@kiwi/replica';
 import type { DiskMachine, Machine, Replica, ReplicaOptions } from '@kiwi/replica';
-import { freePorts } from '../../harness/free-ports.ts';
-import { waitUntil } from '../../harness/wait-until.ts';
+import { freePorts, waitUntil } from '@kiwi/test-cluster';
 
 type Counts = Map<string, number>;
 function apply(counts: { get: Counts['get']; set(key: string, n: number): void }, amount: number) {

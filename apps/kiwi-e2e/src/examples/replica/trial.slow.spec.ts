@@ -2,10 +2,8 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
-import { killChildren } from '../../harness/child-process.ts';
-import type { RunningProgram } from '../../harness/child-process.ts';
-import { freePorts } from '../../harness/free-ports.ts';
-import { sleep, waitUntil } from '../../harness/wait-until.ts';
+import { freePorts, killChildren, sleep, waitUntil } from '@kiwi/test-cluster';
+import type { RunningProgram } from '@kiwi/test-cluster';
 import { EmptyProject, pack, root } from '../../package/empty-project.ts';
 
 const kills = Number(process.env['REPLICA_KILLS'] ?? 2);

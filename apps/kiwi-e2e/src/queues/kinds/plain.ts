@@ -1,5 +1,5 @@
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep } from '../../harness/wait-until.ts';
+import { sleep } from '@kiwi/test-cluster';
 import { jobsIn, pushNext, repeat } from '../queue-kind.ts';
 import type { Place, QueueKind } from '../queue-kind.ts';
 

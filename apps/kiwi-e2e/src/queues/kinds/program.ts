@@ -1,8 +1,8 @@
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { startChild } from '../../harness/child-process.ts';
-import type { RunningProgram } from '../../harness/child-process.ts';
+import { startChild } from '@kiwi/test-cluster';
+import type { RunningProgram } from '@kiwi/test-cluster';
 import { pathOf, pythonOf } from '../../harness/programs.ts';
 import type { Place, QueueKind, Reports, Running } from '../queue-kind.ts';
 import { repeat } from '../queue-kind.ts';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 /** The server as it was built, or that of another release. */
 export const serverProgram =
   process.env['E2E_SERVER'] ??
-  fileURLToPath(new URL('../../../kiwi-server/dist/main.js', import.meta.url));
+  fileURLToPath(new URL('../../../../apps/kiwi-server/dist/main.js', import.meta.url));
 
 /** A program whose output can be read. */
 export type RunningProgram = ChildProcessByStdio<null, Readable, Readable>;

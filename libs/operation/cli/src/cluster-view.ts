@@ -11,11 +11,9 @@ import { AdminClient, memberTargets } from './node/admin-client.ts';
 import type { Target } from './node/target.ts';
 import { table } from './output.ts';
 
-/** Time for one member, so that a dead one does not delay the answer for long. */
-const memberTimeoutMs = 600;
-/** With shards, a machine gets the questions for many processes at once. */
-export const shardTimeoutMs = 2_000;
-/** Time for a member from which the others hear nothing. */
+/** On a busy machine, the TLS handshakes and metrics of a healthy member can take seconds. */
+export const memberTimeoutMs = 5_000;
+/** A member from which the others hear nothing must not delay the answer for long. */
 const failedMemberTimeoutMs = 300;
 
 /**
@@ -23,7 +21,7 @@ const failedMemberTimeoutMs = 300;
  * @param hasShards whether some member runs with shards. The one at `target` may not do so yet.
  */
 export async function viewCluster(target: Target, hasShards = false): Promise<ClusterView> {
-  const asked = await new AdminClient(target, 5_000).status();
+  const asked = await new AdminClient(target, memberTimeoutMs).status();
   const members = await Promise.all(
     asked.members.map(async (member) => {
       // The target's own address may differ from the one that the members use.
@@ -58,10 +56,9 @@ async function viewMember(
   // The look-up would probably hang here too, and a process cannot end before its look-ups.
   const hasBadName = asked.lookups?.some(({ name }) => member.address.startsWith(`${name}:`));
   if (member.health !== 'healthy' && hasBadName === true) return silent;
-  const timeoutMs = hasShards ? shardTimeoutMs : memberTimeoutMs;
   const client = new AdminClient(
     target,
-    member.health === 'failed' ? failedMemberTimeoutMs : timeoutMs,
+    member.health === 'failed' ? failedMemberTimeoutMs : memberTimeoutMs,
   );
   const refusals: string[] = [];
   const unlessFailed = <T>(answer: Promise<T>): Promise<T | null> =>

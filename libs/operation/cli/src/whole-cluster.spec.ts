@@ -18,12 +18,12 @@ afterEach(() => {
   }
 });
 
-async function listen(answersOf: () => Answers): Promise<string> {
+async function listen(answersOf: () => Answers, delayMs = 0): Promise<string> {
   const server = createServer((request, response) => {
     const answers = answersOf();
     if (answers === 'silent') return;
     const body = answers[request.url ?? ''];
-    response.end(typeof body === 'string' ? body : JSON.stringify(body));
+    setTimeout(() => response.end(typeof body === 'string' ? body : JSON.stringify(body)), delayMs);
   });
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -32,6 +32,7 @@ async function listen(answersOf: () => Answers): Promise<string> {
 
 interface NodeState {
   readonly isSilent?: boolean;
+  readonly delayMs?: number;
   readonly version?: string;
   readonly lag?: number;
   readonly metrics?: Readonly<Record<string, number>>;
@@ -40,7 +41,7 @@ interface NodeState {
 /** Starts a node for each state. The first one leads. Returns their addresses. */
 async function startCluster(states: readonly NodeState[]): Promise<readonly string[]> {
   const addresses: string[] = [];
-  for (const [i, { isSilent, version = '1.0.0', metrics = {} }] of states.entries()) {
+  for (const [i, { isSilent, delayMs, version = '1.0.0', metrics = {} }] of states.entries()) {
     const answers = (): Answers => ({
       '/cluster/status': {
         node_id: i + 1,
@@ -64,7 +65,7 @@ async function startCluster(states: readonly NodeState[]): Promise<readonly stri
         .map(([name, value]) => `${name} ${value}\n`)
         .join(''),
     });
-    addresses.push(await listen(() => (isSilent ? 'silent' : answers())));
+    addresses.push(await listen(() => (isSilent ? 'silent' : answers()), delayMs));
   }
   return addresses;
 }
@@ -87,6 +88,11 @@ describe('a whole cluster', () => {
       expect(stdout).toMatch(/^5 .* voter +no answer/m);
     }
     expect(Math.min(...durations)).toBeLessThan(1000);
+  });
+
+  it('waits for a healthy member that answers slowly', async () => {
+    const [address = ''] = await startCluster([{}, {}, { delayMs: 1000 }]);
+    expect((await kiwi('status', '--address', address)).stdout).toMatch(/3 members, 3 answering/);
   });
 
   it('has ten faults, and the doctor names each', async () => {

@@ -92,9 +92,14 @@ function acceptedJson<T>(answer: HttpAnswer): T {
   return JSON.parse(answer.text) as T;
 }
 
+const tlsRequired =
+  'This node serves only TLS connections. Use --config with the file of a node, or ' +
+  '--address rediss://host:port with a private CA in NODE_EXTRA_CA_CERTS.';
+
 function refusalOf({ status, text }: HttpAnswer): string {
   try {
     const { error } = JSON.parse(text) as { error: { code: string; message: string } };
+    if (status === 421 && error.message.includes('only TLS')) return tlsRequired;
     if (status !== 401 && status !== 403) return `${error.message} (${error.code})`;
     // The other sentences are for other programs, such as curl.
     const [reason = error.message] = /^.*?\.(?= |$)/.exec(error.message) ?? [];

@@ -1,6 +1,6 @@
 import { hasSlot } from '@kiwi/sharding';
 import { unlessFailed } from '../cli-error.ts';
-import { shardTimeoutMs } from '../cluster-view.ts';
+import { memberTimeoutMs } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { sizeText } from '../output.ts';
@@ -40,7 +40,7 @@ export async function examineSlots(
 ): Promise<SlotReport> {
   const owners = cluster.layout.shards.filter((one) => rangesOf(one).length > 0);
   if (owners.length < 2) return { largest: [], hasPinned: false };
-  const client = new AdminClient(cluster.target, shardTimeoutMs);
+  const client = new AdminClient(cluster.target, memberTimeoutMs);
   const [pinned, ...largest] = await Promise.all([
     unlessFailed(client.get<{ pinned_databases: number[] }>('/cluster/pinned')),
     ...owners.flatMap((one) => questionsTo(cluster, one, summary)).map(unlessFailed),
@@ -80,7 +80,7 @@ async function largestAt(
 ): Promise<LargeSlot[]> {
   const { shard } = owner;
   const commands = figures.map((one) => ['CLUSTER', 'SLOT-STATS', 'ORDERBY', one, 'LIMIT', '1']);
-  const client = new AdminClient(member, shardTimeoutMs);
+  const client = new AdminClient(member, memberTimeoutMs);
   const { replies } = await client.post<{ replies: unknown[] }>('/console/commands', { commands });
   return figures.flatMap((figure, i) => {
     const reply = replies[i];

@@ -2,7 +2,7 @@ import { hasAnswered } from '@kiwi/admin-api/health';
 import type { ClusterView, MemberView, Metrics } from '@kiwi/admin-api/health';
 import { allShards, machineOf } from '@kiwi/sharding';
 import { UnreachableError } from '../cli-error.ts';
-import { shardTimeoutMs, viewCluster } from '../cluster-view.ts';
+import { memberTimeoutMs, viewCluster } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { findVoter, processCounts, targetsOf } from './shard-layout.ts';
@@ -68,7 +68,7 @@ function viewGroup(cluster: ShardedCluster, shard: number): Promise<ClusterView 
 
 /** A process that refuses to show its metrics has answered too. */
 function viewForwarder(target: Target): Promise<Pick<ProcessView, 'hasAnswered' | 'metrics'>> {
-  return new AdminClient(target, shardTimeoutMs).metrics().then(
+  return new AdminClient(target, memberTimeoutMs).metrics().then(
     (metrics) => ({ hasAnswered: true, metrics }),
     (error: unknown) => ({ hasAnswered: !(error instanceof UnreachableError), metrics: null }),
   );

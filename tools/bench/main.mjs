@@ -1,4 +1,5 @@
 // The entry point of all benchmarks: npm run bench -- <name> [options].
+import { build } from '../cluster/build.mjs';
 
 /** By name: the program and what it measures. Each program explains its options with --help. */
 const benchmarks = {
@@ -41,5 +42,6 @@ if (benchmark === null) {
 } else {
   // Programs read their options from here, without their own name.
   if (isNamed) process.argv.splice(2, 1);
+  build();
   await import(`./${benchmark[0]}`);
 }

@@ -2,53 +2,54 @@
 // options.
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { build } from './build.mjs';
 import { createCertificates, tlsFlags } from './certificates.mjs';
-import { endProcess, isRunning } from './end-process.mjs';
-import { buildServer, localMembers, memberFlags, serverMain, startNode } from './kiwi-node.mjs';
-import { watchLeader } from './leader-watch.mjs';
 import { help, parseOptions } from './options.mjs';
 import { colourful, say, showOutput } from './prefixed-output.mjs';
 
 /** Time for a node to stop gracefully. */
 const graceMs = 10_000;
 
-function main() {
+async function main() {
   const options = parseOptions(process.argv.slice(2));
   if (options.help) {
     process.stdout.write(help);
     return;
   }
-  if (options.build) buildServer();
+  build();
   if (options.clean) {
     // Remove only the nodes' folders, because --data-dir may contain other files.
     for (let id = 1; id <= 9; id += 1) {
       rmSync(join(options.dataDirectory, `node-${id}`), { recursive: true, force: true });
     }
   }
-  run(options);
+  await run(options);
 }
 
-function run({ nodes, basePort, nodeFlags, ...options }) {
+async function run({ nodes, basePort, nodeFlags, ...options }) {
+  const { DetachedServer, kiwiCommand, memberFlags } = await import('@kiwi/test-cluster');
+  const { watchLeader } = await import('./leader-watch.mjs');
   const dataDirectory = resolve(options.dataDirectory);
   const ports = Array.from({ length: nodes }, (_, i) => basePort + i);
-  const members = localMembers(ports);
-  const env = colourful ? { ...process.env, FORCE_COLOR: '1' } : process.env;
+  const variables = colourful ? { ...process.env, FORCE_COLOR: '1' } : process.env;
   const tls = options.tls ? createCertificates(join(dataDirectory, 'tls')) : null;
   let stopping = false;
 
   const children = ports.map((port, i) => {
     const id = i + 1;
     const encryption = tls === null ? [] : tlsFlags(tls);
-    const flags = [...memberFlags(id, members, dataDirectory), ...encryption, ...nodeFlags];
-    const child = startNode(flags, { env });
+    const flags = [...memberFlags(id, ports, dataDirectory), ...encryption, ...nodeFlags];
+    const command = kiwiCommand(flags, { variables });
+    const child = new DetachedServer(port, command);
     showOutput(child, id);
-    child.on('exit', (code, signal) => {
+    child.launch();
+    void child.exited().then((code) => {
       if (stopping) return;
       say(
-        `node ${id} died (${signal ?? `exit code ${code}`}); start it again in another terminal:`,
+        `node ${id} died (${child.endedBy ?? `exit code ${code}`}); start it again in another terminal:`,
       );
-      say(`  ${['node', serverMain, ...flags].map(quoted).join(' ')}`);
-      if (!children.some(isRunning)) {
+      say(`  ${['node', ...command.args].map(quoted).join(' ')}`);
+      if (!children.some(({ running }) => running)) {
         say('All nodes have stopped.');
         unwatch();
         process.exitCode = 1;
@@ -76,19 +77,17 @@ function run({ nodes, basePort, nodeFlags, ...options }) {
   const stop = async () => {
     if (stopping) {
       // A second request kills the nodes at once.
-      for (const child of children) child.kill('SIGKILL');
+      for (const child of children) void child.kill();
       return;
     }
     stopping = true;
     unwatch();
     say('Stopping.');
-    await Promise.all(children.map((child) => endProcess(child, graceMs)));
+    await Promise.all(children.map((child) => child.stop(graceMs)));
   };
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, stop);
   // The output is closed (a closed terminal, `| head`).
   process.stdout.on('error', stop);
-  // Kill all nodes, however this tool ends.
-  process.on('exit', () => children.filter(isRunning).forEach((child) => child.kill('SIGKILL')));
 }
 
 function quoted(word) {
@@ -101,7 +100,7 @@ function hint(error) {
 }
 
 try {
-  main();
+  await main();
 } catch (error) {
   process.stderr.write(`${error.message}${hint(error)}\n`);
   process.exitCode = 1;

@@ -42,7 +42,6 @@ export function parseOptions(argv) {
     dataDirectory: values['data-dir'],
     clean: values.clean,
     tls: values.tls,
-    build: !values['no-build'],
     nodeFlags: split < 0 ? [] : argv.slice(split + 1),
   };
 }

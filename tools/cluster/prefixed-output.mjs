@@ -1,5 +1,3 @@
-import { createInterface } from 'node:readline';
-
 const colours = [36, 33, 35, 32, 34, 95, 96, 93, 92];
 
 /** Whether this terminal shows colours (https://no-color.org). */
@@ -14,12 +12,8 @@ export function say(text) {
  * Copies the lines that a node writes to the terminal, each prefixed with the node's name in its
  * colour.
  */
-export function showOutput(child, id) {
+export function showOutput(node, id) {
   const name = `node ${id} |`;
   const prefix = colourful ? `\u001b[${colours[(id - 1) % colours.length]}m${name}\u001b[0m` : name;
-  for (const stream of [child.stdout, child.stderr]) {
-    createInterface({ input: stream }).on('line', (line) => {
-      process.stdout.write(`${prefix} ${line}\n`);
-    });
-  }
+  node.onLine = (line) => process.stdout.write(`${prefix} ${line}\n`);
 }

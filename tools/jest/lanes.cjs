@@ -5,7 +5,7 @@ const { default: TestRunner } = require('jest-runner');
 
 /** A cluster of real processes under load keeps this many cores busy. */
 const coresPerCluster = 2;
-/** The harness of kiwi-e2e divides its ports into this many ranges, one for each running spec. */
+/** `@kiwi/test-cluster` divides its ports into this many ranges, one for each running spec. */
 const portRanges = 4;
 /** These specs of kiwi-e2e put no load on a cluster while they watch the clock. */
 const lightSpecs = [

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { runProgram, say } from '../bench/common/program.mjs';
-import { Nodes } from '../bench/failover/nodes.mjs';
+import { build } from '../cluster/build.mjs';
 import { drawFailover } from './draw-failover.mjs';
 import { recordFailover } from './record-failover.mjs';
 
@@ -16,8 +16,10 @@ const definition = {
   numbers: {},
 };
 
+build();
 await runProgram(definition, async ({ options, directory, cleanup }) => {
-  const nodes = await Nodes.start(directory, options.nodeFlags);
+  const { startNodes } = await import('../bench/failover/nodes.mjs');
+  const nodes = await startNodes(directory, options.nodeFlags);
   cleanup(() => nodes.stop());
   const failover = await recordFailover(nodes);
   writeFileSync(target, drawFailover(failover));

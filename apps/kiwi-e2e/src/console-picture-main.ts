@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { killChildren, KiwiCluster, KiwiProcess } from '@kiwi/test-cluster';
+import { killChildren, KiwiCluster, KiwiProcess, memberFlags } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { launchBrowser } from './console/browser.ts';
 import { root } from './docs/repository-files.ts';
@@ -27,12 +27,7 @@ async function load(port: number): Promise<void> {
 
 exitAtSignals(killChildren);
 const directory = mkdtempSync(join(tmpdir(), 'kiwi-picture-'));
-const flags = [
-  '--cluster-enabled',
-  `--cluster-members=${ports.map((port, i) => `${i + 1}:127.0.0.1:${port}`).join()}`,
-  `--cluster-data-dir=${directory}`,
-];
-const nodes = ports.map((port, i) => new KiwiProcess(port, [...flags, `--node-id=${i + 1}`]));
+const nodes = ports.map((port, i) => new KiwiProcess(port, memberFlags(i + 1, ports, directory)));
 const cluster = new KiwiCluster(nodes, directory);
 const browser = await launchBrowser();
 try {

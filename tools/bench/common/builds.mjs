@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { serverMainOf } from '../../cluster/kiwi-node.mjs';
+import { serverMainOf } from '@kiwi/test-cluster';
 import { versionOf } from './environment.mjs';
 import { say } from './program.mjs';
 

@@ -1,6 +1,4 @@
-import { freePorts } from '../../cluster/free-ports.mjs';
-import { localMembers, memberFlags } from '../../cluster/kiwi-node.mjs';
-import { findLeader } from '../../cluster/leader-watch.mjs';
+import { findLeader, freePorts, memberFlags, waitUntil } from '@kiwi/test-cluster';
 import { processorSecondsOf } from './processes.mjs';
 import { pause } from './program.mjs';
 import { Server } from './server.mjs';
@@ -33,7 +31,7 @@ export class Deployment {
   static async kiwi(directory, nodes, flags, launch) {
     const ports = await freePorts(nodes);
     if (nodes === 1) return new Deployment([Server.kiwi(ports[0], directory, flags, launch)]);
-    const flagsOf = (id) => [...memberFlags(id, localMembers(ports), directory), ...flags];
+    const flagsOf = (id) => [...memberFlags(id, ports, directory), ...flags];
     return new Deployment(
       ports.map((port, i) => Server.node(port, directory, flagsOf(i + 1), launch)),
     );
@@ -47,12 +45,9 @@ export class Deployment {
   /** The only server, or the one that leads now. */
   async leader() {
     if (this.servers.length === 1) return this.servers[0];
-    for (let attempt = 0; attempt < 50; attempt++) {
-      const leader = await findLeader(this.servers.map(({ port }) => port));
-      if (leader !== null) return this.servers[leader.node_id - 1];
-      await pause(200);
-    }
-    throw new Error('The nodes have no leader.');
+    const ports = this.servers.map(({ port }) => port);
+    const leader = await waitUntil('the nodes have a leader', () => findLeader(ports), 60_000);
+    return this.servers[leader.node_id - 1];
   }
 
   /** The processor time so far, of all threads and processes. */

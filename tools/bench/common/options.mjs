@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
  * after `--`. A program may also have `switches` ({ name: description }), `texts`
  * ({ name: [default, description] }) and `lists` ({ name: [choices, description, default] }).
  *
- * @returns the values by name, `build`, `help` (its text, or null) and `nodeFlags`
+ * @returns the values by name, `help` (its text, or null) and `nodeFlags`
  * @throws Error with a sentence for the user
  */
 export function parseOptions(argv, definition) {
@@ -30,7 +30,6 @@ export function parseOptions(argv, definition) {
   ];
   return {
     ...Object.fromEntries(chosen),
-    build: !values['no-build'],
     help: values.help ? helpText(definition) : null,
     nodeFlags: split < 0 ? [] : argv.slice(split + 1),
   };

@@ -2,13 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describeEnvironment } from './environment.mjs';
 import { stopBenchmark } from './redis-benchmark.mjs';
-import { buildServer } from '../../cluster/kiwi-node.mjs';
 import { parseOptions } from './options.mjs';
 
 /**
- * Runs a measurement. Parses its options, compiles the server, and provides a directory that is
- * removed afterwards. Undoes everything registered with `cleanup(undo)`, last in, first out, even
- * after errors and Ctrl-C.
+ * Runs a measurement. Parses its options, and provides a directory that is removed afterwards.
+ * Undoes everything registered with `cleanup(undo)`, last in, first out, even after errors and
+ * Ctrl-C.
  *
  * @param {object} definition for `parseOptions`
  * @param {(tools: { options, directory: string, cleanup: (undo: () => unknown) => void }) =>
@@ -34,7 +33,6 @@ export async function runProgram(definition, measure) {
   try {
     const options = parseOptions(process.argv.slice(2), definition);
     if (options.help !== null) return void process.stdout.write(options.help);
-    if (options.build) buildServer();
     // In the repository and not in /tmp, which may be in memory, because the disk is half of the
     // measurement.
     mkdirSync('bench-results', { recursive: true });

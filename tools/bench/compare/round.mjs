@@ -1,7 +1,7 @@
 // @ts-check
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { Deployment } from '../common/deployment.mjs';
 import { request } from '../common/request.mjs';
 import { Server } from '../common/server.mjs';
@@ -48,13 +48,11 @@ async function runOnNewServers(entrants, loads, { options, directory, cleanup })
   if (loads[0] === undefined) return;
   const [, { roundTripMs }] = loads[0];
   const folder = mkdtempSync(join(directory, 'round-'));
-  // They are drawn together, because a port looks free until its server has started.
-  const ports = await freePorts(6 * entrants.length);
   const deploy = roundTripMs === undefined ? oneServer : kiwiCluster;
   const running = await Promise.all(
     entrants.map(async ({ build, samples }, i) => ({
       samples,
-      ...(await deploy(join(folder, `${i}`), build, options.nodeFlags, ports.splice(0, 6))),
+      ...(await deploy(join(folder, `${i}`), build, options.nodeFlags)),
     })),
   );
   const relay = new Relay();
@@ -79,9 +77,9 @@ async function runOnNewServers(entrants, loads, { options, directory, cleanup })
  * @param {string} directory
  * @param {Build | null} build
  * @param {string[]} flags
- * @param {number[]} ports
  */
-function oneServer(directory, build, flags, [port]) {
+async function oneServer(directory, build, flags) {
+  const [port] = await freePorts(1);
   const server =
     build === null
       ? Server.durableRedis(port, directory)
@@ -128,5 +126,6 @@ async function prepare(running, { data, needs, atFollower }) {
     await data.fill(port);
     running.data = data;
   }
-  return { ...running, port: atFollower ? servers.find((one) => one.port !== port)?.port : port };
+  const follower = servers.find((one) => one.port !== port);
+  return { ...running, port: atFollower && follower ? follower.port : port };
 }

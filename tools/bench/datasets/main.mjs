@@ -1,7 +1,7 @@
 // Measures Kiwi with the data of real applications, beside Redis: npm run bench -- datasets.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { buildHelp, buildOf } from '../common/builds.mjs';
 import { newestRedis } from '../common/environment.mjs';
 import { grouped, runProgram, say } from '../common/program.mjs';

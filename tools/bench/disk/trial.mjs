@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { versionOf } from '../common/environment.mjs';
 import { Scorecard, atLeast, atMost, ratio } from '../common/scorecard.mjs';
 import { medianOf, ratioOf } from '../common/turns.mjs';

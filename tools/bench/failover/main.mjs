@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { buildHelp, buildOf } from '../common/builds.mjs';
 import { pause, runProgram, say } from '../common/program.mjs';
 import { inTurn, median } from '../common/statistics.mjs';
-import { Nodes } from './nodes.mjs';
+import { startNodes } from './nodes.mjs';
 import { Writer } from './writer.mjs';
 
 /** Duration of writes before the kill, so that it hits an active cluster. */
@@ -28,11 +28,7 @@ const definition = {
 await runProgram(definition, async ({ options, directory, cleanup }) => {
   const clusters = [];
   for (const build of ['.', ...(options.against?.split(',') ?? [])].map(buildOf)) {
-    const nodes = await Nodes.start(
-      mkdtempSync(join(directory, 'data-')),
-      options.nodeFlags,
-      build,
-    );
+    const nodes = await startNodes(mkdtempSync(join(directory, 'data-')), options.nodeFlags, build);
     cleanup(() => nodes.stop());
     clusters.push({ name: build.name, nodes, rounds: [] });
   }

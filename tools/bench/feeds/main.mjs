@@ -1,6 +1,6 @@
 // What a change feed costs its writers and readers: npm run bench -- feeds.
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { withClient } from '../common/client.mjs';
 import { fill, repeating } from '../common/command-load.mjs';
 import { frame, keyOf, randomBelow, valueOf } from '../common/commands.mjs';

@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { after } from '../common/command-load.mjs';
 import { Deployment } from '../common/deployment.mjs';
 import { pause } from '../common/program.mjs';
@@ -31,8 +30,7 @@ export async function etcdCluster(directory) {
     ];
     // Excludes settings and proxies that the user may have exported.
     const env = { PATH: process.env.PATH };
-    const start = (stdio) => spawn('etcd', flags, { stdio, env, detached: true });
-    return new Server(ports[i], directory, start);
+    return new Server(ports[i], directory, { program: 'etcd', args: flags, env });
   });
   return {
     routes,

@@ -1,5 +1,4 @@
-import { freePorts } from '../../cluster/free-ports.mjs';
-import { localMembers, memberFlags } from '../../cluster/kiwi-node.mjs';
+import { freePorts, memberFlags } from '@kiwi/test-cluster';
 import { fill, repeating, runCommands } from '../common/command-load.mjs';
 import { frame } from '../common/commands.mjs';
 import { Deployment } from '../common/deployment.mjs';
@@ -11,14 +10,13 @@ const commands = {
   read: repeating(() => [frame('GET', randomKey())]),
 };
 
-/** Three nodes of a build on six ports, as a cluster for `runNetworkTrial`. */
-export async function kiwiCluster(directory, build, flags, ports) {
-  ports ??= await freePorts(6);
+/** Three nodes of a build, as a cluster for `runNetworkTrial`. */
+export async function kiwiCluster(directory, build, flags) {
+  const ports = await freePorts(6);
   const routes = [0, 1, 2].map((i) => ({ from: ports[3 + i], to: ports[i] }));
-  const members = localMembers(routes.map(({ from }) => from));
   const servers = routes.map(({ from, to }, i) => {
     const mapped = [`--server-port=${to}`, `--cluster-announce-port=${from}`];
-    const all = [...memberFlags(i + 1, members, directory), ...mapped, ...flags];
+    const all = [...memberFlags(i + 1, ports.slice(3), directory), ...mapped, ...flags];
     return Server.node(to, directory, all, build);
   });
   const deployment = new Deployment(servers);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { withClient } from '../common/client.mjs';
 import { repeating, runCommands } from '../common/command-load.mjs';
 import { frame } from '../common/commands.mjs';

@@ -9,7 +9,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { compile } from '../../package/programs.mjs';
 import { grouped, pause, runProgram, say } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';

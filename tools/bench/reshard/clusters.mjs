@@ -1,7 +1,7 @@
 // Each cluster has four `ports` for cluster clients. The first two have half of the slots each.
 // `prepare` makes the other two ready, and `reshard` resolves when they have a quarter each.
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { withClient } from '../common/client.mjs';
 import { newestRedis, versionOf } from '../common/environment.mjs';
 import { pause } from '../common/program.mjs';

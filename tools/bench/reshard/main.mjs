@@ -1,5 +1,6 @@
 // From two shards to four under load, beside Redis and Valkey: npm run bench -- reshard.
 import { join } from 'node:path';
+import { keySlot } from '@kiwi/keyspace';
 import { withClient } from '../common/client.mjs';
 import { fill } from '../common/command-load.mjs';
 import { frame, keyOf, valueOf } from '../common/commands.mjs';
@@ -24,7 +25,6 @@ const definition = {
 };
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
-  const { keySlot } = await import('@kiwi/keyspace');
   const rows = [
     ['', 'Time', 'Keys/s', 'Rate before', 'During', 'After', 'Longest wait', 'Errors', 'Memory'],
   ];

@@ -1,7 +1,7 @@
 // Redis's side: a vector set with its default settings, which are a graph of 8-bit vectors.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { fill } from '../common/command-load.mjs';
 import { frame } from '../common/commands.mjs';
 import { newestRedis } from '../common/environment.mjs';

@@ -1,7 +1,6 @@
 // What an index costs the clients that do not use it.
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
-import { clusterStatus } from '../../cluster/leader-watch.mjs';
+import { clusterStatus, freePorts } from '@kiwi/test-cluster';
 import { withClient } from '../common/client.mjs';
 import { after, repeating, runCommands } from '../common/command-load.mjs';
 import { frame, keyOf, randomBelow, valueOf } from '../common/commands.mjs';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { grouped, megabytes, pause, seconds } from '../common/program.mjs';
 import { infoField } from '../common/request.mjs';
 import { atLeast, atMost, milliseconds } from '../common/scorecard.mjs';

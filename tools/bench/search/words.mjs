@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '../../cluster/free-ports.mjs';
+import { freePorts } from '@kiwi/test-cluster';
 import { withClient } from '../common/client.mjs';
 import { fill } from '../common/command-load.mjs';
 import { frame } from '../common/commands.mjs';

@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { freePorts } from '../../cluster/free-ports.mjs';
-import { buildServer } from '../../cluster/kiwi-node.mjs';
+import { keySlot } from '@kiwi/keyspace';
+import { allShards, shardOfSlot } from '@kiwi/sharding';
+import { freePorts } from '@kiwi/test-cluster';
 import { processorSeconds } from '../common/processor-time.mjs';
 import { renderTable } from '../common/report.mjs';
 import { Server } from '../common/server.mjs';
@@ -29,6 +30,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '2' },
     depths: { type: 'string', default: '1,16' },
     batch: { type: 'string', default: '100' },
+    'no-build': { type: 'boolean' },
     help: { type: 'boolean' },
   },
 });
@@ -40,9 +42,6 @@ if (values.help || ![shards - 1, rounds, seconds, batch, ...depths].every((value
   process.exit(values.help ? 0 : 1);
 }
 
-buildServer();
-const { keySlot } = await import('@kiwi/keyspace');
-const { allShards, shardOfSlot } = await import('@kiwi/sharding');
 const keys = Array.from({ length: 100_000 }, (_, i) => `key:${String(i).padStart(12, '0')}`);
 const directory = mkdtempSync(join(tmpdir(), 'kiwi-bench-'));
 process.on('SIGINT', () => process.exit(130));

@@ -1,12 +1,10 @@
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcessByStdio, SpawnOptions } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { fileURLToPath } from 'node:url';
+import { serverMainOf } from './kiwi-command.ts';
 
 /** The server as it was built, or that of another release. */
-export const serverProgram =
-  process.env['E2E_SERVER'] ??
-  fileURLToPath(new URL('../../../../apps/kiwi-server/dist/main.js', import.meta.url));
+export const serverProgram = process.env['E2E_SERVER'] ?? serverMainOf();
 
 /** A program whose output can be read. */
 export type RunningProgram = ChildProcessByStdio<null, Readable, Readable>;

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePorts } from './free-ports.ts';
 import { KiwiProcess, shardCountOf } from './kiwi-process.ts';
+import { memberFlags } from './members.ts';
 import { waitUntil } from './wait-until.ts';
 
 /** Long enough for a machine that is busy with other tests. */
@@ -59,20 +60,14 @@ export class KiwiCluster {
     ];
     const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));
     const ports = await freePorts(count, shardCountOf(flags));
-    const members = ports.map((port, i) => `${i + 1}:127.0.0.1:${port}`).join(',');
     const nodes = ports.map((port, i) => {
       const own =
         count === 1
-          ? ['--cluster-enabled=false']
-          : [
-              '--cluster-enabled=true',
-              `--cluster-node-id=${i + 1}`,
-              `--cluster-members=${members}`,
-            ];
+          ? ['--cluster-enabled=false', `--cluster-data-dir=${directory}`]
+          : memberFlags(i + 1, ports, directory);
       return new KiwiProcess(port, [
         `--port=${port}`,
         '--binding=127.0.0.1',
-        `--cluster-data-dir=${directory}`,
         ...own,
         ...flags,
         ...(givenById[i + 1] ?? []),

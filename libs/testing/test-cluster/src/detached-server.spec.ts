@@ -1,0 +1,18 @@
+import { expect, it } from '@jest/globals';
+import { DetachedServer } from './detached-server.ts';
+
+it('kills a server that ignores SIGTERM', async () => {
+  const args = ['-c', 'trap "" TERM; echo ready; sleep 600'];
+  const server = new DetachedServer(0, { program: 'sh', args });
+  server.launch();
+  expect(await new Promise((resolve) => (server.onLine = resolve))).toBe('ready');
+  await server.stop(10);
+  expect(server.endedBy).toBe('SIGKILL');
+});
+
+it('names a program that is missing, and does not wait for its end', async () => {
+  const server = new DetachedServer(0, { program: 'no-such-server', args: [] });
+  server.launch();
+  await server.kill();
+  expect(() => server.requireRunning()).toThrow('no-such-server');
+});

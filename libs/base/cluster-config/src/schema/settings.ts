@@ -19,14 +19,14 @@ export type Section = keyof Schema;
 
 /** One sentence per section, in the order used everywhere. */
 export const sections: Readonly<Record<Section, string>> = {
-  server: 'What the node listens on, and what its clients can use.',
-  cluster: 'The members, and how fast they notice a failure.',
-  tls: 'Encrypted connections, on the same ports as plain ones.',
-  raft: 'Limits of the replicated log.',
-  storage: 'How much of the data stays in memory.',
-  checkpoint: 'When the node writes its state as a checkpoint, and how much log it keeps.',
-  backup: 'A continuous copy of the data outside the cluster, for any moment of the last days.',
-  log: 'What the node writes to its standard output.',
+  server: 'Ports, authentication, client limits and eviction.',
+  cluster: 'Membership, sharding, the data directory and failure detection.',
+  tls: 'TLS for clients and members, by default on the same ports as plain connections.',
+  raft: 'Limits and tuning for log replication.',
+  storage: 'The memory budget, for datasets that are larger than memory.',
+  checkpoint: 'When the node writes a checkpoint (a Raft snapshot), and how much log it keeps.',
+  backup: 'Continuous backup, for point-in-time recovery.',
+  log: 'Logging to standard output.',
 };
 
 /** A declaration with its place in the schema. */

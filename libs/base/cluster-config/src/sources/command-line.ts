@@ -22,9 +22,9 @@ export interface CommandLine {
 /** The flags that request an action other than `run`, with their descriptions. */
 export const actionFlags = [
   { action: 'help', doc: 'Prints this text.' },
-  { action: 'version', doc: 'Prints the release.' },
-  { action: 'check-config', doc: 'Says what is wrong with the configuration.' },
-  { action: 'print-config', doc: 'Prints the values in force and their sources.' },
+  { action: 'version', doc: 'Prints the version.' },
+  { action: 'check-config', doc: 'Checks the configuration and reports any errors.' },
+  { action: 'print-config', doc: 'Prints the effective settings and where each comes from.' },
   { action: 'sample-config', doc: 'Prints a configuration file that explains every setting.' },
 ] as const;
 

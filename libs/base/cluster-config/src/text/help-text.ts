@@ -17,16 +17,16 @@ export function helpText(): string {
     'Usage: kiwi [serve] [file] [flags]',
     '',
     ...wordWrap(
-      'Starts a Kiwi node. Flags override the environment, the environment overrides the ' +
-        'configuration file, and the file overrides the defaults. A value follows its flag after a ' +
-        'space or "=". Every flag is also an environment variable: --node-id is KIWI_NODE_ID. Sizes ' +
-        'and durations can have a unit: 2gb, 5s. Most flags of redis-server work, too.',
+      'Starts a Kiwi node. Flags override environment variables, which override the ' +
+        'configuration file. Separate a flag from its value with a space or "=". Every flag has a ' +
+        'matching variable: --node-id is KIWI_NODE_ID. Sizes and durations accept units, such as ' +
+        '2gb and 5s. Most redis-server flags also work.',
       width,
     ),
     '',
     '  --config FILE',
     ...prose(
-      `The configuration file, in TOML or like redis.conf. Without it, ${configFileVariable} names the file.`,
+      `The configuration file, in TOML or redis.conf format. Defaults to ${configFileVariable}.`,
     ),
     ...actionFlags.flatMap(({ action, doc }) => [
       action === 'help' ? '  --help, -h' : `  --${action}`,
@@ -69,8 +69,9 @@ function prose(text: string): readonly string[] {
  */
 export function sampleConfiguration(): string {
   const preface = comment(
-    'Kiwi configuration. Every setting is optional. The lines without a space behind # show the defaults. ' +
-      'The environment overrides this file, and flags override both: --node-id is the same as KIWI_NODE_ID.',
+    'Kiwi configuration. Every setting is optional, and the commented-out values are the ' +
+      'defaults. Environment variables override this file, and flags override both. Every flag ' +
+      'has a matching variable: --node-id is KIWI_NODE_ID.',
   );
   const body = Object.entries(sections).flatMap(([section, doc]) => [
     '',

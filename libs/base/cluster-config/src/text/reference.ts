@@ -56,11 +56,12 @@ export function redisReference(): string {
     .filter(({ instead }) => instead === '')
     .flatMap(({ names }) => names);
   return [
-    'These directives are settings of Kiwi:',
+    'These directives map to Kiwi settings:',
     table('Redis', 'Kiwi', known),
-    'With these, the node does not start, unless their value asks for nothing that Kiwi lacks:',
+    'These prevent startup if their value requires a feature that Kiwi lacks:',
     table('Redis', 'Instead', rows(true)),
-    'These have no effect. The node says so at its start, unless their value means what Kiwi does anyway:',
+    'These have no effect. The node reports them at startup, unless their value matches what ' +
+      'Kiwi already does:',
     table('Redis', 'Instead', rows(false)),
     `Kiwi does not need these, and ignores them: ${unused.map((name) => `\`${name}\``).join(', ')}.`,
   ].join('\n\n');

@@ -6,8 +6,8 @@ export const cluster = {
   enabled: boolean({
     default: false,
     doc:
-      'true: this node is a member of a cluster, which replicates every write. false: the node ' +
-      'is standalone.',
+      'Whether this node is a member of a cluster, which replicates every write. If false, the ' +
+      'node is standalone.',
   }),
   nodeId: integer({
     default: 1,
@@ -15,65 +15,66 @@ export const cluster = {
     shortFlag: 'node-id',
     synonyms: ['id', 'node'],
     doc:
-      'The id of this node in cluster.members, or a new id to join a cluster with. Cluster mode ' +
-      'requires it. Never give the id of one machine to another.',
+      "This node's id in cluster.members, or an unused id if it joins a cluster. It is required " +
+      'in cluster mode. Never reuse an id for another node.',
   }),
   members: list({
     synonyms: ['peers', 'nodes'],
     doc:
-      'The first members of the cluster, the same on every node. Each is "id:host:port", where ' +
-      'the other members connect. An IPv6 address needs brackets: "1:[::1]:7379". Flags and ' +
-      'environment variables separate the members by commas.',
+      'The initial members, which bootstrap the cluster. Use the same list on every node. Each ' +
+      'entry is "id:host:port", with the address that other members connect to. An IPv6 address ' +
+      'needs brackets: "1:[::1]:7379". In flags and environment variables, separate the entries ' +
+      'with commas.',
   }),
   join: list({
     doc:
-      'For a new node, instead of cluster.members: the addresses "host:port" of members of a ' +
-      'running cluster. A host may be a name with several addresses. A full SRV name, such as ' +
-      '"_kiwi._tcp.example.com", stands for its targets and needs no port. ' +
-      'The node asks them to add it. It is a learner until it has caught up. ' +
-      'At later starts, it knows the cluster from its own data. With an empty list, the node ' +
-      'waits until somebody adds it (POST /cluster/join, RAFT.NODE ADD). The members connect to ' +
-      'cluster.announce_host (default: server.binding) and to server.raft_port, ' +
-      'cluster.announce_port or server.port.',
+      'The "host:port" addresses of members of a running cluster. A new node uses this instead ' +
+      'of cluster.members, and joins as a learner until it has caught up. After that, it finds ' +
+      'the members in its own data. A host name may resolve to several addresses, and a full ' +
+      'SRV name such as "_kiwi._tcp.example.com" needs no port. If you set an empty list, the ' +
+      'node waits to be added with "kiwi add", POST /cluster/join or RAFT.NODE ADD. Other ' +
+      'members reach it at cluster.announce_host (default: server.binding), on the first of ' +
+      'server.raft_port, cluster.announce_port and server.port that is set.',
   }),
   shards: integer({
     default: 1,
     range: [1, shardsMax],
     shortFlag: 'shards',
     doc:
-      'How many processes this machine runs, one for each shard. Each listens on every port plus ' +
-      'the number of its shard. A new cluster divides its keys into that many shards, so its ' +
-      'machines need the same value. A higher value later moves nothing until "kiwi reshard" ' +
-      'does. With several shards, keys that are used together atomically must share a hash slot.',
+      'The number of shard processes on this machine. Each listens on every configured port ' +
+      'plus its shard number. A new cluster starts with this many shards, so use the same value ' +
+      'on all machines. Raising it later moves no keys until you run "kiwi reshard". With ' +
+      'several shards, the keys of an atomic operation must share a hash slot.',
   }),
   pinnedDatabases: list({
     hasNumbers: true,
     shortFlag: 'pinned-databases',
     doc:
       'The databases whose keys all stay in shard 0, such as [1]. Any of their keys can be used ' +
-      'together, as job queues need. While a cluster has one shard in use, it pins these too. ' +
-      'One that is founded with several needs the same list on every machine, until kiwi pin, ' +
-      'unpin or reshard has changed it. Only kiwi unpin takes a database out.',
+      'together atomically, which job queues require. An existing cluster also pins these while ' +
+      'it uses only one shard. A cluster bootstrapped with several shards needs the same list ' +
+      'on every machine, until kiwi pin, unpin or reshard changes the cluster. Only kiwi unpin ' +
+      'unpins a database.',
   }),
   replicas: integer({
     default: 3,
     range: [1, 9],
     doc:
-      'On how many machines a new cluster keeps each shard, if it has that many. With one shard, ' +
-      'every member has all data instead.',
+      'The replication factor of a new sharded cluster: how many machines store each shard, if ' +
+      'there are that many. With one shard, every member stores all data.',
   }),
   zones: list({
     doc:
-      'For a cluster with shards: which machines may fail together. Each entry is "id:zone", ' +
-      'such as "1:rack-a". A shard has at most one voter in a zone.',
+      'The failure domains of a sharded cluster\'s machines. Each entry is "id:zone", such as ' +
+      '"1:rack-a". A shard has at most one voter per zone.',
   }),
   preferredLeaders: list({
     hasNumbers: true,
     shortFlag: 'preferred-leaders',
     doc:
-      'The ids of the nodes that should lead, such as [1, 2] for those near the application, the ' +
-      'same on every node. Another node leads only until one of them has been fit for ten seconds. ' +
-      'With an empty list, all nodes are equal.',
+      'The ids of the preferred leaders, such as [1, 2] for the nodes closest to your ' +
+      'application. Use the same list on every node. Any other leader transfers leadership once ' +
+      'a preferred node has been healthy for ten seconds. An empty list means no preference.',
   }),
   secret: text({
     form: {
@@ -82,21 +83,21 @@ export const cluster = {
     },
     secret: true,
     doc:
-      'The shared secret of the members, at least 16 characters. Only nodes ' +
-      'with a common secret talk to each other. Without one, any program that reaches the port ' +
-      'can claim to be a member. Prefer secret_file, which can be changed while the node runs.',
+      'The cluster secret, of at least 16 characters, with which members authenticate each ' +
+      'other. Without one, any program that reaches the port can pose as a member. Prefer ' +
+      'secret_file, which you can change without a restart.',
   }),
   secretFile: text({
     doc:
-      'A file with the secret, instead of cluster.secret. The node reads it again when it changes. ' +
-      'To replace a secret, write the new one above the old one on every node, then remove the ' +
-      'old one.',
+      'A file that contains the cluster secret, instead of cluster.secret. The node reloads it ' +
+      'when it changes. To rotate the secret, add the new one above the old one on every node, ' +
+      'then remove the old one.',
   }),
   secretRequired: boolean({
     default: true,
     doc:
-      'false: members without a secret are accepted, too. Use it only while you introduce a ' +
-      'secret into a running cluster.',
+      'Whether to reject members that have no secret. Set it to false only while you add a ' +
+      'secret to a running cluster.',
   }),
   dataDir: text({
     default: './kiwi-data',
@@ -108,84 +109,86 @@ export const cluster = {
     redisName: 'dir',
     synonyms: ['data', 'data-directory', 'directory', 'path'],
     doc:
-      'The directory for the data. In cluster mode, each node uses the folder node-<id> in it, ' +
-      'so several nodes on one machine can share a configuration file. A standalone node uses ' +
-      'the directory itself.',
+      'The data directory. A standalone node uses it directly. A cluster member uses the ' +
+      'subdirectory node-<id>, so several nodes on one host can share a configuration file.',
   }),
   heartbeatIntervalMs: milliseconds({
     default: 100,
     range: [10, 60_000],
-    doc: 'How often the leader tells the other members that it is alive. An idle leader leaves out every second heartbeat if this is at most 100ms and at most a tenth of election_timeout_min_ms.',
+    doc:
+      'How often the leader sends heartbeats. An idle leader skips every other heartbeat if ' +
+      'this is at most 100ms and at most a tenth of election_timeout_min_ms.',
   }),
   electionTimeoutMinMs: milliseconds({
     default: 1000,
     range: [50, 600_000],
     doc:
-      'How long the leader can be silent before another member starts an election. Each member ' +
-      'waits for a random time between this value and election_timeout_max_ms. It must be at ' +
-      'least twice heartbeat_interval_ms.',
+      'The minimum election timeout. A follower starts an election when it has not heard from ' +
+      'the leader for a random time between this value and election_timeout_max_ms. It must be ' +
+      'at least twice heartbeat_interval_ms.',
   }),
   electionTimeoutMaxMs: milliseconds({
     default: 2000,
     range: [50, 600_000],
     doc:
-      'The longest time that a member waits for a silent leader. A wide range above ' +
-      'election_timeout_min_ms makes split votes rare.',
+      'The maximum election timeout. Keep it well above election_timeout_min_ms, so that split ' +
+      'votes are rare.',
   }),
   busyTimeoutMs: milliseconds({
     default: 30_000,
     range: [0, 600_000],
     doc:
-      'How long a slow command may block a member before the others take it for failed. Until ' +
-      'then, it delays other commands and causes no election. A member that is dead, stopped or ' +
-      'cut off is not waited for. Use the same value on all members. 0: a busy member counts as ' +
-      'silent.',
+      'How long a slow command may block a member before the others treat that member as ' +
+      'failed. Until then, the command delays others but triggers no election. This does not ' +
+      'delay failover from a member that is dead, suspended or partitioned. Use the same value ' +
+      'on all members. With 0, a busy member counts as unresponsive.',
   }),
   digestIntervalMs: milliseconds({
     default: 1000,
     range: [0, 3_600_000],
     doc:
-      'How often the members compare digests of the next piece of their data, to notice a member ' +
-      'that differs. A piece has up to 500 small keys. The value of the leader sets the pace. ' +
-      '0: this node takes no part, and nothing is compared while it leads.',
+      'How often members compare digests of the next portion of their data, up to 500 small ' +
+      "keys, to detect divergence. The leader's value applies. With 0, this node does not take " +
+      'part, and nothing is compared while it is the leader.',
   }),
   announceHost: text({
     form: { pattern: optionalHostPattern, text: `${hostForm.text}, or empty` },
     redisName: 'cluster-announce-ip',
     doc:
-      'The host that clients get in CLUSTER SLOTS and -MOVED. Set it if clients use another ' +
-      'address than the members do, for example behind NAT or with containers. If it is empty, ' +
-      'clients get the address that the members use.',
+      'The host advertised to clients in CLUSTER SLOTS and -MOVED. Set it if clients and ' +
+      'members use different addresses, for example behind NAT or in containers. If empty, ' +
+      'clients get the address that members use.',
   }),
   announcePort: integer({
     default: 0,
     range: [0, 65535],
     doc:
-      'The port that clients get in CLUSTER SLOTS and -MOVED. Set it if a mapped port leads to ' +
-      'server.port. With 0, clients get server.port.',
+      'The port advertised to clients in CLUSTER SLOTS and -MOVED. Set it if server.port is ' +
+      'behind a port mapping. With 0, clients get server.port.',
   }),
   recoverFromPeers: boolean({
     default: false,
     shortFlag: 'recover-from-peers',
     doc:
-      'What a member does at the start if its log is damaged, or if no member can replace its ' +
-      'damaged checkpoint. false: it names the damage and does not start. true: it moves its data ' +
-      'to damaged-<time> in its data directory and gets everything from the other members, which ' +
-      'must be a majority without it. Undamaged data stays in use. Only cluster mode has this.',
+      'Whether a cluster member rebuilds itself at startup if its log is corrupt, or if no ' +
+      'member can repair its corrupt checkpoint. It moves its files to damaged-<time> in the ' +
+      'data directory and does a full sync from the other members, which must have a quorum ' +
+      'without it. If false, it reports the corruption and does not start. The setting has no ' +
+      'effect on intact data.',
   }),
   skipCommands: list({
     shortFlag: 'skip-commands',
     doc:
-      'Logged commands that hang or crash every member, by the ids that the nodes have ' +
-      'reported. The cluster records in its log that they do not run, and ' +
-      'keeps all other writes. See "A command that stops the cluster" in docs/operating/recovery.md.',
+      'The ids of logged commands that hang or crash every member, as reported by the nodes. ' +
+      'The cluster records in its log that they are skipped, and keeps all other writes. See "A ' +
+      'command that stops the cluster" in docs/operating/recovery.md.',
   }),
   logEngine: choice({
     default: 'segments',
     choices: ['segments', 'leveldb'],
     doc:
-      'How a new data directory stores the log: "segments" (files that are filled and then ' +
-      'reused) or "leveldb". Both are equally durable. Segments take about half the time per ' +
-      'write. An existing log keeps its format.',
+      'The storage engine for the write-ahead log of a new data directory: "segments" ' +
+      '(preallocated files that are reused) or "leveldb". Both are equally durable, but ' +
+      'segments take about half the time per write. An existing log keeps its engine.',
   }),
 };

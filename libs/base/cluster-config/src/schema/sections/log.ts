@@ -6,12 +6,12 @@ export const log = {
     choices: ['debug', 'info', 'warn', 'error'],
     redisName: 'loglevel',
     redisChoices: { verbose: 'info', notice: 'info', warning: 'warn', nothing: 'error' },
-    doc: 'The lowest level of records that the node writes.',
+    doc: 'The minimum severity of the events that the node logs.',
   }),
   format: choice({
     default: 'text',
     choices: ['text', 'json'],
     redisChoices: { legacy: 'text', logfmt: 'text' },
-    doc: '"text" is for people. "json" writes one record per line for log collectors.',
+    doc: '"text" is human-readable. "json" writes one object per line, for log collectors.',
   }),
 };

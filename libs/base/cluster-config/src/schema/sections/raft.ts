@@ -5,37 +5,34 @@ export const raft = {
     default: mebibyte,
     range: [1024, 64 * mebibyte],
     doc:
-      'The size at which a batch of commands is closed. A larger command becomes a log entry by ' +
-      'itself.',
+      'The size limit for a batch of commands in one log entry. A larger command gets an entry ' +
+      'of its own.',
   }),
   inflightBytesMax: bytes({
     default: 16 * mebibyte,
     range: [1024, 1024 * mebibyte],
-    doc:
-      'How many bytes of log entries can be on the way to a member that has not acknowledged ' +
-      'them.',
+    doc: 'The maximum size of the unacknowledged log entries in flight to one member.',
   }),
   uncommittedBytesMax: bytes({
     default: 64 * mebibyte,
     range: [1024, 4096 * mebibyte],
     doc:
-      'How many bytes of log entries can wait for a majority. Beyond that, the leader refuses ' +
-      'new ones as overload.',
+      'The maximum size of the log entries that are waiting for a quorum. Beyond that, the ' +
+      'leader is overloaded and accepts no new entries.',
   }),
   trailingPeers: boolean({
     default: true,
     doc:
-      'true: a busy leader sends entries at once only to the fastest members that make a ' +
-      'majority with it. The others get them in groups, every tenth of the heartbeat interval ' +
-      '(5 to 50 ms). Writes are cheaper then, and the others are that much further behind. ' +
-      'Members whose clients write or read linearizably always get entries at once. false: all ' +
-      'members get entries at once.',
+      'Whether a busy leader replicates immediately only to the fastest quorum. The other ' +
+      'members then get entries in batches, every tenth of the heartbeat interval (5 to 50 ms). ' +
+      'This makes writes cheaper, but adds that much replication lag. Members whose clients ' +
+      'send writes or linearizable reads always get entries immediately.',
   }),
   directStreams: boolean({
     default: false,
     doc:
-      'false: this node talks to the other members over gRPC. true: it sends the same messages ' +
-      'without HTTP/2, which is faster, but tools for gRPC cannot read them. Members with ' +
-      'different values work together.',
+      'Whether this node sends Raft messages without HTTP/2 instead of over gRPC. This is ' +
+      'faster, but gRPC tools cannot read the traffic. Members with different values work ' +
+      'together.',
   }),
 };

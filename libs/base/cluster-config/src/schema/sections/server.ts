@@ -26,9 +26,9 @@ export const server = {
     redisName: 'port',
     config: 'get',
     doc:
-      'The TCP port for Redis clients. Raft and the admin API share it unless they have ports ' +
-      "of their own. In cluster mode, the default is the port of this node's entry in " +
-      'cluster.members. 0 takes any free port, for a standalone node only.',
+      'The main TCP port, for Redis clients. Raft and the admin API share it unless they have ' +
+      "their own ports. In cluster mode, it defaults to this node's port in cluster.members. On " +
+      'a standalone node, 0 picks a free port.',
   }),
   binding: text({
     default: '127.0.0.1',
@@ -40,22 +40,22 @@ export const server = {
   }),
   extraBindings: list({
     doc:
-      'Further addresses to listen on, wherever server.binding applies. The node skips an address ' +
-      'that begins with "-" if the machine does not have it. A flag or variable that overrides ' +
-      'server.binding of the file also drops these.',
+      'Additional addresses to listen on, wherever server.binding applies. An address prefixed ' +
+      'with "-" is skipped if the host does not have it. Overriding the file\'s server.binding ' +
+      'with a flag or variable also drops these addresses.',
   }),
   tcp: boolean({
     default: true,
     doc:
-      'false: the node does not open server.port, and Redis clients use server.unix_socket. This ' +
-      'is for a standalone node with one shard.',
+      'Whether to listen on server.port. If false, Redis clients use server.unix_socket, which ' +
+      'requires a standalone node with one shard.',
   }),
   raftPort: integer({
     default: 0,
     range: [0, 65535],
     doc:
-      'A separate port for gRPC: the traffic between the members, and the gRPC admin API. ' +
-      'server.port then no longer serves it. 0 shares server.port.',
+      'A separate port for gRPC, which carries Raft traffic and the gRPC admin API. The main ' +
+      'port then stops serving gRPC. With 0, gRPC uses server.port.',
   }),
   raftBinding: text({
     form: optionalHost,
@@ -64,7 +64,9 @@ export const server = {
   adminPort: integer({
     default: 0,
     range: [0, 65535],
-    doc: 'A separate port for HTTP. server.port then no longer serves it. 0 shares server.port.',
+    doc:
+      'A separate port for HTTP. The main port then answers no HTTP requests other than health ' +
+      'checks. With 0, HTTP uses server.port.',
   }),
   adminBinding: text({
     form: optionalHost,
@@ -74,35 +76,36 @@ export const server = {
     default: -1,
     range: [-1, 65535],
     doc:
-      'With shards, cluster clients are sent to this port. It serves one shard, as in mode ' +
-      '"redirect", so that they list each key once. 0 opens none. -1 takes server.port + 10000, ' +
-      'or server.port - 10000 if the sum exceeds 32767. It opens none in mode "redirect", or with ' +
-      'a mapped cluster.announce_port.',
+      'The port to which a sharded cluster directs cluster clients. It serves a single shard, ' +
+      'as in "redirect" mode, so that these clients list each key once. 0 disables it. -1 means ' +
+      'server.port + 10000, or server.port - 10000 if the sum exceeds 32767. With -1, it is ' +
+      'disabled in "redirect" mode and behind a port mapping (cluster.announce_port).',
   }),
   replicaPort: integer({
     default: -1,
     range: [-1, 65535],
     doc:
-      'Clients that ask for a replica are sent to this port. It serves all keys, refuses ' +
-      'writes and reports the role of a replica. 0 opens none. -1 takes server.port + 20000, or ' +
-      'server.port - 20000 if there is no such port. It opens none on a standalone node, or with ' +
-      'a mapped cluster.announce_port.',
+      'The port for clients that read from replicas. It serves all keys, rejects writes and ' +
+      'reports the replica role. 0 disables it. -1 means server.port + 20000, or server.port - ' +
+      '20000 if the sum is not a valid port. With -1, it is disabled on a standalone node and ' +
+      'behind a port mapping (cluster.announce_port).',
   }),
   hostNames: list({
     doc:
-      'The names by which HTTP clients reach this node. Besides them, the node accepts addresses, ' +
-      '"localhost", its own host in cluster.members, and cluster.announce_host. This keeps web ' +
-      'pages from using a browser to reach it. Health checks and metrics accept any name.',
+      'The host names that HTTP clients may use for this node, in addition to IP addresses, ' +
+      '"localhost", its own host in cluster.members, and cluster.announce_host. Other names are ' +
+      'rejected, so that websites cannot reach the node through a browser (DNS rebinding). ' +
+      'Health checks and metrics accept any name.',
   }),
   publicMetrics: boolean({
     default: true,
-    doc: 'Whether /metrics and the gRPC method Metrics need no password.',
+    doc: 'Whether /metrics and the gRPC method Metrics are available without a password.',
   }),
   grpcReflection: boolean({
     default: true,
     doc:
-      'Whether gRPC clients can ask for the services of this node and their messages, as grpcurl ' +
-      'does.',
+      'Whether to enable gRPC reflection, which tools such as grpcurl use to discover services ' +
+      'and message types.',
   }),
   protectedMode: choice({
     default: 'auto',
@@ -111,9 +114,9 @@ export const server = {
     config: 'set',
     redisChoices: { true: 'yes', false: 'no' },
     doc:
-      'Whether a node without a password serves only clients on its own machine. Other members ' +
-      'always reach it. "auto" means "yes" for every new data directory. A node that it leaves ' +
-      'open warns at each start.',
+      'Whether a node without a password rejects remote clients. Other members can always ' +
+      'connect. "auto" means "yes" for every new data directory. If it leaves an older node ' +
+      'unprotected, that node logs a warning at startup.',
   }),
   requirepass: text({
     secret: true,
@@ -121,10 +124,10 @@ export const server = {
     config: 'set',
     synonyms: ['password', 'passwd', 'pass', 'auth'],
     doc:
-      'The password that clients send with AUTH, and over HTTP and gRPC as that of the user ' +
-      '"default". An empty value asks for none. Set it in the file or the environment, since ' +
-      'process lists show flags. Members use it to ask each other for changes to the cluster, so ' +
-      'set the same on all nodes.',
+      'The password of the "default" user, for AUTH, HTTP and gRPC. An empty value sets no ' +
+      'password. Put it in the file or the environment, because flags are visible in process ' +
+      'lists. Members also use it to request cluster changes from each other, so use the same ' +
+      'value on all nodes.',
   }),
   masterauth: text({
     secret: true,
@@ -132,53 +135,55 @@ export const server = {
     config: 'set',
     valkeyName: 'primaryauth',
     doc:
-      'The password for a Redis that the cluster follows after REPLICAOF. Any node may become the ' +
-      'leader, which connects to it, so set the same on all nodes.',
+      'The password for the Redis that the cluster replicates from after REPLICAOF. Use the ' +
+      'same value on all nodes, because whichever is the leader connects to Redis.',
   }),
   masteruser: text({
     redisName: 'masteruser',
     config: 'set',
     valkeyName: 'primaryuser',
-    doc: 'The user for a Redis that the cluster follows. An empty value means "default".',
+    doc:
+      'The user name for the Redis that the cluster replicates from. An empty value means ' +
+      '"default".',
   }),
   skipUnsupported: boolean({
     default: false,
     redisName: 'kiwi-skip-unsupported',
     config: 'cluster',
     doc:
-      'Whether the cluster follows a Redis without the keys of types that Kiwi lacks, such as ' +
-      'arrays and time series. Otherwise the first such key halts the link. Any node may become ' +
-      'the leader, which decides this, so set the same on all nodes.',
+      'Whether replication from Redis skips keys of unsupported types, such as arrays and time ' +
+      "series. Otherwise it halts at the first such key. The leader's value applies, so use the " +
+      'same on all nodes.',
   }),
   aclFile: text({
     redisName: 'aclfile',
     config: 'get',
     doc:
-      'A file with users, which must exist. They become the users of a cluster that has none. They ' +
-      'also replace the users of the cluster at ACL LOAD, and when the node starts with a file ' +
-      'that has changed. ACL SAVE writes the file.',
+      'The path of an ACL file, which must exist. A cluster without users adopts those in the ' +
+      "file. They also replace the cluster's users on ACL LOAD, and when the node starts with a " +
+      'changed file. ACL SAVE writes the file.',
   }),
   users: list({
     hasLines: true,
     secret: true,
     doc:
-      'Users, instead of server.acl_file. Each entry is a name with its rules, such as ' +
-      '"app on >password ~app:* +@all". In a redis.conf, each line `user` adds one.',
+      'ACL users, as an alternative to server.acl_file. Each entry is a name followed by rules, ' +
+      'such as "app on >password ~app:* +@all". In a redis.conf, each `user` line adds one.',
   }),
   aclPubsubDefault: choice({
     default: 'resetchannels',
     choices: ['resetchannels', 'allchannels'],
     redisName: 'acl-pubsub-default',
     config: 'cluster',
-    doc: 'Whether a new user may use no channel or all channels, until its rules say otherwise.',
+    doc: 'Whether a new ACL user starts with access to no pub/sub channels or to all of them.',
   }),
   renamedCommands: list({
     hasLines: true,
     secret: true,
     doc:
-      'Commands that the clients of this node know by another name, such as "CONFIG settings", or ' +
-      'not at all, such as "FLUSHALL". Scripts cannot call them by either name. In a redis.conf, ' +
-      'each line `rename-command` adds one. Set the same on all nodes.',
+      'Commands to rename or disable on this node: "CONFIG settings" renames CONFIG, and ' +
+      '"FLUSHALL" disables FLUSHALL. Scripts cannot call them by either name. In a redis.conf, ' +
+      'each `rename-command` line adds one. Use the same list on all nodes.',
   }),
   maxclients: integer({
     default: 10_000,
@@ -186,9 +191,8 @@ export const server = {
     redisName: 'maxclients',
     config: 'set',
     doc:
-      'The number of clients that can be connected at the same time. Further clients get an ' +
-      'error, and the node closes their connection. The node accepts fewer clients if it may ' +
-      'not open that many files.',
+      'The maximum number of client connections. Further clients get an error and are ' +
+      'disconnected. The node lowers this value if its open file limit is too low.',
   }),
   mode: choice({
     default: 'proxy',
@@ -196,24 +200,24 @@ export const server = {
     redisName: 'kiwi-mode',
     config: 'cluster',
     doc:
-      '"proxy": every node serves every command. "redirect": followers answer -MOVED with the ' +
-      'address of the leader, as cluster clients expect.',
+      'In "proxy" mode, every node serves every command. In "redirect" mode, followers reply ' +
+      "with -MOVED and the leader's address, which only cluster clients understand.",
   }),
   clusterDiscovery: boolean({
     default: true,
     redisName: 'kiwi-cluster-discovery',
     config: 'cluster',
     doc:
-      'Whether a port that acts as a single server answers CLUSTER SLOTS, SHARDS, NODES, INFO and ' +
-      'their like, which cluster clients need. false: it refuses them as a single Redis does, so ' +
-      'libraries that detect a cluster by themselves, such as rueidis, stay plain clients.',
+      'Whether ports that act as a single server answer topology commands such as CLUSTER ' +
+      'SLOTS, SHARDS, NODES and INFO, which cluster clients need. If false, they reject them as ' +
+      'a standalone Redis does, so libraries such as rueidis do not switch to cluster mode.',
   }),
   searchDialect: integer({
     default: 1,
     range: [1, 4],
     redisName: 'search-default-dialect',
     config: 'cluster',
-    doc: 'The dialect of a search query that has no DIALECT.',
+    doc: 'The default dialect for search queries that do not specify DIALECT.',
   }),
   searchTimeoutMs: milliseconds({
     default: 0,
@@ -228,30 +232,30 @@ export const server = {
     redisName: 'kiwi-cross-slot',
     config: 'cluster',
     doc:
-      'What a cluster with shards does when the keys of MGET, MSET, DEL, UNLINK, EXISTS, TOUCH ' +
-      'or JSON.MGET are in several slots. "divide": each shard runs its part, so the command is ' +
-      'atomic only within a shard. "divide-multi": the same also for a transaction without ' +
-      'WATCH that only sets, only deletes or only tests keys, as Keyv and django-redis send. ' +
-      '"refuse": the client gets -CROSSSLOT.',
+      'How a sharded cluster handles MGET, MSET, DEL, UNLINK, EXISTS, TOUCH and JSON.MGET with ' +
+      'keys in several slots. With "divide", each shard runs its part, so the command is atomic ' +
+      'only within a shard. "divide-multi" also divides transactions without WATCH that only ' +
+      'set, only delete or only check keys, such as those of Keyv and django-redis. With ' +
+      '"refuse", the client gets -CROSSSLOT.',
   }),
   readMode: choice({
     default: 'read_index',
     choices: ['read_index', 'lease'],
     doc:
-      'How the leader keeps reads linearizable. "read_index": it asks a majority once per batch ' +
-      'of reads (Raft thesis, section 6.4). "lease": it answers at once, because a majority has ' +
-      'promised to elect nobody else for a while. All nodes need the same read_mode and the ' +
-      'same election time-outs; stop all of them before you change one of these. "lease" also ' +
-      'needs monotonic clocks that run within 5 % of true time, even when a virtual machine is ' +
-      'suspended or moved. With "lease", a failover always takes the whole election time-out.',
+      'How the leader keeps reads linearizable. With "read_index", it confirms its leadership ' +
+      'with a quorum once per batch of reads (ReadIndex, Raft thesis, section 6.4). With ' +
+      '"lease", it answers immediately while it holds a lease from a quorum. All nodes need the ' +
+      'same read mode and election timeouts, so stop them all before you change either. Leases ' +
+      'require monotonic clocks that drift by at most 5%, even when a virtual machine is ' +
+      'suspended or migrated, and make every failover take the full election timeout.',
   }),
   requestTimeoutMs: milliseconds({
     default: 10_000,
     range: [100, 3_600_000],
     doc:
-      'How long a command waits for a leader and for its commit. Then the client gets an error. ' +
-      'The time does not run while earlier writes of the node are being committed, or while a ' +
-      'slow command delays everybody.',
+      'How long a command may wait for a leader and for its commit before the client gets an ' +
+      "error. The timer pauses while this node's earlier writes are being committed, and while " +
+      'a slow command blocks all clients.',
   }),
   tcpKeepaliveS: integer({
     default: 300,
@@ -261,8 +265,8 @@ export const server = {
     config: 'set',
     configMax: 2_147_483_647,
     doc:
-      'The idle time after which the kernel checks whether a client is still there. 0 turns the ' +
-      'check off.',
+      'How long a client connection may be idle before the kernel sends TCP keepalive probes. 0 ' +
+      'disables them.',
   }),
   queryBufferBytesMax: bytes({
     default: 1024 * mebibyte,
@@ -271,16 +275,16 @@ export const server = {
     config: 'set',
     configMax: 2 ** 40,
     doc:
-      'How many bytes a client can send before the node has executed them. Beyond that, the ' +
-      'node closes the connection. It refuses a transaction whose commands are larger.',
+      "The maximum size of a client's input that has not been executed yet. The node " +
+      'disconnects a client that exceeds it, and rejects a transaction that is larger.',
   }),
   outputBufferBytesMax: bytes({
     default: 1024 * mebibyte,
     range: [mebibyte, 4096 * mebibyte],
     doc:
-      'How many bytes of replies a client can leave unread. Beyond that, the node closes the ' +
-      'connection. Long before, the next reads of this client wait. Subscribers have other ' +
-      'limits: CONFIG SET client-output-buffer-limit.',
+      "The maximum size of a client's unread replies. The node disconnects a client that " +
+      'exceeds it, but applies backpressure to its reads long before that. Subscribers have ' +
+      'separate limits, which you set with CONFIG SET client-output-buffer-limit.',
   }),
   maxmemoryBytes: bytes({
     default: 0,
@@ -289,10 +293,10 @@ export const server = {
     config: 'cluster',
     synonyms: ['memory', 'memory-limit'],
     doc:
-      'The estimated memory that keys and values can use together. Beyond that, the node refuses ' +
-      'commands that need memory, or evicts keys. 0 allows as much as the smallest member can hold; ' +
-      'each node logs its own limits at the start, and sets --max-old-space-size of Node.js itself. ' +
-      'The value of the leader counts for the cluster, so set the same value on all nodes.',
+      'The limit on the estimated memory of all keys and values. At the limit, Kiwi evicts keys ' +
+      'or rejects commands that add data. 0 allows as much as the smallest voter can hold. Each ' +
+      'node sizes its own Node.js heap (--max-old-space-size) and logs its limits at startup. ' +
+      "The leader's value applies, so use the same on all nodes.",
   }),
   maxmemoryPolicy: choice({
     default: 'noeviction',
@@ -300,10 +304,11 @@ export const server = {
     redisName: 'maxmemory-policy',
     config: 'cluster',
     doc:
-      'Which keys the leader evicts when maxmemory_bytes is reached. "volatile" means keys with ' +
-      'an expiry time, "allkeys" all keys. "lru" evicts the least recently used, "lfu" the ' +
-      'least frequently used, "random" any, and "ttl" the next to expire. The leader counts all ' +
-      'writes, and the reads of its own clients. All nodes delete the same keys.',
+      "Which keys to evict when maxmemory_bytes or a node's own memory limit is reached. " +
+      '"volatile" policies consider only keys with a TTL, and "allkeys" policies all keys. ' +
+      '"lru" evicts the least recently used, "lfu" the least frequently used, "random" any key, ' +
+      'and "ttl" the next to expire. The leader chooses the keys, based on all writes and its ' +
+      "own clients' reads, and all nodes delete the same ones.",
   }),
   maxmemorySamples: integer({
     default: 5,
@@ -311,7 +316,7 @@ export const server = {
     redisName: 'maxmemory-samples',
     config: 'cluster',
     configMax: 2_147_483_647,
-    doc: 'How many keys the leader compares to evict one.',
+    doc: 'How many keys the leader samples to choose one for eviction.',
   }),
   lfuLogFactor: integer({
     default: 10,
@@ -319,8 +324,8 @@ export const server = {
     redisName: 'lfu-log-factor',
     config: 'cluster',
     doc:
-      'How slowly the access counter of a key rises. With 10, it reaches its maximum of 255 ' +
-      'after a million accesses.',
+      "How slowly a key's LFU counter grows. With 10, it reaches its maximum of 255 after a " +
+      'million accesses.',
   }),
   lfuDecayTimeMinutes: integer({
     default: 1,
@@ -329,8 +334,8 @@ export const server = {
     redisName: 'lfu-decay-time',
     config: 'cluster',
     doc:
-      'The time without an access after which the access counter of a key falls by one. With 0, ' +
-      'it never falls.',
+      'How long a key must be idle for its LFU counter to drop by one. With 0, counters never ' +
+      'decay.',
   }),
   protoMaxBulkBytes: bytes({
     default: stringBytesMax,
@@ -340,16 +345,16 @@ export const server = {
     config: 'cluster',
     configMax: stringBytesMax,
     doc:
-      'The longest single argument of a command. The limit is the 512 MB of Redis, less 24 ' +
-      'bytes that a string of Node.js cannot hold.',
+      "The maximum size of one command argument. The effective limit is 24 bytes below Redis's " +
+      '512 MB, because Node.js cannot hold a longer string.',
   }),
   unixSocket: text({
     redisName: 'unixsocket',
     config: 'get',
     doc:
-      'The path of a Unix socket for Redis clients on the same machine, in addition to the ' +
-      'port. An empty value creates none. The node replaces an old socket at this path, but no ' +
-      'other file.',
+      'The path of a Unix socket for local Redis clients, in addition to the TCP port. An empty ' +
+      'value disables it. The node replaces an old socket at this path, but no other kind of ' +
+      'file.',
   }),
   unixSocketPermissions: text({
     default: '700',
@@ -364,16 +369,15 @@ export const server = {
     redisName: 'kiwi-readonly-max-age-ms',
     config: 'cluster',
     doc:
-      'How old the data can be that a client reads after READONLY. The node answers at once if ' +
-      'it knows that its data is younger. Otherwise it asks the leader first, and the read is ' +
-      'never stale. With 0, it always asks.',
+      'The maximum staleness of reads after READONLY. The node answers locally if it knows that ' +
+      'its data is this recent, and otherwise does a linearizable read. 0 disables stale reads.',
   }),
   sentinelName: text({
     default: 'mymaster',
     form: { pattern: /^[^ ]{1,255}$/, text: 'a name without spaces' },
     doc:
-      'The name of the master for Sentinel clients that read it from SENTINEL MASTERS, as ' +
-      'redis-py does. Others can use any name.',
+      'The master name for Sentinel clients that look it up in SENTINEL MASTERS, as redis-py ' +
+      'does. Other clients can use any name.',
   }),
   enableDebugCommand: choice({
     default: 'no',
@@ -381,7 +385,7 @@ export const server = {
     redisName: 'enable-debug-command',
     config: 'get',
     doc:
-      'Who can use DEBUG: nobody, clients on the same machine, or everybody. It is for tests, ' +
-      'and some of it stops the node for a while.',
+      'Who may run DEBUG: no one, local clients, or all clients. The command is intended for ' +
+      'tests, and some of its subcommands block the node.',
   }),
 };

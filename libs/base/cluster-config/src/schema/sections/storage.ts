@@ -7,9 +7,9 @@ export const storage = {
     default: 'unlimited',
     range: [0, Number.MAX_SAFE_INTEGER],
     doc:
-      'How much of its data the node keeps in memory. It reads the rest from disk when needed, ' +
-      'so the data can be larger than memory. With 0, it reads every key from disk. With ' +
-      '"unlimited", all data stay in memory. The shards on a machine share this amount. Members ' +
-      'may have different values.',
+      'The memory budget: how much data the node keeps in memory. It reads the rest from disk ' +
+      'on demand, so the dataset can be larger than memory. With 0, every key is read from ' +
+      'disk. With "unlimited", all data stays in memory, unless it is already on disk. The ' +
+      'shards of a machine share the budget, and members may have different budgets.',
   }),
 };

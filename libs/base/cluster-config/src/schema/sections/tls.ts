@@ -5,25 +5,24 @@ export const tls = {
     redisName: 'tls-cert-file',
     config: 'get',
     doc:
-      'The file with the certificate of this node, in PEM format, followed by its intermediate ' +
-      'certificates. With a certificate, the node accepts TLS. It reads the files again when they ' +
-      'change.',
+      "The PEM file with this node's certificate, followed by any intermediate certificates. " +
+      'Setting it enables TLS. The node reloads its TLS files when they change.',
   }),
   key: text({
     redisName: 'tls-key-file',
     config: 'get',
-    doc: 'The file with the private key of the certificate, in PEM format.',
+    doc: "The PEM file with the certificate's private key.",
   }),
   keyPassword: text({
     secret: true,
     redisName: 'tls-key-file-pass',
-    doc: 'The pass phrase of tls.key, if that is encrypted.',
+    doc: 'The passphrase for tls.key, if the key is encrypted.',
   }),
   outgoingCertificate: text({
     redisName: 'tls-client-cert-file',
     doc:
-      'The certificate that this node shows when it connects to a member or to a Redis. An ' +
-      'empty value means tls.certificate.',
+      'The client certificate that this node presents when it connects to a member or to Redis. ' +
+      'An empty value means tls.certificate.',
   }),
   outgoingKey: text({
     redisName: 'tls-client-key-file',
@@ -32,20 +31,18 @@ export const tls = {
   outgoingKeyPassword: text({
     secret: true,
     redisName: 'tls-client-key-file-pass',
-    doc: 'The pass phrase of tls.outgoing_key, if that is encrypted.',
+    doc: 'The passphrase for tls.outgoing_key, if the key is encrypted.',
   }),
   ca: text({
     redisName: 'tls-ca-cert-file',
     config: 'get',
     doc:
-      'The file with the certificates of the authorities that sign those of clients and members. ' +
-      'An empty value trusts the authorities that Node.js knows.',
+      'The file with the CA certificates used to verify clients and members. If empty, the node ' +
+      'trusts the default CAs of Node.js.',
   }),
   caDir: text({
     redisName: 'tls-ca-cert-dir',
-    doc:
-      'A directory with certificates of authorities in PEM format, besides or instead of ' +
-      'tls.ca.',
+    doc: 'A directory of PEM CA certificates, in addition to or instead of tls.ca.',
   }),
   port: integer({
     default: 0,
@@ -53,18 +50,19 @@ export const tls = {
     redisName: 'tls-port',
     config: 'get',
     doc:
-      'A port that serves only TLS, as in Redis. If server.port is 0 or not set, this port ' +
-      'takes its place. Otherwise server.port also serves plain connections, unless tls.clients ' +
-      'is "required". As in Redis, the default of tls.client_certificates is then "required". 0 ' +
-      'opens no such port.',
+      'A TLS-only port, as in Redis. 0 disables it. If server.port is 0 or not set, this ' +
+      'becomes the main port. Otherwise server.port still accepts plain connections, unless ' +
+      'tls.clients is "required". As in Redis, setting this port makes tls.client_certificates ' +
+      'default to "required".',
   }),
   clients: choice({
     default: 'allowed',
     choices: ['off', 'allowed', 'required'],
     doc:
-      'Whether clients use TLS, for RESP and HTTP. "allowed": the same port serves both kinds of ' +
-      'connections. "required": the node refuses plain connections, except on the Unix socket. It ' +
-      'then refuses plain gRPC, too, if tls.members is on. Without a certificate, there is no TLS.',
+      'Whether clients use TLS for RESP and HTTP, provided that the node has a certificate. ' +
+      'With "allowed", the same port accepts both TLS and plain connections. With "required", ' +
+      'the node rejects plain connections except on the Unix socket, and also rejects plain ' +
+      'gRPC if tls.members is enabled.',
   }),
   clientCertificates: choice({
     default: 'off',
@@ -72,37 +70,33 @@ export const tls = {
     redisName: 'tls-auth-clients',
     redisChoices: { no: 'off', optional: 'allowed', yes: 'required' },
     doc:
-      'Whether the node asks for a certificate of the other side. "allowed": a certificate must be ' +
-      'valid, but none is needed. "required": the node serves nobody without one, so tls.clients ' +
-      'becomes "required" and a cluster needs tls.members. Plain connections of clients stay only ' +
-      'with tls.clients = "off", or on a server.port beside tls.port. Clients need their password ' +
-      'all the same.',
+      'Whether the node requests client certificates (mutual TLS). With "allowed", a ' +
+      'certificate is optional but must be valid. With "required", it is mandatory, so ' +
+      'tls.clients becomes "required" and a cluster needs tls.members. Plain client connections ' +
+      'then work only with tls.clients = "off", or on server.port if there is a separate ' +
+      'tls.port. Clients still need their password.',
   }),
   members: boolean({
     default: false,
     redisName: 'tls-cluster',
     doc:
-      'Whether this node uses TLS to connect to other members. All members need a certificate ' +
-      'first, valid for the host in their address.',
+      'Whether this node connects to other members over TLS. First give every member a ' +
+      'certificate that is valid for the host in its address.',
   }),
   replication: boolean({
     default: false,
     redisName: 'tls-replication',
     config: 'set',
-    doc: 'Whether this node uses TLS to connect to a Redis that the cluster follows.',
+    doc: 'Whether this node uses TLS when the cluster replicates from Redis.',
   }),
   protocols: list({
     default: ['TLSv1.2', 'TLSv1.3'],
     redisName: 'tls-protocols',
-    doc:
-      'The versions of TLS that the node accepts and uses: "TLSv1.2", "TLSv1.3", or both. The ' +
-      'node never uses older versions.',
+    doc: 'The enabled TLS versions: "TLSv1.2", "TLSv1.3", or both. Older versions are never used.',
   }),
   ciphers: text({
     redisName: 'tls-ciphers',
-    doc:
-      'The ciphers for TLS 1.2, in the notation of OpenSSL. An empty value means those of ' +
-      'Node.js.',
+    doc: 'The TLS 1.2 ciphers, as an OpenSSL cipher list. If empty, the Node.js defaults apply.',
   }),
   cipherSuites: text({
     form: {
@@ -110,17 +104,15 @@ export const tls = {
       text: 'names such as TLS_AES_256_GCM_SHA384, separated by colons',
     },
     redisName: 'tls-ciphersuites',
-    doc:
-      'The cipher suites for TLS 1.3, separated by colons. An empty value means those of ' +
-      'Node.js.',
+    doc: 'The TLS 1.3 cipher suites, separated by colons. If empty, the Node.js defaults apply.',
   }),
   preferServerCiphers: boolean({
     default: true,
     redisName: 'tls-prefer-server-ciphers',
-    doc: 'Whether the order of the ciphers of the node counts, rather than that of the client.',
+    doc: "Whether the node's cipher order takes precedence over the client's.",
   }),
   dhParameters: text({
     redisName: 'tls-dh-params-file',
-    doc: 'The file with the parameters for DHE ciphers, in PEM format.',
+    doc: 'The PEM file with the Diffie-Hellman parameters for DHE ciphers.',
   }),
 };

@@ -70,7 +70,7 @@ itWithRedis(
     expect(await runProgram('node', [serverProgram, 'doctor', '--address', address])).toMatchObject(
       {
         code: 1,
-        output: expect.stringContaining('CRITICAL: The cluster lacks data of the Redis'),
+        output: expect.stringContaining('CRITICAL: The cluster is missing data from the Redis'),
       },
     );
     expect(await ask(redis, 'INFO', 'stats')).toMatch(/^sync_full:1\s+sync_partial_ok:0/m);

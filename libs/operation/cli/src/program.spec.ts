@@ -133,9 +133,9 @@ describe('kiwi', () => {
   it('doctor does not take a refused question for a member that is not ready', async () => {
     const error = { code: 'misdirected', message: 'This port serves gRPC only.' };
     answers['GET /readyz'] = { status: 421, body: { error } };
-    expect((await kiwi('doctor')).stdout).not.toContain('does not serve clients');
+    expect((await kiwi('doctor')).stdout).not.toContain('is not serving clients');
     answers['GET /readyz'] = { status: 503, body: { status: 'loading' } };
-    expect((await kiwi('doctor')).stdout).toContain('does not serve clients: loading');
+    expect((await kiwi('doctor')).stdout).toContain('is not serving clients: loading');
   });
 
   it('backup asks the leader', async () => {

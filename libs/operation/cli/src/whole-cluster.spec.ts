@@ -116,15 +116,15 @@ describe('a whole cluster', () => {
     expect(exitCode).toBe(1);
     for (const fault of [
       /CRITICAL: Member 1 can be used from the network without a password/,
-      /Member 1 can be reached from the network and need no secret/,
+      /Member 1 can be reached from the network without a cluster secret/,
       /4 voters, an even number/,
       /different releases: 0\.9\.0, 1\.0\.0/,
       /Member 2 .* a clock that differs by 2\.0 s/,
-      /Member 2 .* lacks 30000 log entries/,
+      /Member 2 .* is 30000 log entries behind/,
       /Member 2 .* a disk that is 97 % full/,
       /Member 3 .* 95 % of the memory/,
       /certificate of Member 3 .* expires on/,
-      /Member 4 .* does not answer\./,
+      /Member 4 .* is unreachable\./,
       /There is no backup/,
     ]) {
       expect(stdout).toMatch(fault);
@@ -134,7 +134,7 @@ describe('a whole cluster', () => {
   it('has lost its majority, which comes first', async () => {
     const [address = ''] = await startCluster([{}, { isSilent: true }, { isSilent: true }]);
     const { stdout } = await kiwi('doctor', '--address', address);
-    expect(stdout).toMatch(/^CRITICAL: Only 1 of 3 voters answer, and 2 are needed/);
+    expect(stdout).toMatch(/^CRITICAL: Only 1 of 3 voters can be reached, and a quorum needs 2/);
   });
 
   it('is found by the configuration of a node that is down', async () => {

@@ -11,11 +11,11 @@ const certificateFaults = [
   ['not_yet_valid', 'or one of its issuers is not valid yet', 'Check the clocks, or wait.'],
   [
     'unknown_authority',
-    'leads to no known authority',
-    'Add its authority to tls.ca on all members, and its intermediates to its own file.',
+    'is not signed by a trusted CA',
+    'Add its CA to tls.ca on all members, and any intermediates to the certificate file.',
   ],
   ['wrong_name', "is not valid for the host in the member's address", 'Issue it for that host.'],
-  ['wrong_usage', 'has a key usage that does not fit', 'Issue it for servers and clients.'],
+  ['wrong_usage', 'has the wrong key usage', 'Issue it with serverAuth and clientAuth.'],
 ] as const;
 const otherFault = ['unusable', 'cannot be used', 'Check its files and its key.'] as const;
 
@@ -39,7 +39,7 @@ function openFindings(members: readonly MemberView[]): Finding[] {
       code: 'open_to_clients',
       severity: 'critical',
       what: `${namesOf(toClients)} can be used from the network without a password.`,
-      why: 'Everybody there can read, change and delete the data.',
+      why: 'Anyone on that network can read, change and delete the data.',
       advice: 'Set server.requirepass on all members. See docs/operating/security.md.',
     });
   }
@@ -48,8 +48,8 @@ function openFindings(members: readonly MemberView[]): Finding[] {
     findings.push({
       code: 'open_to_members',
       severity: 'warning',
-      what: `${namesOf(toMembers)} can be reached from the network and need no secret of other members.`,
-      why: 'Somebody there could pose as a member, and read or change the data.',
+      what: `${namesOf(toMembers)} can be reached from the network without a cluster secret.`,
+      why: 'Anyone on that network could pose as a member, and read or change the data.',
       advice: 'Set cluster.secret_file and cluster.secret_required on all members.',
     });
   }
@@ -67,8 +67,8 @@ function certificateFinding(one: MemberView, nowMs: number): Finding | null {
     code: isExpired ? 'certificate_expired' : 'certificate_expires',
     severity: isExpired ? 'critical' : 'warning',
     what: `The certificate of ${nameOf(one)} or one of its issuers ${isExpired ? 'expired' : 'expires'} on ${date}.`,
-    why: `Clients and members ${isExpired ? '' : 'then '}refuse to connect to it by TLS.`,
-    advice: 'Replace the files. The node reads them within seconds, without a restart.',
+    why: `Clients and members ${isExpired ? '' : 'will then '}reject TLS connections with it.`,
+    advice: 'Replace the files. The node reloads them within seconds, without a restart.',
   };
 }
 
@@ -81,7 +81,7 @@ function certificateFaultFindings(one: MemberView): Finding[] {
       code: 'certificate_refused',
       severity: 'critical',
       what: `The certificate of ${nameOf(one)} ${refused.fault}.`,
-      why: 'Clients or members refuse new TLS connections with it.',
+      why: 'Clients or members reject new TLS connections with it.',
       advice: refused.advice,
     });
   }
@@ -91,7 +91,7 @@ function certificateFaultFindings(one: MemberView): Finding[] {
       code: 'certificate_kept',
       severity: 'warning',
       what: `The new certificate of ${nameOf(one)} ${kept.fault}.`,
-      why: 'The member keeps the earlier one, but only until it restarts.',
+      why: 'The member keeps using the previous certificate, but only until it restarts.',
       advice: kept.advice,
     });
   }
@@ -113,8 +113,8 @@ function refusalFinding(members: readonly MemberView[]): Finding | null {
   return {
     code: 'not_examined',
     severity: 'warning',
-    what: `${namesOf(refusing)} did not show everything: ${reason}`,
-    why: 'Problems with disk, memory, clocks, backup or access may be hidden.',
-    advice: 'Use a name and password that all members accept, or run kiwi on their machines.',
+    what: `${namesOf(refusing)} could not be fully checked: ${reason}`,
+    why: 'Problems with disk, memory, clocks, backup or security may go unnoticed.',
+    advice: 'Use credentials that all members accept, or run kiwi doctor on their hosts.',
   };
 }

@@ -14,7 +14,7 @@ export function backupFindings(view: Members): readonly Finding[] {
       warning(
         'no_backup',
         'There is no backup.',
-        'Nothing brings data back after a wrong command or the loss of a majority.',
+        'An accidental deletion or the loss of a quorum could lose data permanently.',
         'Set backup.target on all members. See docs/operating/backup.md.',
       ),
     ];
@@ -25,8 +25,8 @@ export function backupFindings(view: Members): readonly Finding[] {
       member.role === 'voter' && metrics !== null && !metrics.has('kiwi_backup_copying'),
   );
   if (without.length > 0) {
-    const what = `${namesOf(without)} cannot make the backup.`;
-    const why = 'The leader makes it, so there is none while such a member leads.';
+    const what = `${namesOf(without)} cannot write backups, because backup.target is not set.`;
+    const why = 'The leader writes the backup, so it stops while such a member is the leader.';
     findings.push(warning('backup_partial', what, why, 'Set backup.target on all members.'));
   }
   for (const one of view.members) {
@@ -35,20 +35,20 @@ export function backupFindings(view: Members): readonly Finding[] {
       findings.push(
         warning(
           'backup_files_lost',
-          `${nameOf(one)} misses ${lost} of the backup's files, which were removed or archived.`,
-          'Some moments of the last days cannot be restored.',
-          'Exempt the backup from lifecycle rules and clean-up jobs. See docs/operating/backup.md.',
+          `${nameOf(one)} cannot find ${lost} of the backup's files, which were removed or archived.`,
+          'Some points in time can no longer be restored.',
+          'Exempt the backup from lifecycle rules and cleanup jobs. See docs/operating/backup.md.',
         ),
       );
     }
     const lag = Math.round(one.metrics?.get('kiwi_backup_lag_seconds') ?? 0);
-    const why = 'A restore would lack the newest writes.';
-    const advice = 'INFO persistence of this member has the reason (backup_last_error).';
+    const why = 'A restore would miss the latest writes.';
+    const advice = 'See backup_last_error in INFO persistence on this member.';
     if (one.metrics?.get('kiwi_backup_failing') === 1) {
-      const what = `${nameOf(one)} cannot copy to the backup.`;
+      const what = `${nameOf(one)} cannot write to the backup target.`;
       findings.push(warning('backup_fails', what, why, advice));
     } else if (lag > lagSecondsMax) {
-      const what = `${nameOf(one)} has not copied the writes of ${lag} s to the backup.`;
+      const what = `${nameOf(one)} is ${lag} s behind with the backup.`;
       findings.push(warning('backup_lags', what, why, advice));
     }
   }

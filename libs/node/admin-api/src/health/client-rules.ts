@@ -10,9 +10,9 @@ export function discoveryFinding({ members }: Members): Finding | null {
   if (serving.length === 0) return null;
   return warning(
     'cluster_detected',
-    `${namesOf(serving)} can look like a Redis Cluster to connected clients of rueidis or valkey-go.`,
-    'They then refuse keys of several slots, and programs on them may name their keys differently.',
-    'If these programs come from a single Redis, set server.cluster_discovery = false and restart ' +
-      'them. See docs/using/clients.md.',
+    `${namesOf(serving)} can look like a Redis Cluster to connected rueidis or valkey-go clients.`,
+    'They then reject cross-slot commands, and applications may change their key names.',
+    'If these applications were migrated from a standalone Redis, set ' +
+      'server.cluster_discovery = false and restart them. See docs/using/clients.md.',
   );
 }

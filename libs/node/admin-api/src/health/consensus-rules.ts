@@ -16,10 +16,11 @@ function majorityFinding({ status, members }: ClusterView): Finding | null {
     return {
       code: 'no_majority',
       severity: 'critical',
-      what: `Only ${alive.length} of ${voters.length} voters answer, and ${needed} are needed.`,
+      what: `Only ${alive.length} of ${voters.length} voters can be reached, and a quorum needs ${needed}.`,
       why: 'The cluster accepts no writes.',
       advice:
-        'Start the missing members with their data. If they run at new addresses, name the new address of another member in their cluster.join or cluster.members.',
+        'Start the missing members with their data. If their addresses have changed, put another ' +
+        "member's new address in their cluster.join or cluster.members.",
     };
   }
   if (status.leader_id === null) {
@@ -28,15 +29,16 @@ function majorityFinding({ status, members }: ClusterView): Finding | null {
       severity: 'critical',
       what: 'The cluster has no leader.',
       why: 'It accepts no writes.',
-      advice: 'An election takes a few seconds. If this stays, check the network between members.',
+      advice:
+        'An election takes a few seconds. If this persists, check the network between members.',
     };
   }
   if (voters.length > 2 && alive.length === needed) {
     return {
       code: 'no_spare_member',
       severity: 'warning',
-      what: `${alive.length} of ${voters.length} voters answer.`,
-      why: 'If one more fails, the cluster stops.',
+      what: `${alive.length} of ${voters.length} voters are reachable.`,
+      why: 'If one more fails, the cluster loses its quorum.',
       advice: 'Start the missing members, or remove and replace them.',
     };
   }
@@ -51,7 +53,7 @@ function votersFinding({ status, members }: ClusterView): Finding | null {
       code: 'single_voter',
       severity: 'warning',
       what: 'The cluster has one voter.',
-      why: 'It tolerates no failure.',
+      why: 'It cannot tolerate any failure.',
       advice: 'Add two members: kiwi add <host:port>.',
     };
   }
@@ -72,7 +74,7 @@ function releaseFinding({ members }: ClusterView): Finding | null {
     code: 'different_releases',
     severity: 'warning',
     what: `The members run different releases: ${[...releases].sort().join(', ')}.`,
-    why: 'New features wait for the oldest member.',
+    why: 'New features stay disabled until all members are upgraded.',
     advice: 'Complete the upgrade.',
   };
 }
@@ -94,13 +96,13 @@ function findingsOf(view: Members, member: MemberView): readonly Finding[] {
   const finding =
     outvoted.length > 0
       ? {
-          what: `${nameOf(member)} differs from the majority in ${where}.`,
+          what: `${nameOf(member)} has diverged from the majority in ${where}.`,
           why: 'Its clients may get wrong answers.',
           advice: `Rebuild it. ${steps}`,
         }
       : {
-          what: `${nameOf(member)} differs from another member in ${where}.`,
-          why: 'No majority says which of them is right.',
+          what: `${nameOf(member)} has diverged from another member in ${where}.`,
+          why: 'There is no majority to show which of them is correct.',
           advice: `Find out which is wrong, and rebuild it. ${steps}`,
         };
   return [{ code: 'member_differs', severity: 'critical', ...finding }];

@@ -123,15 +123,17 @@ describe('kiwi doctor', () => {
     });
     const findings = examine(cluster(3, { 1: seen(3, false), 2: seen(3, true) }), nowMs);
     expect(findings.map(({ severity, what }) => [severity, what])).toEqual([
-      ['critical', 'Member 3 (a:3) differs from the majority in slot 12.'],
+      ['critical', 'Member 3 (a:3) has diverged from the majority in slot 12.'],
     ]);
-    expect(examine(cluster(3, { 1: seen(2, false) }), nowMs)[0]?.why).toMatch(/No majority/);
+    expect(examine(cluster(3, { 1: seen(2, false) }), nowMs)[0]?.why).toMatch(/no majority/);
   });
 
   it('names the loss of the majority first', () => {
     const view = cluster(3, { 2: { isSilent: true }, 3: { isSilent: true } }, { leader_id: null });
     expect(codesOf(view)).toEqual(['no_majority', 'member_silent', 'member_silent']);
-    expect(examine(view, nowMs)[0]?.what).toMatch(/Only 1 of 3 voters answer, and 2 are needed/);
+    expect(examine(view, nowMs)[0]?.what).toMatch(
+      /Only 1 of 3 voters can be reached, and a quorum needs 2/,
+    );
   });
 
   it.each<[string, ClusterView]>([
@@ -215,7 +217,7 @@ it('names a search index that has failed on a member', () => {
   const findings = examine(cluster(3, { 2: { status: { indexes } } }), 0);
   expect(findings.filter(({ code }) => code === 'index_failed')).toMatchObject([
     {
-      what: 'Member 2 (a:2) has lost the search index users.',
+      what: 'Member 2 (a:2) cannot serve the search index users.',
       why: expect.stringMatching(/no memory$/),
     },
   ]);

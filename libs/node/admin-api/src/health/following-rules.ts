@@ -4,29 +4,29 @@ import type { Finding } from './finding.ts';
 const dataMissing: Finding = {
   code: 'following_data_missing',
   severity: 'critical',
-  what: 'The cluster lacks data of the Redis that it follows.',
-  why: 'A takeover would lose them.',
+  what: 'The cluster is missing data from the Redis that it replicates from.',
+  why: 'Cutting over now would lose that data.',
   advice:
-    'INFO replication has the reason (kiwi_master_link_fault). Remove it, and send REPLICAOF ' +
-    'with the address again. See docs/operating/migration.md.',
+    'See kiwi_master_link_fault in INFO replication. Fix the cause, and repeat REPLICAOF with ' +
+    'the address of Redis. See docs/operating/migration.md.',
 };
 
 const linkDown: Finding = {
   code: 'following_link_down',
   severity: 'warning',
-  what: 'The cluster does not receive the writes of the Redis that it follows.',
-  why: 'A takeover would lose the newest ones.',
+  what: 'The replication link to Redis is down.',
+  why: 'Cutting over now would lose the latest writes.',
   advice:
-    'INFO replication shows a full copy in progress (master_sync_in_progress), or the reason ' +
+    'Check INFO replication for a full sync in progress (master_sync_in_progress) or an error ' +
     '(kiwi_master_link_fault).',
 };
 
 const keysLeftOut: Finding = {
   code: 'following_keys_left_out',
   severity: 'warning',
-  what: 'The cluster follows a Redis without the keys of types that Kiwi lacks.',
-  why: 'After a takeover, clients will not find them.',
-  advice: 'INFO replication names them (kiwi_left_out). See docs/operating/migration.md.',
+  what: 'Replication from Redis has skipped keys of unsupported types.',
+  why: 'They will be missing after the cutover.',
+  advice: 'See kiwi_left_out in INFO replication, and docs/operating/migration.md.',
 };
 
 /** Whether the cluster could take over from the Redis that it follows. */

@@ -15,10 +15,10 @@ export function indexFinding(member: MemberView): Finding | null {
   return {
     code: 'index_failed',
     severity: 'critical',
-    what: `${nameOf(member)} has lost the search ${indexes}.`,
-    why: `Queries through it get an error: ${failed[0]?.fault}`,
+    what: `${nameOf(member)} cannot serve the search ${indexes}.`,
+    why: `Queries on this member fail: ${failed[0]?.fault}`,
     advice:
-      'It builds the index again once that fits. Delete keys, add memory or drop an index. See ' +
-      'docs/using/search.md.',
+      'Delete keys, add memory or drop an index. The member rebuilds the index once it fits. ' +
+      'See docs/using/search.md.',
   };
 }

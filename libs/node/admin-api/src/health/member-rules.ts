@@ -24,21 +24,20 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
   if (readiness !== null && readiness.status !== 'ready') {
     const reason = readiness.reason ?? readiness.status;
     const why = 'Its clients get errors.';
-    warn('member_not_ready', `does not serve clients: ${reason}.`, why, 'Its log has the details.');
+    warn('member_not_ready', `is not serving clients: ${reason}.`, why, 'Its log has the details.');
   }
   for (const warning of readiness?.warnings ?? []) {
     const advice = 'See "Clocks" in docs/operating/operations.md, and docs/operating/upgrades.md.';
-    warn('member_warning', `warns: ${warning}`, 'It works, but not as it should.', advice);
+    warn('member_warning', `warns: ${warning}`, 'It is running in a degraded state.', advice);
   }
   for (const { state, description } of one.status?.lookups ?? []) {
-    const why = 'It reaches that host late, only at its last address, or not at all.';
-    const advice =
-      'Check the name, and the name servers of its machine. See docs/operating/members.md.';
+    const why = 'Connections to that host may be delayed, use an outdated address, or fail.';
+    const advice = "Check the name and this member's DNS servers. See docs/operating/members.md.";
     warn(`lookup_${state}`, `reports that ${description}.`, why, advice);
   }
   if (hasSlowDisk(one)) {
     const what = 'has a disk that hangs, or is much slower than those of the others.';
-    const why = 'It avoids leading. If another member fails, writes may wait for this disk.';
+    const why = 'It avoids leadership. If another member fails, writes may wait for this disk.';
     warn(
       'disk_slow',
       what,
@@ -47,15 +46,15 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
     );
   }
   if (lag !== null && lag > lagEntriesMax) {
-    const why = 'It cannot replace a member that fails.';
+    const why = 'If another member fails, writes may have to wait until it catches up.';
     const advice = 'Wait if it has just started. Otherwise check its disk and network.';
-    warn('member_lags', `lacks ${lag} log entries.`, why, advice);
+    warn('member_lags', `is ${lag} log entries behind.`, why, advice);
   }
   const offset = Math.abs(one.metrics?.get('kiwi_clock_offset_seconds') ?? 0);
   if (offset > clockOffsetSecondsMax) {
     const what = `has a clock that differs by ${offset.toFixed(1)} s from the others.`;
-    const why = 'Keys may expire late.';
-    warn('clock_wrong', what, why, 'Synchronise the clocks of all members by NTP.');
+    const why = 'Keys may expire early or late.';
+    warn('clock_wrong', what, why, 'Synchronize the clocks of all members with NTP.');
   }
   for (const { code, used, limit, what, why, advice } of resources) {
     const [part, whole] = [one.metrics?.get(used), one.metrics?.get(limit)];
@@ -68,20 +67,20 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
 
 function warnOfSilence(one: MemberView, warn: Warn): void {
   if (isAlive(one)) {
-    const advice = 'Run kiwi on the machine of a member, or open the port for HTTP to this one.';
-    const why = 'The leader hears from it, but this machine cannot check it.';
-    warn('member_out_of_reach', 'does not answer here.', why, advice);
+    const advice = "Run kiwi doctor on a member's host, or allow HTTP connections from this host.";
+    const why = 'The leader can reach it, but it cannot be checked from here.';
+    warn('member_out_of_reach', 'is unreachable from this host.', why, advice);
     return;
   }
   const advice = 'Start it. If its disk is lost, remove it and add a new member.';
-  warn('member_silent', 'does not answer.', 'The cluster tolerates fewer failures.', advice);
+  warn('member_silent', 'is unreachable.', 'The cluster tolerates fewer failures.', advice);
 }
 
 /** Large values and collections fill the heap before the rest of the memory. */
 const memory = {
   code: 'memory_nearly_full',
   what: (percent: number) => `uses ${percent} % of the memory for data.`,
-  why: 'When it is full, the cluster refuses writes or evicts keys.',
+  why: 'When it is full, the cluster rejects writes or evicts keys.',
   advice:
     'Delete keys, set a maxmemory_policy, give all members more memory, or set storage.memory_bytes.',
 } as const;
@@ -93,7 +92,7 @@ const resources = [
     used: 'kiwi_disk_used_bytes',
     limit: 'kiwi_disk_bytes',
     what: (percent: number) => `has a disk that is ${percent} % full.`,
-    why: 'A member with a full disk stops to take part.',
+    why: 'When the disk is full, writes are rejected or the member stops replicating.',
     advice: 'Free or add space on the volume of its data directory.',
   },
   { ...memory, used: 'kiwi_keyspace_bytes', limit: 'kiwi_keyspace_max_bytes' },
@@ -103,7 +102,7 @@ const resources = [
     used: 'process_open_fds',
     limit: 'process_max_fds',
     what: (percent: number) => `uses ${percent} % of its file descriptors.`,
-    why: 'Without free ones, it refuses clients.',
+    why: 'When they run out, it rejects new connections.',
     advice: 'Raise the limit (ulimit -n, LimitNOFILE), or lower maxclients.',
   },
   {
@@ -111,7 +110,7 @@ const resources = [
     used: 'kiwi_connected_clients',
     limit: 'kiwi_max_clients',
     what: (percent: number) => `has ${percent} % of the connections that maxclients allows.`,
-    why: 'At the limit, it refuses new clients.',
+    why: 'At the limit, it rejects new connections.',
     advice: 'Look for a leak with CLIENT LIST, spread the clients, or raise maxclients.',
   },
 ] as const;

@@ -25,7 +25,9 @@ const limitedValues = [
     name: 'Bloom filter',
     type: 'MBbloom--',
     shareMax: 0.4,
-    why: 'A filter that scales more than doubles when it is full. Beyond the limit, new items get -OOM.',
+    why:
+      'A scaling filter more than doubles in size when it fills up. Beyond the limit, new items ' +
+      'get -OOM.',
   },
 ] as const;
 
@@ -41,7 +43,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
     warn(
       'storage_budget_waits',
       'keeps all data in memory, although storage.memory_bytes is set.',
-      'The budget waits until all members run this release and are connected.',
+      'The memory budget takes effect once all members run this release and are connected.',
       'Upgrade or start the other members. See docs/operating/upgrades.md.',
     );
   }
@@ -51,17 +53,17 @@ export function storageFindings(one: MemberView): readonly Finding[] {
   if (hitRate < hitRateMin && readsPerSecond > readsPerSecondMax) {
     warn(
       'storage_hit_rate_low',
-      `has found ${Math.round(hitRate * 100)} % of the keys in memory since its start, with ${Math.round(readsPerSecond)} disk reads per second.`,
+      `has had a cache hit rate of ${Math.round(hitRate * 100)} % since startup, with ${Math.round(readsPerSecond)} disk reads per second.`,
       'Most commands wait for the disk.',
-      'Raise storage.memory_bytes until the keys in use fit. See docs/operating/disk.md.',
+      'Raise storage.memory_bytes until the working set fits. See docs/operating/disk.md.',
     );
   }
   if (storage.runs_per_stack >= runsPerStackMax) {
     warn(
       'storage_merges_lag',
-      `has ${Math.round(storage.runs_per_stack)} runs per stack that wait for merges.`,
+      `is behind on compaction, with ${Math.round(storage.runs_per_stack)} sorted runs to search per key.`,
       'Its files grow, and reads and writes get slower.',
-      'Raise storage.memory_bytes, which makes merges more efficient, or use a faster disk.',
+      'Raise storage.memory_bytes, which makes compaction more efficient, or use a faster disk.',
     );
   }
   for (const { metric, name, type, shareMax, why } of limitedValues) {
@@ -69,7 +71,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
     if (share < shareMax) continue;
     warn(
       'storage_value_near_limit',
-      `has a ${name} at ${Math.round(share * 100)} % of its limit of size.`,
+      `has a ${name} at ${Math.round(share * 100)} % of its size limit.`,
       why,
       `Find it with SCAN 0 TYPE ${type} and MEMORY USAGE, and spread it over several keys.`,
     );
@@ -89,7 +91,7 @@ function damageOf(member: MemberView): Finding | null {
   return {
     code: 'disk_damaged',
     severity: obstacle === null ? 'warning' : 'critical',
-    what: `${nameOf(member)} has damaged data on its disk: ${error}`,
+    what: `${nameOf(member)} has corrupt data on its disk: ${error}`,
     why:
       obstacle === null
         ? 'Some reads fail there until it has repaired itself.'
@@ -105,7 +107,7 @@ function shortageOf(member: MemberView): Finding | null {
     code: 'disk_takes_no_data',
     severity: 'critical',
     what: `The disk of ${nameOf(member)} can take no more data (${shortage}).`,
-    why: 'All members refuse commands that add data.',
-    advice: 'Add space, or delete keys. Writes then continue by themselves.',
+    why: 'All members reject commands that add data.',
+    advice: 'Add space, or delete keys. Writes then resume automatically.',
   };
 }

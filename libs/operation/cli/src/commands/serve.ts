@@ -11,7 +11,7 @@ import { loadConfiguration } from '../load-configuration.ts';
 import { refuseUnknownCommand } from '../unknown-command.ts';
 
 const exitCodes =
-  'Exit codes: 0 = success or a graceful stop, 1 = an invalid configuration or another error.';
+  'Exit codes: 0 = success or a graceful shutdown, 1 = an invalid configuration or another error.';
 
 /**
  * Runs a node, or does what a flag such as `--check-config` asks for.
@@ -50,5 +50,5 @@ export async function serve(
 
 function commandsText(commands: readonly Command[]): string {
   const lines = commands.map((command) => `  ${command.name().padEnd(12)}${command.description()}`);
-  return `Commands; "kiwi <command> --help" explains each:\n${lines.join('\n')}\n`;
+  return `Commands (run "kiwi <command> --help" for details):\n${lines.join('\n')}\n`;
 }

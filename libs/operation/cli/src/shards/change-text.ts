@@ -53,7 +53,7 @@ export function changeLines(progress: ReshardProgress): string[] {
   const { change } = progress;
   if (change === null) return [];
   const title = `Resharding ${fromTo(change)}`;
-  if (isHalfDone(progress)) return [`${title} was stopped half-way. ${wayOn(change)}`];
+  if (isHalfDone(progress)) return [`${title} was stopped halfway. ${wayOn(change)}`];
   if (!isRunning(change)) return [];
   const waiting = change.waiting === null ? [] : [`The change waits: ${change.waiting}`];
   return [`${title}. ${progressText(change)}`, ...waiting];

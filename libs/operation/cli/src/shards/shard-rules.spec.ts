@@ -94,8 +94,8 @@ describe('kiwi status and kiwi doctor with shards', () => {
     expect(status).toMatch(/9 of 12 processes answer\n30 keys .*incomplete/);
     expect(status).toMatch(/^2 +degraded +machine 1 +2\/3/m);
     expect(findings).toEqual([
-      'Machine 3 (m3:7379) does not answer.',
-      'All shards: 2 of 3 voters answer.',
+      'Machine 3 (m3:7379) is unreachable.',
+      'All shards: 2 of 3 voters are reachable.',
     ]);
   });
 
@@ -106,7 +106,7 @@ describe('kiwi status and kiwi doctor with shards', () => {
 
   it('miss a process that only forwards', () => {
     expect(look({ silent: /^4\/1/ }).findings).toEqual([
-      'Machine 4 (m4:7379) does not answer for shard 1.',
+      'Machine 4 (m4:7379) is unreachable for shard 1.',
     ]);
   });
 
@@ -128,7 +128,7 @@ describe('kiwi status and kiwi doctor with shards', () => {
   it('show a move that is under way', () => {
     const { status, findings } = look({ isMoving: true });
     expect(status).toContain('Rebalancing: shard 2 gets a copy on machine 4, with a lag of 400');
-    expect(findings).toEqual(['Shard 2 is getting a copy on machine 4.']);
+    expect(findings).toEqual(['Shard 2 is being copied to machine 4.']);
   });
 });
 
@@ -141,8 +141,8 @@ describe('processes beyond the shards', () => {
 
   it('do not hide that a whole machine is silent', () => {
     expect(look({ hasSpares: true, silent: /^4|2\/3/ }).findings).toEqual([
-      'Machine 2 (m2:7379) does not answer for shard 3.',
-      'Machine 4 (m4:7379) does not answer.',
+      'Machine 2 (m2:7379) is unreachable for shard 3.',
+      'Machine 4 (m4:7379) is unreachable.',
     ]);
   });
 });
@@ -160,15 +160,15 @@ describe('a change of the number of shards', () => {
   it('is a finding while it waits', () => {
     const resharding = madeUpProgress({ to: 3, waiting: 'shard 2 has no room' }, uneven);
     expect(look({ resharding }).findings).toEqual([
-      'The change from 1 to 3 shards waits: shard 2 has no room.',
+      'Resharding from 1 to 3 shards is waiting: shard 2 has no room.',
     ]);
   });
 
   it('is a finding if it was stopped with unequal shares', () => {
     const stopped = (counts: number[]) => madeUpProgress({ to: 3, phase: 'stopped' }, counts);
     const { status, findings } = look({ loads, resharding: stopped(uneven) });
-    expect(status).toContain('was stopped half-way. "kiwi reshard 3" completes it');
-    expect(findings).toEqual(['The change from 1 to 3 shards was stopped half-way.']);
+    expect(status).toContain('was stopped halfway. "kiwi reshard 3" completes it');
+    expect(findings).toEqual(['Resharding from 1 to 3 shards was stopped halfway.']);
     expect(look({ resharding: stopped([5461, 5461, 5462]) }).findings).toEqual([]);
   });
 });

@@ -12,7 +12,7 @@ import type { ShardView } from './shard-views.ts';
 const silent: Finding = {
   code: 'no_majority',
   severity: 'critical',
-  what: 'No voter answers.',
+  what: 'No voter is reachable.',
   why: 'Its keys can be neither read nor written.',
   advice: 'Start the machines that "kiwi members" lists for it.',
 };
@@ -94,12 +94,14 @@ function silenceFindings(
       code: hasMember ? 'member_silent' : 'process_silent',
       severity: 'warning',
       what: isWhole
-        ? `${machine} does not answer.`
-        : `${machine} does not answer for shard ${shards.join(', ')}.`,
-      why: hasMember ? 'The cluster tolerates fewer failures.' : 'Clients may not reach it either.',
+        ? `${machine} is unreachable.`
+        : `${machine} is unreachable for shard ${shards.join(', ')}.`,
+      why: hasMember
+        ? 'The cluster tolerates fewer failures.'
+        : 'Clients may be unable to reach it.',
       advice: isWhole
         ? `Start it. If it is lost, run "kiwi remove ${id}" and "kiwi rebalance".`
-        : '"kiwi serve" replaces a process that ends or hangs, and logs why. Check the ports too.',
+        : '"kiwi serve" restarts a process that exits or hangs, and logs why. Check the ports too.',
     },
   ];
 }
@@ -109,17 +111,17 @@ function balanceFindings({ copies, moves }: ClusterSummary): Finding[] {
   if (copies.length > 0) {
     return copies.map(({ shard, machine }) => ({
       ...unbalanced,
-      what: `Shard ${shard} is getting a copy on machine ${machine}.`,
-      why: 'That copy does not vote yet.',
-      advice: 'Run "kiwi rebalance", unless it is running.',
+      what: `Shard ${shard} is being copied to machine ${machine}.`,
+      why: 'The new member is still a learner, and does not vote.',
+      advice: 'Run "kiwi rebalance", unless it is already running.',
     }));
   }
   if (moves.length === 0) return [];
   return [
     {
       ...unbalanced,
-      what: 'Some shards are not on the machines where they belong.',
-      why: 'They have too few copies, share a zone, or load the machines unevenly.',
+      what: 'The shards need rebalancing.',
+      why: 'Some have too few replicas or several in one zone, or the machines are unevenly loaded.',
       advice: 'Run "kiwi rebalance". With --dry-run, it shows what would move.',
     },
   ];

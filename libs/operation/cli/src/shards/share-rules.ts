@@ -17,18 +17,18 @@ const warning = (code: string, what: string, why: string, advice: string): Findi
 export function changeFindings({ resharding }: ClusterSummary): Finding[] {
   const change = resharding?.change ?? null;
   if (resharding === null || change === null) return [];
-  const title = `The change ${fromTo(change)}`;
+  const title = `Resharding ${fromTo(change)}`;
   if (isHalfDone(resharding)) {
     const why = 'The shards have unequal numbers of slots.';
-    return [warning('resharding_stopped', `${title} was stopped half-way.`, why, wayOn(change))];
+    return [warning('resharding_stopped', `${title} was stopped halfway.`, why, wayOn(change))];
   }
   if (!isRunning(change) || change.waiting === null) return [];
   return [
     warning(
       'resharding_stuck',
-      `${title} waits: ${change.waiting.replace(/\.?$/, '.')}`,
-      'It cannot end meanwhile.',
-      'Remove the cause, and it goes on by itself. "kiwi reshard --stop" gives it up.',
+      `${title} is waiting: ${change.waiting.replace(/\.?$/, '.')}`,
+      'It cannot finish until that is resolved.',
+      'Fix the cause, and it resumes automatically. To cancel it, run "kiwi reshard --stop".',
     ),
   ];
 }
@@ -49,7 +49,7 @@ function hotFindings({ shards }: ClusterSummary, { largest }: SlotReport): Findi
       return warning(
         'hot_shard',
         `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.${slot}`,
-        'The shard reaches its limit first, and more shards do not spread one slot.',
+        'It will be the first bottleneck, and adding shards cannot split a single slot.',
         '"CLUSTER SLOT-STATS ORDERBY CPU-USEC" shows the busy slots, and MONITOR their keys. Split such a key or hash tag.',
       );
     });
@@ -83,7 +83,7 @@ function slotFinding({ shard, slot }: LargeSlot, amount: string): Finding {
   return warning(
     'large_slot',
     `Slot ${slot} in shard ${shard} has ${amount}, far more than its share.`,
-    'More shards do not spread one slot, and its writes wait while it moves.',
+    'Adding shards cannot split a slot, and writes to it pause during slot migration.',
     `"CLUSTER GETKEYSINSLOT ${slot} 10" shows its keys. Split their hash tag, or the large key.`,
   );
 }
@@ -92,7 +92,7 @@ function shardFinding(shard: number, amount: string): Finding {
   return warning(
     'large_shard',
     `Shard ${shard} has ${amount}, far more than the others.`,
-    'It is full first.',
+    'It will fill up before they do.',
     '"CLUSTER SLOT-STATS ORDERBY MEMORY-BYTES" shows its largest slots. Split their hash tags or keys.',
   );
 }

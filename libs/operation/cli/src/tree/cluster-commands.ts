@@ -10,9 +10,10 @@ interface Options extends NodeOptions {
   readonly dryRun?: boolean;
 }
 
-const exitCodes = '\nExit codes: 0 = success, 1 = a problem or a refusal, 2 = no node answers.';
-const reshardHelp = `It also ends with 1 if somebody has stopped the change, and with 3 if you interrupt it.
-The cluster completes a change by itself, also after an interruption or a crash.`;
+const exitCodes =
+  '\nExit codes: 0 = success, 1 = a problem or a rejected request, 2 = no node is reachable.';
+const reshardHelp = `It also exits with 1 if someone stops the resharding, and with 3 if interrupted.
+The cluster finishes resharding by itself, even after an interruption or a crash.`;
 
 /** Adds the commands that use the HTTP API of a running cluster. */
 export function addClusterCommands(
@@ -23,12 +24,12 @@ export function addClusterCommands(
   const { stdout } = environment;
   const command = (name: string, summary: string): Command =>
     withNodeOptions(program.command(name).description(summary))
-      .option('--json', 'print JSON for programs')
+      .option('--json', 'print the result as JSON')
       .addHelpText('after', exitCodes);
   const target = async (options: Options) =>
     (await import('../node/find-node.ts')).findNode(options, environment);
 
-  command('status', 'Shows a cluster at a glance: roles, lag, memory, disk, backup.').action(
+  command('status', 'Shows roles, replication lag, memory, disk and backup status.').action(
     async (options: Options) => {
       const { showStatus } = await import('../commands/status.ts');
       await showStatus(await target(options), printer(stdout, options));
@@ -38,14 +39,14 @@ export function addClusterCommands(
     const { listMembers } = await import('../commands/list-members.ts');
     await listMembers(await target(options), printer(stdout, options));
   });
-  command('doctor', 'Finds problems of a cluster and says how to solve them.').action(
+  command('doctor', 'Checks a cluster for problems and suggests fixes.').action(
     async (options: Options) => {
       const { runDoctor } = await import('../commands/doctor.ts');
       setExitCode(await runDoctor(await target(options), printer(stdout, options)));
     },
   );
   command('add', 'Adds a node to a cluster.')
-    .argument('<host:port>', 'where the other members reach the new node')
+    .argument('<host:port>', 'the address at which other members reach the new node')
     .action(async (address: string, options: Options) => {
       const { addMember } = await import('../commands/change-members.ts');
       await addMember(await target(options), address, printer(stdout, options));
@@ -56,23 +57,24 @@ export function addClusterCommands(
       const { removeMember } = await import('../commands/change-members.ts');
       await removeMember(await target(options), id, printer(stdout, options));
     });
-  command('rebalance', 'Spreads the shards over the machines of a cluster.')
-    .option('--dry-run', 'move nothing; show what would move')
+  command('rebalance', 'Distributes the shards evenly across the machines.')
+    .option('--dry-run', 'only show what would move')
     .action(async (options: Options) => {
       const { rebalance } = await import('../commands/rebalance.ts');
       const print = printer(stdout, options);
       await rebalance(await target(options), options.dryRun === true, print, environment.stderr);
     });
-  command('reshard', 'Changes the number of shards while the cluster serves.')
-    .argument('[shards]', 'the new number; without it, the command follows a running change')
-    .option('--dry-run', 'change nothing; show what would move, and which calls would be refused')
+  command('reshard', 'Changes the number of shards without downtime (resharding).')
+    .argument('[shards]', 'the new shard count; omit it to watch a resharding in progress')
+    .option('--dry-run', 'only show what would move, and which commands would break')
     .option(
       '--force',
-      'go on despite programs that mix slots, consumer groups of feeds, evictions, or heavy slots up to 64 MiB',
+      'proceed even if it breaks cross-slot commands or scripts, affects consumer groups of ' +
+        'feeds, evicts keys, or pauses heavy slots of up to 64 MiB',
     )
-    .option('--allow-divided', 'accept that MGET, DEL and the like are atomic only within a shard')
-    .option('--allow-pause', 'also move heavy slots, whose writes wait meanwhile')
-    .option('--stop', 'stop the running change; slots that have moved stay where they are')
+    .option('--allow-divided', 'accept that commands such as MGET are atomic only within a shard')
+    .option('--allow-pause', 'also migrate heavy slots, pausing their writes while they are copied')
+    .option('--stop', 'stop resharding; migrated slots stay where they are')
     .addHelpText('after', reshardHelp)
     .action(async (shards: string | undefined, options: Options & ReshardFlags) => {
       const { orderOf, reshard } = await import('../commands/reshard.ts');
@@ -85,20 +87,26 @@ export function addClusterCommands(
     const { changePinned } = await import('../commands/pin.ts');
     await changePinned(await target(options), change, db, printer(stdout, options));
   };
-  command('pin', 'Keeps all keys of a database in shard 0, as job queues need.')
-    .argument('[database]', 'with several shards in use, an empty one; default: show the list')
+  command('pin', 'Keeps all keys of a database in shard 0, for example for job queues.')
+    .argument(
+      '[database]',
+      'the database number, or omit it to list the pinned ones; with several shards, the ' +
+        'database must be empty',
+    )
     .action(pinning('pin'));
   command('unpin', 'Spreads the keys of a pinned database over all shards.')
-    .argument('<database>', 'with several shards in use, an empty one')
+    .argument('<database>', 'the database number; with several shards, it must be empty')
     .action(pinning('unpin'));
-  command('transfer', 'Hands leadership to another member.')
+  command('transfer', 'Transfers leadership to another member.')
     .argument('[id]', 'the id of the new leader; default: the most up-to-date voter')
     .action(async (id: string | undefined, options: Options) => {
       const { transferLeadership } = await import('../commands/change-members.ts');
       await transferLeadership(await target(options), id, printer(stdout, options));
     });
-  command('backup', 'Completes the backup of a cluster.').action(async (options: Options) => {
-    const { makeBackup } = await import('../commands/backup.ts');
-    await makeBackup(await target(options), printer(stdout, options));
-  });
+  command('backup', 'Checks the backup and brings it up to date.').action(
+    async (options: Options) => {
+      const { makeBackup } = await import('../commands/backup.ts');
+      await makeBackup(await target(options), printer(stdout, options));
+    },
+  );
 }

@@ -12,7 +12,7 @@ Exit codes: 0 = success, 1 = an unknown shell.`;
 export function addCompletionCommand(program: Command, { stdout }: CliEnvironment): void {
   program
     .command('completion')
-    .description('Prints a script that completes commands in bash, zsh or fish.')
+    .description('Prints a completion script for bash, zsh or fish.')
     .addArgument(program.createArgument('<shell>', 'your shell').choices(shells))
     .addHelpText('after', help)
     .action(async (shell: Shell) => {

@@ -98,7 +98,7 @@ describe('the first line of the page', () => {
       'a disk that refuses writes',
       cluster(3, [], {}, { suspended: 'ENOSPC' }),
       'attention',
-      'Member 2 (10.0.0.2:7379) does not serve clients: ENOSPC',
+      'Member 2 (10.0.0.2:7379) is not serving clients: ENOSPC',
       /clients get errors/,
     ],
     [

@@ -359,7 +359,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     },
     warn: {
       not_following: 'The link to that Redis failed. The leader tries again every second.',
-      module_data_ignored: 'The full copy held data of a module that belong to no key.',
+      module_data_ignored: 'The full sync had module data that belongs to no key.',
       cluster_discovery_on:
         'Libraries such as rueidis will take Kiwi for a cluster. If that Redis is a single server, set `server.cluster_discovery = false` before the takeover.',
       search_may_differ: 'Searches may give other results than on that Redis. `note` says when.',
@@ -387,7 +387,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     },
     info: {
       full_sync: 'A Redis replica receives all data.',
-      replica_continues: 'A Redis replica continues at its offset, without a full copy.',
+      replica_continues: 'A Redis replica continues at its offset, without a full sync.',
       replica_disconnected:
         'The stream of all shards to a Redis replica has ended. The replica must copy all data again.',
     },

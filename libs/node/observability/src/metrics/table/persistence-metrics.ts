@@ -100,7 +100,7 @@ export const storageMetrics: readonly MetricDefinition[] = [
     ],
     kiwi_storage_runs_per_stack: [
       'runsPerStack',
-      'Mean number of runs in which a key may be. It rises to 12 when merges fall behind.',
+      'Mean number of runs in which a key may be. It rises to 12 when compaction falls behind.',
     ],
     kiwi_storage_largest_json_ratio: [
       ({ largestJsonShare = 0 }) => largestJsonShare,

@@ -20,7 +20,7 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     ],
     kiwi_following_data_missing: [
       'isDataMissing',
-      '1 from a lasting fault of the link to that Redis until a full copy is complete.',
+      '1 from when replication from Redis halts until a new full sync completes.',
     ],
     kiwi_following_left_out_keys: [
       'leftOutKeys',

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { specsWith } from './source-files.mjs';
 
-const specs = specsWith(/new Recording\(|compareWithRedis8?\(/).filter((spec) =>
+const specs = specsWith(/(?:new |With)Recording\(|compareWithRedis8?\(/).filter((spec) =>
   spec.includes(process.argv[2] ?? ''),
 );
 if (specs.length === 0) throw new Error(`No spec with a recording matches ${process.argv[2]}.`);

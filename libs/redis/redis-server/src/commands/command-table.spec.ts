@@ -1,13 +1,10 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { documentedCommands, followedRelease, isKnownTo, OracleServer } from '@kiwi/redis-oracle';
-import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { beforeAll, it } from '@jest/globals';
+import { documentedCommands, followedRelease, isKnownTo } from '@kiwi/redis-oracle';
+import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { PlainReply, Reply } from '@kiwi/resp-protocol/testing';
-import { needs } from '@kiwi/test-needs';
 import type { SessionCommand } from '../session/session-command.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
 import { sessionCommands } from './session-commands.ts';
-
-const describeWithRedis = needs(describe, 'redis-server-7.2');
+import { describeWithRecording, observing } from '../testing/recorded-redis.ts';
 
 /** The session commands that Redis has too, and their subcommands. */
 const own = sessionCommands
@@ -18,38 +15,30 @@ const own = sessionCommands
   .filter(({ group }) => group !== 'sentinel')
   .map(({ name }) => name);
 
-describeWithRedis('compared with redis-server', () => {
-  let oracle: OracleServer;
-  let redis: RespClient;
-  let server: MemoryServer;
-  let kiwi: RespClient;
-  const docs = new Map<RespClient, ReturnType<typeof documentedCommands>>();
+/** Reads all descriptions of a server at once. */
+const tableOf = observing(async (client) => {
+  const infos = await client.pipeline(own.map((name) => ['COMMAND', 'INFO', name]));
+  return {
+    info: new Map(infos.map((reply, i) => [own[i], described(reply)])),
+    docs: documentedCommands(await client.command('COMMAND', 'DOCS')),
+  };
+});
 
-  beforeAll(async () => {
-    oracle = await OracleServer.start();
-    redis = await RespClient.connect({ port: oracle.port });
-    server = await MemoryServer.start({});
-    kiwi = await server.connect();
-    for (const client of [redis, kiwi]) {
-      docs.set(client, documentedCommands(await client.command('COMMAND', 'DOCS')));
-    }
-  });
+describeWithRecording('The table of commands', {}, ({ recording, kiwi }) => {
+  let ours: Awaited<ReturnType<typeof tableOf>>;
+  let theirs: typeof ours | undefined;
+  beforeAll(async () => void (ours = await tableOf(kiwi())));
 
-  afterAll(async () => {
-    await Promise.all([redis.close(), kiwi.close()]);
-    await oracle.stop();
-    await server.stop();
-  });
+  const compare = (part: 'info' | 'docs', name: string) =>
+    recording.expectSame(`${part} ${name}`, ours[part].get(name), async (redis) =>
+      (theirs ??= await tableOf(redis))[part].get(name),
+    );
 
-  it.each(own)('COMMAND INFO %s is the same', async (name) => {
-    const ours = await kiwi.command('COMMAND', 'INFO', name);
-    const theirs = await redis.command('COMMAND', 'INFO', name);
-    expect(described(ours)).toEqual(described(theirs));
-  });
+  it.each(own)('COMMAND INFO %s is the same', (name) => compare('info', name));
 
-  it.each(own)('COMMAND DOCS %s has the same arguments, history and flags', (name) => {
-    expect(docs.get(kiwi)?.get(name)).toEqual(docs.get(redis)?.get(name));
-  });
+  it.each(own)('COMMAND DOCS %s has the same arguments, history and flags', (name) =>
+    compare('docs', name),
+  );
 });
 
 /**

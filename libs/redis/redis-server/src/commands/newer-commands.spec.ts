@@ -1,14 +1,10 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
-import { OracleServer } from '@kiwi/redis-oracle';
-import type { RedisProgram } from '@kiwi/redis-oracle';
+import { afterAll, afterEach, describe, expect, it } from '@jest/globals';
+import { newestRedis, newestValkey, Recording } from '@kiwi/redis-oracle';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { needs } from '@kiwi/test-needs';
 import { memberView } from '../testing/member-view.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
 import type { MemoryServerOptions } from '../testing/memory-server.ts';
-
-const valkey: RedisProgram = { program: 'valkey-server-9.1', release: '7.2.4' };
-const redis: RedisProgram = { program: 'redis-server-8.8', release: '8.8.0' };
+import { recordings } from '../testing/recorded-redis.ts';
 
 type Ask = (call: string, ...more: string[]) => Promise<unknown>;
 
@@ -21,12 +17,6 @@ async function started(options: MemoryServerOptions = {}): Promise<MemoryServer>
   const server = await MemoryServer.start(options);
   cleanups.push(() => server.stop());
   return server;
-}
-
-async function startedOracle(program: RedisProgram): Promise<OracleServer> {
-  const oracle = await OracleServer.start({}, program);
-  cleanups.push(() => oracle.stop());
-  return oracle;
 }
 
 async function connect({ port }: { readonly port: number }): Promise<Ask> {
@@ -71,20 +61,30 @@ async function answersOf(server: { readonly port: number }): Promise<unknown[]> 
   return answers;
 }
 
-needs(it, valkey.program)("Valkey's filters and commands answer as there", async () => {
-  expect(await answersOf(await started())).toEqual(await answersOf(await startedOracle(valkey)));
-});
+describe('compared with a recording of newer servers', () => {
+  const recording = new Recording(recordings, 'Newer commands', { redis: newestValkey });
+  afterAll(() => recording.close());
 
-for (const program of [redis, valkey]) {
-  needs(it, program.program)(`rules may name all that ${program.program} has`, async () => {
-    const theirs = await connect(await startedOracle(program));
-    const ours = await connect(await started());
-    const categories = ((await theirs('ACL CAT')) as string[]).map((name) => `@${name}`);
-    const names = [...((await theirs('COMMAND LIST')) as string[]), ...categories];
-    const replies = await Promise.all(names.map((name) => ours(`ACL SETUSER u -${name}`)));
-    expect(replies.filter((reply) => reply !== 'OK')).toEqual([]);
+  it("Valkey's filters and commands answer as there", async () => {
+    expect(await answersOf(await started())).toEqual(
+      await recording.checkedAnswerTo('filters', [filters, calls], answersOf),
+    );
   });
-}
+
+  async function namesOf(server: { readonly port: number }): Promise<string[]> {
+    const ask = await connect(server);
+    const categories = ((await ask('ACL CAT')) as string[]).map((name) => `@${name}`);
+    return [...((await ask('COMMAND LIST')) as string[]), ...categories].sort();
+  }
+
+  for (const redis of [newestRedis, newestValkey]) {
+    it(`rules may name all that ${redis.program} has`, async () => {
+      const names = await recording.checkedAnswerTo(redis.program, null, namesOf, redis);
+      const ours = await connect(await started());
+      expect(await ours('ACL SETUSER u', ...names.map((name) => `-${name}`))).toBe('OK');
+    });
+  }
+});
 
 it('COMMANDLOG shows the slow log, and refuses the logs that Kiwi does not keep', async () => {
   const ask = await connect(await started({ settings: { slowLogSlowerThanUs: 0 } }));

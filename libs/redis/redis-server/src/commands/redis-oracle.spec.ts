@@ -1,33 +1,18 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { sealPayload } from '@kiwi/rdb/testing';
-import { newestRedis, newestValkey, OracleServer } from '@kiwi/redis-oracle';
-import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { needs } from '@kiwi/test-needs';
+import { followedRedis, newestRedis, newestValkey } from '@kiwi/redis-oracle';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { FakePersistence } from '../testing/fake-persistence.ts';
-import { MemoryServer } from '../testing/memory-server.ts';
 import { until } from '../testing/until.ts';
+import { describeWithRecording, dialogue, observing } from '../testing/recorded-redis.ts';
 
-const describeWithRedis = needs(describe, 'redis-server-7.2');
+const options = { kiwi: { persistence: new FakePersistence(), onShutdown: () => undefined } };
 
-describeWithRedis('compared with redis-server', () => {
-  const persistence = new FakePersistence();
-  let oracle: OracleServer;
-  let redis: RespClient;
-  let server: MemoryServer;
+describeWithRecording('Server commands', options, ({ recording, kiwi: server, expectSame }) => {
   let kiwi: RespClient;
-
-  beforeAll(async () => {
-    oracle = await OracleServer.start();
-    redis = await RespClient.connect({ port: oracle.port });
-    server = await MemoryServer.start({ persistence, onShutdown: () => undefined });
-    kiwi = await server.connect();
-  });
-
-  afterAll(async () => {
-    await Promise.all([redis.close(), kiwi.close()]);
-    await oracle.stop();
-    await server.stop();
-  });
+  beforeAll(async () => void (kiwi = await server().connect()));
+  afterAll(() => kiwi.close());
 
   it.each([
     'SAVE x',
@@ -59,8 +44,7 @@ describeWithRedis('compared with redis-server', () => {
     'CONFIG SET hash-max-listpack-entries 1kb',
     'CONFIG SET zset-max-ziplist-value 1k',
   ])('%s is answered byte for byte', async (command) => {
-    const args = command.split(' ');
-    expect((await kiwi.raw(args)).toString()).toBe((await redis.raw(args)).toString());
+    await expectSame((client) => dialogue(client, [command]));
   });
 
   it('CONFIG SET explains why a parameter has only one value', async () => {
@@ -71,27 +55,33 @@ describeWithRedis('compared with redis-server', () => {
     expect(plainReply(await kiwi.command('CONFIG', 'GET', 'maxclients'))).toContain('10000');
   });
 
-  const itWithNewest = needs(it, newestRedis.program, newestValkey.program);
-  itWithNewest('CONFIG GET supports names of Redis or Valkey beside those of Kiwi', async () => {
+  it('CONFIG GET supports names of Redis or Valkey beside those of Kiwi', async () => {
     const namesAt = async (client: RespClient): Promise<string[]> => {
       const reply = plainReply(await client.command('CONFIG', 'GET', '*')) as string[];
       // These servers run without the module for search.
-      return reply.filter((name, i) => i % 2 === 0 && !/^(?:kiwi-|search-|raft\.)/.test(name));
+      return reply
+        .filter((name, i) => i % 2 === 0 && !/^(?:kiwi-|search-|raft\.)/.test(name))
+        .sort();
     };
-    const theirs = await namesAt(redis);
-    for (const program of [newestRedis, newestValkey]) {
-      const newest = await OracleServer.start({}, program);
-      const client = await RespClient.connect({ port: newest.port });
-      theirs.push(...(await namesAt(client)));
-      await client.close();
-      await newest.stop();
+    const theirs: string[] = [];
+    for (const redis of [followedRedis, newestRedis, newestValkey]) {
+      // The names depend on how a server was built, so an installed one may have others.
+      const [recorded, names = recorded] = await recording.answersTo(
+        `parameters of ${redis.program}`,
+        null,
+        observing(namesAt),
+        redis,
+      );
+      theirs.push(...names.filter((name) => recorded.includes(name)));
     }
     expect((await namesAt(kiwi)).filter((name) => !theirs.includes(name))).toEqual([]);
   });
 
   it('INFO persistence has the same fields in the same order', async () => {
-    await redis.command('CONFIG', 'SET', 'appendonly', 'yes');
-    expect(await fieldNames(kiwi)).toEqual(await fieldNames(redis));
+    await expectSame(async (client) => {
+      await client.command('CONFIG', 'SET', 'appendonly', 'yes');
+      return fieldNames(client);
+    });
   });
 
   it.each([
@@ -106,16 +96,20 @@ describeWithRedis('compared with redis-server', () => {
     'SET k v; RENAME k l; COPY l m; SET l w; GETDEL l; LPUSH m x; HSET m f v; UNLINK m',
     'SADD s a b; SADD t b c; SUNIONSTORE u s t; SMOVE s t a; FLUSHALL',
   ])('rdb_changes_since_last_save counts as in Redis: %s', async (commands) => {
-    await Promise.all([kiwi.command('FLUSHALL'), redis.command('FLUSHALL')]);
-    const [ours, theirs]: [string[], string[]] = [[], []];
-    for (const command of commands.split('; ')) {
-      const before = [server.redis.context.keyspace.changes, await changesOf(redis)] as const;
-      await kiwi.command(...command.split(' '));
-      await redis.command(...command.split(' '));
-      ours.push(`${command}: ${server.redis.context.keyspace.changes - before[0]}`);
-      theirs.push(`${command}: ${(await changesOf(redis)) - before[1]}`);
-    }
-    expect(ours).toEqual(theirs);
+    await expectSame(async (client, port) => {
+      // The end of a background save would reset the count.
+      if (port !== server().port) await untilChildless(client);
+      const changes = async () =>
+        port === server().port ? server().redis.context.keyspace.changes : changesOf(client);
+      await client.command('FLUSHALL');
+      const counts: string[] = [];
+      for (const command of commands.split('; ')) {
+        const before = await changes();
+        await client.command(...command.split(' '));
+        counts.push(`${command}: ${(await changes()) - before}`);
+      }
+      return counts;
+    });
   });
 
   it.each([
@@ -124,10 +118,9 @@ describeWithRedis('compared with redis-server', () => {
     ['allkeys-lfu', 'FREQ', '100'],
   ])('with %s, RESTORE sets %s, and clients with NO-TOUCH keep it', async (policy, ...option) => {
     const look = ['OBJECT', option[0] === 'FREQ' ? 'FREQ' : 'IDLETIME', 'copy'];
-    // Redis records no access while it has a child process. BGSAVE and appendonly start one each.
-    const hasChild = /^(?:rdb_bgsave|aof_rewrite)_(?:in_progress|scheduled):1/m;
-    await until(async () => !hasChild.test(String(plainReply(await redis.command('INFO')))));
-    for (const client of [kiwi, redis]) {
+    await expectSame(async (client, port) => {
+      // Redis records no access while it has a child process.
+      if (port !== server().port) await untilChildless(client);
       const ask = async (...args: string[]) => plainReply(await client.command(...args));
       await ask('CONFIG', 'SET', 'maxmemory-policy', policy);
       await ask('SET', 'original', 'value');
@@ -140,8 +133,8 @@ describeWithRedis('compared with redis-server', () => {
       await ask('CLIENT', 'NO-TOUCH', 'OFF');
       await ask('GET', 'copy');
       if (option[0] === 'IDLETIME') expect(await ask(...look)).toBeLessThanOrEqual(1);
-      await ask('CONFIG', 'SET', 'maxmemory-policy', 'noeviction');
-    }
+      return ask('CONFIG', 'SET', 'maxmemory-policy', 'noeviction');
+    });
   });
 
   it('RESTORE takes known types of newer versions, also in transactions', async () => {
@@ -159,8 +152,7 @@ describeWithRedis('compared with redis-server', () => {
 
   it('lazyfreed_objects counts objects that are deleted in the background', async () => {
     const members = Array.from({ length: 200 }, (_, i) => `member:${i}`);
-    const counts: string[][] = [];
-    for (const client of [kiwi, redis]) {
+    await expectSame(async (client) => {
       const counted: string[] = [];
       for (const command of [
         ['FLUSHALL'],
@@ -179,11 +171,16 @@ describeWithRedis('compared with redis-server', () => {
         await until(async () => (await infoField(client, 'lazyfree_pending_objects')) === '0');
         counted.push(await infoField(client, 'lazyfreed_objects'));
       }
-      counts.push(counted);
-    }
-    expect(counts[0]).toEqual(counts[1]);
+      return counted;
+    });
   });
 });
+
+/** In Redis, BGSAVE and appendonly start a child process each. */
+async function untilChildless(client: RespClient): Promise<void> {
+  const hasChild = /^(?:rdb_bgsave|aof_rewrite)_(?:in_progress|scheduled):1/m;
+  await until(async () => !hasChild.test(String(plainReply(await client.command('INFO')))));
+}
 
 async function fieldNames(client: RespClient): Promise<readonly string[]> {
   const text = String(plainReply(await client.command('INFO', 'persistence')));

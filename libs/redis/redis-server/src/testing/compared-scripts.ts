@@ -4,6 +4,7 @@ import type { RedisProgram } from '@kiwi/redis-oracle';
 import { describeBesideRedis } from './beside-redis.ts';
 import { MemoryNodes } from './memory-nodes.ts';
 import { MemoryServer } from './memory-server.ts';
+import { recordings } from './recorded-redis.ts';
 import { transcript } from './transcript.ts';
 
 /** Removes what may differ from the lines that a connection received. */
@@ -15,9 +16,6 @@ interface Options {
   readonly ofCluster?: (lines: readonly string[], connection: number) => readonly unknown[];
   readonly redis?: RedisProgram;
 }
-
-/** The folder with the recordings of this library. */
-const recordings = new URL('../../recordings/', import.meta.url);
 
 /**
  * Specifies that all connections of these scripts (see `transcript`) receive what redis-server

@@ -1,14 +1,13 @@
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { dataCommands, writeCommandDocs, CommandTable } from '@kiwi/commands';
-import { needs } from '@kiwi/test-needs';
 import { decodeReply } from '../compare.ts';
 import { documentedCommands } from '../documented-command.ts';
 import type { DocumentedCommand } from '../documented-command.ts';
 import { RecordingReply, wordCounts, parseSyntax } from '@kiwi/commands/testing';
 import type { CommandInfo } from '@kiwi/commands';
-import { newestRedis, newestValkey, OracleServer } from '@kiwi/redis-recording';
-import type { RedisProgram } from '@kiwi/redis-recording';
+import { newestRedis, newestValkey, Recording } from '@kiwi/redis-recording';
+import type { OracleServer, RedisProgram } from '@kiwi/redis-recording';
 import { referenceOfCommand, references } from '../references.ts';
 
 const common = { group: 'generic', flags: [], categories: [], keys: [], since: '1.0.0' } as const;
@@ -135,34 +134,50 @@ type Arguments = DocumentedCommand['arguments'];
 const tokensOf = (parts: Arguments = []): unknown[] =>
   parts.flatMap(({ token, arguments: inner }) => [token ?? [], tokensOf(inner)].flat());
 
+const recordings = new URL('../../recordings/', import.meta.url);
+
 for (const server of references) {
-  needs(describe, server.program)(`compared with ${server.program}`, () => {
+  describe(`compared with a recording of ${server.program}`, () => {
     // Valkey numbers its own releases.
     const release = server === newestValkey ? '9.1' : server.release;
-    let theirs: ReadonlyMap<string, DocumentedCommand>;
-    let ours: ReadonlyMap<string, DocumentedCommand>;
-    beforeAll(async () => {
-      const redis = await OracleServer.start({}, server);
-      const reply = await (await redis.connect(3)).raw(['COMMAND', 'DOCS']);
-      await redis.stop();
-      theirs = documentedCommands(decodeReply(reply), release);
-      ours = documentedCommands(decodeReply(rawDocs()), release);
+    const recording = new Recording(recordings, `COMMAND DOCS ${server.program}`, {
+      redis: server,
     });
+    let ours: ReadonlyMap<string, DocumentedCommand>;
+    beforeAll(() => void (ours = documentedCommands(decodeReply(rawDocs()), release)));
+    afterAll(() => recording.close());
+
+    let theirs: typeof ours | undefined;
+    const docsOf = async (redis: OracleServer) =>
+      (theirs ??= documentedCommands(
+        decodeReply(await (await redis.connect(3)).raw(['COMMAND', 'DOCS'])),
+        release,
+      ));
 
     const own = all.filter((one) => (reshaped[one.name] ?? referenceOfCommand(one)) === server);
-    it.each(own.map(({ name }) => name))('%s has the same arguments, history and flags', (name) => {
-      expect(ours.get(name)).toEqual(theirs.get(name));
-    });
+    it.each(own.map(({ name }) => name))('%s has the same arguments, history and flags', (name) =>
+      recording.expectSame(name, ours.get(name), async (redis) => (await docsOf(redis)).get(name)),
+    );
 
-    it('has every data command and option of the server', () => {
+    it('has every data command and option of the server', async () => {
       const groups = new Set<string>(all.map(({ group }) => group));
       groups.delete('server');
-      const missing = [...theirs]
-        .filter(([name, { group }]) => groups.has(group) && !notOnData.includes(name))
-        .flatMap(([name, { arguments: parts }]) => {
+      const keywords = await recording.checkedAnswerTo(
+        'keywords',
+        [...groups].sort(),
+        async (redis) =>
+          Object.fromEntries(
+            [...(await docsOf(redis))]
+              .filter(([, { group }]) => groups.has(group))
+              .map(([name, { arguments: parts }]) => [name, tokensOf(parts).map(String)] as const)
+              .sort(),
+          ),
+      );
+      const missing = Object.entries(keywords)
+        .filter(([name]) => !notOnData.includes(name))
+        .flatMap(([name, tokens]) => {
           const syntax = all.find((command) => command.name === name)?.syntax ?? '';
           if (!ours.has(name)) return [name];
-          const tokens = tokensOf(parts).map(String);
           const words = new Set(syntax.toUpperCase().split(/[\s[\](){}|@".]+/));
           return tokens.filter((token) => !words.has(token)).map((token) => `${name} ${token}`);
         });

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import {
@@ -10,13 +10,12 @@ import {
   writeCommandList,
   CommandTable,
 } from '@kiwi/commands';
-import { needs } from '@kiwi/test-needs';
 import { laterSequences, randomCommands } from '../random-commands.ts';
 import { referenceOfCommand, references } from '../references.ts';
 import { RecordingReply } from '@kiwi/commands/testing';
 import type { CommandInfo, DataCommand } from '@kiwi/commands';
-import { followedRedis, OracleServer, referenceOf } from '@kiwi/redis-recording';
-import type { ClientSubject } from '@kiwi/redis-recording';
+import { followedRedis, Recording, referenceOf } from '@kiwi/redis-recording';
+import type { ClientSubject, RedisProgram } from '@kiwi/redis-recording';
 
 const object: CommandInfo = {
   name: 'object',
@@ -133,15 +132,21 @@ describe('COMMAND LIST', () => {
   );
 });
 
+/** Compares by digests, because the key specifications of Redis have notes. */
+function comparisonWith(redis: RedisProgram, protocol: 2 | 3) {
+  const folder = new URL('../../recordings/', import.meta.url);
+  const recording = new Recording(folder, `COMMAND ${redis.program} RESP${protocol}`, { redis });
+  afterAll(() => recording.close());
+  let subject: ClientSubject | undefined;
+  return <T>(name: string, ours: T, ask: (subject: ClientSubject) => Promise<T>) =>
+    recording.expectSame(name, ours, async (server) =>
+      ask((subject ??= await server.connect(protocol))),
+    );
+}
+
 for (const server of references.filter((one) => one !== followedRedis)) {
-  needs(describe, server.program)(`compared with ${server.program}`, () => {
-    let redis: OracleServer;
-    let subject: ClientSubject;
-    beforeAll(async () => {
-      redis = await OracleServer.start({}, server);
-      subject = await redis.connect(3);
-    });
-    afterAll(() => redis.stop());
+  describe(`compared with a recording of ${server.program}`, () => {
+    const expectSame = comparisonWith(server, 3);
 
     const own = dataCommands.filter((command) => referenceOfCommand(command) === server);
     it.each(own.map(({ name }) => name))('COMMAND INFO %s is the same', async (name) => {
@@ -150,74 +155,67 @@ for (const server of references.filter((one) => one !== followedRedis)) {
       const compared = /^hp?expire(?:at)?$/.test(name)
         ? ours.replace('~3\r\n+write\r\n+denyoom', '~2\r\n+write')
         : ours;
-      expect(compared).toBe(await subject.raw(['COMMAND', 'INFO', name]));
+      await expectSame(name, compared, (subject) => subject.raw(['COMMAND', 'INFO', name]));
     });
 
     it('COMMAND GETKEYSANDFLAGS of random calls of its commands is the same', async () => {
       const calls = laterSequences(1, 200)
         .flatMap((script) => (referenceOf(script) === server ? script.commands : []))
         .filter((call) => call.length > 1 && own.includes(dataTable.resolve(call) as DataCommand));
-      const theirs = calls.map((call) => subject.raw(['COMMAND', 'GETKEYSANDFLAGS', ...call]));
       const ours = calls.map((call) =>
         raw(3, (reply) => writeCommandKeys(dataTable, call, true, reply)),
       );
-      expect(ours).toEqual(await Promise.all(theirs));
+      await expectSame('random calls', ours, (subject) =>
+        Promise.all(calls.map((call) => subject.raw(['COMMAND', 'GETKEYSANDFLAGS', ...call]))),
+      );
     });
   });
 }
 
-const describeWithRedis = needs(describe, 'redis-server-7.2');
-
-describeWithRedis('compared with redis-server 7.2', () => {
-  let redis: OracleServer;
-  beforeAll(async () => {
-    redis = await OracleServer.start();
-  });
-  afterAll(() => redis.stop());
-
+describe('compared with a recording of redis-server 7.2', () => {
   for (const protocol of [2, 3] as const) {
     describe(`RESP${protocol}`, () => {
-      let subject: ClientSubject;
-      beforeAll(async () => {
-        subject = await redis.connect(protocol);
-      });
+      const expectSame = comparisonWith(followedRedis, protocol);
 
       it.each(
         dataCommands
           .filter((command) => referenceOfCommand(command) === followedRedis)
           .map(({ name }) => name),
       )('COMMAND INFO %s is the same', async (name) => {
-        const theirs = await subject.raw(['COMMAND', 'INFO', name]);
         const ours = raw(protocol, (reply) => writeCommandInfo(dataTable, [name], reply));
-        expect(infos(ours)).toEqual(infos(theirs));
+        await expectSame(name, infos(ours), async (subject) =>
+          infos(await subject.raw(['COMMAND', 'INFO', name])),
+        );
       });
 
       it.each(['nosuch', 'object|encoding', 'zinter', 'pfmerge'])(
         'COMMAND INFO %s has the same form',
         async (name) => {
-          const theirs = await subject.raw(['COMMAND', 'INFO', name]);
-          expect(raw(protocol, (reply) => writeCommandInfo(table, [name], reply))).toBe(theirs);
+          const ours = raw(protocol, (reply) => writeCommandInfo(table, [name], reply));
+          await expectSame(`form of ${name}`, ours, (subject) =>
+            subject.raw(['COMMAND', 'INFO', name]),
+          );
         },
       );
 
       it('COMMAND GETKEYSANDFLAGS of random calls is the same', async () => {
-        const calls = randomCommands(protocol, 3000).filter(({ length }) => length > 1);
-        const theirs = await Promise.all(
-          calls.map(async (call) => {
-            const asked = ['COMMAND', 'GETKEYSANDFLAGS', ...call];
-            if (call.length > 2 || call[0]?.toLowerCase() !== 'pfmerge') return subject.raw(asked);
-            // Redis 7.2 finds the target only if there is a source. Kiwi and Redis 8.8 always do.
-            const both = await subject.raw([...asked, 'source']);
-            return `*1${both.slice(2, both.lastIndexOf('*2\r\n$6\r\nsource'))}`;
-          }),
+        const calls = randomCommands(protocol, 3000).filter(
+          (call) => call.length > 1 && call[0]?.toLowerCase() !== 'select',
         );
-        const ours = calls.map((call) =>
+        const keysAt = async (subject: ClientSubject, call: readonly string[]) => {
+          const asked = ['COMMAND', 'GETKEYSANDFLAGS', ...call];
+          if (call.length > 2 || call[0]?.toLowerCase() !== 'pfmerge') return subject.raw(asked);
+          // Redis 7.2 finds the target only if there is a source. Kiwi and Redis 8.8 always do.
+          const both = await subject.raw([...asked, 'source']);
+          return `*1${both.slice(2, both.lastIndexOf('*2\r\n$6\r\nsource'))}`;
+        };
+        const ours = calls.map((call) => [
+          call,
           raw(protocol, (reply) => writeCommandKeys(dataTable, call, true, reply)),
+        ]);
+        await expectSame('random calls', ours, (subject) =>
+          Promise.all(calls.map(async (call) => [call, await keysAt(subject, call)])),
         );
-        const different = calls.filter(
-          (call, i) => call[0]?.toLowerCase() !== 'select' && ours[i] !== theirs[i],
-        );
-        expect(different).toEqual([]);
       });
 
       it.each([
@@ -239,12 +237,13 @@ describeWithRedis('compared with redis-server 7.2', () => {
         [['rename', 'a', 'b']],
         [['copy', 'a', 'b', 'DB', '2']],
       ])('COMMAND GETKEYS and GETKEYSANDFLAGS of %j are the same', async (call) => {
-        const theirs = await subject.raw(['COMMAND', 'GETKEYS', ...call]);
-        const theirsWithFlags = await subject.raw(['COMMAND', 'GETKEYSANDFLAGS', ...call]);
-        expect(raw(protocol, (reply) => writeCommandKeys(table, call, false, reply))).toBe(theirs);
-        expect(raw(protocol, (reply) => writeCommandKeys(table, call, true, reply))).toBe(
-          theirsWithFlags,
+        const ours = [false, true].map((withFlags) =>
+          raw(protocol, (reply) => writeCommandKeys(table, call, withFlags, reply)),
         );
+        await expectSame(`keys of ${call.join(' ')}`, ours, async (subject) => [
+          await subject.raw(['COMMAND', 'GETKEYS', ...call]),
+          await subject.raw(['COMMAND', 'GETKEYSANDFLAGS', ...call]),
+        ]);
       });
     });
   }

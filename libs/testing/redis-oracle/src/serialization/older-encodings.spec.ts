@@ -1,11 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
-import { needs } from '@kiwi/test-needs';
 import { sameReply } from '../compare.ts';
 import { CommandRunner } from '@kiwi/commands/testing';
 import { malformedOlderPayloads, olderPayloads, rdbTypes, sealPayload } from '@kiwi/rdb/testing';
-import { OracleServer } from '@kiwi/redis-recording';
-import type { ClientSubject } from '@kiwi/redis-recording';
+import { Recording } from '@kiwi/redis-recording';
 
 it.each(malformedOlderPayloads)('refuses %s', (_name, sealed) => {
   const runner = new CommandRunner(dataCommands);
@@ -22,24 +20,22 @@ it('takes known types of newer versions, and refuses unknown ones', () => {
   expect(restore(200, 12)).toEqual({ error: 'ERR Bad data format' });
 });
 
-const describeWithRedis = needs(describe, 'redis-server-7.2');
+describe('Kiwi reads the same as a recording of redis-server', () => {
+  const recording = new Recording(new URL('../../recordings/', import.meta.url), 'Older encodings');
+  afterAll(() => recording.close());
 
-describeWithRedis('redis-server and Kiwi read the same', () => {
-  let redis: OracleServer;
-  let theirs: ClientSubject;
-  beforeAll(async () => {
-    redis = await OracleServer.start();
-    theirs = await redis.connect(2);
-  });
-  afterAll(() => redis.stop());
-
-  it.each(olderPayloads)('%s', async (_name, sealed, look) => {
+  it.each(olderPayloads)('%s', async (name, sealed, look) => {
     const ours = new CommandRunner(dataCommands);
     const restore = ['RESTORE', 'k', '0', sealed, 'REPLACE'];
     expect(ours.raw(2, ...restore)).toBe('+OK\r\n');
-    expect(await theirs.raw(restore)).toBe('+OK\r\n');
     const actual = ours.raw(2, ...look);
-    const expected = await theirs.raw(look);
-    if (!sameReply(look, expected, actual)) expect(actual).toBe(expected);
+    const answers = await recording.answersTo(name, [sealed, look], async (redis) => {
+      const theirs = await redis.connect(2);
+      expect(await theirs.raw(restore)).toBe('+OK\r\n');
+      return theirs.raw(look);
+    });
+    for (const expected of answers) {
+      if (!sameReply(look, expected, actual)) expect(actual).toBe(expected);
+    }
   });
 });

@@ -1,12 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
-import { needs } from '@kiwi/test-needs';
-import { decodeReply, sameReply } from '../compare.ts';
+import { decodeReply, itemsOf, pairsOf } from '../compare.ts';
 import { CommandRunner } from '@kiwi/commands/testing';
 import { sampleCommands } from '@kiwi/rdb/testing';
-import { OracleServer, script } from '@kiwi/redis-recording';
-import type { ClientSubject } from '@kiwi/redis-recording';
+import { Recording, script } from '@kiwi/redis-recording';
+import type { ClientSubject, OracleServer } from '@kiwi/redis-recording';
 
 /** Commands whose replies together describe a value. */
 const looks = script(
@@ -28,65 +27,87 @@ const looks = script(
    PTTL k`,
 ).commands;
 
-/** Removes what may differ: times of consumers, and the nodes of a stream, which are rebuilt. */
+/**
+ * Removes what may differ between two copies of a value: the order of a hash or a set, the times of
+ * consumers, and the nodes of a stream, which are rebuilt.
+ */
 function comparable(command: readonly string[], reply: string): string {
-  if (command[0] === 'XINFO') return reply.replaceAll(/(radix-tree-\w+\r\n):\d+/g, '$1');
-  const isPending = command[0] === 'XPENDING' && command.length > 3;
+  const [name] = command;
+  if (reply.startsWith('*') && (name === 'HGETALL' || name === 'SMEMBERS')) {
+    const elements = (name === 'HGETALL' ? pairsOf : itemsOf)(decodeReply(reply));
+    return elements
+      .map((element) => JSON.stringify(element))
+      .sort()
+      .join();
+  }
+  if (name === 'XINFO') return reply.replaceAll(/(radix-tree-\w+\r\n):\d+/g, '$1');
+  const isPending = name === 'XPENDING' && command.length > 3;
   return isPending ? reply.replaceAll(/:\d+\r\n:(\d+)\r\n/g, ':$1\r\n') : reply;
 }
 
-const describeWithRedis = needs(describe, 'redis-server-7.2');
+type Commands = readonly (readonly string[])[];
 
-describeWithRedis('payloads move between redis-server and Kiwi', () => {
-  let redis: OracleServer;
-  let theirs: ClientSubject;
+const restoring = (payload: string): Commands => [['RESTORE', 'k', '0', payload]];
 
-  beforeAll(async () => {
-    redis = await OracleServer.start();
-    theirs = await redis.connect(2);
-  });
-  afterAll(() => redis.stop());
+function kiwiAfter(commands: Commands): CommandRunner {
+  const runner = new CommandRunner(dataCommands);
+  for (const command of commands) expect(runner.raw(2, ...command)).not.toMatch(/^-/);
+  return runner;
+}
 
-  async function dumpOfRedis(): Promise<string> {
-    const reply = decodeReply(await theirs.raw(['DUMP', 'k']));
-    if (reply.type !== 'bulk' || reply.value === null) throw new Error('no payload');
-    return reply.value;
+async function redisAfter(redis: OracleServer, commands: Commands): Promise<ClientSubject> {
+  const theirs = await redis.connect(2);
+  for (const command of [['FLUSHALL'], ...commands]) {
+    expect(await theirs.raw(command)).not.toMatch(/^-/);
   }
+  return theirs;
+}
 
-  async function expectEqual(ours: CommandRunner): Promise<void> {
-    for (const command of looks) {
-      const expected = comparable(command, await theirs.raw(command));
-      const actual = comparable(command, ours.raw(2, ...command));
-      if (!sameReply(command, expected, actual)) expect(actual).toBe(expected);
-    }
-  }
+const seenInKiwi = (ours: CommandRunner, asked: Commands) =>
+  asked.map((command) => comparable(command, ours.raw(2, ...command)));
+
+const seenInRedis = (theirs: ClientSubject, asked: Commands) =>
+  Promise.all(asked.map(async (command) => comparable(command, await theirs.raw(command))));
+
+describe('payloads move between Kiwi and a recording of redis-server', () => {
+  const recording = new Recording(new URL('../../recordings/', import.meta.url), 'Serialization');
+  afterAll(() => recording.close());
+
+  const dumpsOfRedis = (name: string, commands: Commands) =>
+    recording.answersTo(`DUMP of ${name}`, commands, async (redis) => {
+      const reply = decodeReply(await (await redisAfter(redis, commands)).raw(['DUMP', 'k']));
+      if (reply.type !== 'bulk') throw new Error('no payload');
+      return reply.value;
+    });
 
   it.each(sampleCommands)('%s', async (name, text) => {
     const { commands } = script(name, text);
-    await theirs.raw(['FLUSHALL']);
-    for (const command of commands) expect(await theirs.raw(command)).not.toMatch(/^-/);
-    const ours = new CommandRunner(dataCommands, Date.now());
-    expect(ours.run('RESTORE', 'k', '0', await dumpOfRedis())).toBe('OK');
-    await expectEqual(ours);
+    const [recorded, ...live] = await dumpsOfRedis(name, commands);
+    const restored = kiwiAfter(restoring(recorded));
+    const seen = seenInKiwi(restored, looks);
+    await recording.expectSame(name, seen, async (redis) =>
+      seenInRedis(await redisAfter(redis, commands), looks),
+    );
+    for (const dump of live) expect(seenInKiwi(kiwiAfter(restoring(dump)), looks)).toEqual(seen);
 
+    // Redis 7.0 reports other encodings for lists and small sets. A value that shrank may return
+    // to a compact encoding on the way.
+    const keepsEncoding = !/^(RPUSH|SADD k a)|SREM|ZREM/.test(text);
+    const asked = keepsEncoding ? [...looks, ['OBJECT', 'ENCODING', 'k']] : looks;
     // The way back: Redis restores what Kiwi created itself, and what Kiwi restored from Redis.
-    const own = new CommandRunner(dataCommands, Date.now());
-    for (const command of commands) own.raw(2, ...command);
-    for (const runner of [ours, own]) {
+    for (const [origin, runner] of Object.entries({ restored, created: kiwiAfter(commands) })) {
+      // The digest covers the payload, so that Redis must judge other bytes again.
       const payload = runner.run('DUMP', 'k') as string;
-      expect(await theirs.raw(['RESTORE', 'k', '0', payload, 'REPLACE'])).toBe('+OK\r\n');
-      const encoding = decodeReply(await theirs.raw(['OBJECT', 'ENCODING', 'k']));
-      const own72 = runner.run('OBJECT', 'ENCODING', 'k');
-      // Redis 7.0 reports other encodings for lists and small sets. A value that shrank may return
-      // to a compact encoding on the way.
-      if (!/^(RPUSH|SADD k a)|SREM|ZREM/.test(text))
-        expect(encoding).toMatchObject({ value: own72 });
-      await expectEqual(runner);
+      const ours = [payload, seenInKiwi(runner, asked)];
+      await recording.expectSame(`${name}, ${origin} by Kiwi`, ours, async (redis) => [
+        payload,
+        await seenInRedis(await redisAfter(redis, restoring(payload)), asked),
+      ]);
     }
   });
 
   it('a consumer keeps the time of its last successful read', async () => {
-    const ours = new CommandRunner(dataCommands, Date.now() - 60_000);
+    const ours = new CommandRunner(dataCommands);
     const read = 'XREADGROUP GROUP g c STREAMS k >'.split(' ');
     ours.run('XADD', 'k', '1', 'a', '1');
     ours.run('XGROUP', 'CREATE', 'k', 'g', '0');
@@ -101,8 +122,10 @@ describeWithRedis('payloads move between redis-server and Kiwi', () => {
     expect(ours.run('XINFO', 'CONSUMERS', 'copy', 'g')).toEqual(
       ours.run('XINFO', 'CONSUMERS', 'k', 'g'),
     );
-    expect(await theirs.raw(['RESTORE', 'k', '0', payload, 'REPLACE'])).toBe('+OK\r\n');
-    expect(await theirs.raw(['XINFO', 'STREAM', 'k', 'FULL'])).toContain(
+    const info = await recording.checkedAnswerTo('a consumer', payload, async (redis) =>
+      (await redisAfter(redis, restoring(payload))).raw(['XINFO', 'STREAM', 'k', 'FULL']),
+    );
+    expect(info).toContain(
       `seen-time\r\n:${ours.nowMs}\r\n$11\r\nactive-time\r\n:${ours.nowMs - 60_000}\r\n`,
     );
     ours.keyspace.revision = revision.third;
@@ -110,13 +133,13 @@ describeWithRedis('payloads move between redis-server and Kiwi', () => {
   });
 
   it('a payload with a changed byte is rejected', async () => {
-    await theirs.raw(['FLUSHALL']);
-    await theirs.raw(['HSET', 'k', 'f', 'v', 'g', '12345', 'h', 'long '.repeat(9)]);
-    const payload = await dumpOfRedis();
+    const [recorded, payload = recorded] = await dumpsOfRedis('a hash to change', [
+      ['HSET', 'k', 'f', 'v', 'g', '12345', 'h', 'long '.repeat(9)],
+    ]);
     for (let i = 0; i < payload.length; i++) {
       const flipped = String.fromCharCode(payload.charCodeAt(i) ^ 1);
       const changed = payload.slice(0, i) + flipped + payload.slice(i + 1);
-      const ours = new CommandRunner(dataCommands, Date.now());
+      const ours = new CommandRunner(dataCommands);
       expect(ours.run('RESTORE', 'k', '0', changed)).toMatchObject({
         error: 'ERR DUMP payload version or checksum are wrong',
       });

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
+import { describeWithRecording } from '../../testing/recorded-redis.ts';
 
 /** Commands that users are denied, by connection. */
 const refused: readonly (readonly [who: string, command: string])[] = [
@@ -26,10 +26,9 @@ const refused: readonly (readonly [who: string, command: string])[] = [
   ['b', 'GET z'],
 ];
 
-describeBesideRedis('ACL LOG, compared with redis-server', (ports) => {
+describeWithRecording('ACL LOG', {}, ({ expectSame }) => {
   /** The entries without fields that differ between runs. */
-  async function logOf(port: number): Promise<unknown> {
-    const admin = await RespClient.connect({ port });
+  async function logOf(admin: RespClient, port: number): Promise<unknown> {
     const clients = {
       a: await RespClient.connect({ port }),
       b: await RespClient.connect({ port }),
@@ -46,7 +45,7 @@ describeBesideRedis('ACL LOG, compared with redis-server', (ports) => {
     const entries = plainReply(await admin.command('ACL', 'LOG', '100')) as unknown[][];
     const newest = plainReply(await admin.command('ACL', 'LOG')) as unknown[][];
     const info = plainReply(await admin.command('INFO', 'stats')) as string;
-    await Promise.all([admin, clients.a, clients.b].map((client) => client.close()));
+    await Promise.all([clients.a, clients.b].map((client) => client.close()));
     return {
       newest: newest.length,
       // Only Valkey counts denied databases.
@@ -67,6 +66,6 @@ describeBesideRedis('ACL LOG, compared with redis-server', (ports) => {
   }
 
   it('has the same entries', async () => {
-    expect(await logOf(ports.kiwi)).toEqual(await logOf(ports.redis));
+    await expectSame(logOf);
   });
 });

@@ -1,10 +1,9 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { categories } from '@kiwi/access-control';
-import { OracleServer, randomCommands } from '@kiwi/redis-oracle';
-import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
+import { randomCommands } from '@kiwi/redis-oracle';
+import { plainReply } from '@kiwi/resp-protocol/testing';
 import fc from 'fast-check';
-import { needs } from '@kiwi/test-needs';
-import { MemoryServer } from '../../testing/memory-server.ts';
+import { describeWithRecording, observing } from '../../testing/recorded-redis.ts';
 
 const seeds = [1, 2, 3, 16];
 const usersPerSeed = 30;
@@ -50,42 +49,36 @@ function withSource(call: readonly string[]): readonly string[] {
   return isAlone ? [...call, ...call.slice(4)] : call;
 }
 
-needs(describe, 'redis-server-7.2')('random rules', () => {
-  let oracle: OracleServer;
-  let server: MemoryServer;
-  let theirs: RespClient;
-  let ours: RespClient;
+type Calls = readonly (readonly string[])[];
 
-  beforeAll(async () => {
-    oracle = await OracleServer.start();
-    server = await MemoryServer.start();
-    theirs = await RespClient.connect({ port: oracle.port });
-    ours = await server.connect();
-  });
-  afterAll(async () => {
-    await theirs.close();
-    await ours.close();
-    await oracle.stop();
-    await server.stop();
-  });
-
-  async function compare(calls: readonly (readonly string[])[]): Promise<void> {
-    const replies = await Promise.all(
-      [theirs, ours].map(async (client) => {
-        const pending = calls.map((call) =>
-          client.raw(client === theirs ? withSource(call) : call),
-        );
-        return (await Promise.all(pending)).map((reply) => reply.toString('latin1'));
-      }),
+describeWithRecording('Random rules', {}, ({ recording, kiwi }) => {
+  async function compare(name: string, calls: Calls): Promise<void> {
+    const repliesTo = (sent: Calls) =>
+      observing((client) =>
+        Promise.all(
+          sent.map(async (call, i) => [calls[i], (await client.raw(call)).toString('latin1')]),
+        ),
+      );
+    await recording.expectSame(
+      name,
+      await repliesTo(calls)(kiwi()),
+      repliesTo(calls.map(withSource)),
     );
-    const [expected, found] = replies.map((texts) => texts.map((text, i) => [calls[i], text]));
-    expect(found).toEqual(expected);
   }
 
   it('may name every command of redis-server', async () => {
-    const names = plainReply(await theirs.command('COMMAND', 'LIST')) as string[];
+    const namesOf = observing(async (client) =>
+      (plainReply(await client.command('COMMAND', 'LIST')) as string[]).sort(),
+    );
+    const names = await recording.checkedAnswerTo('names', null, namesOf);
     expect(names.length).toBeGreaterThan(300);
-    await compare(names.map((name) => ['ACL', 'SETUSER', 'v', `+${name}`, `-${name}`]));
+    const rules = names.flatMap((name) => [`+${name}`, `-${name}`]);
+    const calls = [
+      ['ACL', 'SETUSER', 'v', ...rules],
+      ['ACL', 'DELUSER', 'v'],
+    ];
+    const replies = await observing((client) => client.pipeline(calls))(kiwi());
+    expect(replies.map(plainReply)).toEqual(['OK', 1]);
   });
 
   it.each(seeds)('mean the same to redis-server (seed %i)', async (seed) => {
@@ -96,7 +89,7 @@ needs(describe, 'redis-server-7.2')('random rules', () => {
     const calls = [...randomCommands(seed, usersPerSeed * callsPerUser)];
     for (let i = 0; i < usersPerSeed; i++) {
       const rules = changes.slice(i * 6, i * 6 + 6);
-      await compare([
+      await compare(`seed ${seed}, user ${i}`, [
         ...rules.map((one) => ['ACL', 'SETUSER', 'u', ...one]),
         ['ACL', 'GETUSER', 'u'],
         ['ACL', 'LIST'],

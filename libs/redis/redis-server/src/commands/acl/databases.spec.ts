@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { OracleServer } from '@kiwi/redis-oracle';
-import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { needs } from '@kiwi/test-needs';
+import { newestValkey } from '@kiwi/redis-oracle';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { MemoryServer } from '../../testing/memory-server.ts';
+import { describeWithRecording } from '../../testing/recorded-redis.ts';
 
 const denied = 'NOPERM No permissions to access database';
 const deniedInScript = /^ERR ACL failure in script: No permissions to access database/;
@@ -105,27 +106,23 @@ describe('a user with some databases', () => {
   });
 });
 
-needs(it, 'valkey-server-9.1')('rules about databases mean the same to Valkey', async () => {
-  const oracle = await OracleServer.start({}, { program: 'valkey-server-9.1', release: '7.2.4' });
-  const valkey = await RespClient.connect({ port: oracle.port });
+describeWithRecording('Rules about databases', { redis: newestValkey }, ({ expectSame }) => {
   const changes = `db=1 | db=3,0,01,+1 | DB=2 (db=3 +get ~a) | resetdbs | db= | db=a | db=-1 | db=1,
     | db=99999999999 | clearselectors db=0,16 -get`;
   const calls = `GET a | GET b | PING | SELECT 0 | SELECT 1 | SELECT 3 | SELECT x | SWAPDB 0 1 | DBSIZE
     | FLUSHALL | FLUSHDB | PUBLISH a b | SPUBLISH a b | EVAL x 0 | WATCH a | MULTI`;
   const listOf = (text: string) => text.split('|').map((one) => one.trim());
-  try {
-    for (const rules of listOf(changes)) {
-      const dryRuns = listOf(calls).map((call) => `ACL DRYRUN u ${call.toLowerCase()}`);
-      for (const call of [`ACL SETUSER u ~* &* +@all ${rules}`, 'ACL GETUSER u', ...dryRuns]) {
-        expect([rules, call, await ask(admin, call)]).toEqual([
-          rules,
-          call,
-          await ask(valkey, call),
-        ]);
+
+  it('mean the same', async () => {
+    const dryRuns = listOf(calls).map((call) => `ACL DRYRUN u ${call.toLowerCase()}`);
+    await expectSame(async (connection) => {
+      const seen: unknown[] = [];
+      for (const rules of listOf(changes)) {
+        for (const call of [`ACL SETUSER u ~* &* +@all ${rules}`, 'ACL GETUSER u', ...dryRuns]) {
+          seen.push([rules, call, await ask(connection, call)]);
+        }
       }
-    }
-  } finally {
-    await valkey.close();
-    await oracle.stop();
-  }
+      return seen;
+    });
+  });
 });

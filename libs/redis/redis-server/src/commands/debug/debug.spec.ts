@@ -1,13 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { OracleServer } from '@kiwi/redis-oracle';
-import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { findProgram, needs } from '@kiwi/test-needs';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { FakePersistence } from '../../testing/fake-persistence.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
-
-const hasRedis = findProgram('redis-server-7.2') !== null;
-const itWithRedis = needs(it, 'redis-server-7.2');
+import { describeWithRecording, dialogue } from '../../testing/recorded-redis.ts';
 
 const data = [
   'SET text hello',
@@ -28,57 +25,38 @@ const data = [
   'SELECT 0',
 ];
 
-describe('DEBUG', () => {
-  const persistence = new FakePersistence();
-  let server: MemoryServer;
-  let kiwi: RespClient;
-  let oracle: OracleServer | null = null;
-  let redis: RespClient;
+const enabled = {
+  kiwi: { settings: { enableDebugCommand: 'local' } },
+  configuration: { 'enable-debug-command': 'yes' },
+} as const;
 
-  beforeAll(async () => {
-    server = await MemoryServer.start({ persistence, settings: { enableDebugCommand: 'local' } });
-    kiwi = await server.connect();
-    if (!hasRedis) return;
-    oracle = await OracleServer.start({ 'enable-debug-command': 'yes' });
-    redis = await RespClient.connect({ port: oracle.port });
-  });
+describeWithRecording('DEBUG', enabled, ({ expectSame }) => {
+  const compare = (...lines: string[]) =>
+    expectSame((client) => dialogue(client, ['FLUSHALL', ...lines]));
 
-  afterAll(async () => {
-    await kiwi.close();
-    await server.stop();
-    if (oracle === null) return;
-    await redis.close();
-    await oracle.stop();
-  });
-
-  const ask = async (client: RespClient, line: string): Promise<unknown> => {
-    const reply = await client.command(...line.split(' '));
-    return reply.type === 'error' ? reply.line : plainReply(reply);
-  };
-
-  itWithRedis('digests data as Redis does', async () => {
-    for (const client of [kiwi, redis]) for (const line of data) await ask(client, line);
+  it('digests data as Redis does', async () => {
     const keys = 'text number expiring list set integers zset hash stream nosuch';
-    for (const line of [`DEBUG DIGEST-VALUE ${keys}`, 'DEBUG DIGEST']) {
-      expect(await ask(kiwi, line)).toEqual(await ask(redis, line));
-    }
-    await ask(kiwi, 'SET text other');
-    expect(await ask(kiwi, 'DEBUG DIGEST')).not.toEqual(await ask(redis, 'DEBUG DIGEST'));
+    const seen = await compare(
+      ...data,
+      `DEBUG DIGEST-VALUE ${keys}`,
+      'DEBUG DIGEST',
+      'SET text other',
+      'DEBUG DIGEST',
+    );
+    expect(seen.at(-1)).not.toBe(seen.at(-3));
   });
 
-  itWithRedis('replies with values of all types, in both protocols', async () => {
-    for (const protocol of ['2', '3']) {
-      for (const client of [kiwi, redis]) await client.command('HELLO', protocol);
-      for (const form of 'string integer double null array set map attrib bignum verbatim true false'.split(
-        ' ',
-      )) {
-        const line = ['DEBUG', 'PROTOCOL', form];
-        expect((await kiwi.raw(line)).toString()).toBe((await redis.raw(line)).toString());
-      }
-    }
+  it('replies with values of all types, in both protocols', async () => {
+    const forms = 'string integer double null array set map attrib bignum verbatim true false';
+    const lines = forms.split(' ').map((form) => `DEBUG PROTOCOL ${form}`);
+    await expectSame(async (client) => {
+      const inResp2 = await dialogue(client, lines);
+      await client.command('HELLO', '3');
+      return [inResp2, await dialogue(client, lines)];
+    });
   });
 
-  itWithRedis.each([
+  it.each([
     'DEBUG ERROR x',
     'DEBUG ERROR',
     'DEBUG SET-ACTIVE-EXPIRE 0',
@@ -89,37 +67,46 @@ describe('DEBUG', () => {
     'DEBUG SLEEP',
     'DEBUG PROTOCOL nosuch',
   ])('%s is answered as in Redis', async (line) => {
-    expect(await ask(kiwi, line)).toBe(await ask(redis, line));
+    await compare(line);
   });
 
-  itWithRedis('runs in transactions, and sees their earlier writes', async () => {
-    for (const client of [kiwi, redis]) await ask(client, 'FLUSHALL');
+  it('runs in transactions, and sees their earlier writes', async () => {
     const lines = ['MULTI', 'SET k v', 'DEBUG DIGEST', 'SET k w', 'DEBUG DIGEST-VALUE k nosuch'];
-    lines.push('DEBUG SLEEP 0', 'DEBUG ERROR x', 'GET k', 'EXEC');
-    for (const line of lines) {
-      expect((await kiwi.raw(line.split(' '))).toString()).toBe(
-        (await redis.raw(line.split(' '))).toString(),
-      );
-    }
+    await compare(...lines, 'DEBUG SLEEP 0', 'DEBUG ERROR x', 'GET k', 'EXEC');
   });
+
+  it('populates as Redis does, by the log', async () => {
+    const lines = ['2500', '5 other 3', '2 long 20'].map((args) => `DEBUG POPULATE ${args}`);
+    const seen = await compare('SET key:1 mine', ...lines, 'DBSIZE', 'DEBUG DIGEST');
+    expect(seen).toContain('DBSIZE: :2507\r\n');
+  });
+});
+
+describe('DEBUG', () => {
+  const persistence = new FakePersistence();
+  let server: MemoryServer;
+  let kiwi: RespClient;
+
+  beforeAll(async () => {
+    server = await MemoryServer.start({ persistence, settings: { enableDebugCommand: 'local' } });
+    kiwi = await server.connect();
+  });
+
+  afterAll(async () => {
+    await kiwi.close();
+    await server.stop();
+  });
+
+  const ask = async (client: RespClient, line: string): Promise<unknown> => {
+    const reply = await client.command(...line.split(' '));
+    return reply.type === 'error' ? reply.line : plainReply(reply);
+  };
 
   it('RELOAD makes a checkpoint', async () => {
     const reply = ask(kiwi, 'DEBUG RELOAD');
     await until(() => persistence.asked === 1);
     persistence.finish();
     expect(await reply).toBe('OK');
-  });
-
-  itWithRedis('populates as Redis does, by the log', async () => {
-    for (const client of [kiwi, redis]) {
-      await ask(client, 'FLUSHALL');
-      await ask(client, 'SET key:1 mine');
-      expect(await ask(client, 'DEBUG POPULATE 2500')).toBe('OK');
-      expect(await ask(client, 'DEBUG POPULATE 5 other 3')).toBe('OK');
-      expect(await ask(client, 'DEBUG POPULATE 2 long 20')).toBe('OK');
-    }
-    expect(await ask(kiwi, 'DBSIZE')).toBe(2507);
-    expect(await ask(kiwi, 'DEBUG DIGEST')).toBe(await ask(redis, 'DEBUG DIGEST'));
   });
 
   it('shows how a value is stored', async () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { defaultOutputLimits } from '../../parameters/formats.ts';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { transcript } from '../../testing/transcript.ts';
+import { describeWithRecording } from '../../testing/recorded-redis.ts';
 
 /** `transcript` explains the notation. */
 const scripts: Readonly<Record<string, string>> = {
@@ -102,22 +102,19 @@ const selfPublishing = `
 
 compareWithRedis('pub/sub', scripts, { comparable: (lines) => lines });
 
-describeBesideRedis('pub/sub, beside redis-server', (ports) => {
+describeWithRecording('pub/sub among other commands', {}, ({ expectSame }) => {
   it('keeps replies and messages in order in a pipeline that mixes routes', async () => {
     const mixing = `
       a: SUBSCRIBE x
       b: SET k v | PUBLISH x 1 | MULTI | PUBLISH x 2 | EXEC | PUBLISH x 3 | GET k | PUBLISH y 4`;
-    expect(await transcript(ports.kiwi, mixing)).toEqual(await transcript(ports.redis, mixing));
+    await expectSame((_, port) => transcript(port, mixing));
   });
 
   it('RESP3: a subscribed connection may send other commands', async () => {
-    const [ours, theirs] = await Promise.all(
-      [ports.kiwi, ports.redis].map((port) => transcript(port, selfPublishing)),
-    );
     // Skips the reply of HELLO, which differs, and sorts the rest: Redis 7.0 sends a client its own
     // message before the reply of PUBLISH; later releases and Kiwi send it afterwards.
     const comparable = (lines: readonly string[] = []) => lines.slice(lines.indexOf('>3')).sort();
-    expect(comparable(ours?.[0])).toEqual(comparable(theirs?.[0]));
+    await expectSame(async (_, port) => comparable((await transcript(port, selfPublishing))[0]));
   });
 });
 

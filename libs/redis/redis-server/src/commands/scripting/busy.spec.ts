@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
+import { needs } from '@kiwi/test-needs';
+import { describeWithRecording, dialogue } from '../../testing/recorded-redis.ts';
 
 const library = `#!lua name=long
   redis.register_function('forever', function() while true do end end)`;
@@ -8,7 +9,7 @@ const library = `#!lua name=long
 // Some tenths of a second. In the middle, it has written.
 const writing = `redis.call('INCR', 'a') for i = 1, 60000000 do end return redis.call('GET', 'a')`;
 
-describeBesideRedis('a long script, beside redis-server', (ports) => {
+describeWithRecording('a long script', {}, ({ expectSame }) => {
   /** What both servers reply to a call, and to the commands of another client meanwhile. */
   async function replies(
     port: number,
@@ -59,17 +60,20 @@ describeBesideRedis('a long script, beside redis-server', (ports) => {
       ],
     ],
     ['of EVAL_RO can be killed', ['EVAL_RO', 'while true do end', '0'], [['SCRIPT', 'KILL']]],
-    ['that has written cannot be killed', ['EVAL', writing, '0'], [['SCRIPT', 'KILL']]],
   ])('%s', async (_, call, commands) => {
-    const found = await replies(ports.kiwi, call, commands);
-    expect(found).toEqual(await replies(ports.redis, call, commands));
+    await expectSame((_client, port) => replies(port, call, commands));
+  });
+
+  // It races with the end of the script, so it is not among the tests that run everywhere.
+  needs(it, 'redis-server-7.2')('that has written cannot be killed', async () => {
+    await expectSame((_client, port) =>
+      replies(port, ['EVAL', writing, '0'], [['SCRIPT', 'KILL']]),
+    );
   });
 
   it('that only reads keeps its place among the commands of its client', async () => {
     const reading = ['EVAL_RO', `for i = 1, 5000000 do end return redis.call('GET', 'a')`, '0'];
-    const found = [];
-    for (const port of [ports.kiwi, ports.redis]) {
-      const client = await RespClient.connect({ port });
+    await expectSame(async (client) => {
       const first = [['SET', 'a', '1'], ['GET', 'a'], reading, ['GET', 'a'], reading];
       const replies = first.map((command) => client.raw(command));
       // The others arrive in later turns of the event loop.
@@ -77,20 +81,12 @@ describeBesideRedis('a long script, beside redis-server', (ports) => {
         await new Promise((resolve) => setTimeout(resolve, 3));
         replies.push(client.raw(command));
       }
-      found.push((await Promise.all(replies)).join(''));
-      await client.close();
-    }
-    expect(found[0]).toBe(found[1]);
+      return (await Promise.all(replies)).join('');
+    });
   });
 
   it('leaves nothing to kill', async () => {
-    for (const port of [ports.kiwi, ports.redis]) {
-      const client = await RespClient.connect({ port });
-      for (const kind of ['SCRIPT', 'FUNCTION']) {
-        const reply = await client.raw([kind, 'KILL']);
-        expect(reply.toString()).toBe('-NOTBUSY No scripts in execution right now.\r\n');
-      }
-      await client.close();
-    }
+    const seen = await expectSame((client) => dialogue(client, ['SCRIPT KILL', 'FUNCTION KILL']));
+    for (const line of seen) expect(line).toContain('-NOTBUSY No scripts in execution right now.');
   });
 });

@@ -1,22 +1,31 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { realClock } from '@kiwi/kernel';
 import {
   ClientSubject,
   describeMismatch,
   everyRedis,
+  followedRedis,
   isAmong,
   luaCases,
+  newestRedis,
   OracleServer,
   randomLuaCalls,
   randomScriptedCommands,
+  recordScript,
+  runAgainstRecording,
   runScriptPipelined,
 } from '@kiwi/redis-oracle';
 import type { Mismatch, Script } from '@kiwi/redis-oracle';
 import { needs } from '@kiwi/test-needs';
 import { MemoryServer } from '../../testing/memory-server.ts';
+import { describeWithRecording, observing } from '../../testing/recorded-redis.ts';
 
-const seed = Number(process.env['TEST_SEED'] ?? 1);
+const recordedSeed = 1;
+const testSeed = Number(process.env['TEST_SEED'] ?? recordedSeed);
+const recordedServers = [newestRedis, followedRedis];
 
-const scripts: readonly Script[] = [
+/** The replies to these are the same in every run. */
+const exactScripts = (seed: number): readonly Script[] => [
   ...luaCases,
   {
     name: 'Lua: read-only scripts do not publish',
@@ -26,13 +35,14 @@ const scripts: readonly Script[] = [
     ]),
   },
   { name: 'random calls of libraries', commands: randomLuaCalls(seed, 500) },
-  // Other releases answer some of the commands differently.
-  {
-    name: 'random commands',
-    commands: randomScriptedCommands(seed, 300),
-    releases: { since: '8.8' },
-  },
 ];
+
+const scriptedCommands = (seed: number): Script => ({
+  name: 'random commands',
+  commands: randomScriptedCommands(seed, 300),
+  // Other releases answer some of the commands differently.
+  releases: { since: '8.8' },
+});
 
 const casesFor = (release: string, all: readonly Script[]) =>
   all
@@ -52,7 +62,50 @@ async function expectNoMismatch(
   expect(mismatches.map(describeMismatch)).toEqual([]);
 }
 
+const [exact, scripted] = [exactScripts(recordedSeed), scriptedCommands(recordedSeed)];
+/** Kiwi answers each case once for both servers. */
+const repliesOfKiwi = new Map<string, unknown>();
+
+for (const redis of recordedServers) {
+  describeWithRecording(`Lua of ${redis.release}`, { redis }, ({ recording, kiwi }) => {
+    it.each(casesFor(redis.release, exact))(
+      '$name, RESP$protocol',
+      async ({ name, protocol, commands }) => {
+        const repliesOf = observing(async (client) => {
+          await client.pipeline([['HELLO', String(protocol)], ['FLUSHALL']]);
+          const subject = new ClientSubject(client);
+          return Promise.all(commands.map(async (call) => [call, await subject.raw(call)]));
+        });
+        const title = `${name}, RESP${protocol}`;
+        if (!repliesOfKiwi.has(title)) repliesOfKiwi.set(title, await repliesOf(kiwi()));
+        await recording.expectSame(title, repliesOfKiwi.get(title), repliesOf);
+      },
+    );
+
+    for (const { protocol, ...script } of casesFor(redis.release, [scripted])) {
+      const name = `${script.name}, RESP${protocol}`;
+      it(name, async () => {
+        const recorded = await recording.answerTo(name, script.commands, async (oracle) =>
+          recordScript(script, await oracle.connect(protocol)),
+        );
+        const clock = { ...realClock, wallClock: () => recorded.beganMs };
+        const server = await MemoryServer.start({ environment: { clock } });
+        await expectNoMismatch(server, protocol, (ours) =>
+          runAgainstRecording(script, recorded, ours),
+        ).finally(() => server.stop());
+      });
+    }
+  });
+}
+
 for (const redis of everyRedis()) {
+  // The tests above have already run the exact scripts on an installed server.
+  const isCovered = testSeed === recordedSeed && recordedServers.includes(redis);
+  const cases = casesFor(redis.release, [
+    ...(isCovered ? [] : exactScripts(testSeed)),
+    scriptedCommands(testSeed),
+  ]);
+  if (cases.length === 0) continue;
   needs(describe, redis.program)(
     `Lua answers byte for byte as in redis-server ${redis.release}`,
     () => {
@@ -66,15 +119,12 @@ for (const redis of everyRedis()) {
         await Promise.all([oracle.stop(), server.stop()]);
       });
 
-      it.each(casesFor(redis.release, scripts))(
-        '$name, RESP$protocol',
-        async ({ protocol, ...script }) => {
-          const theirs = await oracle.connect(protocol);
-          await expectNoMismatch(server, protocol, (kiwi) =>
-            runScriptPipelined(script, theirs, kiwi),
-          );
-        },
-      );
+      it.each(cases)('$name, RESP$protocol', async ({ protocol, ...script }) => {
+        const theirs = await oracle.connect(protocol);
+        await expectNoMismatch(server, protocol, (kiwi) =>
+          runScriptPipelined(script, theirs, kiwi),
+        );
+      });
     },
   );
 }

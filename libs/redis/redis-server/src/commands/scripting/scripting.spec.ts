@@ -1,31 +1,28 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
+import { expect, it } from '@jest/globals';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { sha1 } from '@kiwi/scripting';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
 import { compareWithRedis } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
+import { describeWithRecording, dialogue, observing } from '../../testing/recorded-redis.ts';
 
-describeBesideRedis('scripts, compared with redis-server', (ports) => {
-  let theirs: RespClient;
-  let ours: RespClient;
+type Compare = (call: readonly string[]) => Promise<unknown>;
 
-  beforeAll(async () => {
-    theirs = await RespClient.connect({ port: ports.redis });
-    ours = await RespClient.connect({ port: ports.kiwi });
-  });
+describeWithRecording('scripts', {}, ({ recording, kiwi, expectSame }) => {
+  /** Both servers must reply the same to each compared call, and give the test the same result. */
+  const itMatches = (
+    name: string,
+    run: (compare: Compare, client: RespClient) => Promise<unknown>,
+  ) =>
+    it(name, async () => {
+      await expectSame(async (client) => {
+        const seen = await dialogue(client, ['FLUSHALL', 'FUNCTION FLUSH']);
+        const compare: Compare = async (call) => seen.push(...(await dialogue(client, [call])));
+        return { seen, result: await run(compare, client) };
+      });
+    });
 
-  afterAll(async () => {
-    await theirs.close();
-    await ours.close();
-  });
-
-  async function compare(call: readonly (string | Buffer)[]): Promise<void> {
-    const replies = await Promise.all([theirs.raw(call), ours.raw(call)]);
-    const [expected, found] = replies.map((reply) => reply.toString('latin1'));
-    expect({ call, reply: found }).toEqual({ call, reply: expected });
-  }
-
-  it('wrong calls', async () => {
+  itMatches('wrong calls', async (compare) => {
     await compare(['EVAL', 'return 1']);
     await compare(['EVAL', 'return 1', 'x']);
     await compare(['EVAL', 'return 1', '-1']);
@@ -35,7 +32,7 @@ describeBesideRedis('scripts, compared with redis-server', (ports) => {
     await compare(['SCRIPT']);
   });
 
-  it('functions', async () => {
+  itMatches('functions', async (compare) => {
     const library = (code: string): string => `#!lua name=mylib\n${code}`;
     const get = `redis.register_function{function_name = 'get', flags = {'no-writes'}, callback =
       function(keys, args) return {redis.call('get', keys[1]), args[1]} end}`;
@@ -71,20 +68,32 @@ describeBesideRedis('scripts, compared with redis-server', (ports) => {
     await compare(['FUNCTION', 'STATS']);
     await compare(['FUNCTION', 'LIST', 'LIBRARYNAME', 'my*']);
     await compare(['FUNCTION', 'DELETE', 'none']);
-    const dumps = await Promise.all([theirs, ours].map((one) => one.command('FUNCTION', 'DUMP')));
-    // Each server restores the other's dump.
-    for (const dump of dumps.map((one) => Buffer.from(String(one), 'latin1'))) {
-      await compare(['FUNCTION', 'RESTORE', dump]);
-      await compare(['FUNCTION', 'RESTORE', dump, 'FLUSH']);
-      await compare(['FCALL', 'get', '1', 'k', 'a']);
-    }
     await compare(['FUNCTION', 'RESTORE', 'x']);
     await compare(['FUNCTION', 'FLUSH', 'x']);
     await compare(['FUNCTION', 'FLUSH']);
     await compare(['FCALL', 'get', '1', 'k', 'a']);
   });
 
-  it('a full memory', async () => {
+  it("each server restores the other's dump of functions", async () => {
+    const library = `#!lua name=dumped\nredis.register_function('f', function() return 7 end)`;
+    const load = ['FUNCTION FLUSH', ['FUNCTION', 'LOAD', library]];
+    const dumpOf = observing(async (client) => {
+      await dialogue(client, load);
+      return String(plainReply(await client.command('FUNCTION', 'DUMP')));
+    });
+    const dumps = [await dumpOf(kiwi()), await recording.checkedAnswerTo('dump', library, dumpOf)];
+    const calls = dumps.flatMap((dump) => [
+      ['FUNCTION', 'RESTORE', dump],
+      'FUNCTION FLUSH',
+      ['FUNCTION', 'RESTORE', dump],
+      ['FUNCTION', 'RESTORE', dump, 'FLUSH'],
+      'FCALL f 0',
+    ]);
+    const seen = await expectSame((client) => dialogue(client, calls));
+    expect(seen.filter((line) => line === 'FCALL f 0: :7\r\n')).toHaveLength(2);
+  });
+
+  itMatches('a full memory', async (compare) => {
     await compare(['SET', 'k', 'v']);
     await compare(['CONFIG', 'SET', 'maxmemory', '1']);
     const set = `return redis.call('set', 'k', 1)`;
@@ -107,31 +116,28 @@ describeBesideRedis('scripts, compared with redis-server', (ports) => {
     await compare(['EVAL', set, '0']);
   });
 
-  it('statistics', async () => {
+  itMatches('statistics', async (compare, client) => {
     await compare(['SET', 'k', 'v']);
     await compare(['CONFIG', 'RESETSTAT']);
     await compare(['EVAL', `redis.call('get', 'k') redis.call('get', 'none') return 1`, '0']);
     await compare(['EVAL_RO', `return redis.call('get', 'k')`, '0']);
     await compare(['EVAL', `redis.call('set', 'l', 1) return redis.call('lpush', 'k', 1)`, '0']);
     await compare(['EVAL', `return redis.pcall('lpush', 'k', 1).err`, '0']);
-    const counted = async (client: RespClient): Promise<readonly string[]> => {
-      const text = String(plainReply(await client.command('INFO', 'stats', 'commandstats')));
-      const patterns = [
-        /^cmdstat_(?:get|set|lpush|eval|eval_ro):calls=\d+/gm,
-        /^cmdstat_lpush.*(failed_calls=\d+)/gm,
-        /^(?:keyspace_(?:hits|misses)|total_commands_processed):\d+/gm,
-      ];
-      return patterns
-        .flatMap((pattern) => text.match(pattern) ?? [])
-        .map(withoutTimes)
-        .sort();
-    };
-    const expected = await counted(theirs);
-    expect(expected).toContain('keyspace_hits:2');
-    expect(await counted(ours)).toEqual(expected);
+    const text = String(plainReply(await client.command('INFO', 'stats', 'commandstats')));
+    const patterns = [
+      /^cmdstat_(?:get|set|lpush|eval|eval_ro):calls=\d+/gm,
+      /^cmdstat_lpush.*(failed_calls=\d+)/gm,
+      /^(?:keyspace_(?:hits|misses)|total_commands_processed):\d+/gm,
+    ];
+    const counted = patterns
+      .flatMap((pattern) => text.match(pattern) ?? [])
+      .map(withoutTimes)
+      .sort();
+    expect(counted).toContain('keyspace_hits:2');
+    return counted;
   });
 
-  it('headers', async () => {
+  itMatches('headers', async (compare) => {
     const set = `return redis.call('set', 'k', 1)`;
     for (const header of [
       '#!lua',

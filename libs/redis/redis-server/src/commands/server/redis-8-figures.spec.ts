@@ -1,13 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { newestRedis } from '@kiwi/redis-oracle';
-import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
-import { describeBesideRedis } from '../../testing/beside-redis.ts';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { compareWithRedis8 } from '../../testing/compared-scripts.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
 import { pairsOf } from '../reply-fields.ts';
 import { clientFields } from './server-info.ts';
+import { describeWithRecording } from '../../testing/recorded-redis.ts';
 
 type Ask = (line: string) => Promise<string>;
 
@@ -71,25 +72,17 @@ const observations: Record<string, (ask: Ask) => Promise<unknown[]>> = {
   },
 };
 
-describeBesideRedis(
-  'figures equal those of Redis 8.8',
-  (ports) => {
-    it.each(Object.entries(observations))('%s', async (_name, observe) => {
-      const [ours, theirs] = await Promise.all(
-        [ports.kiwi, ports.redis].map(async (port) => {
-          const client = await RespClient.connect({ port });
-          // On a busy machine, any command may exceed the default threshold and count as slow.
-          await client.command('CONFIG', 'SET', 'slowlog-log-slower-than', '-1');
-          await client.pipeline([['FLUSHALL'], ['CONFIG', 'RESETSTAT']]);
-          return observe(askerOf(client)).finally(() => client.close());
-        }),
-      );
-      expect(ours).toEqual(theirs);
-      expect(ours?.flat()).not.toContain(undefined);
+describeWithRecording('Figures of Redis 8', { redis: newestRedis }, ({ expectSame }) => {
+  it.each(Object.entries(observations))('%s', async (_name, observe) => {
+    const seen = await expectSame(async (client) => {
+      // On a busy machine, any command may exceed the default threshold and count as slow.
+      await client.command('CONFIG', 'SET', 'slowlog-log-slower-than', '-1');
+      await client.pipeline([['FLUSHALL'], ['CONFIG', 'RESETSTAT']]);
+      return observe(askerOf(client));
     });
-  },
-  newestRedis,
-);
+    expect(seen.flat()).not.toContain(undefined);
+  });
+});
 
 compareWithRedis8('parameters of Redis 8', {
   'they take the values that Kiwi has': `

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { followedRedis, newestRedis, Recording } from '@kiwi/redis-oracle';
 import type { RedisProgram } from '@kiwi/redis-oracle';
-import { describeBesideRedis } from './beside-redis.ts';
 import { MemoryNodes } from './memory-nodes.ts';
 import { MemoryServer } from './memory-server.ts';
 import { recordings } from './recorded-redis.ts';
@@ -19,7 +18,7 @@ interface Options {
 
 /**
  * Specifies that all connections of these scripts (see `transcript`) receive what redis-server
- * would send them: once by a recording, and once beside a running server. A script with several
+ * would send them: by a recording, which an installed server confirms. A script with several
  * connections also runs on three nodes, with the connections spread over them.
  */
 export function compareWithRedis(
@@ -38,7 +37,7 @@ export function compareWithRedis(
     afterAll(() => Promise.all([recording.close(), server.stop(), nodes?.stop()]));
 
     it.each(Object.entries(scripts))('%s', async (name, script) => {
-      const theirs = await recording.answerTo(
+      const theirs = await recording.checkedAnswerTo(
         name,
         script,
         ({ port }) => received(port, script),
@@ -52,20 +51,6 @@ export function compareWithRedis(
       expect({ onThreeNodes }).toEqual({ onThreeNodes: theirs.map(ofCluster) });
     });
   });
-
-  describeBesideRedis(
-    `${title}, compared with redis-server`,
-    (ports) => {
-      it.each(Object.entries(scripts))('%s', async (_name, script) => {
-        const [ours, theirs] = await Promise.all([
-          received(ports.kiwi, script),
-          received(ports.redis, script),
-        ]);
-        expect(ours).toEqual(theirs);
-      });
-    },
-    redis,
-  );
 }
 
 /** Works like {@link compareWithRedis}, for what Redis 8.8 has added or corrected. */

@@ -102,12 +102,12 @@ export const bitfield = bitmapCommand({
     {
       ...keyAt(1, 'RW', 'access', 'update', 'variable_flags'),
       flagsOf: (args) => (isWrite(args) ? ['RW', 'access', 'update'] : ['RO', 'access']),
-      notes: 'This command allows both access and modification of the key',
+      notes: 'The operations of a call decide whether it writes.',
     },
   ],
   since: '3.2.0',
   summary: 'Reads and changes integers of any number of bits within the string at a key.',
-  complexity: 'O(1) for each subcommand specified',
+  complexity: 'O(1) per operation.',
   work: bitfieldWork,
   handler: (context, args, reply) => {
     const { db } = context;
@@ -145,7 +145,7 @@ export const bitfieldRo = bitmapCommand({
   keys: oneKey('RO', 'access'),
   since: '6.0.0',
   summary: 'Reads integers of any number of bits within the string at a key.',
-  complexity: 'O(1) for each subcommand specified',
+  complexity: 'O(1) per operation.',
   work: 'constant',
   handler: ({ db }, args, reply) => {
     const steps = bitFieldSteps(args);

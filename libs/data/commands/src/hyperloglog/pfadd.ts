@@ -90,15 +90,13 @@ export const pfcount = hyperLogLogCommand({
   keys: [
     {
       ...keysFrom(1, 'RW', 'access'),
-      notes:
-        'RW because it may change the internal representation of the key, and propagate to replicas',
+      notes: 'The value may cache the estimate, which counts as a write.',
     },
   ],
   since: '2.8.9',
   summary: 'Estimates the number of distinct elements in the HyperLogLogs at the keys.',
   complexity:
-    'O(1) with a very small average constant time when called with a single key. ' +
-    'O(N) with N being the number of keys, and much bigger constant times, when called with multiple keys.',
+    'O(1) for one key. ' + 'O(N) for N keys, because it merges all their registers first.',
   work: perHyperLogLog,
   handler: ({ db }, args, reply) => {
     try {
@@ -142,7 +140,7 @@ export const pfmerge = hyperLogLogCommand({
   keys: [keyAt(1, 'RW', 'access', 'insert'), keysFrom(2, 'RO', 'access')],
   since: '2.8.9',
   summary: 'Merges HyperLogLogs into the one at the first key. Creates it if it does not exist.',
-  complexity: 'O(N) to merge N HyperLogLogs, but with high constant times.',
+  complexity: 'O(N) for N sources, each with 16,384 registers.',
   work: perHyperLogLog,
   handler: (context, args, reply) => {
     const { db } = context;

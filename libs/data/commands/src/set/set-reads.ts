@@ -19,7 +19,7 @@ export const smembers = setCommand({
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   since: '1.0.0',
-  summary: 'Returns all members of a set.',
+  summary: 'Lists the members of a set.',
   complexity: 'O(N) where N is the number of members.',
   tips: ['nondeterministic_output_order'],
   work: 'constant',

@@ -173,13 +173,12 @@ export const xadd = streamCommand({
   keys: [
     {
       ...keyAt(1, 'RW', 'update'),
-      notes: 'UPDATE instead of INSERT because of the optional trimming feature',
+      notes: 'Trimming can remove existing entries.',
     },
   ],
   since: '5.0.0',
   summary: 'Adds an entry to a stream. Creates the stream if it does not exist.',
-  complexity:
-    'O(1) when adding a new entry, O(N) when trimming where N being the number of entries evicted.',
+  complexity: 'O(1), plus O(N) to trim N entries.',
   tips: ['nondeterministic_output'],
   revisionOf: (args) => (hasLaterOptions(args) ? revision.second : revision.first),
   work: trimmingWork,

@@ -125,7 +125,7 @@ export const xclaim = streamCommand({
   since: '5.0.0',
   onFeeds: true,
   summary: 'Transfers pending entries to another consumer of the group.',
-  complexity: 'O(log N) with N being the number of messages in the PEL of the consumer group.',
+  complexity: 'O(log N) per ID, for N pending entries.',
   tips: ['nondeterministic_output'],
   work: 'constant',
   handler: (context, args, reply) => {

@@ -83,7 +83,7 @@ export const xdel = streamCommand({
   keys: oneKey('RW', 'delete'),
   since: '5.0.0',
   summary: 'Deletes entries of a stream and returns how many there were.',
-  complexity: 'O(1) for each single item to delete in the stream, regardless of the stream size.',
+  complexity: 'O(1) per deleted entry.',
   work: 'constant',
   handler: ({ db }, args, reply) => {
     const key = args[1] as string;
@@ -109,7 +109,7 @@ export const xack = streamCommand({
   since: '5.0.0',
   onFeeds: true,
   summary: 'Acknowledges entries that were delivered to a consumer of a group.',
-  complexity: 'O(1) for each message ID processed.',
+  complexity: 'O(1) per ID.',
   work: 'constant',
   handler: ({ db }, args, reply) => {
     const [, key = '', name = ''] = args;
@@ -142,8 +142,7 @@ export const xtrim = streamCommand({
   keys: oneKey('RW', 'delete'),
   since: '5.0.0',
   summary: 'Deletes the oldest entries of a stream.',
-  complexity:
-    'O(N), with N being the number of evicted entries. Constant times are very small however, since entries are organized in macro nodes containing multiple entries that can be released with a single deallocation.',
+  complexity: 'O(N) for N trimmed entries.',
   tips: ['nondeterministic_output'],
   revisionOf: (args) =>
     args.some((arg, i) => i > 1 && policyOf(arg.toLowerCase()) !== null)
@@ -253,7 +252,7 @@ export const xdelex = streamCommand({
   arity: -5,
   keys: oneKey('RW', 'delete'),
   summary: 'Deletes entries of a stream, with a choice of what that means for its groups.',
-  complexity: 'O(1) for each single item to delete in the stream, regardless of the stream size.',
+  complexity: 'O(1) per deleted entry.',
   handler: (context, args, reply) => deleteEntries(context, args, null, reply),
 });
 
@@ -264,6 +263,6 @@ export const xackdel = streamCommand({
   arity: -6,
   keys: oneKey('RW', 'update', 'delete'),
   summary: 'Acknowledges entries for a group and deletes them from the stream.',
-  complexity: 'O(1) for each message ID processed.',
+  complexity: 'O(1) per ID.',
   handler: (context, args, reply) => deleteEntries(context, args, args[2] as string, reply),
 });

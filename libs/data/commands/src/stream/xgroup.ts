@@ -139,7 +139,7 @@ const destroy = streamCommand({
   keys: [keyAt(2, 'RW', 'delete')],
   onFeeds: true,
   summary: 'Deletes a consumer group.',
-  complexity: "O(N) where N is the number of entries in the group's pending entries list (PEL).",
+  complexity: 'O(N) for N pending entries.',
   handler: ({ db }, args, reply) => {
     const [, , key = '', name = ''] = args;
     const isThere = existingStream(db, key).group(name) !== undefined;

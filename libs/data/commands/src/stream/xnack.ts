@@ -70,7 +70,7 @@ export const xnack = streamCommand({
   onFeeds: true,
   summary:
     'Gives pending entries back to their group, so that any consumer can claim them at once.',
-  complexity: 'O(1) for each message ID processed.',
+  complexity: 'O(1) per ID.',
   work: 'constant',
   handler: ({ db, effects }, args, reply) => {
     const [, key = '', name = ''] = args;

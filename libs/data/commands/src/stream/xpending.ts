@@ -109,8 +109,7 @@ export const xpending = streamCommand({
   onFeeds: true,
   summary:
     'Returns the entries that were delivered to the consumers of a group and are not acknowledged.',
-  complexity:
-    'O(N) with N being the number of elements returned, so asking for a small fixed number of entries per call is O(1). O(M), where M is the total number of entries scanned when used with the IDLE filter. When the command returns just the summary and the list of consumers is small, it runs in O(1) time; otherwise, an additional O(N) time for iterating every consumer.',
+  complexity: 'O(N) for N visited entries, or for N consumers in the summary.',
   tips: ['nondeterministic_output'],
   work: 'constant',
   handler: ({ db, nowMs }, args, reply) => {

@@ -49,8 +49,7 @@ const common = {
   flags: ['readonly'],
   keys: oneKey('RO', 'access'),
   since: '5.0.0',
-  complexity:
-    'O(N) with N being the number of elements being returned. If N is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1).',
+  complexity: 'O(N) for N returned entries.',
   work: 'constant',
 } as const;
 

@@ -161,8 +161,7 @@ export const xreadgroup = streamCommand({
   since: '5.0.0',
   onFeeds: groupReadOnFeeds,
   summary: 'Returns new entries of streams for a consumer of a group, or its pending entries.',
-  complexity:
-    'For each stream mentioned: O(M) with M being the number of elements returned. If M is constant (e.g. always asking for the first 10 elements with COUNT), you can consider it O(1). On the other side when XREADGROUP blocks, XADD will pay the O(N) time in order to serve the N clients blocked on the stream getting new data.',
+  complexity: 'O(N) for N returned entries.',
   mayBlock: namesBlock,
   waitsFor: { type: 'stream', orNothing: true, dueTimeOf: claimTimeOf },
   revisionOf: (args) => (namesClaim(args) ? revision.second : revision.first),

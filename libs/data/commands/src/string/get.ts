@@ -78,9 +78,7 @@ export const getex = stringCommand({
     '| PERSIST)]',
   arity: -2,
   flags: ['write', 'fast'],
-  keys: [
-    { ...keyAt(1, 'RW', 'access', 'update'), notes: 'RW and UPDATE because it changes the TTL' },
-  ],
+  keys: [{ ...keyAt(1, 'RW', 'access', 'update'), notes: 'Setting a TTL counts as a write.' }],
   since: '6.2.0',
   summary: 'Returns the string at a key and sets, changes or removes its time to live.',
   complexity: 'O(1)',

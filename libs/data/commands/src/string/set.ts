@@ -32,7 +32,7 @@ export const set = stringCommand({
     {
       ...keyAt(1, 'RW', 'access', 'update', 'variable_flags'),
       flagsOf: keyFlagsOf,
-      notes: 'RW and ACCESS due to the optional `GET` argument',
+      notes: 'With GET, it also reads the old value.',
     },
   ],
   since: '1.0.0',

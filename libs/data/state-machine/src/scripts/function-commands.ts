@@ -53,7 +53,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
       keys: [writtenKeys(true)],
       since: '7.0.0',
       summary: 'Calls a function.',
-      complexity: 'Depends on the function that is executed.',
+      complexity: 'That of the function.',
       isLogged: true,
       runsScript: true,
       logFeature: 'scripts',
@@ -68,7 +68,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
       keys: [readKeys(true)],
       since: '7.0.0',
       summary: 'Calls a function that only reads.',
-      complexity: 'Depends on the function that is executed.',
+      complexity: 'That of the function.',
       work: 'constant',
       handler: (context, args, reply) =>
         engine.callFunction({ context, args, reply, isReadOnly: true }),
@@ -89,7 +89,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           flags: ['write', 'denyoom', 'noscript'],
           since: '7.0.0',
           summary: 'Adds a library of functions.',
-          complexity: 'O(1) (considering compilation time is redundant)',
+          complexity: 'O(N) for a library of N bytes.',
           handler: unlessRepeat(({ keyspace }, args, reply) => {
             const options = args.slice(2, -1);
             const unknown = options.find((option) => option.toLowerCase() !== 'replace');
@@ -106,7 +106,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           arity: 3,
           flags: ['write', 'noscript'],
           since: '7.0.0',
-          summary: 'Deletes a library and its functions.',
+          summary: 'Removes one library.',
           complexity: 'O(1)',
           handler: unlessRepeat((_, args, reply) => {
             if (!functions.delete(args[2] as string))
@@ -121,8 +121,8 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           arity: -2,
           flags: ['write', 'noscript'],
           since: '7.0.0',
-          summary: 'Deletes all libraries and functions.',
-          complexity: 'O(N) where N is the number of functions deleted',
+          summary: 'Removes every library.',
+          complexity: 'O(N) for N functions.',
           handler: (_, args, reply) => {
             if (args.length > 3) throw tooManyArguments(args);
             const isKnown = args.length === 2 || /^a?sync$/i.test(args[2] as string);
@@ -141,7 +141,7 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           flags: ['write', 'denyoom', 'noscript'],
           since: '7.0.0',
           summary: 'Adds the libraries of a value that FUNCTION DUMP returned.',
-          complexity: 'O(N) where N is the number of functions on the payload',
+          complexity: 'O(N) for N restored functions.',
           handler: unlessRepeat((context, args, reply) => restore(engine, context, args, reply)),
         },
         {

@@ -5,13 +5,13 @@ import type { ScriptEngine, ScriptRequest } from './script-engine.ts';
 
 /** The keys of a call after its script and their number. `isUnknown` adds Redis's remark. */
 export function writtenKeys(isUnknown: boolean): KeySpec {
-  const notes = 'We cannot tell how the keys will be used so we assume the worst, RW and UPDATE';
+  const notes = 'A script may read and write any of its keys.';
   const keys = { type: 'keynum', count: 2, first: 3, step: 1 } as const;
   return { ...keys, flags: ['RW', 'access', 'update'], ...(isUnknown && { notes }) };
 }
 
 export function readKeys(isUnknown: boolean): KeySpec {
-  const notes = 'We cannot tell how the keys will be used so we assume the worst, RO and ACCESS';
+  const notes = 'A script may read any of its keys.';
   const keys = { type: 'keynum', count: 2, first: 3, step: 1 } as const;
   return { ...keys, flags: ['RO', 'access'], ...(isUnknown && { notes }) };
 }
@@ -25,7 +25,7 @@ export function callableOf(
     arity: -3,
     group: 'scripting',
     categories: ['slow', 'scripting'],
-    complexity: 'Depends on the script that is executed.',
+    complexity: 'That of the script.',
     flags: ['noscript', 'stale', 'skip_monitor', 'no_mandatory_keys', 'movablekeys'],
   };
 }
@@ -129,7 +129,7 @@ export function scriptCommands(engine: ScriptEngine): readonly DataCommand[] {
           flags: ['noscript', 'stale'],
           since: '2.6.0',
           summary: 'Stores a Lua script for EVALSHA.',
-          complexity: 'O(N) with N being the length in bytes of the script body.',
+          complexity: 'O(N) for a script of N bytes.',
           tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
           isLogged: true,
           logFeature: 'scripts',
@@ -144,8 +144,7 @@ export function scriptCommands(engine: ScriptEngine): readonly DataCommand[] {
           flags: ['noscript'],
           since: '2.6.0',
           summary: 'Returns which scripts are in the cache.',
-          complexity:
-            'O(N) with N being the number of scripts to check (so checking a single script is an O(1) operation).',
+          complexity: 'O(1) per digest.',
           tips: ['request_policy:all_shards', 'response_policy:agg_logical_and'],
           handler: (_, args, reply) => {
             reply.array(args.length - 2);
@@ -179,7 +178,7 @@ export function scriptCommands(engine: ScriptEngine): readonly DataCommand[] {
           since: '2.6.0',
           history: [['6.2.0', 'Accepts ASYNC and SYNC.']],
           summary: 'Forgets all scripts.',
-          complexity: 'O(N) with N being the number of scripts in cache',
+          complexity: 'O(N) for N cached scripts.',
           tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
           isLogged: true,
           logFeature: 'scripts',

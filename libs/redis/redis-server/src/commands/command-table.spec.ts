@@ -48,6 +48,13 @@ describeWithRecording('The table of commands', {}, ({ recording, kiwi }) => {
 function described(reply: Reply): unknown {
   const [info] = plainReply(reply) as [PlainReply[]];
   return info
+    .map(withoutNotes)
     .slice(0, 9)
     .map((part) => (Array.isArray(part) ? [...(part as unknown[])].sort() : part));
+}
+
+/** Kiwi has its own sentences, so only the presence of a note is compared. */
+function withoutNotes(part: unknown): unknown {
+  if (!Array.isArray(part)) return part;
+  return part.map((item, i) => (part[i - 1] === 'notes' ? '' : withoutNotes(item)));
 }

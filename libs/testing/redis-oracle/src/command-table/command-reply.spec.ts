@@ -70,11 +70,14 @@ const others = dataCommands.filter(({ name }) => examples.every((one) => one.nam
 const table = new CommandTable([...others, ...examples]);
 const dataTable = new CommandTable(dataCommands);
 
+/** Kiwi has its own sentences, so only the presence of a note is compared. */
+const withoutNotes = (reply: string) => reply.replaceAll(/(?<=\nnotes\r\n)\$\d+\r\n.*/g, '');
+
 /**
  * The elements of a reply to COMMAND INFO, sorted, because Redis orders subcommands by a random
  * seed.
  */
-const infos = (reply: string) => reply.split('*10\r\n').sort();
+const infos = (reply: string) => withoutNotes(reply).split('*10\r\n').sort();
 
 type Write = (reply: ReplySink) => void;
 
@@ -132,7 +135,7 @@ describe('COMMAND LIST', () => {
   );
 });
 
-/** Compares by digests, because the key specifications of Redis have notes. */
+/** Compares by digests, which keep the recordings small. */
 function comparisonWith(redis: RedisProgram, protocol: 2 | 3) {
   const folder = new URL('../../recordings/', import.meta.url);
   const recording = new Recording(folder, `COMMAND ${redis.program} RESP${protocol}`, { redis });
@@ -155,7 +158,9 @@ for (const server of references.filter((one) => one !== followedRedis)) {
       const compared = /^hp?expire(?:at)?$/.test(name)
         ? ours.replace('~3\r\n+write\r\n+denyoom', '~2\r\n+write')
         : ours;
-      await expectSame(name, compared, (subject) => subject.raw(['COMMAND', 'INFO', name]));
+      await expectSame(name, withoutNotes(compared), async (subject) =>
+        withoutNotes(await subject.raw(['COMMAND', 'INFO', name])),
+      );
     });
 
     it('COMMAND GETKEYSANDFLAGS of random calls of its commands is the same', async () => {

@@ -89,15 +89,13 @@ const key = keyAt(1, 'RO', 'access');
 const patterns: KeySpec = {
   type: 'unknown',
   flags: ['RO', 'access'],
-  notes:
-    "For the optional BY/GET keyword. It is marked 'unknown' because the key names derive from the content of the key we sort",
+  notes: 'BY and GET derive their keys from the elements, so a call does not show them.',
 };
 
 const store: KeySpec = {
   type: 'unknown',
   flags: ['OW', 'update'],
-  notes:
-    "For the optional STORE keyword. It is marked 'unknown' because the keyword can appear anywhere in the argument array",
+  notes: 'STORE has no fixed position.',
   positionOf: storePosition,
 };
 

@@ -97,9 +97,7 @@ export const hgetex = hashCommand({
     '| PERSIST)] FIELDS fields{numfields:integer field...}',
   arity: -5,
   flags: ['write', 'fast'],
-  keys: [
-    { ...keyAt(1, 'RW', 'access', 'update'), notes: 'RW and UPDATE because it changes the TTL' },
-  ],
+  keys: [{ ...keyAt(1, 'RW', 'access', 'update'), notes: 'Setting a TTL counts as a write.' }],
   since: '8.0.0',
   summary: 'Returns fields of a hash and sets, changes or removes their time to live.',
   complexity: 'O(N) where N is the number of fields.',

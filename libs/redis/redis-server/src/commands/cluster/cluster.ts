@@ -89,7 +89,7 @@ const clusterLinks: ServerCommand = {
   name: 'cluster|links',
   since: '7.0.0',
   summary: 'Describes the open connections to other members.',
-  complexity: 'O(N) where N is the total number of Cluster nodes',
+  complexity: 'O(N) for N nodes.',
   tips: nondeterministic,
   run(client) {
     const { reply, context } = client;
@@ -122,7 +122,7 @@ const clusterKeySlot: ServerCommand = {
   syntax: 'key:string',
   arity: 3,
   summary: 'Returns the hash slot of a key.',
-  complexity: 'O(N) where N is the number of bytes in the key',
+  complexity: 'O(N) for a key of N bytes.',
   run: (client, args) => client.reply.integer(keySlot(args[2] as string)),
 };
 
@@ -150,7 +150,7 @@ const clusterGetKeysInSlot: ServerCommand = {
   syntax: 'slot:integer count:integer',
   arity: 4,
   summary: 'Returns up to the given number of keys of a hash slot in database 0.',
-  complexity: 'O(N) where N is the number of requested keys',
+  complexity: 'O(N) for N returned keys.',
   tips: ['nondeterministic_output'],
   barrier: true,
   run(client, args) {
@@ -173,7 +173,7 @@ function databaseOf({ context }: Client, slot: number) {
   return database?.shownSlots?.(slot) === false ? undefined : database;
 }
 
-const perNode = 'O(N) where N is the total number of Cluster nodes';
+const perNode = 'O(N) for N nodes.';
 
 /**
  * A standalone node refuses CLUSTER NODES as Redis does. On any other answer, client libraries

@@ -11,7 +11,7 @@ export const auth: SessionCommand = {
   flags: ['noscript', 'loading', 'stale', 'fast', 'no_auth', 'allow_busy'],
   since: '1.0.0',
   summary: 'Authenticates the connection.',
-  complexity: 'O(N) where N is the number of passwords defined for the user',
+  complexity: 'O(N) for a user with N passwords.',
   barrier: true,
   run(session, args) {
     if (args.length > 3) return session.reply.error('ERR syntax error');

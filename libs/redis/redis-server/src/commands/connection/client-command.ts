@@ -15,7 +15,7 @@ export const forAdmins = {
   categories: ['admin', 'slow', 'dangerous', 'connection'],
 } as const;
 
-export const perConnection = 'O(N) where N is the number of client connections';
+export const perConnection = 'O(N) for N connections.';
 
 /** Limit for a client's name, and for the name and the version of its library. */
 const lengthMax = 4096;

@@ -80,7 +80,7 @@ export const clientUnpause: SessionCommand = {
   arity: 2,
   since: '6.2.0',
   summary: 'Ends CLIENT PAUSE.',
-  complexity: 'O(N) Where N is the number of paused clients',
+  complexity: 'O(N) for N paused clients.',
   run(session) {
     checkRoomToAsk(session);
     session.context.sessions.pause.unpause();

@@ -16,7 +16,7 @@ const tracking: SessionCommand = {
   arity: -3,
   since: '6.0.0',
   summary: 'Turns notifications about changes of keys that this connection has read on or off.',
-  complexity: 'O(1). Some options may introduce additional complexity.',
+  complexity: 'O(1) without prefixes.',
   barrier: true,
   run(session, args) {
     const prepared = prepareTracking(session, args);

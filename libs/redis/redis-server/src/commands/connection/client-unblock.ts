@@ -83,7 +83,7 @@ export const clientUnblock: SessionCommand = {
   arity: -3,
   since: '5.0.0',
   summary: 'Ends the blocking command of a client with a time-out or an error.',
-  complexity: 'O(log N) where N is the number of client connections',
+  complexity: 'O(log N) for N connections.',
   atOnce: true,
   barrier: true,
   run(session, args) {

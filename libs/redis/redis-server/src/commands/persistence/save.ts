@@ -27,7 +27,7 @@ export const save: ServerCommand = {
   arity: 1,
   flags: [...persistenceCommand.flags, 'no_multi'],
   summary: 'Makes a checkpoint and replies when it is durable.',
-  complexity: 'O(N) where N is the total number of keys in all databases',
+  complexity: 'O(N) for N keys.',
   run: answerWhenSaved,
 };
 

@@ -21,8 +21,7 @@ export const shutdown: SessionCommand = {
   arity: -1,
   flags: ['admin', 'noscript', 'loading', 'stale', 'no_multi', 'allow_busy'],
   summary: 'Makes a checkpoint, unless NOSAVE is given, and stops the process.',
-  complexity:
-    'O(N) when saving, where N is the total number of keys in all databases when saving data, otherwise O(1)',
+  complexity: 'O(1), or O(N) to save N keys.',
   run(client, args) {
     const words = parseWords(args.slice(1));
     if (words.has('abort')) abort(client);

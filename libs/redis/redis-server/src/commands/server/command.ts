@@ -14,9 +14,9 @@ import { helpCommand, ordinary } from '../definitions.ts';
 const flags: readonly CommandFlag[] = ['loading', 'stale'];
 const common = { ...ordinary, flags, categories: ['slow', 'connection'], since: '2.8.13' } as const;
 const unordered = ['nondeterministic_output_order'];
-const perLookup = 'O(N) where N is the number of commands to look up';
-const perCommand = 'O(N) where N is the total number of Redis commands';
-const perArgument = 'O(N) where N is the number of arguments to the command';
+const perLookup = 'O(1) per command.';
+const perCommand = 'O(N) for N commands.';
+const perArgument = 'O(N) for N arguments.';
 
 /** Several times all commands. Each name can make the reply a thousand times longer than it is. */
 const namesMax = 2_000;

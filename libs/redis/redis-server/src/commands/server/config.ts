@@ -20,7 +20,7 @@ import {
 } from './cluster-config.ts';
 import { immutableInRedis, parametersOf } from './config-parameters.ts';
 
-const perParameter = 'O(N) when N is the number of configuration parameters provided';
+const perParameter = 'O(N) for N parameters.';
 
 const get: SessionCommand = {
   ...administrative,

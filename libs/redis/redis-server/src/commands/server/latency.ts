@@ -19,7 +19,7 @@ const latencyHistogram: ServerCommand = {
   arity: -2,
   since: '7.0.0',
   summary: 'Returns the latency distribution of the given commands, or of all, in microseconds.',
-  complexity: 'O(N) where N is the number of commands with latency information being retrieved.',
+  complexity: 'O(N) for N commands.',
   run({ reply, context }, args) {
     const counted = chosenCommands(context, args.slice(2)).flatMap(({ info, timing }) =>
       timing.histogram === null ? [] : [{ name: info.name, histogram: timing.histogram }],

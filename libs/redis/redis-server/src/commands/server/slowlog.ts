@@ -40,7 +40,7 @@ const slowlogGet: ServerCommand = {
   history: [['4.0.0', 'Shows address and name of the client.']],
   arity: -2,
   summary: 'Returns recent slow commands, newest first. -1 returns all.',
-  complexity: 'O(N) where N is the number of entries returned',
+  complexity: 'O(N) for N returned entries.',
   tips: ['request_policy:all_nodes', 'nondeterministic_output'],
   run({ reply, context }, args) {
     if (args.length > 3) throw wrongSubcommandCall(args);
@@ -64,7 +64,7 @@ const slowlogReset: ServerCommand = {
   name: 'slowlog|reset',
   arity: 2,
   summary: 'Clears the log of slow commands.',
-  complexity: 'O(N) where N is the number of entries in the slowlog',
+  complexity: 'O(N) for N entries.',
   tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
   run({ reply, context }) {
     context.statistics.slowLog.clear();

@@ -22,12 +22,13 @@ const parts = {
 const help = `npm run bench -- micro [options] [part ...]
 
 Parts: ${Object.keys(parts).join(', ')} (all). CPU time of all threads per operation, medians over alternating rounds, so
-figures are valid on a busy machine, too. Run npm run build first.
+figures are valid on a busy machine, too.
 
   --rounds N        of each case (7)
   --only TEXT       only cases whose name contains it
   --against DIR     another checkout of Kiwi, compiled; its cases alternate with these, and ratios compare cases of the same round
   --json FILE       also write all rounds to FILE
+  --no-build        do not compile first
   --help            this text
 `;
 
@@ -39,6 +40,7 @@ const { values, positionals } = parseArgs({
     only: { ...text, default: '' },
     against: text,
     json: text,
+    'no-build': { type: 'boolean' },
     help: { type: 'boolean', default: false },
   },
 });

@@ -91,7 +91,7 @@ spec:
                   app.kubernetes.io/name: "kiwi"
       containers:
         - name: kiwi
-          image: registry.example/kiwi:1.1.0
+          image: registry.example/kiwi:1.2.0
           # Each volume has its own member id, because an id must never return without its data.
           command: [/bin/sh, -ec]
           args:

@@ -23,6 +23,7 @@ async function main() {
   for (const file of readdirSync(output, { withFileTypes: true })) {
     if (file.isFile() && file.name.endsWith('.js')) rmSync(join(output, file.name));
   }
+  rmSync(join(output, 'script'), { recursive: true, force: true });
   const bundled = [...(await bundleServer(output)), ...(await buildScript(join(output, 'script')))];
   writeLicenses(output, { bundled, dependencies: otherProjects });
 }

@@ -1,6 +1,6 @@
 // Puts the compiled program and all packages that it uses into one script, for which V8 can keep a
 // code cache. `main.ts` of kiwi-server loads it.
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { commonOptions, copyConsole, otherProjects, server, threads } from './bundle.mjs';
@@ -66,11 +66,9 @@ const importAtOnce = {
 
 /**
  * Writes the script into `folder`, with the threads and the console that it looks for beside it.
- * It counts as current while none of the `inputs` changes. Returns the files that it bundles.
+ * Returns the files that it bundles.
  */
-export async function buildScript(folder, inputs = []) {
-  const times = inputs.map((file) => [relative(folder, file), statSync(file).mtimeMs]);
-  rmSync(folder, { recursive: true, force: true });
+export async function buildScript(folder) {
   mkdirSync(folder, { recursive: true });
   copyConsole(folder);
   const ofThreads = await build({ ...commonOptions, entryPoints: threads, outdir: folder });
@@ -93,8 +91,9 @@ export async function buildScript(folder, inputs = []) {
   const text = outputFiles[0].text.replace(/^ *(?:\/?\*|\/\/).*/gm, (comment) =>
     comment.replace(/\P{ASCII}/gu, '?'),
   );
-  writeFileSync(join(folder, 'kiwi.cjs'), text);
-  // This comes last, so that an unfinished script is never loaded.
-  writeFileSync(join(folder, 'inputs.json'), JSON.stringify(Object.fromEntries(times)));
+  // A server that starts during the build must find a whole script.
+  const unfinished = join(folder, `kiwi.cjs.${process.pid}`);
+  writeFileSync(unfinished, text);
+  renameSync(unfinished, join(folder, 'kiwi.cjs'));
   return Object.keys({ ...ofThreads.metafile.inputs, ...metafile.inputs });
 }

@@ -1,10 +1,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { utimesSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { isCurrent, loadScript } from './load-script.ts';
+import { loadScript } from './load-script.ts';
 
 let folder: string;
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'kiwi-script-'))));
@@ -62,15 +62,4 @@ it('the caches of other releases and flags do not pile up', () => {
   write('two');
   run();
   expect(readdirSync(join(folder, 'cache'))).toHaveLength(1);
-});
-
-it('a script is current from the end of its build until one of its inputs changes', () => {
-  write('one');
-  const input = join(folder, 'input');
-  writeFileSync(input, '');
-  expect(isCurrent(script())).toBe(false);
-  writeFileSync(join(folder, 'inputs.json'), JSON.stringify({ input: statSync(input).mtimeMs }));
-  expect(isCurrent(script())).toBe(true);
-  utimesSync(input, 1, 1);
-  expect(isCurrent(script())).toBe(false);
 });

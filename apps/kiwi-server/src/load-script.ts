@@ -1,6 +1,6 @@
 import { isAscii } from 'node:buffer';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
-import { rmSync, statSync, writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,21 +11,6 @@ import { crc32 } from 'node:zlib';
 /** Each release of Node.js and each set of V8's flags needs a cache of its own. */
 const cachesMax = 16;
 const checksumBytes = 4;
-
-/**
- * Whether the script exists, and none of the files has changed that its build has listed with their
- * times. They change when the compiler runs without the rest of the build.
- */
-export function isCurrent(script: URL): boolean {
-  try {
-    const inputs = readFileSync(new URL('inputs.json', script), 'utf8');
-    return Object.entries(JSON.parse(inputs) as Record<string, number>).every(
-      ([path, timeMs]) => statSync(new URL(path, script)).mtimeMs === timeMs,
-    );
-  } catch {
-    return false;
-  }
-}
 
 /**
  * Runs a script that evaluates to the function of a CommonJS module. If V8 has no usable code cache

@@ -29,12 +29,16 @@ export function buildOf(name) {
   return { name: name === '.' ? 'Kiwi' : name, checkout, tuned: variant === 'tuned', variables };
 }
 
-/** A checkout that was copied, or only compiled, runs its modules and not the script of users. */
+/** A checkout that was only compiled would run an earlier bundle, or its separate modules. */
 export async function requireBundle({ checkout }) {
-  const loader = new URL('load-script.js', pathToFileURL(serverMainOf(checkout)));
-  if (!existsSync(loader)) return;
-  const { isCurrent } = await import(loader.href);
-  if (isCurrent?.(new URL('script/kiwi.cjs', loader)) !== false) return;
+  const main = pathToFileURL(serverMainOf(checkout));
+  // In release 1.1, the program makes this check itself.
+  const checker = ['../../../tools/package/script-inputs.mjs', 'load-script.js']
+    .map((path) => new URL(path, main))
+    .find(existsSync);
+  if (checker === undefined) return;
+  const { isCurrent } = await import(checker.href);
+  if (isCurrent?.(new URL('script/kiwi.cjs', main)) !== false) return;
   throw new Error(`The bundle in ${checkout} is out of date. Run npm run build there.`);
 }
 

@@ -1,5 +1,4 @@
-import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
@@ -13,7 +12,6 @@ afterAll(() => rmSync(folder, { recursive: true }));
 function install(): string {
   const filter = (path: string) => !path.endsWith(join('script', 'cache'));
   cpSync(dirname(serverProgram), join(folder, 'dist'), { recursive: true, filter });
-  writeFileSync(join(folder, 'dist/script/inputs.json'), '{}');
   for (const name of ['node_modules', 'package.json', 'proto']) {
     symlinkSync(join(root, name), join(folder, name));
   }

@@ -1,4 +1,4 @@
-// The command `nx run simulation:large-cluster`. The README describes its flags.
+// The command `nx run machine-simulation:large-cluster`. The README describes its flags.
 import { parseArgs } from 'node:util';
 import { wholeNumber } from '@kiwi/simulation';
 import { doubleShards } from './scenarios/large-cluster.ts';

@@ -1,4 +1,4 @@
-// The command `nx run simulation:machines`. The README describes its flags.
+// The command `nx run machine-simulation:soak`. The README describes its flags.
 import { availableParallelism } from 'node:os';
 import { parseOptions } from './soak/options.ts';
 import { runSoak, Totals } from './soak/run-soak.ts';
@@ -11,7 +11,7 @@ await runSoak(options, (report) => {
   if (report.violation === null) return;
   const flags = [`--seed=${report.seed}`, ...only, '--trace'].join(' ');
   console.log(`seed ${report.seed}: ${report.violation}`);
-  console.log(`  replay: npx nx run simulation:machines -- ${flags}`);
+  console.log(`  replay: npx nx run machine-simulation:soak -- ${flags}`);
 });
 const { user, system } = process.cpuUsage();
 for (const line of totals.lines((user + system) / 1000)) console.log(line);

@@ -1,4 +1,4 @@
-// The command `nx run simulation:machine-mutants`. The README describes its flags.
+// The command `nx run machine-simulation:mutants`. The README describes its flags.
 import { availableParallelism } from 'node:os';
 import { bundle } from './mutants/hunt/bundle.ts';
 import { hunt } from './mutants/hunt/hunt.ts';

@@ -16,7 +16,7 @@ export function parseOptions(
   processors: number,
 ): SoakOptions {
   const { values } = parseArgs({
-    // `nx run simulation:machines -- --seeds=9` may pass the separator on.
+    // `nx run machine-simulation:soak -- --seeds=9` may pass the separator on.
     args: argv.filter((argument) => argument !== '--'),
     options: {
       seeds: { type: 'string', default: '100' },

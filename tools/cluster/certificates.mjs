@@ -2,7 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
+// The `openssl` of macOS names the curve only on request, and TLS libraries require the name.
+const curve = ['-pkeyopt', 'ec_paramgen_curve:P-256', '-pkeyopt', 'ec_param_enc:named_curve'];
+const newKey = ['-newkey', 'ec', ...curve, '-nodes'];
 
 /**
  * Creates an authority and a certificate for this machine, both for a few days. Returns the paths

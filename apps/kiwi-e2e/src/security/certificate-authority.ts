@@ -8,7 +8,9 @@ export interface CertificateFiles {
   readonly key: string;
 }
 
-const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
+// The `openssl` of macOS names the curve only on request, and TLS libraries require the name.
+const curve = ['-pkeyopt', 'ec_paramgen_curve:P-256', '-pkeyopt', 'ec_param_enc:named_curve'];
+const newKey = ['-newkey', 'ec', ...curve, '-nodes'];
 
 /** An authority for one test, made by the program `openssl`. */
 export class CertificateAuthority {

@@ -18,7 +18,9 @@ needs(describe, 'openssl')('Certificates', () => {
   const path = (name: string): string => join(directory, name);
 
   function create(name: string, ...more: string[]): void {
-    const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
+    // The `openssl` of macOS names the curve only on request, and TLS libraries require the name.
+    const curve = ['-pkeyopt', 'ec_paramgen_curve:P-256', '-pkeyopt', 'ec_param_enc:named_curve'];
+    const key = ['-newkey', 'ec', ...curve, '-nodes'];
     const files = ['-keyout', path(`${name}.key`), '-out', path(`${name}.crt`)];
     const args = ['req', '-x509', ...key, ...files, '-subj', `/CN=${name}`, '-days', '1'];
     execFileSync('openssl', [...args, ...more], { stdio: 'ignore' });

@@ -20,7 +20,7 @@ needs(describe, 'openssl')('certificates that a peer would refuse', () => {
   const openssl = (line: string) =>
     execFileSync('openssl', line.split(' '), { cwd: directory, stdio: 'pipe' });
   const newKey = (name: string) =>
-    `-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ${name}.key -subj /CN=${name}`;
+    `-newkey ec -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -nodes -keyout ${name}.key -subj /CN=${name}`;
   const forHost = 'subjectAltName=DNS:kiwi-1';
 
   function issue(name: string, issuer: string, extensions = forHost, days = 300): void {

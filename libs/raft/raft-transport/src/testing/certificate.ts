@@ -1,8 +1,21 @@
 import { execFileSync } from 'node:child_process';
+import { generateKeyPairSync } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 
 /** A key, followed by its self-signed certificate. */
 export function certificateFor(name: string): Buffer {
-  const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', '-'];
-  const subject = ['-subj', '/CN=member', '-addext', `subjectAltName=${name}`];
-  return execFileSync('openssl', ['req', '-x509', ...key, ...subject], { stdio: 'pipe' });
+  // The `openssl` of macOS writes keys with explicit curve parameters, which TLS libraries refuse.
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
+  const cwd = mkdtempSync(join(tmpdir(), 'kiwi-certificate-'));
+  try {
+    writeFileSync(join(cwd, 'key'), key);
+    const subject = ['-subj', '/CN=member', '-addext', `subjectAltName=${name}`];
+    const args = ['req', '-new', '-x509', '-key', 'key', ...subject];
+    return Buffer.from(`${key}${execFileSync('openssl', args, { cwd, stdio: 'pipe' })}`);
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
 }

@@ -2,7 +2,7 @@ export { isRunPage } from './format/page.ts';
 export type { RunLimits } from './limits.ts';
 export type { Pace, PageSink, PageSource } from './ports.ts';
 export { PageMiss } from './errors.ts';
-export { wordsOf } from './records/bytes.ts';
+export { viewOf } from './records/bytes.ts';
 export type { StoredRecord } from './records/record-view.ts';
 export { RecordStore } from './store/record-store.ts';
 export { RunBuilder } from './store/run-builder.ts';

@@ -1,6 +1,7 @@
 import type { Latin1Buffer } from '@kiwi/datatypes';
 
 export { copyBytes } from '@kiwi/resp-protocol';
+export { viewOf } from '@kiwi/runs';
 
 /** The type of all memory in the arena and in pages. */
 export type { Latin1Buffer };
@@ -9,8 +10,4 @@ export type { Latin1Buffer };
 export function latin1Text({ buffer, byteOffset, byteLength }: Uint8Array): string {
   const bytes = Buffer.from(buffer, byteOffset, byteLength) as Latin1Buffer;
   return bytes.latin1Slice(0, byteLength);
-}
-
-export function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
-  return new DataView(buffer, byteOffset, byteLength);
 }

@@ -1,7 +1,7 @@
 import { cursorEnd } from '@kiwi/datatypes';
 import { StorageError } from '@kiwi/kernel';
-import { wordsOf } from '@kiwi/runs';
 import type { Section } from '@kiwi/runs';
+import { viewOf } from '../arena/bytes.ts';
 import type { HeapValue } from '../arena/heap-values.ts';
 import { oldestSlab, Sweep } from '../arena/sweep.ts';
 import type { SlabChoice } from '../arena/sweep.ts';
@@ -303,7 +303,7 @@ export class StoredTable {
     const slot = table.slotForWrite(slotIndex);
     const room = record.to - record.from;
     slot.add(key, hash, room, record.deadlineMs, record.firstDeadlineMs);
-    table.cursor.copy(record.kind, wordsOf(record.bytes), record.from, room);
+    table.cursor.copy(record.kind, viewOf(record.bytes), record.from, room);
     table.memory.keyAdded(key);
     slot.grow();
     this.disk.admitted(key.length + room);

@@ -23,12 +23,12 @@ export function bytesIn(shared: SharedArrayBuffer): Latin1Buffer {
 }
 
 function withWords(memory: Memory): Latin1Buffer {
-  memory.words = new DataView(memory.buffer, memory.byteOffset, memory.length);
+  memory.words = viewOf(memory);
   return memory as Latin1Buffer;
 }
 
-/** A view of the bytes of a record or a room. It seldom has to make one. */
-export function wordsOf(bytes: Memory): DataView {
+/** A view of any bytes. Those of a record or a room usually have one already. */
+export function viewOf(bytes: Uint8Array & Pick<Memory, 'words'>): DataView {
   return bytes.words ?? new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 

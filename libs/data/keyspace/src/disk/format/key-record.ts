@@ -1,6 +1,5 @@
-import { wordsOf } from '@kiwi/runs';
 import type { Section, StoredRecord } from '@kiwi/runs';
-import { copyBytes } from '../../arena/bytes.ts';
+import { copyBytes, viewOf } from '../../arena/bytes.ts';
 import type { Latin1Buffer } from '../../arena/bytes.ts';
 import {
   firstDeadlineBytes,
@@ -151,7 +150,7 @@ export class KeyRecord {
     bytes[from] = hasDeadline ? this.kind | deadlineFlag : this.kind;
     if (hasDeadline) bytes.writeDoubleLE(this.deadlineMs, from + 1);
     if (this.#view === null) this.bytes.copy(bytes, from + headBytes, this.from, this.to);
-    else copyBytes(this.#view, this.from, wordsOf(bytes), from + headBytes, this.to - this.from);
+    else copyBytes(this.#view, this.from, viewOf(bytes), from + headBytes, this.to - this.from);
   }
 }
 

@@ -13,19 +13,20 @@ export const memoryTest = (type, seed) => `${e2e}/memory-main.js --types=${type}
 export function roundOf(seed, isShort) {
   const size = (full, short) => (isShort ? short : full);
   const shards = seed % 2 === 0 ? 1 : 4;
+  const preset = (name, options, from = seed) =>
+    `${e2e}/soak-main.js --preset=${name} --seed=${from} ${options}`;
   return {
-    crash: [`${e2e}/crash-main.js --rounds=${size(20, 1)} --seed=${seed}`],
-    queues: [`${e2e}/queues-main.js --kills=${size(6, 1)} --shards=${shards}`],
-    agent: [`${e2e}/agent-main.js --kills=${size(8, 1)} --shards=${shards}`],
-    feeds: [`${e2e}/feeds-main.js --kills=${size(10, 1)} --shards=${shards}`],
-    fill: [`${e2e}/fill-main.js --first=${seed * 10} --seeds=${size(10, 1)}`],
-    cache: [`${e2e}/cache-main.js --seconds=${size(120, 5)} --seed=${seed}`],
-    rebalance: [`${e2e}/rebalance-main.js --seed=${seed}`],
-    reshard: [`${e2e}/reshard-main.js ${size('--kills=2', '--shards=2 --kills=1 --keys=20000')}`],
-    once: [`${e2e}/once-main.js ${size('--kills=20', '--kills=6 --increments=30000')}`],
-    upgrade: size([1, 4], [shards]).map(
-      (count) => `${e2e}/upgrade-main.js --shards=${count} --seed=${seed}`,
-    ),
+    crash: [preset('crash', `--rounds=${size(20, 1)}`)],
+    queues: [preset('queues', `--rounds=${size(6, 1)} --shards=${shards}`)],
+    agent: [preset('agent', `--rounds=${size(8, 1)} --shards=${shards}`)],
+    feeds: [preset('feeds', `--rounds=${size(10, 1)} --shards=${shards}`)],
+    fill: [preset('fill', `--runs=${size(10, 1)}`, seed * 10)],
+    cache: [preset('cache', `--seconds=${size(120, 5)}`)],
+    rebalance: [preset('rebalance', '--shards=4')],
+    reshard: [preset('reshard', size('--rounds=2', '--shards=1,2 --rounds=1 --keys=20000'))],
+    combined: [preset('combined', size('--rounds=6', '--shards=1,2 --keys=50000'))],
+    once: [preset('once', size('--rounds=11', '--rounds-before=2 --rounds=4'))],
+    upgrade: size([1, 4], [shards]).map((count) => preset('upgrade', `--shards=${count}`)),
     oracle: [`${e2e}/oracle-main.js --cases=${size(1000, 10)} --seed=${seed}`],
     determinism: [
       `${e2e}/determinism-main.js --calls=${size(100_000, 1000)} --seed=${seed}`,

@@ -10,7 +10,7 @@ import { firstUpdate } from '../console/first-update.ts';
 import { Connections } from '../shards/connections.ts';
 import type { Connection } from '../shards/connections.ts';
 import { operate } from '../shards/machines.ts';
-import { fieldsOf } from './feed-readers.ts';
+import { fieldsOf } from '../soak/workloads/feeds/feed-readers.ts';
 
 type Entry = [id: string, fields: string[]];
 

@@ -4,7 +4,7 @@ import type { KiwiProcess } from '@kiwi/test-cluster';
 import { ExampleProcess } from '../examples/example-process.ts';
 import { Connections } from '../shards/connections.ts';
 import type { Connection } from '../shards/connections.ts';
-import { fieldsOf } from './feed-readers.ts';
+import { fieldsOf } from '../soak/workloads/feeds/feed-readers.ts';
 
 const connections = new Connections();
 let cluster: KiwiCluster;

@@ -2,7 +2,6 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
 import { ask, KiwiCluster, runProgram, serverProgram, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
-import { FollowTest } from './follow-test.ts';
 
 const itWithRedis = needs(it, 'redis-server-7.2');
 
@@ -17,22 +16,6 @@ beforeEach(async () => {
   ]);
 }, 60_000);
 afterEach(() => Promise.all([cluster.destroy(), redis.stop()]));
-
-itWithRedis(
-  'a cluster follows a busy Redis through a lost connection and a lost leader with one full copy',
-  async () => {
-    const test = new FollowTest(cluster, redis, { kills: 1, writesPerSecond: 1000, seed: 5 });
-    expect(await test.run()).toMatchObject({ divergent: 0, fullSyncs: 1 });
-
-    const [first, second] = [cluster.node(1), cluster.node(2)];
-    expect(await ask(first, 'SET', 'k', 'v')).toMatchObject({
-      line: expect.stringMatching(/^READONLY/),
-    });
-    expect(await ask(first, 'REPLICAOF', 'NO', 'ONE')).toBe('OK');
-    expect(await ask(second, 'SET', 'k', 'v')).toBe('OK');
-  },
-  120_000,
-);
 
 itWithRedis(
   'every member reports a command that failed, also after a restart, until a new full copy',

@@ -20,15 +20,19 @@ export async function layoutOf({ port }: KiwiProcess): Promise<Layout> {
   return (await (await fetch(`http://127.0.0.1:${port}/cluster/shards`)).json()) as Layout;
 }
 
-/** Starts a machine that is not part of the cluster yet. */
-export async function launchMachine(
+/** A machine that is not part of the cluster, and has not started yet. */
+export async function preparedMachine(
   cluster: KiwiCluster,
   id: number,
   flags: readonly string[],
 ): Promise<KiwiProcess> {
   const [port = 0] = await freePorts(1, shardCountOf(flags));
   const own = [`--port=${port}`, `--node-id=${id}`, `--data-dir=${cluster.directory}`];
-  const machine = new KiwiProcess(port, ['--cluster-enabled=true', ...own, ...flags]);
+  return new KiwiProcess(port, ['--cluster-enabled=true', ...own, ...flags]);
+}
+
+export async function launchMachine(...args: Parameters<typeof preparedMachine>) {
+  const machine = await preparedMachine(...args);
   machine.launch();
   return machine;
 }

@@ -1,0 +1,29 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ask, freePorts, startChild, waitUntil } from '@kiwi/test-cluster';
+import { pathOf } from '../../../harness/programs.ts';
+import type { Stage } from '../../stage/stage.ts';
+
+const manual = new URL('../../../../../../docs/using/clients.md', import.meta.url);
+
+/** Starts HAProxy for three nodes, with the configuration of the manual. Returns its port. */
+export async function startLoadBalancer({ cluster, signal }: Stage): Promise<number> {
+  const [port = 0] = await freePorts(1);
+  const [shown = ''] = /^defaults\n[^`]+/m.exec(await readFile(manual, 'utf8')) ?? [];
+  const ports = [port, ...cluster.nodes.map((node) => node.port)];
+  const file = join(cluster.directory, 'haproxy.cfg');
+  await writeFile(
+    file,
+    shown.replaceAll(/\S+:\d+/g, () => `127.0.0.1:${ports.shift()}`),
+  );
+  const child = startChild(pathOf('haproxy'), ['-db', '-n', '200', '-f', file], {});
+  signal.addEventListener('abort', () => child.kill('SIGKILL'));
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (text: Buffer) => (output += text.toString()));
+  await waitUntil(
+    () => `HAProxy serves\n${output}`,
+    async () => (await ask({ port }, 'PING')) === 'PONG',
+  );
+  return port;
+}

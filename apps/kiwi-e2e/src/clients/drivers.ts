@@ -146,12 +146,14 @@ async function nodeRedisConnection(
 }
 
 export function nodeRedisDriver(RESP: 2 | 3): Driver {
+  // node-redis builds classes with all its commands for each new client, but not for a duplicate.
+  const original = createClient({ RESP });
   return {
     name: `node-redis, RESP${RESP}`,
     isCluster: false,
     connect([port = 0]) {
       const socket = { host, port, reconnectStrategy: () => retryMs };
-      const client = createClient({ RESP, socket });
+      const client = original.duplicate({ socket });
       return nodeRedisConnection(client, {
         call: (...args) => client.sendCommand(args),
         transaction(commands) {
@@ -168,13 +170,14 @@ export function nodeRedisDriver(RESP: 2 | 3): Driver {
 }
 
 function nodeRedisClusterDriver(RESP: 2 | 3): Driver {
+  const original = createCluster({ RESP, rootNodes: [] });
   return {
     name: `node-redis as a cluster client, RESP${RESP}`,
     isCluster: true,
     connect(ports) {
       const rootNodes = ports.map((port) => ({ url: `redis://${host}:${port}` }));
       const defaults = { socket: { reconnectStrategy: () => retryMs } };
-      const client = createCluster({ RESP, rootNodes, defaults });
+      const client = original.duplicate({ rootNodes, defaults });
       return nodeRedisConnection(client, {
         call: (...args) => client.sendCommand(keyOf(args), false, args),
         transaction(commands) {

@@ -9,8 +9,7 @@ const pushEveryMs = 4;
 /** The ports of a cluster, beginning with the node to which a plain client connects. */
 function portsFrom(cluster: KiwiCluster, first: number): number[] {
   const ports = cluster.nodes.map(({ port }) => port);
-  const start = first % ports.length;
-  return [...ports.slice(start), ...ports.slice(0, start)];
+  return [...ports.slice(first), ...ports.slice(0, first)];
 }
 
 /**
@@ -37,9 +36,11 @@ export class JobQueue {
   }
 
   async start(driver: Driver, cluster: KiwiCluster): Promise<void> {
-    for (let i = 0; i < workerCount; i++) {
-      this.#connections.push(await driver.connect(portsFrom(cluster, i)));
-    }
+    // node-redis creates a client much faster if the previous one had the same options.
+    const connecting = this.finished.map((_, i) =>
+      driver.connect(portsFrom(cluster, Math.floor((i * cluster.nodes.length) / workerCount))),
+    );
+    this.#connections.push(...(await Promise.all(connecting)));
     this.#working = this.#connections.map((connection, i) => this.#work(connection, i));
   }
 
@@ -51,6 +52,8 @@ export class JobQueue {
         await sleep(pushEveryMs);
       }
     })();
+    // `stopPushing` reports the error.
+    this.#pushing.catch(() => undefined);
   }
 
   async stopPushing(): Promise<number> {
@@ -66,8 +69,9 @@ export class JobQueue {
   }
 
   async stop(): Promise<void> {
+    this.#isPushing = false;
     this.#isWorking = false;
-    await Promise.all(this.#connections.map((connection) => connection.close()));
+    await Promise.all(this.#connections.splice(0).map((connection) => connection.close()));
     await Promise.all(this.#working);
   }
 

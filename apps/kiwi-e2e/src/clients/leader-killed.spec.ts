@@ -25,14 +25,27 @@ const patienceMs = 40_000;
 const plainDrivers = allDrivers.filter(({ isCluster }) => !isCluster);
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
 
+const nodeRedis = nodeRedisDriver(3);
+
+/** A failed scenario must not leave loops or reconnecting clients behind for the next specs. */
+const cleanups: (() => unknown)[] = [];
+let hasEnded = false;
+
+async function connect(driver: Driver, ports: readonly number[]): Promise<DriverConnection> {
+  const connection = await driver.connect(ports);
+  cleanups.push(() => connection.close());
+  return connection;
+}
+
 const surviving = ({ survivors }: Stage, i = 0) =>
-  nodeRedisDriver(3).connect([survivors[i % survivors.length] ?? 0]);
+  connect(nodeRedis, [survivors[i % survivors.length] ?? 0]);
 
 const jobs =
   (driver: Driver): Scenario =>
   async (stage) => {
     const producer = await surviving(stage);
     const queue = new JobQueue(driver.name);
+    cleanups.push(() => queue.stop());
     await queue.start(driver, stage.cluster);
     queue.push(producer);
     await waitUntil('all work', () => queue.finished.every((done) => done > 0), patienceMs);
@@ -56,7 +69,7 @@ const jobs =
  */
 async function count(connection: DriverConnection, isOver: () => boolean): Promise<number> {
   let done = 0;
-  while (!isOver()) {
+  while (!isOver() && !hasEnded) {
     await connection.call('WATCH', 'count');
     const value = Number((await connection.call('GET', 'count')) ?? 0);
     if ((await connection.transaction([['SET', 'count', String(value + 1)]])) !== null) done++;
@@ -66,7 +79,7 @@ async function count(connection: DriverConnection, isOver: () => boolean): Promi
 
 const watching: Scenario = async (stage) => {
   const connections = await Promise.all(
-    plainDrivers.map((driver, i) => driver.connect([stage.survivors[i % 2] ?? 0])),
+    plainDrivers.map((driver, i) => connect(driver, [stage.survivors[i % 2] ?? 0])),
   );
   let isOver = false;
   const counting = connections.map((connection) => count(connection, () => isOver));
@@ -82,7 +95,7 @@ const watching: Scenario = async (stage) => {
 const messages: Scenario = async (stage) => {
   const publisher = await surviving(stage, 1);
   const subscribers = await Promise.all(
-    plainDrivers.map((driver) => driver.connect([stage.survivors[0] ?? 0])),
+    plainDrivers.map((driver) => connect(driver, [stage.survivors[0] ?? 0])),
   );
   const received: number[][] = subscribers.map(() => []);
   for (const [i, subscriber] of subscribers.entries()) {
@@ -91,7 +104,7 @@ const messages: Scenario = async (stage) => {
   let isOver = false;
   let published = 0;
   const publishing = (async () => {
-    while (!isOver) {
+    while (!isOver && !hasEnded) {
       await publisher.call('PUBLISH', 'news', String(++published));
       await sleep(5);
     }
@@ -111,16 +124,17 @@ const caching: Scenario = async (stage) => {
   const socket = { host: '127.0.0.1', port: stage.survivors[0] ?? 0 };
   const reader = createClient({ RESP: 3, socket, clientSideCache: { ttl: 0, maxEntries: 0 } });
   reader.on('error', () => undefined);
+  cleanups.push(() => reader.destroy());
   await reader.connect();
   const writer = await surviving(stage, 1);
   let isOver = false;
   let written = 0;
   const writing = (async () => {
-    while (!isOver) {
+    while (!isOver && !hasEnded) {
       const value = String(++written);
       await writer.call('SET', 'cached', value);
       // An old value may be visible until the invalidation arrives, but not permanently.
-      const isThere = async () => (await reader.get('cached')) === value;
+      const isThere = async () => hasEnded || (await reader.get('cached')) === value;
       await waitUntil('the new value', isThere, patienceMs);
     }
   })();
@@ -139,9 +153,12 @@ const group: Scenario = async (stage) => {
   const handled = new Set<string>();
   let isOver = false;
   const consume = async (driver: Driver, index: number) => {
-    const connection = await driver.connect(stage.cluster.nodes.map(({ port }) => port));
+    const connection = await connect(
+      driver,
+      stage.cluster.nodes.map(({ port }) => port),
+    );
     const consumer = ['GROUP', 'g', `consumer:${index}`, 'BLOCK', '100', 'COUNT', '3'];
-    while (!isOver) {
+    while (!isOver && !hasEnded) {
       try {
         await connection.call('XREADGROUP', ...consumer, 'STREAMS', 's', '>');
         // Claims its own entries, and those of consumers whose node was killed.
@@ -161,7 +178,7 @@ const group: Scenario = async (stage) => {
   const consumers = allDrivers.map(consume);
   const added: string[] = [];
   const adding = (async () => {
-    while (!isOver) {
+    while (!isOver && !hasEnded) {
       added.push(String(await producer.call('XADD', 's', '*', 'job', String(added.length))));
       await sleep(5);
     }
@@ -177,7 +194,7 @@ const group: Scenario = async (stage) => {
   await Promise.all(consumers);
   isOver = false;
   // One of them handles the remaining entries.
-  const last = consume(nodeRedisDriver(3), 0);
+  const last = consume(nodeRedis, 0);
   await waitUntil('all are handled', () => added.every((id) => handled.has(id)), patienceMs);
   const isAcknowledged = async () =>
     Number(((await producer.call('XPENDING', 's', 'g')) as [number])[0]) === 0;
@@ -227,7 +244,12 @@ describe('three nodes whose leader is killed once', () => {
     await leader.ready(patienceMs);
     killed();
   }, 180_000);
-  afterAll(() => cluster.destroy());
+  afterAll(async () => {
+    hasEnded = true;
+    // node-redis throws if a scenario has closed the client already.
+    await Promise.allSettled(cleanups.map(async (cleanUp) => cleanUp()));
+    await cluster.destroy();
+  });
 
   it.each(Object.keys(scenarios))(
     '%s',

@@ -1,5 +1,6 @@
 import { connect as dial } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { realClock } from '@kiwi/kernel';
 import { until } from '@kiwi/redis-server/testing';
 import { countAll, createIndex, listAll, SearchServers } from '../testing/search-servers.ts';
 
@@ -44,8 +45,11 @@ describe('a query', () => {
     await all(Array.from({ length: 999 }, (_, i) => `PEXPIRE d:${i} 10`));
     await all([createIndex, countAll]);
     time.wallMs += 10;
+    // A busy machine would exceed the time limit of a query in MULTI.
+    time.stoppedAtMs = realClock.now();
     // The entry of EXEC runs before it deletes any key.
     expect((await all(['MULTI', listAll, 'DBSIZE', 'EXEC']))[3]).toEqual([[1, 'd:999'], 1000]);
+    time.stoppedAtMs = Infinity;
     expect(await info('i')).toMatchObject({ num_docs: 1 });
   });
 

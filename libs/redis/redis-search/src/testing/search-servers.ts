@@ -58,16 +58,16 @@ export class SearchClient {
     this.all(Array.from({ length: count }, (_, i) => `HSET d:${i} ${fields(i)}`));
 }
 
-/** Servers with search, whose wall clock stands still and whose other clock can jump. */
+/** Servers with search, whose wall clock stands still and whose other clock can jump or stop. */
 export class SearchServers {
   readonly #running: MemoryServer[] = [];
 
   readonly start = async (options: MemoryServerOptions & { stepsPerSlice?: number } = {}) => {
     const { stepsPerSlice } = options;
-    const time = { wallMs: 1_800_000_000_000, skippedMs: 0 };
+    const time = { wallMs: 1_800_000_000_000, skippedMs: 0, stoppedAtMs: Infinity };
     const clock = {
       ...realClock,
-      now: () => realClock.now() + time.skippedMs,
+      now: () => Math.min(realClock.now(), time.stoppedAtMs) + time.skippedMs,
       wallClock: () => time.wallMs,
     };
     const server = await MemoryServer.start({

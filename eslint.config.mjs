@@ -40,6 +40,8 @@ export default [
   ...nx.configs['flat/typescript'],
   ...nx.configs['flat/javascript'],
   { ignores: ['**/dist', '**/out-tsc', 'coverage'] },
+  // Only rules with type information need these, and they slow the parser down.
+  { languageOptions: { parserOptions: { jsDocParsingMode: 'none', preserveNodeMaps: false } } },
   {
     files: ['**/*.ts'],
     rules: {
@@ -72,7 +74,7 @@ export default [
         },
         {
           selector:
-            ':matches(Program, ExportNamedDeclaration) > VariableDeclaration > [id.name="module"]',
+            ':matches(Program, ExportNamedDeclaration) > VariableDeclaration > VariableDeclarator[id.name="module"]',
           message: '`npx jest` compiles to CommonJS, where this name is taken.',
         },
         {

@@ -7,6 +7,7 @@ module.exports = {
   testTimeout,
   reporters: ['default', '<rootDir>/tools/jest/skips.cjs'],
   maxWorkers: availableParallelism(),
-  // A worker keeps the modules of every spec. Collecting a large heap pauses it for seconds.
-  workerIdleMemoryLimit: '600MB',
+  // A worker keeps the modules of every spec. Collecting a large heap pauses it for seconds,
+  // which disturbs the slow specs. But a new worker has to load and optimize the libraries again.
+  workerIdleMemoryLimit: process.env.TEST_TIER === 'quick' ? '1200MB' : '600MB',
 };

@@ -45,6 +45,8 @@ module.exports = {
   injectGlobals: false,
   // Only ends tests that hang. Tests of speed measure the time themselves.
   testTimeout: 60_000,
+  // Jest reads every file below its roots, so they leave out the build.
+  roots: ['<rootDir>/src'],
   testMatch: [`<rootDir>/src/**/*${tier === 'slow' ? '.slow' : ''}.spec.ts`],
   testPathIgnorePatterns: ['/node_modules/', ...(tier === 'quick' ? ['[.]slow[.]spec'] : [])],
   coveragePathIgnorePatterns: ['/node_modules/', '/src/(.*/)?(testing|scenarios)/'],

@@ -42,6 +42,9 @@ async function runLane(scripts) {
   }
 }
 
+// The compiler is written in Go, and is faster if it collects garbage less often.
+process.env.GOGC ??= '300';
+
 const { argv } = process;
 const stages = [...(argv.includes('--rest') ? [] : quick), ...(argv.includes('--all') ? rest : [])];
 for (const lanes of stages) {

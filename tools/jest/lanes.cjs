@@ -13,8 +13,11 @@ const lightSpecs = [
   /^(determinism|heap-estimates|backup.s3|feeds.feed-operation|security(?!.tls|.members))\b/,
   /^(migration.import-export|shards.moving-data|operation.(command-line|data-limit|full-disk))\b/,
 ];
-/** These take minutes. If one started last, the other workers would have nothing to do. */
-const longSpecs = /\b(kiwi-package|machines-suite|stored-data)\.slow\b/;
+/** These take longest. If one started last, the other workers would have nothing to do. */
+const longSpecs = /\b(kiwi-package|machines-suite|stored-data)\.slow\b|\bmachines\.spec\b/;
+
+/** The folder in `libs` of a quick spec. */
+const topicOf = ({ path }) => /\blibs.(\w+)(?!.*\.slow\.)/.exec(path)?.[1];
 
 function laneOf({ path }) {
   const [, name] = path.split(/[/\\]kiwi-e2e[/\\]src[/\\]/);
@@ -33,6 +36,9 @@ class Lanes {
   #running = { clusters: 0, libraries: 0, light: 0 };
   #events = new EventEmitter().setMaxListeners(0);
   #clustersMax;
+  /** The topics of the running specs, and that of the spec whose worker has just become free. */
+  #busyTopics = new Set();
+  #lastTopic;
 
   constructor(tests, cores) {
     for (const test of tests) {
@@ -52,7 +58,7 @@ class Lanes {
         .sort((a, b) => this.#running[a] - this.#running[b]);
       if (lane !== undefined) {
         this.#running[lane]++;
-        return this.#waiting[lane].shift();
+        return this.#takeFrom(this.#waiting[lane]);
       }
       await once(this.#events, 'end');
     }
@@ -60,7 +66,20 @@ class Lanes {
 
   end(test) {
     this.#running[laneOf(test)]--;
+    this.#lastTopic = topicOf(test);
+    this.#busyTopics.delete(this.#lastTopic);
     this.#events.emit('end');
+  }
+
+  /** A worker stays with its topic, so that others need not load and optimize that code too. */
+  #takeFrom(tests) {
+    const test =
+      tests.find((one) => this.#lastTopic && topicOf(one) === this.#lastTopic) ??
+      tests.find((one) => !this.#busyTopics.has(topicOf(one))) ??
+      tests[0];
+    if (topicOf(test)) this.#busyTopics.add(topicOf(test));
+    tests.splice(tests.indexOf(test), 1);
+    return test;
   }
 
   #canStart(lane) {

@@ -1,9 +1,23 @@
+const { readFileSync } = require('node:fs');
 const { createRequire } = require('node:module');
+const { transformSync } = require('@swc/core');
 const { default: Runtime } = require('jest-runtime');
 const ModuleLoader = require('./module-loader.cjs');
+const { quickExpect } = require('./quick-expect.cjs');
 
 const loader = new ModuleLoader();
-const sourceMaps = new Map();
+
+/** The paths of the source maps. Each is written when a stack trace first needs it. */
+const sourceMaps = new (class extends Map {
+  /** For each loaded module, a function that runs Jest's transformer. */
+  transforms = new Map();
+
+  get(path) {
+    const transform = this.transforms.get(path);
+    if (this.transforms.delete(path)) this.set(path, transform().sourceMapPath);
+    return super.get(path);
+  }
+})();
 
 const asEsModule = {
   supportsDynamicImport: true,
@@ -11,6 +25,18 @@ const asEsModule = {
   supportsStaticESM: true,
   supportsTopLevelAwait: true,
 };
+
+/** Avoids Jest's transformer, which takes longer to cache a file than to compile it. */
+function compilerOf(config, transformer, coverage) {
+  const [[, , swcOptions]] = config.transform;
+  return (filename) => {
+    const transform = () => transformer.transform(filename, { ...asEsModule, ...coverage });
+    sourceMaps.transforms.set(filename, transform);
+    if (coverage.collectCoverage) return transform().code;
+    const source = readFileSync(filename, 'utf8');
+    return transformSync(source, { ...swcOptions, filename, sourceMaps: false }).code;
+  };
+}
 
 /**
  * Loads specs with the `ModuleLoader` of the worker instead of a new registry for each. So modules
@@ -22,13 +48,12 @@ module.exports = class extends Runtime {
     const conditions = ['import', 'default', ...environment.exportConditions()];
     const options = Object.freeze({ conditions });
     loader.begin({
-      globals: () => this.requireModuleOrMock(specPath, '@jest/globals'),
-      resolve: (specifier, importer) => resolver.resolveModule(importer, specifier, options),
-      compile(path) {
-        const { code, sourceMapPath } = transformer.transform(path, { ...asEsModule, ...coverage });
-        sourceMaps.set(path, sourceMapPath);
-        return code;
+      globals: () => {
+        const globals = this.requireModuleOrMock(specPath, '@jest/globals');
+        return { ...globals, expect: quickExpect(globals.expect) };
       },
+      resolve: (specifier, importer) => resolver.resolveModule(importer, specifier, options),
+      compile: compilerOf(config, transformer, coverage),
     });
   }
 

@@ -11,7 +11,7 @@ function run(script: string, ...flags: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(
       process.execPath,
-      [pathOf(script), ...flags],
+      ['--require', pathOf('../../../../../tools/jest/v8-flags.cjs'), pathOf(script), ...flags],
       { maxBuffer: 2 ** 28 },
       (error, output) => {
         if (error === null) resolve(output);

@@ -1,11 +1,12 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { lacksData } from '@kiwi/state-machine';
+import { reachReadPoint } from '../../access/catch-up.ts';
 import { isLinkStalled, waitsForRoom } from '../../replication/stalled-link.ts';
 import type { Client } from '../../session/client.ts';
 import { groupsOf } from '../../session/cluster-view.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import { administrative } from '../definitions.ts';
-import { catchUpBriefly, finishAfter, mayLag } from '../server/cluster-config.ts';
+import { finishAfter } from '../server/cluster-config.ts';
 
 const invalidPort = 'ERR Invalid master port';
 const ownMember = 'ERR A cluster cannot follow itself: this is the address of one of its members';
@@ -67,13 +68,15 @@ const common = {
   run(session, args): void {
     const { context, transactions } = session;
     const finish = () => answerUnchanged(session, args);
-    if (transactions.isRunning || context.shards !== null || !mayLag(context)) return finish();
+    const isInvalid = !isEnd(args) && faultOf(session, args) !== null;
+    // A transaction runs at its place in the log, so it sees all earlier changes.
+    if (isInvalid || transactions.isRunning) return finish();
     // Another member may have confirmed a change that this one has not applied yet.
     finishAfter(
       session,
       /^slaveof$/i.test(args[0] ?? '') ? slaveof : replicaof,
       args,
-      catchUpBriefly(context),
+      reachReadPoint(context.coordinator),
       finish,
     );
   },

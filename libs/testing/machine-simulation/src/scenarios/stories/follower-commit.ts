@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describeCall } from '../../clients/call.ts';
-import { clientAt, cut, delay, expectReply } from '../cast.ts';
+import { clientAt, cut, delay, expectReply, isolate } from '../cast.ts';
 import type { Cast } from '../cast.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { Scenario } from '../run-scenario.ts';
@@ -51,6 +51,42 @@ export const takeoverAfterFollowerCommit: Scenario = {
     const expected = /has just changed/;
     const call = await operator.send(['REPLICAOF', 'NO', 'ONE'], { expected });
     assert.match(describeCall(call), expected);
+
+    await expectReply(operator, 'REPLICAOF NO ONE', 'OK');
+    await stage.scheduler.sleep(1_000);
+    await expectReply(operator, 'MULTI', 'OK');
+    await expectReply(operator, 'REPLICAOF NO ONE', 'QUEUED');
+    await commitAtFollower(stage, cast, 'REPLICAOF 127.0.0.1 1');
+    assert.match(describeCall(await operator.send(['EXEC'], { expected })), expected);
+  },
+};
+
+/** The same holds for each shard. The link begins in shard 0, whose leader hears of it last. */
+export const takeoverWithLaggingShard: Scenario = {
+  shards: 2,
+  async story(stage, { leader, follower, third }) {
+    const [writer, operator] = [await clientAt(stage, follower), await clientAt(stage, leader)];
+    third.machine.disk.stall(600);
+    follower.machine.disk.stall(100);
+    const begun = writer.send(['REPLICAOF', '127.0.0.1', '1']);
+    await stage.scheduler.sleep(50);
+    stage.scheduler.after(500, cut(stage, follower, leader));
+    await stage.scheduler.sleep(100);
+    const expected = /has just changed/;
+    const call = await operator.send(['REPLICAOF', 'NO', 'ONE'], { expected });
+    assert.match(describeCall(call), expected);
+    await begun;
+  },
+};
+
+/** A member that is cut off cannot know whether the cluster follows a Redis. */
+export const takeoverWithoutQuorum: Scenario = {
+  async story(stage, { leader, follower }) {
+    const operator = await clientAt(stage, follower);
+    await expectReply(operator, 'REPLICAOF NO ONE', 'OK');
+    isolate(stage, follower);
+    await expectReply(await clientAt(stage, leader), 'REPLICAOF 127.0.0.1 1', 'OK');
+    assert.match(describeCall(await operator.send(['REPLICAOF', 'NO', 'ONE'])), /CLUSTERDOWN/);
   },
 };
 

@@ -70,9 +70,8 @@ export class ConsoleView implements ConsolePort {
     const data = metrics.data();
     const storage = metrics.storage();
     const feeds = role === 'leader' ? metrics.feeds() : [];
-    // A new leader's match index is 0 until the member answers, whatever its log holds.
-    const known = peers.flatMap(({ id, matchIndex, lagEntries }) =>
-      lagEntries === null || matchIndex === 0 ? [] : [[id, lagEntries] as const],
+    const known = peers.flatMap(({ id, lagEntries }) =>
+      lagEntries === null ? [] : [[id, lagEntries] as const],
     );
     return {
       version,

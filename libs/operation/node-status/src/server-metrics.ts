@@ -38,6 +38,7 @@ import { slotCountOf } from '@kiwi/sharding';
 import type { DiskWatch } from './disk-watch.ts';
 import { FeedFigures } from './feed-figures.ts';
 import { indexFigures } from './index-figures.ts';
+import { peerLag } from './peer-lag.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
 /** The components that provide figures for a scrape. */
@@ -122,11 +123,12 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       peers: status.membership.members
         .filter((member) => member.id !== status.id)
         .map((member) => {
-          const progress = status.peers.find((peer) => peer.id === member.id);
+          const matchIndex = status.peers.find(({ id }) => id === member.id)?.matchIndex ?? null;
+          const isHealthy = health.health(member.id)?.state === 'healthy';
           return {
             id: member.id,
-            matchIndex: progress?.matchIndex ?? null,
-            lagEntries: progress === undefined ? null : status.lastIndex - progress.matchIndex,
+            matchIndex,
+            lagEntries: peerLag(status.lastIndex, matchIndex, isHealthy),
             lastContactMs: silenceMs(health, member.id, this.#attached().clock.now()),
             roundTripMs: health.health(member.id)?.roundTripMs ?? null,
           };

@@ -78,7 +78,7 @@ export const raftMetrics: readonly MetricDefinition[] = [
   ),
   perPeer(
     'kiwi_raft_peer_lag_entries',
-    'Log entries a peer is not known to hold yet (on the leader).',
+    'Log entries a peer is not known to hold yet (on the leader). Absent for a peer that has been down since the election.',
     (peer) => peer.lagEntries,
   ),
   perPeer(

@@ -25,6 +25,15 @@ redis.register_function{
 const selectOther = words('SELECT 5');
 const feed = '__feed__:orders';
 
+/** Each gives another reply if it runs again. Their keys are in all shards. */
+const withTokens = (name: string): Command[] =>
+  commands(
+    ...times(6, (n) => `ONCE ${name}-${n} EX 86400 INCR counter:${n}`),
+    `ONCE ${name} EX 86400 LPOP list 2`,
+  ).concat([
+    [...words(`ONCE ${name} EX 86400 EVAL`), 'return redis.call("INCR", KEYS[1])', '1', 'runs'],
+  ]);
+
 /** This reaches the next release through a checkpoint. On disk, the big values are in pieces. */
 export const beforeCheckpoint: readonly Command[] = [
   ...times(300, (n) => words(`SET key:${n} value-${n}`)),
@@ -63,18 +72,23 @@ export const beforeCheckpoint: readonly Command[] = [
     'FT.CREATE items PREFIX 1 item: SCHEMA title TEXT price NUMERIC SORTABLE',
     'FT.ALIASADD shop items',
     ...times(9, (n) => `HSET item:${n} title running price ${n} colour c${n % 2}`),
+    'FT.SYNUPDATE items g1 running jogging',
+    'FT.CREATE zones PREFIX 1 zone: FILTER @rank>0 LANGUAGE german SCORE_FIELD rank SCHEMA name TEXT area GEOSHAPE FLAT',
+    'FT.SUGADD titles Runner 10 PAYLOAD item:2',
+    ...times(9, (n) => `FT.SUGADD titles run${n} ${n}`),
+    'CONFIG SET notify-keyspace-events Ex timeout 3600 hash-max-listpack-entries 64',
   ),
+  ...times(3, (n) => [
+    ...words(`HSET zone:${n} name Katzen rank ${(n - 1) / 2} area`),
+    `POLYGON((0 0, ${n} 0, ${n} ${n}, 0 ${n}, 0 0))`,
+  ]),
+  ['FUNCTION', 'LOAD', library.replace('sample', 'early').replace('size', 'length')],
+  ...withTokens('early'),
   selectOther,
   words('FEED CREATE orders PREFIX order: MAXAGE 0'),
   ...times(9, (n) => words(`SET order:${n} paid`)),
   words(`XGROUP CREATE ${feed} billing 0`),
   words(`XREADGROUP GROUP billing c1 COUNT 3 STREAMS ${feed} >`),
-];
-
-/** With these, a change of shards takes so many moves that it can be interrupted. */
-export const manyKeys: readonly Command[] = [
-  words('SELECT 1'),
-  long('MSET', 20_000, (n) => `${n} v`),
 ];
 
 /** The next release replays this from the log, so the results must never change. */
@@ -110,7 +124,16 @@ export const afterCheckpoint: readonly Command[] = [
     'FT.CREATE dropped SCHEMA a TAG',
     'FT.DROPINDEX dropped',
     'DEL item:1',
+    'FT.SYNUPDATE items g1 sprinting',
+    'FT.CREATE points PREFIX 1 point: SCHEMA v VECTOR SVS-VAMANA 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2',
+    'HSET point:1 v AAAA',
+    'FT.SUGADD titles run1 20 INCR',
+    'FT.SUGDEL titles run9',
+    'FT.CONFIG SET TIMEOUT 60000',
+    'CONFIG UNSET timeout',
+    ...['MULTI', 'ONCE both EX 86400', 'INCR {pair}a', 'INCR {pair}b', 'EXEC'],
   ),
+  ...withTokens('late'),
   selectOther,
   // Only the fourth revision records these.
   ...commands(
@@ -148,6 +171,28 @@ export function questionsFor(nodes: { shards: number; isRestored: boolean }): Qu
     'FT.SEARCH docs * NOCONTENT',
     `EVALSHA ${createHash('sha1').update(script).digest('hex')} 1 key:100`,
     'FCALL_RO size 1 biglist',
+    'FCALL_RO length 1 list',
+    'FT.SEARCH items jogging LIMIT 0 0',
+    'FT.SEARCH items sprinting LIMIT 0 0',
+    'FT.SEARCH zones katze NOCONTENT WITHSCORES SCORER DOCSCORE',
+    'FT.SUGLEN titles',
+    'FT.SUGGET titles run MAX 9 WITHPAYLOADS',
+    'CONFIG GET notify-keyspace-events',
+    'CONFIG GET hash-max-listpack-entries',
+    'CONFIG GET search-timeout',
+    'CONFIG GET timeout',
+    // The transaction has used this token.
+    'ONCE both INCR {pair}a',
+  );
+  const search = (index: string, query: string, value: string): Command => [
+    ...['FT.SEARCH', index, query, 'PARAMS', '2', 'p', value],
+    ...words('DIALECT 2 NOCONTENT'),
+  ];
+  ofData.push(
+    search('zones', '@area:[CONTAINS $p]', 'POINT(2.5 2.5)'),
+    search('points', '*=>[KNN 1 @v $p]', 'AAAA'),
+    ...withTokens('early'),
+    ...withTokens('late'),
   );
   // A restore keeps the feeds and the names of their groups, and drops the records.
   const ofFeeds = nodes.isRestored

@@ -1,4 +1,5 @@
 import { isFree, KiwiCluster, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
+import type { Variables } from './record-clock.ts';
 
 /** Data directories contain the addresses of their members, so the ports are fixed. */
 const ports = [21_951, 21_952, 21_953];
@@ -43,6 +44,7 @@ export const isResharded = (kind: Kind): boolean => kind.startsWith('reshard');
 export async function storedCluster(
   kind: Kind,
   directory: string,
+  clock: Variables,
   flags: readonly string[] = [],
 ): Promise<KiwiCluster> {
   const areFree = async () => (await Promise.all(ports.map(isFree))).every(Boolean);
@@ -62,5 +64,6 @@ export async function storedCluster(
           ...flags,
         ]),
     );
+  for (const node of nodes) node.variables = clock;
   return new KiwiCluster(nodes, directory);
 }

@@ -2,25 +2,33 @@ import { deepStrictEqual } from 'node:assert';
 import { readdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runKiwi, withClient } from '@kiwi/test-cluster';
+import { runKiwi, runProgram, serverProgram, withClient } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { operate } from '../shards/machines.ts';
-import { inTemporaryFolder, pack, succeeds, unpack } from './archives.ts';
-import { beginToShrink, grow, shardsInTheEnd, untilHalfway, untilMoved } from './sample-changes.ts';
-import { afterCheckpoint, beforeCheckpoint, manyKeys, questionsFor } from './sample-content.ts';
+import { archiveSuffix, inTemporaryFolder, pack, succeeds, unpack } from './archives.ts';
+import { clockForChecking, clockForRecording } from './record-clock.ts';
+import type { Variables } from './record-clock.ts';
+import {
+  ballastFor,
+  beginToShrink,
+  expectMovedSince,
+  grow,
+  shardsInTheEnd,
+  untilHalfway,
+  untilMoved,
+} from './sample-changes.ts';
+import { afterCheckpoint, beforeCheckpoint, questionsFor } from './sample-content.ts';
 import { isBackup, isResharded, kindNamed, storedCluster } from './stored-cluster.ts';
 import type { Kind } from './stored-cluster.ts';
 import { answersOf, readState, writeState } from './stored-state.ts';
 import type { Command } from './stored-state.ts';
 
-const archiveSuffix = '.tar.gz';
-const archiveOf = (record: string, kind: Kind) => join(record, kind + archiveSuffix);
 const stateOf = (record: string, kind: Kind) => join(record, `${kind}.jsonl`);
 
 export function kindsIn(record: string): Kind[] {
   return readdirSync(record)
-    .filter((file) => file.endsWith(archiveSuffix))
-    .map((file) => kindNamed(file.slice(0, -archiveSuffix.length)));
+    .filter((file) => archiveSuffix.test(file))
+    .map((file) => kindNamed(file.replace(archiveSuffix, '')));
 }
 
 /** Fills nodes of this build, and keeps their answers and the files that `kill -9` leaves. */
@@ -28,29 +36,33 @@ export function recordData(record: string, kind: Kind): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     const kept = join(folder, kind);
     await mkdir(kept, { mode: 0o700 });
+    const clock = clockForRecording();
     const cluster = await (isBackup(kind)
-      ? storedCluster(kind, join(folder, 'source'), [`--backup-target=${kept}`])
-      : storedCluster(kind, kept));
+      ? storedCluster(kind, join(folder, 'source'), clock, [`--backup-target=${kept}`])
+      : storedCluster(kind, kept, clock));
     const node = cluster.node(0);
     const backUp = () => succeeds(runKiwi('backup', `--address=127.0.0.1:${node.port}`));
     const archive = async () => {
       await cluster.kill();
-      await pack(archiveOf(record, kind), folder, kind);
+      await pack(join(record, kind), folder, kind);
     };
     try {
-      if (isResharded(kind)) await foundWithoutShards(kept);
+      if (isResharded(kind)) await foundWithoutShards(kept, clock);
       await cluster.launch();
       await (isResharded(kind) ? grow(node) : write(node, beforeCheckpoint));
       await save(cluster.nodes);
       if (isBackup(kind)) await backUp();
       await write(node, afterCheckpoint);
       if (isBackup(kind)) await backUp();
+      if (kind === 'resharding') await write(node, await ballastFor(node));
       if (isResharded(kind)) await beginToShrink(node);
       if (kind === 'resharding') {
         await untilHalfway(node);
         await archive();
         // The answers are those at the end of the change.
+        const restartMs = performance.now();
         await cluster.launch();
+        await expectMovedSince(node, restartMs);
       }
       if (isResharded(kind)) await untilMoved(node);
       const shards = isResharded(kind) ? shardsInTheEnd : node.ports.length;
@@ -63,11 +75,11 @@ export function recordData(record: string, kind: Kind): Promise<void> {
   });
 }
 
-async function foundWithoutShards(directory: string): Promise<void> {
-  const cluster = await storedCluster('one', directory);
+async function foundWithoutShards(directory: string, clock: Variables): Promise<void> {
+  const cluster = await storedCluster('one', directory, clock);
   try {
     await cluster.launch();
-    await write(cluster.node(0), [...beforeCheckpoint, ...manyKeys]);
+    await write(cluster.node(0), beforeCheckpoint);
   } finally {
     await cluster.kill();
   }
@@ -90,13 +102,15 @@ export function checkData(
 ): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     let expected = readState(stateOf(record, kind));
-    await unpack(archiveOf(record, kind), folder);
+    const clock = clockForChecking(expected);
+    await unpack(join(record, kind), folder);
     const directory = join(folder, isBackup(kind) ? 'restored' : kind);
     if (isBackup(kind)) {
-      await succeeds(runKiwi('restore', join(folder, kind), `--data-dir=${directory}`));
+      const args = [serverProgram, 'restore', join(folder, kind), `--data-dir=${directory}`];
+      await succeeds(runProgram(process.execPath, args, { env: clock }));
     }
     const flags = shards === undefined ? [] : [`--shards=${shards}`];
-    const cluster = await storedCluster(kind, directory, flags);
+    const cluster = await storedCluster(kind, directory, clock, flags);
     try {
       for (const [i, start] of starts.slice(0, startCount).entries()) {
         await cluster.launch();

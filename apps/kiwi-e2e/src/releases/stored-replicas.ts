@@ -2,8 +2,9 @@
 import { deepStrictEqual } from 'node:assert';
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { foundCluster, openReplica } from '@kiwi/replica';
+import { foundCluster, openReplica, restoreCluster } from '@kiwi/replica';
 import type { DiskMachine, Machine } from '@kiwi/replica';
+import { waitUntil } from '@kiwi/test-cluster';
 import { inTemporaryFolder, pack, unpack } from './archives.ts';
 
 interface Deposit {
@@ -26,8 +27,32 @@ const onDisk: DiskMachine<number, Deposit, number> = {
   },
 };
 
+/** The second versions keep cents, so a migration that is lost or repeated changes a balance. */
+const inCents = ({ account, amount }: Deposit): Deposit => ({ account, amount: 100 * amount });
+
+const migratedInMemory: typeof inMemory = {
+  ...inMemory,
+  version: 2,
+  previous: inMemory,
+  migrate: (old) => new Map(Array.from(old, ([account, balance]) => [account, 100 * balance])),
+  apply: async (state, deposit, context) =>
+    (await inMemory.apply(state, inCents(deposit), context)) / 100,
+};
+
+const migratedOnDisk: typeof onDisk = {
+  ...onDisk,
+  version: 2,
+  previous: onDisk,
+  async migrate(table) {
+    for (const [account, balance] of await table.list()) table.set(account, 100 * balance);
+  },
+  apply: async (table, deposit, context) =>
+    (await onDisk.apply(table, inCents(deposit), context)) / 100,
+};
+
 /** Several snapshots fall among these, and the last ones are only in the log. */
 const deposits = Array.from({ length: 205 }, (_, n) => ({ account: `a${n % 2}`, amount: n }));
+const depositsOfFirstVersion = 202;
 const balances = [10_506, 10_404];
 
 const memberAt = (directory: string) => ({ id: 'a', address: '127.0.0.1:21951', directory });
@@ -35,28 +60,43 @@ const memberAt = (directory: string) => ({ id: 'a', address: '127.0.0.1:21951', 
 const settings = { snapshotLogBytes: 4096, requestIdMs: 2 ** 31 - 1 };
 
 const openers = {
-  memory: (directory: string) =>
-    openReplica({ ...memberAt(directory), ...settings, machine: inMemory }),
-  leveldb: (directory: string) =>
-    openReplica({ ...memberAt(directory), ...settings, machine: onDisk }),
+  memory: (directory: string, version: number) =>
+    openReplica({
+      ...memberAt(directory),
+      ...settings,
+      machine: version === 1 ? inMemory : migratedInMemory,
+    }),
+  leveldb: (directory: string, version: number) =>
+    openReplica({
+      ...memberAt(directory),
+      ...settings,
+      machine: version === 1 ? onDisk : migratedOnDisk,
+    }),
 };
 
 /** A folder of its own keeps it apart from the data of the server. */
-const archiveOf = (record: string) => join(record, 'replica', 'directories.tar.gz');
+const archiveOf = (record: string) => join(record, 'replica', 'directories');
 
-export const hasReplicas = (record: string): boolean => existsSync(archiveOf(record));
+export const hasReplicas = (record: string): boolean => existsSync(join(record, 'replica'));
 
-/** Keeps the directory of each kind of machine, as it is while its member runs. */
+/** Keeps a migrated directory of each kind of machine, as it is while in use, and its backup. */
 export function recordReplicas(record: string): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     for (const [kind, open] of Object.entries(openers)) {
       const directory = join(folder, kind);
       await foundCluster(memberAt(directory));
-      const replica = await open(directory);
+      let replica = await open(directory, 1);
       for (const [n, deposit] of deposits.entries()) {
+        if (n === depositsOfFirstVersion) {
+          await replica.close();
+          const migrating = (replica = await open(directory, 2));
+          await waitUntil('the replica has migrated', () => migrating.version === 2);
+        }
         await replica.submit(deposit, { requestId: `deposit-${n}` });
       }
-      cpSync(directory, join(folder, 'replica', kind), { recursive: true });
+      const kept = join(folder, 'replica', kind);
+      cpSync(directory, kept, { recursive: true });
+      await replica.backup(`${kept}.backup`);
       await replica.close();
     }
     mkdirSync(join(record, 'replica'));
@@ -64,26 +104,45 @@ export function recordReplicas(record: string): Promise<void> {
   });
 }
 
-/** Rejects unless each directory has all deposits, knows their request ids, and takes more. */
+/** Opens each recorded directory, and restores each backup. */
 export function checkReplicas(record: string): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     await unpack(archiveOf(record), folder);
     for (const [kind, open] of Object.entries(openers)) {
-      for (const start of [1, 2]) {
-        const replica = await open(join(folder, 'replica', kind));
-        try {
-          const found = {
-            repeated: await replica.submit(deposits[3] as Deposit, { requestId: 'deposit-3' }),
-            first: await replica.submit({ account: 'a0', amount: 0 }),
-            second: await replica.submit({ account: 'a1', amount: 0 }),
-            start: await replica.submit({ account: 'starts', amount: 1 }),
-          };
-          const [first, second] = balances;
-          deepStrictEqual({ kind, ...found }, { kind, repeated: 4, first, second, start });
-        } finally {
-          await replica.close();
-        }
-      }
+      const directory = join(folder, 'replica', kind);
+      const backup = `${directory}.backup`;
+      // Release 1.1 had neither versions nor backups.
+      const version = existsSync(backup) ? 2 : 1;
+      await checkReplica(open, directory, version);
+      if (version === 1) continue;
+      const restored = `${directory}-restored`;
+      await restoreCluster({ ...memberAt(restored), backup });
+      await checkReplica(open, restored, version);
     }
   });
+}
+
+/** Rejects unless the directory has all deposits, knows their request ids, and takes more. */
+async function checkReplica(
+  open: (typeof openers)[keyof typeof openers],
+  directory: string,
+  version: number,
+): Promise<void> {
+  for (const start of [1, 2]) {
+    const replica = await open(directory, version);
+    try {
+      const found = {
+        directory,
+        repeated: await replica.submit(deposits[3] as Deposit, { requestId: 'deposit-3' }),
+        first: await replica.submit({ account: 'a0', amount: 0 }),
+        second: await replica.submit({ account: 'a1', amount: 0 }),
+        start: await replica.submit({ account: 'starts', amount: 1 }),
+        version: replica.version,
+      };
+      const [first, second] = balances;
+      deepStrictEqual(found, { directory, repeated: 4, first, second, start, version });
+    } finally {
+      await replica.close();
+    }
+  }
 }

@@ -5,7 +5,7 @@ import type { KiwiProcess } from '@kiwi/test-cluster';
 
 export type Command = readonly string[];
 
-/** A read, whose reply depends only on the stored data. */
+/** A read or a retry with ONCE, whose reply depends only on the stored data. */
 export interface Question {
   readonly ask: Command;
   /** What the connection sends first, such as AUTH or SELECT. */

@@ -3,6 +3,7 @@ import { noRoom } from '@kiwi/commands';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { encodeRoomEntry } from '../entry/control-entries.ts';
+import { tokenArguments } from '../entry/token-frame.ts';
 import { onceArguments } from '../shards/once-frame.ts';
 import { FeedMember } from '../testing/feed-member.ts';
 import { unlimitedBytes } from './logged-room.ts';
@@ -276,15 +277,29 @@ describe('without any room', () => {
     expect(forwarded('a', ['MGET', 'text', 'text'], ['INCR', 'n'])).toContain(`*2\r\n${refused}:1`);
   });
 
-  it('the huge reply to a write is dropped, in a script and in a receipt', () => {
+  it('the huge reply to a write is dropped, in a script, in a receipt and under ONCE', () => {
     const names = range(140, String);
     const value = 'x'.repeat(mebibyte);
     member.keyspace.hasSizeLimits = false;
-    for (const key of ['a', 'b'])
+    for (const key of ['a', 'b', 'c'])
       member.run(['HSET', key, ...names.flatMap((name) => [name, value])]);
     const taking = `return #redis.call('HGETDEL', 'a', 'FIELDS', 140, ${names.join()})`;
     expect(member.script(taking)).toContain(droppedReply);
     const reply = forwarded('b', ['HGETDEL', 'b', 'FIELDS', '140', ...names], ['EXISTS', 'a', 'b']);
     expect(reply.slice(0, 500)).toContain(`*2\r\n-${droppedReply}\r\n:0`);
+    const once = tokenArguments(
+      {
+        token: 't',
+        ttlSeconds: 9,
+        user: '',
+        slot: 0,
+        digest: 'digest',
+        protocol: 2,
+        details: null,
+      },
+      ['HGETDEL', 'c', 'FIELDS', '140', ...names],
+    );
+    expect(member.run(once).slice(0, 500)).toContain(droppedReply);
+    expect(member.run(once)).toMatch(/^-EXECUTED/);
   });
 });

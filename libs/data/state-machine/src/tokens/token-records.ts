@@ -6,6 +6,7 @@ import { CommandError } from '@kiwi/commands';
 import type { CommandContext } from '@kiwi/commands';
 import { digestBytes, protocolIn, ttlSecondsIn } from '../entry/token-frame.ts';
 import type { LoggedRoom } from '../memory/logged-room.ts';
+import { droppedReply } from '../memory/write-replies.ts';
 
 // Logs replay with these figures, so a change needs a new revision.
 const replyBytesMax = 512 * 1024;
@@ -13,6 +14,7 @@ const replyBytesMax = 512 * 1024;
 const freeReplyBytes = 1024;
 
 const replyAt = digestBytes + 1;
+const droppedLine = `-${droppedReply}`;
 
 const otherArguments = new CommandError(
   'ERR This token was already used for a command with other arguments',
@@ -33,7 +35,8 @@ export function recordedReply(context: CommandContext, key: string, header: stri
   if (record === undefined) return null;
   if (!record.startsWith(header.slice(0, digestBytes))) throw otherArguments;
   const reply = record.slice(replyAt);
-  if (reply === '') throw notKept;
+  // A recorded -INDETERMINATE would ask for retries until the token expires and one of them runs.
+  if (reply === '' || reply.startsWith(droppedLine)) throw notKept;
   // Many commands give an aggregate another shape in each protocol, so none is converted.
   if (protocolIn(record) === protocolIn(header) || /^(?:[+:-]|\$\d)/.test(reply)) return reply;
   throw otherProtocol;

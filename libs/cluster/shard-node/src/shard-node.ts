@@ -50,6 +50,7 @@ import { MachineMemory } from './room/machine-memory.ts';
 import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
 import { ClusterResharding, reshardingCalls } from './resharding/cluster-resharding.ts';
 import { ShardPeers } from './shard-peers.ts';
+import { spreadParameters } from './spread-parameters.ts';
 import { readUsers, UsersCopy } from './users-copy.ts';
 
 type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits };
@@ -317,15 +318,8 @@ export class ShardNode implements ShardNetwork {
     return this.peers.call(this.peers.addressOf(machine, shard), 'ask', question);
   }
 
-  async spreadParameters(args: readonly string[]): Promise<string | null> {
-    const { peers } = this;
-    const { processes } = peers;
-    const results = await Promise.allSettled(
-      processes.map((one) => peers.call(one, 'setParameters', args)),
-    );
-    const missed = processes.find(({ isLocal }, i) => isLocal && results[i]?.status === 'rejected');
-    if (missed === undefined) return null;
-    return `INDETERMINATE The process of shard ${missed.shard} did not confirm the change; repeat it`;
+  spreadParameters(args: readonly string[]): Promise<string | null> {
+    return spreadParameters(this.peers, args);
   }
 
   /** Says whether this port can serve. It returns null when that depends on the own member. */

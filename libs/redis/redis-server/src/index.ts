@@ -15,7 +15,12 @@ export { pairsOf, sectionText } from './commands/reply-fields.ts';
 export type { InfoFields } from './commands/reply-fields.ts';
 export { parameterLogOf } from './cluster-parameters.ts';
 export { clusterChangesIn } from './commands/server/cluster-config.ts';
-export { logParameters, resetStatistics, setParameters } from './commands/server/config.ts';
+export {
+  logParameters,
+  resetStatistics,
+  setParameters,
+  setsPassword,
+} from './commands/server/config.ts';
 export { searchConfig } from './commands/server/search-config.ts';
 export { infoText, sectionsNamed } from './commands/server/info.ts';
 export { clientFields } from './commands/server/server-info.ts';

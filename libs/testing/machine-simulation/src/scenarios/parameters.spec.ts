@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { violationOf } from './run-scenario.ts';
+import { castOf, clientAt, expectReply, isolate } from './cast.ts';
+import { runScenario, violationOf } from './run-scenario.ts';
 import { sharedParameter } from './stories/parameters.ts';
 
 describe('a cluster-wide parameter', () => {
@@ -10,4 +11,19 @@ describe('a cluster-wide parameter', () => {
     },
     120_000,
   );
+});
+
+describe('with shards', () => {
+  it('a new password is not confirmed while a machine stays open', async () => {
+    await runScenario({ shards: 2 }, async (stage) => {
+      const { leader, follower } = await castOf(stage);
+      const client = await clientAt(stage, leader);
+      isolate(stage, follower);
+      await expectReply(client, 'CONFIG SET timeout 77', 'OK');
+      const { outcome } = await client.send(['CONFIG', 'SET', 'requirepass', 'new']);
+      expect(JSON.stringify(outcome)).toMatch(
+        new RegExp(`INDETERMINATE .* of machine ${follower.machine.id}`),
+      );
+    });
+  }, 120_000);
 });

@@ -93,11 +93,16 @@ function validClusterChanges(context: ServerContext, args: readonly string[]) {
   return typeof parseChanges(args, context) === 'string' ? [] : clusterChangesIn(args);
 }
 
+/** Whether a call of CONFIG SET changes `requirepass`. */
+export function setsPassword(args: readonly string[]): boolean {
+  return namesOf(args).some((name) => name.toLowerCase() === 'requirepass');
+}
+
 export function setHere(session: Session, args: readonly string[]): void {
   const { context, reply } = session;
   // With shards, the router sends the whole command to every process.
-  const hasPassword = namesOf(args).some((name) => name.toLowerCase() === 'requirepass');
-  const isShared = hasPassword && context.shards === null && othersInScope(session).length > 0;
+  const isShared =
+    setsPassword(args) && context.shards === null && othersInScope(session).length > 0;
   if (isShared) {
     const hasLogged =
       context.parameters.log.isEnabled && validClusterChanges(context, args).length > 0;

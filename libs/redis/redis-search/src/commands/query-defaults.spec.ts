@@ -28,6 +28,13 @@ it('ends a query at the default time-out', async () => {
   expect(await ask(`${query} TIMEOUT 0`)).toEqual([1, ['c', '3000']]);
 });
 
+it('refuses a default until the log of the parameters has switched, even if its own has', async () => {
+  const { ask, context } = await servers.start();
+  Object.defineProperty(context.parameters.log, 'isEnabled', { value: false });
+  expect(await ask('FT.CONFIG SET DEFAULT_DIALECT 2')).toMatch(/^-.*member/);
+  expect(await ask('FT.CONFIG GET DEFAULT_DIALECT')).toEqual([['DEFAULT_DIALECT', '1']]);
+});
+
 it('accepts only values that are in force', async () => {
   const { ask } = await servers.start();
   expect(await ask('FT.CONFIG SET ON_TIMEOUT FAIL')).toBe('OK');

@@ -87,8 +87,8 @@ export const unset: SessionCommand = {
   run(session, args) {
     const names = new Set(args.slice(2).map(clusterNameOf));
     const changes = Array.from(names, (name) => ({ name, value: null }));
-    finishAfter(session, unset, args, unsetEverywhere(session.context, changes), () => {
-      const { context, address } = session;
+    const { context, address } = session;
+    finishAfter(session, unset, args, spreadLogged(context, logChanges(context, changes)), () => {
       settingsChanged(context);
       for (const name of names) context.audit.parameterSet(address, name, '(unset)');
       session.reply.ok();
@@ -102,8 +102,12 @@ function clusterNameOf(text: string): string {
   throw new CommandError(`ERR '${text.slice(0, 128)}' is not a cluster-wide parameter`);
 }
 
-async function unsetEverywhere(context: ServerContext, changes: readonly ParameterChange[]) {
-  const failure = await logChanges(context, changes);
+/** Completes `logChanges` for a command that must not fall back to changing only this process. */
+export async function spreadLogged(
+  context: ServerContext,
+  logging: Promise<string | null>,
+): Promise<string | null> {
+  const failure = await logging;
   if (failure !== null || !context.parameters.log.isEnabled) return failure ?? notEveryMember;
   await context.shards?.users.refreshEverywhere();
   return null;

@@ -2,7 +2,7 @@ import { CommandError } from '@kiwi/commands';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
-import { catchUpBriefly, finishAfter, mayLag } from './cluster-config.ts';
+import { catchUpBriefly, finishAfter, mayLag, spreadLogged } from './cluster-config.ts';
 import { parametersOf } from './config-parameters.ts';
 import { logParameters, setHere } from './config.ts';
 
@@ -68,12 +68,10 @@ const set: SessionCommand = {
     }
     const call = ['CONFIG', 'SET', name, value];
     const { context } = session;
-    const logging = logParameters(context, call)?.then(async (failure) => {
-      if (failure === null) await context.shards?.users.refreshEverywhere();
-      return failure;
-    });
-    if (logging === undefined) setHere(session, call);
-    else finishAfter(session, set, args, logging, () => setHere(session, call));
+    const logging = logParameters(context, call);
+    if (logging === null) setHere(session, call);
+    else
+      finishAfter(session, set, args, spreadLogged(context, logging), () => setHere(session, call));
   },
 };
 

@@ -36,7 +36,7 @@ export type { ExecutionObserver, RewindableReply } from './executor.ts';
 export { KiwiStateMachine } from './kiwi-state-machine.ts';
 export type { LocalBatches } from './kiwi-state-machine.ts';
 export { areLoggedParameters, LoggedParameters, parameterBytesMax } from './logged-parameters.ts';
-export type { LoggedParameter, ParameterChange } from './logged-parameters.ts';
+export type { ParameterChange } from './logged-parameters.ts';
 export { emptyState } from './stored-state.ts';
 export type { StoredState } from './stored-state.ts';
 export { fenceGap, AppliedSequences } from './applied-sequences.ts';

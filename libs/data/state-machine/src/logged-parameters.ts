@@ -4,16 +4,12 @@ export interface ParameterChange {
   readonly value: string | null;
 }
 
-export interface LoggedParameter extends ParameterChange {
-  readonly value: string;
-}
-
 export const parameterBytesMax = 1024;
 const parametersMax = 1024;
 
-export function areLoggedParameters(value: unknown): value is readonly LoggedParameter[] {
-  const isParameter = (one: Partial<LoggedParameter> | null) =>
-    typeof one?.name === 'string' && typeof one.value === 'string';
+export function areLoggedParameters(value: unknown): value is readonly ParameterChange[] {
+  const isParameter = (one: Partial<ParameterChange> | null) =>
+    typeof one?.name === 'string' && (one.value === null || typeof one.value === 'string');
   return Array.isArray(value) && value.every(isParameter);
 }
 
@@ -22,18 +18,21 @@ export function areLoggedParameters(value: unknown): value is readonly LoggedPar
  * later release can declare another one without a log feature.
  */
 export class LoggedParameters {
-  list: readonly LoggedParameter[] = [];
+  /**
+   * The last change of each. A removal stays as a tombstone, because a node may have a value that
+   * it did not take from the log, such as one that was set during an upgrade.
+   */
+  list: readonly ParameterChange[] = [];
   /** Called inside `apply`, and when a checkpoint brings other values. */
   onChanged: () => void = () => undefined;
 
   change({ name, value }: ParameterChange): void {
     const others = this.list.filter((one) => one.name !== name);
-    if (value === null) return this.replaceWith(others);
-    const fits = Math.max(name.length, value.length) <= parameterBytesMax;
+    const fits = Math.max(name.length, value?.length ?? 0) <= parameterBytesMax;
     if (fits && others.length < parametersMax) this.replaceWith([...others, { name, value }]);
   }
 
-  replaceWith(list: readonly LoggedParameter[]): void {
+  replaceWith(list: readonly ParameterChange[]): void {
     if (JSON.stringify(list) === JSON.stringify(this.list)) return;
     this.list = list;
     this.onChanged();

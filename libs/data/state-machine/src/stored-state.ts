@@ -7,7 +7,7 @@ import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFeedCatalog } from './feeds/feed-catalog.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
 import type { StoredCatalog } from './indexes/stored-catalog.ts';
-import type { LoggedParameter } from './logged-parameters.ts';
+import type { ParameterChange } from './logged-parameters.ts';
 import type { StoredRoom } from './memory/logged-room.ts';
 import type { StoredSlots } from './moves/stored-slots.ts';
 import type { StoredResharding } from './resharding/plan.ts';
@@ -30,7 +30,7 @@ export interface StoredState {
   /** The ids of the commands that the log has skipped. */
   readonly skipped: readonly string[];
   readonly users: readonly StoredUser[];
-  readonly parameters: readonly LoggedParameter[];
+  readonly parameters: readonly ParameterChange[];
   readonly uploads: readonly StoredUpload[];
   readonly scripts: readonly StoredScript[];
   /** The waiting commands, with their reservations. */

@@ -1,7 +1,7 @@
 import type { Coordinator } from '@kiwi/coordinator';
 import type { Logger } from '@kiwi/kernel';
 import { parametersFrame } from '@kiwi/state-machine';
-import type { LoggedParameter, ParameterChange } from '@kiwi/state-machine';
+import type { ParameterChange } from '@kiwi/state-machine';
 import { OwnRequest } from './access/catch-up.ts';
 import { clusterParameterOf } from './parameters/redis-parameters.ts';
 import type { StoredParameter } from './parameters/redis-parameters.ts';
@@ -10,7 +10,7 @@ import type { ServerSettings } from './settings.ts';
 
 /** The log that keeps the cluster-wide parameters. With shards, it is that of shard 0. */
 export interface ParameterLog {
-  readonly copy: { readonly list: readonly LoggedParameter[]; onChanged: () => void };
+  readonly copy: { readonly list: readonly ParameterChange[]; onChanged: () => void };
   /** It is false while a member runs a release that cannot apply them. */
   readonly isEnabled: boolean;
   /** Resolves with null when the log has the changes, or with an error line. */
@@ -38,7 +38,7 @@ export class ClusterParameters {
   readonly #settings: ServerSettings;
   readonly #configured: Readonly<ServerSettings>;
   readonly #logger: Logger;
-  #inForce = new Map<StoredParameter, string>();
+  #inForce = new Map<StoredParameter, string | null>();
 
   /** @param settings as the configuration has them */
   constructor(log: ParameterLog, settings: ServerSettings, logger: Logger) {
@@ -49,7 +49,7 @@ export class ClusterParameters {
     this.enforce();
   }
 
-  /** Whether the cluster has a value for this parameter, under any of its names. */
+  /** Whether the log decides this parameter, under any of its names. */
   has(name: string): boolean {
     const parameter = clusterParameterOf(name);
     return parameter !== undefined && this.#inForce.has(parameter);
@@ -59,18 +59,22 @@ export class ClusterParameters {
   enforce(): void {
     const former = this.#inForce;
     this.#inForce = new Map();
-    for (const { field } of former.keys()) {
-      Reflect.set(this.#settings, field, Reflect.get(this.#configured, field));
-    }
+    for (const parameter of former.keys()) Object.assign(this.#settings, this.#resetOf(parameter));
     for (const { name, value } of this.log.copy.list) {
       const parameter = clusterParameterOf(name);
-      const change = parameter?.parse?.(value, this.#settings);
       // A later release may know more names and values.
-      if (parameter === undefined || typeof change !== 'object') continue;
+      if (parameter === undefined) continue;
+      const change =
+        value === null ? this.#resetOf(parameter) : parameter.parse?.(value, this.#settings);
+      if (typeof change !== 'object') continue;
       Object.assign(this.#settings, change);
       this.#inForce.set(parameter, value);
-      if (former.get(parameter) !== value) this.#report(parameter);
+      if (value !== null && former.get(parameter) !== value) this.#report(parameter);
     }
+  }
+
+  #resetOf({ field }: StoredParameter): object {
+    return { [field]: Reflect.get(this.#configured, field) as unknown };
   }
 
   #report({ name: parameter, show }: StoredParameter): void {

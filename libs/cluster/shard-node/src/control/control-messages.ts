@@ -12,7 +12,7 @@ import type {
   ShardRecord,
   SlotRange,
 } from '@kiwi/sharding';
-import type { LoggedParameter, ParameterChange } from '@kiwi/state-machine';
+import type { ParameterChange } from '@kiwi/state-machine';
 import {
   flag,
   integer,
@@ -43,7 +43,7 @@ export interface UsersAnswer {
   readonly index: number;
   readonly digest: string;
   readonly users: readonly StoredUser[] | null;
-  readonly parameters?: readonly LoggedParameter[] | undefined;
+  readonly parameters?: readonly ParameterChange[] | undefined;
   readonly isFollowing?: boolean | undefined;
   readonly subscribedBytes?: number | undefined;
 }
@@ -143,17 +143,19 @@ const user = message<StoredUser>({
   selectors: repeated(stringList),
 });
 
+const parameter = message<ParameterChange>({ name: text, value: orNull(text) });
+
 export const usersAnswer = message<UsersAnswer>({
   index: integer,
   digest: text,
   users: orNull(repeated(user)),
-  parameters: orMissing(repeated(message<LoggedParameter>({ name: text, value: text }))),
+  parameters: orMissing(repeated(parameter)),
   isFollowing: orMissing(flag),
   subscribedBytes: orMissing(integer),
 });
 
 export const parameterChanges = message<{ readonly changes: readonly ParameterChange[] }>({
-  changes: repeated(message<ParameterChange>({ name: text, value: orNull(text) })),
+  changes: repeated(parameter),
 });
 
 export const usersOffer = message<UsersOffer>({ users: repeated(user), replaces: flag });

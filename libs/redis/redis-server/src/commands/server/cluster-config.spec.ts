@@ -45,7 +45,18 @@ describe('cluster-wide parameters', () => {
     expect(await errorOf('CONFIG UNSET timeout maxclients')).toContain('not a cluster-wide');
     expect(await ask('CONFIG UNSET timeout')).toBe('OK');
     expect(await ask('CONFIG GET timeout')).toEqual(['timeout', '500']);
-    expect(logged()).toEqual([{ name: 'notify-keyspace-events', value: '' }]);
+    expect(logged()).toEqual([
+      { name: 'notify-keyspace-events', value: '' },
+      { name: 'timeout', value: null },
+    ]);
+  });
+
+  it('follow the order of the log when CONFIG UNSET overtakes the reply to CONFIG SET', async () => {
+    const { log } = server.redis.context.parameters;
+    const change = log.change.bind(log);
+    log.change = (changes) => change([...changes, { name: 'timeout', value: null }]);
+    expect(await ask('CONFIG SET timeout 9')).toBe('OK');
+    expect(await ask('CONFIG GET timeout')).toEqual(['timeout', '500']);
   });
 
   it('change at their place in a transaction, and only if it runs', async () => {
@@ -66,9 +77,14 @@ describe('cluster-wide parameters', () => {
     expect(await ask('SET k v')).toBe('OK');
   });
 
-  it('stay local while a member runs an earlier release', async () => {
+  it('stay local while a member runs an earlier release, until a later CONFIG UNSET', async () => {
     Object.defineProperty(server.redis.context.parameters.log, 'isEnabled', { value: false });
     expect(await ask('CONFIG SET timeout 9')).toBe('OK');
     expect([logged(), server.settings.timeoutS]).toEqual([[], 9]);
+    Object.defineProperty(server.redis.context.parameters.log, 'isEnabled', { value: true });
+    await ask('CONFIG UNSET maxmemory');
+    expect(server.settings.timeoutS).toBe(9);
+    await ask('CONFIG UNSET timeout');
+    expect(server.settings.timeoutS).toBe(500);
   });
 });

@@ -193,6 +193,21 @@ it('a client may take its time over one reply that exceeds the limit', async () 
 
 describe('maxmemory-clients', () => {
   it.each([
+    ['a reply', ['GET k']],
+    ['messages', ['SUBSCRIBE c']],
+    ['a transaction', ['MULTI', ...times(200, () => `SET k ${textOf(10_000)}`)]],
+  ])('spares the others when an exempt client exceeds it with %s', async (_, lines) => {
+    const { run, connect, flood, wait } = await start();
+    await run(`SET k ${textOf(2_000_000)}`);
+    await run('CONFIG SET maxmemory-clients 1mb');
+    const clients = [connect('PING').accept(), connect('CLIENT NO-EVICT ON', ...lines)];
+    await flood(200);
+    clients.push(connect('GET k'));
+    await wait(1);
+    expect(closed(clients)).toEqual([false, false, true]);
+  });
+
+  it.each([
     ['maxmemory-clients 1mb', true],
     ['maxmemory-clients 1% maxmemory 100mb', true],
     ['maxmemory-clients 5% maxmemory 100mb', false],

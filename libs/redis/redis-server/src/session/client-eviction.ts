@@ -129,15 +129,19 @@ export class ClientEviction {
     this.#stepBytes = Math.floor(Math.min(limitBytes / 16, pendingReplyBytesMax));
   }
 
+  /** Exempt clients do not count, or one of them could have all others disconnected in vain. */
   #keepConfigured(usage: Usage, bytesMax: number): void {
-    let inputBytes = sumOf(usage.clients, (client) => client.inputBytes);
-    const fits = () => inputBytes + usage.bytes <= bytesMax;
-    if (fits()) return;
+    const clients = usage.clients.filter(({ isEvictable }) => isEvictable);
     const sizeOf = (client: EvictableClient) => client.inputBytes + unreadBytesOf(client);
-    for (const client of usage.clients.toSorted((a, b) => sizeOf(b) - sizeOf(a))) {
+    const ownSizeOf = (client: EvictableClient) => client.inputBytes + ownBytesOf(client);
+    let [bytes, ownBytes] = [sumOf(clients, sizeOf), sumOf(clients, ownSizeOf)];
+    // The first sum repeats shared messages, and the second includes those of exempt clients.
+    const fits = () => Math.min(bytes, ownBytes + this.messages.bytes) <= bytesMax;
+    if (fits()) return;
+    for (const client of clients.sort((a, b) => sizeOf(b) - sizeOf(a))) {
       if (fits()) return;
-      if (!client.isEvictable) continue;
-      inputBytes -= client.inputBytes;
+      bytes -= sizeOf(client);
+      ownBytes -= ownSizeOf(client);
       this.#evict(client, usage, 'maxmemory-clients');
     }
   }

@@ -227,7 +227,10 @@ export class SessionTransactions {
 
   /** Rejects a command when it arrives. If it belongs to a transaction, all of that fails. */
   reject(line: string): void {
-    if (this.openQueue !== null) this.openQueue.failed = true;
+    if (this.openQueue !== null) {
+      this.openQueue.failed = true;
+      this.openQueue.rejection ??= line;
+    }
     this.session.refuse(line);
   }
 
@@ -279,7 +282,9 @@ export class SessionTransactions {
 
   /** An error line that says why EXEC must not run, or null. */
   private refusalOf(queue: TransactionQueue): string | null {
-    const { context } = this.session;
+    const { context, isGuest } = this.session;
+    // The client of a guest got QUEUED from its own process, so it has seen no previous error.
+    if (isGuest && queue.rejection !== null) return abortedBecause(queue.rejection);
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
     if (!context.node.isMember) return notAMember;
     if (this.session.mode === 'redirect') {

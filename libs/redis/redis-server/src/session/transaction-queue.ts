@@ -40,6 +40,8 @@ export class TransactionQueue {
   readonly commands: QueuedCommand[] = [];
   /** Whether a command was rejected when it arrived. Then EXEC rejects the transaction. */
   failed = false;
+  /** The error line of the first such command. */
+  rejection: string | null = null;
   /** The token, if the first command is ONCE. */
   once: Once | null = null;
   readonly #bytesMax: number;

@@ -30,6 +30,18 @@ it('a client loses its connection with its evicted guest, unless it is exempt', 
   expect(exempt.destroyed).toBe(false);
 });
 
+it('a transaction for a full shard is aborted with the cause', async () => {
+  await other.command('CONFIG', 'SET', 'maxmemory', '1');
+  const key = shards.keyOf(1);
+  const client = await shards.server(0).connect();
+  const run = async (...args: string[]) => String(await client.raw(args));
+  await run('MULTI');
+  expect(await run('SET', key, '1')).toBe('+QUEUED\r\n');
+  expect(await run('EXEC')).toMatch(/^-EXECABORT .* because of: OOM command not allowed/);
+  expect(await run('EXISTS', key)).toBe(':0\r\n');
+  await client.close();
+});
+
 it('the messages of another shard are held once for all slow subscribers', async () => {
   const subscribers = Array.from({ length: 10 }, () => connect('SUBSCRIBE c').accept(1));
   await until(() => subscribers.every(({ received }) => received !== ''));

@@ -34,7 +34,7 @@ const refusals = [
   /^MOVED \d+ /,
   exclusion,
   /^ERR This command needs every member of the cluster/,
-  // If another shard refuses a command of a transaction, the client does not see that error.
+  // The reply to the refused command has named the cause.
   /^EXECABORT Transaction discarded because of previous errors/,
 ];
 const discardedBecause = 'EXECABORT Transaction discarded because of: ';

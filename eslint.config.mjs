@@ -104,7 +104,7 @@ export default [
       'libs/operation/restore/src/backup/**/*.ts',
       'libs/raft/{checkpoint-storage,discovery,raft-transport,replica}/src/**/*.ts',
       'libs/raft/log-storage/src/{log,segments}/**/*.ts',
-      'libs/redis/{coordinator,redis-following,redis-server,redis-shards}/src/**/*.ts',
+      'libs/redis/{coordinator,redis-following,redis-search,redis-server,redis-shards}/src/**/*.ts',
     ],
     ignores: [
       '**/*.spec.ts',

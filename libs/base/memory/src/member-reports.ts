@@ -15,9 +15,14 @@ interface Entry extends MemoryReport {
   readonly atMs: number;
   /** The size of this node's data when the report came. */
   readonly contentBytes: number;
+  /** The smallest such size since the member's memory became full. */
+  readonly tooLargeBytes: number;
   /** The capacity that the member named when it was last full. */
   readonly named: (MemoryCapacity & { readonly atMs: number }) | undefined;
 }
+
+const lacksMemory = (capacity: MemoryCapacity | null): boolean =>
+  capacity !== null && Math.min(capacity.heapBytes, capacity.totalBytes) < Infinity;
 
 /** The last report of each other member. All hold the same data, so the smallest voter decides. */
 export class MemberReports {
@@ -38,10 +43,22 @@ export class MemberReports {
   }
 
   add(member: string, report: MemoryReport, atMs: number): void {
-    const named = report.capacity ? { ...report.capacity, atMs } : this.get(member)?.named;
+    const last = this.get(member);
+    const named = report.capacity ? { ...report.capacity, atMs } : last?.named;
     const { contentBytes } = this.#ledger.data;
-    const room = report.room ?? this.get(member)?.room;
-    this.#entries.set(member, { ...report, room, member, atMs, contentBytes, named });
+    const room = report.room ?? last?.room;
+    // Writers that outpace eviction would otherwise raise its target with every report.
+    const wasFull = last && lacksMemory(last.capacity) && atMs - last.atMs <= validMs.complaint;
+    const tooLargeBytes = Math.min(contentBytes, wasFull ? last.tooLargeBytes : Infinity);
+    this.#entries.set(member, {
+      ...report,
+      room,
+      member,
+      atMs,
+      contentBytes,
+      tooLargeBytes,
+      named,
+    });
   }
 
   review(voters: readonly string[], nowMs: number): void {
@@ -71,13 +88,13 @@ export class MemberReports {
   excess(limit: 'heap' | 'memory'): number {
     const { data } = this.#ledger;
     let bytes = 0;
-    for (const { capacity, contentBytes } of this.full) {
+    for (const { capacity, tooLargeBytes } of this.full) {
       const { heapBytes, totalBytes } = capacity as MemoryCapacity;
       if (data.disk === null) {
         const bytesMax = limit === 'heap' ? heapBytes : totalBytes;
         bytes = Math.max(bytes, this.#ledger.dataBytes(limit) - bytesMax);
-      } else if (limit === 'memory' && Math.min(heapBytes, totalBytes) < Infinity) {
-        const bytesMax = Math.min(totalBytes, contentBytes * (1 - sharePerReport));
+      } else if (limit === 'memory' && lacksMemory(capacity)) {
+        const bytesMax = Math.min(totalBytes, tooLargeBytes * (1 - sharePerReport));
         bytes = Math.max(bytes, data.contentBytes - bytesMax);
       }
     }

@@ -77,6 +77,8 @@ export const beforeCheckpoint: readonly Command[] = [
     'FT.SUGADD titles Runner 10 PAYLOAD item:2',
     ...times(9, (n) => `FT.SUGADD titles run${n} ${n}`),
     'CONFIG SET notify-keyspace-events Ex timeout 3600 hash-max-listpack-entries 64',
+    'CONFIG SET busy-reply-threshold 9000',
+    'CONFIG UNSET busy-reply-threshold',
   ),
   ...times(3, (n) => [
     ...words(`HSET zone:${n} name Katzen rank ${(n - 1) / 2} area`),
@@ -181,6 +183,7 @@ export function questionsFor(nodes: { shards: number; isRestored: boolean }): Qu
     'CONFIG GET hash-max-listpack-entries',
     'CONFIG GET search-timeout',
     'CONFIG GET timeout',
+    'CONFIG GET busy-reply-threshold',
     // The transaction has used this token.
     'ONCE both INCR {pair}a',
   );

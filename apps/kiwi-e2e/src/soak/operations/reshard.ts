@@ -80,11 +80,13 @@ async function change({ cluster, dice, plan, print }: Stage, rounds: Rounds, to:
   const command = operate(cluster.node(0), 'reshard', String(to), '--allow-pause');
   await Promise.race([until('the change has begun', () => true), command]);
   for (let round = 0; round < plan.rounds; round++) {
-    // Each fault comes at a random point of its part of the change.
-    const share = ((round + dice.next()) / plan.rounds) * 0.8;
+    // Each fault comes at a random point of its part of the change. Of several kinds, the first
+    // of each comes at once, because slots keep moving while the cluster recovers.
+    const isEarly = plan.faults.length > 1 && round < plan.faults.length;
+    const share = isEarly ? 0 : ((round + dice.next()) / plan.rounds) * 0.8;
     await until(
       'slots move',
-      (one) => one.moved.slots >= share * (one.moved.slots + one.left.slots),
+      (one) => one.moved.slots > share * (one.moved.slots + one.left.slots),
     );
     await rounds.fault({ counts: isMoving });
   }

@@ -22,7 +22,10 @@ export class Rounds {
 
   constructor(stage: Stage, workloads: readonly (readonly [string, Workload])[]) {
     this.#stage = stage;
-    this.#hits = new Map(stage.dice.shuffled(stage.plan.faults).map((name) => [name, 0]));
+    // A restart can outlast the operation, so the faults without one come first.
+    const restarts = (name: string) => Number(name !== 'pause' && name !== 'partition');
+    const faults = stage.dice.shuffled(stage.plan.faults).sort((a, b) => restarts(a) - restarts(b));
+    this.#hits = new Map(faults.map((name) => [name, 0]));
     this.#victimOffset = stage.dice.below(1000);
     this.#all = workloads.flatMap(([name, workload]) =>
       workload.create(stage).map((clients) => ({ name, workload, clients })),

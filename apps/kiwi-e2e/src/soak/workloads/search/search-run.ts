@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@kiwi/kernel';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep, waitUntil, withClient } from '@kiwi/test-cluster';
+import { ask, sleep, waitUntil, withClient } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { expectNone } from '../../stage/stage.ts';
 import type { Stage } from '../../stage/stage.ts';
@@ -88,14 +88,18 @@ export class SearchRun implements Clients {
 
   /** The index of each node must have exactly the notes that exist. */
   async check(): Promise<void> {
-    for (const node of this.#stage.cluster.nodes) {
-      await withClient(node, async (client) => {
-        const checks = this.#notes.map(async (known, n) => {
-          const exists = known ?? plainReply(await client.command('EXISTS', `note:${n}`)) === 1;
-          await this.#expectNote(client, n, exists);
-        });
-        await Promise.all(checks);
-      });
+    const { cluster } = this.#stage;
+    const present: number[] = [];
+    for (const [n, known] of this.#notes.entries()) {
+      if (known ?? (await ask(cluster.node(0), 'EXISTS', `note:${n}`)) === 1) present.push(n);
+    }
+    for (let from = 0; from < this.#notes.length; from += 1000) {
+      const keys = present.filter((n) => n >= from && n < from + 1000).map((n) => `note:${n}`);
+      const query = ['FT.SEARCH', 'notes', `@n:[${from} ${from + 999}]`, 'NOCONTENT'];
+      query.push('SORTBY', 'n', 'LIMIT', '0', '1000');
+      for (const node of cluster.nodes) {
+        await withClient(node, (client) => this.#expect(client, query, [keys.length, ...keys]));
+      }
     }
   }
 
@@ -121,7 +125,8 @@ export class SearchRun implements Clients {
       this.#notes[n] = null;
       await this.#expect(client, exists ? `HSET note:${n} n ${n}` : `DEL note:${n}`, 1);
       this.#notes[n] = exists;
-      await this.#expectNote(client, n, exists);
+      const query = ['FT.SEARCH', 'notes', `@n:[${n} ${n}]`, 'NOCONTENT'];
+      await this.#expect(client, query, exists ? [1, `note:${n}`] : [0]);
     }
     await this.#expect(
       client,
@@ -129,11 +134,6 @@ export class SearchRun implements Clients {
       this.#expected[n % queries.length],
     );
     this.operations++;
-  }
-
-  #expectNote(client: RespClient, n: number, exists: boolean): Promise<void> {
-    const query = ['FT.SEARCH', 'notes', `@n:[${n} ${n}]`, 'NOCONTENT'];
-    return this.#expect(client, query, exists ? [1, `note:${n}`] : [0]);
   }
 
   /** A wrong reply ends the run. An unavailable node only makes this reject. */

@@ -39,7 +39,7 @@ export const presets: Readonly<Record<string, Preset>> = {
   cache: { workloads: ['cache'], faults: [], rounds: 0, nodes: 1, serverFlags: [] },
   follow: { workloads: ['follow'], rounds: 10, downMs: 0, readySeconds: 60, serverFlags: [] },
   once: {
-    ...{ workloads: ['once'], during: 'reshard', shards: [2, 1], keys: 20_000 },
+    ...{ workloads: ['once'], during: 'reshard', shards: [2, 1], keys: 100_000 },
     ...{ roundsBefore: 9, rounds: 11, downMs: 0, readySeconds: 120 },
     serverFlags: ['--checkpoint-log-bytes=1048576'],
   },

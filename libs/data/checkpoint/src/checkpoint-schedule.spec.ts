@@ -40,6 +40,29 @@ describe('checkpoints of data in memory', () => {
     expect(schedule.isDue).toBe(false);
   });
 
+  it('are too large for a peer from a mass deletion until one that began after it is saved', () => {
+    const { keyspace, schedule } = setUp(null);
+    keyspace.databases[0]?.put('key', 'x'.repeat(6 * mebibyte));
+    schedule.logBytes(mebibyte);
+    expect(schedule.hasShrunk).toBe(false);
+    schedule.saveBegun();
+    keyspace.flushAll();
+    expect(schedule.hasShrunk).toBe(true);
+    schedule.saved(0);
+    schedule.saveBegun();
+    expect(schedule.hasShrunk).toBe(true);
+    schedule.saved(0);
+    expect(schedule.hasShrunk).toBe(false);
+  });
+
+  it('are too large for a peer if the log deletes what a restart has loaded', () => {
+    const { keyspace, schedule } = setUp(null);
+    keyspace.databases[0]?.put('key', 'x'.repeat(6 * mebibyte));
+    schedule.loaded();
+    keyspace.flushAll();
+    expect(schedule.hasShrunk).toBe(true);
+  });
+
   it('come sooner while writes pause, but not before the configured amount of log', () => {
     const { keyspace, schedule, world } = setUp(null);
     const logAfterWrite = (pauseMs: number, configured = mebibyte): number => {

@@ -35,7 +35,11 @@ const rewriteShareOfWhole = 1 / 8;
  */
 const rewriteShareOfWritten = 1 / 2;
 
-type ScheduledKeyspace = Pick<Keyspace, 'disk' | 'changes' | 'changesSinceCut'>;
+/** The working memory of a peer covers this much data beyond those that it is meant to hold. */
+const shrunkShare = 1 / 8;
+const shrunkBytesMin = 4 << 20;
+
+type ScheduledKeyspace = Pick<Keyspace, 'disk' | 'changes' | 'changesSinceCut' | 'contentBytes'>;
 
 /** Decides when checkpoints are due, and how much each one does to keep the files small. */
 export class CheckpointSchedule {
@@ -48,6 +52,9 @@ export class CheckpointSchedule {
   /** The keyspace's count of changes, and since when it has been the same. */
   #changes = 0;
   #changedMs: number;
+  /** The largest size of the data since the newest checkpoint began, and since the last attempt. */
+  #peakBytes = 0;
+  #attemptPeakBytes = 0;
 
   /** @param now returns monotonic milliseconds */
   constructor(
@@ -69,7 +76,9 @@ export class CheckpointSchedule {
     // A checkpoint would have to move all remaining keys at once.
     if (this.#keyspace.disk?.isMoving) return Number.MAX_SAFE_INTEGER;
     if (this.#keyspace.disk !== null) return configuredBytes;
-    const share = this.#isIdle() ? logPerIdleCheckpoint : logPerCheckpoint;
+    const nowMs = this.#now();
+    this.#recount(nowMs);
+    const share = nowMs - this.#changedMs >= idleMs ? logPerIdleCheckpoint : logPerCheckpoint;
     return Math.max(configuredBytes, this.#checkpointBytes * share);
   }
 
@@ -87,6 +96,25 @@ export class CheckpointSchedule {
     return disk.records.freedBytes >= dueBytes;
   }
 
+  /**
+   * Whether loading the newest checkpoint and replaying its log takes far more memory than the
+   * present data. A new member is admitted by their present size, so it may lack that memory.
+   */
+  get hasShrunk(): boolean {
+    const { disk, contentBytes } = this.#keyspace;
+    const slackBytes = Math.max(shrunkBytesMin, contentBytes * shrunkShare);
+    return disk === null && this.#peakBytes > contentBytes + slackBytes;
+  }
+
+  /** Notes that a checkpoint has replaced the data. */
+  loaded(): void {
+    this.#peakBytes = this.#keyspace.contentBytes;
+  }
+
+  saveBegun(): void {
+    this.#attemptPeakBytes = this.#keyspace.contentBytes;
+  }
+
   /** Notes a checkpoint that wrote so many bytes. Returns the pages for the next one to copy. */
   saved(writtenBytes: number): readonly string[] {
     const bytes =
@@ -95,18 +123,21 @@ export class CheckpointSchedule {
         : writtenBytes * rewriteShareOfWritten;
     const pages = this.#files.pagesToRewrite(Math.max(rewriteBytesMin, bytes));
     this.#savedMs = this.#now();
+    this.#peakBytes = this.#attemptPeakBytes;
     this.#loadedKeysAtSave = this.#keyspace.disk?.statistics.loadedKeys ?? 0;
     this.#hasPagesToRewrite = pages.length > 0;
     return pages;
   }
 
-  #isIdle(): boolean {
-    const nowMs = this.#now();
+  #recount(nowMs: number): void {
     // Every entry asks, and the count is a sum over all databases.
-    if (this.#changes > 0 && nowMs - this.#changedMs < recountMs) return false;
+    if (this.#changes > 0 && nowMs - this.#changedMs < recountMs) return;
     const { changes } = this.#keyspace;
-    if (changes !== this.#changes) [this.#changes, this.#changedMs] = [changes, nowMs];
-    return nowMs - this.#changedMs >= idleMs;
+    if (changes === this.#changes) return;
+    [this.#changes, this.#changedMs] = [changes, nowMs];
+    const { contentBytes } = this.#keyspace;
+    this.#peakBytes = Math.max(this.#peakBytes, contentBytes);
+    this.#attemptPeakBytes = Math.max(this.#attemptPeakBytes, contentBytes);
   }
 
   get #checkpointBytes(): number {

@@ -53,10 +53,10 @@ export interface CheckpointStoreOptions {
   /** Default: there is always memory for a peer's state in addition to the current one. */
   readonly memory?: StateMemory;
   /**
-   * Called when damaged pages were found. They count as changed, so the next checkpoint repairs
-   * them from memory. It should be made at once.
+   * Makes a checkpoint at once, even if nothing has changed, and never rejects. The store asks for
+   * one to repair damaged pages from memory, and to spare a peer data that have been deleted.
    */
-  readonly onDamaged?: () => void;
+  readonly requestSave?: () => Promise<unknown>;
   /** With this, a checkpoint that is not urgent takes only a small share of the time. */
   readonly pacing?: Pacing;
   /** Receives each checkpoint as it begins. The promise resolves when it ends or fails. */
@@ -134,6 +134,7 @@ export class CheckpointStore implements SnapshotStore {
       uploads: uploads.map(headOf),
     });
     this.status.saveBegun();
+    this.schedule.saveBegun();
     this.#pace = pacing && new CheckpointPace(keyspace, pacing, urgency);
     const writing = this.#write(cut, uploads, meta, snapshot.index);
     const saving = writing
@@ -220,10 +221,11 @@ export class CheckpointStore implements SnapshotStore {
     }
   }
 
-  read(): Promise<SnapshotReader | null> {
+  async read(): Promise<SnapshotReader | null> {
+    if (this.schedule.hasShrunk) await this.#options.requestSave?.();
     const reader = this.#files.read();
-    if (reader === null) return Promise.resolve(null);
-    return Promise.resolve({
+    if (reader === null) return null;
+    return {
       meta: decodeCheckpointMeta(reader.meta).snapshot,
       next: async (bytesMax) => {
         try {
@@ -234,7 +236,7 @@ export class CheckpointStore implements SnapshotStore {
         }
       },
       close: () => reader.close(),
-    });
+    };
   }
 
   /** Marks damaged pages as changed, if memory still has their content. Runs need a peer. */
@@ -253,7 +255,7 @@ export class CheckpointStore implements SnapshotStore {
       if (slices.over) await slices.yield();
     }
     this.#isHealing = false;
-    this.#options.onDamaged?.();
+    void this.#options.requestSave?.();
   }
 
   async receive(announced: SnapshotMeta): Promise<SnapshotReceiver> {
@@ -369,6 +371,7 @@ export class CheckpointStore implements SnapshotStore {
 
   #replaceWith(meta: CheckpointMeta, { keyspace, uploads }: LoadedState): void {
     this.#options.keyspace.replaceWith(keyspace);
+    this.schedule.loaded();
     this.#options.stateMachine.load(meta.snapshot.index, { ...meta, uploads });
     this.#uploadPages.committed(uploads);
   }

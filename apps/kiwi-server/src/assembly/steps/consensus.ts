@@ -203,8 +203,8 @@ function createCheckpoints(
     pacing: { clock: world.clock, capacity: memory },
     onSaving: (ended) => void turns.take(ended),
     // Errors are reported by the event `snapshotFailed`.
-    onDamaged: () =>
-      void raft()
+    requestSave: () =>
+      raft()
         .snapshot({ evenIfCurrent: true })
         .catch(() => undefined),
     logger: logger.child({ component: 'checkpoint' }),

@@ -45,7 +45,7 @@ export class CheckpointedNode {
       wallClock: () => 1_700_000_000_000 + this.#now,
       nextTurn: () => new Promise((resolve) => this.#turns.push(resolve)),
       onReplaced: () => void this.replaced++,
-      onDamaged: () => void this.damaged++,
+      requestSave: () => Promise.resolve(this.damaged++),
       logger: { ...silentLogger, warn: (event) => void this.warnings.push(event) },
       memory: {
         hasRoomFor: () => this.hasRoom,

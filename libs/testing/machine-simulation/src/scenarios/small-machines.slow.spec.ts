@@ -5,6 +5,7 @@ import { AdminClient } from '../operator/admin-client.ts';
 import { Operator } from '../operator/operator.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually, untilServing } from '../stage/waiting.ts';
+import { shortLog } from './cast.ts';
 import { reshard, setProcesses } from './resharding-cast.ts';
 import { runScenario } from './run-scenario.ts';
 
@@ -41,9 +42,14 @@ async function newMachine(stage: Stage, memoryBytes: number, settings = {}): Pro
   return machine;
 }
 
-function onOneMachine(shards: number, bytes: number, story: (stage: Stage) => Promise<void>) {
+function onOneMachine(
+  shards: number,
+  bytes: number,
+  story: (stage: Stage) => Promise<void>,
+  settings = {},
+) {
   return () =>
-    runScenario({ machines: 1, shards, startsMachines: true }, async (stage) => {
+    runScenario({ machines: 1, shards, startsMachines: true, settings }, async (stage) => {
       firstOf(stage).memoryBytes = bytes;
       firstOf(stage).start();
       await untilServing(stage);
@@ -70,6 +76,32 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
       const onDisk = await newMachine(stage, small, { 'storage-memory-bytes': 0 });
       expect((await post(stage, '/cluster/join', { address: onDisk.address })).kind).toBe('done');
     }),
+    timeoutMs,
+  );
+
+  it(
+    'does not send deleted keys to a machine that is too small for them',
+    onOneMachine(
+      shards,
+      2 ** 31,
+      async (stage) => {
+        await store(stage, 6);
+        await send(stage, 'SAVE');
+        await send(stage, 'FLUSHALL');
+        await store(stage, 1);
+        const machine = await newMachine(stage, small);
+        expect((await post(stage, '/cluster/join', { address: machine.address })).kind).toBe(
+          'done',
+        );
+        await new Operator(stage).settle();
+        expect(rolesOf(stage)).toEqual(['voter', 'voter']);
+        const received = machine.processes.map(
+          (one) => one.server?.components.persistence.checkpointBytes ?? 0,
+        );
+        expect(Math.max(...received) / mebibyte).toBeCloseTo(1);
+      },
+      shortLog,
+    ),
     timeoutMs,
   );
 

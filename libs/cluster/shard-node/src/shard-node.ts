@@ -93,6 +93,8 @@ export class ShardNode implements ShardNetwork {
   hangs: Hangs = { hanging: [], replacements: 0 };
   /** Whether the present member is no voter, or has not caught up since it became one. */
   #isCatchingUp = false;
+  /** The commit index at the last tick while the member has a backlog from loading, or null. */
+  #backlogIndex: number | null = null;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
   readonly #agreement: PinnedAgreement;
@@ -241,6 +243,7 @@ export class ShardNode implements ShardNetwork {
     const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
     this.#member = { components, leader };
     this.member.began();
+    this.#backlogIndex = null;
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.resharding.use(components);
     this.routing.serve(components.redis.context);
@@ -253,13 +256,14 @@ export class ShardNode implements ShardNetwork {
 
   /** Call it ten times a second, once the node has started. */
   tick(): void {
-    const { raft, coordinator, persistence } = this.#components;
+    const { raft, coordinator } = this.#components;
     this.#adoption?.tick();
     this.groups.publish();
     const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
     const wasServing = this.isServing;
     const mayServe = own !== undefined && (own.role === 'voter' || this.peers.doLearnersServe);
-    const isVoter = mayServe && persistence.loading === null && !this.member.isOutdated;
+    this.#followBacklog();
+    const isVoter = mayServe && this.#backlogIndex === null && !this.member.isOutdated;
     this.#isCatchingUp = !mayServe || (this.#isCatchingUp && !this.#hasCaughtUp);
     const { stateMachine } = coordinator;
     this.isServing = isVoter && !this.#isCatchingUp && this.#agreement.isInForce(stateMachine);
@@ -272,6 +276,19 @@ export class ShardNode implements ShardNetwork {
     this.resharding.tick();
     this.#member?.leader.tick();
     this.#components.pinning.changer.tick();
+  }
+
+  /**
+   * Entries pile up while a member loads its data. Clients would wait behind them, perhaps beyond
+   * their timeouts, so other members serve until it is at most a tick behind, or has to lead.
+   */
+  #followBacklog(): void {
+    const { raft, persistence } = this.#components;
+    const isBehind =
+      this.#backlogIndex !== null &&
+      raft.role !== 'leader' &&
+      raft.status.appliedIndex < this.#backlogIndex;
+    this.#backlogIndex = isBehind || persistence.loading !== null ? raft.status.commitIndex : null;
   }
 
   /**

@@ -27,7 +27,10 @@ export async function controlLimit(
   await stage.scheduler.sleep(200);
   let roomBytes = 2 ** 30;
   for (const { capacity, keyspace, coordinator } of nodes) {
-    const usedBytes = limit === 'heap' ? keyspace.heapBytes : coordinator.memory.ledger.usedBytes;
+    const { ledger } = coordinator.memory;
+    // A connection that closes later would add its memory to the room.
+    const lastingBytes = ledger.usedBytes - ledger.accounts.connections.bytes;
+    const usedBytes = limit === 'heap' ? keyspace.heapBytes : lastingBytes;
     const field = limit === 'heap' ? 'heapBytes' : 'totalBytes';
     Object.defineProperty(capacity, field, { get: () => usedBytes + roomBytes });
   }

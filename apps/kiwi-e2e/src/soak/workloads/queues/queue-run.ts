@@ -188,7 +188,10 @@ export class QueueRun implements Clients {
     let openCount = Infinity;
     let ranAt = performance.now();
     let queuedAt = ranAt;
-    while (performance.now() < Math.min(ranAt + patienceMs, Math.max(ranAt, queuedAt) + runMs)) {
+    for (;;) {
+      // The check of another workload can block this thread for seconds, so only the time before
+      // a look at the jobs counts as waited.
+      const lookedAt = performance.now();
       const open = [...this.#jobs.values()].filter(
         (job) => job.acceptedAt !== undefined && job.runs === 0,
       );
@@ -197,6 +200,7 @@ export class QueueRun implements Clients {
       openCount = open.length;
       const queued = await this.#read(this.#kind.queues);
       if (open.some((job) => queued.has(job.name))) queuedAt = performance.now();
+      if (lookedAt >= Math.min(ranAt + patienceMs, Math.max(ranAt, queuedAt) + runMs)) return;
       await sleep(200);
     }
   }

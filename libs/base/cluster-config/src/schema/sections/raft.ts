@@ -31,8 +31,8 @@ export const raft = {
   directStreams: boolean({
     default: false,
     doc:
-      'Whether this node sends Raft messages without HTTP/2 instead of over gRPC. This is ' +
-      'faster, but gRPC tools cannot read the traffic. Members with different values work ' +
-      'together.',
+      'Whether this node sends Raft messages without HTTP/2 instead of over gRPC. Any gain in ' +
+      'throughput is small, and gRPC tools cannot read the traffic. Members with different ' +
+      'values work together.',
   }),
 };

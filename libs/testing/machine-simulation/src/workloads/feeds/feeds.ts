@@ -20,6 +20,12 @@ import { Writers } from './writers.ts';
 const expiryLagMs = 10_000;
 const archivePauseMs = 2_000;
 
+interface Archivist {
+  /** Resolves when the archive has all records that exist now. */
+  catchUp(): Promise<void>;
+  stop(): Promise<void>;
+}
+
 /** Each change has one record, and readers, groups and copies miss none without being told. */
 export const feeds: Workload = {
   name: 'feeds',
@@ -44,11 +50,11 @@ export const feeds: Workload = {
     add(1, 2, () => (client) => readers.tryFloor(client));
     add(2, 1, () => (client) => groups.consume(client));
     add(1, 4, () => (client) => copies.take(client));
-    const stopArchive = stage.plan.resharding === null ? null : keepArchive(stage, twins);
+    const archivist = stage.plan.resharding === null ? null : keepArchive(stage, twins);
 
     const check = () =>
       withClient(stage, 'feeds-reader', {}, async (client) => {
-        await stopArchive?.();
+        await archivist?.stop();
         const history = await finalHistory(stage, client, twins, writers.keys);
         writers.check(history.complete);
         readers.check(history, writers);
@@ -57,6 +63,11 @@ export const feeds: Workload = {
       });
     return running(stage, clients, {
       probe: (client, key) => probe(stage, client, key, twins),
+      async stop() {
+        await clients.stop();
+        // Next, the run may suspend all machines until emptied shards have dropped their records.
+        await archivist?.catchUp();
+      },
       check,
     });
   },
@@ -64,20 +75,30 @@ export const feeds: Workload = {
 
 /**
  * The checks need every record, and a retired shard keeps its own for only two minutes. So this
- * reader has no mishaps and no long pauses. Returns a function that stops it.
+ * reader has no mishaps and no long pauses.
  */
-function keepArchive(stage: Stage, twins: TwinFeeds): () => Promise<void> {
+function keepArchive(stage: Stage, twins: TwinFeeds): Archivist {
+  const { scheduler } = stage;
   let isStopped = false;
+  let completeUntilMs = -Infinity;
   const options = { patienceMs: stage.plan.requestTimeoutMs };
   const reading = withClient(stage, 'feeds-archivist', options, async (client) => {
     while (!isStopped) {
-      if (!(await twins.archive(client))) client.close();
-      await stage.scheduler.sleep(archivePauseMs);
+      const askedMs = scheduler.now;
+      if (await twins.archive(client)) completeUntilMs = askedMs;
+      else client.close();
+      await scheduler.sleep(archivePauseMs);
     }
-  }).catch((error: unknown) => stage.scheduler.abort(error));
-  return () => {
-    isStopped = true;
-    return reading;
+  }).catch((error: unknown) => scheduler.abort(error));
+  return {
+    async catchUp() {
+      const wantedMs = scheduler.now;
+      while (completeUntilMs < wantedMs) await scheduler.sleep(archivePauseMs);
+    },
+    stop() {
+      isStopped = true;
+      return reading;
+    },
   };
 }
 

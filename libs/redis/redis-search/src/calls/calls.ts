@@ -11,7 +11,7 @@ import { withoutPause } from './without-pause.ts';
 /** How often calls that wait are asked whether they must end. */
 const lookMs = 10;
 
-const stopping = new CommandError('TRYAGAIN This node is stopping');
+export const stopping = new CommandError('TRYAGAIN This node is stopping');
 const stoppedMidway = new CommandError('INDETERMINATE This node has stopped during the command');
 const noRoom = new CommandError(
   'OOM The results of the running queries do not fit into the memory of this node. Ask for fewer rows or fields',

@@ -16,6 +16,7 @@ import {
 } from '@kiwi/state-machine';
 import type { CatalogOutcome } from '@kiwi/state-machine';
 import type { Call } from '../calls/call.ts';
+import { stopping } from '../calls/calls.ts';
 import type { Calls } from '../calls/calls.ts';
 import { Signal } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
@@ -61,7 +62,13 @@ export class ShardAnswers {
     const work = this.#calls.run((call) => this.#handle(call, guest, request), {
       isCancelled: () => guest.closed,
     });
-    guest.replyLater(work.catch((error: unknown) => () => guest.refuse(this.#lineOf(error))));
+    guest.replyLater(work.catch((error: unknown) => () => this.#fail(guest, error)));
+  }
+
+  #fail(guest: Session, error: unknown): void {
+    // A broken stream makes the client's process repeat a read at another member.
+    if (error === stopping) guest.destroy();
+    else guest.refuse(this.#lineOf(error));
   }
 
   *#handle(call: Call, guest: Session, request: string): Task<() => void> {

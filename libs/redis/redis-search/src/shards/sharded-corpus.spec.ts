@@ -158,6 +158,19 @@ describe('a query with shards', () => {
     expect(await counted).toEqual([11]);
   });
 
+  it('looks for another member of a shard when the one that runs it stops', async () => {
+    const client = await start();
+    await client.ask('FT.SYNUPDATE i g fruit kiwi');
+    // Only shard 2 lacks the new definition, so the query waits there.
+    await shards.coordinator(1).commit(catalogCopyFrame.of({ catalog: catalogOf(0).current }));
+    const counted = client.ask(countAll);
+    const { redis } = shards.server(2);
+    const guests = () => redis.context.shards?.routing.sessions ?? [];
+    await until(() => guests().some(({ gate }) => gate.barrier === 'laterReply'));
+    await redis.stop(0);
+    expect(await counted).toMatch(/^-CLUSTERDOWN No member of shard 2 answered/);
+  });
+
   it('has cursors in its own process', async () => {
     const client = await start();
     const first = await client.ask('FT.AGGREGATE i * LOAD 1 @n WITHCURSOR COUNT 40');

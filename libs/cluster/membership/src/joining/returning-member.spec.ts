@@ -189,6 +189,24 @@ describe('a member that no leader contacts', () => {
     expect(changes).toEqual([{ readdress: [{ id: '3', address: 'new:1' }] }]);
   });
 
+  it('records both addresses if it and another member have only the old one of each other', async () => {
+    jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
+    await lastAddress.note('old:1');
+    status.leader = '1';
+    answers.set('one:2', leading([2, 'two:2'], [3, 'new:1']));
+    const unaware = { ...leading([3, 'old:1']), committed: { index: 9, term: 1 } };
+    answers.set('two:2', { ...unaware, nodeId: 7 });
+    await member.check();
+    expect(changes).toEqual([]);
+    answers.set('two:2', { ...unaware, nodeId: 2 });
+    await member.check();
+    const readdress = [
+      { id: '3', address: 'new:1' },
+      { id: '2', address: 'two:2' },
+    ];
+    expect(changes).toEqual([{ readdress }]);
+  });
+
   it('does not ask at its old address, because others may reach it by another one', async () => {
     await lastAddress.note('new:1');
     expect((await LastAddress.open(directory)).address).toBe('new:1');

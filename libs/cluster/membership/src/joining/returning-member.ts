@@ -9,6 +9,12 @@ import type { ClusterView } from '../cluster-view.ts';
 const checkMinMs = 1_000;
 const checkMaxMs = 8_000;
 
+/** A member and its new address. */
+interface Move {
+  readonly id: string;
+  readonly address: string;
+}
+
 export interface ReturningMemberOptions {
   readonly raft: Pick<RaftNode, 'changeMembership'> & {
     readonly status: Pick<RaftNode['status'], 'id' | 'leader' | 'commitIndex'>;
@@ -160,28 +166,41 @@ export class ReturningMember {
     const isRecorded = view.find(String(id))?.address === address;
     // A request would be refused if this node listens on all interfaces, and so at its old address.
     if (!isRecorded && view.members.length === 1) return this.#recordItself(address);
-    if (!isRecorded || (leader !== address && !knows(await remote.identify(leader))))
-      return this.#askToBeMoved(leader);
+    if (!isRecorded) return this.#askToBeMoved(leader);
+    const ofLeader = leader === address ? null : await remote.identify(leader);
+    if (ofLeader !== null && !knows(ofLeader)) return this.#askToBeMoved(leader);
     const { commitIndex, leader: leaderId } = raft.status;
-    let isKnownToAll = true;
-    for (const other of view.members) {
-      if (other.id === id || String(other.id) === leaderId) continue;
-      const identity = await remote.identify(other.address).catch(() => null);
-      if (identity !== null && knows(identity)) continue;
-      // A member that lags may still find the address in the log.
-      const isCurrent = (identity?.committed?.index ?? -1) >= commitIndex;
-      if (isCurrent) return this.#recordItself(leader);
-      isKnownToAll = false;
-    }
-    if (isKnownToAll) await lastAddress.note(address);
+    const others = view.members.filter((one) => one.id !== id && String(one.id) !== leaderId);
+    const answers = await Promise.all(others.map((one) => this.#identifyPeer(one, ofLeader)));
+    const unaware = answers.filter(({ identity }) => identity === null || !knows(identity));
+    if (unaware.length === 0) return lastAddress.note(address);
+    // A member that lags may still find the address in the log.
+    if (unaware.every(({ identity }) => (identity?.committed?.index ?? -1) < commitIndex)) return;
+    // The entry has the addresses of all members, so an old one in it would cut that member off.
+    const moves = answers.flatMap(({ move }) => move ?? []);
+    await this.#recordItself(leader, moves);
+  }
+
+  /** Also tries the address that the leader has, because two members may lack each other's. */
+  async #identifyPeer(
+    peer: { readonly id: number; readonly address: string },
+    ofLeader: NodeIdentity | null,
+  ): Promise<{ identity: NodeIdentity | null; move?: Move }> {
+    const identify = (address: string) => this.#options.remote.identify(address).catch(() => null);
+    const identity = await identify(peer.address);
+    const { address } = ofLeader?.members.find(({ nodeId }) => nodeId === peer.id) ?? peer;
+    if (identity !== null || address === peer.address) return { identity };
+    const found = await identify(address);
+    if (found?.nodeId !== peer.id) return { identity: null };
+    return { identity: found, move: { id: String(peer.id), address } };
   }
 
   /** A leader refuses a request for an address that it knows, so this node leads for a moment. */
-  async #recordItself(leader: string): Promise<void> {
+  async #recordItself(leader: string, otherMoves: readonly Move[] = []): Promise<void> {
     const { raft, remote, view, logger } = this.#options;
     const { id: nodeId, address } = view.self;
     if (leader !== address) await remote.ask(leader, { type: 'transferLeader', target: nodeId });
-    await raft.changeMembership({ readdress: [{ id: String(nodeId), address }] });
+    await raft.changeMembership({ readdress: [{ id: String(nodeId), address }, ...otherMoves] });
     logger.info('address_changed', { nodeId, address });
   }
 

@@ -9,6 +9,8 @@ const requestBytesMax = 16 * 1024 * 1024;
 
 /** Writes the replies of several shards in the order of the client's commands. */
 export class ReplyOrder {
+  /** The number of replies that it has written. */
+  deliveries = 0;
   private readonly session: Session;
   /** A function writes something of this process in its turn. */
   private readonly waiting = new Queue<OrderedCall | (() => void)>();
@@ -101,6 +103,7 @@ export class ReplyOrder {
         if (typeof reply === 'string') output.raw(reply);
         else for (const piece of reply) output.raw(piece);
         this.requestBytes -= next.requestBytes;
+        this.deliveries++;
         next.delivered();
       }
       queue.shift();

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { keySlot } from '@kiwi/keyspace';
 import { MemoryServer, until } from '@kiwi/redis-server/testing';
@@ -7,6 +7,7 @@ import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { cancelFrame, countFrame } from '@kiwi/state-machine';
 import { inSoak } from '@kiwi/test-needs';
 import { MemoryShards } from '../testing/memory-shards.ts';
+import { Retries } from './retries.ts';
 
 let shards: MemoryShards;
 /** A key of each shard, and another one of shard 0. */
@@ -40,6 +41,7 @@ async function upTo(move: AsyncGenerator<string, void>, step = 'DROP'): Promise<
 }
 
 afterEach(async () => {
+  jest.restoreAllMocks();
   for (const one of opened.splice(0).reverse()) await one.close();
 });
 
@@ -132,6 +134,26 @@ it('gives up a command whose slot stays frozen, and has not run it', async () =>
   ]);
   await shards.coordinator(0).commit(cancelFrame.of({ number: slotsOf(0).epoch }));
   expect(await ask(client, `GET ${a}`)).toBeNull();
+});
+
+it('does not count the time that a command spends behind earlier ones of its pipeline', async () => {
+  await start(4);
+  const forwarder = await shards.addForwarder();
+  const { clock } = forwarder.redis.context;
+  let nowMs = clock.now();
+  jest.spyOn(clock, 'now').mockImplementation(() => nowMs);
+  const turnedBack = jest.spyOn(Retries.prototype, 'forwarded');
+  const moves = [shards.move(a, 0, 1), shards.move(c, 3, 2)];
+  for (const move of moves) await upTo(move, 'FREEZE');
+
+  const client = await connect(forwarder);
+  client.write(Buffer.from(`INCR ${a}\r\nINCR ${c}\r\n`));
+  await until(() => turnedBack.mock.calls.length === 2);
+  for (const move of moves) {
+    nowMs += 0.6 * shards.requestTimeoutMs;
+    await upTo(move);
+    expect(plainReply(await client.receive())).toBe(1);
+  }
 });
 
 it('lets a wait end at its first deadline', async () => {

@@ -8,7 +8,8 @@
  * 2. When no other call of the client is in flight, the connection takes a newer table.
  * 3. The commands go out again in their order, up to the first whose keys are still moving. They
  *    always go to guests, because their replies have places already.
- * 4. That repeats until none is left. After the time-out of a request, a command gets an error.
+ * 4. That repeats until none is left. A command gets an error after the time-out of a request,
+ *    which starts again when the client gets an earlier reply.
  *
  * Invariant: the commands for one key come back in the client's order, because they have all gone
  * the same way. So none passes another.
@@ -63,6 +64,8 @@ export class Retries implements TurnBacks {
   /** The shards that have turned them back. */
   private readonly shards = new Set<number>();
   private isWorking = false;
+  /** When a round last found new replies. Until then, a command has waited for its turn. */
+  private progress = { deliveries: -1, atMs: 0 };
   /** Ends the wait of a command for all shards. */
   private ending: SpanningCall['ending'] | null = null;
 
@@ -151,7 +154,10 @@ export class Retries implements TurnBacks {
   /** One round. `Session.settled` begins the next one if it has sent nothing. */
   private async work(): Promise<void> {
     const { channels } = this.router;
+    const atMs = this.session.context.clock.now();
     await this.awaitNews();
+    const { deliveries } = channels.order;
+    if (deliveries !== this.progress.deliveries) this.progress = { deliveries, atMs };
     channels.takeTable();
     this.hasAny = false;
     const retries = (this.left = this.returned.splice(0).concat(this.left));
@@ -189,8 +195,8 @@ export class Retries implements TurnBacks {
     const { context, db } = this.session;
     const first = commands[0] as QueuedCommand;
     if (isWatched) return noSlot;
-    if (context.clock.now() - (call.turnedBackMs ?? 0) > network.requestTimeoutMs)
-      return slotsMoving;
+    const waitedMs = context.clock.now() - Math.max(call.turnedBackMs ?? 0, this.progress.atMs);
+    if (waitedMs > network.requestTimeoutMs) return slotsMoving;
     if (isTransaction) return refusalOfGuest(commands) ?? placement.ofTransaction(commands, noSlot);
     return first.command.data === null ? noSlot : placement.ofCall(first, db, false);
   }

@@ -124,8 +124,8 @@ export const gateMutants: readonly Mutant[] = [
     mistake: 'A command for a slot between two owners gets an error instead of waiting.',
     scenario: turnedBack.clusterClientBetweenOwners,
     file: 'libs/redis/redis-shards/src/routing/retries.ts',
-    find: '(call.turnedBackMs ?? 0) > network.requestTimeoutMs',
-    replace: '(call.turnedBackMs ?? 0) >= 0',
+    find: 'waitedMs > network.requestTimeoutMs',
+    replace: 'waitedMs >= 0',
   },
   {
     name: 'gate-open-for-flush-at-source',

@@ -95,13 +95,13 @@ export class ReturningMember {
 
   /** Tells the transport where the peers answer that it cannot reach. */
   async #findMovedPeers(): Promise<void> {
-    const { transport, remote, view, seeds } = this.#options;
+    const { transport, view, seeds } = this.#options;
     const lost = transport.status.peers.filter(({ state }) => state !== 'connected');
     if (lost.length === 0) return;
     const configured = await seeds();
     const announced = lost.flatMap(({ id }) => transport.announcedAddressOf(id) ?? []);
     const probe = async (address: string) => {
-      const identity = await remote.identify(address).catch(() => null);
+      const identity = await this.#tryIdentify(address);
       // A node that has lost its data has lost its votes, too.
       if (!identity?.members.some(({ nodeId }) => nodeId === view.self.id)) return;
       const own = identity.members.find(({ nodeId }) => nodeId === identity.nodeId);
@@ -139,15 +139,14 @@ export class ReturningMember {
 
   /** The leader that any of the others follows, if it answers. */
   async #findLeader(): Promise<{ address: string; identity: NodeIdentity } | null> {
-    const { remote, view, seeds } = this.#options;
+    const { view, seeds } = this.#options;
     const members = view.members.filter(({ id }) => id !== view.self.id);
     const addresses = new Set([...members.map(({ address }) => address), ...(await seeds())]);
-    const identify = (address: string) => remote.identify(address).catch(() => null);
-    const answers = await Promise.all(Array.from(addresses, identify));
+    const answers = await Promise.all(Array.from(addresses, (one) => this.#tryIdentify(one)));
     for (const answer of answers) {
       const leader = answer?.members.find(({ isLeader }) => isLeader);
       if (leader === undefined) continue;
-      const identity = await identify(leader.address);
+      const identity = await this.#tryIdentify(leader.address);
       const isLeading = identity?.members.some(({ isLeader, isSelf }) => isLeader && isSelf);
       if (identity !== null && isLeading === true) return { address: leader.address, identity };
     }
@@ -186,11 +185,10 @@ export class ReturningMember {
     peer: { readonly id: number; readonly address: string },
     ofLeader: NodeIdentity | null,
   ): Promise<{ identity: NodeIdentity | null; move?: Move }> {
-    const identify = (address: string) => this.#options.remote.identify(address).catch(() => null);
-    const identity = await identify(peer.address);
+    const identity = await this.#tryIdentify(peer.address);
     const { address } = ofLeader?.members.find(({ nodeId }) => nodeId === peer.id) ?? peer;
     if (identity !== null || address === peer.address) return { identity };
-    const found = await identify(address);
+    const found = await this.#tryIdentify(address);
     if (found?.nodeId !== peer.id) return { identity: null };
     return { identity: found, move: { id: String(peer.id), address } };
   }
@@ -210,6 +208,10 @@ export class ReturningMember {
     await remote.ask(leader, { type: 'addMember', nodeId, address, promote: true });
     this.#lastRefusal = '';
     logger.info('address_changed', { nodeId, address });
+  }
+
+  #tryIdentify(address: string): Promise<NodeIdentity | null> {
+    return this.#options.remote.identify(address).catch(() => null);
   }
 
   /** Logs the same reason only once. */

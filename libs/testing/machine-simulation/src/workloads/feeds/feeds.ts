@@ -5,6 +5,7 @@ import { demanded, withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { phaseOf } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
+import { eventually } from '../../stage/waiting.ts';
 import { Violation } from '../../violation.ts';
 import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
@@ -91,9 +92,9 @@ function keepArchive(stage: Stage, twins: TwinFeeds): Archivist {
     }
   }).catch((error: unknown) => scheduler.abort(error));
   return {
-    async catchUp() {
+    catchUp() {
       const wantedMs = scheduler.now;
-      while (completeUntilMs < wantedMs) await scheduler.sleep(archivePauseMs);
+      return eventually(stage, () => (completeUntilMs < wantedMs ? 'the archive lags' : null));
     },
     stop() {
       isStopped = true;

@@ -7,6 +7,15 @@ import { encodeCommand } from '@kiwi/resp-protocol';
 const pollMs = 2;
 const patienceMs = 10_000;
 const replyToPing = /(end of transcript|QUEUED|-(NOAUTH|NOPERM|BUSY) [^\r]*)\r\n$/;
+const invalidation = /^>2\r\n\$10\r\ninvalidate\r\n(?:_|\*(\d+))\r\n/;
+
+/** An invalidation from an earlier line may arrive late, and must not start the next line. */
+export function hasReply(received: string): boolean {
+  const [head, keys = 0] = invalidation.exec(received) ?? [];
+  if (head === undefined) return received !== '';
+  const lines = received.slice(head.length).split('\r\n');
+  return hasReply(lines.slice(2 * Number(keys)).join('\r\n'));
+}
 
 /** A connection with all bytes received over it. */
 class Connection {
@@ -45,7 +54,11 @@ class Connection {
 
   /** Waits for the first bytes of the reply to the last write. */
   async answer(): Promise<void> {
-    while (this.received.length === this.awaiting && !this.isClosed) {
+    while (
+      this.awaiting !== null &&
+      !hasReply(this.received.slice(this.awaiting)) &&
+      !this.isClosed
+    ) {
       await new Promise<void>((resolve) => (this.#onData = resolve));
     }
     this.awaiting = null;

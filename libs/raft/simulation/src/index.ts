@@ -32,3 +32,5 @@ export type { NemesisPlan, SimulationPlan, WorkloadPlan } from './swarm/plan.ts'
 export { firstSeedOf, wholeNumber } from './soak/soak-options.ts';
 export { editedFiles } from './mutants/edit.ts';
 export type { Edit } from './mutants/edit.ts';
+export { ageBoundaries, crossedBoundary, drawAge } from './age/age.ts';
+export type { CounterGrowth } from './age/age.ts';

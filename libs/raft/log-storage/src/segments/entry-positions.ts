@@ -7,12 +7,11 @@ export interface FramePosition {
   readonly offset: number;
 }
 
-/** Offsets are below this value, so a position fits in one number, with 8 bytes per entry. */
-const offsetsPerSegment = 2 ** 32;
-
 /** The position of the frame that contains each entry. */
 export class EntryPositions {
-  #positions: number[] = [];
+  // Segment numbers grow without a limit, so one double cannot hold a segment and an offset.
+  #segments: number[] = [];
+  #offsets: number[] = [];
   #firstIndex: LogIndex = 1;
 
   /** The first entry with a known position. */
@@ -21,34 +20,35 @@ export class EntryPositions {
   }
 
   get lastIndex(): LogIndex {
-    return this.#firstIndex + this.#positions.length - 1;
+    return this.#firstIndex + this.#offsets.length - 1;
   }
 
   /** Adds the next entry. The first one may have any index. */
   append(index: LogIndex, { segment, offset }: FramePosition): void {
-    if (this.#positions.length === 0) this.#firstIndex = index;
-    this.#positions.push(segment * offsetsPerSegment + offset);
+    if (this.#offsets.length === 0) this.#firstIndex = index;
+    this.#segments.push(segment);
+    this.#offsets.push(offset);
   }
 
   /** Null when the position is not known. */
   find(index: LogIndex): FramePosition | null {
-    const position = this.#positions[index - this.#firstIndex];
-    if (position === undefined) return null;
-    const segment = Math.floor(position / offsetsPerSegment);
-    return { segment, offset: position - segment * offsetsPerSegment };
+    const segment = this.#segments[index - this.#firstIndex];
+    const offset = this.#offsets[index - this.#firstIndex];
+    return segment === undefined || offset === undefined ? null : { segment, offset };
   }
 
   /** Removes the entries from `index` on. */
   truncate(index: LogIndex): void {
     const kept = Math.max(0, index - this.#firstIndex);
-    if (kept < this.#positions.length) this.#positions.length = kept;
+    if (kept < this.#offsets.length) this.#segments.length = this.#offsets.length = kept;
   }
 
   /** Removes the entries up to `index`. */
   compact(index: LogIndex): void {
     const gone = index + 1 - this.#firstIndex;
     if (gone <= 0) return;
-    this.#positions = this.#positions.slice(gone);
+    this.#segments = this.#segments.slice(gone);
+    this.#offsets = this.#offsets.slice(gone);
     this.#firstIndex = index + 1;
   }
 }

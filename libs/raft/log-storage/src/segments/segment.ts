@@ -18,7 +18,7 @@ export interface Segment {
   lastIndex: LogIndex;
 }
 
-const segmentName = /^(\d{10})\.seg$/;
+const segmentName = /^(\d{10,})\.seg$/;
 
 export function nameOfSegment(number: number): string {
   return `${String(number).padStart(10, '0')}.seg`;

@@ -1,8 +1,19 @@
-const { mkdirSync, statfsSync } = require('node:fs');
+const { accessSync, constants, mkdirSync, rmSync, statfsSync, writeFileSync } = require('node:fs');
 
 const inMemory = '/dev/shm/kiwi-tests';
 /** More than the tests of two workers need. */
 const bytesMin = 4 * 1024 ** 3;
+
+/** Throws on a mount with `noexec`, as Docker's is. Some tests run or load temporary files. */
+function checkExecutable(folder) {
+  const probe = `${folder}/probe-${process.pid}`;
+  writeFileSync(probe, '', { mode: 0o700 });
+  try {
+    accessSync(probe, constants.X_OK);
+  } finally {
+    rmSync(probe);
+  }
+}
 
 /**
  * Where tests keep their files. They kill processes, never the machine, so their data survives in
@@ -13,8 +24,9 @@ exports.useTemporaryFolder = () => {
     const { bavail, bsize } = statfsSync('/dev/shm');
     if (process.env.TMPDIR !== undefined || bavail * bsize < bytesMin) return;
     mkdirSync(inMemory, { recursive: true });
+    checkExecutable(inMemory);
     process.env.TMPDIR = inMemory;
   } catch {
-    // Not on Linux: the system's folder does as well.
+    // Without usable shared memory, the system's folder does as well.
   }
 };

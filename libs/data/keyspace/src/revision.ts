@@ -23,8 +23,10 @@ export const revision = {
   fifth: 5,
   /** ONCE keeps replies, and scripts and transactions count the subscribers of all members. */
   sixth: 6,
+  /** SORT in a script needs the permission for the key that it really stores to. */
+  seventh: 7,
 } as const;
 
 export type Revision = (typeof revision)[keyof typeof revision];
 
-export const newestRevision: Revision = revision.sixth;
+export const newestRevision: Revision = revision.seventh;

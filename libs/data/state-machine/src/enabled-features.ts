@@ -9,6 +9,7 @@ const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
   ['fourthRevision', revision.fourth],
   ['fifthRevision', revision.fifth],
   ['sixthRevision', revision.sixth],
+  ['seventhRevision', revision.seventh],
 ];
 
 /** The feature that begins a revision. The first revision needs none. */

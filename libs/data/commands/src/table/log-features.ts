@@ -24,6 +24,8 @@
  * - `movingSlots`: the frames that change the number of shards and move slots (`moves/`).
  * - `indexes`: the definitions of search indexes (`indexes/`). The first definition enables it.
  * - `sixthRevision`: the rules of `revision.sixth`, and the frames that came with Kiwi 1.2.
+ * - `seventhRevision`: the rules of `revision.seventh`, and the frames and stored formats that came
+ *   with Kiwi 1.3.
  */
 export const logFeatures = [
   'clock',
@@ -44,6 +46,7 @@ export const logFeatures = [
   'movingSlots',
   'indexes',
   'sixthRevision',
+  'seventhRevision',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];

@@ -41,7 +41,7 @@ export type { RaftEffect, RaftEvent, RaftNotification, RaftResponse } from './co
 export { defaultLimits, raftConfig } from './core/config.ts';
 export type { LeaseReads, RaftConfig, RaftLimits } from './core/config.ts';
 export type { PeerStatus, RaftStatus } from './core/status.ts';
-export type { StoredLog, StoredState } from './core/stored-state.ts';
+export type { ProcessCounters, StoredLog, StoredState } from './core/stored-state.ts';
 export { TermSpans } from './core/term-spans.ts';
 export type { TermSpan } from './core/term-spans.ts';
 export { foundingSnapshot } from './core/founding-snapshot.ts';

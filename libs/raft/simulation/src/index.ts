@@ -34,3 +34,4 @@ export { editedFiles } from './mutants/edit.ts';
 export type { Edit } from './mutants/edit.ts';
 export { ageBoundaries, crossedBoundary, drawAge } from './age/age.ts';
 export type { CounterGrowth } from './age/age.ts';
+export type { AgedCounter, ClusterAge } from './age/cluster-age.ts';

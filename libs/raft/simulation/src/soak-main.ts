@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import { agedCounters, perCounter } from './age/cluster-age.ts';
 import { runSeed } from './swarm/run-seed.ts';
 import { runSoak } from './soak/run-soak.ts';
 import { parseSoakOptions } from './soak/soak-options.ts';
@@ -17,13 +18,16 @@ async function soak(
   startMs: number,
 ): Promise<number> {
   console.log(`first=${first} seeds=${seeds} events=${events} workers=${workers}`);
+  const crossings = perCounter(() => 0);
   const totals = await runSoak({ first, seeds, events, workers }, (result) => {
+    for (const counter of result.crossed) crossings[counter] += 1;
     if (result.violation === null) return;
     console.log(`seed ${result.seed} after ${result.events} events: ${result.violation}`);
     console.log(
       `  replay: npx nx run simulation:soak -- --seed=${result.seed} --events=${events} --trace`,
     );
   });
+  console.log(`crossed: ${agedCounters.map((name) => `${name}=${crossings[name]}`).join(' ')}`);
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   console.log(
     `seeds=${totals.seeds} events=${totals.events} violations=${totals.violations} seconds=${seconds}`,

@@ -9,7 +9,7 @@ import { RaftLog } from './raft-log.ts';
 import { decodeVote, encodeVote } from './rebuild-point.ts';
 import type { RebuildPoint } from './rebuild-point.ts';
 import { repairedState } from './repaired-state.ts';
-import type { StoredState } from './stored-state.ts';
+import type { ProcessCounters, StoredState } from './stored-state.ts';
 import type {
   Entry,
   LogIndex,
@@ -35,6 +35,7 @@ export class CoreState {
   readonly random: Random;
   readonly log: RaftLog;
   readonly writes: WriteLedger;
+  readonly countersAtStart: ProcessCounters;
   role: Role;
   /**
    * Milliseconds that this node has been awake: the ticks' clock without the periods in which no
@@ -42,7 +43,7 @@ export class CoreState {
    * messages. If the stall counted as silence of the others, it would cause an unnecessary
    * election.
    */
-  now: MonotonicMs = 0;
+  now: MonotonicMs;
   /** The clock at the last tick, including stalls. */
   clockAtTick: MonotonicMs = 0;
   writeFailed = false;
@@ -68,7 +69,9 @@ export class CoreState {
     this.config = config;
     this.random = random;
     this.log = new RaftLog(stored, config.limits.memoryBytesMax);
-    this.writes = new WriteLedger(stored.hardState.commitIndex);
+    this.countersAtStart = found.counters ?? { awakeMs: 0, round: 0, ticket: 0, transfer: 0 };
+    this.now = this.countersAtStart.awakeMs;
+    this.writes = new WriteLedger(stored.hardState.commitIndex, this.countersAtStart.ticket);
     this.#memberships = new MembershipHistory(stored);
     this.#term = stored.hardState.term;
     const vote = decodeVote(stored.hardState);

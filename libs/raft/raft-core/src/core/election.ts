@@ -25,7 +25,7 @@ export class Election {
   /** The time at which a follower or candidate campaigns. */
   #deadline: MonotonicMs = 0;
   #timeoutMs = 0;
-  #leaderHeardAt: MonotonicMs = 0;
+  #leaderHeardAt: MonotonicMs;
   #leaderBusyAt: MonotonicMs = -Infinity;
   readonly #preVotes = new Set<NodeId>();
   readonly #votes = new Set<NodeId>();
@@ -38,6 +38,7 @@ export class Election {
   constructor(state: CoreState, transitions: Transitions) {
     this.#state = state;
     this.#transitions = transitions;
+    this.#leaderHeardAt = state.now;
     this.restartTimer();
     if (this.#isSurelyAlone()) this.#deadline = 0;
   }

@@ -24,7 +24,7 @@ export class Heartbeats {
    * Never reused, not even in a later term, because a late answer must not confirm a new read
    * (etcd#20418).
    */
-  #round = 0;
+  #round: number;
   #nextAt: MonotonicMs = 0;
   /**
    * The round to all peers whose answers show the quickest ones. It stays until its first answer,
@@ -43,6 +43,7 @@ export class Heartbeats {
     this.#state = state;
     this.#replication = replication;
     this.#lease = lease;
+    this.#round = state.countersAtStart.round;
   }
 
   /**

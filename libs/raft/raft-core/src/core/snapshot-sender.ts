@@ -19,10 +19,11 @@ const pauseTimeoutsMax = 64;
  */
 export class SnapshotSender {
   readonly #state: CoreState;
-  #lastId = 0;
+  #lastId: number;
 
   constructor(state: CoreState) {
     this.#state = state;
+    this.#lastId = state.countersAtStart.transfer;
   }
 
   begin(progress: Progress): void {

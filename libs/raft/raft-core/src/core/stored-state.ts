@@ -29,6 +29,18 @@ export interface StoredLog {
   readonly memberships: readonly StoredMembership[];
 }
 
+/** The values from which a core counts on. They are not stored, and last for one process. */
+export interface ProcessCounters {
+  /** The time for which the core has received ticks. */
+  readonly awakeMs: number;
+  /** The last round of heartbeats. */
+  readonly round: number;
+  /** The ticket of the last write. */
+  readonly ticket: number;
+  /** The id of the last snapshot transfer. */
+  readonly transfer: number;
+}
+
 /**
  * The state from which a core is restored: the opened storage, the members, and the progress of the
  * state machine.
@@ -49,4 +61,6 @@ export interface StoredState extends StoredLog {
    * compaction point.
    */
   readonly lastApplied?: LogIndex | undefined;
+  /** Default: all 0. A simulator sets them to test a process that has run for years. */
+  readonly counters?: ProcessCounters | undefined;
 }

@@ -19,8 +19,8 @@ interface PendingWrite {
  * truncation lowers the index of every write in progress.
  */
 export class WriteLedger {
-  #lastTicket: WriteTicket = 0;
-  #persistedTicket: WriteTicket = 0;
+  #lastTicket: WriteTicket;
+  #persistedTicket: WriteTicket;
   /** The newest write that contains a change of term or vote. */
   #electionTicket: WriteTicket = 0;
   #pending: PendingWrite[] = [];
@@ -31,7 +31,8 @@ export class WriteLedger {
   #open = false;
   #writtenCommitIndex: LogIndex;
 
-  constructor(writtenCommitIndex: LogIndex) {
+  constructor(writtenCommitIndex: LogIndex, lastTicket: WriteTicket = 0) {
+    this.#lastTicket = this.#persistedTicket = lastTicket;
     this.#writtenCommitIndex = writtenCommitIndex;
   }
 

@@ -1,4 +1,4 @@
-import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
+import type { Entry, LogIndex, SnapshotMeta, Term } from '@kiwi/raft-core';
 import type { LogView } from '../disk/log-image.ts';
 
 /**
@@ -7,6 +7,7 @@ import type { LogView } from '../disk/log-image.ts';
  */
 export class CommittedLog {
   readonly #entries: Entry[] = [];
+  #firstIndex: LogIndex = 1;
   /**
    * `reachedAt[k]`: a node of `term` had reported entries up to `index` as committed. Ascending in
    * both.
@@ -14,16 +15,22 @@ export class CommittedLog {
   readonly #reached: { readonly term: Term; index: LogIndex }[] = [];
 
   get lastIndex(): LogIndex {
-    return this.#entries.length;
+    return this.#firstIndex + this.#entries.length - 1;
   }
 
   entry(index: LogIndex): Entry | null {
-    return this.#entries[index - 1] ?? null;
+    return this.#entries[index - this.#firstIndex] ?? null;
   }
 
   /** The term at `index` of a node's log. Compacted entries were committed. */
   termIn(log: LogView, index: LogIndex): Term | undefined {
     return log.termAt(index) ?? (index < log.firstIndex ? this.entry(index)?.term : undefined);
+  }
+
+  /** The log of an aged cluster begins with the last entry of its first snapshot. */
+  beginWith({ index, term }: SnapshotMeta): void {
+    this.#firstIndex = index;
+    this.append({ index, term, kind: 'noop', data: new Uint8Array(0) }, term);
   }
 
   append(entry: Entry, committerTerm: Term): void {

@@ -18,7 +18,7 @@ interface KnownEntry {
  * appended entry.
  */
 export class LogChecker {
-  readonly #known: KnownEntry[][] = [];
+  readonly #known = new Map<LogIndex, readonly KnownEntry[]>();
   readonly #committed: CommittedLog;
   readonly #leaderOf: (term: Term) => NodeId | null;
 
@@ -96,7 +96,7 @@ export class LogChecker {
   }
 
   #appending(node: ObservedNode, entry: Entry, previousTerm: Term): void {
-    const atIndex = (this.#known[entry.index] ??= []);
+    const atIndex = this.#known.get(entry.index) ?? [];
     for (const known of atIndex) {
       if (known.entry.term !== entry.term) continue;
       if (known.previousTerm !== previousTerm || !isSameContent(known.entry, entry)) {
@@ -107,7 +107,7 @@ export class LogChecker {
     if (this.#leaderOf(entry.term) !== node.id) {
       violated('log-matching', `${node.id} made up ${entry.index}@${entry.term}, not its leader`);
     }
-    atIndex.push({ entry, previousTerm });
+    this.#known.set(entry.index, [...atIndex, { entry, previousTerm }]);
   }
 }
 

@@ -14,7 +14,7 @@ export class SnapshotChecker {
   readonly #memberships: MembershipChecker;
   readonly #stateMachine: SimulatedStateMachine | null;
   /** The digest of the state after applying all committed entries up to each index. */
-  readonly #digests: string[] = [];
+  readonly #digests = new Map<LogIndex, string>();
 
   /** @param stateMachine a separate instance; null to skip the comparison of states */
   constructor(
@@ -32,7 +32,7 @@ export class SnapshotChecker {
     const reference = this.#stateMachine;
     if (reference?.digest === undefined) return;
     if (entry.kind === 'command') reference.apply([entry]);
-    this.#digests[entry.index] = reference.digest();
+    this.#digests.set(entry.index, reference.digest());
   }
 
   /** Call when a node takes a snapshot of its state machine. */
@@ -56,7 +56,7 @@ export class SnapshotChecker {
         `${node.id}: a snapshot of ${index}@${term}, which is not committed`,
       );
     }
-    const expected = this.#digests[index];
+    const expected = this.#digests.get(index);
     if (expected !== undefined && digest !== null && digest !== expected) {
       violated(
         'snapshot-state',

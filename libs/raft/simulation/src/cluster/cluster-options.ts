@@ -1,4 +1,5 @@
 import type { LeaseReads, RaftLimits } from '@kiwi/raft-core';
+import type { ClusterAge } from '../age/cluster-age.ts';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import type { SimulationBounds } from '../check/bounds-checker.ts';
 import { faultlessDisk } from '../disk/disk-faults.ts';
@@ -23,6 +24,8 @@ export interface SimulatedClusterOptions {
   readonly nodes: number;
   /** Creates the application's state machine each time a node starts. */
   readonly stateMachine: () => SimulatedStateMachine;
+  /** The values from which the counters count on. Default: 0 for each. */
+  readonly age?: Partial<ClusterAge> | undefined;
   /** Default: none. */
   readonly faults?: Partial<SimulationFaults> | undefined;
   /** Limits inside each core. Default: those of `RaftNode`. */

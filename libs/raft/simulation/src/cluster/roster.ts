@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import { raftConfig } from '@kiwi/raft-core';
 import type { NodeId } from '@kiwi/raft-core';
+import type { ClusterAge, Past } from '../age/cluster-age.ts';
 import type { NodeWorld } from '../node/node-options.ts';
 import { SimulatedClock } from '../node/simulated-clock.ts';
 import { raftCoreFactory } from '../node/simulated-core.ts';
@@ -12,13 +13,18 @@ import type {
   SimulationTiming,
 } from './cluster-options.ts';
 
+type RosterOptions = SimulatedClusterOptions & {
+  readonly timing: SimulationTiming;
+  readonly age: ClusterAge;
+};
+
 /**
  * All nodes that ever existed. A node's position never changes, and its id (n1, n2, ...) is never
  * reused.
  */
 export class Roster {
   readonly #all: SimulatedNode[];
-  readonly #options: SimulatedClusterOptions & { readonly timing: SimulationTiming };
+  readonly #options: RosterOptions;
   readonly #faults: SimulationFaults;
   readonly #random: SeededRandom;
   readonly #world: NodeWorld;
@@ -28,7 +34,7 @@ export class Roster {
   /** @param all filled here, read by others */
   constructor(
     all: SimulatedNode[],
-    options: SimulatedClusterOptions & { readonly timing: SimulationTiming },
+    options: RosterOptions,
     faults: SimulationFaults,
     random: SeededRandom,
     world: NodeWorld,
@@ -64,15 +70,18 @@ export class Roster {
   }
 
   /** Creates the next node but does not start it. */
-  add(voters: readonly NodeId[]): SimulatedNode {
+  add(voters: readonly NodeId[], past: Past | null = null): SimulatedNode {
     const { timing, limits, leaseReads = null, trailingPeers = false } = this.#options;
-    const { slowDiskTimeoutMs = 0, followerCommit = false } = this.#options;
+    const { slowDiskTimeoutMs = 0, followerCommit = false, age } = this.#options;
     const random = this.#random;
     const position = this.#all.length;
     const id = `n${position + 1}`;
     const share = random.between(-1, 1);
     // Leases depend on the drift bound, so only clocks at the bound test them.
     const drift = this.#faults.clockDriftMax * (leaseReads === null ? share : Math.sign(share));
+    const offsetMs = random.integer(0, 1_000_000);
+    // Aged clocks differ by up to a second, so that all of them cross a boundary during the run.
+    const startMs = age.clockMs === 0 ? offsetMs : Math.max(0, age.clockMs - offsetMs / 1000);
     const node = new SimulatedNode({
       id,
       position,
@@ -89,10 +98,12 @@ export class Roster {
         members: voters.map((voter) => ({ id: voter, address: voter, role: 'voter' })),
         outgoing: [],
       },
+      age,
+      past,
       snapshots: this.#options.snapshots ?? null,
       behaviour: { ...defaultBehaviour, ...this.#options.behaviour },
       diskFaults: this.#faults.disk,
-      clock: new SimulatedClock(random.integer(0, 1_000_000), 1 + drift),
+      clock: new SimulatedClock(startMs, 1 + drift),
       random: random.fork(),
       coreFactory: this.#options.coreFactory ?? raftCoreFactory,
       stateMachine: this.#options.stateMachine,

@@ -1,5 +1,7 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { LogIndex, MembershipChange, NodeId, RaftEvent } from '@kiwi/raft-core';
+import { CounterPeaks, pastOf, perCounter } from '../age/cluster-age.ts';
+import type { AgedCounter, ClusterAge } from '../age/cluster-age.ts';
 import type { PendingRequest, SimulatedRequest } from '../application/request.ts';
 import { InvariantChecker } from '../check/invariant-checker.ts';
 import { violated } from '../check/violation-error.ts';
@@ -29,8 +31,10 @@ export class SimulatedCluster {
   readonly #time = new VirtualTime<WorldAction>();
   readonly #network: SimulatedNetwork;
   readonly #roster: Roster;
+  readonly #age: ClusterAge;
+  readonly #peaks = new CounterPeaks();
   #events = 0;
-  #lastRequestId = 0;
+  #lastRequestId: number;
 
   constructor(options: SimulatedClusterOptions) {
     const random = new SeededRandom(options.seed);
@@ -47,6 +51,10 @@ export class SimulatedCluster {
     };
     const reference = options.snapshots ? options.stateMachine() : null;
     this.checker = new InvariantChecker(all, ids, bounds, reference);
+    const age = (this.#age = perCounter((counter) => options.age?.[counter] ?? 0));
+    const past = pastOf(age, ids, options.stateMachine);
+    if (past.snapshot !== null) this.checker.committed.beginWith(past.snapshot.meta);
+    this.#lastRequestId = age.requestId;
     const time = this.#time;
     this.#network = new SimulatedNetwork(
       options.nodes,
@@ -58,13 +66,14 @@ export class SimulatedCluster {
       time,
       trace: this.trace,
       checker: this.checker,
+      peaks: this.#peaks,
       incarnationOf: (node) => all[node]?.incarnation ?? 0,
       send: (from, to, message) => this.#network.send(from, this.#roster.position(to), message),
       die: (node) => this.#die(`n${node + 1}`),
       newRequestId: () => ++this.#lastRequestId,
     });
-    this.#roster = new Roster(all, { ...options, timing: this.timing }, faults, random, world);
-    ids.forEach(() => this.#roster.add(ids));
+    this.#roster = new Roster(all, { ...options, timing: this.timing, age }, faults, random, world);
+    ids.forEach(() => this.#roster.add(ids, past));
     for (const node of all) node.start();
   }
 
@@ -107,6 +116,11 @@ export class SimulatedCluster {
   /** The highest index that any node has reported as committed. */
   get committedIndex(): LogIndex {
     return this.checker.committed.lastIndex;
+  }
+
+  /** The counters that have passed 2^21, 2^31 or 2^32 since the start. */
+  get crossedCounters(): readonly AgedCounter[] {
+    return this.#peaks.crossedSince(this.#age);
   }
 
   /** @throws RangeError if there is no such node, or it was shut down */
@@ -318,7 +332,7 @@ export class SimulatedCluster {
    * entry in the longest log, because some nodes replicate entries one by one.
    */
   get settleMsMax(): number {
-    const longest = Math.max(...this.nodes.map((node) => node.lastIndex));
+    const longest = Math.max(0, ...this.nodes.map((node) => node.lastIndex - this.#age.index));
     return this.timing.electionTimeoutMaxMs * 20 + longest * 20;
   }
 

@@ -1,4 +1,5 @@
 import type { NodeId, RaftEvent, RaftMessage, RequestId } from '@kiwi/raft-core';
+import type { CounterPeaks } from '../age/cluster-age.ts';
 import type { InvariantChecker } from '../check/invariant-checker.ts';
 import type { NetworkWire } from '../network/simulated-network.ts';
 import type { NodeAction, NodeWorld } from '../node/node-options.ts';
@@ -122,6 +123,7 @@ interface NodeSurroundings {
   readonly time: WorldTime;
   readonly trace: Trace;
   readonly checker: InvariantChecker;
+  readonly peaks: CounterPeaks;
   incarnationOf(node: number): number;
   send(from: number, to: NodeId, message: RaftMessage): void;
   die(node: number): void;
@@ -130,12 +132,13 @@ interface NodeSurroundings {
 
 /** What a node can see of the cluster. */
 export function nodeWorld(around: NodeSurroundings): NodeWorld {
-  const { time, trace, checker, send, die, newRequestId } = around;
+  const { time, trace, checker, peaks, send, die, newRequestId } = around;
   return {
     get nowMs() {
       return time.now;
     },
     checker,
+    peaks,
     send,
     die,
     newRequestId,

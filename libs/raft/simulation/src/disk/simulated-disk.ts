@@ -1,5 +1,5 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
-import type { Entry, HardState, LogIndex, WriteTicket } from '@kiwi/raft-core';
+import type { Entry, HardState, LogIndex, SnapshotMeta, WriteTicket } from '@kiwi/raft-core';
 import type { DiskFaults } from './disk-faults.ts';
 import { LogImage } from './log-image.ts';
 import type { Persist } from './log-image.ts';
@@ -68,6 +68,13 @@ export class SimulatedDisk {
   /** Whether the disk has refused a write. */
   get broken(): boolean {
     return this.#broken;
+  }
+
+  /** Gives an unused disk what it had before the simulation began. */
+  preload(hardState: HardState, reset: SnapshotMeta | null): void {
+    const batch = { ticket: 0, hardState, reset, truncateFrom: null, entries: [] };
+    this.#settle({ batches: [{ type: 'persist', ...batch }], compactTo: 0 });
+    this.#log = this.#durableLog.copy();
   }
 
   write(batch: Persist): void {

@@ -1,3 +1,4 @@
+import { ageMutants } from './age-mutants.ts';
 import { electionMutants } from './election-mutants.ts';
 import { followerCommitMutants } from './follower-commit-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
@@ -18,4 +19,5 @@ export const allMutants: readonly Mutant[] = [
   ...membershipMutants,
   ...snapshotMutants,
   ...transferMutants,
+  ...ageMutants,
 ];

@@ -8,6 +8,8 @@ export interface Hunt {
   readonly events: number;
   /** The hunt ends after finding the bug this many times. */
   readonly kills: number;
+  /** As in `SeedOptions`. */
+  readonly aged?: boolean;
 }
 
 export interface HuntResult {
@@ -28,6 +30,7 @@ export async function huntBySeeds(module: URL, hunt: Hunt): Promise<HuntResult> 
     const { violation } = runSeed({
       seed,
       events: hunt.events,
+      aged: hunt.aged,
       coreFactory: (config, stored, random) => loaded.RaftCore.restore(config, stored, random),
     });
     if (violation === null) continue;

@@ -95,8 +95,8 @@ export const leaseMutants: readonly Mutant[] = [
     name: 'promise-forgotten-in-a-restart',
     origin: 'Kiwi: a node that has just started may have promised before',
     file: election,
-    find: '#leaderHeardAt: MonotonicMs = 0;',
-    replace: '#leaderHeardAt: MonotonicMs = -Infinity;',
+    find: 'this.#leaderHeardAt = state.now;',
+    replace: 'this.#leaderHeardAt = -Infinity;',
     // The simulation also finds it, in one of several hundred seeds.
     spec: 'core/leader-lease.spec.ts',
   },

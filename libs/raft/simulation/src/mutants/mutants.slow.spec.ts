@@ -35,6 +35,15 @@ describe('the simulation', () => {
     expect(result.invariants).toEqual([rule]);
   });
 
+  it('finds an index of 32 bits, but only with ages', async () => {
+    const mutant = named('aged-index-has-32-bits');
+    const module = buildMutant(mutant, folder(mutant));
+    const { seedsNeeded } = await huntBySeeds(module, hunt);
+    expect(seedsNeeded).toHaveLength(1);
+    const young = { ...hunt, seedsMax: seedsNeeded[0] ?? 0, aged: false };
+    expect((await huntBySeeds(module, young)).seedsNeeded).toEqual([]);
+  });
+
   it('finds nothing in the same build without a bug', async () => {
     const sound = named('vote-not-written');
     const healthy: Mutant = { ...sound, name: 'healthy', replace: sound.find };

@@ -7,6 +7,7 @@ import type {
   RaftMessage,
   RequestId,
 } from '@kiwi/raft-core';
+import type { ClusterAge, CounterPeaks, Past } from '../age/cluster-age.ts';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import type { InvariantChecker } from '../check/invariant-checker.ts';
 import type { DiskFaults } from '../disk/disk-faults.ts';
@@ -40,6 +41,7 @@ export const noSnapshotFaults = { failureRate: 0, crashRate: 0 } as const;
 export interface NodeWorld {
   readonly nowMs: number;
   readonly checker: InvariantChecker;
+  readonly peaks: CounterPeaks;
   send(from: number, to: NodeId, message: RaftMessage): void;
   schedule(delayMs: number, node: number, action: NodeAction): void;
   /** Kills the node's process now and restarts it a little later. */
@@ -66,6 +68,9 @@ export interface NodeOptions {
   readonly config: RaftConfig;
   /** The initial members; empty for a node that waits to be added. */
   readonly membership: Membership;
+  readonly age: ClusterAge;
+  /** Null for an empty disk. */
+  readonly past: Past | null;
   readonly behaviour: DriverBehaviour;
   /** Null: the node makes no snapshots and keeps its whole log. */
   readonly snapshots: SnapshotBehaviour | null;

@@ -86,7 +86,7 @@ export class RunSnapshots {
     this.#sender.open(effect, this.#node.snapshotStore.newest);
     const { peer, transfer, sequence } = effect;
     this.#later(this.#node.disk.faults.readMeanMs, `piece ${sequence} for ${peer} read`, () => {
-      const bytesMax = snapshots?.chunkBytesMax ?? Infinity;
+      const bytesMax = snapshots?.chunkBytesMax ?? Number.MAX_SAFE_INTEGER;
       const loaded = this.#fails() ? null : this.#sender.read(effect, bytesMax);
       this.#host.step({ type: 'snapshotLoaded', peer, transfer, sequence, loaded });
     });

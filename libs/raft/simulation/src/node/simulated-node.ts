@@ -70,6 +70,12 @@ export class SimulatedNode implements RunningNode {
       (delayMs) => world.schedule(delayMs, position, { type: 'writeDone' }),
     );
     this.snapshotStore = new SimulatedSnapshotStore(options.random);
+    const { past } = options;
+    if (past !== null) this.disk.preload(past.hardState, past.snapshot?.meta ?? null);
+    if (past?.snapshot) {
+      this.snapshotStore.begin(past.snapshot);
+      this.snapshotStore.complete();
+    }
   }
 
   /** @deprecated Use {@link snapshotStore}. */
@@ -267,7 +273,9 @@ export class SimulatedNode implements RunningNode {
 
   #restore(): SimulatedCore {
     const { config, membership, random, coreFactory } = this.#options;
-    const stored = restoredState(this.disk, this.snapshot, membership);
+    const { clockMs: awakeMs, round, ticket, transfer } = this.#options.age;
+    const counters = { awakeMs, round, ticket, transfer };
+    const stored = { ...restoredState(this.disk, this.snapshot, membership), counters };
     try {
       return coreFactory(config, stored, random.fork());
     } catch (cause) {

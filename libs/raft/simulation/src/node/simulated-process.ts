@@ -100,10 +100,11 @@ export class SimulatedProcess {
 
   /** Runs one step of the core with all its effects. */
   step(event: RaftEvent): void {
-    const { world } = this.#options;
+    const { world, clock } = this.#options;
     const node = this.#node;
     const effects = this.#stepCore(event);
     world.checker.stepped(node, effects);
+    world.peaks.stepped(clock.read(world.nowMs), effects);
     for (const effect of effects) {
       world.note(node.position, 100, effectNumber(effect), () => describeEffect(effect));
       this.#carryOut(effect);

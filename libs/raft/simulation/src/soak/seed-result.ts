@@ -5,6 +5,7 @@ export interface SeedResult {
   readonly seed: number;
   readonly events: number;
   readonly violation: string | null;
+  readonly crossed: SeedReport['crossed'];
 }
 
 export function seedResult(report: SeedReport): SeedResult {
@@ -12,5 +13,6 @@ export function seedResult(report: SeedReport): SeedResult {
     seed: report.seed,
     events: report.events,
     violation: report.violation?.message ?? null,
+    crossed: report.crossed,
   };
 }

@@ -1,5 +1,6 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { LeaseReads, RaftLimits } from '@kiwi/raft-core';
+import type { ClusterAge } from '../age/cluster-age.ts';
 import type { SimulationFaults, SimulationTiming } from '../cluster/cluster-options.ts';
 import { noFaults } from '../cluster/cluster-options.ts';
 import type { DriverBehaviour, SnapshotBehaviour } from '../node/node-options.ts';
@@ -48,6 +49,8 @@ export interface WorkloadPlan {
 export interface SimulationPlan {
   readonly nodes: number;
   readonly quiet: boolean;
+  /** Default: a new cluster. */
+  readonly age?: ClusterAge;
   readonly faults: SimulationFaults;
   readonly timing: SimulationTiming;
   readonly behaviour: DriverBehaviour;

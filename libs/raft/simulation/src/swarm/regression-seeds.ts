@@ -1,7 +1,7 @@
 /**
- * Seeds that once found a bug. Each runs with 20,000 events in the test suite. A seed's run changes
- * with the plan and the driver, so each bug also has its own spec, in raft-core or here. `plain`:
- * the run has no membership changes, leases or snapshots.
+ * Seeds that once found a bug. Each runs with 20,000 events and no age in the test suite. A seed's
+ * run changes with the plan and the driver, so each bug also has its own spec, in raft-core or
+ * here. `plain`: the run has no membership changes, leases or snapshots.
  */
 export const regressionSeeds: readonly {
   readonly seed: number;

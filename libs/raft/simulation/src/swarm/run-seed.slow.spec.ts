@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { agedCounters } from '../age/cluster-age.ts';
 import { firstSeedOf } from '../soak/soak-options.ts';
 import { drawPlan } from './plan.ts';
 import { regressionSeeds } from './regression-seeds.ts';
@@ -12,7 +13,8 @@ describe('runSeed', () => {
   it.each(regressionSeeds)(
     'finds no violation in seed $seed, kept because $reason',
     ({ seed, plain }) => {
-      expect(runSeed({ seed, plain, trailingPeers: false, events: 20_000 }).violation).toBeNull();
+      const options = { seed, plain, trailingPeers: false, aged: false, events: 20_000 };
+      expect(runSeed(options).violation).toBeNull();
     },
   );
 
@@ -34,6 +36,12 @@ describe('runSeed', () => {
     // Ensures that the runs had an effect: leaders failed and entries were committed.
     expect(elections).toBeGreaterThan(32);
     expect(committed).toBeGreaterThan(3200);
+  });
+
+  it('lets every counter cross a boundary in some of a few short runs', () => {
+    const reports = Array.from({ length: 12 }, (_, i) => runSeed({ seed: i + 1, events: 5000 }));
+    expect(reports.filter(({ violation }) => violation !== null)).toEqual([]);
+    expect(new Set(reports.flatMap(({ crossed }) => crossed))).toEqual(new Set(agedCounters));
   });
 
   it('never changes its leader in a run without faults', () => {

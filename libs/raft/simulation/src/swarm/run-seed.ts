@@ -1,4 +1,6 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { drawClusterAge, noAge } from '../age/cluster-age.ts';
+import type { AgedCounter } from '../age/cluster-age.ts';
 import { ViolationError } from '../check/violation-error.ts';
 import { SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import type { CoreFactory } from '../node/simulated-core.ts';
@@ -12,10 +14,12 @@ export interface SeedOptions {
   readonly seed: number;
   /** Number of events under faults. Healing and convergence add more. */
   readonly events: number;
-  /** Runs the seed without membership changes, leases, snapshots and trailing peers. */
+  /** Runs the seed without membership changes, leases, snapshots, trailing peers and ages. */
   readonly plain?: boolean | undefined;
   /** Overrides what the seed draws. */
   readonly trailingPeers?: boolean | undefined;
+  /** Whether the seed draws an age for each counter. Default: true, unless it is `plain`. */
+  readonly aged?: boolean | undefined;
   readonly keepTrace?: boolean | undefined;
   readonly coreFactory?: CoreFactory | undefined;
 }
@@ -32,7 +36,10 @@ export interface SeedReport {
   readonly eventsInAll: number;
   readonly virtualMs: number;
   readonly elections: number;
+  /** Number of entries that the run has committed. */
   readonly committed: number;
+  /** The counters that have passed 2^21, 2^31 or 2^32 during the run. */
+  readonly crossed: readonly AgedCounter[];
   /** Equal for equal runs. */
   readonly digest: string;
   /** The trace as text, if kept. */
@@ -49,12 +56,13 @@ export function runSeed(options: SeedOptions): SeedReport {
   const drawn = drawPlan(random);
   const more = new SeededRandom(options.seed + 1);
   const chosen = options.plain === true ? drawn : withLaterAdditions(drawn, more);
-  const { trailingPeers = chosen.trailingPeers } = options;
-  const plan = { ...chosen, trailingPeers };
+  const { trailingPeers = chosen.trailingPeers, aged = options.plain !== true } = options;
+  const plan = { ...chosen, trailingPeers, age: aged ? drawClusterAge(more) : noAge };
   const cluster = new SimulatedCluster({
     seed: random.uint32(),
     nodes: plan.nodes,
     stateMachine: () => new ValueLog(),
+    age: plan.age,
     faults: plan.faults,
     timing: plan.timing,
     behaviour: plan.behaviour,
@@ -105,7 +113,8 @@ export function runSeed(options: SeedOptions): SeedReport {
     eventsInAll: cluster.events,
     virtualMs: cluster.nowMs,
     elections: cluster.checker.leaderCount,
-    committed: cluster.committedIndex,
+    committed: cluster.committedIndex - plan.age.index,
+    crossed: cluster.crossedCounters,
     digest: cluster.trace.digest,
     lines: cluster.trace.lines,
   };

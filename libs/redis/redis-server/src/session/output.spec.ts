@@ -55,6 +55,23 @@ async function read(socket: Socket, bytes: number): Promise<Buffer> {
 }
 
 describe('a client that does not read', () => {
+  it('is disconnected after little output if it has not logged in', async () => {
+    server = await MemoryServer.start();
+    const operator = await server.connect();
+    await operator.command('ACL', 'SETUSER', 'default', '>password');
+    const socket = await connected();
+    await until(() => [...server.redis.context.sessions].length === 2);
+    const stranger = session();
+    let unreadBytesMax = 0;
+    await until(() => {
+      unreadBytesMax = Math.max(unreadBytesMax, stranger.outputBufferBytes);
+      socket.write('SET x 5\r\n'.repeat(20_000));
+      return socket.destroyed || unreadBytesMax > mebibyte;
+    });
+    expect(unreadBytesMax).toBeLessThanOrEqual(16 * 1024);
+    await operator.close();
+  });
+
   it('delays its next reads, and gets all replies in order when it reads', async () => {
     const socket = await start({}, 4 * mebibyte);
     const commands = Array.from({ length: 40 }, (_, i) => [

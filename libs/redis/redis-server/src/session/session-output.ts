@@ -12,6 +12,7 @@ interface OutputClient extends Pick<CoordinatorClient, 'pending' | 'turnBacks'> 
   readonly context: Services<'settings' | 'clock' | 'logger' | 'clientEviction'>;
   readonly address: string;
   readonly closed: boolean;
+  readonly access: { readonly isAuthenticated: boolean };
   readonly reply: SessionReply;
   readonly traffic: { bytesOut: number };
   readonly totals: { bytesOut: number };
@@ -25,6 +26,8 @@ interface OutputClient extends Pick<CoordinatorClient, 'pending' | 'turnBacks'> 
 
 /** Commands of a client are held back while it has more unread output than this. */
 const unsentBytesMax = 4 * 1024 * 1024;
+/** Anybody can connect, so a client that has not logged in may leave only little unread. */
+const limitBeforeLogin: OutputLimit = { hardBytes: 16 * 1024, softBytes: 0, softS: 0 };
 /** Shorter messages of one turn are joined before they are shared. */
 const sharedLengthMin = 1024;
 
@@ -236,7 +239,8 @@ export class SessionOutput {
     const { normal, slave, pubsub } = settings.outputLimits;
     const downstream = session.isReplica ? session.downstream : null;
     const isListening = session.subscriptions.isActive || session.isMonitor;
-    const limit = downstream !== null ? slave : isListening ? pubsub : normal;
+    const ofClass = downstream !== null ? slave : isListening ? pubsub : normal;
+    const limit = session.access.isAuthenticated ? ofClass : limitBeforeLogin;
     const bytes = downstream?.unsentBytes ?? this.queue.bytes;
     if (!this.limitWatch.isExceeded(limit, bytes, clock.wallClock())) return;
     logger.warn('output_buffer_limit', { client: session.address, bytes });

@@ -3,6 +3,7 @@ export {
   denialText,
   denialTextInTransaction,
   detailedDenialText,
+  mayReadKey,
 } from './check/access-check.ts';
 export { categories, commandRuleCheck } from './check/command-rule-check.ts';
 export type { Denial, FeedPrefixOf, PrefixCall } from './check/access-check.ts';

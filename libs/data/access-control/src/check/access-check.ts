@@ -112,6 +112,11 @@ interface Refusal extends Denial {
   readonly position: number;
 }
 
+/** Whether a user may learn of a key, which one of its selectors must allow it to read. */
+export function mayReadKey({ selectors }: User, db: number, key: string): boolean {
+  return selectors.some((one) => one.databases.allows(db) && one.keys.allows(key, keyAccess.read));
+}
+
 /** Decides what users may do with the commands of one server. */
 export class AccessCheck {
   readonly #commands: () => CommandTable;

@@ -1,6 +1,9 @@
+import { mayReadKey } from '@kiwi/access-control';
+import type { User } from '@kiwi/access-control';
 import { keysOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { NameSet } from '@kiwi/datatypes';
+import { databaseCount } from '@kiwi/keyspace';
 import type { ReadTracker, CoordinatorClient } from '@kiwi/coordinator';
 import { encodedReply } from '../encoded-reply.ts';
 import type { Redirect, Redirects } from '../processes/redirects.ts';
@@ -16,6 +19,12 @@ interface TrackingClient extends CoordinatorClient {
       get(id: number): TrackingClient | undefined;
     };
   };
+  readonly access: Readonly<{
+    user: User;
+    version: number;
+    isFree: boolean;
+    isAuthenticated: boolean;
+  }>;
   readonly isEnding: boolean;
   readonly reply: SessionReply;
   readonly output: Pick<SessionOutput, 'push'>;
@@ -42,10 +51,13 @@ export class SessionTracking implements Reader, ReadTracker {
   #held: { keys: string[] | null } | null = null;
   /** It is null unless a client of another process receives the invalidations. */
   #distant: Redirect | null = null;
+  /** The client has cached no key from before this version of its permissions. */
+  #accessVersion: number;
 
   constructor(session: TrackingClient, options: TrackingOptions) {
     this.#activeSession = session;
     this.#table = session.context.tracking;
+    this.#accessVersion = session.access.version;
     this.options = { ...options, prefixes: null };
   }
 
@@ -97,6 +109,18 @@ export class SessionTracking implements Reader, ReadTracker {
       const { tracking } = session;
       if (tracking !== null && held.keys?.length !== 0) tracking.notify(held.keys);
     };
+  }
+
+  admits(key: string, databases: number): boolean {
+    if (!this.isActive) return false;
+    const { isFree, isAuthenticated, user, version } = this.session.access;
+    if (isFree) return true;
+    for (let db = 0; isAuthenticated && db < databaseCount; db++)
+      if ((databases & (1 << db)) !== 0 && mayReadKey(user, db, key)) return true;
+    // The client may have cached the key while it was allowed to read it.
+    if (version !== this.#accessVersion) this.invalidate(null);
+    this.#accessVersion = version;
+    return false;
   }
 
   invalidate(keys: readonly string[] | null): void {

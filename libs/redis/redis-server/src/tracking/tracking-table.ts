@@ -28,15 +28,19 @@ export interface Reader {
   readonly options: TrackingOptions;
   /** Whether the running command belongs to this connection. */
   readonly isRunning: boolean;
+  /** Whether a broadcast may name a key that has changed in these databases, a bit for each. */
+  admits(key: string, databases: number): boolean;
   /** Notifies the client that these keys have changed. Null means that any key may have changed. */
   invalidate(keys: readonly string[] | null): void;
 }
 
-/**
- * Changed keys with a prefix since the last broadcast. The value is the connection that is not
- * notified, because it alone changed the key and has NOLOOP; or null.
- */
-type ChangedKeys = NameMap<Reader | null>;
+/** The changes of a key since the last broadcast. */
+interface Change {
+  /** The connection that is not notified, because it alone changed the key and has NOLOOP. */
+  readonly by: Reader | null;
+  /** A bit for each database in which the key has changed. */
+  readonly databases: number;
+}
 
 /**
  * The maximum number of keys in the table, even if the setting is higher or 0. A `Map` has room for
@@ -61,7 +65,7 @@ export function trackedBytes(name: string): number {
 /** The connections that track a prefix, and the changed keys of the next broadcast. */
 interface Prefix {
   readonly readers: Set<Reader>;
-  readonly changed: ChangedKeys;
+  readonly changed: NameMap<Change>;
 }
 
 /**
@@ -203,10 +207,10 @@ export class TrackingTable implements KeyObserver {
     for (const [reader, keys] of evicted) reader.invalidate(keys);
   }
 
-  keyChanged(_db: number, key: string): void {
+  keyChanged(db: number, key: string): void {
     if (this.#readers.size > 0) this.#invalidate(key);
     for (const [name, prefix] of this.#prefixes) {
-      if (key.startsWith(name)) this.#changed(prefix, key);
+      if (key.startsWith(name)) this.#changed(prefix, db, key);
     }
   }
 
@@ -266,10 +270,14 @@ export class TrackingTable implements KeyObserver {
     }
   }
 
-  #changed({ readers, changed }: Prefix, key: string): void {
+  #changed({ readers, changed }: Prefix, db: number, key: string): void {
     let by: Reader | null = null;
     for (const reader of readers) if (reader.options.noLoop && reader.isRunning) by = reader;
-    changed.set(key, changed.has(key) && changed.get(key) !== by ? null : by);
+    const earlier = changed.get(key) ?? { by, databases: 0 };
+    changed.set(key, {
+      by: earlier.by === by ? by : null,
+      databases: earlier.databases | (1 << db),
+    });
     if (this.#isBroadcastDue) return;
     this.#isBroadcastDue = true;
     this.#soon(() => this.#broadcast());
@@ -281,7 +289,8 @@ export class TrackingTable implements KeyObserver {
       if (changed.size === 0) continue;
       for (const reader of readers) {
         const keys: string[] = [];
-        for (const [key, by] of changed) if (by !== reader) keys.push(key);
+        for (const [key, { by, databases }] of changed)
+          if (by !== reader && reader.admits(key, databases)) keys.push(key);
         if (keys.length > 0) reader.invalidate(keys);
       }
       changed.clear();

@@ -260,6 +260,29 @@ describe('CLIENT TRACKING', () => {
   const told = async () => plainReply(await reader.receive());
   const all = ['invalidate', null];
 
+  it('names in a broadcast only the keys that the user may read', async () => {
+    await writer.command(...'ACL SETUSER u on nopass +@all ~ok:* %W~inbox db=0'.split(' '));
+    await reader.command('AUTH', 'u', 'x');
+    await reader.command('CLIENT', 'TRACKING', 'ON', 'BCAST');
+    await writer.command('MSET', 'secret', '1', 'inbox', '1');
+    await writer.pipeline([
+      ['SELECT', '1'],
+      ['SET', 'ok:elsewhere', '1'],
+      ['SELECT', '0'],
+    ]);
+    await writer.command('MSET', 'secret', '2', 'ok:1', '1');
+    expect(await told()).toEqual(['invalidate', ['ok:1']]);
+  });
+
+  it('empties the cache of a user that has lost a key, without naming the key', async () => {
+    await writer.command(...'ACL SETUSER u on nopass +@all ~*'.split(' '));
+    await reader.command('AUTH', 'u', 'x');
+    await reader.command('CLIENT', 'TRACKING', 'ON', 'BCAST');
+    await writer.command('ACL', 'SETUSER', 'u', 'resetkeys', '~ok:*');
+    for (const key of ['secret', 'secret', 'ok:1']) await writer.command('SET', key, '1');
+    expect([await told(), await told()]).toEqual([all, ['invalidate', ['ok:1']]]);
+  });
+
   it('reports keys that expire without being accessed', async () => {
     await reader.command('CLIENT', 'TRACKING', 'ON');
     // Outside a transaction, a pause could let the key expire before it is read.

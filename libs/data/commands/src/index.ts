@@ -17,7 +17,7 @@ export {
 export { CommandError, noSuchKey, syntaxError } from './table/command-error.ts';
 export { writeCommandDocs } from './table/command-docs-reply.ts';
 export { writeCommandInfo } from './table/command-info-reply.ts';
-export { firstKeyOf, keyArguments, keysOf } from './table/command-keys.ts';
+export { firstKeyOf, keyArguments, keyedIn, keysOf } from './table/command-keys.ts';
 export { writeCommandCount, writeCommandKeys, writeCommandList } from './table/command-reply.ts';
 export { checkArity, fitsArity, CommandTable, wrongArity } from './table/command-table.ts';
 export { notEveryMember, revisionOfCall } from './table/later-commands.ts';

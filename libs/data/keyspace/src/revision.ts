@@ -23,7 +23,7 @@ export const revision = {
   fifth: 5,
   /** ONCE keeps replies, and scripts and transactions count the subscribers of all members. */
   sixth: 6,
-  /** SORT in a script needs the permission for the key that it really stores to. */
+  /** The keys of SORT and JSON.DEBUG are found even if they are named like an option. */
   seventh: 7,
 } as const;
 

@@ -2,7 +2,7 @@ import { packedUsageBytes } from '@kiwi/datatypes';
 import type { ReadonlyValue } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
-import { keysOf } from '../table/command-keys.ts';
+import { keyedIn, keysOf } from '../table/command-keys.ts';
 import type { CommandContext, DataCommand } from '../table/command.ts';
 
 // Logs replay with these figures and with those of the callers, so a change needs a new revision.
@@ -112,12 +112,12 @@ function runAgain(
 
 function reserveArguments(
   command: DataCommand,
-  { db, room }: CommandContext,
+  { db, keyspace, room }: CommandContext,
   args: readonly string[],
 ): void {
   let bytes = 0;
   for (let i = 1; i < args.length; i++) bytes += (args[i] as string).length + stringOverheadBytes;
   if (room?.scriptWrites(bytes) !== true) return;
-  const keys = keysOf(command, args);
+  const keys = keysOf(keyedIn(keyspace.revision, command), args);
   for (const key of keys) room.reserve(db, key, bytes / keys.length);
 }

@@ -1,4 +1,6 @@
 import { lookUp, parseInt64 } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import type { CommandInfo, KeyFlag, KeySpec } from './command.ts';
 
 /** A key among the arguments of a call. */
@@ -31,6 +33,12 @@ export function keyArguments(command: CommandInfo, args: readonly string[]): Key
 /** The keys of a call. Empty when the arguments are invalid. */
 export function keysOf(command: CommandInfo, args: readonly string[]): string[] {
   return (keyArguments(command, args) ?? []).map(({ key }) => key);
+}
+
+/** The command with the keys that apply must find in it, so that an old entry replays alike. */
+export function keyedIn(rules: Revision, command: CommandInfo): CommandInfo {
+  const { formerKeys: keys } = command;
+  return keys === undefined || rules >= revision.seventh ? command : { ...command, keys };
 }
 
 /** The first key of a call. It determines the slot of a redirection. */
@@ -89,7 +97,7 @@ function rangeBehindKeyword(
     const word = (args[at] as string).toUpperCase();
     // An option with one key may be repeated, and the last one counts.
     if (word === keyword) first = at + 1;
-    if (word === keyword && last < 0) break;
+    if (word === keyword && (last < 0 || options === undefined)) break;
     if (options !== undefined) at += lookUp(options.values, word) ?? 0;
   }
   if (first >= args.length) return noPositions;

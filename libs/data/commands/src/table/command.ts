@@ -81,7 +81,10 @@ export type KeySpec =
       readonly type: 'keyword';
       readonly keyword: string;
       readonly startFrom: number;
-      /** Where the options begin, and how many values follow them. A value is never the keyword. */
+      /**
+       * Where the options begin, and how many values follow them. A value is never the keyword.
+       * Without options, the first occurrence of the keyword counts.
+       */
       readonly options?: {
         readonly from: number;
         readonly values: Readonly<Record<string, number>>;
@@ -149,6 +152,8 @@ export interface CommandInfo {
   /** ACL categories without `@`, in the order Redis reports them. */
   readonly categories: readonly string[];
   readonly keys: readonly KeySpec[];
+  /** Where apply finds the keys up to the sixth revision, if that differs; see `keyedIn`. */
+  readonly formerKeys?: readonly KeySpec[];
   /** The patterns in a call that stand for further keys, each with a `*`. */
   readonly keyPatternsOf?: (args: readonly string[]) => readonly string[];
   /** The databases that a call names. Unless it uses them whole, it goes to the last one. */

@@ -1,4 +1,4 @@
-import { keysOf } from '@kiwi/commands';
+import { keyedIn, keysOf } from '@kiwi/commands';
 import type { DataCommand, Effects } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import type { Database, KeyObserver, Keyspace } from '@kiwi/keyspace';
@@ -36,7 +36,8 @@ export class EffectRecorder implements Effects, KeyObserver {
     const { clock } = this.#keyspace;
     if ((this.#keyspace.nextDeadline() ?? Infinity) <= clock.appliedMs) {
       const names = this.#fieldsFoundBy(command, args);
-      for (const key of keysOf(command, args)) this.#deleteOverdue(key, names);
+      const keys = keysOf(keyedIn(this.#keyspace.revision, command), args);
+      for (const key of keys) this.#deleteOverdue(key, names);
     }
     this.#replacement = null;
     this.#changesBefore = this.#keyspace.changes;

@@ -8,8 +8,9 @@
  * too, even if it is open again by then. That keeps the order of a pipeline for each key, without
  * any replicated state for connections.
  */
-import { feedKeysOf } from '@kiwi/commands';
+import { feedKeysOf, keyedIn } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import type { Keyspace } from '@kiwi/keyspace';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import { callsWithoutToken, tokenFrame } from '../entry/token-frame.ts';
 import { isPinnedCall, slotsOfCall } from '../shards/call-slot.ts';
@@ -34,6 +35,7 @@ export interface GatedCall {
 type Verdict = 'passes' | 'narrow' | 'wide' | 'whole';
 
 interface SlotGateHost {
+  readonly keyspace: Pick<Keyspace, 'revision'>;
   readonly slots: OwnedSlots;
   readonly commands: Pick<LoggedCommands, 'clientCommandOf'>;
   readonly moves: Pick<SlotMoves, 'hold' | 'resume'>;
@@ -42,11 +44,13 @@ interface SlotGateHost {
 export class SlotGate {
   /** The epoch that the running logged command carries. */
   routedAt = 0;
+  readonly #keyspace: Pick<Keyspace, 'revision'>;
   readonly #slots: OwnedSlots;
   readonly #commands: Pick<LoggedCommands, 'clientCommandOf'>;
   readonly #moves: Pick<SlotMoves, 'hold' | 'resume'>;
 
-  constructor({ slots, commands, moves }: SlotGateHost) {
+  constructor({ keyspace, slots, commands, moves }: SlotGateHost) {
+    this.#keyspace = keyspace;
     this.#slots = slots;
     this.#commands = commands;
     this.#moves = moves;
@@ -102,7 +106,8 @@ export class SlotGate {
         hasKeysOutsideSlots = true;
       } else if (belongsToShard(command, args)) hasKeysOutsideSlots = true;
       else {
-        for (const slot of slotsOfCall(command, args)) used.add(slot);
+        const keyed = isLogged ? keyedIn(this.#keyspace.revision, command) : command;
+        for (const slot of slotsOfCall(keyed, args)) used.add(slot);
         isWhole ||= command.wholeDatabases !== undefined;
         isOpaque ||= isScriptCall(command);
       }

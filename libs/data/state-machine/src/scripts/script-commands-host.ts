@@ -4,6 +4,7 @@ import {
   CommandError,
   defaultEncodingLimits,
   feedKeysIn,
+  keyedIn,
   fitsArity,
   refusalOfSize,
   runWithRoom,
@@ -123,7 +124,8 @@ export class ScriptCommandsHost implements ScriptHost {
     const { user } = this.#options;
     const command = this.#resolve(args);
     if (command === undefined) return null;
-    return user === null || this.#check(user, command.info, args) === null;
+    const info = keyedIn(this.#context.keyspace.revision, command.info);
+    return user === null || this.#check(user, info, args) === null;
   }
 
   fitsArity(args: readonly string[]): boolean {
@@ -161,7 +163,9 @@ export class ScriptCommandsHost implements ScriptHost {
   /** The error line if a known command must not run, else null. */
   #refusalOf(command: CallableCommand, args: readonly string[]): string | null {
     const { isReadOnly, isMemoryFull, isReplica, slots } = this.#options;
-    const { info, data } = command;
+    const { db, keyspace } = this.#context;
+    const { data } = command;
+    const info = keyedIn(keyspace.revision, command.info);
     if (!fitsArity(command.arity, args.length)) {
       return 'ERR Wrong number of args calling Redis command from script';
     }
@@ -174,7 +178,6 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReadOnly && this.#hasEffects(command)) {
       return 'ERR Write commands are not allowed from read-only scripts.';
     }
-    const { db, keyspace } = this.#context;
     if (isReplica && command.isWrite && feedKeysIn(keyspace, info, args).length === 0)
       return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.

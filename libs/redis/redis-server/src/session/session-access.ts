@@ -141,7 +141,7 @@ export class SessionAccess {
   ): string | null {
     const { check } = this.#session.context.access;
     const denial = check.denialOf(this.#user, info, args, db, this.feedPrefixOf);
-    if (denial === null) return null;
+    if (denial === null) return check.optionDenialOf(this.#user, info, args, db);
     this.#denied(denial, true);
     return `NOPERM ${denialTextInTransaction(denial)}`;
   }

@@ -84,7 +84,7 @@ export function sortOptions(args: readonly string[], allowStore: boolean): SortO
 
 /** The position of STORE's key in a call of SORT, or null without STORE. */
 export function storePosition(args: readonly string[]): number | null {
-  const lengths: Readonly<Record<string, number>> = { limit: 2, get: 1, by: 1 };
+  const lengths: Readonly<Record<string, number>> = { limit: 2, get: 1, by: 1, store: 1 };
   let position: number | null = null;
   for (let i = 2; i < args.length; i++) {
     const option = (args[i] as string).toLowerCase();

@@ -10,6 +10,8 @@ export {
 } from './errors.ts';
 export type { KiwiErrorKind } from './errors.ts';
 export { evictionPolicies } from './eviction-policies.ts';
+export { boundedJson, surelyFitsJson } from './large-values/bounded-json.ts';
+export { valuePages, ValueReader } from './large-values/value-pages.ts';
 export { silentLogger } from './logger.ts';
 export type { LogFields, Logger } from './logger.ts';
 export { release } from './release.ts';

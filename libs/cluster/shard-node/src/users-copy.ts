@@ -114,6 +114,13 @@ export class UsersCopy implements SharedUsers {
 
 const digests = new WeakMap<object, string>();
 
+/** The digest of their JSON, which may be too large for the heap as one string. */
+function digestOf(users: readonly StoredUser[]): string {
+  const hash = createHash('sha256').update('[');
+  users.forEach((user, i) => hash.update(`${i === 0 ? '' : ','}${JSON.stringify(user)}`));
+  return hash.update(']').digest('hex');
+}
+
 /** Answers `readUsers` on a voter of shard 0. The read is linearizable. */
 export async function readUsers(
   coordinator: Coordinator,
@@ -122,8 +129,7 @@ export async function readUsers(
   const failure = await reachReadPoint(coordinator);
   if (failure !== null) throw new Error(failure);
   const { users, appliedIndex: index } = coordinator.stateMachine;
-  const digest =
-    digests.get(users) ?? createHash('sha256').update(JSON.stringify(users.list())).digest('hex');
+  const digest = digests.get(users) ?? digestOf(users.list());
   digests.set(users, digest);
   users.onChanged = () => digests.delete(users);
   const { copy, isEnabled } = parameterLogOf(coordinator);

@@ -66,6 +66,16 @@ it('a call returns the result or the error of its handler', async () => {
   await expect(transport.call(address, 'broken', null, 30_000)).rejects.toThrow('broken');
 });
 
+it.each([
+  ['as JSON', 'x'],
+  ['although its JSON has over 64 MiB', '\0'],
+])('a call carries a large message %s', async (_, character) => {
+  // A line feed ends only a message that is a line.
+  const sources = [character.repeat(11 * 2 ** 20), '\n'.repeat(2 ** 21), 'ü€'];
+  const answer = (await echo(transportOf(), sources)) as string[];
+  expect(answer.map((source, i) => source === sources[i])).toEqual([true, true, true]);
+});
+
 it('a stream learns that the other process is alive, and that it has read everything', async () => {
   const opened = new Promise<ShardStream>((resolve) => (onSession = resolve));
   const near = transportOf().open(address);

@@ -13,9 +13,11 @@ import type {
   OpenPages,
 } from './checkpoint-files.ts';
 import { runAnother } from './checkpoint-meta.ts';
-import type { CheckpointMeta } from './checkpoint-meta.ts';
+import type { CheckpointMeta, MetaRecord } from './checkpoint-meta.ts';
 import type { CheckpointStatus } from './checkpoint-status.ts';
 import { lifetimeOf } from './keyspace-save.ts';
+import { isListPage, readLists } from './list-pages.ts';
+import type { PageDigests } from './list-pages.ts';
 import type { Slices } from './slices.ts';
 import { isUploadPage, pagesOf, readUploads, UploadLoader } from './upload-pages.ts';
 import type { UploadHead } from './upload-pages.ts';
@@ -49,6 +51,21 @@ export function currentOf(files: CheckpointFiles): CheckpointSource & Conversion
 export interface LoadedState {
   readonly keyspace: LoadedKeyspace;
   readonly uploads: readonly StoredUpload[];
+}
+
+/** The whole metadata of a checkpoint, and the pages that it was read from. */
+export interface LoadedMeta {
+  readonly meta: CheckpointMeta;
+  readonly digests: PageDigests;
+}
+
+export async function loadMeta(
+  record: MetaRecord,
+  source: Pick<CheckpointSource, 'openPages'>,
+): Promise<LoadedMeta> {
+  const pages = source.openPages();
+  const { lists, digests } = await readLists(record.paged, pages).finally(() => pages.release());
+  return { meta: record.withLists(lists), digests };
 }
 
 /** Builds the state of a checkpoint, in slices between other work. */
@@ -122,7 +139,7 @@ export class CheckpointLoader {
     for await (const pages of batches) {
       for (const { key, data } of pages) {
         if (isUploadPage(key)) uploads.addPage(key, data);
-        else await slices.run(loader.addPage(key, data));
+        else if (!isListPage(key)) await slices.run(loader.addPage(key, data));
         this.#options.status.pageLoaded(data.byteLength);
       }
       this.#tellProgress(this.#options.status.loading);
@@ -179,6 +196,9 @@ async function convertCheckpoint(conversion: Conversion): Promise<void> {
     const header = await convertToRuns(from, separating(writer), slices, settings);
     for (const upload of await readUploads(uploads, pages)) {
       for (const { key, data } of pagesOf(upload)) await writer.put(key, data);
+    }
+    for (const key of [...pages.names()].filter(isListPage)) {
+      await writer.put(key, await pages.readPage(key));
     }
     await writer.commit(source.meta, header);
   } catch (error) {

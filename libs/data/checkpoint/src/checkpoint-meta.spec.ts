@@ -4,6 +4,9 @@ import { emptyState, logFeatures, scriptKinds } from '@kiwi/state-machine';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 
+const formerFeatures = logFeatures.slice(0, logFeatures.indexOf('seventhRevision'));
+const recordOf = (meta: CheckpointMeta) => encodeCheckpointMeta(meta).record;
+
 const count = fc.nat(Number.MAX_SAFE_INTEGER);
 const anyParts = fc.record({
   release: fc.string(),
@@ -101,25 +104,26 @@ describe('the metadata of a checkpoint', () => {
   it('is decoded to what was encoded', () => {
     fc.assert(
       fc.property(anyMeta, (meta) => {
-        expect(plain(decodeCheckpointMeta(encodeCheckpointMeta(meta)))).toEqual(plain(meta));
+        const { record, lists } = encodeCheckpointMeta(meta);
+        expect(plain(decodeCheckpointMeta(record).withLists(lists))).toEqual(plain(meta));
       }),
     );
   });
 
   it('is refused in another format, with an error that names its release', () => {
-    const later = Buffer.from('{"format":7,"release":"9.1.0"}');
+    const later = Buffer.from('{"format":8,"release":"9.1.0"}');
     expect(() => decodeCheckpointMeta(later)).toThrow(
-      'The checkpoint has format 7, this release reads formats 3 to 6. Kiwi 9.1.0 wrote it: run that release, or a newer one.',
+      'The checkpoint has format 8, this release reads formats 3 to 7. Kiwi 9.1.0 wrote it: run that release, or a newer one.',
     );
   });
 
   it('has a format of earlier releases until the log enables features', () => {
     const formatOf = (meta: CheckpointMeta) =>
-      (JSON.parse(Buffer.from(encodeCheckpointMeta(meta)).toString()) as { format: number }).format;
+      (JSON.parse(Buffer.from(recordOf(meta)).toString()) as { format: number }).format;
     fc.assert(
       fc.property(anyMeta, (meta) => {
         expect(formatOf({ ...meta, features: [] })).toBeLessThanOrEqual(5);
-        expect(formatOf({ ...meta, features: logFeatures })).toBe(6);
+        expect(formatOf({ ...meta, features: formerFeatures })).toBe(6);
       }),
     );
   });
@@ -127,14 +131,15 @@ describe('the metadata of a checkpoint', () => {
   it('is refused with a log feature of a later release', () => {
     const [meta] = fc.sample(anyMeta, { numRuns: 1, seed: 7 });
     const later = { ...meta, release: '9.1.0', features: ['later'] } as unknown as CheckpointMeta;
-    expect(() => decodeCheckpointMeta(encodeCheckpointMeta(later))).toThrow(
+    expect(() => decodeCheckpointMeta(recordOf(later))).toThrow(
       "The checkpoint needs the log feature 'later', which this release lacks. Kiwi 9.1.0 wrote it",
     );
   });
 
   it('is refused if any field is missing', () => {
     const [meta] = fc.sample(anyMeta, { numRuns: 1, seed: 7 });
-    const fields = JSON.parse(Buffer.from(encodeCheckpointMeta(meta as CheckpointMeta)).toString());
+    const former = { ...(meta as CheckpointMeta), features: formerFeatures };
+    const fields = JSON.parse(Buffer.from(recordOf(former)).toString());
     // Checkpoints of earlier releases lack some of them.
     const optional = ['uploads', 'scripts', 'users', 'clusterId', 'following', 'skipped'];
     const required = Object.keys(fields as object).filter((name) => !optional.includes(name));

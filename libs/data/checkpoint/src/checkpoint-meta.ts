@@ -1,6 +1,6 @@
 import { User } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
-import { StorageError } from '@kiwi/kernel';
+import { boundedJson, StorageError } from '@kiwi/kernel';
 import { databaseCount, feedEvents } from '@kiwi/keyspace';
 import type { StoredFeeds } from '@kiwi/keyspace';
 import type { SnapshotMeta } from '@kiwi/raft-core';
@@ -33,7 +33,8 @@ import type {
   StoredWatchedKey,
   Taken,
 } from '@kiwi/state-machine';
-import { encodeJsonInPieces } from './json-in-pieces.ts';
+import { largeLists } from './list-pages.ts';
+import type { LargeList, Lists } from './list-pages.ts';
 import type { UploadHead } from './upload-pages.ts';
 
 /** The version of this encoding. */
@@ -53,12 +54,21 @@ const formatVersionWithFollowing = 5;
  * would apply the entries after it by other rules.
  */
 const formatVersionWithFeatures = 6;
+/**
+ * The version for checkpoints with lists in pages. Older releases refuse it, because they would
+ * load it without its users and scripts.
+ */
+const formatVersionWithPages = 7;
 const formatVersions = [
   formatVersion,
   formatVersionWithUsers,
   formatVersionWithFollowing,
   formatVersionWithFeatures,
+  formatVersionWithPages,
 ];
+
+/** The longest record that the files of a checkpoint take, in every release. */
+export const recordBytesMax = 64 * 1024 * 1024;
 
 /**
  * The metadata of a checkpoint: its position in the log, and replicated state that is not in keys.
@@ -70,8 +80,56 @@ export interface CheckpointMeta extends Omit<StoredState, 'uploads'> {
   readonly uploads: readonly UploadHead[];
 }
 
-/** Rarely read and usually small, so JSON. Most parts are left out while they are empty. */
-export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
+/** What the meta record says without the pages. */
+export interface MetaRecord extends Omit<CheckpointMeta, LargeList | 'feeds'> {
+  /** The lists that are in pages. Here, `following.leftOut` and `slots.strays` are then empty. */
+  readonly paged: readonly LargeList[];
+  /** All users, or only `default` if they are in pages. It decides whether a client must log in. */
+  readonly firstUsers: readonly StoredUser[];
+  /** Returns the whole metadata. A paged list that is not given stays empty. */
+  withLists(lists: Lists): CheckpointMeta;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Returns the meta record, and the lists that must go into pages. Until the seventh revision, a
+ * node may return to a release that knows no such pages, so the record has all that fits.
+ */
+export function encodeCheckpointMeta(meta: CheckpointMeta): { record: Uint8Array; lists: Lists } {
+  let fields = fieldsOf(meta);
+  const lists = new Map<LargeList, unknown>();
+  const prefersPages = meta.features.includes('seventhRevision');
+  const whole = prefersPages ? null : boundedJson(fields, recordBytesMax);
+  if (whole !== null) return { record: whole, lists };
+  for (const list of largeLists) {
+    const items = list.split('.').reduce<unknown>((at, name) => isObject(at) && at[name], fields);
+    if (!Array.isArray(items) || items.length === 0) continue;
+    lists.set(list, items);
+    const kept = list === 'users' ? meta.users.filter(({ name }) => name === 'default') : [];
+    fields = withList(fields, list, kept);
+  }
+  const paged = {
+    format: formatVersionWithPages,
+    features: meta.features,
+    paged: [...lists.keys()],
+  };
+  const record = boundedJson({ ...fields, ...(lists.size > 0 && paged) }, recordBytesMax);
+  if (record !== null) return { record, lists };
+  throw new StorageError(
+    'KIWI_CHECKPOINT_LIMIT',
+    `The description of the checkpoint has more than ${recordBytesMax} bytes.`,
+  );
+}
+
+function withList(fields: Fields, list: LargeList, items: unknown): Fields {
+  const [name = '', inner] = list.split('.');
+  const value = inner === undefined ? items : { ...(fields[name] as Fields), [inner]: items };
+  return { ...fields, [name]: value };
+}
+
+/** Most parts are left out while they are empty. */
+function fieldsOf(meta: CheckpointMeta): Fields {
   const { index, term, membership } = meta.snapshot;
   const unlessEmpty = <Part extends { length: number }>(part: Part) =>
     part.length > 0 ? part : null;
@@ -117,7 +175,7 @@ export function encodeCheckpointMeta(meta: CheckpointMeta): Uint8Array {
     features: unlessEmpty(meta.features),
     skipped: unlessEmpty(meta.skipped),
   };
-  return encodeJsonInPieces(fields);
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
 }
 
 function formatFor({ features, following, users }: CheckpointMeta): number {
@@ -127,20 +185,37 @@ function formatFor({ features, following, users }: CheckpointMeta): number {
 }
 
 /** @throws StorageError `KIWI_STORAGE_FORMAT` or `KIWI_CHECKPOINT_CORRUPT` */
-export function decodeCheckpointMeta(bytes: Uint8Array): CheckpointMeta {
+export function decodeCheckpointMeta(bytes: Uint8Array): MetaRecord {
   let value: unknown;
   try {
     value = JSON.parse(Buffer.from(bytes).toString());
   } catch (cause) {
     throw corrupt('is not JSON', cause);
   }
-  if (!isObject(value) || typeof value['format'] !== 'number') throw corrupt('has no format');
+  const fields = isObject(value) ? value : {};
+  const meta = decodeFields(fields);
+  const paged = fields['format'] === formatVersionWithPages ? decodePaged(fields['paged']) : [];
+  const withLists = (lists: Lists): CheckpointMeta =>
+    lists.size === 0
+      ? meta
+      : decodeFields([...lists].reduce((all, list) => withList(all, ...list), fields));
+  return { ...meta, paged, firstUsers: meta.users, withLists };
+}
+
+function decodePaged(value: unknown): readonly LargeList[] {
+  const isList = (one: unknown): one is LargeList => largeLists.some((list) => list === one);
+  if (Array.isArray(value) && value.every(isList)) return value;
+  throw corrupt('does not say which lists are in pages');
+}
+
+function decodeFields(value: Fields): CheckpointMeta {
   const { format, release, index, term, membership, origins, watches, waiters } = value;
+  if (typeof format !== 'number') throw corrupt('has no format');
   const { scripts = [], users = [], clusterId = '', following = null, skipped = [] } = value;
   if (!formatVersions.includes(format)) {
     throw new StorageError(
       'KIWI_STORAGE_FORMAT',
-      `The checkpoint has format ${format}, this release reads formats ${formatVersion} to ${formatVersionWithFeatures}. ${runAnother(typeof release === 'string' ? release : '(unknown)')}`,
+      `The checkpoint has format ${format}, this release reads formats ${formatVersion} to ${formatVersionWithPages}. ${runAnother(typeof release === 'string' ? release : '(unknown)')}`,
     );
   }
   if (typeof release !== 'string') throw corrupt('names no release');
@@ -296,7 +371,7 @@ function decodeReceipts(value: unknown): StoredReceipts | null {
 }
 
 function decodeSerials<Name extends 'libraryChanges' | 'feedCatalog'>(
-  meta: Record<string, unknown>,
+  meta: Fields,
   name: Name,
   numbers: readonly string[],
 ): StoredState[Name] | null {

@@ -8,18 +8,18 @@ import type {
   SnapshotReceiver,
   SnapshotStore,
 } from '@kiwi/raft-core';
-import type { KiwiStateMachine, StoredUpload } from '@kiwi/state-machine';
+import type { KiwiStateMachine } from '@kiwi/state-machine';
 import type { CheckpointFiles, CheckpointWriter, ReceivedCheckpoint } from './checkpoint-files.ts';
-import { CheckpointLoader, currentOf } from './checkpoint-loader.ts';
-import type { CheckpointSource, LoadedState } from './checkpoint-loader.ts';
+import { CheckpointLoader, currentOf, loadMeta } from './checkpoint-loader.ts';
+import type { CheckpointSource, LoadedMeta, LoadedState } from './checkpoint-loader.ts';
 import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
-import type { CheckpointMeta } from './checkpoint-meta.ts';
 import { CheckpointPace } from './checkpoint-pace.ts';
 import type { Pacing } from './checkpoint-pace.ts';
 import { CheckpointSchedule } from './checkpoint-schedule.ts';
 import { CheckpointStatus } from './checkpoint-status.ts';
 import { beginSave, lifetimeOf, RecordingOutput } from './keyspace-save.ts';
-import type { KeyspaceSave } from './keyspace-save.ts';
+import type { ExpectedPages, KeyspaceSave } from './keyspace-save.ts';
+import { ListPages } from './list-pages.ts';
 import { Slices, whileServing, whileStarting } from './slices.ts';
 import type { SliceLimits } from './slices.ts';
 import { expectedUploads, headOf, UploadPages } from './upload-pages.ts';
@@ -76,6 +76,7 @@ export class CheckpointStore implements SnapshotStore {
   readonly #files: CheckpointFiles;
   readonly #logger: Logger;
   readonly #uploadPages = new UploadPages();
+  readonly #listPages = new ListPages();
   readonly #loader: CheckpointLoader;
   /** The checkpoint in progress; never rejects. */
   #saving: Promise<unknown> | null = null;
@@ -106,37 +107,33 @@ export class CheckpointStore implements SnapshotStore {
     const { current } = this.#files;
     if (current === null) return null;
     this.status.loadingBegun(current.bytes);
-    const meta = decodeCheckpointMeta(current.meta);
-    const { snapshot } = meta;
+    const record = decodeCheckpointMeta(current.meta);
+    const { snapshot } = record;
     this.#logger.info('checkpoint_loading', { index: snapshot.index, bytes: current.bytes });
     // Clients may connect while the data is loaded.
-    this.#options.stateMachine.users.replaceWith(meta.users);
+    const { users } = this.#options.stateMachine;
+    users.replaceWith(record.firstUsers);
     const files = this.#files;
+    const { meta, digests } = await loadMeta(record, files);
+    if (record.paged.includes('users')) users.replaceWith(meta.users);
     const slices = this.#slices(whileStarting);
     if (needsConversion(current.header, current.bytes, this.#options.keyspace.diskSettings)) {
       await this.#loader.convert(meta, { source: currentOf(files), files, slices }, current.bytes);
     }
     const loaded = await this.#loader.load(meta, currentOf(files), slices);
-    this.#replaceWith(meta, loaded);
+    this.#replaceWith({ meta, digests }, loaded);
     const durationMs = this.status.loaded();
     this.#logger.info('checkpoint_loaded', { index: snapshot.index, durationMs });
     return snapshot;
   }
 
   save(snapshot: SnapshotMeta, urgency = (): number => 1): Promise<void> {
-    const { release, keyspace, stateMachine, pacing, onSaving } = this.#options;
+    const { keyspace, pacing, onSaving } = this.#options;
     const cut = beginSave(keyspace, this.#files);
-    const { uploads, ...state } = stateMachine.save();
-    const meta = encodeCheckpointMeta({
-      ...state,
-      release,
-      snapshot,
-      uploads: uploads.map(headOf),
-    });
     this.status.saveBegun();
     this.schedule.saveBegun();
     this.#pace = pacing && new CheckpointPace(keyspace, pacing, urgency);
-    const writing = this.#write(cut, uploads, meta, snapshot.index);
+    const writing = this.#write(cut, snapshot);
     const saving = writing
       .catch(() => undefined)
       .finally(() => {
@@ -152,17 +149,17 @@ export class CheckpointStore implements SnapshotStore {
     this.#pace?.hurry();
   }
 
-  async #write(
-    cut: KeyspaceSave,
-    uploads: readonly StoredUpload[],
-    meta: Uint8Array,
-    index: number,
-  ): Promise<void> {
+  async #write(cut: KeyspaceSave, snapshot: SnapshotMeta): Promise<void> {
+    const { release, stateMachine } = this.#options;
     const slices = this.#slices();
     slices.restAfter = (sliceMs) => this.#pace?.restAfter(sliceMs) ?? null;
     let writer: CheckpointWriter | null = null;
     let output: RecordingOutput;
     try {
+      // Nothing has been awaited since the cut, so this is the state at the same index.
+      const { uploads, ...state } = stateMachine.save();
+      const meta = { ...state, release, snapshot, uploads: uploads.map(headOf) };
+      const { record, lists } = encodeCheckpointMeta(meta);
       writer = await this.#files.begin();
       output = new RecordingOutput(writer);
       const header = await cut.write(output, slices);
@@ -171,19 +168,22 @@ export class CheckpointStore implements SnapshotStore {
         if (slices.over) await slices.yield();
       }
       for (const key of this.#uploadPages.dropped(uploads)) output.drop(key);
-      await this.#checkNames(output, cut, uploads, slices);
-      await writer.commit(meta, header);
+      const digests = await this.#listPages.write(lists, output, slices);
+      const expected = [cut.expected(), expectedUploads(uploads), { listed: digests.keys() }];
+      await this.#checkNames(output, expected, slices);
+      await writer.commit(record, header);
+      this.#uploadPages.committed(uploads);
+      this.#listPages.committed(digests);
     } catch (error) {
       await cut.abandoned(slices);
       this.status.saveFailed(error);
       await writer?.abort();
       throw error;
     }
-    this.#uploadPages.committed(uploads);
     await cut.committed(slices);
     const durationMs = this.status.saved();
     const bytes = this.#files.current?.bytes ?? 0;
-    const { written } = output;
+    const [{ written }, { index }] = [output, snapshot];
     this.#logger.info('checkpoint_saved', { index, pages: written.pages, bytes, durationMs });
     await this.#markForRewriting(written.bytes, slices);
   }
@@ -194,11 +194,9 @@ export class CheckpointStore implements SnapshotStore {
    */
   async #checkNames(
     output: RecordingOutput,
-    cut: KeyspaceSave,
-    uploads: readonly StoredUpload[],
+    expected: readonly ExpectedPages[],
     slices: Slices,
   ): Promise<void> {
-    const expected = [cut.expected(), expectedUploads(uploads)];
     const base = this.#files.openPages();
     const { missing, stale } = await slices
       .run(output.compare(base, expected))
@@ -269,8 +267,8 @@ export class CheckpointStore implements SnapshotStore {
       abort: () => receiver.abort(),
       install: async () => {
         const received = await receiver.finish();
-        const meta = decodeCheckpointMeta(received.meta);
-        const { snapshot } = meta;
+        const record = decodeCheckpointMeta(received.meta);
+        const { snapshot } = record;
         if (snapshot.index !== announced.index || snapshot.term !== announced.term) {
           throw new StorageError(
             'KIWI_CHECKPOINT_STREAM',
@@ -279,6 +277,7 @@ export class CheckpointStore implements SnapshotStore {
         }
         const { memory, keyspace } = this.#options;
         const { header } = received;
+        const meta = await loadMeta(record, received);
         if (needsConversion(header, bytes, keyspace.diskSettings)) {
           await this.#installConverted(meta, received, bytes);
           // Only its files are removed, and the next start does that if this fails.
@@ -297,32 +296,33 @@ export class CheckpointStore implements SnapshotStore {
    * disk replaced.
    */
   async #install(
-    meta: CheckpointMeta,
+    described: LoadedMeta,
     received: ReceivedCheckpoint,
     source: CheckpointSource,
     limits: SliceLimits,
   ): Promise<void> {
-    const loaded = await this.#loader.load(meta, source, this.#slices(limits));
+    const loaded = await this.#loader.load(described.meta, source, this.#slices(limits));
     try {
       await received.commit();
     } catch (error) {
       loaded.keyspace.disk?.close();
       throw error;
     }
-    this.#replaceWith(meta, loaded);
+    this.#replaceWith(described, loaded);
   }
 
   /** Writes the received checkpoint again as runs, while the current state still serves reads. */
   async #installConverted(
-    meta: CheckpointMeta,
+    described: LoadedMeta,
     source: ReceivedCheckpoint,
     bytes: number,
   ): Promise<void> {
+    const { meta } = described;
     const files = this.#files;
     const slices = this.#slices();
     await this.#loader.convert(meta, { source, files, slices }, bytes);
     try {
-      this.#replaceWith(meta, await this.#loader.load(meta, currentOf(files), slices));
+      this.#replaceWith(described, await this.#loader.load(meta, currentOf(files), slices));
     } catch (error) {
       // The disk is ahead of the state in memory, so Raft must not continue.
       if (this.#options.memory === undefined) throw error;
@@ -336,7 +336,7 @@ export class CheckpointStore implements SnapshotStore {
    * meantime. The disk keeps the checkpoint that matches the log until the new state is complete.
    */
   async #installAlone(
-    meta: CheckpointMeta,
+    meta: LoadedMeta,
     received: ReceivedCheckpoint,
     bytes: number,
     memory: StateMemory,
@@ -369,16 +369,18 @@ export class CheckpointStore implements SnapshotStore {
     return this.#files.close();
   }
 
-  #replaceWith(meta: CheckpointMeta, { keyspace, uploads }: LoadedState): void {
+  #replaceWith({ meta, digests }: LoadedMeta, { keyspace, uploads }: LoadedState): void {
     this.#options.keyspace.replaceWith(keyspace);
     this.schedule.loaded();
     this.#options.stateMachine.load(meta.snapshot.index, { ...meta, uploads });
     this.#uploadPages.committed(uploads);
+    this.#listPages.committed(digests);
   }
 
   #markDirty(pageKey: string): void {
     this.#options.keyspace.markDirty(pageKey);
     this.#uploadPages.markDirty(pageKey);
+    this.#listPages.markDirty(pageKey);
   }
 
   #slices(limits: SliceLimits = whileServing): Slices {

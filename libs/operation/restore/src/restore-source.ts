@@ -1,6 +1,6 @@
 import type { BackupReader, StoredCheckpoint } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
-import type { CheckpointMeta } from '@kiwi/checkpoint';
+import type { MetaRecord } from '@kiwi/checkpoint';
 import { isManifestName, metaOfManifest } from '@kiwi/checkpoint-storage';
 import { emptyState } from '@kiwi/state-machine';
 
@@ -25,7 +25,8 @@ export type RestoreSource = Pick<
 export async function stateBefore(
   source: Pick<RestoreSource, 'checkpointFile'>,
   checkpoint: StoredCheckpoint,
-): Promise<Pick<CheckpointMeta, 'origins' | 'receipts' | 'slots' | 'groups'>> {
+): Promise<Pick<MetaRecord, 'origins' | 'receipts' | 'slots' | 'groups' | 'paged'>> {
   const manifest = await source.checkpointFile(checkpoint, isManifestName);
-  return manifest === null ? emptyState : decodeCheckpointMeta(metaOfManifest(manifest));
+  if (manifest === null) return { ...emptyState, paged: [] };
+  return decodeCheckpointMeta(metaOfManifest(manifest));
 }

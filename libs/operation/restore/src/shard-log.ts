@@ -142,8 +142,10 @@ export class ShardLog {
     return turnedBack;
   }
 
-  async #stateAtStart({ checkpoint }: Replay): Promise<SlotState> {
-    return slotStateOf(await stateBefore(this.source, checkpoint), this.#shape);
+  async #stateAtStart(route: Replay): Promise<SlotState> {
+    const before = await stateBefore(this.source, route.checkpoint);
+    if (!before.paged.includes('slots.strays')) return slotStateOf(before, this.#shape);
+    return this.#inspect({ ...route, log: [] });
   }
 
   /** Whether the whole route keeps the state in which it begins. */
@@ -157,14 +159,15 @@ export class ShardLog {
     return true;
   }
 
-  /** Replays a route for the listeners that `prepare` sets, and keeps nothing of it. */
-  async #inspect(route: Replay, prepare: (state: RestoredState) => void): Promise<void> {
+  /** Replays a route for the listeners that `prepare` sets, and keeps only its slots. */
+  async #inspect(route: Replay, prepare?: (state: RestoredState) => void): Promise<SlotState> {
     const { world, memoryBytes, directory } = this.#options;
     const path = directory ?? join(tmpdir(), `kiwi-restore-${randomUuid(world.random)}`);
     const scratch = await NewDataDirectory.create(path, world);
     try {
-      const { files } = await this.load(route, scratch.checkpointDirectory, memoryBytes, prepare);
-      await files.close();
+      const loaded = await this.load(route, scratch.checkpointDirectory, memoryBytes, prepare);
+      await loaded.files.close();
+      return loaded.state.slotState;
     } finally {
       await (directory === null ? world.disk.removeAll(path) : scratch.abandon());
     }

@@ -25,7 +25,7 @@ afterEach(() => rm(directory, { recursive: true }));
 /** The manifest of a checkpoint at entry 10, where node 1 has come to this batch. */
 async function manifestWith(sequence: number, receipts: CheckpointMeta['receipts'] = null) {
   const storage = await CheckpointStorage.open({ directory, release });
-  const meta = encodeCheckpointMeta({
+  const { record: meta } = encodeCheckpointMeta({
     ...{ ...emptyState, release, receipts },
     snapshot: foundingSnapshot(10, 1, [{ id: '1', address: '' }]),
     origins: [{ node: 1, incarnation: 1, sequence }],

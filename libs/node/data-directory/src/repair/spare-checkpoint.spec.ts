@@ -21,7 +21,7 @@ async function* sentBy(clusterId: string): AsyncGenerator<Uint8Array> {
   const snapshot = { index: 7, term: 1, membership: { index: 0, data: Buffer.from('[]') } };
   const writer = await storage.begin();
   await writer.commit(
-    encodeCheckpointMeta({ ...emptyState, release, snapshot, clusterId }),
+    encodeCheckpointMeta({ ...emptyState, release, snapshot, clusterId }).record,
     Buffer.of(),
   );
   const reader = storage.read();

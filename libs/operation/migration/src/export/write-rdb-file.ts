@@ -1,5 +1,5 @@
 import { open, rename, rm } from 'node:fs/promises';
-import { decodeCheckpointMeta } from '@kiwi/checkpoint';
+import { decodeCheckpointMeta, readLists } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { definitionsAux, definitionsText, dialectParameter } from '@kiwi/commands';
 import type { IndexDefinitions } from '@kiwi/commands';
@@ -44,8 +44,10 @@ export async function writeRdbFile(
   const file = await open(unfinished, 'w');
   const pages = checkpoint.openPages();
   try {
-    const { snapshot, scripts, following, slots, pinnedDatabases, catalog, parameters } =
-      decodeCheckpointMeta(current.meta);
+    const record = decodeCheckpointMeta(current.meta);
+    const { snapshot, following, slots, pinnedDatabases, catalog, parameters } = record;
+    const wanted = record.paged.filter((list) => list === 'scripts');
+    const { scripts } = record.withLists((await readLists(wanted, pages)).lists);
     if (following?.data === 'partial') {
       throw operationError(
         'The cluster is still copying its data from a Redis. Export them later.',

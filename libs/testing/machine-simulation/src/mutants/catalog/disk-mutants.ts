@@ -117,6 +117,22 @@ const uploadPages = 'libs/data/checkpoint/src/upload-pages.ts';
 /** Mistakes that make a checkpoint differ from its metadata. */
 export const checkpointMutants: readonly Mutant[] = [
   {
+    name: 'list-page-stale',
+    mistake: 'A checkpoint keeps a page of a list although its content has changed.',
+    scenario: checkpoints.scriptsInPages,
+    file: 'libs/data/checkpoint/src/list-pages.ts',
+    find: 'this.#written.get(key) !== digest',
+    replace: '!this.#written.has(key)',
+  },
+  {
+    name: 'list-pages-unread',
+    mistake: 'A node loads a checkpoint without the lists that are in its pages.',
+    scenario: checkpoints.scriptsInPages,
+    file: 'libs/data/checkpoint/src/checkpoint-loader.ts',
+    find: 'record.withLists(lists)',
+    replace: 'record.withLists(new Map())',
+  },
+  {
     name: 'upload-page-forgotten',
     mistake: 'A page that waits to be rewritten is not dropped when its upload ends.',
     scenario: checkpoints.uploadOutlivesCheckpoints,

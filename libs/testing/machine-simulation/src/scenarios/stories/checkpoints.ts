@@ -33,6 +33,24 @@ export const clientsInCheckpoint: Scenario = {
   },
 };
 
+/** Scripts that fill several pages are there after a restart, also if a page has changed. */
+export const scriptsInPages: Scenario = {
+  machines: 1,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    const load = (n: number) =>
+      client.demand(['SCRIPT', 'LOAD', `return ${n} --${'\0'.repeat(50_000)}`]);
+    await load(0);
+    await checkpoint(leader);
+    await expectReply(client, 'SCRIPT FLUSH', 'OK');
+    const shas = [await load(1), await load(2), await load(3)];
+    await restartFromCheckpoint(stage, leader);
+    for (const [i, sha] of shas.entries()) {
+      await expectReply(client, `EVALSHA ${String(sha)} 0`, i + 1);
+    }
+  },
+};
+
 /** A restart finds a change of a JSON document, a filter, suggestions, synonyms and a producer. */
 export const valuesInCheckpoint: Scenario = {
   machines: 1,

@@ -5,6 +5,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { CheckpointStorage, defaultLimits, nodeFileSystem } from './index.ts';
 import type { CheckpointLimits, CheckpointStorageOptions, FileSystem, OpenPages } from './index.ts';
+import { agedDisk } from './testing/aged-disk.ts';
 import { send, writeCheckpoint } from './testing/checkpoint-content.ts';
 import { SimulatedDisk } from './testing/simulated-disk.ts';
 
@@ -107,8 +108,8 @@ describe('Open pages', () => {
     const kinds = fc.constantFrom('write', 'write', 'write', 'fail', 'receive');
     const steps = fc.array(fc.tuple(kinds, changes, fc.boolean(), fc.nat(8)), { minLength: 8 });
     await fc.assert(
-      fc.asyncProperty(steps, async (history) => {
-        const disk = new SimulatedDisk();
+      fc.asyncProperty(steps, fc.nat(), async (history, ageSeed) => {
+        const disk = await agedDisk(ageSeed);
         let fails = false;
         const storage = await open(
           disk.process(({ kind }) =>

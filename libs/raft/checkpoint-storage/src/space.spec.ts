@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { CheckpointStorage } from './index.ts';
+import { agedDisk } from './testing/aged-disk.ts';
 import { contentOf } from './testing/checkpoint-content.ts';
 import { SimulatedDisk } from './testing/simulated-disk.ts';
 
@@ -85,8 +86,8 @@ const histories = fc.array(fc.array(change, { maxLength: 30 }), { minLength: 1, 
 describe('The disk space of checkpoints', () => {
   it('stays below twice the pages plus one checkpoint for any history, and the pages are correct', async () => {
     await fc.assert(
-      fc.asyncProperty(histories, async (history) => {
-        const disk = new SimulatedDisk();
+      fc.asyncProperty(histories, fc.nat(), async (history, ageSeed) => {
+        const disk = await agedDisk(ageSeed);
         const writing = new Writing(await open(disk));
         for (const changes of history) {
           const before = writing.liveBytes;

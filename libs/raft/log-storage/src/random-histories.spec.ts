@@ -6,7 +6,7 @@ import type { Entry } from '@kiwi/raft-core';
 import fc from 'fast-check';
 import { allLogEngines } from './testing/log-engines.ts';
 import type { DurableLog } from './testing/log-engines.ts';
-import { anyLogStep, ModelLog } from './testing/model-log.ts';
+import { anyLogHistory, ModelLog } from './testing/model-log.ts';
 import type { LogStep } from './testing/model-log.ts';
 
 /** As plain values, because the bytes may be any kind of `Uint8Array`. */
@@ -29,7 +29,7 @@ describe.each(allLogEngines)(
     it('leaves the same log as a plain list, whether read from memory or from disk', async () => {
       const cacheBytesMax = fc.constantFrom(0, 500, 1_000_000);
       await fc.assert(
-        fc.asyncProperty(fc.array(anyLogStep, { maxLength: 25 }), cacheBytesMax, check),
+        fc.asyncProperty(anyLogHistory({ maxLength: 25, size: 'max' }), cacheBytesMax, check),
         {
           numRuns: 30,
         },

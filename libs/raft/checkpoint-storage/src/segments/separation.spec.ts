@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { CheckpointStorage, defaultLimits } from '../index.ts';
 import type { CheckpointLimits, FileSystem } from '../index.ts';
+import { agedDisk } from '../testing/aged-disk.ts';
 import { contentOf, pagesOf, send } from '../testing/checkpoint-content.ts';
 import { SimulatedDisk } from '../testing/simulated-disk.ts';
 import { chooseRewriting } from './rewriting.ts';
@@ -123,8 +124,9 @@ describe('Rewriting', () => {
         histories,
         fc.integer({ min: 1, max: 6 }),
         budgets,
-        async (history, segmentsMax, budget) => {
-          const disk = new SimulatedDisk();
+        fc.nat(),
+        async (history, segmentsMax, budget, ageSeed) => {
+          const disk = await agedDisk(ageSeed);
           const storage = await open(disk.process(), { segmentsMax });
           for (const changes of history) await write(storage, changes);
           for (let round = 0; storage.pagesToRewrite(budget).length > 0; round++) {

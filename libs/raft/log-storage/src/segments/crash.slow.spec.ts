@@ -7,7 +7,7 @@ import { SeededRandom } from '@kiwi/kernel/testing';
 import type { LogStorage, StoredLog } from '@kiwi/raft-core';
 import { inSoak } from '@kiwi/test-needs';
 import fc from 'fast-check';
-import { anyLogStep, ModelLog } from '../testing/model-log.ts';
+import { anyLogHistory, ModelLog } from '../testing/model-log.ts';
 import type { LogStep } from '../testing/model-log.ts';
 import { SimulatedSegmentDisk } from '../testing/simulated-segment-disk.ts';
 import { SegmentLogStorage } from './segment-log-storage.ts';
@@ -99,7 +99,7 @@ class History {
   }
 }
 
-const steps = fc.array(anyLogStep, { minLength: 10, maxLength: 60 });
+const steps = anyLogHistory({ minLength: 10, maxLength: 60 });
 const point = fc.double({ min: 0, max: 1, noNaN: true });
 
 /** Number of disk operations that the steps need. */

@@ -1,3 +1,4 @@
+import { SeededRandom } from '@kiwi/kernel/testing';
 import type {
   Entry,
   HardState,
@@ -6,6 +7,7 @@ import type {
   StoredLog,
   StoredMembership,
 } from '@kiwi/raft-core';
+import { drawAge } from '@kiwi/simulation';
 import fc from 'fast-check';
 
 /** An operation on a log. */
@@ -23,11 +25,18 @@ export type LogStep =
    * A snapshot replaces the log, from `back` before its end to beyond it, with entries after it. It
    * contains everything committed, as any snapshot that a leader sends.
    */
-  | { readonly do: 'reset'; readonly back: number; readonly count: number; readonly vote: boolean }
+  | {
+      readonly do: 'reset';
+      readonly back: number;
+      readonly count: number;
+      readonly vote: boolean;
+      /** The terms that have passed since the last write. Default: 1. */
+      readonly terms?: number;
+    }
   | { readonly do: 'reopen' };
 
 /** Any of them. */
-export const anyLogStep: fc.Arbitrary<LogStep> = fc.oneof(
+const anyLogStep: fc.Arbitrary<LogStep> = fc.oneof(
   fc.record({ do: fc.constant('append' as const), count: fc.nat(4), vote: fc.boolean() }),
   fc.record({
     do: fc.constant('truncate' as const),
@@ -48,6 +57,17 @@ export const anyLogStep: fc.Arbitrary<LogStep> = fc.oneof(
   }),
   fc.constant<LogStep>({ do: 'reopen' }),
 );
+
+/** Steps for an empty log. Most begin with a snapshot at a drawn age, which the others cross. */
+export function anyLogHistory(lengths: fc.ArrayConstraints): fc.Arbitrary<readonly LogStep[]> {
+  return fc.tuple(fc.nat(), fc.array(anyLogStep, lengths)).map(([seed, steps]) => {
+    const random = new SeededRandom(seed);
+    const index = drawAge(random, { tenYears: 1.6e13, reach: 6 });
+    const terms = drawAge(random, { tenYears: 5.3e6, reach: 4 });
+    if (index === 0) return steps;
+    return [{ do: 'reset', back: -index, count: 2, vote: true, terms }, ...steps];
+  });
+}
 
 /** The log as a plain list. */
 export class ModelLog {
@@ -80,7 +100,8 @@ export class ModelLog {
 
   /** Creates the write for a step and applies it to the model. */
   write(kind: LogStep & { readonly do: 'append' | 'truncate' | 'reset' }): LogWrite {
-    if (kind.do !== 'append' || kind.vote) this.#term++;
+    if (kind.do === 'reset') this.#term += kind.terms ?? 1;
+    else if (kind.do === 'truncate' || kind.vote) this.#term++;
     const reset = kind.do === 'reset' ? this.#reset(this.lastIndex - kind.back) : null;
     const truncateFrom =
       kind.do === 'truncate' ? Math.max(this.firstIndex, this.lastIndex - kind.back + 1) : null;
@@ -99,7 +120,10 @@ export class ModelLog {
 
   #reset(wantedIndex: number): SnapshotMeta {
     const index = Math.max(this.hardState.commitIndex, this.compacted.index, wantedIndex);
-    const membership = { index: index >> 1, data: Buffer.from(`members up to ${index}`) };
+    const membership = {
+      index: Math.floor(index / 2),
+      data: Buffer.from(`members up to ${index}`),
+    };
     this.compacted = { index, term: this.#term };
     this.entries = [];
     this.compactedMembership = [membership];

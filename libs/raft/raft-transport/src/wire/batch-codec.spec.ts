@@ -1,6 +1,7 @@
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { anyCounter } from '../testing/any-counter.ts';
 import { peerBatchCodec, raftBatchCodec } from './batch-codec.ts';
 import type { FrameBatch, PeerFrame, RaftFrame, WireSnapshot } from './frames.ts';
 import { messageOfFrame } from './raft-frame-codec.ts';
@@ -20,7 +21,7 @@ const genericPeer = peer?.['Exchange'] as unknown as Generic<PeerFrame>;
 const raftCodec = raftBatchCodec(genericRaft);
 const peerCodec = peerBatchCodec(genericPeer);
 
-const number = fc.oneof(fc.nat({ max: 300 }), fc.maxSafeNat());
+const number = anyCounter;
 const bytes = fc.uint8Array({ maxLength: 200 }).map((array) => Buffer.from(array));
 const raftFrame: fc.Arbitrary<RaftFrame> = fc.oneof(
   fc.record({

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Entry, RaftMessage } from '@kiwi/raft-core';
 import fc from 'fast-check';
+import { anyCounter } from '../testing/any-counter.ts';
 import { frameOfMessage, messageBytes, messageOfFrame } from './raft-frame-codec.ts';
 import { loadNodeServices } from './services.ts';
 
@@ -11,7 +12,7 @@ const throughTheWire = (messages: readonly RaftMessage[]): (RaftMessage | null)[
   return replicate.requestDeserialize(bytes).frames.map(messageOfFrame);
 };
 
-const position = fc.maxSafeNat();
+const position = anyCounter;
 const payload = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes));
 const entry: fc.Arbitrary<Entry> = fc.record({
   index: position,

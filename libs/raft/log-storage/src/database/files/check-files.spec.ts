@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { Level } from 'level';
 import { checkFiles } from './check-files.ts';
-import { firstDamageOfTable, readLogFile } from './leveldb-files.ts';
+import { firstDamageOfTable, LogFileReader } from './leveldb-files.ts';
 
 /**
  * Length of a table's footer. The bytes between its numbers and its magic number have no meaning.
@@ -41,6 +41,14 @@ beforeAll(async () => {
 afterAll(async () => {
   await rm(directory, { recursive: true });
 });
+
+/** Reads in chunks that end within blocks. */
+function readLogFile(bytes: Buffer) {
+  const records: Buffer[] = [];
+  const reader = new LogFileReader((record) => records.push(record));
+  for (let at = 0; at < bytes.length; at += 50_001) reader.write(bytes.subarray(at, at + 50_001));
+  return { ...reader.end(), records };
+}
 
 function flipped(bytes: Buffer, at: number, bit: number): Buffer {
   const changed = Buffer.from(bytes);
@@ -125,4 +133,10 @@ describe('The check of LevelDB’s files', () => {
       await rm(copy, { recursive: true });
     }
   });
+});
+
+it('passes on the records of a log file before its end, so that its size does not matter', () => {
+  let records = 0;
+  new LogFileReader(() => (records += 1)).write(log);
+  expect(records).toBe(count);
 });

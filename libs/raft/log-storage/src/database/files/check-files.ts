@@ -1,8 +1,9 @@
+import { createReadStream } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { damagedError } from '../storage-errors.ts';
-import { firstDamageOfTable, liveFilesOf, readLogFile } from './leveldb-files.ts';
-import type { LiveFiles } from './leveldb-files.ts';
+import { applyEdit, firstDamageOfTable, LogFileReader } from './leveldb-files.ts';
+import type { LiveFiles, LogFileFaults } from './leveldb-files.ts';
 
 export interface TornEnd {
   readonly file: string;
@@ -52,8 +53,23 @@ export async function checkFiles(directory: string): Promise<readonly TornEnd[]>
 }
 
 async function readManifest(directory: string, name: string): Promise<LiveFiles | null> {
-  const { records, damagedAt } = readLogFile(await readFile(join(directory, name)));
-  return damagedAt === null && records.length > 0 ? liveFilesOf(records) : null;
+  const live: LiveFiles = { logNumber: 0, tables: new Map() };
+  let [edits, applied] = [0, 0];
+  const { damagedAt } = await readLogFile(join(directory, name), (edit) => {
+    edits += 1;
+    if (applyEdit(live, edit)) applied += 1;
+  });
+  return damagedAt === null && edits > 0 && applied === edits ? live : null;
+}
+
+async function readLogFile(
+  path: string,
+  onRecord: (record: Buffer) => void = () => undefined,
+): Promise<LogFileFaults & { readonly bytes: number }> {
+  const reader = new LogFileReader(onRecord);
+  const stream = createReadStream(path, { highWaterMark: 1024 * 1024 });
+  for await (const chunk of stream) reader.write(chunk as Buffer);
+  return { ...reader.end(), bytes: stream.bytesRead };
 }
 
 async function checkLogs(
@@ -69,12 +85,11 @@ async function checkLogs(
   const tornEnds: TornEnd[] = [];
   for (const name of names) {
     if (!name.endsWith('.log') || Number.parseInt(name, 10) < logNumber) continue;
-    const bytes = await readFile(join(directory, name));
-    const { damagedAt, tornAt } = readLogFile(bytes);
+    const { damagedAt, tornAt, bytes } = await readLogFile(join(directory, name));
     if (damagedAt !== null) {
       throw damaged(`the file ${name} does not match its checksum at byte ${damagedAt}`);
     }
-    if (tornAt !== null) tornEnds.push({ file: name, at: tornAt, bytes: bytes.length - tornAt });
+    if (tornAt !== null) tornEnds.push({ file: name, at: tornAt, bytes: bytes - tornAt });
   }
   return tornEnds;
 }

@@ -57,9 +57,7 @@ const blockBytes = 32 * 1024;
 const headerBytes = 7;
 const fragment = { whole: 1, first: 2, last: 4 } as const;
 
-export interface LogFileContent {
-  /** The records before the first damage. */
-  readonly records: readonly Buffer[];
+export interface LogFileFaults {
   /** Position of damage that is followed by more records, or null. */
   readonly damagedAt: number | null;
   /** Position of an incomplete record at the end, or null. */
@@ -67,57 +65,79 @@ export interface LogFileContent {
 }
 
 /**
- * Reads a `.log` or `MANIFEST` file.
+ * Reads a `.log` or `MANIFEST` file in chunks of any size. It keeps only the current record,
+ * because a MANIFEST grows for as long as its database stays open.
  *
  * Invalid bytes at the end are not damage, because a crash leaves an unacknowledged write in this
  * state. LevelDB, with the options of `level`, also skips invalid bytes in the middle and continues
  * after them.
  */
-export function readLogFile(bytes: Buffer): LogFileContent {
-  const records: Buffer[] = [];
-  let parts: Buffer[] = [];
-  let suspectAt: number | null = null;
-  let wholeTo = 0;
-  let position = 0;
-  while (position + headerBytes <= bytes.length) {
-    const blockEnd = (Math.floor(position / blockBytes) + 1) * blockBytes;
-    if (blockEnd - position < headerBytes) {
-      position = blockEnd;
-      continue;
-    }
-    const end = position + headerBytes + bytes.readUInt16LE(position + 4);
-    const type = bytes.readUInt8(position + 6);
-    const isType = type >= fragment.whole && type <= fragment.last;
-    const fits = isType && end <= blockEnd && end <= bytes.length;
-    if (!fits || bytes.readUInt32LE(position) !== maskedCrc32c(bytes, position + 6, end)) {
-      suspectAt ??= position;
-      // The length may be wrong too, so the next fragment may begin anywhere.
-      position++;
-      continue;
-    }
-    const begins = type === fragment.whole || type === fragment.first;
-    if (suspectAt !== null && begins) return { records, damagedAt: suspectAt, tornAt: null };
-    if (suspectAt === null) {
-      if (begins) parts = [];
-      parts.push(bytes.subarray(position + headerBytes, end));
-      if (type === fragment.whole || type === fragment.last) {
-        records.push(Buffer.concat(parts));
-        parts = [];
-        wholeTo = end;
-      }
-    }
-    position = end;
+export class LogFileReader {
+  readonly #onRecord: (record: Buffer) => void;
+  /** The bytes from `#offset` on, which is the start of a block. */
+  #rest: Buffer = Buffer.alloc(0);
+  #offset = 0;
+  #parts: Buffer[] = [];
+  #suspectAt: number | null = null;
+  #isDamaged = false;
+  #wholeTo = 0;
+
+  /** @param onRecord receives the records before the first damage */
+  constructor(onRecord: (record: Buffer) => void) {
+    this.#onRecord = onRecord;
   }
-  if (suspectAt === null && (parts.length > 0 || position < bytes.length)) suspectAt = wholeTo;
-  return { records, damagedAt: null, tornAt: suspectAt };
+
+  write(chunk: Buffer): void {
+    this.#rest = Buffer.concat([this.#rest, chunk]);
+    // The last block waits for `end`, even if it is full.
+    while (this.#rest.length > blockBytes) {
+      this.#readBlock(this.#rest.subarray(0, blockBytes));
+      this.#rest = this.#rest.subarray(blockBytes);
+      this.#offset += blockBytes;
+    }
+  }
+
+  end(): LogFileFaults {
+    const isCut = this.#readBlock(this.#rest) < this.#rest.length || this.#parts.length > 0;
+    if (this.#isDamaged) return { damagedAt: this.#suspectAt, tornAt: null };
+    return { damagedAt: null, tornAt: this.#suspectAt ?? (isCut ? this.#wholeTo : null) };
+  }
+
+  /** Returns the position after which no header fits. */
+  #readBlock(bytes: Buffer): number {
+    let position = 0;
+    while (position + headerBytes <= bytes.length && !this.#isDamaged) {
+      const end = position + headerBytes + bytes.readUInt16LE(position + 4);
+      const type = bytes.readUInt8(position + 6);
+      const fits = type >= fragment.whole && type <= fragment.last && end <= bytes.length;
+      if (!fits || bytes.readUInt32LE(position) !== maskedCrc32c(bytes, position + 6, end)) {
+        this.#suspectAt ??= this.#offset + position;
+        // The length may be wrong too, so the next fragment may begin anywhere.
+        position++;
+        continue;
+      }
+      const begins = type === fragment.whole || type === fragment.first;
+      if (this.#suspectAt !== null) this.#isDamaged = begins;
+      else {
+        if (begins) this.#parts = [];
+        this.#parts.push(bytes.subarray(position + headerBytes, end));
+        if (type === fragment.whole || type === fragment.last) {
+          this.#onRecord(Buffer.concat(this.#parts.splice(0)));
+          this.#wholeTo = this.#offset + end;
+        }
+      }
+      position = end;
+    }
+    return position;
+  }
 }
 
 /** The files that LevelDB currently uses. */
 export interface LiveFiles {
   /** The oldest `.log` file whose content is not in tables yet. */
-  readonly logNumber: number;
+  logNumber: number;
   /** Sizes in bytes by table number. */
-  readonly tables: ReadonlyMap<number, number>;
+  readonly tables: Map<number, number>;
 }
 
 /** Field numbers of an edit in a MANIFEST (db/version_edit.cc of LevelDB). */
@@ -132,47 +152,43 @@ const field = {
   previousLogNumber: 9,
 } as const;
 
-/** Applies the edits of a MANIFEST. Null when one of them cannot be decoded. */
-export function liveFilesOf(edits: readonly Buffer[]): LiveFiles | null {
-  const tables = new Map<number, number>();
-  let logNumber = 0;
-  for (const edit of edits) {
-    const reader = new VarintReader(edit);
-    while (!reader.isAtEnd) {
-      switch (reader.varint()) {
-        case field.comparator:
-          reader.skipString();
-          break;
-        case field.logNumber:
-          logNumber = reader.varint();
-          break;
-        case field.nextFileNumber:
-        case field.lastSequence:
-        case field.previousLogNumber:
-          reader.varint();
-          break;
-        case field.compactPointer:
-          reader.varint();
-          reader.skipString();
-          break;
-        case field.deletedFile:
-          reader.varint();
-          tables.delete(reader.varint());
-          break;
-        case field.newFile: {
-          reader.varint();
-          const number = reader.varint();
-          tables.set(number, reader.varint());
-          reader.skipString();
-          reader.skipString();
-          break;
-        }
-        default:
-          return null;
+/** Applies an edit of a MANIFEST. Returns false when it cannot be decoded. */
+export function applyEdit(live: LiveFiles, edit: Buffer): boolean {
+  const reader = new VarintReader(edit);
+  while (!reader.isAtEnd) {
+    switch (reader.varint()) {
+      case field.comparator:
+        reader.skipString();
+        break;
+      case field.logNumber:
+        live.logNumber = reader.varint();
+        break;
+      case field.nextFileNumber:
+      case field.lastSequence:
+      case field.previousLogNumber:
+        reader.varint();
+        break;
+      case field.compactPointer:
+        reader.varint();
+        reader.skipString();
+        break;
+      case field.deletedFile:
+        reader.varint();
+        live.tables.delete(reader.varint());
+        break;
+      case field.newFile: {
+        reader.varint();
+        const number = reader.varint();
+        live.tables.set(number, reader.varint());
+        reader.skipString();
+        reader.skipString();
+        break;
       }
+      default:
+        return false;
     }
   }
-  return { logNumber, tables };
+  return true;
 }
 
 /*

@@ -14,6 +14,14 @@ export type Verdict = SequenceVerdict | 'stale';
 export const fenceGap = 2 ** 16;
 
 /**
+ * Whether a batch would be applied although its origin was forgotten: it is the first one, or the
+ * first after late fences. The leader must not append such a batch of a removed member.
+ */
+export function opensSequence({ sequence }: BatchOrigin): boolean {
+  return sequence % fenceGap === 1;
+}
+
+/**
  * Applies batches exactly once. The last applied batch of every node is part of the replicated
  * state. A node may send a batch several times; only the next one in sequence is applied. This
  * corresponds to the client sessions of the Raft thesis (section 6.3), per node instead of per
@@ -46,6 +54,11 @@ export class AppliedSequences {
     const sequence = this.lastSequence(node, incarnation) + fenceGap;
     this.#last.set(node, { incarnation, sequence });
     return last?.incarnation === incarnation ? 'fenced' : 'began';
+  }
+
+  /** Drops the origin of a removed member; see {@link opensSequence}. */
+  forget(node: number): void {
+    this.#last.delete(node);
   }
 
   /** Infers a fence from the batch after it, for a copy that sees only the headers of batches. */

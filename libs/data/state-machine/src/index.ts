@@ -39,7 +39,7 @@ export { areLoggedParameters, LoggedParameters, parameterBytesMax } from './logg
 export type { ParameterChange } from './logged-parameters.ts';
 export { emptyState } from './stored-state.ts';
 export type { StoredState } from './stored-state.ts';
-export { fenceGap, AppliedSequences } from './applied-sequences.ts';
+export { fenceGap, opensSequence, AppliedSequences } from './applied-sequences.ts';
 export { lacksData } from './following/replicaof.ts';
 export * from './frames/all-frames.ts';
 export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts';

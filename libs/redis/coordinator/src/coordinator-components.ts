@@ -16,6 +16,7 @@ import { FlowControl } from './disk/flow-control.ts';
 import { ClusterNaming } from './duties/cluster-naming.ts';
 import { CommandSkipping } from './duties/command-skipping.ts';
 import { FeatureEnabling } from './duties/feature-enabling.ts';
+import { MemberForgetting } from './duties/member-forgetting.ts';
 import { LeaderLink } from './lanes/leader-link.ts';
 import { ReadLane } from './lanes/read-lane.ts';
 import { RollCall } from './lanes/roll-call.ts';
@@ -79,6 +80,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const scripting = { longScripts, longReads, subscribers, scriptsInFlight };
   const features = { ...batching, ...commands, ...scripting, naming, enabling, skipping, memory };
 
+  const forgetting = new MemberForgetting(batching);
   const timeOuts = new TimeOuts(features);
   const { scripts, users, catalog } = foundation.stateMachine;
   const comparison = new StateComparison({
@@ -90,7 +92,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
     prepare: () => subscribers.beforeScript(),
     appended: (batch) => scriptsInFlight.appended(batch),
   });
-  return { ...features, timeOuts, comparison, roomLogging };
+  return { ...features, forgetting, timeOuts, comparison, roomLogging };
 }
 
 function foundationOf(

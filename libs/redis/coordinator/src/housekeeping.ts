@@ -53,7 +53,9 @@ export class Housekeeping {
     if (consensus.suspension !== null) return;
     this.#host.enabling.refresh();
     this.#host.naming.refresh();
-    if (!consensus.isFrozen) this.#host.subscribers.refresh();
+    if (consensus.isFrozen) return;
+    this.#host.subscribers.refresh();
+    this.#host.forgetting.refresh();
   }
 
   /**

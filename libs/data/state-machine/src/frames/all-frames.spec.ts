@@ -34,6 +34,7 @@ it.each([
   sample('DELIVERED m n', all.deliveredFrame, { names: ['m', 'n'] }),
   sample('PUTBACK n', all.putBackFrame, { name: 'n' }),
   sample('GONE 1 2', all.goneFrame, run),
+  sample('REMOVED 1 2', all.removedFrame, run),
   sample('FULL', all.fullFrame, {}),
   sample('EVICT any a', all.evictFrame, { isVolatile: false, keys: ['a'] }),
   sample('PART 1 9 2 3', all.chunkFrame, { upload: 1, totalBytes: 9, offset: 2, bytes: 3 }),

@@ -14,6 +14,22 @@ export const clusterFrame = new FrameKind({
 });
 
 /**
+ * Frees what the last run of a removed member has left. It needs the seventh revision. Elements
+ * that were taken for a forwarder stay, because that process may still put them back.
+ */
+export const removedFrame = new FrameKind({
+  name: 'KIWI.REMOVED',
+  fields: { node: wholeNumber, incarnation: wholeNumber },
+  apply(state, run) {
+    // After a restore, the id may have joined again before this frame arrives.
+    if (state.origins.lastIncarnation(run.node) !== run.incarnation) return;
+    state.waits.giveUp(run);
+    state.incarnationBegan({ ...run, incarnation: run.incarnation + 1 });
+    state.origins.forget(run.node);
+  },
+});
+
+/**
  * Each of several shards logs its pinned databases with `founding`, before the id of its group.
  * That counts only in a group without an id and without keys, which could be in the wrong shard
  * afterwards. The only shard of a cluster has all keys anyway, and logs them with `always`

@@ -1,4 +1,5 @@
 import type { Keyspace } from '@kiwi/keyspace';
+import type { AppliedSequences } from '../applied-sequences.ts';
 import type { ClusterIdentity } from '../cluster-identity.ts';
 import type { EffectStream } from '../effects/effect-stream.ts';
 import type { Executor } from '../executor.ts';
@@ -17,7 +18,7 @@ import type { TakenElements } from '../sessions/taken-elements.ts';
 import type { Uploads } from '../sessions/uploads.ts';
 import type { WaiterService } from '../sessions/waiter-service.ts';
 import type { Waiters } from '../sessions/waiters.ts';
-import type { Watches } from '../sessions/watches.ts';
+import type { Incarnation, Watches } from '../sessions/watches.ts';
 import type { FoundedGroups } from '../shards/founded-groups.ts';
 import type { PinnedDatabases } from '../shards/pinned-databases.ts';
 
@@ -26,6 +27,7 @@ export interface WritableState {
   readonly keyspace: Keyspace;
   readonly executor: Executor;
   readonly scripts: ScriptEngine | null;
+  readonly origins: AppliedSequences;
   readonly watches: Watches;
   readonly waiters: Waiters;
   readonly waits: WaiterService;
@@ -44,6 +46,7 @@ export interface WritableState {
   readonly feedCatalog: FeedCatalog;
   readonly followed: FollowedData;
   readonly catalog: IndexCatalog;
+  incarnationBegan(run: Incarnation): void;
   prolongEffects(id: string, durationMs: number): void;
   useShards(count: number, after: number): void;
   endEffects(): void;

@@ -80,6 +80,12 @@ export class Consensus {
     return this.leader === this.node;
   }
 
+  /** Whether a node is in the newest membership, which may not be committed yet. */
+  hasMember(node: NodeId): boolean {
+    const { members, outgoing } = this.raft.membership;
+    return members.some(({ id }) => id === node) || outgoing.includes(node);
+  }
+
   /** The voters besides this node, of both halves of a joint consensus. Each batch asks. */
   get otherVoters(): readonly NodeId[] {
     const of = this.#raft?.membership;

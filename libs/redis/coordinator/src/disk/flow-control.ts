@@ -75,6 +75,9 @@ export class FlowControl {
     for (const member of this.#behindUntilMs.keys()) {
       if (this.hasCaughtUp(member)) this.#behindUntilMs.delete(member);
     }
+    for (const node of this.#admittedMs.keys()) {
+      if (!this.#host.consensus.hasMember(String(node))) this.#admittedMs.delete(node);
+    }
     const isAnyBehind = this.#isBehind || this.#behindUntilMs.size > 0;
     this.#isMajorityBehind = isAnyBehind && !this.#hasMajorityCaughtUp;
   }

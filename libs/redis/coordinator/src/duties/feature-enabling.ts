@@ -75,7 +75,8 @@ export class FeatureEnabling {
   }
 
   get #isAnotherOnDisk(): boolean {
-    return this.#onDisk.size > 0 && [...this.#onDisk].some((member) => this.#isMember(member));
+    for (const member of this.#onDisk) if (!this.#isMember(member)) this.#onDisk.delete(member);
+    return this.#onDisk.size > 0;
   }
 
   #isMember(member: NodeId): boolean {

@@ -30,8 +30,8 @@ export interface ScriptHooks {
  * check at apply decides.
  */
 export class LeaderIntake {
-  /** Whether a batch of this node may be appended now. */
-  admits: (node: number) => boolean = () => true;
+  /** Whether a batch may be appended now. */
+  admits: (batch: BatchOrigin) => boolean = () => true;
   beforeAppend: () => void = () => undefined;
   scripts: ScriptHooks | null = null;
   readonly #clock: LeaderClock;
@@ -63,7 +63,7 @@ export class LeaderIntake {
     const verdict = this.#appended.verdict(batch, applied);
     if (verdict === 'duplicate' || verdict === 'gap') return verdict;
     if (this.#clock.isLogBeingSet()) return 'overloaded';
-    if (!this.admits(batch.node)) return 'overloaded';
+    if (!this.admits(batch)) return 'overloaded';
     if (mayRunScript && this.scripts?.prepare() === false) return 'overloaded';
     this.beforeAppend();
     // An entry that was appended in an earlier term may still be in the log, so its bytes must not

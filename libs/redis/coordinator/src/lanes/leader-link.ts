@@ -1,5 +1,5 @@
 import type { NodeId } from '@kiwi/raft-core';
-import { BatchCheck } from '@kiwi/state-machine';
+import { BatchCheck, opensSequence } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import { peerMessage } from '../messages/catalog.ts';
 import type { FlowControl } from '../disk/flow-control.ts';
@@ -28,7 +28,11 @@ export class LeaderLink {
   constructor(host: LeaderLinkHost) {
     this.#host = host;
     this.#intake = new LeaderIntake(host.clocks, host.random, host.stateMachine.origins);
-    this.#intake.admits = (node) => host.flow.admits(node);
+    this.#intake.admits = (batch) => {
+      // The log forgets a removed member, so such a batch could run for the second time.
+      if (opensSequence(batch) && !host.consensus.hasMember(String(batch.node))) return false;
+      return host.flow.admits(batch.node);
+    };
   }
 
   /** Sets what may append an entry ahead of each batch, while this node leads. */

@@ -14,6 +14,7 @@ import { gateMutants } from './catalog/gate-mutants.ts';
 import { moveMutants } from './catalog/move-mutants.ts';
 import { movedBackupMutants } from './catalog/moved-backup-mutants.ts';
 import { movedClientMutants } from './catalog/moved-client-mutants.ts';
+import { removalMutants } from './catalog/removal-mutants.ts';
 import { replicaCallMutants } from './catalog/replica-call-mutants.ts';
 import { replicaMachineMutants } from './catalog/replica-machine-mutants.ts';
 import { replicaRecoveryMutants } from './catalog/replica-recovery-mutants.ts';
@@ -36,6 +37,7 @@ export const allMutants: readonly Mutant[] = [
   forwardingMutants,
   pinnedMutants,
   tokenMutants,
+  removalMutants,
   waitingMutants,
   feedMutants,
   definitionMutants,

@@ -62,6 +62,10 @@ export class MemberReports {
   }
 
   review(voters: readonly string[], nowMs: number): void {
+    // Only a voter counts while it is down. Any other node that is silent may have been removed.
+    for (const { member, atMs } of this.#entries.values()) {
+      if (nowMs - atMs > validMs.size && !voters.includes(member)) this.#entries.delete(member);
+    }
     const entries = voters.flatMap((member) => this.get(member) ?? []);
     const recent = entries.filter(({ atMs }) => nowMs - atMs <= validMs.complaint);
     this.full = recent.filter(({ capacity }) => capacity !== null);

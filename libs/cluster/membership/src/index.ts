@@ -11,6 +11,7 @@ export { CheckpointTurns } from './peers/checkpoint-turns.ts';
 export { followMembership, silenceMs, watchPeers } from './peers/peer-health.ts';
 export type { PeerWatch } from './peers/peer-health.ts';
 export { CheckpointDonor } from './repair/checkpoint-donor.ts';
+export { pruneAfterRecovery } from './repair/damaged-folders.ts';
 export { startDespiteDamage } from './repair/damaged-start.ts';
 export { fetchBeforeStart } from './repair/fetch-checkpoint.ts';
 export { SelfRepair } from './repair/self-repair.ts';

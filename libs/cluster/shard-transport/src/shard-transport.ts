@@ -10,6 +10,7 @@ import type { LinkIdentity } from './handshake.ts';
 import { Link } from './link.ts';
 
 const pingIntervalMs = 500;
+const failureKeptMs = 60_000;
 /** Silence is counted in pings, so that a pause of this process does not count. */
 const silentPingsMax = 6;
 /** No cable can break within a machine. A silent process there is most likely busy. */
@@ -153,7 +154,12 @@ export class ShardTransport {
     // This side has closed it, so nothing has failed.
     if (this.#links.get(key) !== link) return;
     if (this.#failures.get(key)?.reason !== reason) this.#options.onFailure(address, reason);
-    this.#failures.set(key, { reason, atMs: this.#options.clock.now() });
+    const atMs = this.#options.clock.now();
+    this.#failures.set(key, { reason, atMs });
+    // Nobody dials a removed machine again, so no success would drop its entry.
+    for (const [other, failure] of this.#failures) {
+      if (atMs - failure.atMs > failureKeptMs) this.#failures.delete(other);
+    }
     this.#links.delete(key);
     link.lost();
   }

@@ -8,7 +8,12 @@ import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
-import { CheckpointTurns, followMembership, MemberSizes } from '@kiwi/membership';
+import {
+  CheckpointTurns,
+  followMembership,
+  MemberSizes,
+  pruneAfterRecovery,
+} from '@kiwi/membership';
 import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
 import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
@@ -86,7 +91,9 @@ export async function assembleConsensus(
   });
   logRaftEvents(raft, logger.child({ component: 'raft' }), audit);
   followMembership(raft, peers.peerWatch.monitor, audit);
+  peers.announcements.follow(raft);
   if (data.isBeginningAnew) auditRecovery(raft, audit);
+  if (data.isBeginningAnew) pruneAfterRecovery(raft, node);
   coordinator.start(raft);
   const backup = nodeBackup(
     configuration.backup,

@@ -38,6 +38,18 @@ describe('Announcements', () => {
     expect(sent).toEqual([{ host: 'one', port: 7379, logFeatures, replicaPort: 27_379 }]);
   });
 
+  it('forget a removed member once its removal cannot be undone', () => {
+    const { announcements, announce } = node();
+    let change: (event: unknown) => void = () => undefined;
+    announcements.follow({ on: (_event, listener) => (change = listener as never) as never });
+    announce({ host: 'two', port: 1 });
+    const isKnown = [['2'], [], ['2'], ['2']].map((removed) => {
+      change({ membership: { removed } });
+      return announcements.of('2') !== null;
+    });
+    expect(isKnown).toEqual([true, true, true, false]);
+  });
+
   it('return the log features that a node announced last', () => {
     const { announcements, announce } = node();
     expect(announcements.logFeaturesOf('2')).toEqual([]);

@@ -1,3 +1,4 @@
+import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { dispatcher, peerMessage } from '@kiwi/coordinator';
 import type { MachineSize } from '@kiwi/memory';
@@ -58,6 +59,18 @@ export class Announcements {
       if (announcement !== null && isKept) this.#others.set(from, announcement);
     });
     transport.onPeerMessage(dispatcher(announced));
+  }
+
+  /** Drops removed members, which would otherwise use up the limit and keep new ones out. */
+  follow(raft: Pick<RaftNode, 'on'>): void {
+    let before: readonly NodeId[] = [];
+    raft.on('membership', ({ membership: { removed = [] } }) => {
+      // A new leader may undo the newest change, and the member would not announce itself again.
+      for (const id of this.#others.keys()) {
+        if (before.includes(id) && removed.includes(id)) this.#others.delete(id);
+      }
+      before = removed;
+    });
   }
 
   /** The address of a node for clients. Null if it has not connected since this node started. */

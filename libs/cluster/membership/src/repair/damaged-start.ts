@@ -1,13 +1,7 @@
 import { join } from 'node:path';
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import {
-  dataFiles,
-  folderPrefixes,
-  isCheckpointDamage,
-  isDamage,
-  RebuiltMark,
-} from '@kiwi/data-directory';
+import { dataFiles, isCheckpointDamage, isDamage, RebuiltMark } from '@kiwi/data-directory';
 import { discover } from '@kiwi/discovery';
 import { pause, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
@@ -16,6 +10,7 @@ import type { NodeWorld } from '@kiwi/listener';
 import { AuditLog } from '@kiwi/observability';
 import type { RebuildPoint } from '@kiwi/raft-core';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
+import { damagedFolderName } from './damaged-folders.ts';
 import { requestRebuild } from './request-rebuild.ts';
 
 const retryMs = 1_000;
@@ -108,8 +103,7 @@ async function askUntilAgreed(
 }
 
 async function putAside({ disk, clock }: NodeWorld, dataDirectory: string): Promise<string> {
-  const stamp = new Date(clock.wallClock()).toISOString().replaceAll(/[:.]/g, '-');
-  const aside = join(dataDirectory, `${folderPrefixes.damaged}${stamp}`);
+  const aside = join(dataDirectory, damagedFolderName(clock.wallClock()));
   await disk.createDirectory(aside);
   for (const name of [dataFiles.log, dataFiles.checkpoint]) {
     await disk

@@ -206,6 +206,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'A new checkpoint has dropped pages that nothing refers to. An older release can leave them behind. No data is lost.',
       compaction_thread_failed:
         'The thread that merges data on disk has failed. The main thread repeats that merge, and does those of the next 30 seconds.',
+      damaged_data_kept: 'The `damaged-<time>` folder of an earlier recovery could not be deleted.',
       repair_failed: 'The copy failed. The node keeps its own checkpoint, and tries again.',
       disk_slow: 'The disk hangs, or is much slower than those of a majority. A leader hands over.',
       checkpoint_file_not_removed: 'An unused file stays until the next start.',
@@ -224,6 +225,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         "The leader's checkpoint does not fit into memory beside the present data. The node drops its data from memory first, and answers `-LOADING` meanwhile.",
       disk_damage_ended:
         'The disk reads the data again, or the checkpoint no longer has the damaged page.',
+      damaged_data_deleted: 'A recovery is complete, and has deleted the folder of an earlier one.',
       repair_started: "The node copies this member's checkpoint to replace its damaged one.",
       repair_finished: "The node has replaced its damaged checkpoint with another member's.",
       disk_quick: 'A slow disk has kept up with the others for 30 seconds.',

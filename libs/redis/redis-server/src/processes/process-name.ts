@@ -15,6 +15,9 @@ export function processOfNode(node: string): ProcessName {
 /** With more, an id would not fit into the 15 digits that every client can hold exactly. */
 export const serialsMax = 999_999_999;
 
+/** No process accepts connections this fast, so its next run begins beyond its last id. */
+const serialsPerMs = 100;
+
 /** The last six digits name the machine and the shard: 7002003 is of shard 3 on machine 2. */
 export function clusterWideId(serial: number, { machine, shard }: ProcessName): number {
   return serial * 1_000_000 + machine * 1_000 + shard;
@@ -27,7 +30,7 @@ export function clusterWideId(serial: number, { machine, shard }: ProcessName): 
 export function clientIds(process: ProcessName, startedMs: number): () => number {
   // Nodes whose ids end in the same six digits count in ranges that are far apart.
   const offset = Math.floor(Number(process.node ?? 0) / 1_000_000) * 618_033_989;
-  let serial = Math.floor(startedMs + offset) % serialsMax;
+  let serial = Math.floor(startedMs * serialsPerMs + offset) % serialsMax;
   return () => clusterWideId((serial = (serial % serialsMax) + 1), process);
 }
 

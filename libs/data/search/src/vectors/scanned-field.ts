@@ -1,7 +1,7 @@
 import type { Steps } from '@kiwi/keyspace';
 import type { Vector } from '../documents/document.ts';
 import { writeRow } from './byte-copy.ts';
-import { decodeCentre, meanOf, vectorsForCentre } from './centre.ts';
+import { decodeCentre, isOffCentre, meanOf, vectorsForCentre } from './centre.ts';
 import { inPrecisionOf } from './distance.ts';
 import type { VectorShape } from './distance.ts';
 import { Effort, heapWork } from './effort.ts';
@@ -26,6 +26,8 @@ class ScannedField implements VectorField {
   #sketcher: Sketcher | null = null;
   /** The rows below this one may still lack their bits for the centre. */
   #unsketched = 0;
+  /** The vectors that have come or gone since the centre was last known to fit. */
+  #changes = 0;
   #isReleased = false;
 
   constructor(shape: VectorShape, sizes: SegmentSizes) {
@@ -51,7 +53,14 @@ class ScannedField implements VectorField {
     );
   }
 
+  /** A sample and new bits cost only a few rows for each change, whatever the size. */
+  get mayHaveMoved(): boolean {
+    const { size } = this;
+    return this.#centre !== null && size >= vectorsForCentre && 5 * this.#changes >= size;
+  }
+
   add(document: number, vectors: readonly Vector[]): void {
+    this.#changes += vectors.length;
     for (const original of vectors) {
       const vector = this.#decoder.decode(original);
       const row = this.#rows.append(document);
@@ -62,7 +71,9 @@ class ScannedField implements VectorField {
   }
 
   remove(document: number): void {
+    const { size } = this;
     this.#rows.remove(document);
+    this.#changes += size - this.size;
     this.#unsketched = Math.min(this.#unsketched, this.size);
   }
 
@@ -97,6 +108,16 @@ class ScannedField implements VectorField {
       if (effort.isStepOver(heapWork)) yield;
     }
     return this.#complete(sorted);
+  }
+
+  *hasMoved(): Steps<boolean> {
+    const { dimensions } = this.#shape;
+    const changes = this.#changes;
+    // An unusable centre counts as the origin.
+    const centre = decodeCentre(this.#centre ?? '', dimensions, dimensions);
+    if (yield* isOffCentre(this.#rows, centre ?? new Float64Array(dimensions))) return true;
+    this.#changes -= changes;
+    return false;
   }
 
   proposeCentre(): Steps<string> {

@@ -44,6 +44,10 @@ export interface VectorField {
   within(query: VectorQuery, radius: number): Steps<Neighbour[]>;
   /** Whether the field has enough vectors for a centre, and would use one. */
   readonly wantsCentre: boolean;
+  /** Whether so many vectors have changed since the last `hasMoved` that another is due. */
+  readonly mayHaveMoved: boolean;
+  /** Whether the mean of the vectors has moved so far that a new centre would pay. */
+  hasMoved(): Steps<boolean>;
   /** Computes a centre for the log, as a byte string of four bytes for each dimension. */
   proposeCentre(): Steps<string>;
   /** Takes the logged centre. From the first step on, queries use it and help with the rest. */

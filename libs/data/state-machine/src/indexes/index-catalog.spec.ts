@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { definitionsText } from '@kiwi/commands';
-import { Keyspace } from '@kiwi/keyspace';
+import { logFeatures } from '@kiwi/commands';
+import { Keyspace, revision } from '@kiwi/keyspace';
 import { loadLua } from '@kiwi/scripting/node';
 import { digestStep, startOf } from '../digest/digest-step.ts';
 import { followedFrame, linkFrame, resyncFrame } from '../frames/following-frames.ts';
@@ -30,8 +31,9 @@ describe('the catalog of indexes', () => {
     expect(machine.save()).toMatchObject({ catalog: { version: 2 }, features: ['indexes'] });
   });
 
-  it('alters only the definition that was validated, and keeps the first centre', () => {
-    const { catalog } = stateMachineOf(new Keyspace());
+  it('alters only the definition that was validated, and keeps the first centre in an old log', () => {
+    const { catalog, keyspace } = stateMachineOf(new Keyspace());
+    keyspace.revision = revision.sixth;
     expect([catalog.create('i', args), catalog.create('i', args)]).toEqual(['done', 'exists']);
     catalog.setCentre('i', 1, 'v', 'first');
     catalog.setCentre('i', 1, 'v', 'second');
@@ -46,6 +48,21 @@ describe('the catalog of indexes', () => {
       args: ['x'],
       centres: [['v', 'first']],
     });
+  });
+
+  it('replaces a centre, and keeps the list of centres short', () => {
+    const { catalog, features } = stateMachineOf(new Keyspace());
+    features.enable(logFeatures);
+    catalog.create('i', args);
+    const set = (field: string, centre: string) => catalog.setCentre('i', 1, field, centre);
+    const centres = () => catalog.find('i')?.centres.join(' ');
+    for (const [field = '', centre = ''] of ['va', 'wb', 'vc', 'vc']) set(field, centre);
+    expect(centres()).toBe('v, w,b v,c');
+    for (let count = 4; count <= catalogLimits.centres; count++) set('v', String(count));
+    expect(catalog.find('i')?.serial).toBe(1);
+    set('v', 'last');
+    expect(centres()).toBe('w,b v,last');
+    expect(catalog.find('i')?.serial).toBe(catalog.version);
   });
 
   it('has one space of names for indexes and aliases', () => {

@@ -1,5 +1,6 @@
 import { fitSynonymLimits, withSynonyms } from '@kiwi/commands';
 import type { IndexDefinitions, Synonyms } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { KeyObserver, Keyspace } from '@kiwi/keyspace';
 import type { EnabledFeatures } from '../enabled-features.ts';
 import type { CatalogOutcome } from './catalog-outcome.ts';
@@ -74,13 +75,23 @@ export class IndexCatalog {
     return this.#change(name, serial, (index) => ({ ...index, serial: this.version + 1, args }));
   }
 
-  /** The first centre of a field stays, because replies depend on it. */
+  /** Before the seventh revision, the first centre of a field stays. */
   setCentre(name: string, serial: number, field: string, centre: string): CatalogOutcome {
-    return this.#change(name, serial, (index) =>
-      index.centres.some(([other]) => other === field)
-        ? index
-        : { ...index, centres: [...index.centres, [field, centre]] },
-    );
+    return this.#change(name, serial, (index) => {
+      const last = index.centres.findLast(([other]) => other === field);
+      const isFinal = last !== undefined && this.#host.keyspace.revision < revision.seventh;
+      if (isFinal || last?.[1] === centre) return index;
+      const centres = index.centres.map((one) => (one === last ? ([field, ''] as const) : one));
+      centres.push([field, centre]);
+      if (last === undefined || centres.length <= catalogLimits.centres)
+        return { ...index, centres };
+      // Only a new build can take a shorter list.
+      return {
+        ...index,
+        serial: this.version + 1,
+        centres: centres.filter(([, one]) => one !== ''),
+      };
+    });
   }
 
   addSynonyms(

@@ -10,7 +10,10 @@ export interface StoredIndex {
   readonly serial: number;
   /** The arguments of FT.CREATE behind the name, with the fields that FT.ALTER has added. */
   readonly args: readonly string[];
-  /** The centres of its vector fields. Each is logged once, and is opaque here. */
+  /**
+   * The centres of its vector fields, which are opaque here. A replaced one stays as an empty text,
+   * because builds and shards, also those of Kiwi 1.2, notice a new one by the length of the list.
+   */
   readonly centres: readonly (readonly [field: string, centre: string])[];
   /** They only grow, and leave the serial alone, because only queries use them. */
   readonly synonyms?: Synonyms;
@@ -32,6 +35,8 @@ export const catalogLimits = {
   indexes: 1_000,
   aliases: 1_000,
   nameBytes: 1_024,
+  /** A longer list of centres loses the replaced ones, and its index is built again. */
+  centres: 1_000,
   /** The length of the catalog as JSON. */
   bytes: 4 * 1024 * 1024,
 } as const;

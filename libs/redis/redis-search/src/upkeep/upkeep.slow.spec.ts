@@ -187,6 +187,38 @@ describe('an index', () => {
     const nearest = ['*=>[KNN 1 @v $q]', 'NOCONTENT', 'PARAMS', '2', 'q', vectorOf(77)];
     expect(await ask(['FT.SEARCH', 'i', ...nearest, 'DIALECT', '2'])).toEqual([1, 'd:77']);
   });
+
+  it('gets a new centre when the mean has moved, at most once in ten minutes', async () => {
+    const { ask, all, context, search, time } = await start();
+    const vectorOf = (i: number, mean: number) =>
+      Buffer.from(
+        Float32Array.from({ length: 64 }, (_, d) => mean + (((i + 1) * (d + 3) ** 3) % 10_007))
+          .buffer,
+      ).toString('latin1');
+    const centres = () => context.coordinator.stateMachine.catalog.find('i')?.centres.length;
+    const write = async (count: number, mean: number) => {
+      await all(
+        Array.from({ length: count }, (_, i) => ['HSET', `d:${i}`, 'v', vectorOf(i, mean)]),
+      );
+      await ask(countAll);
+    };
+    const tickUntil = (count: number) => until(() => (search.tick(), centres() === count));
+    await ask('FT.CREATE i SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM 64 DISTANCE_METRIC L2');
+    await write(10_000, 0);
+    await tickUntil(1);
+    await write(3_500, 20_000);
+    await tickUntil(2);
+    await write(3_500, -20_000);
+    for (let round = 0; round < 50; round++) {
+      search.tick();
+      await ask('INCR turns');
+    }
+    expect(centres()).toBe(2);
+    time.skippedMs += 600_000;
+    await tickUntil(3);
+    const nearest = ['*=>[KNN 1 @v $q]', 'NOCONTENT', 'PARAMS', '2', 'q', vectorOf(77, -20_000)];
+    expect(await ask(['FT.SEARCH', 'i', ...nearest, 'DIALECT', '2'])).toEqual([1, 'd:77']);
+  });
 });
 
 function documentsOf(key: string, pairs: unknown): [string, Document][] {

@@ -28,20 +28,17 @@ export class MemberForgetting {
     const { clock, consensus, stateMachine, log } = this.#host;
     if (this.#isUnderWay || !stateMachine.features.has('seventhRevision')) return;
     const gone = stateMachine.origins.list().filter((run) => !consensus.hasMember(`${run.node}`));
-    // The frames may reach the log of another leader, so the removal must be committed. And the
-    // member must not get them: it would lose track of which of its batches have been applied.
-    if (gone.length === 0 || !this.#isMembershipSettled) return void (this.#dueMs = Infinity);
+    if (gone.length === 0) return void (this.#dueMs = Infinity);
+    const { isMembershipPending, hasPartingPeers } = consensus.raft.status;
+    // The frames may reach the log of another leader, so the removal must be committed.
+    if (isMembershipPending === true) return void (this.#dueMs = Infinity);
     this.#dueMs = Math.min(this.#dueMs, clock.now() + graceMs);
-    if (clock.now() < this.#dueMs) return;
+    // The member must not get them, or it would lose track of which of its batches have run.
+    if (clock.now() < this.#dueMs || hasPartingPeers === true) return;
     this.#dueMs = Infinity;
     this.#isUnderWay = true;
     const over = () => (this.#isUnderWay = false);
     const frames = gone.map(({ node, incarnation }) => removedFrame.of({ node, incarnation }));
     log.submitOwn(frames, { applied: over, lost: over });
-  }
-
-  get #isMembershipSettled(): boolean {
-    const { isMembershipPending, hasPartingPeers } = this.#host.consensus.raft.status;
-    return isMembershipPending !== true && hasPartingPeers !== true;
   }
 }

@@ -64,6 +64,14 @@ it('a replica gets all data, then every change, and continues where it was', asy
   expect(counts).toContain('sync_full:2\r\nsync_partial_ok:1\r\nsync_partial_err:1\r\n');
 });
 
+it('a replica confirms an offset beyond a petabyte, which months of load reach', async () => {
+  await start();
+  await follow('PSYNC ? -1')(/all data$/);
+  replicas[0]?.write(encodeCommand(['REPLCONF', 'ACK', String(2 ** 52)]));
+  const info = async () => String(plainReply(await client.command('INFO', 'replication')));
+  await until(async () => (await info()).includes(`state=online,offset=${2 ** 52},`));
+});
+
 it('a replica gets the command in ONCE, and nothing of its retry', async () => {
   await start();
   const received = follow('PSYNC ? -1');

@@ -73,7 +73,7 @@ export const replconf: SessionCommand = {
 
 /** There is no reply, and none for an error either. */
 function acknowledge({ downstream, context }: Session, offset: string): void {
-  if (downstream === null || !/^\d{1,15}$/.test(offset)) return;
+  if (downstream === null || !/^\d{1,16}$/.test(offset)) return;
   downstream.acknowledged = { offset: Number(offset), timeMs: context.clock.wallClock() };
 }
 

@@ -32,6 +32,8 @@ export interface World {
   readonly moveLimits?: MoveLimits;
   /** The same for the slices of search. */
   readonly searchPace?: SearchPace;
+  /** Lets a simulation begin the numbers of waits, tickets and the like as in an old process. */
+  readonly serialsFrom?: number;
   /** With null, the node has no watchdog, and compacts data on disk between commands. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }

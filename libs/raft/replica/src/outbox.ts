@@ -18,6 +18,7 @@ const firstResendMs = 250;
 
 interface OutboxOptions {
   readonly session: string;
+  readonly serialsFrom?: number | undefined;
   readonly timeoutMs: number;
   readonly clock: Omit<Clock, 'wallClock'>;
   readonly appliedIndex: () => number;
@@ -53,7 +54,7 @@ export class Outbox {
   #open: WaitingBatch | null = null;
   /** So many of the waiting batches are on their way to the present leader. */
   #sent = 0;
-  #lastNumber = 0;
+  #lastNumber: number;
   #bytes = 0;
   #quietMs = 0;
   #resendMs = firstResendMs;
@@ -61,6 +62,7 @@ export class Outbox {
 
   constructor(options: OutboxOptions) {
     this.#options = options;
+    this.#lastNumber = options.serialsFrom ?? 0;
   }
 
   add(command: Uint8Array, name: RequestName | null, call: Call, signal?: AbortSignal): void {

@@ -20,6 +20,8 @@ export interface World {
   newTransport(options: GrpcTransportOptions): GrpcTransport;
   openDatabase(directory: string, logger: Logger): Promise<Database>;
   warn(text: string): void;
+  /** The numbers of a process's batches follow this one. Default: 0. */
+  readonly serialsFrom?: number;
 }
 
 const realWorld: World = {

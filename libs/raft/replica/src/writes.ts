@@ -18,10 +18,10 @@ export class Writes {
 
   constructor(parts: Parts) {
     const { settings, state, node, life } = (this.#parts = parts);
-    const { clock, random } = settings.world;
+    const { clock, random, serialsFrom } = settings.world;
     this.session = random.bytes(12).toString('base64');
     this.outbox = new Outbox({
-      ...{ session: this.session, timeoutMs: settings.timeoutMs, clock },
+      ...{ session: this.session, timeoutMs: settings.timeoutMs, clock, serialsFrom },
       appliedIndex: () => state.index,
       isLeader: () => node.role === 'leader',
       send: (data) => this.#send(data),

@@ -15,6 +15,8 @@ export interface CoordinatorOptions {
    * The log ignores all writes of this coordinator then.
    */
   readonly onSuperseded?: (incarnation: number) => void;
+  /** The numbers of waits, watchers, uploads and guests follow this one. Default: 0. */
+  readonly serialsFrom?: number | undefined;
   readonly keyspace: Keyspace;
   readonly commands: CommandTable;
   /** Runs scripts. Without it there are no script commands. */

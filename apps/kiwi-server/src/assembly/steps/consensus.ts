@@ -150,6 +150,7 @@ function createReplica(
     ...given,
     node: cluster.nodeId,
     incarnation: data.incarnation,
+    serialsFrom: world.serialsFrom,
     commands: new CommandTable([...dataCommands, ...scripts.commands]),
     scripts,
     peers: peerChannel(transport),

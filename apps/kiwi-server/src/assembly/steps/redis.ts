@@ -89,6 +89,7 @@ export async function assembleRedis(
     clock: world.clock,
     random: world.random,
     process: world.processView,
+    serialsFrom: world.serialsFrom,
     ...(settings.aclFile !== '' && { userFile: aclFile(world.disk, settings.aclFile) }),
     usersRecord: aclFile(
       world.disk,

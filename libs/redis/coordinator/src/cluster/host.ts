@@ -10,6 +10,7 @@ import type { Clock } from '@kiwi/raft-core';
 interface Shared {
   readonly clock: Clock;
   readonly run: Incarnation;
+  readonly serialsFrom?: number | undefined;
   readonly keyspace: KeyspaceView;
   readonly stateMachine: StateView;
   readonly consensus: Consensus;

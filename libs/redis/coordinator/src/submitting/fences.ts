@@ -13,6 +13,7 @@ const fencedMax = 100_000;
 const givenUp = 'CLUSTERDOWN The command was given up; it was not executed';
 
 export interface FencesHost {
+  readonly serialsFrom?: number | undefined;
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly stateMachine: StateView;
@@ -34,10 +35,11 @@ export class Fences {
   readonly #fenced = new Set<number>();
   /** The guests up to this number are fenced, too. */
   #fencedThrough = 0;
-  #lastGuest = 0;
+  #lastGuest: number;
 
   constructor(host: FencesHost) {
     this.#host = host;
+    this.#lastGuest = host.serialsFrom ?? 0;
     host.stateMachine.onFence = (fence) => this.#applied(fence);
   }
 

@@ -30,6 +30,7 @@ const chunksUnderWayMax = 2;
 export const lostUploadMs = 60_000;
 
 export interface LargeCommandsHost {
+  readonly serialsFrom?: number | undefined;
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clock: Clock;
@@ -66,10 +67,11 @@ export class LargeCommands {
   /** Commands with chunks still to submit. The first one is next. */
   #waiting: LargeCommand[] = [];
   #chunksUnderWay = 0;
-  #lastUpload = 0;
+  #lastUpload: number;
 
   constructor(host: LargeCommandsHost) {
     this.#host = host;
+    this.#lastUpload = host.serialsFrom ?? 0;
   }
 
   get isIdle(): boolean {

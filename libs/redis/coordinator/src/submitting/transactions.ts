@@ -21,7 +21,7 @@ export interface Transaction {
   readonly turnedBack?: (() => void) | undefined;
 }
 
-export interface TransactionsHost extends Host<'logFeatures'> {
+export interface TransactionsHost extends Host<'logFeatures' | 'serialsFrom'> {
   readonly log: LogSubmitter;
   readonly largeCommands: LargeCommands;
   readonly openBatches: OpenBatches;
@@ -33,10 +33,11 @@ export interface TransactionsHost extends Host<'logFeatures'> {
  */
 export class Transactions {
   readonly #host: TransactionsHost;
-  #lastWatcher = 0;
+  #lastWatcher: number;
 
   constructor(host: TransactionsHost) {
     this.#host = host;
+    this.#lastWatcher = host.serialsFrom ?? 0;
   }
 
   /** Submits a transaction. It is logged unless it only reads and has no watched keys. */

@@ -55,7 +55,7 @@ interface Submitted {
 }
 
 export interface WaitingCommandsHost extends Host<
-  'clock' | 'stateMachine' | 'consensus' | 'logFeatures'
+  'clock' | 'stateMachine' | 'consensus' | 'logFeatures' | 'serialsFrom'
 > {
   /** The current run of this node. */
   readonly run: Incarnation;
@@ -72,7 +72,7 @@ export class WaitingCommands {
   readonly #host: WaitingCommandsHost;
   /** How long after its time-out a client waits for the log at most. */
   readonly #graceMs: number;
-  #lastId = 0;
+  #lastId: number;
   /** Submitted commands that time out earlier than other requests. */
   readonly #submitted = new Map<number, Submitted>();
   /** The number of each client's current or last command that may wait. */
@@ -80,6 +80,7 @@ export class WaitingCommands {
 
   constructor(host: WaitingCommandsHost) {
     this.#host = host;
+    this.#lastId = host.serialsFrom ?? 0;
     this.#graceMs = Math.min(host.limits.waitGraceMs, host.limits.requestTimeoutMs);
     this.blocked = new BlockedOperations({
       clock: host.clock,

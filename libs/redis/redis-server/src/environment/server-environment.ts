@@ -8,6 +8,8 @@ export interface ServerEnvironment {
   readonly clock: Clock;
   readonly random: Randomness;
   readonly process: ProcessView;
+  /** The tickets of each connection follow this number. Default: 0. */
+  readonly serialsFrom?: number | undefined;
 }
 
 /** Completes an environment with the real clock, randomness and process. */
@@ -15,6 +17,7 @@ export function environmentOf({
   clock = realClock,
   random = realRandomness,
   process = realProcess,
+  serialsFrom,
 }: Partial<ServerEnvironment> = {}): ServerEnvironment {
-  return { clock, random, process };
+  return { clock, random, process, serialsFrom };
 }

@@ -56,7 +56,7 @@ export const serialAgeMsMax = 10_000;
 const silencesMax = 3;
 
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs' | 'count'>;
-type Environment = Pick<ServerEnvironment, 'clock' | 'random'>;
+type Environment = Pick<ServerEnvironment, 'clock' | 'random' | 'serialsFrom'>;
 
 interface Introduction {
   readonly serial: number;
@@ -134,12 +134,13 @@ export class ShardChannel {
     shard: number,
     network: Members,
     owner: ChannelOwner,
-    { clock, random }: Environment,
+    { clock, random, serialsFrom = 0 }: Environment,
   ) {
     this.shard = shard;
     this.network = network;
     this.owner = owner;
     this.environment = { clock, random };
+    this.lastPop = this.lastSequence = this.answeredSequence = serialsFrom;
   }
 
   /** The oldest call without a reply. */

@@ -5,6 +5,8 @@ import { SeededRandom } from '@kiwi/kernel/testing';
 import { parameterRules, runNode, Supervisor } from '@kiwi/kiwi-server/processes';
 import { allShards } from '@kiwi/sharding';
 import { SimulatedDisk } from '../disk/simulated-disk.ts';
+import { processAgesOf } from '../plan/ages.ts';
+import type { ProcessAges } from '../plan/ages.ts';
 import type { Settings } from '../plan/plan.ts';
 import { MachineClock } from '../time/machine-clock.ts';
 import { Violation } from '../violation.ts';
@@ -38,6 +40,7 @@ export class Machine {
   readonly #tolerated = new Set<(error: unknown) => boolean>();
   #main: SimulatedProcess | null = null;
   #isWanted = false;
+  #starts = 0;
   #hasHadShards = false;
   #processCount: number;
   #parsed: { readonly line: string; readonly configuration: Configuration } | null = null;
@@ -85,6 +88,10 @@ export class Machine {
     return this.#isWanted;
   }
 
+  get processAges(): ProcessAges {
+    return processAgesOf(this.#surroundings.plan.ages, this.#starts);
+  }
+
   /** The processes that have not ended, with the supervisor if there is one. */
   get processes(): SimulatedProcess[] {
     return [...this.#processes];
@@ -109,6 +116,7 @@ export class Machine {
   start(): void {
     this.#isWanted = true;
     if (this.#main !== null) return;
+    this.#starts++;
     const { disk } = this.#surroundings.plan;
     const budget = disk && this.#budgetRandom.pick(disk.budgets);
     if (budget !== null) this.settings['storage-memory-bytes'] = budget;
@@ -177,7 +185,7 @@ export class Machine {
 
   async #supervise(main: SimulatedProcess, configuration: Configuration): Promise<void> {
     const supervisor = await Supervisor.open(configuration, main.logger, {
-      clock: this.clock.attach(main.loop),
+      clock: this.clock.attach(main.loop, this.processAges.uptimeMs),
       random: randomnessOf(this.#random.fork()),
       disk: this.disk.attach(main.loop),
       argv: this.argv,

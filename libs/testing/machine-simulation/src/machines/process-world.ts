@@ -14,8 +14,10 @@ export function processWorld(
   { network, backupStore, serving, plan }: Surroundings,
 ): ProcessWorld {
   const { machine, loop } = process;
+  const { uptimeMs, serial } = machine.processAges;
   return {
-    clock: machine.clock.attach(loop),
+    clock: machine.clock.attach(loop, uptimeMs),
+    serialsFrom: serial,
     random: randomnessOf(random),
     disk: machine.disk.attach(loop),
     network: network.attach(machine.host, loop),
@@ -46,7 +48,7 @@ export function processWorld(
       process.server = server;
       // The HTTP server of Node.js has a real timer, which would keep the dead node in memory.
       loop.onEnd(() => void server.components.admin.close());
-      serving(server);
+      serving(server, process);
     },
     exit: (status) => process.exit(new ForcedExit(status)),
   };

@@ -22,5 +22,5 @@ export interface Surroundings {
   note(actor: string, text: string): void;
   log(record: LogRecord): void;
   /** A process has got a new server. */
-  serving(server: KiwiServer): void;
+  serving(server: KiwiServer, process: SimulatedProcess): void;
 }

@@ -1,3 +1,4 @@
+import { ageMutants } from './catalog/age-mutants.ts';
 import { backupMutants } from './catalog/backup-mutants.ts';
 import { changeMutants } from './catalog/change-mutants.ts';
 import { checkpointMutants, diskMutants } from './catalog/disk-mutants.ts';
@@ -64,6 +65,7 @@ export const allMutants: readonly Mutant[] = [
   checkpointMutants,
   searchMutants,
   memoryMutants,
+  ageMutants,
   replicaCallMutants,
   replicaMachineMutants,
   replicaRecoveryMutants,

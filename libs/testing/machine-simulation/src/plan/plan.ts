@@ -1,6 +1,8 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { DiskSettings } from '@kiwi/keyspace';
 import type { MoveLimits } from '@kiwi/shard-node';
+import { drawAges } from './ages.ts';
+import type { Ages } from './ages.ts';
 
 /** How the members of a run keep their data on disk. */
 interface DiskPlan {
@@ -99,11 +101,13 @@ export interface Plan {
   readonly disk: DiskPlan | null;
   /** Null if the number of shards stays as it is. */
   readonly resharding: ReshardingPlan | null;
+  /** Null for a cluster that is new. */
+  readonly ages: Ages | null;
   /** The settings with which all machines begin. */
   readonly settings: Readonly<Settings>;
 }
 
-type Shape = Omit<Plan, 'settings' | 'disk' | 'resharding'>;
+type Shape = Omit<Plan, 'settings' | 'disk' | 'resharding' | 'ages'>;
 
 export function mayHaveShards({ shards, resharding }: Plan): boolean {
   return shards > 1 || resharding !== null;
@@ -174,7 +178,8 @@ export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
   const resharding = drawReshardingPlan(further, shape, reshards);
   const needsSecret = shards > 1 || resharding !== null || shape.password !== '';
   const secret = needsSecret && { 'cluster-secret': 'secret-of-the-members' };
-  return { ...shape, settings: { ...settings, ...secret, ...rare }, disk, resharding };
+  const ages = drawAges(further, quietMs + troubleMs);
+  return { ...shape, settings: { ...settings, ...secret, ...rare }, disk, resharding, ages };
 }
 
 function settingsOf(shape: Shape): Settings {

@@ -41,7 +41,8 @@ export function drawSmallCluster(random: SeededRandom): Plan {
     if (machines * shards > 3 || hasForwarder || backupTarget !== '') continue;
     if (machines * shards > 1 && disk !== null) continue;
     const settings = { ...plan.settings, ...wideLimits };
-    return { ...plan, longestMs: 1_000, settings, disk: disk && { ...disk, limits: {} } };
+    const small = { ...plan, longestMs: 1_000, settings, ages: null };
+    return { ...small, disk: disk && { ...disk, limits: {} } };
   }
 }
 

@@ -1,4 +1,5 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
+import { drawAges } from '../plan/ages.ts';
 import { Callers } from './callers.ts';
 import * as changes from './changes.ts';
 import { backUp, recover, restore } from './disasters.ts';
@@ -60,6 +61,7 @@ export function drawSetup(random: SeededRandom): Setup {
     electionTimeoutMs: random.pick([500, 1000, 1000]),
     timeoutMs: random.pick([700, 3000]),
     snapshotLogBytes: random.pick([600, 2000, defaultSetup.snapshotLogBytes]),
+    ages: drawAges(random.fork(), 2_000),
   };
 }
 

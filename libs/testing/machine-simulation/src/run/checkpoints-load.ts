@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import type { FileSystem } from '@kiwi/checkpoint-storage';
+import type { CurrentCheckpoint, FileSystem } from '@kiwi/checkpoint-storage';
 import { dataFiles, folderPrefixes, memberDirectory } from '@kiwi/data-directory';
 import { KiwiError, release } from '@kiwi/kernel';
 import { isRunsHeader, Keyspace, readKeys } from '@kiwi/keyspace';
@@ -20,11 +20,15 @@ const commits = new Set(['checkpoint_committed', 'checkpoint_installed']);
 export function checkCheckpointsLoad(
   { scheduler, reached }: Pick<Stage, 'scheduler' | 'reached'>,
   { event, process }: LogRecord,
+  onLoaded: (checkpoint: CurrentCheckpoint) => void,
 ): void {
   if (!commits.has(event)) return;
   const { disk, configuration, hasSupervisor } = process.machine;
   load(disk.view, configuration.dataDirectory, hasSupervisor ? process.shard : null).then(
-    () => reached('a checkpoint loads'),
+    (checkpoint) => {
+      reached('a checkpoint loads');
+      onLoaded(checkpoint);
+    },
     (error: unknown) => {
       const isDamage = error instanceof KiwiError && error.code === 'KIWI_CHECKPOINT_CORRUPT';
       if (isDamage && disk.hasFlippedBits) return;
@@ -47,7 +51,7 @@ async function directoryOf(view: FileSystem, data: string, shard: number | null)
   throw new Error(`no member of shard ${shard} has a checkpoint`);
 }
 
-async function load(fileSystem: FileSystem, data: string, shard: number | null): Promise<void> {
+async function load(fileSystem: FileSystem, data: string, shard: number | null) {
   const directory = await directoryOf(fileSystem, data, shard);
   const clock = { atEndOfTurn: (task: () => void) => void Promise.resolve().then(task) };
   const limits = { readBytes: 64 * 1024 };
@@ -70,4 +74,5 @@ async function load(fileSystem: FileSystem, data: string, shard: number | null):
     while ((await batches.next()).done !== true);
   }
   await store.close();
+  return current;
 }

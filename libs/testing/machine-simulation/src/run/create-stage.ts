@@ -1,8 +1,11 @@
 import { KiwiError } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { KiwiServer } from '@kiwi/kiwi-server/processes';
+import { catchUpWithSequence } from '../age/aged-cluster.ts';
+import { Crossings } from '../age/crossings.ts';
 import { SimulatedBackupStore } from '../backup/simulated-backup-store.ts';
 import { Cluster } from '../machines/cluster.ts';
+import type { SimulatedProcess } from '../machines/simulated-process.ts';
 import type { LogRecord } from '../machines/surroundings.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { drawDuration } from '../plan/durations.ts';
@@ -67,7 +70,7 @@ export function createStage(
   random: SeededRandom,
   { onLine, onReached: reached = () => undefined }: StageObservers = {},
 ): Stage {
-  const scheduler = new Scheduler();
+  const scheduler = new Scheduler(plan.ages?.wallClockMs);
   const shared = {
     plan,
     scheduler,
@@ -76,10 +79,13 @@ export function createStage(
     note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
   };
   const lockstep = new Lockstep((violation) => scheduler.abort(violation));
-  const serving = (server: KiwiServer): void => {
+  const crossings = new Crossings(plan.ages, reached);
+  const serving = (server: KiwiServer, process: SimulatedProcess): void => {
     watchDecisions(server, reached);
     lockstep.watch(server);
     moves.watch(server);
+    catchUpWithSequence(server);
+    crossings.watch(server, process);
   };
   const cluster = new Cluster({ ...shared, serving }, random.fork());
   const moves = new MoveWatch({ ...shared, cluster, reached });
@@ -87,7 +93,7 @@ export function createStage(
     const path = pathOf(record);
     if (path !== null) reached(path);
     if (onLine !== undefined) shared.note(record.process.name, describeRecord(record));
-    checkCheckpointsLoad({ scheduler, reached }, record);
+    checkCheckpointsLoad({ scheduler, reached }, record, (loaded) => crossings.loaded(loaded));
     if (!isAlarm(record)) return;
     scheduler.abort(new Violation('no alarm', `${record.process.name}: ${describeRecord(record)}`));
   });

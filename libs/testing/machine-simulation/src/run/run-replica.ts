@@ -1,4 +1,5 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { ageFounder, watchingAges } from '../replica/aging.ts';
 import { drawSetup, live } from '../replica/life.ts';
 import { Service } from '../replica/service/service.ts';
 import type { ReplicaStory } from '../replica/service/service.ts';
@@ -34,7 +35,10 @@ async function run(
     reached: (path) => onReached?.(`replica: ${path}`),
   });
   service.note('replica', JSON.stringify(setup));
-  const main = () => service.found().then(() => play(service));
+  const main = async () => {
+    await service.found((founder) => ageFounder(service, founder));
+    await watchingAges(service, () => play(service));
+  };
   const violation = await violationIn(service, () => within(service, runMsMax, 'the run', main()));
   return { operations: service.history.operations, virtualMs: service.scheduler.now, violation };
 }

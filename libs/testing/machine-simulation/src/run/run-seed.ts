@@ -1,4 +1,5 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { startAtAge } from '../age/aged-cluster.ts';
 import { allFaults } from '../faults/all-faults.ts';
 import type { Fault } from '../faults/fault.ts';
 import { resharding } from '../faults/resharding/resharding.ts';
@@ -82,7 +83,8 @@ async function runWorkloads(seed: number, options: SeedOptions, observers: Stage
   );
   const plan = { ...drawnPlan, settings };
   const stage = createStage(plan, random, observers);
-  stage.note('plan', JSON.stringify(plan));
+  stage.note('plan', JSON.stringify({ ...plan, ages: undefined }));
+  stage.note('ages', JSON.stringify(plan.ages));
   stage.note('faults', faults.map(({ name }) => name).join(', '));
   stage.note('workloads', workloads.map(({ name }) => name).join(', '));
 
@@ -98,8 +100,7 @@ async function perform(
   workloads: readonly Workload[],
   running: Map<string, RunningWorkload>,
 ): Promise<void> {
-  for (const machine of stage.cluster.machines) machine.start();
-  await untilServing(stage);
+  await startAtAge(stage);
   for (const workload of workloads) running.set(workload.name, workload.start(forkStage(stage)));
   const endCounting = countMovesUnder(stage, running);
   await Promise.all([stage.scheduler.sleep(stage.plan.quietMs), prepare(stage, faults)]);

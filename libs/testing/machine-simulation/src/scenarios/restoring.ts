@@ -5,7 +5,7 @@ import type { Command } from '../clients/call.ts';
 import type { SimulatedClient } from '../clients/simulated-client.ts';
 import { shardOfKey } from '../machines/cluster.ts';
 import type { Stage } from '../stage/stage.ts';
-import { startOfRun } from '../time/machine-clock.ts';
+import { defaultStartOfRun } from '../time/scheduler.ts';
 import { untilBackupCatchesUp } from '../workloads/restore/caught-up.ts';
 import { journalKeys } from '../workloads/restore/journal.ts';
 import { restoreAndRead } from '../workloads/restore/restored-node.ts';
@@ -19,7 +19,7 @@ export const otherList = listOf(1);
 export const push = (element: string, key = list): Command => ['RPUSH', key, element];
 export const before = (command: Command): Wish => ({ point: { type: 'command', words: command } });
 export const at = (ms: number): Wish => ({
-  point: { type: 'time', timeMs: Math.floor(startOfRun + ms) },
+  point: { type: 'time', timeMs: Math.floor(defaultStartOfRun + ms) },
 });
 
 /** Pushes an element, and returns a time at which it is the last one. */

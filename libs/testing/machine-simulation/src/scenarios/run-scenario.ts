@@ -1,11 +1,14 @@
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { MoveLimits } from '@kiwi/shard-node';
+import { startAtAge } from '../age/aged-cluster.ts';
+import { noAges } from '../plan/ages.ts';
+import type { Ages } from '../plan/ages.ts';
 import type { Settings } from '../plan/plan.ts';
 import { drawPlan } from '../plan/plan.ts';
 import { createStage } from '../run/create-stage.ts';
 import { violationIn } from '../run/violation-in.ts';
 import type { Stage } from '../stage/stage.ts';
-import { untilServing, within } from '../stage/waiting.ts';
+import { within } from '../stage/waiting.ts';
 import { castOf } from './cast.ts';
 import type { Cast } from './cast.ts';
 
@@ -16,6 +19,8 @@ export interface ScenarioOptions {
   readonly settings?: Readonly<Settings>;
   /** Small limits make a change need many moves, or a move many pieces. */
   readonly moveLimits?: MoveLimits;
+  /** The counters that do not begin as in a new cluster. */
+  readonly ages?: Partial<Ages>;
   /** Whether the story starts the machines itself. */
   readonly startsMachines?: boolean;
   /** Receives the lines of the trace. */
@@ -64,6 +69,7 @@ function stageFor({
   machines = 3,
   settings: further = {},
   moveLimits,
+  ages,
   onLine,
 }: ScenarioOptions): Stage {
   const random = new SeededRandom(1);
@@ -85,6 +91,7 @@ function stageFor({
     backupTarget,
     settings,
     disk: null,
+    ages: ages === undefined ? null : { ...noAges, ...ages },
   };
   const resharding = moveLimits === undefined ? null : { shardsMax: shards, limits: moveLimits };
   return createStage({ ...plan, resharding }, random, { onLine });
@@ -96,7 +103,6 @@ async function perform<T>(
   story: (stage: Stage) => Promise<T>,
 ): Promise<T> {
   if (startsMachines) return story(stage);
-  for (const machine of stage.cluster.machines) machine.start();
-  await untilServing(stage);
+  await startAtAge(stage);
   return story(stage);
 }

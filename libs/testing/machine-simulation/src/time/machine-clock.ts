@@ -2,9 +2,6 @@ import type { Cancel, Clock } from '@kiwi/kernel';
 import type { EventLoop } from './event-loop.ts';
 import type { Scheduler } from './scheduler.ts';
 
-/** The true Unix time at which every run begins. */
-export const startOfRun = Date.UTC(2030, 0, 1);
-
 /** What a turn of the event loop takes. Code that turns until some time has passed needs it. */
 const turnMs = 0.125;
 /** As with `realClock`, a timer that is later than this first lets pending I/O run. */
@@ -37,7 +34,7 @@ export class MachineClock {
   }
 
   get wallClock(): number {
-    return Math.floor(startOfRun + this.now + this.stepMs);
+    return Math.floor(this.#scheduler.startOfRun + this.now + this.stepMs);
   }
 
   /** How far the wall clock is ahead of the true time. */
@@ -77,9 +74,9 @@ export class MachineClock {
     this.stepMs -= this.errorMs;
   }
 
-  /** The clock of a process that starts now. */
-  attach(loop: EventLoop): Clock {
-    const startedAt = this.now;
+  /** The clock of a process that starts now, or that seems to have run for some time. */
+  attach(loop: EventLoop, uptimeMs = 0): Clock {
+    const startedAt = this.now - uptimeMs;
     return {
       now: () => this.now - startedAt,
       wallClock: () => this.wallClock,

@@ -3,14 +3,23 @@ import { VirtualTime } from '@kiwi/simulation';
 
 const stepsPerTurn = 128;
 
+/** The Unix time at which a run without an age begins. */
+export const defaultStartOfRun = Date.UTC(2030, 0, 1);
+
 interface Event {
   task: (() => void) | null;
 }
 
 /** The true time of one run. It orders everything that happens on any machine or between them. */
 export class Scheduler {
+  /** The true Unix time at which the run begins. */
+  readonly startOfRun: number;
   readonly #time = new VirtualTime<Event>();
   #failure: { readonly error: unknown } | null = null;
+
+  constructor(startOfRun = defaultStartOfRun) {
+    this.startOfRun = startOfRun;
+  }
 
   /** Virtual milliseconds since the start of the run. */
   get now(): number {

@@ -8,12 +8,13 @@ import type { ReplicaStage } from './setup.ts';
 
 /** Everything outside one process of a member. */
 export function memberWorld(stage: ReplicaStage, member: Member, loop: EventLoop): World {
-  const clock = member.clock.attach(loop);
+  const own = member.clock.attach(loop);
+  const clock = { ...own, now: () => own.now() + member.uptimeMs };
   const random = randomnessOf(stage.random.fork());
   const files = member.disk.attach(loop);
   const network = stage.network.attach(member.host, loop);
   return {
-    ...{ clock, random, files, network },
+    ...{ clock, random, files, network, serialsFrom: member.serialsFrom },
     newLog: (directory, logger) =>
       files.segmentLog({ directory, logger, wallClock: clock.wallClock }),
     newTransport({ listen, ...options }) {

@@ -4,6 +4,7 @@ import { openReplica } from '@kiwi/replica';
 import type { MemberOptions } from '@kiwi/replica';
 import { inWorld } from '@kiwi/replica/world';
 import { isDiskError, SimulatedDisk } from '../../disk/simulated-disk.ts';
+import { processAgesOf } from '../../plan/ages.ts';
 import { EventLoop } from '../../time/event-loop.ts';
 import { MachineClock } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
@@ -29,6 +30,10 @@ export class Member {
   /** A change of the host or of the program's version takes effect at the next start. */
   host: string;
   version = 1;
+  /** Is added to the monotonic clock of its process. */
+  uptimeMs = 0;
+  /** The numbers of its next process's batches follow this one. */
+  serialsFrom = 0;
   quirk: Quirk | null = null;
   /** The program that uses the replica. */
   onReady: () => void = () => undefined;
@@ -37,6 +42,7 @@ export class Member {
   readonly #stage: ReplicaStage;
   #replica: Journal | null = null;
   #isWanted = false;
+  #starts = 0;
 
   constructor(stage: ReplicaStage, name: string, host: string) {
     this.#stage = stage;
@@ -64,6 +70,8 @@ export class Member {
   start(): void {
     this.#isWanted = true;
     if (this.loop.state !== 'ended') return;
+    const ages = processAgesOf(this.#stage.setup.ages, ++this.#starts);
+    [this.uptimeMs, this.serialsFrom] = [ages.uptimeMs, ages.serial];
     this.#stage.note(this.name, `starts version ${this.version} at ${this.host}`);
     this.run((options) => this.#serve(options)).catch((error: unknown) => {
       if (isDiskError(error)) this.#restartAfter(restartMs);

@@ -17,8 +17,8 @@ export interface ReplicaStory extends Partial<Setup> {
 
 /** The members of a replicated journal, and everything around them. */
 export class Service implements ReplicaStage {
-  readonly scheduler = new Scheduler();
-  readonly history: History = new History(this);
+  readonly scheduler: Scheduler;
+  readonly history: History;
   readonly setup: Setup;
   readonly plan: ReplicaStage['plan'];
   readonly random: SeededRandom;
@@ -38,6 +38,8 @@ export class Service implements ReplicaStage {
     observers: Pick<ReplicaStage, 'note' | 'reached'>,
   ) {
     const { electionTimeoutMs, timeoutMs } = (this.setup = { ...defaultSetup, ...setup });
+    this.scheduler = new Scheduler(this.setup.ages?.wallClockMs);
+    this.history = new History(this);
     this.plan = {
       heartbeatMs: electionTimeoutMs / 10,
       electionTimeoutMinMs: electionTimeoutMs,
@@ -95,8 +97,11 @@ export class Service implements ReplicaStage {
     return member;
   }
 
-  async found(): Promise<void> {
-    await this.add().run(foundCluster);
+  /** @param prepare works on the first member, before the others join it */
+  async found(prepare: (founder: Member) => Promise<void>): Promise<void> {
+    const founder = this.add();
+    await founder.run(foundCluster);
+    await prepare(founder);
     while (this.members.length < this.setup.members) this.add();
     await this.startAll();
   }

@@ -1,3 +1,4 @@
+import type { Ages } from '../../plan/ages.ts';
 import type { BasicStage, Stage } from '../../stage/stage.ts';
 
 /** The shape of a run. Stories begin with this one. */
@@ -8,6 +9,8 @@ export const defaultSetup = {
   electionTimeoutMs: 1000,
   timeoutMs: 10_000,
   snapshotLogBytes: 2 ** 24,
+  /** Null for a cluster that is new. */
+  ages: null as Ages | null,
 };
 
 export type Setup = Readonly<typeof defaultSetup>;

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import { EventLoop } from '../../time/event-loop.ts';
-import { startOfRun } from '../../time/machine-clock.ts';
 import { untilBackupCatchesUp } from '../../workloads/restore/caught-up.ts';
 import { restoreAndRead } from '../../workloads/restore/restored-node.ts';
 import {
@@ -170,7 +169,7 @@ export const backupOfShards: Scenario = {
     await append(stage, client, 'e3', otherList);
     await expectRestore(stage, await completeBackup(stage), before(push('e2')), 'e1');
     neighbourOf(leader).loop.pause();
-    const pausedMs = startOfRun + stage.scheduler.now;
+    const pausedMs = stage.scheduler.startOfRun + stage.scheduler.now;
     await stage.scheduler.sleep(1_000);
     await append(stage, client, 'e4');
     await stage.scheduler.sleep(2_000);

@@ -7,7 +7,6 @@ import { demanded } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { mayHaveShards } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { startOfRun } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
 import type { Workload } from '../workload.ts';
 import { dataWorkload } from './data-workload.ts';
@@ -24,7 +23,7 @@ interface Form {
 }
 
 /** Each value has its own deadline, which no clock of a run reaches. */
-const deadlineOf = (value: string): string => String(2 * startOfRun + Number(value.slice(1)));
+const deadlineOf = (value: string): string => String(Date.UTC(2200, 0, 1) + Number(value.slice(1)));
 
 const msetWithDeadlines: Form = {
   meaning: 'MSET',

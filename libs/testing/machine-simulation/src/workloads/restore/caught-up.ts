@@ -5,7 +5,6 @@ import { allShards, generationOf } from '@kiwi/sharding';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
-import { startOfRun } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
 
 /** After failures, a backup waits a minute before the next checkpoint, and one between attempts. */
@@ -26,7 +25,7 @@ export interface CompleteBackup {
  */
 export async function untilBackupCatchesUp(stage: Stage): Promise<CompleteBackup> {
   const { scheduler, backupStore, cluster, plan, random } = stage;
-  const timeMs = startOfRun + scheduler.now;
+  const timeMs = scheduler.startOfRun + scheduler.now;
   const inUse = allShards(cluster.slots.table.count).map((index) => {
     const parts = cluster.leaderOf(index)?.server?.components;
     const generation = generationOf(parts?.coordinator.node ?? 0);
@@ -69,8 +68,8 @@ export async function readerOf(
 }
 
 /** A retired group cannot catch up any more, but later moments do without it. */
-async function coveredFrom({ cluster }: Stage, backups: GroupBackups, group: GroupName) {
-  const neededUntilMs = startOfRun + cluster.slots.lastOwnedMs(group.index) + pollMs;
+async function coveredFrom({ cluster, scheduler }: Stage, backups: GroupBackups, group: GroupName) {
+  const neededUntilMs = scheduler.startOfRun + cluster.slots.lastOwnedMs(group.index) + pollMs;
   const reader = await readerOf(backups, group);
   try {
     return reader === null

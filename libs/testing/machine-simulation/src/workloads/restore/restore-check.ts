@@ -4,7 +4,6 @@ import type { RestoreResult } from '@kiwi/restore';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
-import { startOfRun } from '../../time/machine-clock.ts';
 import type { ClockError } from '../../time/machine-clock.ts';
 import { Violation } from '../../violation.ts';
 import { readerOf } from './caught-up.ts';
@@ -78,11 +77,11 @@ export class RestoreCheck {
   async afterDisaster({ store, takenMs }: EarlierBackup): Promise<void> {
     const { random } = this.#stage;
     const atMs = Math.floor(takenMs - random.between(0, 4_000));
-    const point = { type: 'time', timeMs: startOfRun + atMs } as const;
+    const point = { type: 'time', timeMs: this.#stage.scheduler.startOfRun + atMs } as const;
     const wish = random.pick<Wish>([{}, {}, { point }, { point, orEarlier: true }]);
     await this.#restore('after a disaster', store, wish, false, ({ timeMs, remarks }) => {
       if (this.#clockErrors.some(({ fromMs }) => fromMs <= takenMs)) return unbounded;
-      const reportedMs = timeMs - startOfRun;
+      const reportedMs = timeMs - this.#stage.scheduler.startOfRun;
       if (wish.point === undefined)
         return between(reportedMs, remarks.length === 0 ? reportedMs : Infinity);
       return between(remarks.length === 0 ? atMs : reportedMs, atMs);
@@ -96,7 +95,8 @@ export class RestoreCheck {
         random.pick([call.sentMs, call.endedMs]) - random.exponential(random.pick([2, 500])),
       ),
     );
-    const isStored = (ms: number): boolean => startOfRun + ms >= gaplessFromMs;
+    const isStored = (ms: number): boolean =>
+      this.#stage.scheduler.startOfRun + ms >= gaplessFromMs;
     // The way to a moment after a wrong clock leads through entries with wrong times.
     const lastErrorMs = Math.max(...this.#clockErrors.map(({ toMs }) => toMs));
     const afterErrors = Number.isFinite(lastErrorMs)
@@ -109,7 +109,7 @@ export class RestoreCheck {
       (ms) => this.#clockErrors.some(({ toMs }) => toMs < ms),
     );
     if (atMs === undefined) return;
-    const wish: Wish = { point: { type: 'time', timeMs: startOfRun + atMs } };
+    const wish: Wish = { point: { type: 'time', timeMs: this.#stage.scheduler.startOfRun + atMs } };
     const isDue = isStored(atMs) && this.#clockErrors.length === 0;
     await this.#restore('at a time', store, wish, isDue, () => {
       if (!this.#isUnambiguous(atMs)) return unbounded;
@@ -121,7 +121,8 @@ export class RestoreCheck {
   async beforeSomeCommand({ store, gaplessFromMs }: CompleteBackup): Promise<void> {
     const { random, cluster } = this.#stage;
     const journal = this.#journal;
-    const isStored = ({ call }: Append) => startOfRun + call.sentMs > gaplessFromMs + roundingMs;
+    const isStored = ({ call }: Append) =>
+      this.#stage.scheduler.startOfRun + call.sentMs > gaplessFromMs + roundingMs;
     const repeated = await repeatedElements(this.#stage, store);
     const undone = this.#prefer(
       journal.appends.filter((append) => journal.positionOf(append) >= 0),
@@ -173,7 +174,7 @@ export class RestoreCheck {
     stage.note('restore', title);
     try {
       const { result, lists } = await restoreAndRead(stage, store, wish);
-      const report = `as of ${result.timeMs - startOfRun} ms. ${result.remarks.join(' ')}`;
+      const report = `as of ${result.timeMs - this.#stage.scheduler.startOfRun} ms. ${result.remarks.join(' ')}`;
       stage.note('restore', report);
       stage.reached(`restore ${kind}`);
       const objection = this.#journal.objectionTo(lists, boundsOf(result));

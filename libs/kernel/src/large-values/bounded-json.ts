@@ -15,9 +15,11 @@ function bytesLeftAfter(value: unknown, bytes: number): number {
   if (typeof value === 'string') return bytes - bytesPerCharacter * value.length - 3;
   if (typeof value !== 'object' || value === null) return bytes - bytesPerScalar;
   let left = bytes - 3;
-  for (const item of Array.isArray(value) ? value : Object.entries(value)) {
-    left = bytesLeftAfter(item, left);
-    if (left < 0) break;
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length && left >= 0; i++) left = bytesLeftAfter(value[i], left);
+  } else {
+    for (const name of Object.keys(value))
+      left = bytesLeftAfter(Reflect.get(value, name), bytesLeftAfter(name, left));
   }
   return left;
 }
@@ -51,9 +53,13 @@ function* jsonPieces(value: unknown): Generator<string> {
       yield JSON.stringify(value.slice(at, at + step)).slice(1, -1);
     yield '"';
   } else if (Array.isArray(value)) {
-    for (const [i, item] of value.entries()) {
-      yield i === 0 ? '[' : ',';
-      yield* jsonPieces(item);
+    for (let at = 0, end = 0; at < value.length; at = end) {
+      // One call of `JSON.stringify` for many small items is several times as fast.
+      let left = pieceBytes;
+      while (end < value.length && (left = bytesLeftAfter(value[end], left)) >= 0) end++;
+      yield at === 0 ? '[' : ',';
+      if (end === at) yield* jsonPieces(value[end++]);
+      else yield JSON.stringify(value.slice(at, end)).slice(1, -1);
     }
     yield ']';
   } else {

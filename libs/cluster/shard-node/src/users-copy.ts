@@ -9,11 +9,14 @@ import type { Coordinator } from '@kiwi/coordinator';
 import { LoggedParameters } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
 import type { UsersAnswer } from './control/control-messages.ts';
+import { callTimeoutMs } from './shard-peers.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** A process that has missed the notice of a change finds it within this time. */
 const refreshMs = 1_000;
 const firstRefreshMs = 100;
+const encodingMsPerMebibyte = 500;
+const encodingMsMax = 30_000;
 const unreachable = 'CLUSTERDOWN Shard 0, which keeps the users, does not answer';
 const unconfirmed = 'INDETERMINATE Shard 0 has not confirmed the change; repeat it';
 
@@ -50,6 +53,13 @@ export class UsersCopy implements SharedUsers {
     return this.#failures === null ? 0 : this.#failures.untilMs - this.#failures.sinceMs;
   }
 
+  /** A voter needs seconds to encode very many users. Only a first copy tells how many. */
+  get #encodingMs(): number {
+    const mebibytes = Math.floor(this.copy.memoryBytes / 2 ** 20);
+    const ms = this.areKnown ? mebibytes * encodingMsPerMebibyte : this.failingMs;
+    return Math.min(ms, encodingMsMax);
+  }
+
   async keepFresh(): Promise<never> {
     for (;;) {
       const sinceMs = this.#failures?.sinceMs ?? this.#clock.now();
@@ -62,8 +72,11 @@ export class UsersCopy implements SharedUsers {
   }
 
   async refresh(): Promise<string | null> {
+    const timeoutMs = callTimeoutMs + this.#encodingMs;
     for (const voter of this.#peers.votersOf(0)) {
-      const answer = await this.#peers.call(voter, 'readUsers', this.#digest).catch(() => null);
+      const answer = await this.#peers
+        .call(voter, 'readUsers', this.#digest, timeoutMs)
+        .catch(() => null);
       if (answer === null) continue;
       const { index, digest, users, parameters } = answer;
       if (index < this.#index) return null;

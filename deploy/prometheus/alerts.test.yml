@@ -40,6 +40,7 @@ tests:
         }
       - { series: 'kiwi_clock_offset_seconds{job="kiwi",instance="a"}', values: '-0.1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '3x200' }
+      - { series: 'kiwi_checkpoint_consecutive_failures{job="kiwi",instance="a"}', values: '2x200' }
       - { series: 'kiwi_loading{job="kiwi",instance="a"}', values: '0x200' }
       - { series: 'kiwi_storage_on_disk{job="kiwi",instance="a"}', values: '0x20 1x180' }
       - { series: 'kiwi_storage_reads_total{job="kiwi",instance="a"}', values: '0+20000x200' }
@@ -103,6 +104,7 @@ tests:
       - { series: 'kiwi_shard_process_hangs_total{job="kiwi",instance="a"}', values: '0x150 1x50' }
       - { series: 'kiwi_disk_full{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
+      - { series: 'kiwi_checkpoint_consecutive_failures{job="kiwi",instance="a"}', values: '3x200' }
       - { series: 'kiwi_loading{job="kiwi",instance="a"}', values: '0x200' }
       - { series: 'kiwi_storage_on_disk{job="kiwi",instance="a"}', values: '0x200' }
       - { series: 'kiwi_storage_reads_total{job="kiwi",instance="a"}', values: '0+20000x200' }
@@ -151,6 +153,7 @@ tests:
           - { labels: '{alertname="KiwiDiskTakesNoData"}', value: 1 }
           - { labels: '{alertname="KiwiClockWrong"}', value: 1 }
           - { labels: '{alertname="KiwiCheckpointFails"}', value: 1 }
+          - { labels: '{alertname="KiwiCheckpointsKeepFailing"}', value: 1 }
           - { labels: '{alertname="KiwiBudgetWaits"}', value: 1 }
           - { labels: '{alertname="KiwiHitRateLow"}', value: 1 }
           - { labels: '{alertname="KiwiMergesLag"}', value: 1 }

@@ -186,6 +186,14 @@ groups:
           summary: '{{ $labels.instance }} cannot write checkpoints.'
           description: Nothing is lost, but the log grows. The node's log says why (checkpoint_failed).
 
+      - alert: KiwiCheckpointsKeepFailing
+        expr: kiwi_checkpoint_consecutive_failures >= 3
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The last {{ $value }} checkpoints of {{ $labels.instance }} have failed.
+          description: Its log grows until the disk is full. "kiwi doctor" gives the cause.
+
       - alert: KiwiBudgetWaits
         expr: kiwi_storage_on_disk == 0 and kiwi_loading == 0
         for: 20m

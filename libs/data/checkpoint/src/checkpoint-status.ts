@@ -17,6 +17,8 @@ export class CheckpointStatus {
   lastSaveFailed: string | null = null;
   saves = 0;
   failures = 0;
+  /** The failures since the last checkpoint that succeeded. */
+  failuresInRow = 0;
   /** Number of peers' snapshots that replaced the state. */
   installs = 0;
   readonly #now: () => number;
@@ -55,6 +57,7 @@ export class CheckpointStatus {
     this.lastSaveMs = this.#wallClock();
     this.lastSaveDurationMs = this.#now() - this.#begunMs;
     this.lastSaveFailed = null;
+    this.failuresInRow = 0;
     this.saves++;
     return this.lastSaveDurationMs;
   }
@@ -63,6 +66,7 @@ export class CheckpointStatus {
     this.savingSinceMs = null;
     this.lastSaveFailed = messageOf(error);
     this.failures++;
+    this.failuresInRow++;
   }
 
   installed(): void {

@@ -84,6 +84,8 @@ export interface NodeStatus {
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;
+  /** How many checkpoints have failed in a row, and why the last did. Undefined after a success. */
+  readonly checkpointFailures?: { readonly count: number; readonly error: string };
   /** The search indexes as this node has them. Undefined when there are none. */
   readonly indexes?: readonly IndexReport[];
   /** Undefined without `cluster.preferred_leaders`. */

@@ -35,6 +35,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     members: members.map(memberJson),
     ...(status.damage !== undefined && { damage: status.damage }),
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
+    ...(status.checkpointFailures && { checkpoint_failures: status.checkpointFailures }),
     ...(status.leaderPreference !== undefined && { leader_preference: status.leaderPreference }),
     ...(status.lookups !== undefined && { lookups: status.lookups }),
     ...(status.indexes !== undefined && {

@@ -24,7 +24,7 @@ export interface DiskWatchOptions extends Pick<
   readonly coordinator: Coordinator;
   readonly files: CheckpointStorage;
   readonly checkpoints: SpaceKeeperOptions['checkpoints'] &
-    Pick<CheckpointStatus, 'lastSaveFailed'>;
+    Pick<CheckpointStatus, 'lastSaveFailed' | 'failuresInRow'>;
   readonly repair: SelfRepair;
   /** Returns the free space of the disk, or null if it is not known. */
   readonly freeBytes: () => number | null;
@@ -81,11 +81,13 @@ export class DiskWatch {
   }
 
   /** What the status of the node says about its disk. */
-  get status(): Pick<NodeStatus, 'damage' | 'diskShortage'> {
+  get status(): Pick<NodeStatus, 'damage' | 'diskShortage' | 'checkpointFailures'> {
     const { damage, obstacle } = this.repair;
+    const { lastSaveFailed: error, failuresInRow: count } = this.#options.checkpoints;
     return {
       ...(damage !== null && { damage: { error: damage.message, obstacle } }),
       ...(this.shortage !== null && { diskShortage: this.shortage }),
+      ...(error !== null && { checkpointFailures: { count, error } }),
     };
   }
 

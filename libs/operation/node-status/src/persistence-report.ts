@@ -100,6 +100,9 @@ export class PersistenceReport implements PersistenceView {
   get lastSaveFailed(): string | null {
     return this.#options.store.status.lastSaveFailed;
   }
+  get failuresInRow(): number {
+    return this.#options.store.status.failuresInRow;
+  }
   get saves(): number {
     return this.#options.store.status.saves;
   }
@@ -142,6 +145,7 @@ export class PersistenceReport implements PersistenceView {
       checkpointInProgress: status.savingSinceMs !== null,
       checkpoints: status.saves,
       checkpointFailures: status.failures,
+      checkpointFailuresInRow: status.failuresInRow,
       lastCheckpointMs: status.saves === 0 ? null : status.lastSaveMs,
       lastCheckpointDurationMs: status.lastSaveDurationMs,
       checkpointBytes: this.checkpointBytes,

@@ -93,6 +93,15 @@ describe('kiwi doctor', () => {
     expect(examine(cluster(1, {}, { mode: 'standalone' }), nowMs)).toEqual([]);
   });
 
+  it('finds checkpoints that keep failing, with the cause, but not a single failure', () => {
+    const failing = (count: number) =>
+      cluster(3, { 2: { status: { checkpoint_failures: { count, error: 'EIO' } } } });
+    expect(examine(failing(2), nowMs)).toEqual([]);
+    expect(examine(failing(3), nowMs)).toMatchObject([
+      { code: 'checkpoints_fail', severity: 'critical', what: expect.stringContaining('EIO') },
+    ]);
+  });
+
   it('knows no lag of a dead member that the leader has never heard', () => {
     const view = cluster(3, { 3: { isSilent: true, member: { match_index: 0 } } });
     expect(view.members.map((one) => lagOf(view, one))).toEqual([0, 0, null]);

@@ -10,6 +10,8 @@ const readsPerSecondMax = 1000;
 const warmUpMs = 600_000;
 /** Merges that keep up leave about four runs in a stack. At twelve, they delay checkpoints. */
 const runsPerStackMax = 8;
+/** A node retries a checkpoint after five seconds. The alert has the same threshold. */
+const failedCheckpointsMin = 3;
 
 /** The values that move between disk and memory as a whole, and so have a limit. */
 const limitedValues = [
@@ -79,9 +81,13 @@ export function storageFindings(one: MemberView): readonly Finding[] {
   return findings;
 }
 
-/** Whether the members that keep their data on disk can read it, and have room for more. */
+/** Whether the members can read their data on disk, have room for more, and write checkpoints. */
 export function damageFindings(view: Members): (Finding | null)[] {
-  return view.members.flatMap((member) => [damageOf(member), shortageOf(member)]);
+  return view.members.flatMap((member) => [
+    damageOf(member),
+    shortageOf(member),
+    failuresOf(member),
+  ]);
 }
 
 function damageOf(member: MemberView): Finding | null {
@@ -97,6 +103,18 @@ function damageOf(member: MemberView): Finding | null {
         ? 'Some reads fail there until it has repaired itself.'
         : `It cannot repair itself: ${obstacle}.`,
     advice: 'Check the disk. See "Damage on a running node" in docs/operating/recovery.md.',
+  };
+}
+
+function failuresOf(member: MemberView): Finding | null {
+  const failures = member.status?.checkpoint_failures;
+  if (failures === undefined || failures.count < failedCheckpointsMin) return null;
+  return {
+    code: 'checkpoints_fail',
+    severity: 'critical',
+    what: `The checkpoints of ${nameOf(member)} keep failing (${failures.error}).`,
+    why: 'Nothing is lost, but its log grows until the disk is full, and restarts take longer.',
+    advice: 'Remove the cause, and run SAVE on that member. See docs/operating/recovery.md.',
   };
 }
 

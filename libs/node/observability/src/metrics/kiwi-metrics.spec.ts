@@ -53,6 +53,7 @@ function setUp(): {
       checkpointInProgress: true,
       checkpoints: 3,
       checkpointFailures: 1,
+      checkpointFailuresInRow: 0,
       lastCheckpointMs: 1_700_000_000_500,
       lastCheckpointDurationMs: 250,
       checkpointBytes: 4096,

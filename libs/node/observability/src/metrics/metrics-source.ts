@@ -101,6 +101,7 @@ export interface PersistenceSample {
   readonly checkpointInProgress: boolean;
   readonly checkpoints: number;
   readonly checkpointFailures: number;
+  readonly checkpointFailuresInRow: number;
   /** End of the newest checkpoint in Unix ms; null if this process has made none. */
   readonly lastCheckpointMs: number | null;
   readonly lastCheckpointDurationMs: number | null;

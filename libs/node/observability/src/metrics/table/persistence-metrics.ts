@@ -27,6 +27,10 @@ export const persistenceMetrics: readonly MetricDefinition[] = [
     kiwi_checkpoint_index: ['checkpointIndex', 'Log index of the newest checkpoint.'],
     kiwi_checkpoints_total: ['checkpoints', 'Checkpoints made.'],
     kiwi_checkpoint_failures_total: ['checkpointFailures', 'Checkpoints that failed.'],
+    kiwi_checkpoint_consecutive_failures: [
+      'checkpointFailuresInRow',
+      'Checkpoints that failed since the last one that succeeded.',
+    ],
     kiwi_snapshots_sent_total: [
       'snapshotsSent',
       'Checkpoints sent to peers by this node as leader.',

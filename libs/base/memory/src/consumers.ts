@@ -14,7 +14,7 @@ export interface Consumer {
   readonly overshoot?: number;
   /** What it may take however full the node is, so that an operator can still work. */
   readonly reserve?: number;
-  /** Only for replicated state, which a node reads from a checkpoint in one piece. */
+  /** Only for replicated state, which every member must hold, and loads in one step. */
   readonly bytesMax?: number;
 }
 

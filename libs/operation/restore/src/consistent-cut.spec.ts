@@ -100,4 +100,14 @@ describe('A restore during a move', () => {
       expect(await restoredValues(cluster, at(timeMs, { shards: 2 }))).toMatchObject({ b: '0+' });
     }
   });
+
+  it('returns an element that only the pages of a checkpoint have', async () => {
+    const { cluster, one, two } = await twoShards();
+    one.moveKey(two, 'b');
+    one.log(returnFrame.of({ args: ['APPEND', 'b', '+'] }));
+    await one.checkpoint();
+    one.log('SET c 1');
+    await cluster.copyLater();
+    expect(await restoredValues(cluster, at(cluster.nowMs - 5_000))).toMatchObject({ b: '0+' });
+  });
 });

@@ -1,9 +1,6 @@
 const mebibyte = 1024 * 1024;
 
-/**
- * Limits for the subscribed names of a cluster. Each new leader logs all of them again, and a
- * checkpoint holds them in one piece.
- */
+/** Limits for the subscribed names of a cluster. Each new leader logs all of them again. */
 export const subscriberLimits = {
   nameLength: mebibyte,
   /** SUBSCRIBE refuses a new name beyond this sum of {@link loggedNameBytes}. */

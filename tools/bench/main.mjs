@@ -16,6 +16,7 @@ const benchmarks = {
   search: ['search/main.mjs', 'vector queries and indexes, beside Redis and faiss'],
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
+  backup: ['backup/main.mjs', 'memory, pauses and requests of a leader beside a long backup'],
   disk: ['disk/main.mjs', 'data larger than memory, beside Kvrocks'],
   replica: ['replica/main.mjs', '@kiwi/replica beside hashicorp/raft and PySyncObj'],
   micro: ['micro/main.mjs', "each part of a command's path in isolation"],

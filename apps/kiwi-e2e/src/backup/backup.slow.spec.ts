@@ -22,6 +22,14 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
+/** The complete files of a folder of the backup, which are in the folder or in its tree. */
+async function pathsIn(name: string): Promise<string[]> {
+  const paths = await readdir(place, { recursive: true });
+  return paths
+    .filter((path) => path.startsWith(name) && /(?:\.json|[\da-f]{64})$/.test(path))
+    .sort();
+}
+
 it('an accidental FLUSHALL is undone, with everything that was acknowledged before it', async () => {
   const debug = '--enable-debug-command=yes';
   const cluster = await KiwiCluster.start(3, [
@@ -39,8 +47,7 @@ it('an accidental FLUSHALL is undone, with everything that was acknowledged befo
   await cluster.leader();
   await new Promise((resolve) => setTimeout(resolve, 500));
   // Nothing before the first checkpoint can be restored.
-  const hasCheckpoint = async () =>
-    (await readdir(join(place, 'checkpoints'))).some((name) => name.endsWith('.json'));
+  const hasCheckpoint = async () => (await pathsIn('checkpoints')).length > 0;
   await waitUntil('the backup has begun', hasCheckpoint, 30_000);
   isStopped = true;
   await load;
@@ -104,8 +111,8 @@ it('files that something else removes are replaced, and show wherever the operat
     await ask(node, 'SET', 'key', value);
     await kiwi('backup');
   }
-  const [oldest = ''] = (await readdir(join(place, 'checkpoints'))).sort();
-  for (const path of ['kiwi-backup.json', 'data', `checkpoints/${oldest}`]) {
+  const [oldest = ''] = await pathsIn('checkpoints');
+  for (const path of ['kiwi-backup.json', ...(await pathsIn('data')), oldest]) {
     await rm(join(place, path), { recursive: true });
   }
   expect(await kiwi('backup')).toContain('has removed or archived');

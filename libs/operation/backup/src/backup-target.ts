@@ -11,6 +11,20 @@ export type Listing = 'all' | 'readable';
  */
 export type WriteMode = 'replace' | 'unless-present';
 
+/** The names between two others, which are both left out. */
+export interface NameRange {
+  readonly after?: string | undefined;
+  readonly before?: string | undefined;
+  /** The most files to return. */
+  readonly limit: number;
+}
+
+export interface ListedFile {
+  readonly name: string;
+  /** Whether a store has moved it to an archive, so that it cannot be read at once. */
+  readonly isArchived: boolean;
+}
+
 /**
  * A place for backups: named files in folders. Nothing here interprets them. All errors are
  * `StorageError`s with the code `KIWI_BACKUP_TARGET`.
@@ -28,11 +42,21 @@ export interface BackupTarget {
   write(path: string, bytes: Uint8Array, mode?: WriteMode): Promise<void>;
   /** The names of the files in a folder, in order. None if there is no such folder. */
   list(folder: string, listing?: Listing): Promise<readonly string[]>;
+  /** The first files of a range, in order. Without it, each page costs a whole `list`. */
+  readonly page?: Page | undefined;
+  /** The last files of a range, in order. Without it, several pages are searched for them. */
+  readonly lastPage?: Page | undefined;
+  /** Whether a file can be read. Without it, a page tells. */
+  readonly has?: ((path: string) => Promise<boolean>) | undefined;
+  /** Moves some files to where pages find them faster. Resolves with whether more are left. */
+  readonly reorganize?: ((folder: string) => Promise<boolean>) | undefined;
   /** Succeeds when there is no such file. */
   remove(path: string): Promise<void>;
   /** Removes what interrupted writes have left in a folder. */
   removeUnfinished(folder: string): Promise<void>;
 }
+
+type Page = (folder: string, range: NameRange) => Promise<readonly ListedFile[]>;
 
 /** Runs `gzip` and `gunzip` of `node:zlib`. */
 export interface Gzip {

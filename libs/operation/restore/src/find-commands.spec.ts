@@ -15,8 +15,18 @@ it('finds every command although one piece of the log lies within another', asyn
   const piece = (firstIndex: number, lastIndex: number) => ({
     ...{ firstIndex, lastIndex, term: 1, timeMs: lastIndex },
   });
+  const log = [piece(1, 1), piece(1, 7), piece(2, 4), piece(8, 9)];
   const source: Partial<RestoreSource> = {
-    catalog: { checkpoints: [], log: [piece(1, 1), piece(1, 7), piece(2, 4), piece(8, 9)] },
+    checkpoints: [],
+    log: {
+      first: async () => log[0],
+      // Each piece is on a page of its own.
+      pagesBackwards: (to) =>
+        log
+          .filter(({ firstIndex }) => firstIndex <= to)
+          .map((one) => [one])
+          .reverse(),
+    },
     entriesOf: async ({ firstIndex, lastIndex }) =>
       Array.from({ length: lastIndex - firstIndex + 1 }, (_, i) => entryAt(firstIndex + i)),
   };

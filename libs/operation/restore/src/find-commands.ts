@@ -1,4 +1,4 @@
-import { prefetch } from '@kiwi/backup';
+import { lastPieces, overlapMax, piecesBetween, prefetch } from '@kiwi/backup';
 import type { StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
 import type { Entry } from '@kiwi/raft-core';
 import {
@@ -68,7 +68,7 @@ export async function lastCommand(
   const skipped = new SkippedBatches(source);
   let newest: FoundCommand | null = null;
   let last: FoundCommand | null = null;
-  for await (newest of findCommands(source, source.catalog.log, matches)) {
+  for await (newest of commandsIn(source, source.log.pagesBackwards(Infinity), matches)) {
     const first = await firstCopyOf(source, newest, skipped);
     if (await gate.wasTurnedBack(first)) continue;
     last = first;
@@ -76,11 +76,8 @@ export async function lastCommand(
   }
   if (last === null || newest === null) return null;
   if (last === newest) return last;
-  const [from, to] = [last.index, newest.index];
   // Another such command may have run between the two copies.
-  const between = source.catalog.log.filter(
-    ({ firstIndex, lastIndex }) => firstIndex <= to && lastIndex >= from,
-  );
+  const between = await piecesBetween(source.log, last.index, newest.index);
   for await (const copy of findCommands(source, between, matches)) {
     if (newestFirst(copy, last) >= 0) break;
     const first = await firstCopyOf(source, copy, skipped);
@@ -101,9 +98,10 @@ export async function firstCopyOf(
   const { index, batch, position, args } = command;
   const ticket = command.token ?? command.ticket;
   const sinceMs = ticket === null ? Infinity : command.timeMs - retryDistanceMsMax;
-  const near = source.catalog.log.filter(
-    ({ firstIndex, lastIndex, timeMs }) =>
-      firstIndex <= index && (lastIndex >= index - copyDistanceMax || timeMs >= sinceMs),
+  const near = await lastPieces(
+    source.log,
+    index,
+    ({ lastIndex, timeMs }) => lastIndex >= index - copyDistanceMax || timeMs >= sinceMs,
   );
   const isAlike = (other: BatchCommand) =>
     (other.token ?? other.ticket) === ticket &&
@@ -142,16 +140,30 @@ function isSameBatch(a: BatchOrigin, b: BatchOrigin): boolean {
   return isSameIncarnation(a, b) && a.sequence === b.sequence;
 }
 
+type Pieces = readonly StoredLogPiece[];
+/** Parts of a log, from the last to the first. */
+type Pages = AsyncIterable<Pieces> | Iterable<Pieces>;
+
 /** The commands in these pieces that match, from the newest to the oldest. */
-export async function* findCommands(
+export function findCommands(
   source: RestoreSource,
-  pieces: readonly StoredLogPiece[],
+  pieces: Pieces,
   matches: (command: BatchCommand) => boolean,
+): AsyncGenerator<FoundCommand, void, undefined> {
+  return commandsIn(source, [pieces], matches, pieces[0]?.firstIndex);
+}
+
+/** @param firstIndex where the pages begin, if the log may begin earlier */
+async function* commandsIn(
+  source: RestoreSource,
+  pages: Pages,
+  matches: (command: BatchCommand) => boolean,
+  firstIndex = 0,
 ): AsyncGenerator<FoundCommand, void, undefined> {
   const uploads = new UploadChunks();
   // They wait here until the commands of all later uploads are known.
   const found: FoundCommand[] = [];
-  for await (const { index, data } of entriesBackwards(source, pieces)) {
+  for await (const { index, data } of entriesBackwards(source, pages)) {
     const add = (commands: readonly BatchCommand[]): void => {
       for (const command of commands.filter(matches).reverse()) {
         const { node, incarnation, sequence, timestampMs } = readBatchHeader(bufferOf(data));
@@ -167,7 +179,7 @@ export async function* findCommands(
     for (const chunk of uploadChunks.reverse()) uploads.add(chunk);
     if (found.length > 0 && !uploads.isWaiting) yield* found.splice(0).sort(newestFirst);
   }
-  await joinEarlierChunks(source, pieces[0]?.firstIndex ?? 0, uploads);
+  await joinEarlierChunks(source, firstIndex, uploads);
   yield* found.sort(newestFirst);
 }
 
@@ -178,7 +190,7 @@ async function joinEarlierChunks(
   uploads: UploadChunks,
 ): Promise<void> {
   if (!uploads.isWaiting) return;
-  const earlier = source.catalog.log.filter(({ firstIndex }) => firstIndex < index);
+  const earlier = source.log.pagesBackwards(index - 1);
   for await (const { data } of entriesBackwards(source, earlier)) {
     for (const chunk of batchContent(bufferOf(data)).uploadChunks.reverse()) uploads.add(chunk);
     if (!uploads.isWaiting) return;
@@ -187,18 +199,30 @@ async function joinEarlierChunks(
 
 async function* entriesBackwards(
   source: RestoreSource,
-  pieces: readonly StoredLogPiece[],
+  pages: Pages,
 ): AsyncGenerator<Entry, void, undefined> {
-  // Pieces may overlap, and one may even lie within an earlier one.
-  const lastFirst = pieces.toSorted((a, b) => b.lastIndex - a.lastIndex);
   let lowest = Infinity;
-  for await (const [, entries] of prefetch(lastFirst, (one) => source.entriesOf(one))) {
-    for (const entry of entries.toReversed()) {
-      if (entry.index >= lowest) continue;
-      lowest = entry.index;
-      yield entry;
+  for await (const pieces of lastFirst(pages)) {
+    for await (const [, entries] of prefetch(pieces, (one) => source.entriesOf(one))) {
+      for (const entry of entries.toReversed()) {
+        if (entry.index >= lowest) continue;
+        lowest = entry.index;
+        yield entry;
+      }
     }
   }
+}
+
+/** Pieces may overlap, and one may even lie within an earlier one on the next page. */
+async function* lastFirst(pages: Pages): AsyncGenerator<Pieces, void, undefined> {
+  let waiting: Pieces = [];
+  for await (const page of pages) {
+    const pieces = [...page, ...waiting];
+    const sorted = pieces.toSorted((a, b) => b.lastIndex - a.lastIndex);
+    waiting = sorted.splice(-overlapMax);
+    yield sorted;
+  }
+  yield waiting;
 }
 
 function newestFirst(a: FoundCommand, b: FoundCommand): number {

@@ -10,6 +10,7 @@ import { realRestoreWorld } from './restore-world.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import type { ReplayOptions, ShardLog } from './shard-log.ts';
 import { clusterFiles, StoredCluster } from './stored-cluster.ts';
+import { piecesAround } from './timeline.ts';
 
 /** A moment in a backup. */
 export interface BackupMoment {
@@ -146,7 +147,8 @@ async function undoneCommand(
 /** The same command in another shard: the nearest in time that has run. */
 async function twinOf(command: FoundCommand, log: ShardLog): Promise<FoundCommand | null> {
   const { source } = log;
-  const pieces = source.catalog.log.filter(({ timeMs }) => timeMs >= command.timeMs - apartMsMax);
+  const around = await piecesAround(source, command.timeMs);
+  const pieces = around.filter(({ timeMs }) => timeMs >= command.timeMs - apartMsMax);
   const isSame = ({ args, db }: Pick<FoundCommand, 'args' | 'db'>) =>
     db === command.db && args.join() === command.args.join();
   const apartMs = ({ timeMs }: FoundCommand) => Math.abs(timeMs - command.timeMs);

@@ -1,4 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { listedLog, piecesBetween } from '@kiwi/backup';
+import type { StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import {
@@ -25,27 +27,21 @@ const checkpoint = (index: number) => ({ index, term: 1, timeMs: index });
 const checkpoints = [checkpoint(10), checkpoint(38)];
 const gap = { checkpoints, log: [piece(11, 20), piece(31, 40)] };
 
-function sourceOf(catalog: RestoreSource['catalog']): RestoreSource {
-  return {
-    catalog,
+function sourceOf(catalog: {
+  checkpoints: StoredCheckpoint[];
+  log: StoredLogPiece[];
+}): RestoreSource {
+  const source: Partial<RestoreSource> = {
+    checkpoints: catalog.checkpoints,
+    log: listedLog(catalog.log),
     progress: null,
     entriesOf: async ({ firstIndex, lastIndex }): Promise<readonly Entry[]> =>
       Array.from({ length: lastIndex - firstIndex + 1 }, (_, i) => firstIndex + i).map((index) => ({
         ...{ index, term: 1, kind: 'command' },
         data: encodeClockEntry(index),
       })),
-    plan: (isEarlyEnough: (found: (typeof checkpoints)[0]) => boolean) => {
-      const found = catalog.checkpoints.findLast(isEarlyEnough);
-      if (found === undefined) return null;
-      const next = found.index + 1;
-      return {
-        checkpoint: found,
-        log: catalog.log.filter(
-          ({ firstIndex, lastIndex }) => firstIndex <= next && lastIndex >= next,
-        ),
-      };
-    },
-  } as RestoreSource;
+  };
+  return source as RestoreSource;
 }
 
 it.each([
@@ -143,7 +139,6 @@ function sourceWith(
   const log = entries.map(({ index }) => piece(index, index));
   return {
     ...sourceOf({ checkpoints: [checkpoint(10)], log }),
-    plan: () => ({ checkpoint: checkpoint(10), log }),
     checkpointFile: async () => null,
     async *entries(pieces) {
       yield entries.filter(({ index }) => pieces.some(({ firstIndex }) => firstIndex === index));
@@ -172,7 +167,8 @@ it('--before cuts the other shards at the time of the first copy', async () => {
     clusterOf([resent, other]),
     restorePointOf({ before: 'DEL k' }),
   );
-  const entries = await Promise.all(other.catalog.log.map((one) => other.entriesOf(one)));
+  const log = await piecesBetween(other.log, 0, Infinity);
+  const entries = await Promise.all(log.map((one) => other.entriesOf(one)));
   expect(shard?.route.cut(entries.flat()).map(({ index }) => index)).toEqual([11]);
 });
 

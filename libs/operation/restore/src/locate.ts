@@ -1,3 +1,4 @@
+import { piecesBetween } from '@kiwi/backup';
 import type { RestorePlan } from '@kiwi/backup';
 import { operationError } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
@@ -6,6 +7,7 @@ import { bufferOf } from './buffer-of.ts';
 import { findCommands, firstCopyOf, lastCommand, repeatsWriteBefore } from './find-commands.ts';
 import type { FoundCommand, TurnedBack } from './find-commands.ts';
 import type { RestorePoint } from './restore-point.ts';
+import { planTo } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { formatTime } from './restore-point.ts';
 import { endOf, passagesOf } from './timeline.ts';
@@ -46,7 +48,7 @@ export async function locate(
         if (entry.index < index) return entry;
         return { ...entry, data: batchBefore(bufferOf(entry.data), position) };
       });
-  const route = routeTo(source, index - 1, index);
+  const route = await routeTo(source, index - 1, index);
   if (await repeatsWriteBefore(source, route.checkpoint, command)) {
     throw operationError(
       `The stored log is incomplete: entry ${index} only repeats the command, and the backup lacks ` +
@@ -56,13 +58,14 @@ export async function locate(
   return { ...route, cut, command };
 }
 
-function routeToEnd(source: RestoreSource): Route {
-  const { index, timeMs } = endOf(source);
-  return { ...routeTo(source, index), completeMs: timeMs };
+async function routeToEnd(source: RestoreSource): Promise<Route> {
+  const { index, timeMs } = await endOf(source);
+  return { ...(await routeTo(source, index)), completeMs: timeMs };
 }
 
-function routeToEntry(source: RestoreSource, index: LogIndex): Route {
-  if (endOf(source).index < index) throw operationError(`The backup ends before entry ${index}.`);
+async function routeToEntry(source: RestoreSource, index: LogIndex): Promise<Route> {
+  if ((await endOf(source)).index < index)
+    throw operationError(`The backup ends before entry ${index}.`);
   return routeTo(source, index);
 }
 
@@ -75,10 +78,10 @@ async function routeToTime(
   const passage = found[0] as Passage;
   const { after } = passage;
   const before = checkpointWithin(source, passage, timeMs) ?? passage.before;
-  const end = endOf(source);
+  const end = await endOf(source);
   // Entries that are missing have no known time. They may be from before the moment.
   const neededIndex = before.timeMs >= timeMs ? before.index : (after ?? end).index;
-  const route = routeTo(source, before.index, neededIndex);
+  const route = await routeTo(source, before.index, neededIndex);
   const completeMs = isUncertain ? before.timeMs : Math.min(timeMs, after?.timeMs ?? end.timeMs);
   const isShort = isUncertain || completeMs < timeMs;
   if (!isShort || orEarlier) return { ...route, completeMs, isShort };
@@ -102,7 +105,7 @@ async function routeToTime(
  * its end has an early time if that entry is no write. After a gap, it is the only way to the time.
  */
 function checkpointWithin(source: RestoreSource, { before, after }: Passage, timeMs: number) {
-  const later = source.catalog.checkpoints.filter(({ index }) => index > before.index);
+  const later = source.checkpoints.filter(({ index }) => index > before.index);
   const within = later.findLast(
     (checkpoint) => checkpoint.index <= (after?.index ?? Infinity) && checkpoint.timeMs <= timeMs,
   );
@@ -115,14 +118,13 @@ async function commandAt(
   point: Extract<RestorePoint, { type: 'command' | 'position' }>,
   gate: TurnedBack | undefined,
 ): Promise<FoundCommand> {
-  const { log } = source.catalog;
   if (point.type === 'command') {
     const command = await lastCommand(source, point.words, gate);
     if (command !== null) return command;
     throw operationError(`The stored log has no command ${point.words.join(' ')}.`);
   }
   const { index, commandCount } = point;
-  const piece = log.find(({ firstIndex, lastIndex }) => firstIndex <= index && lastIndex >= index);
+  const [piece] = await piecesBetween(source.log, index, index);
   for await (const command of findCommands(source, piece ? [piece] : [], () => true)) {
     if (command.index === index && command.position.commandCount === commandCount) {
       return firstCopyOf(source, command);
@@ -135,10 +137,18 @@ async function commandAt(
  * The way to an entry, which is included.
  * @param neededIndex the log must reach up to here without a gap
  */
-export function routeTo(source: RestoreSource, index: LogIndex, neededIndex = index): Route {
-  const plan = source.plan((checkpoint) => checkpoint.index <= index);
+export async function routeTo(
+  source: RestoreSource,
+  index: LogIndex,
+  neededIndex = index,
+): Promise<Route> {
+  const plan = await planTo(
+    source,
+    (checkpoint) => checkpoint.index <= index,
+    Math.max(index, neededIndex),
+  );
   if (plan === null) {
-    const first = formatTime(source.catalog.checkpoints[0]?.timeMs ?? 0);
+    const first = formatTime(source.checkpoints[0]?.timeMs ?? 0);
     throw operationError(`The backup does not reach back so far. It begins at ${first}.`);
   }
   const last = plan.log.at(-1) ?? { ...plan.checkpoint, lastIndex: plan.checkpoint.index };

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import type { RestorePlan, StoredCheckpoint, StoredLogPiece } from '@kiwi/backup';
+import { listedLog } from '@kiwi/backup';
+import type { StoredCheckpoint, StoredLog, StoredLogPiece } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { dataFiles } from '@kiwi/data-directory';
@@ -25,7 +26,8 @@ export class NodeDataReader implements RestoreSource {
     'client got an answer.';
   readonly progress = null;
   readonly clusterId: string;
-  readonly catalog: RestoreSource['catalog'];
+  readonly checkpoints: readonly StoredCheckpoint[];
+  readonly log: StoredLog;
   readonly #checkpoints: CheckpointStorage;
   readonly #log: LogStorage;
   readonly #disk: Disk;
@@ -35,13 +37,14 @@ export class NodeDataReader implements RestoreSource {
     checkpoints: CheckpointStorage,
     log: LogStorage,
     clusterId: string,
-    catalog: RestoreSource['catalog'],
+    stored: Pick<RestoreSource, 'checkpoints' | 'log'>,
   ) {
     this.#checkpoints = checkpoints;
     this.#log = log;
     this.#disk = disk;
     this.clusterId = clusterId;
-    this.catalog = catalog;
+    this.checkpoints = stored.checkpoints;
+    this.log = stored.log;
   }
 
   /** @throws StorageError when the node is running, or its data are damaged */
@@ -73,18 +76,12 @@ export class NodeDataReader implements RestoreSource {
       }
       return new NodeDataReader(disk, checkpoints, log, meta?.clusterId || '(unknown)', {
         checkpoints: [{ index, term, timeMs }],
-        log: await piecesOf(log, Math.max(firstIndex, index + 1), lastIndex, timeMs),
+        log: listedLog(await piecesOf(log, Math.max(firstIndex, index + 1), lastIndex, timeMs)),
       });
     } catch (error) {
       await log.close();
       throw error;
     }
-  }
-
-  plan(isEarlyEnough: (checkpoint: StoredCheckpoint) => boolean): RestorePlan | null {
-    const { checkpoints, log } = this.catalog;
-    const checkpoint = checkpoints.find(isEarlyEnough);
-    return checkpoint === undefined ? null : { checkpoint, log };
   }
 
   async *entries(

@@ -1,3 +1,4 @@
+import { lastPieces } from '@kiwi/backup';
 import type { LocatedShard } from './consistent-cut.ts';
 import { findCommands, isDestructive } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
@@ -16,7 +17,7 @@ export interface ShardPlan {
   /** The earliest moment that the backup has. */
   readonly beginMs: number;
   readonly checkpointMs: number;
-  /** The end of the log that follows the checkpoint, or null if none is needed. */
+  /** The end of the log after the checkpoint, up to a few hours after the moment, or null. */
   readonly logEndMs: number | null;
   /** The result would have all writes up to this time. It is Infinity if no time was checked. */
   readonly completeMs: number;
@@ -43,11 +44,10 @@ async function planOf({ log: shard, route }: LocatedShard): Promise<ShardPlan> {
   const { source } = shard;
   const { checkpoint, log, command, completeMs } = route;
   // A group that was founded later begins without data, and such a checkpoint has no time.
-  const foundedMs = shard.group.generation === 0 ? 0 : (source.catalog.log[0]?.timeMs ?? 0);
+  const foundedMs = shard.group.generation === 0 ? 0 : ((await source.log.first())?.timeMs ?? 0);
   const sinceMs = (checkpoint.timeMs || foundedMs) - deletionsSinceMs;
-  const earlier = source.catalog.log.filter(
-    ({ lastIndex, timeMs }) => lastIndex <= checkpoint.index && timeMs >= sinceMs,
-  );
+  const recent = await lastPieces(source.log, checkpoint.index, ({ timeMs }) => timeMs >= sinceMs);
+  const earlier = recent.filter(({ lastIndex }) => lastIndex <= checkpoint.index);
   const deletions: FoundCommand[] = [];
   for await (const found of findCommands(source, [...earlier, ...log], isDestructive)) {
     if (await shard.wasTurnedBack(found)) continue;
@@ -56,7 +56,7 @@ async function planOf({ log: shard, route }: LocatedShard): Promise<ShardPlan> {
   return {
     clusterId: source.clusterId,
     shard: shard.name,
-    beginMs: source.catalog.checkpoints[0]?.timeMs || foundedMs,
+    beginMs: source.checkpoints[0]?.timeMs || foundedMs,
     checkpointMs: checkpoint.timeMs || foundedMs,
     logEndMs: log.at(-1)?.timeMs ?? null,
     completeMs,

@@ -1,16 +1,18 @@
-import type { BackupReader, StoredCheckpoint } from '@kiwi/backup';
+import { chainFrom, piecesBetween } from '@kiwi/backup';
+import type { PagedReader, RestorePlan, StoredCheckpoint } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { MetaRecord } from '@kiwi/checkpoint';
 import { isManifestName, metaOfManifest } from '@kiwi/checkpoint-storage';
+import type { LogIndex } from '@kiwi/raft-core';
 import { emptyState } from '@kiwi/state-machine';
 
 /** Where the data of one Raft group come from. */
 export type RestoreSource = Pick<
-  BackupReader,
+  PagedReader,
   | 'clusterId'
-  | 'catalog'
+  | 'checkpoints'
+  | 'log'
   | 'progress'
-  | 'plan'
   | 'entries'
   | 'entriesOf'
   | 'fetchCheckpoint'
@@ -20,6 +22,26 @@ export type RestoreSource = Pick<
   readonly remark?: string;
   close?(): Promise<void>;
 };
+
+/** A replay reads ahead, and a dry run shows the deletions that follow its moment. */
+const aheadMs = 3_600_000;
+
+/**
+ * The newest checkpoint that `isEarlyEnough`, and the log that follows it without a gap, up to at
+ * least an hour after an entry. Null if there is no such checkpoint.
+ */
+export async function planTo(
+  { checkpoints, log }: Pick<RestoreSource, 'checkpoints' | 'log'>,
+  isEarlyEnough: (checkpoint: StoredCheckpoint) => boolean,
+  index: LogIndex,
+): Promise<RestorePlan | null> {
+  const checkpoint = checkpoints.findLast(isEarlyEnough);
+  if (checkpoint === undefined) return null;
+  const [next, ...later] = checkpoints.filter((one) => one.index >= index);
+  const last = next && later.find(({ timeMs }) => timeMs >= next.timeMs + aheadMs);
+  const pieces = await piecesBetween(log, checkpoint.index + 1, last?.index ?? Infinity);
+  return { checkpoint, log: chainFrom(pieces, checkpoint.index + 1) };
+}
 
 /** What a checkpoint knows of the entries before it. A data directory may have none yet. */
 export async function stateBefore(

@@ -63,7 +63,7 @@ export class ShardCut {
       const { first, steps } = this.#history;
       const kept = steps.findLastIndex(({ state }) => isAcceptable(state)) + 1;
       const step = kept > 0 || isAcceptable(first) ? steps[kept] : undefined;
-      this.#endBefore(step ?? this.route.checkpoint);
+      await this.#endBefore(step ?? this.route.checkpoint);
       this.#history =
         step === undefined
           ? await this.log.historyOf(this.route)
@@ -71,11 +71,11 @@ export class ShardCut {
     }
   }
 
-  #endBefore({ index, timeMs }: { index: number; timeMs: number }): void {
+  async #endBefore({ index, timeMs }: { index: number; timeMs: number }): Promise<void> {
     const { command } = this.route;
     const completeMs = Math.min(this.route.completeMs, timeMs - 1);
     try {
-      const route = routeTo(this.log.source, index - 1);
+      const route = await routeTo(this.log.source, index - 1);
       this.route = { ...route, command, completeMs, isShort: true };
     } catch (error) {
       if (!(error instanceof KiwiError)) throw error;

@@ -11,7 +11,7 @@ import type { FoundCommand } from './find-commands.ts';
 import type { Route } from './locate.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import { formatTime } from './restore-point.ts';
-import { stateBefore } from './restore-source.ts';
+import { planTo, stateBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import { RestoredState } from './restored-state.ts';
@@ -123,7 +123,7 @@ export class ShardLog {
     if (known !== null && index > known.route.checkpoint.index && index <= known.lastIndex) {
       return known;
     }
-    const plan = this.source.plan((checkpoint) => checkpoint.index < index);
+    const plan = await planTo(this.source, (checkpoint) => checkpoint.index < index, index);
     if (plan === null || (plan.log.at(-1)?.lastIndex ?? 0) < index) return null;
     const cut: Route['cut'] = (entries) => entries.filter((entry) => entry.index <= index);
     const route = { ...plan, cut };

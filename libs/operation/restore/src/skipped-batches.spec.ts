@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { listedLog } from '@kiwi/backup';
 import { encodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
@@ -44,8 +45,8 @@ async function undoneIndex(manifest: Buffer, batches: readonly Batch[]) {
   const checkpoint = { index: 10, term: 1, timeMs: 10 };
   const log = [{ firstIndex: 11, lastIndex: 10 + entries.length, term: 1, timeMs: 20 }];
   const source: Partial<RestoreSource> = {
-    catalog: { checkpoints: [checkpoint], log },
-    plan: () => ({ checkpoint, log }),
+    checkpoints: [checkpoint],
+    log: listedLog(log),
     checkpointFile: async () => manifest,
     entriesOf: async () => entries,
     async *entries() {

@@ -9,7 +9,7 @@ import {
   readFence,
 } from '@kiwi/state-machine';
 import { bufferOf } from './buffer-of.ts';
-import { stateBefore } from './restore-source.ts';
+import { planTo, stateBefore } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 
 /**
@@ -28,7 +28,7 @@ export class SkippedBatches {
   /** It is false for an entry that no checkpoint leads to. A restore refuses that entry. */
   async has(index: LogIndex): Promise<boolean> {
     if (index < this.#known.from || index > this.#known.to) {
-      const plan = this.#source.plan((checkpoint) => checkpoint.index < index);
+      const plan = await planTo(this.#source, (checkpoint) => checkpoint.index < index, index);
       if (plan === null || (plan.log.at(-1)?.lastIndex ?? 0) < index) return false;
       const log = plan.log.filter(({ firstIndex }) => firstIndex <= index);
       const skipped = await this.#skippedIn(plan.checkpoint, log);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { BackupReader, GroupBackups, readShardCount } from '@kiwi/backup';
+import { GroupBackups, PagedReader, readShardCount } from '@kiwi/backup';
 import type { GroupName, StoreAccess } from '@kiwi/backup';
 import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
@@ -96,7 +96,7 @@ export async function clusterFiles(
   const foundingCount = (await readShardCount(target)) ?? 1;
   const backups = new GroupBackups(target, foundingCount);
   const open = (group: GroupName) =>
-    BackupReader.open(backups.targetOf(group), world, group.generation > 0).catch(
+    PagedReader.open(backups.targetOf(group), world, group.generation > 0).catch(
       (error: unknown) => {
         if (error instanceof KiwiError && error.code === 'KIWI_BACKUP_INCOMPLETE') return error;
         throw error;

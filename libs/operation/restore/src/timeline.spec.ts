@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { listedLog, piecesBetween } from '@kiwi/backup';
 import type { Progress, StoredLogPiece } from '@kiwi/backup';
 import type { Entry } from '@kiwi/raft-core';
 import { encodeClockEntry } from '@kiwi/state-machine';
@@ -26,8 +27,8 @@ function backupOf(seconds: readonly number[], pieceSize = 2, progress: Progress 
   const checkpoint = { index: 0, term: 1, timeMs: ms(0) };
   const source: Partial<RestoreSource> = {
     progress,
-    catalog: { checkpoints: [checkpoint], log },
-    plan: (isEarlyEnough) => (isEarlyEnough(checkpoint) ? { checkpoint, log } : null),
+    checkpoints: [checkpoint],
+    log: listedLog(log),
     entriesOf: async ({ firstIndex, lastIndex }) => entries.slice(firstIndex - 1, lastIndex),
     checkpointFile: async () => null,
     async *entries() {
@@ -76,7 +77,7 @@ it('--at finds every entry of a piece that has another one within it', async () 
   const seconds = [1, 2, 3, 4, 5, 6, 7, 8];
   const plain = backupOf(seconds, 8);
   const inner = { firstIndex: 5, lastIndex: 6, term: 1, timeMs: ms(6) };
-  const nested = { ...plain, catalog: { ...plain.catalog, log: [...plain.catalog.log, inner] } };
+  const nested = { ...plain, log: listedLog([...(await piecesBetween(plain.log, 0, 8)), inner]) };
   for (const second of seconds) expect(await lastEntryAt(nested, second)).toBe(second);
 });
 

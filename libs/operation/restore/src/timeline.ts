@@ -1,3 +1,4 @@
+import { piecesBetween } from '@kiwi/backup';
 import type { StoredLogPiece } from '@kiwi/backup';
 import type { LogIndex } from '@kiwi/raft-core';
 import { clockLeadMaxMs, entryTimeMs } from '@kiwi/state-machine';
@@ -27,8 +28,8 @@ export interface Passages {
 const beginning: Reading = { index: -1, timeMs: -Infinity };
 
 /** The last entry of a backup, and the last time up to which it is known to have all writes. */
-export function endOf(source: RestoreSource): Reading {
-  const last = outlineOf(source).at(-1)?.reading ?? beginning;
+export async function endOf(source: RestoreSource): Promise<Reading> {
+  const last = outlineOf(source, await lastPiecesOf(source)).at(-1)?.reading ?? beginning;
   const { progress } = source;
   // Progress that the log has overtaken may be from a clock that was set back since.
   if (progress === null || progress.index < last.index) return last;
@@ -80,7 +81,8 @@ function isSetBack(fromMs: number, to: Reading): boolean {
 /** A reading for each piece, and for each entry where the clock passed a time or went back. */
 async function readingsAround(source: RestoreSource, timeMs: number): Promise<Reading[]> {
   const readings: Reading[] = [];
-  for (const { reading, piece } of outlineOf(source)) {
+  const log = [...(await piecesAround(source, timeMs)), ...(await lastPiecesOf(source))];
+  for (const { reading, piece } of outlineOf(source, log)) {
     const last = readings.at(-1) ?? beginning;
     if (reading.index <= last.index) continue;
     const isPassed = last.timeMs <= timeMs !== reading.timeMs <= timeMs;
@@ -103,16 +105,52 @@ async function readingsAround(source: RestoreSource, timeMs: number): Promise<Re
   return readings;
 }
 
+/** A clock that jumps by an hour or more causes a checkpoint, so smaller jumps stay within this. */
+const aroundMs = 2 * 3_600_000;
+
+/** The log between the checkpoints where the clock may have passed a time. */
+export async function piecesAround(
+  { checkpoints, log }: RestoreSource,
+  timeMs: number,
+): Promise<StoredLogPiece[]> {
+  const spans: { from: LogIndex; to: LogIndex }[] = [];
+  let before = beginning;
+  for (const after of [...checkpoints, { index: Infinity, timeMs: Infinity }]) {
+    const times = [before.timeMs, after.timeMs];
+    if (Math.min(...times) - aroundMs <= timeMs && timeMs <= Math.max(...times) + aroundMs) {
+      const from = spans.at(-1)?.to === before.index ? spans.pop()?.from : undefined;
+      spans.push({ from: from ?? before.index, to: after.index });
+    }
+    before = after;
+  }
+  const pieces = [];
+  for (const { from, to } of spans) pieces.push(await piecesBetween(log, from, to));
+  return pieces.flat();
+}
+
+/** The log from the newest checkpoint on. */
+function lastPiecesOf({ checkpoints, log }: RestoreSource): Promise<readonly StoredLogPiece[]> {
+  return piecesBetween(log, checkpoints.at(-1)?.index ?? 0, Infinity);
+}
+
 interface NamedReading {
   readonly reading: Reading;
   /** The piece that ends here. Null for a checkpoint. */
   readonly piece: StoredLogPiece | null;
 }
 
-/** What the names of the files tell: the ends of the pieces, and checkpoints outside the log. */
-function outlineOf({ catalog: { checkpoints, log } }: RestoreSource): NamedReading[] {
-  const isLogged = (index: LogIndex) =>
-    log.some(({ firstIndex, lastIndex }) => firstIndex <= index && index <= lastIndex);
+/** What the names of the files tell: the ends of these pieces, and the checkpoints outside them. */
+function outlineOf(
+  { checkpoints }: RestoreSource,
+  pieces: readonly StoredLogPiece[],
+): NamedReading[] {
+  const log = pieces.toSorted((a, b) => a.firstIndex - b.firstIndex);
+  let at = 0;
+  // The checkpoints ask in ascending order.
+  const isLogged = (index: LogIndex) => {
+    while ((log[at]?.lastIndex ?? Infinity) < index) at++;
+    return (log[at]?.firstIndex ?? Infinity) <= index;
+  };
   return [
     ...outermost(log).map((piece) => ({
       reading: { index: piece.lastIndex, timeMs: piece.timeMs },

@@ -102,6 +102,7 @@ export async function assembleConsensus(
       log: data.storage,
       checkpoints: data.checkpoints,
       cluster: coordinator.stateMachine.cluster,
+      features: coordinator.stateMachine.features,
       onDamage: (error) => void checkpoints.heal(error),
     },
     shard,

@@ -1,21 +1,25 @@
 import type { Logger } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
 import { damagedError } from '../errors.ts';
+import { answerFiles, pagesBackwards } from '../format/listing.ts';
 import {
   checkpointFolder,
+  checkpointsIn,
   claimPath,
   dataFolder,
   logFolder,
-  readCatalog,
+  logPiecesIn,
 } from '../format/names.ts';
+import { overlapMax } from '../format/stored-log.ts';
 import { claimTarget, readClaim, writeProgress } from '../format/claim.ts';
 import type { Progress } from '../format/claim.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
-import type { BackupTarget } from '../backup-target.ts';
+import type { BackupTarget, ListedFile } from '../backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
 import type { CheckpointCopier } from './checkpoint-copier.ts';
 import type { Inventory } from './inventory.ts';
 import { LogCopier } from './log-copier.ts';
+import type { PieceCollector } from './piece-collector.ts';
 import type { Retention } from './retention.ts';
 
 /** Interval between two checkpoints in the backup, and between two checks of its files. */
@@ -23,12 +27,16 @@ const checkpointMs = 3_600_000;
 /** How often an idle cluster records its progress in a target that may keep every version. */
 const idleProgressMs = 60_000;
 
+/** A limited part of a long job. It resolves with whether more is left. */
+type Step = () => Promise<boolean>;
+
 export interface SessionComponents {
   readonly source: BackupSource;
   readonly target: BackupTarget;
   readonly checkpoints: CheckpointCopier;
   readonly retention: Retention;
-  readonly afterRetention: (() => Promise<void>) | undefined;
+  readonly collector: PieceCollector;
+  readonly afterRetention: (() => Promise<unknown>) | undefined;
   readonly inventory: Inventory;
   readonly release: string;
   /** Returns Unix milliseconds. */
@@ -39,7 +47,7 @@ export interface SessionComponents {
   readonly logger: Logger;
 }
 
-/** One backup run. It starts by listing the target and ends at the first error. */
+/** One backup run. It starts by finding the end of the stored log, and ends at the first error. */
 export class BackupSession {
   readonly #components: SessionComponents;
   readonly #log: LogCopier;
@@ -50,6 +58,8 @@ export class BackupSession {
   #checkedMs = -Infinity;
   #recorded: Progress | null = null;
   #copying: Promise<unknown> = Promise.resolve();
+  /** The jobs that take too long for anybody to wait for them. */
+  readonly #backlog = new Set<Step>();
 
   private constructor(components: SessionComponents, log: LogCopier) {
     this.#components = components;
@@ -61,16 +71,18 @@ export class BackupSession {
     const { source, target, inventory, release, wallClock, logger } = components;
     const { clusterId } = source;
     await claimTarget(target, { clusterId, release });
-    const { checkpoints, log: stored } = await readCatalog(target);
+    const near = source.appliedIndex;
+    const checkpoints = await lastOf(target, checkpointFolder, near, checkpointsIn);
+    const stored = await lastOf(target, logFolder, near, logPiecesIn);
     const log = new LogCopier({
       ...{ source, target, stored, wallClock },
       copied: (piece, bytes) => {
-        inventory.expectLog(piece);
+        inventory.log.expect(piece);
         components.copied(bytes);
       },
     });
-    for (const checkpoint of checkpoints) inventory.expectCheckpoint(checkpoint);
-    for (const piece of stored) inventory.expectLog(piece);
+    inventory.expectCheckpoints(checkpoints);
+    for (const piece of stored) inventory.log.expect(piece);
     const lastIndex = stored.reduce((max, piece) => Math.max(max, piece.lastIndex), 0);
     if (lastIndex > 0 && log.nextIndex > lastIndex + 1) {
       logger.warn('backup_gap', { from: lastIndex + 1, to: log.nextIndex - 1 });
@@ -125,9 +137,26 @@ export class BackupSession {
    * @param isWanted copy the node's checkpoint in any case, unless the target has it
    */
   copyCheckpoint(isWanted: boolean): Promise<boolean> {
-    const copied = this.#copying.then(() => this.#copyCheckpoint(isWanted));
-    this.#copying = copied.catch(() => undefined);
-    return copied;
+    return this.#inTurn(() => this.#copyCheckpoint(isWanted));
+  }
+
+  /** Finishes the cleanup that a checkpoint has begun. Checkpoints get their turn in between. */
+  async clearBacklog(): Promise<void> {
+    for (const step of this.#backlog) {
+      if (this.isEnded) return;
+      await this.#inTurn(async () => (this.#backlog.has(step) ? this.#begin(step) : undefined));
+    }
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#copying.then(work);
+    this.#copying = done.catch(() => undefined);
+    return done;
+  }
+
+  async #begin(step: Step): Promise<void> {
+    this.#backlog.delete(step);
+    if (await step()) this.#backlog.add(step);
   }
 
   get isEnded(): boolean {
@@ -151,10 +180,10 @@ export class BackupSession {
   }
 
   async #copyCheckpoint(isWanted: boolean): Promise<boolean> {
-    const { source, target, inventory, retention, release, wallClock } = this.#components;
+    const { source, target, inventory, release } = this.#components;
     const { clusterId } = source;
     // Nothing before the first checkpoint can be restored, so it waits for no check.
-    if (inventory.checkpoints.length === 0) {
+    if (!inventory.hasCheckpoints) {
       if (!(await this.#copyHeld())) return false;
       await this.#verify();
       return true;
@@ -163,6 +192,7 @@ export class BackupSession {
     for (const folder of ['', checkpointFolder, dataFolder, logFolder]) {
       await target.removeUnfinished(folder);
     }
+    if (target.reorganize) this.#backlog.add(this.#reorganize);
     const lost = await this.#check();
     if (!isWanted && !this.#isOutdated) return false;
     const isRestorable = this.hasCheckpoint;
@@ -170,12 +200,34 @@ export class BackupSession {
     if (!(await this.#copyHeld())) return false;
     // The copy may have replaced lost pieces.
     if (!isRestorable || lost.length > 0) await this.#verify();
-    const nowMs = wallClock();
-    inventory.forgetBefore(retention.oldestIndexOf(inventory.checkpoints, nowMs));
-    await retention.apply(clusterId, nowMs);
-    await this.#components.afterRetention?.();
+    await this.#begin(this.#removeExpired);
+    await this.#begin(this.#removeOthers);
     return true;
   }
+
+  readonly #reorganize: Step = async () => {
+    for (const folder of [logFolder, checkpointFolder, dataFolder]) {
+      if (await this.#components.target.reorganize?.(folder)) return true;
+    }
+    return false;
+  };
+
+  readonly #removeExpired: Step = async () => {
+    const { inventory, retention, wallClock } = this.#components;
+    const oldest = await retention.oldest(wallClock());
+    if (oldest.oldestIndex === 0) return false;
+    inventory.forgetBefore(oldest.oldestIndex);
+    if (await retention.remove(oldest, this.#ended.signal)) return true;
+    await this.#begin(this.#removePieces);
+    return false;
+  };
+
+  readonly #removePieces: Step = () => {
+    const { source, collector } = this.#components;
+    return collector.step(source.clusterId, this.nextIndex, this.#ended.signal);
+  };
+
+  readonly #removeOthers: Step = async () => (await this.#components.afterRetention?.()) === true;
 
   /** Makes sure that the present can be restored, after a checkpoint was copied. */
   async #verify(): Promise<void> {
@@ -191,8 +243,12 @@ export class BackupSession {
   async #check(): Promise<readonly string[]> {
     const { source, inventory, retention, wallClock, checked } = this.#components;
     const nowMs = wallClock();
-    const { restorable, lost } = await inventory.take(source.clusterId, this.nextIndex, (all) =>
-      retention.oldestIndexOf(all, nowMs),
+    const { checkpoints, oldestIndex } = await retention.oldest(nowMs);
+    inventory.expectCheckpoints(checkpoints.filter(({ index }) => index <= source.appliedIndex));
+    const { restorable, lost } = await inventory.take(
+      source.clusterId,
+      this.nextIndex,
+      oldestIndex,
     );
     this.#ended.signal.throwIfAborted();
     [this.#checkpoint, this.#checkedMs] = [restorable, nowMs];
@@ -214,10 +270,24 @@ export class BackupSession {
       if (index === this.#checkpoint?.index) return false;
       await checkpoints.copy(source.clusterId, held, this.#ended.signal);
       this.#checkpoint = { index, term, timeMs };
-      inventory.expectCheckpoint(this.#checkpoint);
+      inventory.expectCheckpoints([this.#checkpoint]);
       return true;
     } finally {
       await held.release();
     }
   }
+}
+
+/** The last files of a folder. */
+async function lastOf<T>(
+  target: BackupTarget,
+  folder: string,
+  near: LogIndex,
+  parse: (page: readonly ListedFile[]) => T[],
+): Promise<T[]> {
+  const found: T[] = [];
+  for await (const page of pagesBackwards(target, folder, { near, limit: answerFiles })) {
+    if (found.unshift(...parse(page)) >= overlapMax) break;
+  }
+  return found;
 }

@@ -59,7 +59,10 @@ export interface BackupStatus {
   readonly lastSuccessMs: number | null;
   /** Why the last attempt failed. Null if it succeeded. */
   readonly lastError: string | null;
-  /** Files that earlier moments need, and that something else has removed or archived. */
+  /**
+   * Files that earlier moments need, and that something else has removed or archived. A gap in the
+   * log counts as one.
+   */
   readonly lostFiles: number;
   readonly failures: number;
   readonly checkpoints: number;

@@ -6,6 +6,7 @@ import { BackupSession } from './backup-session.ts';
 import type { BackupSource, BackupStatus } from './backup-source.ts';
 import { CheckpointCopier } from './checkpoint-copier.ts';
 import { Inventory } from './inventory.ts';
+import { PieceCollector } from './piece-collector.ts';
 import { Retention } from './retention.ts';
 
 /** The longest pause after failures. */
@@ -25,8 +26,11 @@ export interface BackupOptions {
   readonly intervalMs: number;
   /** The number of days for which every moment can be restored; 0 means forever. */
   readonly keepDays: number;
-  /** Removes other files that only moments before the oldest checkpoint needed. */
-  readonly afterRetention?: (() => Promise<void>) | undefined;
+  /**
+   * Removes other files that only moments before the oldest checkpoint needed. If it resolves with
+   * true, more are left, and it is called again.
+   */
+  readonly afterRetention?: (() => Promise<unknown>) | undefined;
   /** The release of Kiwi, recorded in the backup. */
   readonly release: string;
   /** Returns Unix milliseconds. */
@@ -59,6 +63,8 @@ export class Backup {
   readonly #checkpoints: CheckpointCopier;
   readonly #retention: Retention;
   #inventory: Inventory;
+  #collector: PieceCollector;
+  #isClearingBacklog = false;
   #lostFiles = 0;
   #session: Promise<BackupSession> | null = null;
   #isCopyingCheckpoint = false;
@@ -87,6 +93,7 @@ export class Backup {
     this.#clock = options.clock ?? realClock;
     this.#checkpoints = new CheckpointCopier(options.target, this.#clock, this.#copied);
     this.#inventory = new Inventory(options.target);
+    this.#collector = new PieceCollector(options.target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
     this.#monotonicClock = options.monotonicClock ?? (() => performance.now());
     this.#retention = new Retention(options.target, keepMs, this.#monotonicClock);
@@ -214,15 +221,24 @@ export class Backup {
           if (!session.isEnded) this.#failed(error);
         });
       }
+      if (!this.#isClearingBacklog && !this.#isStopped) void this.#clearBacklog(session);
       this.#succeeded(session);
     } catch (error) {
       this.#failed(error);
     }
   }
 
+  async #clearBacklog(session: BackupSession): Promise<void> {
+    this.#isClearingBacklog = true;
+    await session.clearBacklog().catch((error: unknown) => {
+      if (!session.isEnded) this.#failed(error);
+    });
+    this.#isClearingBacklog = false;
+  }
+
   /** The log alone restores nothing. */
   async #copyFirstCheckpoint(): Promise<void> {
-    if (this.#session === null || this.#inventory.checkpoints.length > 0) return;
+    if (this.#session === null || this.#inventory.hasCheckpoints) return;
     try {
       await this.#copyCheckpoint(await this.#session, false);
     } catch (error) {
@@ -257,6 +273,7 @@ export class Backup {
       ...{ source, target, release, wallClock, afterRetention },
       checkpoints: this.#checkpoints,
       retention: this.#retention,
+      collector: this.#collector,
       inventory: this.#inventory,
       copied: this.#copied,
       checked: (lost) => this.#checked(lost),
@@ -269,6 +286,7 @@ export class Backup {
     this.#endSession();
     // The next leader removes old files without telling this node.
     this.#inventory = new Inventory(this.#options.target);
+    this.#collector = new PieceCollector(this.#options.target);
     this.#lostFiles = 0;
     this.#caughtUpMs = null;
     this.#nextIndex = 0;

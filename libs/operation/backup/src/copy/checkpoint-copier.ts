@@ -4,6 +4,7 @@ import { encodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
 import { checkpointPath, dataFolder, dataPath } from '../format/names.ts';
 import { sha256 } from '../format/digest.ts';
+import { readableOf } from '../format/listing.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import type { CheckpointFile, HeldCheckpoint } from './backup-source.ts';
 
@@ -29,7 +30,8 @@ export class CheckpointCopier {
 
   /** @param signal ends the copy between two pieces */
   async copy(clusterId: string, checkpoint: HeldCheckpoint, signal: AbortSignal): Promise<void> {
-    const stored = new Set(await this.#target.list(dataFolder, 'readable'));
+    const expected = checkpoint.files.flatMap(({ name }) => this.#files.get(name)?.pieces ?? []);
+    const stored = await readableOf(this.#target, dataFolder, expected);
     const files = new Map<string, RecordedFile>();
     for (const file of checkpoint.files) {
       const known = this.#files.get(file.name);
@@ -56,11 +58,14 @@ export class CheckpointCopier {
         const bytesRead = await file.read(buffer, at);
         if (bytesRead < wanted) throw damagedError(path, `ends after ${at + bytesRead} bytes`);
         const piece = await sha256(buffer, this.#clock);
-        if (!stored.has(piece)) {
+        if (
+          !stored.has(piece) &&
+          (await readableOf(this.#target, dataFolder, [piece])).size === 0
+        ) {
           await this.#target.write(dataPath(piece), buffer);
           this.#copied(buffer.length);
-          stored.add(piece);
         }
+        stored.add(piece);
         pieces.push(piece);
       }
     } finally {

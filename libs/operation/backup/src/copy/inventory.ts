@@ -1,94 +1,132 @@
 import { StorageError } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
-import { checkpointPath, dataFolder, dataPath, logPath, readCatalog } from '../format/names.ts';
-import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
-import { chainFrom } from '../format/log-piece.ts';
-import type { StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
 import type { BackupTarget } from '../backup-target.ts';
+import { piecesOfCheckpoint } from '../format/checkpoint-record.ts';
+import { readableOf } from '../format/listing.ts';
+import {
+  checkpointFolder,
+  checkpointName,
+  checkpointPath,
+  dataFolder,
+  dataPath,
+} from '../format/names.ts';
+import type { StoredCheckpoint } from '../format/names.ts';
+import { LogInventory } from './log-inventory.ts';
 
-/** What a listing of the target has found. */
+/** So many of the oldest and of the newest checkpoints are watched. The default keeps fewer. */
+const watchedMax = 100;
+const lostPiecesMax = 1000;
+
+/** What a check of the target has found. */
 export interface TargetContents {
   /** The newest checkpoint, if it is complete and the log after it has no gap. */
   readonly restorable: StoredCheckpoint | null;
-  /** The paths of the files that a restore may need and that are gone, archived or unreadable. */
+  /**
+   * The paths of files that a restore may need and that are gone, archived or unreadable. One
+   * stands for each gap in the log.
+   */
   readonly lost: readonly string[];
 }
 
 /**
  * Finds the files that something else has removed or archived, such as a lifecycle rule. It expects
- * those that it has seen or this node has written, and the pieces of all checkpoints.
+ * those that it has seen or this node has written, and the pieces of their checkpoints. Each check
+ * covers what the present needs, the oldest files, and a part of the others in turn.
  */
 export class Inventory {
+  readonly log: LogInventory;
   readonly #target: BackupTarget;
-  /** The keys of these maps are paths. */
-  readonly #checkpoints = new Map<string, StoredCheckpoint>();
-  readonly #log = new Map<string, StoredLogPiece>();
+  /** They are in ascending order. */
+  #checkpoints: readonly StoredCheckpoint[] = [];
+  /** The indexes of the checkpoints whose records could not be decoded. */
+  readonly #damaged = new Set<LogIndex>();
+  /** Each has the index of the newest checkpoint that is known to need it. */
+  readonly #lostPieces = new Map<string, LogIndex>();
+  #patrolIndex: LogIndex = 0;
 
   constructor(target: BackupTarget) {
     this.#target = target;
+    this.log = new LogInventory(target);
   }
 
-  get checkpoints(): StoredCheckpoint[] {
-    return [...this.#checkpoints.values()].sort((a, b) => a.index - b.index);
+  get hasCheckpoints(): boolean {
+    return this.#checkpoints.length > 0;
   }
 
-  expectCheckpoint(checkpoint: StoredCheckpoint): void {
-    this.#checkpoints.set(checkpointPath(checkpoint), checkpoint);
-  }
-
-  expectLog(piece: StoredLogPiece): void {
-    this.#log.set(logPath(piece), piece);
+  expectCheckpoints(more: readonly StoredCheckpoint[]): void {
+    const byName = new Map(
+      [...this.#checkpoints, ...more].map((one) => [checkpointName(one), one]),
+    );
+    const all = [...byName.values()].sort((a, b) => a.index - b.index);
+    this.#checkpoints = all.filter((_, i) => i < watchedMax || i >= all.length - watchedMax);
   }
 
   /** Expects nothing that only a moment before the checkpoint with this index needs. */
   forgetBefore(oldestIndex: LogIndex): void {
-    for (const [path, { index }] of this.#checkpoints) {
-      if (index < oldestIndex) this.#checkpoints.delete(path);
+    this.#checkpoints = this.#checkpoints.filter(({ index }) => index >= oldestIndex);
+    for (const index of this.#damaged) if (index < oldestIndex) this.#damaged.delete(index);
+    for (const [piece, index] of this.#lostPieces) {
+      if (index < oldestIndex) this.#lostPieces.delete(piece);
     }
-    for (const [path, { lastIndex }] of this.#log) {
-      if (lastIndex <= oldestIndex) this.#log.delete(path);
-    }
+    this.log.forgetUpTo(oldestIndex);
   }
 
   /**
    * @param nextIndex the first entry that is not copied yet
-   * @param oldestIndexOf which of these checkpoints is the oldest that must be kept
+   * @param oldestIndex that of the oldest checkpoint that must be kept
    */
   async take(
     clusterId: string,
     nextIndex: LogIndex,
-    oldestIndexOf: (checkpoints: readonly StoredCheckpoint[]) => LogIndex,
+    oldestIndex: LogIndex,
   ): Promise<TargetContents> {
-    this.forgetBefore(oldestIndexOf(this.checkpoints));
-    const { checkpoints, log } = await readCatalog(this.#target, 'readable');
-    const pieces = new Set(await this.#target.list(dataFolder, 'readable'));
-    const found = new Set([...checkpoints.map(checkpointPath), ...log.map(logPath)]);
-    // Later pieces are being written during the listing.
-    const due = [...this.#log].filter(([, { lastIndex }]) => lastIndex < nextIndex);
-    const lost = new Set(due.map(([path]) => path).filter((path) => !found.has(path)));
-    let complete: StoredCheckpoint | null = null;
-    for (const checkpoint of this.checkpoints) {
-      const path = checkpointPath(checkpoint);
-      const used = found.has(path) ? await this.#piecesOf(clusterId, checkpoint) : null;
-      const missing = used?.filter((piece) => !pieces.has(piece)).map(dataPath) ?? [path];
-      for (const one of missing) lost.add(one);
-      complete = missing.length === 0 ? checkpoint : null;
+    this.forgetBefore(oldestIndex);
+    const [target, all] = [this.#target, this.#checkpoints];
+    const names = await readableOf(target, checkpointFolder, all.map(checkpointName));
+    const isListed = (one: StoredCheckpoint) => names.has(checkpointName(one));
+    for (const piece of await readableOf(target, dataFolder, this.#lostPieces.keys())) {
+      this.#lostPieces.delete(piece);
     }
-    const end =
-      complete && (chainFrom(log, complete.index + 1).at(-1)?.lastIndex ?? complete.index);
-    return { restorable: end !== null && end + 1 >= nextIndex ? complete : null, lost: [...lost] };
+    const listed = all.filter(isListed);
+    const [newest, next] = [all.at(-1), listed.find(({ index }) => index > this.#patrolIndex)];
+    this.#patrolIndex = next?.index ?? 0;
+    let isComplete = false;
+    for (const one of new Set([listed[0], next, listed.at(-1)])) {
+      if (one && (await this.#isComplete(clusterId, one)) && one === newest) isComplete = true;
+    }
+    await this.log.checkHistory(nextIndex);
+    const hasLog = newest !== undefined && (await this.log.checkEnd(newest.index, nextIndex));
+    this.log.forgetUpTo(oldestIndex);
+    return {
+      restorable: isComplete && hasLog ? newest : null,
+      lost: [
+        ...this.log.lost,
+        ...all.filter((one) => !isListed(one) || this.#damaged.has(one.index)).map(checkpointPath),
+        ...[...this.#lostPieces.keys()].map(dataPath),
+      ],
+    };
   }
 
-  /** Null when the record is gone or damaged. */
-  async #piecesOf(clusterId: string, checkpoint: StoredCheckpoint): Promise<string[] | null> {
-    const bytes = await this.#target.read(checkpointPath(checkpoint));
-    if (bytes === null) return null;
-    try {
-      const { files } = decodeCheckpointRecord(clusterId, checkpoint, bytes);
-      return files.flatMap(({ pieces }) => pieces);
-    } catch (error) {
-      if (error instanceof StorageError) return null;
-      throw error;
+  async #isComplete(clusterId: string, checkpoint: StoredCheckpoint): Promise<boolean> {
+    const { index } = checkpoint;
+    const used = await piecesOfCheckpoint(this.#target, clusterId, checkpoint).catch(nullIfDamaged);
+    if (used === null) {
+      this.#damaged.add(index);
+      return false;
     }
+    this.#damaged.delete(index);
+    const found = await readableOf(this.#target, dataFolder, used);
+    const missing = used.filter((piece) => !found.has(piece));
+    for (const piece of missing) {
+      const known = this.#lostPieces.get(piece);
+      if (known === undefined && this.#lostPieces.size >= lostPiecesMax) continue;
+      this.#lostPieces.set(piece, Math.max(index, known ?? 0));
+    }
+    return missing.length === 0;
   }
+}
+
+function nullIfDamaged(error: unknown): null {
+  if (error instanceof StorageError && error.code === 'KIWI_BACKUP_DAMAGED') return null;
+  throw error;
 }

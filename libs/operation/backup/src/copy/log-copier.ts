@@ -12,7 +12,7 @@ const pieceBytes = 8 * 1024 * 1024;
 export interface LogCopierOptions {
   readonly source: BackupSource;
   readonly target: BackupTarget;
-  /** What the target holds already. */
+  /** The last pieces that the target holds already. */
   readonly stored: readonly StoredLogPiece[];
   /** Returns Unix milliseconds. */
   readonly wallClock: () => number;

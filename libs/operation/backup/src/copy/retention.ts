@@ -1,21 +1,31 @@
 import type { LogIndex } from '@kiwi/raft-core';
+import type { BackupTarget } from '../backup-target.ts';
+import { pageFiles, pageOf, pagesOf, removalsMax, removeAll } from '../format/listing.ts';
 import {
   checkpointFolder,
+  checkpointName,
   checkpointPath,
-  dataFolder,
-  dataPath,
+  checkpointsIn,
+  logFolder,
   logPath,
-  readCatalog,
+  logPiecesIn,
+  namePrefix,
 } from '../format/names.ts';
-import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
-import type { BackupTarget } from '../backup-target.ts';
 
 const dayMs = 86_400_000;
 
+/** The beginning of a backup. */
+export interface OldestCheckpoints {
+  /** The first page of them. */
+  readonly checkpoints: readonly StoredCheckpoint[];
+  /** Everything before the checkpoint with this index has expired. It is 0 if nothing has. */
+  readonly oldestIndex: LogIndex;
+}
+
 /**
  * Removes what no restore to a moment of the last days needs: checkpoints before the last one of
- * that time, the log before it, and pieces that no checkpoint uses.
+ * that time, and the log before it. It works on the oldest page of each.
  *
  * A clock that jumps ahead makes the whole history look old, and so do the times that it gives to
  * new checkpoints. Therefore a checkpoint must also be proven old. A long gap between two times
@@ -26,13 +36,10 @@ export class Retention {
   readonly #target: BackupTarget;
   readonly #keepMs: number;
   readonly #monotonicClock: () => number;
-  /** When this process first saw each checkpoint, by its index, on the monotonic clock. */
-  readonly #firstSeenMs = new Map<LogIndex, number>();
-  /**
-   * Pieces that no checkpoint used at the last time. Only these are removed, because a former
-   * leader may still be copying a checkpoint.
-   */
-  #unused = new Set<string>();
+  /** The latest time of the monotonic clock at which each of the oldest checkpoints was made. */
+  #madeMs = new Map<LogIndex, number>();
+  /** The age of the checkpoints up to this index has been compared with all later ones. */
+  #provenIndex: LogIndex = 0;
 
   /** @param keepMs Infinity keeps everything */
   constructor(target: BackupTarget, keepMs: number, monotonicClock: () => number) {
@@ -41,65 +48,77 @@ export class Retention {
     this.#monotonicClock = monotonicClock;
   }
 
-  /** The index of the oldest checkpoint that must be kept, or 0 for all. */
+  async oldest(nowMs: number): Promise<OldestCheckpoints> {
+    const page = await pageOf(this.#target, checkpointFolder, { limit: pageFiles });
+    const checkpoints = checkpointsIn(page);
+    const last = checkpoints.at(-1);
+    const isDue = ({ index, timeMs }: StoredCheckpoint) =>
+      index > this.#provenIndex && nowMs - timeMs >= this.#keepMs;
+    // From here on, the monotonic clock tells the age of the whole page.
+    if (last !== undefined && page.length === pageFiles && checkpoints.some(isDue)) {
+      const ageMs = Math.max(await this.#provenAgeOf(last, nowMs), this.#knownAgeOf(last.index));
+      this.#madeMs.set(last.index, this.#monotonicClock() - ageMs);
+      this.#provenIndex = last.index;
+    }
+    return { checkpoints, oldestIndex: this.oldestIndexOf(checkpoints, nowMs) };
+  }
+
+  /** The index of the oldest of these checkpoints that must be kept, or 0 for all. */
   oldestIndexOf(checkpoints: readonly StoredCheckpoint[], nowMs: number): LogIndex {
     if (this.#keepMs === Infinity) return 0;
-    const gapMsMax = Math.min(dayMs, this.#keepMs / 2);
-    let provenAgeMs = 0;
-    let laterMs = nowMs;
+    const madeMs = new Map<LogIndex, number>();
+    let [provenAgeMs, laterMs, oldestIndex] = [0, nowMs, 0];
     for (const { index, timeMs } of checkpoints.toReversed()) {
-      const gapMs = laterMs - timeMs;
-      if (gapMs > 0 && gapMs <= gapMsMax) provenAgeMs += gapMs;
-      provenAgeMs = Math.max(provenAgeMs, this.#knownForMs(index));
-      if (Math.min(provenAgeMs, nowMs - timeMs) >= this.#keepMs) return index;
+      provenAgeMs = Math.max(
+        provenAgeMs + this.#provenGap(timeMs, laterMs),
+        this.#knownAgeOf(index),
+      );
+      madeMs.set(index, this.#monotonicClock() - provenAgeMs);
+      if (Math.min(provenAgeMs, nowMs - timeMs) >= this.#keepMs) oldestIndex ||= index;
       laterMs = timeMs;
     }
-    return 0;
+    this.#madeMs = madeMs;
+    return oldestIndex;
   }
 
-  async apply(clusterId: string, nowMs: number): Promise<void> {
-    if (this.#keepMs === Infinity) return;
-    const { checkpoints, log } = await readCatalog(this.#target);
-    const oldestIndex = this.oldestIndexOf(checkpoints, nowMs);
-    for (const index of this.#firstSeenMs.keys()) {
-      if (index < oldestIndex) this.#firstSeenMs.delete(index);
-    }
-    const kept: StoredCheckpoint[] = [];
-    for (const checkpoint of checkpoints) {
-      if (checkpoint.index >= oldestIndex) kept.push(checkpoint);
-      else await this.#target.remove(checkpointPath(checkpoint));
-    }
-    for (const piece of log) {
-      if (piece.lastIndex <= oldestIndex) await this.#target.remove(logPath(piece));
-    }
-    // Nobody can say which pieces an archived checkpoint uses.
-    const names = await this.#target.list(checkpointFolder, 'readable');
-    const readable = new Set(names.map((name) => `${checkpointFolder}/${name}`));
-    if (!kept.every((checkpoint) => readable.has(checkpointPath(checkpoint)))) return;
-    const used = new Set<string>();
-    for (const checkpoint of kept) {
-      const bytes = await this.#target.read(checkpointPath(checkpoint));
-      if (bytes === null) return;
-      const { files } = decodeCheckpointRecord(clusterId, checkpoint, bytes);
-      for (const { pieces } of files) for (const piece of pieces) used.add(piece);
-    }
-    await this.#removeUnused(used);
+  /** Removes a limited part of what has expired, and resolves with whether more may be left. */
+  async remove(
+    { checkpoints, oldestIndex }: OldestCheckpoints,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const target = this.#target;
+    const expired = checkpoints.filter(({ index }) => index < oldestIndex);
+    await removeAll(target, expired.map(checkpointPath), signal);
+    const range = { before: namePrefix(oldestIndex + 1), limit: removalsMax };
+    const page = await pageOf(target, logFolder, range);
+    const log = logPiecesIn(page).filter(({ lastIndex }) => lastIndex <= oldestIndex);
+    await removeAll(target, log.map(logPath), signal);
+    // Later checkpoints than those of the page may have expired too.
+    const isPageExpired = expired.length > 0 && expired.length === checkpoints.length - 1;
+    return isPageExpired || (page.length === removalsMax && log.length > 0);
   }
 
-  #knownForMs(index: LogIndex): number {
+  /** Adds up the short gaps after a checkpoint, until they suffice. */
+  async #provenAgeOf(checkpoint: StoredCheckpoint, nowMs: number): Promise<number> {
+    let [ageMs, earlierMs] = [0, checkpoint.timeMs];
+    const after = checkpointName(checkpoint);
+    for await (const page of pagesOf(this.#target, checkpointFolder, { after })) {
+      for (const { timeMs } of checkpointsIn(page)) {
+        ageMs += this.#provenGap(earlierMs, timeMs);
+        earlierMs = timeMs;
+      }
+      if (ageMs >= this.#keepMs) return ageMs;
+    }
+    return ageMs + this.#provenGap(earlierMs, nowMs);
+  }
+
+  #provenGap(earlierMs: number, laterMs: number): number {
+    const gapMs = laterMs - earlierMs;
+    return gapMs > 0 && gapMs <= Math.min(dayMs, this.#keepMs / 2) ? gapMs : 0;
+  }
+
+  #knownAgeOf(index: LogIndex): number {
     const nowMs = this.#monotonicClock();
-    const firstSeenMs = this.#firstSeenMs.get(index) ?? nowMs;
-    this.#firstSeenMs.set(index, firstSeenMs);
-    return nowMs - firstSeenMs;
-  }
-
-  async #removeUnused(used: ReadonlySet<string>): Promise<void> {
-    const unused = new Set<string>();
-    for (const piece of await this.#target.list(dataFolder)) {
-      if (used.has(piece)) continue;
-      if (this.#unused.has(piece)) await this.#target.remove(dataPath(piece));
-      else unused.add(piece);
-    }
-    this.#unused = unused;
+    return nowMs - (this.#madeMs.get(index) ?? nowMs);
   }
 }

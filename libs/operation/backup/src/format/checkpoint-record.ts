@@ -1,3 +1,4 @@
+import type { BackupTarget } from '../backup-target.ts';
 import { damagedError } from '../errors.ts';
 import { encodeObject, parseOwn } from './claim.ts';
 import { checkpointPath } from './names.ts';
@@ -29,6 +30,17 @@ export function decodeCheckpointRecord(
   const { files } = parseOwn(path, bytes, clusterId);
   if (!Array.isArray(files) || !files.every(isFile)) throw damagedError(path, 'names no files');
   return { clusterId, files };
+}
+
+/** Null when the record is gone. @throws StorageError `KIWI_BACKUP_DAMAGED` */
+export async function piecesOfCheckpoint(
+  target: BackupTarget,
+  clusterId: string,
+  checkpoint: StoredCheckpoint,
+): Promise<string[] | null> {
+  const bytes = await target.read(checkpointPath(checkpoint));
+  if (bytes === null) return null;
+  return decodeCheckpointRecord(clusterId, checkpoint, bytes).files.flatMap(({ pieces }) => pieces);
 }
 
 function isFile(value: unknown): value is RecordedFile {

@@ -1,11 +1,12 @@
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
 import { damagedError, foreignError } from '../errors.ts';
+import { pageFiles, pagesBackwards } from './listing.ts';
 import {
   checkpointFolder,
   checkpointPath,
+  checkpointsIn,
   claimPath,
-  parseCheckpointName,
   progressPath,
 } from './names.ts';
 
@@ -40,13 +41,16 @@ export async function readOwner(target: BackupTarget): Promise<string | null> {
 }
 
 async function ownerOfCheckpoints(target: BackupTarget): Promise<string | null> {
-  const stored = (await target.list(checkpointFolder, 'readable')).map(parseCheckpointName);
-  const newest = stored.findLast((checkpoint) => checkpoint !== null);
-  if (newest === undefined) return null;
-  const path = checkpointPath(newest);
-  const bytes = await target.read(path);
-  const clusterId = bytes && parseObject(path, bytes)['clusterId'];
-  return typeof clusterId === 'string' ? clusterId : null;
+  const range = { near: 0, limit: pageFiles };
+  for await (const page of pagesBackwards(target, checkpointFolder, range)) {
+    const newest = checkpointsIn(page.filter(({ isArchived }) => !isArchived)).at(-1);
+    if (newest === undefined) continue;
+    const path = checkpointPath(newest);
+    const bytes = await target.read(path);
+    const clusterId = bytes && parseObject(path, bytes)['clusterId'];
+    return typeof clusterId === 'string' ? clusterId : null;
+  }
+  return null;
 }
 
 /**

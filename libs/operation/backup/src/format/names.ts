@@ -1,5 +1,5 @@
 import type { LogIndex, Term } from '@kiwi/raft-core';
-import type { BackupTarget, Listing } from '../backup-target.ts';
+import type { ListedFile } from '../backup-target.ts';
 
 /**
  * The files of a backup. Their names say what they hold, so a list of names is enough to plan a
@@ -35,8 +35,12 @@ export interface StoredLogPiece {
   readonly timeMs: number;
 }
 
-export function checkpointPath({ index, term, timeMs }: StoredCheckpoint): string {
-  return `${checkpointFolder}/${joined(index, term, timeMs)}.json`;
+export function checkpointName({ index, term, timeMs }: StoredCheckpoint): string {
+  return `${joined(index, term, timeMs)}.json`;
+}
+
+export function checkpointPath(checkpoint: StoredCheckpoint): string {
+  return `${checkpointFolder}/${checkpointName(checkpoint)}`;
 }
 
 export function logPath({ firstIndex, lastIndex, term, timeMs }: StoredLogPiece): string {
@@ -72,17 +76,20 @@ function numbersOf(name: string, pattern: RegExp): readonly number[] {
   return (pattern.exec(name) ?? []).slice(1).map(Number);
 }
 
-/** What a backup holds, in ascending order. */
-export interface Catalog {
-  readonly checkpoints: readonly StoredCheckpoint[];
-  readonly log: readonly StoredLogPiece[];
+/** It sorts just before the names that begin with this index. */
+export function namePrefix(index: LogIndex): string {
+  return joined(Math.min(Math.max(0, index), 1e15 - 1));
 }
 
-export async function readCatalog(target: BackupTarget, listing?: Listing): Promise<Catalog> {
-  const checkpoints = (await target.list(checkpointFolder, listing)).map(parseCheckpointName);
-  const log = (await target.list(logFolder, listing)).map(parseLogName);
-  return {
-    checkpoints: checkpoints.filter((found) => found !== null),
-    log: log.filter((found) => found !== null),
-  };
+/** The index with which a name begins. Null for a foreign file. */
+export function indexOfName(name: string): LogIndex | null {
+  return numbersOf(name, /^(\d{15})/)[0] ?? null;
+}
+
+export function checkpointsIn(page: readonly ListedFile[]): StoredCheckpoint[] {
+  return page.map(({ name }) => parseCheckpointName(name)).filter((found) => found !== null);
+}
+
+export function logPiecesIn(page: readonly ListedFile[]): StoredLogPiece[] {
+  return page.map(({ name }) => parseLogName(name)).filter((found) => found !== null);
 }

@@ -11,8 +11,17 @@ import { readOwner, readProgress } from '../format/claim.ts';
 import type { Progress } from '../format/claim.ts';
 import { sha256 } from '../format/digest.ts';
 import { chainFrom, decodeLogPiece } from '../format/log-piece.ts';
-import { checkpointPath, dataPath, logPath, readCatalog } from '../format/names.ts';
-import type { Catalog, StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
+import { pageFiles, pagesOf } from '../format/listing.ts';
+import {
+  checkpointFolder,
+  checkpointPath,
+  checkpointsIn,
+  dataPath,
+  logPath,
+} from '../format/names.ts';
+import type { StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
+import { PagedLog, piecesBetween } from '../format/stored-log.ts';
+import type { StoredLog } from '../format/stored-log.ts';
 
 /** Where a restore puts the files of a checkpoint. */
 interface LocalFiles {
@@ -56,59 +65,61 @@ export interface ReaderWorld {
 /** The state before the first entry. It has no files. */
 const emptyCheckpoint: StoredCheckpoint = { index: 0, term: 0, timeMs: 0 };
 
-/** Reads a backup and checks everything it reads. */
-export class BackupReader {
+/** What a reader learns when it opens a backup. */
+type OpenedBackup = Pick<PagedReader, 'target' | 'clusterId' | 'checkpoints' | 'log' | 'progress'>;
+
+/** Reads a backup and checks everything it reads. It lists only the log that it is asked for. */
+export class PagedReader {
   readonly target: BackupTarget;
   readonly clusterId: string;
-  readonly catalog: Catalog;
+  /** They are in ascending order. There is at least one. */
+  readonly checkpoints: readonly StoredCheckpoint[];
+  readonly log: StoredLog;
   /** Null when the backup does not say up to which moment it is complete. */
   readonly progress: Progress | null;
   readonly #world: ReaderWorld;
 
-  private constructor(
-    target: BackupTarget,
-    clusterId: string,
-    catalog: Catalog,
-    progress: Progress | null,
-    world: ReaderWorld,
+  protected constructor(
+    { target, clusterId, checkpoints, log, progress }: OpenedBackup,
+    { disk = privateFiles, clock = realClock }: Partial<ReaderWorld>,
   ) {
-    this.#world = world;
+    this.#world = { disk, clock };
     this.target = target;
     this.clusterId = clusterId;
-    this.catalog = catalog;
+    this.checkpoints = checkpoints;
+    this.log = log;
     this.progress = progress;
   }
 
   /**
    * @param beginsEmpty whether the group had no data before its first entry. Its log then restores
    *   the moments before its first checkpoint too.
+   * @param checkpointsMax later checkpoints than so many may be left out
    * @throws StorageError `KIWI_BACKUP_INCOMPLETE` when there is nothing to restore
    */
   static async open(
     target: BackupTarget,
-    { disk = privateFiles, clock = realClock }: Partial<ReaderWorld> = {},
+    world: Partial<ReaderWorld> = {},
     beginsEmpty = false,
-  ): Promise<BackupReader> {
+    checkpointsMax = Infinity,
+  ): Promise<PagedReader> {
     const clusterId = await readOwner(target);
     if (clusterId === null) throw incompleteError(`There is no backup in ${target.name}.`);
-    // The cluster may still be copying, and the catalog must have all that the progress promises.
+    // The cluster may still be copying, and the lists must have all that the progress promises.
     const progress = await readProgress(target, clusterId);
-    const { checkpoints, log } = await readCatalog(target);
-    const empty = beginsEmpty && log[0]?.firstIndex === 1 ? [emptyCheckpoint] : [];
-    const catalog = { checkpoints: [...empty, ...checkpoints], log };
-    if (catalog.checkpoints.length === 0) {
+    const checkpoints: StoredCheckpoint[] = [];
+    const limit = Math.min(checkpointsMax, 10 * pageFiles);
+    for await (const page of pagesOf(target, checkpointFolder, { limit })) {
+      if (checkpoints.push(...checkpointsIn(page)) >= checkpointsMax) break;
+    }
+    const log = new PagedLog(target, progress?.index ?? checkpoints.at(-1)?.index ?? 0);
+    if (beginsEmpty && (await log.first())?.firstIndex === 1) checkpoints.unshift(emptyCheckpoint);
+    if (checkpoints.length === 0) {
       throw incompleteError(
         `The backup in ${target.name} has no checkpoint yet, so nothing can be restored.`,
       );
     }
-    return new BackupReader(target, clusterId, catalog, progress, { disk, clock });
-  }
-
-  /** The newest checkpoint that `isEarlyEnough`, with the log after it. Null if there is none. */
-  plan(isEarlyEnough: (checkpoint: StoredCheckpoint) => boolean): RestorePlan | null {
-    const checkpoint = this.catalog.checkpoints.findLast(isEarlyEnough);
-    if (checkpoint === undefined) return null;
-    return { checkpoint, log: chainFrom(this.catalog.log, checkpoint.index + 1) };
+    return new PagedReader({ target, clusterId, checkpoints, log, progress }, world);
   }
 
   /** The entries after `index`, piece by piece. */
@@ -206,6 +217,40 @@ export class BackupReader {
     const bytes = await this.target.read(path);
     if (bytes === null) throw damagedError(path, 'is missing');
     return bytes;
+  }
+}
+
+/** A reader that holds the names of all files, for tools that look at a whole backup. */
+export class BackupReader extends PagedReader {
+  /** What the backup holds, in ascending order. */
+  readonly catalog: {
+    readonly checkpoints: readonly StoredCheckpoint[];
+    readonly log: readonly StoredLogPiece[];
+  };
+
+  private constructor(
+    opened: OpenedBackup,
+    world: Partial<ReaderWorld>,
+    log: readonly StoredLogPiece[],
+  ) {
+    super(opened, world);
+    this.catalog = { checkpoints: opened.checkpoints, log };
+  }
+
+  static override async open(
+    target: BackupTarget,
+    world: Partial<ReaderWorld> = {},
+    beginsEmpty = false,
+  ): Promise<BackupReader> {
+    const opened = await PagedReader.open(target, world, beginsEmpty);
+    return new BackupReader(opened, world, await piecesBetween(opened.log, 0, Infinity));
+  }
+
+  /** The newest checkpoint that `isEarlyEnough`, with the log after it. Null if there is none. */
+  plan(isEarlyEnough: (checkpoint: StoredCheckpoint) => boolean): RestorePlan | null {
+    const checkpoint = this.checkpoints.findLast(isEarlyEnough);
+    if (checkpoint === undefined) return null;
+    return { checkpoint, log: chainFrom(this.catalog.log, checkpoint.index + 1) };
   }
 }
 

@@ -1,6 +1,7 @@
 import type { BackupTarget } from '../backup-target.ts';
 import { claimTarget, encodeObject } from '../format/claim.ts';
 import type { BackupClaim } from '../format/claim.ts';
+import { pageOf, removalsMax, removeAll } from '../format/listing.ts';
 import {
   checkpointFolder,
   claimPath,
@@ -62,10 +63,20 @@ export class GroupBackups {
 
   /** Removes the backup of a retired group. After an interruption, the next call goes on. */
   async remove(group: GroupName): Promise<void> {
+    while (await this.removeSome(group));
+  }
+
+  /** Does a limited part of `remove`, and resolves with whether more is left. */
+  async removeSome(group: GroupName): Promise<boolean> {
     const target = this.targetOf(group);
     // Without checkpoints and the beginning of the log, no restore takes the rest for a backup.
     for (const folder of [checkpointFolder, logFolder, dataFolder]) {
-      for (const name of await target.list(folder)) await target.remove(`${folder}/${name}`);
+      const page = await pageOf(target, folder, { limit: removalsMax });
+      await removeAll(
+        target,
+        page.map(({ name }) => `${folder}/${name}`),
+      );
+      if (page.length === removalsMax) return true;
       await target.removeUnfinished(folder);
     }
     // A store with versions records even the removal of a missing file.
@@ -73,6 +84,7 @@ export class GroupBackups {
       if ((await target.read(path)) !== null) await target.remove(path);
     }
     if (group.generation > 0) await this.#target.remove(listPath(group));
+    return false;
   }
 }
 

@@ -24,11 +24,17 @@ const defaultRegion = 'us-east-1';
  * Reads a directory or `s3://bucket/prefix`. What `access` leaves empty comes from the variables
  * that the tools of AWS use.
  *
+ * @param mayUseTrees whether a directory may get a layout that Kiwi 1.2 cannot read
  * @throws ConfigError `KIWI_BACKUP_INVALID`
  */
-export function openTarget(text: string, access: StoreAccess, env: Environment): BackupTarget {
+export function openTarget(
+  text: string,
+  access: StoreAccess,
+  env: Environment,
+  mayUseTrees?: () => boolean,
+): BackupTarget {
   const url = /^([a-z0-9]+):\/\/([^/]*)\/?(.*)$/i.exec(text);
-  if (url === null) return new DirectoryTarget(text);
+  if (url === null) return new DirectoryTarget(text, undefined, mayUseTrees);
   const [, scheme, bucket = '', path = ''] = url;
   if (bucket.includes('@')) throw credentialsIn('The target of a backup');
   if (scheme?.toLowerCase() !== 's3' || bucket === '') {

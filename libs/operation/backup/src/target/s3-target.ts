@@ -1,8 +1,9 @@
 import { messageOf } from '@kiwi/kernel';
 import { S3mini } from 's3mini';
-import type { BackupTarget, Listing, WriteMode } from '../backup-target.ts';
+import type { BackupTarget, ListedFile, Listing, NameRange, WriteMode } from '../backup-target.ts';
 import { targetError } from '../errors.ts';
 import { digest } from '../format/digest.ts';
+import { answerFiles, isWithin } from '../format/listing.ts';
 import type { CredentialSource } from './credentials.ts';
 import { defaultRetryPolicy, Refusal, storeFetch } from './store-fetch.ts';
 import type { RetryPolicy } from './store-fetch.ts';
@@ -43,7 +44,7 @@ export class S3Target implements BackupTarget {
     );
     if (found !== null) return Buffer.from(found);
     // A missing bucket gives the same answer as a missing object.
-    if (!this.#isBucketKnown) await this.list('');
+    if (!this.#isBucketKnown) await this.#keys(this.#prefix, '', 1);
     return null;
   }
 
@@ -68,17 +69,43 @@ export class S3Target implements BackupTarget {
   }
 
   async list(folder: string, listing: Listing = 'all'): Promise<readonly string[]> {
+    const files = await this.page(folder, { limit: Infinity });
+    return files.filter((file) => listing === 'all' || !file.isArchived).map(({ name }) => name);
+  }
+
+  async page(folder: string, range: NameRange): Promise<readonly ListedFile[]> {
     const prefix = folder === '' ? this.#prefix : `${this.#prefix}${folder}/`;
+    const files: ListedFile[] = [];
+    for (let after = range.after ?? ''; files.length < range.limit;) {
+      const count = Math.min(answerFiles, range.limit - files.length);
+      const found = await this.#keys(prefix, after, count);
+      for (const { Key, StorageClass } of found) {
+        // A slice would keep the whole answer in memory.
+        const name = Buffer.from(Key.slice(prefix.length)).toString();
+        if (name === '') continue;
+        if (Buffer.compare(Buffer.from(name), Buffer.from(after)) <= 0) {
+          throw targetError(this.name, 'cannot be used: the store does not list keys in order');
+        }
+        if (!isWithin(name, { ...range, after: '' })) return files;
+        after = name;
+        if (!name.includes('/'))
+          files.push({ name, isArchived: archiveClasses.includes(StorageClass) });
+      }
+      if (found.length < count) break;
+      // Some programs create an object with the name of the folder.
+      after ||= ' ';
+    }
+    return files;
+  }
+
+  async #keys(prefix: string, after: string, count: number) {
+    const start = after === '' ? {} : { 'start-after': prefix + after };
     const found = await this.#ask('cannot be listed', (client) =>
-      client.listObjects('/', prefix, folder === '' ? 1 : undefined),
+      client.listObjects('/', prefix, count, start),
     );
     if (found === null) throw targetError(this.name, 'cannot be used: there is no such bucket');
     this.#isBucketKnown = true;
-    return found
-      .filter(({ StorageClass }) => listing === 'all' || !archiveClasses.includes(StorageClass))
-      .map(({ Key }) => Key.slice(prefix.length))
-      .filter((name) => name !== '' && !name.includes('/'))
-      .sort();
+    return found;
   }
 
   async remove(path: string): Promise<void> {

@@ -34,12 +34,18 @@ export function folderTarget(
   onClaim: () => Promise<void>,
 ): BackupTarget {
   const folder = name === '' ? '' : `${name}/`;
+  const [page, lastPage] = [target.page?.bind(target), target.lastPage?.bind(target)];
+  const [has, reorganize] = [target.has?.bind(target), target.reorganize?.bind(target)];
   return {
     name: name === '' ? target.name : `${target.name}/${name}`,
     gzip: target.gzip,
     mayKeepVersions: target.mayKeepVersions,
     read: (path) => target.read(folder + path),
     list: (path, listing) => target.list(folder + path, listing),
+    page: page && ((path, range) => page(folder + path, range)),
+    lastPage: lastPage && ((path, range) => lastPage(folder + path, range)),
+    has: has && ((path) => has(folder + path)),
+    reorganize: reorganize && ((path) => reorganize(folder + path)),
     remove: (path) => target.remove(folder + path),
     removeUnfinished: (path) => target.removeUnfinished(folder + path),
     async write(path, bytes, mode) {

@@ -2,8 +2,14 @@ import { createHash } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import type { AgedTarget } from './aged-target.ts';
 
 type Answer = (response: ServerResponse) => void;
+
+/** They give a listing the size that it has in S3. */
+const details =
+  '<LastModified>2027-01-01T00:00:00.000Z</LastModified>' +
+  `<ETag>&quot;${'0'.repeat(32)}&quot;</ETag><Size>1000</Size>`;
 
 /** An answer with an error of S3. */
 export function refusal(status: number, code: string, headers = {}): Answer {
@@ -26,6 +32,8 @@ export class MockStore {
   disturb: (count: number) => Answer | null = () => null;
   readonly #server = createServer((request, response) => void this.#receive(request, response));
   endpoint = '';
+  /** It has the bucket's files in place of `objects`. */
+  history: AgedTarget | null = null;
 
   static async start(): Promise<MockStore> {
     const store = new MockStore();
@@ -43,41 +51,54 @@ export class MockStore {
     const pieces: Buffer[] = [];
     for await (const piece of request) pieces.push(piece as Buffer);
     const count = this.requests.push(request);
-    (this.disturb(count) ?? this.#answer(request, Buffer.concat(pieces)))(response);
+    (this.disturb(count) ?? (await this.#answer(request, Buffer.concat(pieces))))(response);
   }
 
-  #answer({ url = '', method, headers }: IncomingMessage, body: Buffer): Answer {
+  async #answer({ url = '', method, headers }: IncomingMessage, body: Buffer): Promise<Answer> {
     const { pathname, searchParams } = new URL(url, this.endpoint);
     const [, bucket, ...path] = decodeURIComponent(pathname).split('/');
     const key = path.join('/');
     if (!headers.authorization?.includes('Credential=id/')) return refusal(403, 'AccessDenied');
     if (bucket !== 'bucket') return refusal(404, 'NoSuchBucket');
-    if (key === '') return (response) => response.end(this.#list(searchParams));
+    if (key === '') {
+      const list = await this.#list(searchParams);
+      return (response) => response.end(list);
+    }
     if (method === 'GET') {
       if (this.archived.has(key)) return refusal(403, 'InvalidObjectState');
-      const found = this.objects.get(key);
+      const found = this.history ? await this.history.read(key) : this.objects.get(key);
       return found ? (response) => response.end(found) : refusal(404, 'NoSuchKey');
     }
     if (headers['if-none-match'] === '*' && this.objects.has(key)) {
       return refusal(412, 'PreconditionFailed');
     }
     const checksum = createHash('md5').update(body).digest('base64');
-    if (method === 'DELETE') this.objects.delete(key);
+    if (this.history)
+      await (method === 'DELETE' ? this.history.remove(key) : this.history.write(key, body));
+    else if (method === 'DELETE') this.objects.delete(key);
     else if (headers['content-md5'] === checksum) this.objects.set(key, body);
     else return refusal(400, 'InvalidRequest');
     this.archived.delete(key);
     return (response) => response.writeHead(method === 'DELETE' ? 204 : 200).end();
   }
 
-  #list(query: URLSearchParams): string {
-    const after = query.get('continuation-token') ?? '';
-    const names = [...this.objects.keys()]
-      .filter((name) => name.startsWith(query.get('prefix') ?? '') && name > after)
-      .sort();
-    const page = names.slice(0, this.pageSize);
+  /** The first keys with a prefix after another key. There may be more than the limit. */
+  async #keys(prefix: string, after: string, limit: number): Promise<string[]> {
+    if (this.history === null) {
+      return [...this.objects.keys()].filter((key) => key.startsWith(prefix) && key > after).sort();
+    }
+    const range = { after: after.slice(prefix.length), limit };
+    return (await this.history.page(prefix.slice(0, -1), range)).map(({ name }) => prefix + name);
+  }
+
+  async #list(query: URLSearchParams): Promise<string> {
+    const after = query.get('continuation-token') ?? query.get('start-after') ?? '';
+    const limit = Math.min(this.pageSize, Number(query.get('max-keys')));
+    const names = await this.#keys(query.get('prefix') ?? '', after, limit + 1);
+    const page = names.slice(0, limit);
     const contents = page.map((name) => {
       const kind = this.archived.has(name) ? 'GLACIER' : 'STANDARD';
-      return `<Contents><Key>${name}</Key><StorageClass>${kind}</StorageClass></Contents>`;
+      return `<Contents><Key>${name}</Key>${details}<StorageClass>${kind}</StorageClass></Contents>`;
     });
     const isTruncated = names.length > page.length;
     const more = isTruncated ? `<NextContinuationToken>${page.at(-1)}</NextContinuationToken>` : '';

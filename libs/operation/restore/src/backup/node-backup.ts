@@ -40,8 +40,9 @@ export function nodeBackup(
 ): Backup | null {
   const { target, intervalMs, keepDays } = configuration;
   if (target === '') return null;
+  const mayUseTrees = () => components.features?.has('seventhRevision') === true;
   const backups = new GroupBackups(
-    world.openTarget(target, configuration, world.env),
+    world.openTarget(target, configuration, world.env, mayUseTrees),
     shard === null ? 1 : foundingCountOf(shard.map),
   );
   const index = shard?.index ?? 0;
@@ -73,6 +74,8 @@ export interface BackedUpComponents {
   readonly log: LogStorage;
   readonly checkpoints: CheckpointStorage;
   readonly cluster: Pick<ClusterIdentity, 'id'>;
+  /** Without them, the backup keeps the layout that every release can read. */
+  readonly features?: { has(feature: 'seventhRevision'): boolean };
   /** Called when a file of the checkpoint fails its check. */
   readonly onDamage?: (error: unknown) => void;
 }

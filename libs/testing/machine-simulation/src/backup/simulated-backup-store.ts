@@ -65,6 +65,13 @@ export class SimulatedBackupStore {
           });
         },
         list: (folder) => request(`list ${folder}`, () => this.#namesIn(`${name}/${folder}`)),
+        page: (folder, { after = '', before, limit }) =>
+          request(`list ${folder}`, () =>
+            this.#namesIn(`${name}/${folder}`)
+              .filter((file) => file > after && (before === undefined || file < before))
+              .slice(0, limit)
+              .map((file) => ({ name: file, isArchived: false })),
+          ),
         remove: (path) =>
           request(`remove ${path}`, () => void this.#objects.delete(`${name}/${path}`)),
         removeUnfinished: () => Promise.resolve(),

@@ -134,8 +134,8 @@ export const backupMutants: readonly Mutant[] = [
     mistake: 'A backup copies no new checkpoint after the node has dropped log that it lacks.',
     scenario: restores.gapInBackup,
     file: `${backup}/copy/inventory.ts`,
-    find: 'end !== null && end + 1 >= nextIndex',
-    replace: 'end !== null',
+    find: 'isComplete && hasLog',
+    replace: 'isComplete',
   },
   {
     name: 'backup-keeps-failed-session',
@@ -183,7 +183,7 @@ export const backupMutants: readonly Mutant[] = [
     scenario: copies.backupOfEarlyBatch,
     file: `${restore}/skipped-batches.ts`,
     find: 'checkpoint.index < index',
-    replace: 'checkpoint === this.#source.catalog.checkpoints[0]',
+    replace: 'checkpoint === this.#source.checkpoints[0]',
   },
   {
     name: 'restore-misses-checkpoint-after-gap',

@@ -1,0 +1,116 @@
+import type { BackupTarget } from '../backup-target.ts';
+import { piecesOfCheckpoint } from '../format/checkpoint-record.ts';
+import { pageOf, pagesOf, removalsMax, removeAll } from '../format/listing.ts';
+import { checkpointFolder, dataFolder, dataPath, parseCheckpointName } from '../format/names.ts';
+
+/** The work of one round: the records that it reads, and the pieces that it looks at and notes. */
+const recordsMax = 500;
+const listedMax = 50_000;
+const unusedMax = 20_000;
+/** A former leader's record may arrive after later ones, so this many are read again each time. */
+const recentRecords = 24;
+
+/**
+ * A Bloom filter of pieces. It may take an unused piece for a used one, and never the reverse. With
+ * three million pieces that happens to one in seventy, which the next filter then finds.
+ */
+class UsedPieces {
+  readonly #bits = new Uint8Array(4 * 1024 * 1024);
+  /** The names are hashes already. Each filter takes other digits of them. */
+  readonly #offset: number;
+
+  constructor(salt: number) {
+    this.#offset = salt % 43;
+  }
+
+  add(piece: string): void {
+    for (const bit of this.#bitsOf(piece)) {
+      this.#bits[bit >> 3] = (this.#bits[bit >> 3] ?? 0) | (1 << (bit & 7));
+    }
+  }
+
+  mayHave(piece: string): boolean {
+    return this.#bitsOf(piece).every((bit) => (this.#bits[bit >> 3] ?? 0) & (1 << (bit & 7)));
+  }
+
+  #bitsOf(piece: string): number[] {
+    const digits = piece.slice(this.#offset);
+    return [0, 7, 14].map((at) => parseInt(digits.slice(at, at + 7), 16) % (this.#bits.length * 8));
+  }
+}
+
+/**
+ * Removes the pieces that no checkpoint uses, by mark and sweep. Any later checkpoint may use a
+ * piece again, so all records must be read. A round does a limited part of that, and a long history
+ * takes several. No checkpoint of this node may be copied during a call.
+ */
+export class PieceCollector {
+  readonly #target: BackupTarget;
+  /** Null between two cycles. */
+  #used: UsedPieces | null = null;
+  #markedTo = '';
+  /** Null once the sweep has reached the end. */
+  #sweptTo: string | null = null;
+  /**
+   * Pieces that no checkpoint used in the last round. Only these are removed, because a former
+   * leader may still have been copying a checkpoint.
+   */
+  #unused: string[] = [];
+
+  constructor(target: BackupTarget) {
+    this.#target = target;
+  }
+
+  /**
+   * Does a step of a round, and resolves with whether the round needs another.
+   *
+   * @param salt a number that differs between rounds
+   */
+  async step(clusterId: string, salt: number, signal: AbortSignal): Promise<boolean> {
+    const last = this.#used;
+    if (last !== null && this.#unused.length > 0) {
+      if (!(await this.#mark(last, clusterId, signal))) return false;
+      const due = this.#unused.splice(0, removalsMax).filter((piece) => !last.mayHave(piece));
+      await removeAll(this.#target, due.map(dataPath), signal);
+      if (this.#unused.length > 0) return true;
+    }
+    if (this.#used === null || this.#sweptTo === null) {
+      [this.#used, this.#markedTo, this.#sweptTo] = [new UsedPieces(salt), '', ''];
+    }
+    if (await this.#mark(this.#used, clusterId, signal)) await this.#sweep(this.#used, signal);
+    return false;
+  }
+
+  /** Resolves with whether the pieces of all checkpoints are marked. */
+  async #mark(used: UsedPieces, clusterId: string, signal: AbortSignal): Promise<boolean> {
+    const range = { after: this.#markedTo, limit: recordsMax };
+    const page = await pageOf(this.#target, checkpointFolder, range);
+    for (const [i, { name, isArchived }] of page.entries()) {
+      const checkpoint = parseCheckpointName(name);
+      // Nobody can say which pieces an archived checkpoint uses.
+      if (checkpoint !== null && isArchived) return false;
+      const pieces = checkpoint
+        ? await piecesOfCheckpoint(this.#target, clusterId, checkpoint)
+        : [];
+      signal.throwIfAborted();
+      if (pieces === null) return false;
+      for (const piece of pieces) used.add(piece);
+      this.#markedTo = page[i - recentRecords]?.name ?? this.#markedTo;
+    }
+    return page.length < recordsMax;
+  }
+
+  async #sweep(used: UsedPieces, signal: AbortSignal): Promise<void> {
+    let listed = 0;
+    for await (const page of pagesOf(this.#target, dataFolder, { after: this.#sweptTo ?? '' })) {
+      signal.throwIfAborted();
+      for (const { name } of page) {
+        if (/^[\da-f]{64}$/.test(name) && !used.mayHave(name)) this.#unused.push(name);
+        this.#sweptTo = name;
+      }
+      listed += page.length;
+      if (listed >= listedMax || this.#unused.length >= unusedMax) return;
+    }
+    this.#sweptTo = null;
+  }
+}

@@ -1,0 +1,2 @@
+export { AgedTarget } from './aged-target.ts';
+export { MockStore } from './mock-store.ts';

@@ -26,6 +26,9 @@ export function roundOf(seed, isShort) {
     reshard: [preset('reshard', size('--rounds=2', '--shards=1,2 --rounds=1 --keys=20000'))],
     combined: [preset('combined', size('--rounds=6', '--shards=1,2 --keys=50000'))],
     once: [preset('once', size('--rounds=11', '--rounds-before=2 --rounds=4'))],
+    growth: [
+      preset('growth', size(`--minutes=10 --shards=${seed % 2 === 0 ? 1 : 2}`, '--nodes=1')),
+    ],
     upgrade: size([1, 4], [shards]).map((count) => preset('upgrade', `--shards=${count}`)),
     oracle: [`${e2e}/oracle-main.js --cases=${size(1000, 10)} --seed=${seed}`],
     determinism: [

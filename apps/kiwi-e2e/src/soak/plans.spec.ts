@@ -31,6 +31,7 @@ it.each([
   ['--faults=kill,pause --rounds=1', '--rounds must be at least 2'],
   ['--faults=partition --nodes=1', '--faults=partition needs three nodes'],
   ['--workloads=fill,search', '--workloads=fill fills the nodes, so it takes no other workload'],
+  ['--preset=growth --faults=kill', '--during=growth needs nodes that stay up'],
   ['--during=reshard --shards=4', '--during=reshard needs numbers of shards that change'],
 ])('%s is refused', (line, message) => {
   expect(() => plans(line)).toThrow(message);

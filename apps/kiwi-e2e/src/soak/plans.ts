@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { wholeNumber } from '../harness/command-line.ts';
 import { allFaults } from './faults/all-faults.ts';
+import { growth } from './operations/growth/growth.ts';
 import { none } from './operations/operation.ts';
 import { rebalance } from './operations/rebalance.ts';
 import { reshard } from './operations/reshard.ts';
@@ -12,7 +13,7 @@ import type { Choice, Plan } from './stage/plan.ts';
 import { allWorkloads, programsOf } from './workloads/all-workloads.ts';
 
 export const operationOf = (name: string) =>
-  chosen('during', { none, reshard, rebalance, upgrade }, name);
+  chosen('during', { none, reshard, rebalance, upgrade, growth }, name);
 
 /** Otherwise every restart would replay all the scripts since the run began. */
 const usualFlags = ['--checkpoint-log-bytes=262144'];

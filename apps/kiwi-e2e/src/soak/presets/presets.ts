@@ -56,6 +56,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     during: 'reshard',
     shards: [1, 3, 2],
   },
+  growth: { during: 'growth', serverFlags: [] },
   upgrade: {
     ...{ during: 'upgrade', faults: [], rounds: 0, readySeconds: 60 },
     // With the settings of `crash`, the node with its data on disk would fall ever further behind.

@@ -32,6 +32,11 @@ export class Rounds {
     );
   }
 
+  /** The number of rounds so far. */
+  get count(): number {
+    return this.#number;
+  }
+
   get isBusy(): boolean {
     return this.#all.some(({ clients }) => clients.isBusy === true);
   }

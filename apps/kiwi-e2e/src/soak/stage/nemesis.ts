@@ -43,6 +43,7 @@ export class Nemesis {
   ready = (node: KiwiProcess): Promise<unknown> => node.ready(this.#options.readyMs);
   readonly #options: NemesisOptions;
   readonly #down: Set<KiwiProcess>;
+  readonly #gone = new Set<KiwiProcess>();
 
   constructor(cluster: KiwiCluster, options: NemesisOptions) {
     this.cluster = cluster;
@@ -66,6 +67,12 @@ export class Nemesis {
 
   async kill(...nodes: readonly KiwiProcess[]): Promise<void> {
     await this.#end('kill', nodes);
+  }
+
+  /** Kills a node that never starts again. */
+  async killForGood(node: KiwiProcess): Promise<void> {
+    this.#gone.add(node);
+    await this.kill(node);
   }
 
   /** Sends SIGTERM. A node that is still starting may die of it, and others must exit with 0. */
@@ -113,7 +120,7 @@ export class Nemesis {
 
   /** Starts the nodes that are down, and waits until all serve. */
   async heal(): Promise<void> {
-    this.launch(...this.#down);
+    this.launch(...[...this.#down].filter((node) => !this.#gone.has(node)));
     await Promise.all(this.machines.filter(({ running }) => running).map(this.ready));
   }
 

@@ -27,6 +27,9 @@ export const defaults = {
   writesPerSecond: 5000,
   server: 'redis-server-7.2',
   files: false,
+  minutes: 0,
+  plantedLeak: false,
+  heapSnapshots: false,
 };
 
 /** One run of the soak, on one cluster. */

@@ -3,6 +3,7 @@ import type { Plan } from '../stage/plan.ts';
 import type { Workload } from '../stage/workload.ts';
 import { AgentRun } from './agent/agent-run.ts';
 import { cacheRun } from './cache/cache-run.ts';
+import { ChurnRun } from './churn/churn-run.ts';
 import { FeedRun } from './feeds/feed-run.ts';
 import { FillRun } from './fill/fill-run.ts';
 import { FollowRun } from './follow/follow-run.ts';
@@ -54,6 +55,11 @@ export const allWorkloads: Readonly<Record<string, Workload>> = {
     create: (stage) => queuesOf(stage.plan).map((kind) => new QueueRun(stage, kind)),
   },
   jobs: { isPinned: true, create: (stage) => [new JobRun(stage)] },
+  churn: {
+    standalone: true,
+    objection: ({ during }) => during !== 'growth' && 'needs --during=growth',
+    create: (stage) => [new ChurnRun(stage)],
+  },
   fill: {
     flags: debugFlags,
     objection: (plan) => alone(plan, 'fills the nodes'),

@@ -78,7 +78,7 @@ async function foundAndAge(stage: Stage, ages: Ages): Promise<void> {
   stage.note('run', 'the directories have got their age');
 }
 
-/** Resolves with the members of each shard, when all of them have a checkpoint of their whole log. */
+/** Resolves with the members of each shard, when all have a checkpoint of their whole log. */
 async function checkpointAtRest(stage: Stage): Promise<Member[][]> {
   const groupsOf = () => allShards(stage.plan.shards).map((shard) => membersOf(stage, shard));
   const isBehind = ({ components: { raft } }: Member) =>

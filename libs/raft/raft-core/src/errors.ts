@@ -17,6 +17,8 @@ export type RaftErrorCode =
   | 'RAFT_INDETERMINATE'
   /** The requested entries are no longer in the log. */
   | 'RAFT_COMPACTED'
+  /** The storage is an old copy: it lacks an entry that it has acknowledged. */
+  | 'RAFT_OLD_COPY'
   /** The configuration is invalid. */
   | 'RAFT_INVALID_CONFIG';
 

@@ -1,5 +1,8 @@
 export { decodeMembership } from './core/membership/membership-codec.ts';
 export type {
+  Directories,
+  DirectoryId,
+  DirectoryRecord,
   Entry,
   EntryKind,
   HardState,
@@ -22,6 +25,7 @@ export type {
 export type {
   AppendRequest,
   AppendResponse,
+  Expectation,
   HeartbeatRequest,
   HeartbeatResponse,
   PreVoteRequest,
@@ -39,7 +43,7 @@ export type {
 export { isControlMessage } from './core/messages.ts';
 export type { RaftEffect, RaftEvent, RaftNotification, RaftResponse } from './core/events.ts';
 export { defaultLimits, raftConfig } from './core/config.ts';
-export type { LeaseReads, RaftConfig, RaftLimits } from './core/config.ts';
+export type { DirectoryConfig, LeaseReads, RaftConfig, RaftLimits } from './core/config.ts';
 export type { PeerStatus, RaftStatus } from './core/status.ts';
 export type { ProcessCounters, StoredLog, StoredState } from './core/stored-state.ts';
 export { TermSpans } from './core/term-spans.ts';

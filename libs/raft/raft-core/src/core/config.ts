@@ -1,5 +1,5 @@
 import { RaftError } from '../errors.ts';
-import type { NodeId } from './types.ts';
+import type { DirectoryId, NodeId } from './types.ts';
 
 /** Bounds on what a core keeps and sends. All have defaults, see {@link defaultLimits}. */
 export interface RaftLimits {
@@ -49,9 +49,25 @@ export interface LeaseReads {
   readonly maxClockDrift: number;
 }
 
+/** The storage of a node, as a part of its identity. */
+export interface DirectoryConfig {
+  readonly id: DirectoryId;
+  /**
+   * Who must vote for a candidate with an empty log. With `majority`, the default, two emptied
+   * members of three begin a new cluster. With `all`, that needs every initial voter to be empty.
+   */
+  readonly bootstrap?: 'majority' | 'all';
+}
+
 /** What a {@link RaftCore} is configured with. Times are in milliseconds. */
 export interface RaftConfig {
   readonly id: NodeId;
+  /**
+   * With it on all members, the log records their directories. A member that has lost its storage
+   * then does not count, and is rebuilt without a request. Releases before 1.3 cannot read such a
+   * log. See `docs/directories.md`.
+   */
+  readonly directory?: DirectoryConfig;
   /** Interval of a leader's heartbeats. Default of `RaftNode`: 100. */
   readonly heartbeatIntervalMs: number;
   /**
@@ -126,6 +142,7 @@ export function raftConfig(
   const { leaseReads = null, fastFailoverDelayMaxMs = 20 } = options;
   const config: RaftConfig = {
     id: options.id,
+    ...(options.directory !== undefined && { directory: options.directory }),
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? 100,
     idleHeartbeatIntervalMs: options.idleHeartbeatIntervalMs ?? options.heartbeatIntervalMs ?? 100,
     electionTimeoutMinMs: options.electionTimeoutMinMs ?? 1000,
@@ -153,12 +170,21 @@ export function overdueMs(config: RaftConfig): number {
   return idleIntervalMs(config) + config.heartbeatIntervalMs / 2;
 }
 
+export function isDirectoryId(value: unknown): value is DirectoryId {
+  return Number.isSafeInteger(value) && (value as number) > 0;
+}
+
 function checkConfig(config: RaftConfig): void {
   const { heartbeatIntervalMs, electionTimeoutMinMs, electionTimeoutMaxMs } = config;
   const refuse = (text: string): never => {
     throw new RaftError('RAFT_INVALID_CONFIG', text);
   };
   if (config.id === '') refuse('the node id is empty');
+  const { id: directory, bootstrap = 'majority' } = config.directory ?? { id: 1 };
+  if (!isDirectoryId(directory)) refuse('directory.id must be a whole number from 1 to 2^53 - 1');
+  if (bootstrap !== 'majority' && bootstrap !== 'all') {
+    refuse("directory.bootstrap must be 'majority' or 'all'");
+  }
   if (!(heartbeatIntervalMs > 0)) refuse('heartbeatIntervalMs must be above 0');
   if (!(idleIntervalMs(config) >= heartbeatIntervalMs)) {
     refuse('idleHeartbeatIntervalMs must not be below heartbeatIntervalMs');

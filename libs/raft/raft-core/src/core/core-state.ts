@@ -1,6 +1,8 @@
 import { invariant } from '../errors.ts';
 import type { RaftConfig } from './config.ts';
+import { isUncounted } from './directories/records.ts';
 import type { RaftEffect, RaftNotification, RaftResponse } from './events.ts';
+import { isSupport } from './messages.ts';
 import type { RaftMessage } from './messages.ts';
 import { decodeMembership, encodeMembership } from './membership/membership-codec.ts';
 import { MembershipHistory } from './membership/membership-history.ts';
@@ -11,6 +13,7 @@ import type { RebuildPoint } from './rebuild-point.ts';
 import { repairedState } from './repaired-state.ts';
 import type { ProcessCounters, StoredState } from './stored-state.ts';
 import type {
+  DirectoryId,
   Entry,
   LogIndex,
   Membership,
@@ -47,6 +50,8 @@ export class CoreState {
   /** The clock at the last tick, including stalls. */
   clockAtTick: MonotonicMs = 0;
   writeFailed = false;
+  /** A peer has shown that the storage is an old copy. */
+  isOldCopy = false;
   /** See `DiskPace`. */
   isDiskSlow = false;
   /** Index of this node's newest durable snapshot, or 0 when there is none. */
@@ -121,6 +126,18 @@ export class CoreState {
   get isMembershipSettled(): boolean {
     return this.#quorum.outgoing.length === 0 && this.log.commitIndex >= this.membershipIndex;
   }
+  /** The origin that this node is bound to. An uncommitted one may yet be replaced. */
+  get committedOrigin(): DirectoryId | undefined {
+    return this.#memberships.committedVersion.membership.directories?.origin;
+  }
+  /** Whether the members in force have this node's id, but not with its directory. */
+  get isUncounted(): boolean {
+    return isUncounted(this.membership, this.id, this.config.directory?.id);
+  }
+  /** Whether this node waits for a log that it knows to exist. */
+  get isCatchingUp(): boolean {
+    return this.#rebuild !== null;
+  }
   get quorum(): Quorum {
     return this.#quorum;
   }
@@ -184,6 +201,19 @@ export class CoreState {
   }
 
   /**
+   * This empty node has learned of a log that reaches `index`. Until it has that much, it neither
+   * begins a new cluster nor takes an old membership for the present one. Returns whether that is
+   * news.
+   */
+  awaitLog(index: LogIndex): boolean {
+    if (index <= (this.#rebuild?.commitIndex ?? 0)) return false;
+    this.#rebuild = { term: this.#rebuild?.term ?? 0, commitIndex: index };
+    this.writes.repeatHardState();
+    this.#settleRole();
+    return true;
+  }
+
+  /**
    * Enters a higher term, or votes in the current one. Term and vote are always written together.
    */
   setTermAndVote(term: Term, votedFor: NodeId | null): WriteTicket {
@@ -239,10 +269,25 @@ export class CoreState {
     if (this.#memberships.truncate(index)) this.#membershipChanged();
   }
 
+  /**
+   * Deletes an uncommitted history that began apart from the leader's. Terms may not tell the two
+   * apart, because a member that has lost its disk can lead the same term again.
+   */
+  dropOtherOrigin(origin: DirectoryId): void {
+    const { versions } = this.#memberships;
+    const first = versions.find(
+      ({ membership }) => (membership.directories?.origin ?? origin) !== origin,
+    );
+    if (first !== undefined && first.index > this.log.commitIndex) this.truncate(first.index);
+  }
+
   /** Raises the commit index. Returns whether it has changed. */
   commitTo(index: LogIndex): boolean {
     if (!this.log.commitTo(index)) return false;
+    const { committedOrigin } = this;
     if (this.#memberships.committed(index)) this.#settleRole();
+    // The origin must bind this node after a restart too, so its commit is written at once.
+    if (this.committedOrigin !== committedOrigin) this.writes.repeatHardState();
     this.emit({ type: 'commit', index });
     return true;
   }
@@ -290,7 +335,10 @@ export class CoreState {
   }
 
   send(to: NodeId, message: RaftMessage, after: WriteTicket | null): void {
-    this.#effects.push({ type: 'send', to, message, after });
+    const directory = this.config.directory?.id;
+    const named =
+      directory !== undefined && isSupport(message) ? { ...message, directory } : message;
+    this.#effects.push({ type: 'send', to, message: named, after });
   }
 
   respond(id: RequestId, result: RaftResponse): void {
@@ -330,9 +378,12 @@ export class CoreState {
   }
 
   #findMayCampaign(): boolean {
-    if (this.#rebuild !== null) return false;
+    if (this.#rebuild !== null || this.isUncounted) return false;
     const { versions } = this.#memberships;
-    return versions.some(({ membership }) => new Quorum(membership).isVoter(this.id));
+    const own = versions.filter(
+      ({ membership }) => !isUncounted(membership, this.id, this.config.directory?.id),
+    );
+    return own.some(({ membership }) => new Quorum(membership).isVoter(this.id));
   }
 
   #peersOf(membership: Membership): readonly NodeId[] {

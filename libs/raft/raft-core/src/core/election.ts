@@ -1,8 +1,9 @@
 import { invariant } from '../errors.ts';
 import { overdueMs } from './config.ts';
 import type { CoreState } from './core-state.ts';
+import { expectationOf } from './directories/records.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './messages.ts';
-import type { MonotonicMs, NodeId, Term, WriteTicket } from './types.ts';
+import type { DirectoryId, MonotonicMs, NodeId, Term, WriteTicket } from './types.ts';
 
 /** The role changes that `RaftCore` performs for the election. */
 export interface Transitions {
@@ -27,7 +28,7 @@ export class Election {
   #timeoutMs = 0;
   #leaderHeardAt: MonotonicMs;
   #leaderBusyAt: MonotonicMs = -Infinity;
-  readonly #preVotes = new Set<NodeId>();
+  readonly #preVotes = new Map<NodeId, DirectoryId | undefined>();
   readonly #votes = new Set<NodeId>();
   /** The term in which `#votes` count. It is null once that term has had a leader. */
   #campaignTerm: Term | null = null;
@@ -123,6 +124,7 @@ export class Election {
    */
   campaignForTransfer(): void {
     const { role, mayCampaign, isDiskSlow } = this.#state;
+    if (this.#needsAll) return;
     if (role !== 'leader' && mayCampaign && !isDiskSlow) this.#campaign(true);
   }
 
@@ -133,7 +135,7 @@ export class Election {
       request.term > term ||
       (request.term === term &&
         state.leader === null &&
-        (state.votedFor === null || state.votedFor === from));
+        (state.votedFor === null || this.#mayVoteAgain(from, request)));
     const granted =
       free &&
       !this.#hearsLeader() &&
@@ -152,8 +154,8 @@ export class Election {
   handlePreVoteResponse(from: NodeId, response: PreVoteResponse): void {
     const { role, term } = this.#state;
     if (role !== 'preCandidate' || !response.granted || response.term !== term + 1) return;
-    this.#preVotes.add(from);
-    if (this.#state.quorum.reached((id) => this.#preVotes.has(id))) this.#campaign(false);
+    this.#preVotes.set(from, response.directory);
+    if (this.#areEnough(this.#preVotes)) this.#campaign(false);
   }
 
   /**
@@ -173,7 +175,7 @@ export class Election {
       // leader is no longer known.
       (request.transfer || !this.#hearsLeader()) &&
       !state.predatesRebuild(request.lastLogIndex, request.lastLogTerm) &&
-      (state.votedFor === null || state.votedFor === from) &&
+      (state.votedFor === null || this.#mayVoteAgain(from, request)) &&
       state.log.isCoveredBy(request.lastLogIndex, request.lastLogTerm);
     if (granted) {
       if (state.votedFor === null) state.setTermAndVote(state.term, from);
@@ -188,6 +190,8 @@ export class Election {
    */
   handleVoteResponse(from: NodeId, response: VoteResponse): void {
     if (this.#campaignTerm !== this.#state.term || !response.granted) return;
+    // Only a directory that was empty before and after the campaign began was empty at that moment.
+    if (this.#needsAll && this.#preVotes.get(from) !== response.directory) return;
     this.#countVote(from);
   }
 
@@ -224,14 +228,18 @@ export class Election {
     state.setLeader(null);
     state.setRole('preCandidate');
     this.#preVotes.clear();
-    this.#preVotes.add(state.id);
+    this.#preVotes.set(state.id, state.config.directory?.id);
     this.restartTimer();
     const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = state.log;
     const term = state.term + 1;
     state.notify({ type: 'election', term, pre: true });
+    // An empty peer that hears of a log waits for it, so a crash must not leave this one empty.
+    const isFirstWrite = state.config.directory !== undefined && state.log.persistedIndex === 0;
+    const after = isFirstWrite ? state.writes.everything : null;
     for (const peer of state.quorum.voters) {
       if (peer === state.id) continue;
-      state.send(peer, { type: 'preVote', term, lastLogIndex, lastLogTerm }, null);
+      const request = { type: 'preVote', term, lastLogIndex, lastLogTerm } as const;
+      state.send(peer, { ...request, ...expectationOf(state.membership, peer) }, after);
     }
   }
 
@@ -250,13 +258,32 @@ export class Election {
     for (const peer of state.quorum.voters) {
       if (peer === state.id) continue;
       const request = { type: 'vote', term, lastLogIndex, lastLogTerm, transfer } as const;
-      state.send(peer, request, this.#ownVote);
+      state.send(peer, { ...request, ...expectationOf(state.membership, peer) }, this.#ownVote);
     }
+  }
+
+  /** Only an empty node votes for an empty log, so the votes of all show that none has data. */
+  get #needsAll(): boolean {
+    const { log, config } = this.#state;
+    return log.lastIndex === 0 && config.directory?.bootstrap === 'all';
+  }
+
+  /** A candidate without a log may have lost it since this node has voted for it. */
+  #mayVoteAgain(from: NodeId, { lastLogIndex }: PreVoteRequest | VoteRequest): boolean {
+    const { votedFor, config } = this.#state;
+    return votedFor === from && (lastLogIndex > 0 || config.directory === undefined);
+  }
+
+  #areEnough(votes: { has(voter: NodeId): boolean }): boolean {
+    const { quorum, mayCampaign } = this.#state;
+    if (!mayCampaign || (this.#needsAll && !quorum.voters.every((id) => votes.has(id))))
+      return false;
+    return quorum.reached((id) => votes.has(id));
   }
 
   #countVote(voter: NodeId): void {
     this.#votes.add(voter);
-    if (!this.#state.quorum.reached((id) => this.#votes.has(id))) return;
+    if (!this.#areEnough(this.#votes)) return;
     this.#campaignTerm = null;
     this.#state.setRole('candidate');
     this.#transitions.becomeLeader();

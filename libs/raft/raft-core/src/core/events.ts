@@ -27,6 +27,8 @@ export type RaftEvent =
       readonly aheadMs?: number;
       /** Learners that a leader must not promote by itself now. */
       readonly unfit?: readonly NodeId[];
+      /** Whether a leader must not begin to record directories now. */
+      readonly holdsDirectories?: boolean;
     }
   /** `now` is used as for `readIndex`, for the reads of followers. */
   | {
@@ -241,6 +243,15 @@ export type RaftNotification =
   | { readonly type: 'peerBusy'; readonly peer: NodeId }
   /** This node's disk has become slow, or quick again; see `RaftConfig.slowDiskTimeoutMs`. */
   | { readonly type: 'diskPace'; readonly isSlow: boolean }
+  /** This leader has recorded another directory of a member, which now catches up as a learner. */
+  | { readonly type: 'directoryReplaced'; readonly peer: NodeId }
+  /**
+   * A peer knows that this directory has held an entry that it lacks. The core takes no further
+   * part. Start the member again with an empty storage and a new directory id.
+   */
+  | { readonly type: 'oldCopy'; readonly peer: NodeId; readonly heldIndex: LogIndex }
+  /** A message of a member was dropped, because its log began apart from this one. */
+  | { readonly type: 'otherCluster'; readonly peer: NodeId }
   /** Entries up to `index` have been removed from the log. */
   | { readonly type: 'compacted'; readonly index: LogIndex }
   | {

@@ -100,7 +100,7 @@ export class Heartbeats {
       if (!quorum.reached((voter) => voter === id || asked.some((p) => p.id === voter))) continue;
       this.#nextRound();
       this.#smallRound = { round: this.#round, sentAt: now };
-      for (const chosen of asked) this.#send(chosen);
+      for (const chosen of asked) this.#send(chosen, chosen.mode !== 'replicate');
       return this.#round;
     }
     this.begin();
@@ -133,13 +133,16 @@ export class Heartbeats {
     this.#lease.roundSent(this.#round);
   }
 
-  #send(progress: Progress): void {
+  /** @param expects false saves the frequent rounds for reads a few bytes */
+  #send(progress: Progress, expects = true): void {
     const { log, term } = this.#state;
     const round = this.#round;
     const commitIndex = Math.min(log.commitIndex, progress.matchIndex);
     const { parting } = progress;
     if (parting !== null && commitIndex >= parting.index) parting.toldRound ??= round;
-    this.#state.send(progress.id, { type: 'heartbeat', term, commitIndex, round }, null);
+    const heartbeat = { type: 'heartbeat', term, commitIndex, round } as const;
+    const expectation = expects ? this.#replication.expectationOf(progress.id) : null;
+    this.#state.send(progress.id, expectation ? { ...heartbeat, ...expectation } : heartbeat, null);
   }
 
   #noteOrder(from: NodeId, round: number): void {

@@ -133,8 +133,10 @@ describe('the commit index of a follower', () => {
     expect(commits(test.receive('b', append(3, [2, 1], [3], 1)))).toEqual([]);
   });
 
-  it('rises with a heartbeat, which contains only entries that this node is known to have', () => {
+  it('rises with a heartbeat, but only up to what this node has compared with the leader', () => {
     const test = follower([1, 1]);
+    expect(commits(test.receive('b', heartbeat(2)))).toEqual([]);
+    test.receive('b', append(test.core.term, [2, 1], []));
     expect(commits(test.receive('b', heartbeat(2)))).toEqual([2]);
   });
 

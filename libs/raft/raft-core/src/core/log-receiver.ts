@@ -24,6 +24,7 @@ export class LogReceiver {
     const { log } = this.#state;
     const { prevLogIndex, entries } = request;
     const lastNewIndex = prevLogIndex + entries.length;
+    if (request.expects !== undefined) this.#state.dropOtherOrigin(request.expects.origin);
     // A leader has every committed entry, so entries up to the commit index always match.
     if (lastNewIndex < log.commitIndex) {
       this.acknowledge(from, log.commitIndex);
@@ -49,16 +50,18 @@ export class LogReceiver {
     const { log, term } = this.#state;
     const index = Math.min(this.#offeredIndex, log.persistedIndex);
     if (index <= log.commitIndex || this.#offerTerm !== term) return;
+    if (this.#state.isUncounted) return;
     if (log.termAt(index) === term && this.#state.isMembershipSettled) this.#state.commitTo(index);
   }
 
   handleHeartbeat(from: NodeId, request: HeartbeatRequest): void {
     const { log, priority, termWrite, config, isDiskSlow } = this.#state;
-    // The leader sends no higher index than this node has acknowledged in this term. If the log is
-    // still shorter, the disk has lost acknowledged entries. Then only appends raise the commit
-    // index, because they verify the log.
-    if (request.commitIndex <= log.lastIndex) this.#state.commitTo(request.commitIndex);
     const { term, round } = request;
+    // The leader sends no higher index than this member has acknowledged in this term, but it may
+    // have had another disk then. So only a log that is known to be the leader's is committed.
+    const ackedIndex = this.#ackedTerm === term ? this.#ackedIndex : 0;
+    const verifiedIndex = log.lastTerm === term ? log.lastIndex : ackedIndex;
+    if (request.commitIndex <= verifiedIndex) this.#state.commitTo(request.commitIndex);
     const answer: HeartbeatResponse =
       config.followerCommit === true && !isDiskSlow
         ? { type: 'heartbeatResponse', term, round, followerCommit: true }

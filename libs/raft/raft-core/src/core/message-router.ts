@@ -1,11 +1,14 @@
 import { invariant } from '../errors.ts';
 import type { CoreState } from './core-state.ts';
+import { findingOf } from './directories/directory-checks.ts';
+import type { DirectoryKeeper } from './directories/directory-keeper.ts';
+import { isUncounted } from './directories/records.ts';
 import type { Election } from './election.ts';
 import type { ForwardedReads } from './forwarded-reads.ts';
 import type { Heartbeats } from './heartbeats.ts';
 import type { LeaderReads } from './leader-reads.ts';
 import type { LogReceiver } from './log-receiver.ts';
-import { isAnswer, isFromLeader } from './messages.ts';
+import { isAnswer, isFromLeader, isSupport } from './messages.ts';
 import type { RaftMessage } from './messages.ts';
 import { answerOutdated } from './outdated-requests.ts';
 import type { Replication } from './replication.ts';
@@ -15,6 +18,7 @@ import type { NodeId, Term } from './types.ts';
 /** The parts of a core that handle messages. */
 interface Parts {
   readonly election: Election;
+  readonly keeper: DirectoryKeeper;
   readonly logReceiver: LogReceiver;
   readonly snapshotReceiver: SnapshotReceiver;
   readonly replication: Replication;
@@ -35,6 +39,9 @@ export class MessageRouter {
   }
 
   receive(from: NodeId, message: RaftMessage): void {
+    if (this.#state.config.directory !== undefined && !this.#admits(from, message)) return;
+    const counts =
+      !isSupport(message) || !isUncounted(this.#state.membership, from, message.directory);
     switch (message.type) {
       case 'preVote':
         return this.#parts.election.handlePreVote(from, message);
@@ -43,8 +50,9 @@ export class MessageRouter {
       case 'preVoteResponse':
         // A pre-vote is granted in the term that the candidate would enter. No node has entered it
         // yet.
-        if (message.granted) return this.#parts.election.handlePreVoteResponse(from, message);
-        break;
+        if (!message.granted) break;
+        if (counts) this.#parts.election.handlePreVoteResponse(from, message);
+        return;
       default:
         break;
     }
@@ -54,7 +62,27 @@ export class MessageRouter {
     } else if (message.term < this.#state.term) {
       return answerOutdated(this.#state, from, message);
     }
-    this.#receiveCurrent(from, message);
+    if (counts) this.#receiveCurrent(from, message);
+    else answerOutdated(this.#state, from, message);
+  }
+
+  /** Compares a message with this node's directory. Returns whether it may be handled. */
+  #admits(from: NodeId, message: RaftMessage): boolean {
+    const state = this.#state;
+    this.#parts.keeper.meet(from, message);
+    const finding = findingOf(state, message);
+    if (finding === null) return true;
+    if (finding.type === 'latecomer') {
+      if (state.awaitLog(finding.index)) this.#parts.becomeFollower(state.term, state.leader);
+      return true;
+    }
+    if (finding.type === 'oldCopy') {
+      state.isOldCopy = true;
+      this.#parts.becomeFollower(state.term, null);
+      this.#parts.forwardedReads.fail();
+    }
+    state.notify({ ...finding, peer: from });
+    return false;
   }
 
   /**

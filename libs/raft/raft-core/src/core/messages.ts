@@ -1,4 +1,4 @@
-import type { Entry, LogIndex, SnapshotMeta, Term } from './types.ts';
+import type { DirectoryId, Entry, LogIndex, SnapshotMeta, Term } from './types.ts';
 
 /**
  * Every message contains the sender's term. A receiver with an older term adopts it, except for
@@ -19,6 +19,15 @@ export type RaftMessage =
   | ReadIndexResponse
   | TimeoutNow;
 
+/** What the sender's membership records of the receiver; see `Directories`. */
+export interface Expectation {
+  readonly origin: DirectoryId;
+  /** It is 0 if none is recorded. */
+  readonly directory: DirectoryId;
+  readonly heldIndex: LogIndex;
+  readonly heldTerm: Term;
+}
+
 /**
  * Asks "would you vote for me?" without changing anybody's term (Raft thesis, section 9.6). `term`
  * is the term in which the sender would campaign.
@@ -28,6 +37,7 @@ export interface PreVoteRequest {
   readonly term: Term;
   readonly lastLogIndex: LogIndex;
   readonly lastLogTerm: Term;
+  readonly expects?: Expectation;
 }
 
 export interface PreVoteResponse {
@@ -35,6 +45,7 @@ export interface PreVoteResponse {
   /** The requested term when granted, and the responder's own term when refused. */
   readonly term: Term;
   readonly granted: boolean;
+  readonly directory?: DirectoryId;
 }
 
 export interface VoteRequest {
@@ -46,12 +57,14 @@ export interface VoteRequest {
    * Set when the leader asked for this campaign (`timeoutNow`): receivers skip leader stickiness.
    */
   readonly transfer: boolean;
+  readonly expects?: Expectation;
 }
 
 export interface VoteResponse {
   readonly type: 'voteResponse';
   readonly term: Term;
   readonly granted: boolean;
+  readonly directory?: DirectoryId;
 }
 
 export interface AppendRequest {
@@ -66,6 +79,7 @@ export interface AppendRequest {
    * `RaftConfig.followerCommit`.
    */
   readonly syncedIndex?: LogIndex;
+  readonly expects?: Expectation;
 }
 
 export interface AppendResponse {
@@ -84,6 +98,7 @@ export interface AppendResponse {
    */
   readonly hintIndex: LogIndex;
   readonly hintTerm: Term;
+  readonly directory?: DirectoryId;
 }
 
 /** A chunk of a snapshot, with the data needed to check that it is undamaged and in order. */
@@ -123,6 +138,7 @@ export interface SnapshotResponse {
    * chunks are lost, too.
    */
   readonly refused: boolean;
+  readonly directory?: DirectoryId;
 }
 
 /**
@@ -139,6 +155,7 @@ export interface HeartbeatRequest {
    * read confirm it.
    */
   readonly round: number;
+  readonly expects?: Expectation;
 }
 
 export interface HeartbeatResponse {
@@ -150,6 +167,7 @@ export interface HeartbeatResponse {
   readonly priority?: number;
   /** Whether the sender has `RaftConfig.followerCommit`. Omitted while its disk is slow. */
   readonly followerCommit?: boolean;
+  readonly directory?: DirectoryId;
 }
 
 /**
@@ -164,6 +182,7 @@ export interface ReadIndexRequest {
    * reused for a retry.
    */
   readonly id: number;
+  readonly directory?: DirectoryId;
 }
 
 export interface ReadIndexResponse {
@@ -204,6 +223,14 @@ export function isAnswer({ type }: RaftMessage): boolean {
     type === 'heartbeatResponse' ||
     type === 'voteResponse'
   );
+}
+
+/** A message by which its sender can be part of a quorum. It names the sender's directory. */
+export type Support = Extract<RaftMessage, { type: `${Counted}Response` | 'readIndex' }>;
+type Counted = 'preVote' | 'vote' | 'append' | 'snapshot' | 'heartbeat';
+
+export function isSupport(message: RaftMessage): message is Support {
+  return isAnswer(message) || message.type === 'preVoteResponse' || message.type === 'readIndex';
 }
 
 /** Whether only the leader of the message's term sends such messages. */

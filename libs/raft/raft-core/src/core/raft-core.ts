@@ -3,6 +3,7 @@ import { Compaction } from './compaction.ts';
 import { idleIntervalMs } from './config.ts';
 import type { RaftConfig } from './config.ts';
 import { CoreState } from './core-state.ts';
+import { DirectoryKeeper } from './directories/directory-keeper.ts';
 import { DiskPace } from './disk-pace.ts';
 import { Election } from './election.ts';
 import { timeOf } from './events.ts';
@@ -13,6 +14,7 @@ import { Heartbeats } from './heartbeats.ts';
 import { LeaderLease } from './leader-lease.ts';
 import { LeaderReads } from './leader-reads.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
+import { encodeMembership } from './membership/membership-codec.ts';
 import { MessageRouter } from './message-router.ts';
 import { PriorityHandover } from './priority-handover.ts';
 import { Proposals } from './proposals.ts';
@@ -71,6 +73,7 @@ export class RaftCore {
   readonly #transfer: LeadershipTransfer;
   readonly #priorityHandover: PriorityHandover;
   readonly #reconfiguration: Reconfiguration;
+  readonly #keeper: DirectoryKeeper;
   readonly #diskPace: DiskPace;
   readonly #messages: MessageRouter;
   #lastTick: MonotonicMs | null = null;
@@ -92,10 +95,17 @@ export class RaftCore {
     this.#forwardedReads = new ForwardedReads(state);
     this.#transfer = new LeadershipTransfer(state, this.#replication, this.#lease);
     this.#priorityHandover = new PriorityHandover(state, this.#replication, this.#transfer);
-    this.#reconfiguration = new Reconfiguration(state, this.#replication, this.#proposals);
+    this.#keeper = new DirectoryKeeper(state, this.#replication);
+    this.#reconfiguration = new Reconfiguration(
+      state,
+      this.#replication,
+      this.#proposals,
+      this.#keeper,
+    );
     this.#diskPace = new DiskPace(state);
     this.#messages = new MessageRouter(state, {
       election: this.#election,
+      keeper: this.#keeper,
       logReceiver: this.#logReceiver,
       snapshotReceiver: this.#snapshotReceiver,
       replication: this.#replication,
@@ -180,7 +190,7 @@ export class RaftCore {
    * node.
    */
   get status(): RaftStatus {
-    return statusOf(this.#state, this.#replication);
+    return statusOf(this.#state, this.#replication, this.#keeper.uncounted);
   }
 
   /**
@@ -220,7 +230,7 @@ export class RaftCore {
    *   stop
    */
   step(event: RaftEvent): readonly RaftEffect[] {
-    if (this.#state.writeFailed) this.#refuse(event);
+    if (this.#state.writeFailed || this.#state.isOldCopy) this.#refuse(event);
     else this.#handle(event);
     return this.#state.takeEffects();
   }
@@ -229,6 +239,7 @@ export class RaftCore {
     switch (event.type) {
       case 'tick':
         this.#reconfiguration.holdBack(event.unfit);
+        this.#keeper.isHeld = event.holdsDirectories === true;
         this.#tick(event.now, event.aheadMs ?? 0);
         break;
       case 'message':
@@ -267,9 +278,11 @@ export class RaftCore {
         this.#snapshotReceiver.installed(event);
         break;
       case 'peerUnreachable':
+        this.#keeper.connectionLost(event.peer);
         this.#replication.connectionLost(event.peer);
         break;
       case 'peerClosed':
+        this.#keeper.connectionLost(event.peer);
         this.#replication.connectionLost(event.peer);
         if (event.peer === this.#state.leader) this.#election.leaderClosed();
         break;
@@ -377,7 +390,7 @@ export class RaftCore {
     this.#state.writeFailed = true;
   }
 
-  /** Handles events on a node whose disk write has failed. */
+  /** Handles events on a node whose disk write has failed, or that is an old copy. */
   #refuse(event: RaftEvent): void {
     const { type } = event;
     if (
@@ -418,7 +431,9 @@ export class RaftCore {
     this.#heartbeats.begin();
     this.#priorityHandover.begin();
     // Committing this entry commits everything before it (Raft paper, section 8).
-    this.#proposals.append('noop', [noData]);
+    const founders = this.#keeper.begin();
+    if (founders === null) this.#proposals.append('noop', [noData]);
+    else this.#proposals.append('membership', [encodeMembership(founders)]);
     this.#replication.sendToAll();
   }
 }

@@ -1,4 +1,5 @@
 import type { CoreState } from './core-state.ts';
+import type { DirectoryKeeper } from './directories/directory-keeper.ts';
 import type { Proposals } from './proposals.ts';
 import type { Replication } from './replication.ts';
 import type { Member, Membership, MembershipChange, MonotonicMs, RequestId } from './types.ts';
@@ -23,6 +24,7 @@ export class Reconfiguration {
   readonly #state: CoreState;
   readonly #replication: Replication;
   readonly #proposals: Proposals;
+  readonly #keeper: DirectoryKeeper;
   /** The request that waits for the current change. */
   #request: RequestId | null = null;
   #checkedAt: MonotonicMs = 0;
@@ -32,7 +34,13 @@ export class Reconfiguration {
   readonly #caughtUp = new Map<string, number>();
   #unfit: readonly string[] | undefined;
 
-  constructor(state: CoreState, replication: Replication, proposals: Proposals) {
+  constructor(
+    state: CoreState,
+    replication: Replication,
+    proposals: Proposals,
+    keeper: DirectoryKeeper,
+  ) {
+    this.#keeper = keeper;
     this.#state = state;
     this.#replication = replication;
     this.#proposals = proposals;
@@ -72,6 +80,7 @@ export class Reconfiguration {
     for (const { id, promote } of members) if (promote === true) this.#replication.peerAwaits(id);
     const ready = members.filter((member) => this.#isReady(member));
     this.#checkedAt = now;
+    if (this.#notNow() === null) this.#keepDirectories();
     if (ready.length > 0 && this.#notNow() === null) {
       this.#start({ promote: ready.map(({ id }) => id) });
     }
@@ -100,6 +109,16 @@ export class Reconfiguration {
     const reason = 'leadership was lost in the middle of the change';
     this.#state.respond(this.#request, { type: 'indeterminate', reason });
     this.#request = null;
+  }
+
+  #keepDirectories(): void {
+    const upkeep = this.#keeper.next();
+    if (upkeep?.type === 'rebuild') this.#start({ rebuild: upkeep.voters });
+    else if (upkeep?.type === 'record') this.#append(upkeep.next);
+    else if (upkeep?.type === 'noop') {
+      this.#proposals.append('noop', [new Uint8Array(0)]);
+      this.#replication.sendToAll();
+    }
   }
 
   /** Says why no change can start now, or returns null. */

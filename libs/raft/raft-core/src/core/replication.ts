@@ -1,13 +1,16 @@
 import { invariant } from '../errors.ts';
 import { CommitOffers } from './commit-offers.ts';
 import type { CoreState } from './core-state.ts';
+import { expectationOf, recordOf } from './directories/records.ts';
 import type { RaftEvent } from './events.ts';
-import type { AppendResponse, SnapshotResponse } from './messages.ts';
+import type { AppendRequest, AppendResponse, Expectation, SnapshotResponse } from './messages.ts';
 import { Progress } from './progress.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import type { PeerStatus } from './status.ts';
 import { TrailingPeers } from './trailing-peers.ts';
-import type { Entry, LogIndex, NodeId, PeerMode } from './types.ts';
+import type { DirectoryRecord, Entry, LogIndex, NodeId, PeerMode } from './types.ts';
+
+type Held = Pick<DirectoryRecord, 'heldIndex' | 'heldTerm'>;
 
 /**
  * The sending side of replication, on a leader: determines what to send to each peer and when, and
@@ -115,6 +118,23 @@ export class Replication {
   /** The index that a read must wait for. It may not be committed yet; see `CommitOffers`. */
   get readIndex(): LogIndex {
     return this.#offers.readIndex;
+  }
+
+  /** The last committed entry that the recorded directory of a member is known to have synced. */
+  heldBy({ member, heldIndex, heldTerm }: DirectoryRecord): Held {
+    const { log, id } = this.#state;
+    const synced = member === id ? log.persistedIndex : (this.#peers.get(member)?.matchIndex ?? 0);
+    const index = Math.min(synced, log.commitIndex);
+    if (index <= heldIndex) return { heldIndex, heldTerm };
+    return { heldIndex: index, heldTerm: log.termAt(index) ?? 0 };
+  }
+
+  /** The field that tells a peer what this leader knows of its directory. */
+  expectationOf(peer: NodeId): { expects?: Expectation } {
+    const { membership } = this.#state;
+    const { expects } = expectationOf(membership, peer);
+    const record = recordOf(membership, peer);
+    return expects ? { expects: { ...expects, ...(record && this.heldBy(record)) } } : {};
   }
 
   pauseOffers(): void {
@@ -393,13 +413,13 @@ export class Replication {
     }
     const { commitIndex } = log;
     const syncedIndex = progress.offeredIndex;
-    this.#state.send(
-      progress.id,
+    const append: AppendRequest =
       syncedIndex > commitIndex
         ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex }
-        : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex },
-      null,
-    );
+        : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex };
+    // A peer that has accepted a probe has passed the check.
+    const expectation = progress.mode === 'probe' ? this.expectationOf(progress.id) : null;
+    this.#state.send(progress.id, expectation ? { ...append, ...expectation } : append, null);
     if (syncedIndex > commitIndex) progress.sentOfferedIndex = syncedIndex;
     progress.sentCommitIndex = commitIndex;
     if (progress.sendsLeft > 0) progress.sendsLeft--;

@@ -47,9 +47,20 @@ export interface RaftStatus {
   readonly peers: readonly PeerStatus[];
   /** Whether this leader still sends entries to a removed member, to tell it of its removal. */
   readonly hasPartingPeers?: boolean;
+  /**
+   * The members that have last answered this leader or candidate from other directories than the
+   * recorded ones. Missing if there are none.
+   */
+  readonly uncounted?: readonly NodeId[];
+  /** Whether this node does not campaign, because it lacks a log that it knows to exist. */
+  readonly isCatchingUp?: boolean;
 }
 
-export function statusOf(state: CoreState, replication: Replication): RaftStatus {
+export function statusOf(
+  state: CoreState,
+  replication: Replication,
+  uncounted: readonly NodeId[],
+): RaftStatus {
   const { log, id, role, term, votedFor, leader, membership, writeFailed } = state;
   return {
     id,
@@ -69,5 +80,7 @@ export function statusOf(state: CoreState, replication: Replication): RaftStatus
     ...(state.isDiskSlow && { isDiskSlow: true }),
     peers: replication.status(),
     ...(replication.hasPartingPeers && { hasPartingPeers: true }),
+    ...(uncounted.length > 0 && { uncounted }),
+    ...(state.isCatchingUp && { isCatchingUp: true }),
   };
 }

@@ -1,6 +1,12 @@
 /** Identifies a member for its whole life. Never reused for another machine. */
 export type NodeId = string;
 
+/**
+ * Names the storage of a member: a whole number from 1 to 2^53 - 1, drawn at random when the storage
+ * is created, and lost together with it.
+ */
+export type DirectoryId = number;
+
 /** Raft term: a safe integer, starting at 0 before the first election. */
 export type Term = number;
 
@@ -72,12 +78,37 @@ export interface Membership {
    * old ones are forgotten.
    */
   readonly removed?: readonly NodeId[];
+  /** Missing until a leader has recorded them; see `RaftConfig.directory`. */
+  readonly directories?: Directories;
+}
+
+/** The directories of the members. A vote or an acknowledgment counts only from one of these. */
+export interface Directories {
+  /** Names the history of the cluster. It is the directory of the leader that began the records. */
+  readonly origin: DirectoryId;
+  /** Whether each node still takes the addresses from its initial members. */
+  readonly hasInitialAddresses: boolean;
+  /** A member that no leader has met yet has none. */
+  readonly records: readonly DirectoryRecord[];
+}
+
+export interface DirectoryRecord {
+  readonly member: NodeId;
+  readonly directory: DirectoryId;
+  /** A committed entry that the directory has acknowledged, or 0. An old copy may lack it. */
+  readonly heldIndex: LogIndex;
+  /** The term of that entry, or 0 if it is not known. */
+  readonly heldTerm: Term;
+  /** The member had another directory, and has not been promoted since. */
+  readonly isReplacement?: boolean;
 }
 
 /** A member to be added, with its address for peers. */
 export interface NewMember {
   readonly id: NodeId;
   readonly address: string;
+  /** Where directories are recorded, this lets a new voter count before a leader has met it. */
+  readonly directory?: DirectoryId;
 }
 
 /**

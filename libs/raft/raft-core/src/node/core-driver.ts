@@ -66,7 +66,7 @@ export class CoreDriver {
     this.#ticker = new Ticker(settings.clock, settings.config.heartbeatIntervalMs, {
       isIdle: () => this.core.isIdle,
       tick: (event) => {
-        this.step(this.#withUnfit(event));
+        this.step(this.#withHolds(event));
         this.snapshots?.tick(event.now);
         if (this.core.isDiskSlow && this.core.role === 'leader') host.leadsSlowly();
       },
@@ -116,7 +116,7 @@ export class CoreDriver {
     let effects: readonly RaftEffect[];
     try {
       if (this.#ticker.isIdle && event.type !== 'tick') {
-        this.#stepCore(this.#withUnfit({ type: 'tick', now: this.#settings.clock.now() }));
+        this.#stepCore(this.#withHolds({ type: 'tick', now: this.#settings.clock.now() }));
       }
       effects = this.#stepCore(event);
     } catch (error) {
@@ -241,6 +241,13 @@ export class CoreDriver {
       },
       failed: (error) => this.#host.notify({ type: 'snapshotFailed', error }),
     });
+  }
+
+  #withHolds(tick: Extract<RaftEvent, { type: 'tick' }>): RaftEvent {
+    const isHeld =
+      this.core.membership.directories === undefined &&
+      this.#settings.options.mayRecordDirectories?.() === false;
+    return this.#withUnfit(isHeld ? { ...tick, holdsDirectories: true } : tick);
   }
 
   #withUnfit(tick: Extract<RaftEvent, { type: 'tick' }>): RaftEvent {

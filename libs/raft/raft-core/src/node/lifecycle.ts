@@ -116,6 +116,9 @@ export class Lifecycle {
       notify: (notification) => {
         if (notification.type === 'membership') this.#peers.follow(notification.membership);
         this.#host.notify(notification);
+        if (notification.type !== 'oldCopy') return;
+        const text = `${notification.peer} knows that it has held entry ${notification.heldIndex}`;
+        this.#fail(new RaftError('RAFT_OLD_COPY', text), 'the storage is an old copy');
       },
       writeFailed: (cause) => this.#writeFailed(cause),
       failed: (cause, what) => this.#fail(cause, what),

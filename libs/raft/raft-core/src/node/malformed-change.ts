@@ -1,8 +1,9 @@
+import { isDirectoryId } from '../core/config.ts';
 import type { MembershipChange, NewMember } from '../core/types.ts';
 
 const isId = (id: unknown): boolean => typeof id === 'string';
 const isMember = (member?: Partial<NewMember>): boolean =>
-  isId(member?.id) && isId(member?.address);
+  isId(member?.id) && isId(member?.address) && isDirectoryId(member?.directory ?? 1);
 
 const ids = { fits: isId, text: 'strings' };
 const members = { fits: isMember, text: 'objects with the strings id and address' };

@@ -11,7 +11,7 @@ import type { Clock } from '../ports/clock.ts';
  * than this.
  */
 const missedTermsMax = 1_000_000;
-/** The limit for a node without members, which cannot know how old its cluster is. */
+/** The limit for a node without a log, which cannot know how old its cluster is. */
 const firstTermMax = 2 ** 50;
 
 export const notAMember = 'its sender is not a member';
@@ -69,8 +69,8 @@ export class MessageGuard {
   }
 
   get #termMax(): Term {
-    const { term, membership } = this.#core;
-    return membership.members.length === 0 ? firstTermMax : term + missedTermsMax;
+    const { term, lastIndex } = this.#core;
+    return lastIndex === 0 ? firstTermMax : term + missedTermsMax;
   }
 
   #hearsLeader(): boolean {

@@ -1,5 +1,5 @@
 import { raftConfig } from '../core/config.ts';
-import type { LeaseReads, RaftConfig, RaftLimits } from '../core/config.ts';
+import type { DirectoryConfig, LeaseReads, RaftConfig, RaftLimits } from '../core/config.ts';
 import type { RaftEffect, RaftEvent } from '../core/events.ts';
 import type { LogIndex, Member, NodeId, Random } from '../core/types.ts';
 import { RaftError } from '../errors.ts';
@@ -21,6 +21,17 @@ export interface RaftNodeOptions {
    */
   readonly members: readonly Member[];
   readonly storage: LogStorage;
+  /**
+   * Makes the storage a part of this member's identity, so that its loss is harmless. See
+   * `RaftConfig.directory`. If the storage turns out to be an old copy, the node fails, and the
+   * `cause` has the code `RAFT_OLD_COPY`.
+   */
+  readonly directory?: DirectoryConfig;
+  /**
+   * Whether a leader may begin to record directories. Return false during a rolling upgrade, until
+   * all members have `directory` and none will go back. Default: it may.
+   */
+  readonly mayRecordDirectories?: () => boolean;
   readonly transport: Transport;
   readonly stateMachine: StateMachine;
   /**

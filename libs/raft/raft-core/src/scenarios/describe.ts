@@ -148,6 +148,9 @@ export function describeNotification(
         : null;
     case 'diskPace':
       return `finds its disk ${notification.isSlow ? 'slow' : 'quick again'}`;
+    case 'directoryReplaced':
+    case 'oldCopy':
+    case 'otherCluster':
     case 'peerBusy':
     case 'leader':
       return null;

@@ -1,4 +1,4 @@
-import type { Entry, LogIndex, NodeId, SnapshotMeta, Term } from '@kiwi/raft-core';
+import type { DirectoryId, Entry, LogIndex, NodeId, SnapshotMeta, Term } from '@kiwi/raft-core';
 import type { CommittedLog } from './committed-log.ts';
 import { isSameContent } from './log-checker.ts';
 import type { MembershipChecker } from './membership-checker.ts';
@@ -113,8 +113,10 @@ export class CommitChecker {
     const last = log.entry(index);
     if (last === undefined) return;
     const durable = this.#durableOn(last, node.role === 'leader' ? node.term : last.term);
-    if (!this.#memberships.isMajority(node, (id) => durable.has(id))) {
-      const where = [...durable].join(' ');
+    const holds = (member: NodeId, recorded?: DirectoryId) =>
+      durable.some(({ id, directory }) => id === member && directory === (recorded ?? directory));
+    if (!this.#memberships.isMajority(node, holds)) {
+      const where = durable.map(({ id }) => id).join(' ');
       violated('commit-quorum', `${node.id} commits ${index}@${last.term}, durable on ${where}`);
     }
     if (last.term !== node.term) {
@@ -133,13 +135,13 @@ export class CommitChecker {
    * The nodes that have both the entry and its committer's term on disk. A copy on a node of an
    * earlier term does not count, because a leader of that term may still overwrite it.
    */
-  #durableOn(entry: Entry, term: Term): ReadonlySet<NodeId> {
-    const holders = new Set<NodeId>();
-    for (const { id, disk } of this.#nodes) {
-      if (disk.durableHardState.term < term) continue;
-      if (this.#committed.termIn(disk.durableLog, entry.index) === entry.term) holders.add(id);
-    }
-    return holders;
+  #durableOn(entry: Entry, term: Term): readonly { id: NodeId; directory: DirectoryId }[] {
+    const holds = ({ disk }: Pick<ObservedNode, 'disk'>) =>
+      disk.durableHardState.term >= term &&
+      this.#committed.termIn(disk.durableLog, entry.index) === entry.term;
+    return this.#nodes.flatMap(({ id, disk, volumes = [{ directory: 0, disk }] }) =>
+      volumes.filter(holds).map(({ directory }) => ({ id, directory })),
+    );
   }
 
   #presentLeadersHold(node: ObservedNode, last: Entry): void {

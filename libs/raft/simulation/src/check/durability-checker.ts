@@ -1,5 +1,6 @@
 import type { LogIndex, NodeId, RaftMessage, Term } from '@kiwi/raft-core';
 import type { CommittedLog } from './committed-log.ts';
+import { voteOf } from './observed-node.ts';
 import type { ObservedNode } from './observed-node.ts';
 import { violated } from './violation-error.ts';
 
@@ -33,10 +34,10 @@ export class DurabilityChecker {
         `${node.id} sends ${type} of term ${term} with term ${durable.term} on its disk`,
       );
     }
-    if (type === 'vote' && durable.votedFor !== node.id) {
+    if (type === 'vote' && voteOf(durable) !== node.id) {
       violated('durable-before-send', `${node.id} campaigns, its own vote is not on its disk`);
     }
-    if (type === 'voteResponse' && message.granted && durable.votedFor !== to) {
+    if (type === 'voteResponse' && message.granted && voteOf(durable) !== to) {
       violated('durable-before-send', `${node.id} grants ${to} a vote that is not on its disk`);
     }
     if (type === 'appendResponse' && message.success)

@@ -1,5 +1,6 @@
 import type { HardState, NodeId, RaftMessage, Term } from '@kiwi/raft-core';
 import type { CommittedLog } from './committed-log.ts';
+import { voteOf } from './observed-node.ts';
 import type { ObservedNode } from './observed-node.ts';
 import { violated } from './violation-error.ts';
 
@@ -64,7 +65,7 @@ export class ElectionChecker {
       term: durable.term,
       leads: -1,
       writtenTerm: durable.term,
-      writtenVote: durable.votedFor,
+      writtenVote: voteOf(durable),
     };
   }
 
@@ -78,14 +79,14 @@ export class ElectionChecker {
       );
     }
     const sameTerm = hardState.term === seen.writtenTerm;
-    if (sameTerm && seen.writtenVote !== null && hardState.votedFor !== seen.writtenVote) {
+    if (sameTerm && seen.writtenVote !== null && voteOf(hardState) !== seen.writtenVote) {
       violated(
         'vote-changed',
         `${node.id} in term ${hardState.term}: ${seen.writtenVote}, then ${hardState.votedFor}`,
       );
     }
     seen.writtenTerm = hardState.term;
-    seen.writtenVote = hardState.votedFor;
+    seen.writtenVote = voteOf(hardState);
   }
 
   /**

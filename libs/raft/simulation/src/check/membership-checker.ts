@@ -1,4 +1,11 @@
-import type { Entry, LogIndex, NodeId, SnapshotMeta, StoredMembership } from '@kiwi/raft-core';
+import type {
+  DirectoryId,
+  Entry,
+  LogIndex,
+  NodeId,
+  SnapshotMeta,
+  StoredMembership,
+} from '@kiwi/raft-core';
 import type { Persist } from '../disk/log-image.ts';
 import type { CommittedLog } from './committed-log.ts';
 import type { ObservedNode } from './observed-node.ts';
@@ -11,6 +18,8 @@ interface Version {
   readonly outgoing: readonly NodeId[];
   /** The nodes that were members before. */
   readonly removed: readonly NodeId[];
+  /** Missing if any directory counts. */
+  readonly directories?: ReadonlyMap<NodeId, DirectoryId>;
 }
 
 /**
@@ -39,6 +48,12 @@ export class MembershipChecker {
   get removed(): readonly NodeId[] {
     const { removed, outgoing } = this.#history.at(-1) ?? this.#first;
     return outgoing.length === 0 ? removed : removed.filter((id) => !outgoing.includes(id));
+  }
+
+  /** The newest committed entry of kind `membership`, or null. */
+  get lastCommitted(): Entry | null {
+    const { index } = this.#history.at(-1) ?? this.#first;
+    return this.#committed.entry(index);
   }
 
   /** Call for each entry that becomes committed. */
@@ -103,12 +118,20 @@ export class MembershipChecker {
 
   /**
    * Whether the nodes for which `has` is true form a majority of the latest membership in this
-   * node's log up to the index `at`.
+   * node's log up to the index `at`. It also gets the recorded directory, if there are records.
    */
-  isMajority(node: ObservedNode, has: (id: NodeId) => boolean, at = Infinity): boolean {
+  isMajority(
+    node: ObservedNode,
+    has: (id: NodeId, directory?: DirectoryId) => boolean,
+    at = Infinity,
+  ): boolean {
     const versions = this.#versions[node.position];
-    const { voters, outgoing } = versions?.findLast(({ index }) => index <= at) ?? this.#first;
-    return isMajorityOf(voters, has) && (outgoing.length === 0 || isMajorityOf(outgoing, has));
+    const { voters, outgoing, directories } =
+      versions?.findLast(({ index }) => index <= at) ?? this.#first;
+    const counts = (id: NodeId) => directories?.has(id) !== false && has(id, directories?.get(id));
+    return (
+      isMajorityOf(voters, counts) && (outgoing.length === 0 || isMajorityOf(outgoing, counts))
+    );
   }
 
   #latest(node: ObservedNode): Version {
@@ -123,6 +146,11 @@ export class MembershipChecker {
     const same = isSame(voters, next.voters);
     const again = next.members.find((id) => before.removed.includes(id));
     if (again !== undefined) violated('membership-change', `${where}: ${again} was removed before`);
+    for (const id of [...voters, ...before.outgoing]) {
+      const recorded = before.directories?.get(id);
+      if (recorded === undefined || (next.directories?.get(id) ?? recorded) === recorded) continue;
+      violated('membership-change', `${where}: the voter ${id} gets another directory`);
+    }
     if (next.voters.length === 0) violated('membership-change', `${where}: nobody votes`);
     if (before.outgoing.length > 0) {
       if (outgoing.length > 0 || !same) {
@@ -141,18 +169,29 @@ function isMembership({ kind }: Entry): boolean {
 }
 
 /**
- * Parses the entry's own bytes: [format, [[id, address, role], ...], outgoing, leaving, removed].
+ * Parses the entry's own bytes: [format, [[id, address, role], ...], outgoing, leaving, removed],
+ * and in the second format [origin, flag, [[id, directory, ...], ...]] after them.
  */
 function version({ index, data }: StoredMembership): Version {
-  const [, members, outgoing, , removed] = JSON.parse(new TextDecoder().decode(data)) as readonly [
+  const [, members, outgoing, , removed, recorded] = JSON.parse(
+    new TextDecoder().decode(data),
+  ) as readonly [
     number,
     readonly (readonly [id: NodeId, address: string, role: string])[],
     readonly NodeId[],
     unknown,
     readonly NodeId[],
+    (readonly [unknown, unknown, readonly (readonly [NodeId, DirectoryId])[]])?,
   ];
   const voters = members.filter(([, , role]) => role === 'v').map(([id]) => id);
-  return { index, members: members.map(([id]) => id), voters, outgoing, removed };
+  return {
+    index,
+    members: members.map(([id]) => id),
+    voters,
+    outgoing,
+    removed,
+    ...(recorded && { directories: new Map(recorded[2]) }),
+  };
 }
 
 function isMajorityOf(ids: readonly NodeId[], has: (id: NodeId) => boolean): boolean {

@@ -1,4 +1,5 @@
 import type {
+  DirectoryId,
   HardState,
   LogIndex,
   NodeId,
@@ -39,6 +40,16 @@ export interface ObservedNode {
     readonly durableLog: LogView;
     readonly durableHardState: HardState;
   };
+  /** Every volume that it has had. What a lost one has acknowledged may still be counted. */
+  readonly volumes?: readonly {
+    readonly directory: DirectoryId;
+    readonly disk: ObservedNode['disk'];
+  }[];
   /** Metadata of the newest durable snapshot. */
   readonly snapshot: SnapshotMeta | null;
+}
+
+/** The stored vote. A node that waits for a log keeps a note in front of it. */
+export function voteOf({ votedFor }: HardState): NodeId | null {
+  return votedFor?.replace(/^\(.*\)/, '') || null;
 }

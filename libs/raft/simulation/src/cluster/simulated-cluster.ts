@@ -9,7 +9,7 @@ import type { DiskFaults } from '../disk/disk-faults.ts';
 import type { NetworkFaults } from '../network/network-faults.ts';
 import { SimulatedNetwork } from '../network/simulated-network.ts';
 import { noSnapshotFaults } from '../node/node-options.ts';
-import type { SimulatedNode } from '../node/simulated-node.ts';
+import type { SimulatedNode, Volume } from '../node/simulated-node.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { Trace } from '../trace/trace.ts';
 import { defaultBehaviour, defaultBounds, defaultTiming, noFaults } from './cluster-options.ts';
@@ -70,6 +70,7 @@ export class SimulatedCluster {
       incarnationOf: (node) => all[node]?.incarnation ?? 0,
       send: (from, to, message) => this.#network.send(from, this.#roster.position(to), message),
       die: (node) => this.#die(`n${node + 1}`),
+      startOver: (node) => this.#startOver(this.node(`n${node + 1}`)),
       newRequestId: () => ++this.#lastRequestId,
     });
     this.#roster = new Roster(all, { ...options, timing: this.timing, age }, faults, random, world);
@@ -242,6 +243,17 @@ export class SimulatedCluster {
     this.#network.nodeDown(node.position);
   }
 
+  /** Kills a node, and gives it an empty volume, a former one, or one of `copyVolume`. */
+  replaceVolume(id: NodeId, volume?: Volume): void {
+    const node = this.node(id);
+    this.crash(id);
+    node.mount(volume);
+    this.#note(
+      node.position,
+      `mounts ${volume?.isCopy ? 'a copy of ' : ''}${node.volume.directory}`,
+    );
+  }
+
   /** Starts a crashed node from its disk. */
   restart(id: NodeId): void {
     const node = this.node(id);
@@ -358,6 +370,14 @@ export class SimulatedCluster {
     this.crash(id);
     this.after(this.timing.heartbeatIntervalMs, () => {
       if (this.nodes.some((node) => node.id === id)) this.restart(id);
+    });
+  }
+
+  #startOver({ id, volume }: SimulatedNode): void {
+    if (!volume.isCopy) violated('status-consistent', `${id} takes its volume for an old copy`);
+    this.after(0, () => {
+      this.replaceVolume(id);
+      this.restart(id);
     });
   }
 

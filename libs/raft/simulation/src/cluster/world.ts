@@ -127,12 +127,13 @@ interface NodeSurroundings {
   incarnationOf(node: number): number;
   send(from: number, to: NodeId, message: RaftMessage): void;
   die(node: number): void;
+  startOver(node: number): void;
   newRequestId(): RequestId;
 }
 
 /** What a node can see of the cluster. */
 export function nodeWorld(around: NodeSurroundings): NodeWorld {
-  const { time, trace, checker, peaks, send, die, newRequestId } = around;
+  const { time, trace, checker, peaks, send, die, startOver, newRequestId } = around;
   return {
     get nowMs() {
       return time.now;
@@ -141,6 +142,7 @@ export function nodeWorld(around: NodeSurroundings): NodeWorld {
     peaks,
     send,
     die,
+    startOver,
     newRequestId,
     schedule: (delayMs, node, action) => {
       const incarnation = around.incarnationOf(node);

@@ -77,6 +77,13 @@ export class SimulatedDisk {
     this.#log = this.#durableLog.copy();
   }
 
+  /** Gives an unused disk what is durable on another one. */
+  copyFrom(other: SimulatedDisk): void {
+    this.#durableHardState = other.#durableHardState;
+    this.#durableLog = other.#durableLog.copy();
+    this.#log = other.#durableLog.copy();
+  }
+
   write(batch: Persist): void {
     this.#log.write(batch);
     if (!this.faults.pipelined && this.#underWay.length > 0) {

@@ -1,4 +1,5 @@
 import { ageMutants } from './age-mutants.ts';
+import { directoryMutants } from './directory-mutants.ts';
 import { electionMutants } from './election-mutants.ts';
 import { followerCommitMutants } from './follower-commit-mutants.ts';
 import { leaseMutants } from './lease-mutants.ts';
@@ -20,4 +21,5 @@ export const allMutants: readonly Mutant[] = [
   ...snapshotMutants,
   ...transferMutants,
   ...ageMutants,
+  ...directoryMutants,
 ];

@@ -155,7 +155,7 @@ export const replicationMutants: readonly Mutant[] = [
     also: [
       {
         file: 'log-receiver.ts',
-        find: 'if (request.commitIndex <= log.lastIndex) this.#state.commitTo(request.commitIndex);',
+        find: 'if (request.commitIndex <= verifiedIndex) this.#state.commitTo(request.commitIndex);',
         replace: '',
       },
     ],

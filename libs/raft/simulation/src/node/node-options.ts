@@ -46,6 +46,8 @@ export interface NodeWorld {
   schedule(delayMs: number, node: number, action: NodeAction): void;
   /** Kills the node's process now and restarts it a little later. */
   die(node: number): void;
+  /** The node has found that its volume is an old copy. It restarts on an empty one. */
+  startOver(node: number): void;
   /** Returns an unused id. */
   newRequestId(): RequestId;
   /** Adds a note to the trace. `text` is only called if text is kept. */
@@ -68,6 +70,8 @@ export interface NodeOptions {
   readonly config: RaftConfig;
   /** The initial members; empty for a node that waits to be added. */
   readonly membership: Membership;
+  /** Null if the core knows nothing of directories. */
+  readonly bootstrap: 'majority' | 'all' | null;
   readonly age: ClusterAge;
   /** Null for an empty disk. */
   readonly past: Past | null;

@@ -1,5 +1,6 @@
 import { isControlMessage } from '@kiwi/raft-core';
 import type {
+  DirectoryId,
   LogIndex,
   Membership,
   NodeId,
@@ -12,6 +13,7 @@ import type {
 import type { PendingRequest } from '../application/request.ts';
 import type { SimulatedStateMachine } from '../application/simulated-state-machine.ts';
 import { ViolationError } from '../check/violation-error.ts';
+import type { DiskFaults } from '../disk/disk-faults.ts';
 import { SimulatedDisk } from '../disk/simulated-disk.ts';
 import { SimulatedSnapshotStore } from '../disk/simulated-snapshot-store.ts';
 import type {
@@ -36,12 +38,21 @@ function laneOf(action: NodeAction): string {
   return event.type === 'propose' || event.type === 'readIndex' ? 'clients' : event.type;
 }
 
+/** A directory with all that a node stores. */
+export interface Volume {
+  readonly directory: DirectoryId;
+  readonly disk: SimulatedDisk;
+  readonly snapshotStore: SimulatedSnapshotStore;
+  /** Whether it is a copy of a volume that has gone on since. */
+  readonly isCopy: boolean;
+}
+
 /** One node, member or not: its disk, its clock, and the successive runs of its process. */
 export class SimulatedNode implements RunningNode {
   readonly id: NodeId;
   readonly position: number;
-  readonly disk: SimulatedDisk;
-  readonly snapshotStore: SimulatedSnapshotStore;
+  /** Every volume that it has had, with the present one last. */
+  readonly volumes: Volume[] = [];
   /** Can change while the node runs. */
   snapshotFaults: Pick<SnapshotBehaviour, 'failureRate' | 'crashRate'>;
   /** Can change while the node runs. */
@@ -62,20 +73,42 @@ export class SimulatedNode implements RunningNode {
     this.position = options.position;
     this.behaviour = options.behaviour;
     this.snapshotFaults = options.snapshots ?? noSnapshotFaults;
-    const { world, position } = options;
-    this.disk = new SimulatedDisk(
-      options.diskFaults,
-      options.random,
-      () => world.nowMs,
-      (delayMs) => world.schedule(delayMs, position, { type: 'writeDone' }),
-    );
-    this.snapshotStore = new SimulatedSnapshotStore(options.random);
+    this.volumes.push(this.#newVolume(options.diskFaults));
     const { past } = options;
     if (past !== null) this.disk.preload(past.hardState, past.snapshot?.meta ?? null);
     if (past?.snapshot) {
       this.snapshotStore.begin(past.snapshot);
       this.snapshotStore.complete();
     }
+  }
+
+  get volume(): Volume {
+    return this.volumes.at(-1) as Volume;
+  }
+
+  get disk(): SimulatedDisk {
+    return this.volume.disk;
+  }
+
+  get snapshotStore(): SimulatedSnapshotStore {
+    return this.volume.snapshotStore;
+  }
+
+  /** What a snapshot of the device would hold now. */
+  copyVolume(): Volume {
+    const { disk, snapshotStore } = this.#newVolume(this.disk.faults);
+    const { newest } = this.snapshotStore;
+    disk.copyFrom(this.disk);
+    if (newest !== null) snapshotStore.begin(newest);
+    snapshotStore.complete();
+    return { directory: this.volume.directory, disk, snapshotStore, isCopy: true };
+  }
+
+  /** Gives a stopped node another volume, by default an empty one. */
+  mount(volume = this.#newVolume(this.disk.faults)): void {
+    if (this.#run !== null) throw new Error(`${this.id} is running`);
+    volume.disk.faults = this.disk.faults;
+    this.volumes.push(volume);
   }
 
   /** @deprecated Use {@link snapshotStore}. */
@@ -271,8 +304,22 @@ export class SimulatedNode implements RunningNode {
     }
   }
 
+  #newVolume(faults: DiskFaults): Volume {
+    const { world, position, random } = this.#options;
+    const disk = new SimulatedDisk(
+      faults,
+      random,
+      () => world.nowMs,
+      (delayMs) => world.schedule(delayMs, position, { type: 'writeDone' }),
+    );
+    const directory = (position + 1) * 1_000_000 + this.volumes.length;
+    return { directory, disk, snapshotStore: new SimulatedSnapshotStore(random), isCopy: false };
+  }
+
   #restore(): SimulatedCore {
-    const { config, membership, random, coreFactory } = this.#options;
+    const { membership, random, coreFactory, bootstrap } = this.#options;
+    const directory = bootstrap && { id: this.volume.directory, bootstrap };
+    const config = { ...this.#options.config, ...(directory && { directory }) };
     const { clockMs: awakeMs, round, ticket, transfer } = this.#options.age;
     const counters = { awakeMs, round, ticket, transfer };
     const stored = { ...restoredState(this.disk, this.snapshot, membership), counters };

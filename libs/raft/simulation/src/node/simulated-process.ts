@@ -195,6 +195,8 @@ export class SimulatedProcess {
         this.#respond(effect);
         return;
       case 'notify':
+        if (effect.notification.type === 'oldCopy')
+          this.#options.world.startOver(this.#node.position);
         return;
     }
   }

@@ -1,6 +1,7 @@
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { NodeId } from '@kiwi/raft-core';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.ts';
+import { DiskLosses } from './disk-losses.ts';
 import { LeaseTrap } from './lease-trap.ts';
 import { MemberChanges } from './member-changes.ts';
 import type { NemesisPlan } from './plan.ts';
@@ -35,6 +36,13 @@ export class Nemesis {
     this.#repeat(plan.memberChangeEveryMs, () => this.#members.change());
     this.#repeat(plan.memberChangeEveryMs, () => this.#members.shutDownRemoved());
     this.#restartFailedDisks();
+    if (plan.diskLosses === undefined) return;
+    const losses = new DiskLosses(this.#cluster, plan.diskLosses, this.#random);
+    this.#repeat(plan.diskLosses.everyMs, () => {
+      const id = this.#victim();
+      if (!losses.strike(this.#cluster.node(id))) return;
+      this.#onceThere(plan.downMs, id, () => this.#cluster.restart(id));
+    });
   }
 
   /** Stops causing faults. Existing faults remain. */

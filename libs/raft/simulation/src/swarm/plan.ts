@@ -4,6 +4,7 @@ import type { ClusterAge } from '../age/cluster-age.ts';
 import type { SimulationFaults, SimulationTiming } from '../cluster/cluster-options.ts';
 import { noFaults } from '../cluster/cluster-options.ts';
 import type { DriverBehaviour, SnapshotBehaviour } from '../node/node-options.ts';
+import type { DiskLossPlan } from './disk-losses.ts';
 
 /** How often each kind of fault occurs, as mean times in virtual ms; null if never in this run. */
 export interface NemesisPlan {
@@ -29,6 +30,8 @@ export interface NemesisPlan {
   readonly voterChangeEveryMs: number | null;
   /** Nodes join and leave. */
   readonly memberChangeEveryMs: number | null;
+  /** Missing in a run whose cores know nothing of directories. */
+  readonly diskLosses?: DiskLossPlan & { readonly everyMs: number | null };
   /** Share of periods without new faults. Some bugs need calm. */
   readonly quietShare: number;
 }
@@ -128,6 +131,18 @@ export function withLaterAdditions(plan: SimulationPlan, random: SeededRandom): 
   const trailingPeers = random.chance(0.5);
   const slowDiskTimeoutMs = random.pick([0, 20, 200]);
   return withFollowerCommit({ ...snapshotting, trailingPeers, slowDiskTimeoutMs }, random);
+}
+
+/** Makes the cores record directories, which most such runs then lose. */
+export function withDirectories(plan: SimulationPlan, random: SeededRandom): SimulationPlan {
+  const { nemesis, quiet, timing } = plan;
+  const diskLosses = {
+    everyMs: quiet ? null : timing.electionTimeoutMaxMs * random.between(0.5, 8),
+    bootstrap: random.pick(['majority', 'all'] as const),
+    isReckless: random.chance(0.3),
+    rollsBack: (nemesis.memberChangeEveryMs ?? nemesis.voterChangeEveryMs) === null,
+  };
+  return { ...plan, nemesis: { ...nemesis, diskLosses } };
 }
 
 /** Adds follower commit. A node without it stands for one of an earlier release. */

@@ -13,7 +13,14 @@ describe('runSeed', () => {
   it.each(regressionSeeds)(
     'finds no violation in seed $seed, kept because $reason',
     ({ seed, plain }) => {
-      const options = { seed, plain, trailingPeers: false, aged: false, events: 20_000 };
+      const options = {
+        seed,
+        plain,
+        trailingPeers: false,
+        aged: false,
+        directories: false,
+        events: 20_000,
+      };
       expect(runSeed(options).violation).toBeNull();
     },
   );

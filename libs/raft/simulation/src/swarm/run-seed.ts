@@ -5,8 +5,9 @@ import { ViolationError } from '../check/violation-error.ts';
 import { SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import type { CoreFactory } from '../node/simulated-core.ts';
 import { demandService, demandServiceOfMajority, demandShortLogs, runQuietly } from './demands.ts';
+import { hasQuorumOfDirectories } from './disk-losses.ts';
 import { Nemesis } from './nemesis.ts';
-import { drawPlan, withLaterAdditions } from './plan.ts';
+import { drawPlan, withDirectories, withLaterAdditions } from './plan.ts';
 import type { SimulationPlan } from './plan.ts';
 import { ValueLog, Workload } from './workload.ts';
 
@@ -20,6 +21,8 @@ export interface SeedOptions {
   readonly trailingPeers?: boolean | undefined;
   /** Whether the seed draws an age for each counter. Default: true, unless it is `plain`. */
   readonly aged?: boolean | undefined;
+  /** Whether the cores record directories. Default: in half of the seeds that are not `plain`. */
+  readonly directories?: boolean | undefined;
   readonly keepTrace?: boolean | undefined;
   readonly coreFactory?: CoreFactory | undefined;
 }
@@ -57,7 +60,9 @@ export function runSeed(options: SeedOptions): SeedReport {
   const more = new SeededRandom(options.seed + 1);
   const chosen = options.plain === true ? drawn : withLaterAdditions(drawn, more);
   const { trailingPeers = chosen.trailingPeers, aged = options.plain !== true } = options;
-  const plan = { ...chosen, trailingPeers, age: aged ? drawClusterAge(more) : noAge };
+  const age = aged ? drawClusterAge(more) : noAge;
+  const { directories = options.plain !== true && more.chance(0.5) } = options;
+  const plan = { ...(directories ? withDirectories(chosen, more) : chosen), trailingPeers, age };
   const cluster = new SimulatedCluster({
     seed: random.uint32(),
     nodes: plan.nodes,
@@ -70,6 +75,7 @@ export function runSeed(options: SeedOptions): SeedReport {
     leaseReads: plan.leaseReads,
     trailingPeers: plan.trailingPeers,
     followerCommit: plan.followerCommit,
+    directories: plan.nemesis.diskLosses?.bootstrap,
     slowDiskTimeoutMs: plan.slowDiskTimeoutMs,
     snapshots: plan.snapshots,
     bounds: { heldMessagesMax: 2_000, scheduledMax: 10_000 },
@@ -90,16 +96,7 @@ export function runSeed(options: SeedOptions): SeedReport {
     events = cluster.events;
     workload.stop();
     nemesis.stop();
-    const { voterChangeEveryMs, memberChangeEveryMs } = plan.nemesis;
-    const sameVoters = voterChangeEveryMs === null && memberChangeEveryMs === null;
-    const someDown = random.chance(0.3) && sameVoters;
-    if (someDown) demandServiceOfMajority(cluster, workload, random);
-    cluster.recover();
-    cluster.demandConvergence();
-    demandService(cluster, workload);
-    if (plan.snapshots !== null && random.chance(0.3)) {
-      demandShortLogs(cluster, workload, plan.snapshots);
-    }
+    demandRecovery(cluster, workload, plan, random);
   } catch (error) {
     if (!(error instanceof ViolationError)) throw error;
     violation = error;
@@ -118,4 +115,28 @@ export function runSeed(options: SeedOptions): SeedReport {
     digest: cluster.trace.digest,
     lines: cluster.trace.lines,
   };
+}
+
+function demandRecovery(
+  cluster: SimulatedCluster,
+  workload: Workload,
+  plan: SimulationPlan,
+  random: SeededRandom,
+): void {
+  if (plan.nemesis.diskLosses !== undefined) {
+    cluster.recover();
+    // A cluster that has lost too many directories must only stay safe.
+    if (!cluster.settle() && !hasQuorumOfDirectories(cluster)) return;
+    cluster.demandConvergence();
+  }
+  const { voterChangeEveryMs, memberChangeEveryMs } = plan.nemesis;
+  const sameVoters = voterChangeEveryMs === null && memberChangeEveryMs === null;
+  const someDown = random.chance(0.3) && sameVoters;
+  if (someDown) demandServiceOfMajority(cluster, workload, random);
+  cluster.recover();
+  cluster.demandConvergence();
+  demandService(cluster, workload);
+  if (plan.snapshots !== null && random.chance(0.3)) {
+    demandShortLogs(cluster, workload, plan.snapshots);
+  }
 }

@@ -28,7 +28,7 @@ export class MembershipHistory {
     this.#versions = [{ index: 0, membership }];
     for (const { index, data } of memberships) {
       // A snapshot may contain the initial members of the cluster.
-      if (index === 0) this.#versions = [this.#ofSnapshot(index, data)];
+      if (index === 0) this.#versions = [this.#versionOf(index, decodeMembership(data))];
       else this.append(index, decodeMembership(data));
     }
   }
@@ -44,6 +44,11 @@ export class MembershipHistory {
     return this.#versions.slice(this.#past);
   }
 
+  /** The newest version that is known to be committed, or the initial one. */
+  get committedVersion(): MembershipVersion {
+    return this.#versions[this.#past] ?? this.current;
+  }
+
   /** The version in force at `index`, which is not below the applied index. */
   at(index: LogIndex): MembershipVersion {
     const version = this.#versions.findLast((candidate) => candidate.index <= index);
@@ -53,7 +58,7 @@ export class MembershipHistory {
 
   append(index: LogIndex, membership: Membership): void {
     invariant(index > this.current.index, 'memberships follow one another');
-    this.#versions.push({ index, membership });
+    this.#versions.push(this.#versionOf(index, membership));
   }
 
   /** Removes versions from `index` on. Returns whether the membership in force has changed. */
@@ -65,17 +70,18 @@ export class MembershipHistory {
 
   /** A snapshot has replaced the log. */
   reset({ membership: { index, data } }: SnapshotMeta): void {
-    this.#versions = [this.#ofSnapshot(index, data)];
+    this.#versions = [this.#versionOf(index, decodeMembership(data))];
     this.#past = 0;
   }
 
   /**
    * No entry records the addresses of the initial members, so each node is given them at its start.
-   * Those in a snapshot may be from before a move, and nothing would ever correct them.
+   * Those in a snapshot or beside the directories may be from before a move, and nothing would ever
+   * correct them.
    */
-  #ofSnapshot(index: LogIndex, data: Uint8Array): MembershipVersion {
-    const membership = decodeMembership(data);
-    if (index > 0) return { index, membership };
+  #versionOf(index: LogIndex, membership: Membership): MembershipVersion {
+    if (index > 0 && membership.directories?.hasInitialAddresses !== true)
+      return { index, membership };
     const members = membership.members.map((member) => {
       const given = this.#initial.members.find(({ id }) => id === member.id);
       return { ...member, address: given?.address ?? member.address };

@@ -1,4 +1,5 @@
-import type { Member, Membership, MembershipChange, NodeId } from '../types.ts';
+import { Quorum } from '../quorum.ts';
+import type { Directories, Member, Membership, MembershipChange, NodeId } from '../types.ts';
 
 /** Number of former members whose ids are remembered. */
 const removedMax = 4096;
@@ -42,18 +43,43 @@ export function planChange(current: Membership, change: MembershipChange): Plann
   const before = votersOf(current.members);
   if (votersOf(members).length === 0) return { refused: 'it would leave no voter' };
   const removed = [...(current.removed ?? []), ...remove].slice(-removedMax);
-  if (sameIds(before, votersOf(members))) {
-    return { refused: null, next: { members, outgoing: [], leaving: [], removed } };
+  const directories = current.directories && changedDirectories(current.directories, change);
+  const joint = { members, outgoing: before, removed, ...(directories && { directories }) };
+  const isRecorded = (id: NodeId) => directories?.records.some((one) => one.member === id) ?? true;
+  if (!new Quorum(leaveJoint(joint)).reached(isRecorded)) {
+    return { refused: 'too few voters would be known by their directories; add learners first' };
   }
+  if (sameIds(before, votersOf(members))) return { refused: null, next: leaveJoint(joint) };
   const leaving = current.members
     .filter(({ id, role }) => role === 'voter' && remove.includes(id))
     .map(({ id, address }) => ({ id, address }));
-  return { refused: null, next: { members, outgoing: before, leaving, removed } };
+  return { refused: null, next: { ...joint, leaving } };
 }
 
 /** The second half of a joint change: the incoming configuration alone. */
-export function leaveJoint({ members, removed = [] }: Membership): Membership {
-  return { members, outgoing: [], leaving: [], removed };
+export function leaveJoint({ members, removed = [], directories }: Membership): Membership {
+  const next = { members, outgoing: [], leaving: [], removed };
+  if (directories === undefined) return next;
+  const records = directories.records.filter(({ member }) => roleOf(next, member) !== null);
+  return { ...next, directories: { ...directories, records } };
+}
+
+function changedDirectories(directories: Directories, change: MembershipChange): Directories {
+  const { addVoters = [], addLearners = [], promote = [], readdress = [] } = change;
+  const added = [...addVoters, ...addLearners];
+  const kept = directories.records.map((record) => {
+    const { member, directory, heldIndex, heldTerm } = record;
+    return promote.includes(member) ? { member, directory, heldIndex, heldTerm } : record;
+  });
+  const named = added.flatMap(({ id: member, directory }) =>
+    directory === undefined ? [] : [{ member, directory, heldIndex: 0, heldTerm: 0 }],
+  );
+  const namesAddresses = added.length + readdress.length > 0;
+  return {
+    origin: directories.origin,
+    hasInitialAddresses: directories.hasInitialAddresses && !namesAddresses,
+    records: [...kept, ...named],
+  };
 }
 
 function reasonAgainst(current: Membership, change: MembershipChange): string | null {

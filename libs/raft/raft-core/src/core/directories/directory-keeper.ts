@@ -1,0 +1,154 @@
+import type { CoreState } from '../core-state.ts';
+import type { RaftMessage } from '../messages.ts';
+import type { Replication } from '../replication.ts';
+import type { DirectoryId, DirectoryRecord, LogIndex, Membership, NodeId } from '../types.ts';
+import { isUncounted, recordOf } from './records.ts';
+
+/** While the log grows, the records say anew after this time what each member holds. */
+const renewalMs = 60_000;
+
+/** What a leader must do next to keep the records true. */
+export type Upkeep =
+  | { readonly type: 'rebuild'; readonly voters: readonly NodeId[] }
+  | { readonly type: 'record'; readonly next: Membership }
+  | { readonly type: 'noop' };
+
+/**
+ * Learns the directories of the members from their answers, and plans their records. In effect, a
+ * member in another directory is removed and added again, so Raft's argument for membership changes
+ * covers it. `docs/directories.md` has the rules.
+ */
+export class DirectoryKeeper {
+  /** Whether the application forbids the first record at present. */
+  isHeld = false;
+  readonly #state: CoreState;
+  readonly #replication: Replication;
+  /** The directory is undefined for a member that names none. */
+  readonly #met = new Map<NodeId, { directory: DirectoryId | undefined; round: number }>();
+  /** For each member that may have restarted, an entry that no earlier copy of it can have. */
+  readonly #marks = new Map<NodeId, LogIndex>();
+  /** The peers whose connections were lost, and that have not answered since. */
+  readonly #away = new Set<NodeId>();
+  #recordedAt = -Infinity;
+
+  constructor(state: CoreState, replication: Replication) {
+    this.#state = state;
+    this.#replication = replication;
+  }
+
+  /** The members whose last answers came from directories that do not count. */
+  get uncounted(): NodeId[] {
+    const { membership } = this.#state;
+    const met = [...this.#met].filter(([id, one]) => isUncounted(membership, id, one.directory));
+    return met.map(([id]) => id);
+  }
+
+  /** Call it for every message. A leader believes only the newest answer to its heartbeats. */
+  meet(from: NodeId, message: RaftMessage): void {
+    const { role, term, peers, log } = this.#state;
+    if (role === 'leader') {
+      if (message.type !== 'heartbeatResponse' || message.term !== term) return;
+      const { directory, round } = message;
+      if (round <= (this.#met.get(from)?.round ?? 0) || !peers.includes(from)) return;
+      this.#met.set(from, { directory, round });
+      if (this.#away.delete(from)) this.#marks.set(from, log.lastIndex + 1);
+    } else if (message.type === 'preVoteResponse' || message.type === 'voteResponse') {
+      if (peers.includes(from)) this.#met.set(from, { directory: message.directory, round: 0 });
+    } else if (message.type === 'heartbeat' && this.#met.size > 0) this.#met.clear();
+  }
+
+  connectionLost(peer: NodeId): void {
+    if (this.#met.has(peer)) this.#away.add(peer);
+  }
+
+  /**
+   * This node has won an election. Returns the first entry of a new cluster, so that every member
+   * with a log knows the directories that have elected its first leader. Otherwise it is null.
+   */
+  begin(): Membership | null {
+    const { log, membership } = this.#state;
+    const first = log.lastIndex === 0 ? this.#firstRecord() : null;
+    this.#met.clear();
+    this.#away.clear();
+    this.#marks.clear();
+    this.#recordedAt = -Infinity;
+    for (const { id } of membership.members) this.#marks.set(id, log.lastIndex + 1);
+    return first;
+  }
+
+  /** Call it only when a change of the members may begin, and carry out the result. */
+  next(): Upkeep | null {
+    const { membership, config } = this.#state;
+    if (config.directory === undefined) return null;
+    const { directories, members } = membership;
+    for (const known of [this.#met, this.#marks, this.#away]) {
+      for (const id of known.keys()) if (!members.some((one) => one.id === id)) known.delete(id);
+    }
+    if (directories === undefined) {
+      const next = this.#firstRecord();
+      return next && { type: 'record', next };
+    }
+    const changed = this.uncounted.filter((id) => this.#directoryOf(id) !== undefined);
+    const { voters } = this.#state.quorum;
+    const lost = changed.filter((id) => voters.includes(id) && recordOf(membership, id));
+    if (lost.length > 0) return { type: 'rebuild', voters: lost };
+    if (changed.length === 0 && !this.#isRenewalDue()) return this.#needsEntry() ? noop : null;
+    const records = members.flatMap(({ id }): DirectoryRecord[] => {
+      const record = recordOf(membership, id);
+      if (changed.includes(id)) return [this.#replace(id, record)];
+      if (record === undefined) return [];
+      const renewed = { ...record, ...this.#replication.heldBy(record) };
+      if (renewed.heldIndex >= (this.#marks.get(id) ?? Infinity)) this.#marks.delete(id);
+      return [renewed];
+    });
+    this.#recordedAt = this.#state.now;
+    return { type: 'record', next: { ...membership, directories: { ...directories, records } } };
+  }
+
+  #directoryOf(id: NodeId): DirectoryId | undefined {
+    const { config } = this.#state;
+    return id === config.id ? config.directory?.id : this.#met.get(id)?.directory;
+  }
+
+  /** A single member has nobody who could notice a loss, so it records nothing. */
+  #firstRecord(): Membership | null {
+    const { membership, membershipIndex, quorum, config, peers } = this.#state;
+    if (config.directory === undefined || this.isHeld || peers.length === 0) return null;
+    // Such a member may be unable to read the entry.
+    if ([...this.#met.values()].some(({ directory }) => directory === undefined)) return null;
+    if (!quorum.reached((id) => this.#directoryOf(id) !== undefined)) return null;
+    const records = membership.members.flatMap(({ id: member }) => {
+      const directory = this.#directoryOf(member);
+      return directory === undefined ? [] : [{ member, directory, heldIndex: 0, heldTerm: 0 }];
+    });
+    const origin = config.directory.id;
+    const hasInitialAddresses = membershipIndex === 0;
+    return { ...membership, directories: { origin, hasInitialAddresses, records } };
+  }
+
+  #replace(member: NodeId, former: DirectoryRecord | undefined): DirectoryRecord {
+    const record = { member, directory: this.#directoryOf(member) ?? 0, heldIndex: 0, heldTerm: 0 };
+    this.#replication.beginAnew(member);
+    this.#marks.set(member, this.#state.log.lastIndex + 1);
+    if (former === undefined) return record;
+    this.#state.notify({ type: 'directoryReplaced', peer: member });
+    return { ...record, isReplacement: true };
+  }
+
+  #isRenewalDue(): boolean {
+    const { now, config, log, membership, membershipIndex } = this.#state;
+    const ageMs = now - this.#recordedAt;
+    if (ageMs >= renewalMs && log.commitIndex > membershipIndex) return true;
+    if (ageMs < config.electionTimeoutMinMs) return false;
+    return [...this.#marks].some(([id, index]) => {
+      const record = recordOf(membership, id);
+      return record && this.#replication.heldBy(record).heldIndex >= index;
+    });
+  }
+
+  #needsEntry(): boolean {
+    return [...this.#marks.values()].some((index) => index > this.#state.log.lastIndex);
+  }
+}
+
+const noop = { type: 'noop' } as const;

@@ -1,0 +1,49 @@
+import type { Mutant } from './mutant.ts';
+
+const origin = 'Kiwi 1.2: an emptied member voted, and an acknowledged write was lost';
+
+/** Bugs that only a lost or copied directory shows. */
+export const directoryMutants: readonly Mutant[] = [
+  {
+    name: 'directory-any-counts',
+    origin,
+    file: 'directories/records.ts',
+    find: 'if (record !== undefined) return record.directory !== directory;',
+    replace: 'if (record !== undefined) return false;',
+  },
+  {
+    name: 'directory-unrecorded-counts',
+    origin,
+    file: 'directories/records.ts',
+    find: 'return membership.outgoing.includes(id) || membership.members.some((one) => one.id === id);',
+    replace: 'return false;',
+  },
+  {
+    name: 'directory-never-rebuilt',
+    origin,
+    file: 'reconfiguration.ts',
+    find: "if (upkeep?.type === 'rebuild') this.#start({ rebuild: upkeep.voters });",
+    replace: "if (upkeep?.type === 'rebuild') return;",
+  },
+  {
+    name: 'directory-majority-bootstraps',
+    origin,
+    file: 'election.ts',
+    find: "config.directory?.bootstrap === 'all';",
+    replace: 'false;',
+  },
+  {
+    name: 'directory-old-copy-unnoticed',
+    origin,
+    file: 'directories/directory-checks.ts',
+    find: 'if (directory !== config.directory?.id || heldIndex <= log.commitIndex) return false;',
+    replace: 'if (directory > 0) return false;',
+  },
+  {
+    name: 'directory-new-taken-for-old-copy',
+    origin,
+    file: 'directories/directory-checks.ts',
+    find: 'directory !== config.directory?.id || heldIndex',
+    replace: 'heldIndex',
+  },
+];

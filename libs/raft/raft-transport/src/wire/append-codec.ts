@@ -1,3 +1,5 @@
+import type { Expectation } from '@kiwi/raft-core';
+import { expectationBytes, readExpectation, writeExpectation } from './expectation-codec.ts';
 import type { RaftFrame, WireEntry } from './frames.ts';
 import type { ProtoReader, ProtoWriter } from './protobuf.ts';
 import { noBytes, varintBytes } from './protobuf.ts';
@@ -14,9 +16,17 @@ const appendTag = {
   commit: 0x20,
   entry: 0x2a,
   synced: 0x30,
+  expects: 0x3a,
 };
 const entryTag = { index: 0x08, term: 0x10, kind: 0x18, data: 0x22 };
-const answerTag = { term: 0x08, success: 0x10, index: 0x18, hintIndex: 0x20, hintTerm: 0x28 };
+const answerTag = {
+  term: 0x08,
+  success: 0x10,
+  index: 0x18,
+  hintIndex: 0x20,
+  hintTerm: 0x28,
+  directory: 0x30,
+};
 
 type Append = NonNullable<RaftFrame['append']>;
 type AppendAnswer = NonNullable<RaftFrame['appendResponse']>;
@@ -43,12 +53,14 @@ export function writeAppendFrame(writer: ProtoWriter, append: Append): void {
     writer.bytes(entryTag.data, entry.data);
   }
   if (append.syncedIndex !== undefined) writer.number(appendTag.synced, append.syncedIndex);
+  if (append.expects !== undefined) writeExpectation(writer, appendTag.expects, append.expects);
 }
 
 function appendBytes(append: Append): number {
   let bytes = 4 + varintBytes(append.term) + varintBytes(append.prevLogIndex);
   bytes += varintBytes(append.prevLogTerm) + varintBytes(append.commitIndex);
   if (append.syncedIndex !== undefined) bytes += 1 + varintBytes(append.syncedIndex);
+  if (append.expects !== undefined) bytes += 2 + expectationBytes(append.expects);
   for (const entry of append.entries) {
     const size = entryBytes(entry);
     bytes += 1 + varintBytes(size) + size;
@@ -70,6 +82,7 @@ export function writeAppendAnswerFrame(writer: ProtoWriter, answer: AppendAnswer
   writer.number(answerTag.index, index);
   writer.number(answerTag.hintIndex, hintIndex);
   writer.number(answerTag.hintTerm, hintTerm);
+  if (answer.directory !== undefined) writer.number(answerTag.directory, answer.directory);
   writer.endShort();
 }
 
@@ -77,6 +90,7 @@ export function writeAppendAnswerFrame(writer: ProtoWriter, answer: AppendAnswer
 export function readAppend(reader: ProtoReader): Append {
   const end = reader.end();
   let syncedIndex: number | undefined;
+  let expects: Expectation | undefined;
   let term = 0;
   let prevLogIndex = 0;
   let prevLogTerm = 0;
@@ -90,10 +104,14 @@ export function readAppend(reader: ProtoReader): Append {
     else if (tag === appendTag.prevTerm) prevLogTerm = reader.varint();
     else if (tag === appendTag.commit) commitIndex = reader.varint();
     else if (tag === appendTag.synced) syncedIndex = reader.varint();
+    else if (tag === appendTag.expects) expects = readExpectation(reader);
     else reader.skip(tag);
   }
-  if (syncedIndex === undefined) return { term, prevLogIndex, prevLogTerm, commitIndex, entries };
-  return { term, prevLogIndex, prevLogTerm, commitIndex, entries, syncedIndex };
+  const append =
+    syncedIndex === undefined
+      ? { term, prevLogIndex, prevLogTerm, commitIndex, entries }
+      : { term, prevLogIndex, prevLogTerm, commitIndex, entries, syncedIndex };
+  return expects === undefined ? append : { ...append, expects };
 }
 
 function readEntry(reader: ProtoReader): WireEntry {
@@ -121,6 +139,7 @@ export function readAppendAnswer(reader: ProtoReader): AppendAnswer {
   let hintIndex = 0;
   let hintTerm = 0;
   let success = false;
+  let directory: number | undefined;
   while (reader.position < end) {
     const tag = reader.varint();
     if (tag === answerTag.term) term = reader.varint();
@@ -128,7 +147,9 @@ export function readAppendAnswer(reader: ProtoReader): AppendAnswer {
     else if (tag === answerTag.index) index = reader.varint();
     else if (tag === answerTag.hintIndex) hintIndex = reader.varint();
     else if (tag === answerTag.hintTerm) hintTerm = reader.varint();
+    else if (tag === answerTag.directory) directory = reader.varint();
     else reader.skip(tag);
   }
-  return { term, success, index, hintIndex, hintTerm };
+  if (directory === undefined) return { term, success, index, hintIndex, hintTerm };
+  return { term, success, index, hintIndex, hintTerm, directory };
 }

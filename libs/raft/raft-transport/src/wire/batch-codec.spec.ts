@@ -23,7 +23,38 @@ const peerCodec = peerBatchCodec(genericPeer);
 
 const number = anyCounter;
 const bytes = fc.uint8Array({ maxLength: 200 }).map((array) => Buffer.from(array));
+const expects = fc.record({
+  origin: number,
+  directory: number,
+  heldIndex: number,
+  heldTerm: number,
+});
 const raftFrame: fc.Arbitrary<RaftFrame> = fc.oneof(
+  fc.record({
+    heartbeat: fc.record({ term: number, commitIndex: number, round: number, expects }),
+  }),
+  fc.record({
+    append: fc.record({
+      term: number,
+      prevLogIndex: number,
+      prevLogTerm: number,
+      commitIndex: number,
+      entries: fc.constant([]),
+      expects,
+    }),
+  }),
+  fc.record({
+    appendResponse: fc.record({
+      term: number,
+      success: fc.boolean(),
+      index: number,
+      hintIndex: number,
+      hintTerm: number,
+      directory: number,
+    }),
+  }),
+  fc.record({ heartbeatResponse: fc.record({ term: number, round: number, directory: number }) }),
+  fc.record({ readIndex: fc.record({ term: number, id: number, directory: number }) }),
   fc.record({
     append: fc.record({
       term: number,

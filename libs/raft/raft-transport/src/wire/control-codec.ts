@@ -1,10 +1,13 @@
 import { batchFrameTag } from './append-codec.ts';
+import { readExpectation, writeExpectation } from './expectation-codec.ts';
 import type { RaftFrame } from './frames.ts';
 import type { ProtoReader, ProtoWriter } from './protobuf.ts';
 
 const frameTag = { heartbeat: 0x5a, heartbeatResponse: 0x62, read: 0x6a, readResponse: 0x72 };
-const heartbeatTag = { term: 0x08, commit: 0x10, round: 0x18 };
+const heartbeatTag = { term: 0x08, commit: 0x10, round: 0x18, expects: 0x22 };
 const answerTag = { term: 0x08, round: 0x10, priority: 0x19, followerCommit: 0x20 };
+/** It is the same in a heartbeat's answer and in a read. */
+const directoryTag = 0x28;
 /** A request has the first two fields of its response. */
 const readTag = { term: 0x08, id: 0x10, index: 0x18, stamp: 0x21 };
 
@@ -15,11 +18,12 @@ type Draft<K extends keyof RaftFrame, Body = NonNullable<RaftFrame[K]>> = {
 /** Writes one of the frames that linearizable reads wait for. Returns false for any other. */
 export function writeControlFrame(writer: ProtoWriter, frame: RaftFrame): boolean {
   if (frame.heartbeat !== undefined) {
-    const { term, commitIndex, round } = frame.heartbeat;
+    const { term, commitIndex, round, expects } = frame.heartbeat;
     writer.beginShort(batchFrameTag, frameTag.heartbeat);
     writer.number(heartbeatTag.term, term);
     writer.number(heartbeatTag.commit, commitIndex);
     writer.number(heartbeatTag.round, round);
+    if (expects !== undefined) writeExpectation(writer, heartbeatTag.expects, expects);
   } else if (frame.heartbeatResponse !== undefined) {
     const { term, round, priority, followerCommit } = frame.heartbeatResponse;
     writer.beginShort(batchFrameTag, frameTag.heartbeatResponse);
@@ -39,6 +43,8 @@ export function writeControlFrame(writer: ProtoWriter, frame: RaftFrame): boolea
     if (index !== undefined) writer.number(readTag.index, index);
     writer.double(readTag.stamp, stamp);
   } else return false;
+  const directory = (frame.heartbeatResponse ?? frame.readIndex)?.directory;
+  if (directory !== undefined) writer.number(directoryTag, directory);
   writer.endShort();
   return true;
 }
@@ -49,17 +55,18 @@ export function readControlFrame(reader: ProtoReader, tag: number): RaftFrame | 
   if (tag === frameTag.heartbeatResponse) return { heartbeatResponse: readAnswer(reader) };
   if (tag === frameTag.readResponse) return { readIndexResponse: readReadIndex(reader) };
   if (tag !== frameTag.read) return null;
-  const { term, id } = readReadIndex(reader);
-  return { readIndex: { term, id } };
+  const { term, id, directory } = readReadIndex(reader);
+  return { readIndex: directory === undefined ? { term, id } : { term, id, directory } };
 }
 
 function readHeartbeat(reader: ProtoReader): Draft<'heartbeat'> {
-  const body = { term: 0, commitIndex: 0, round: 0 };
+  const body: Draft<'heartbeat'> = { term: 0, commitIndex: 0, round: 0 };
   for (const end = reader.end(); reader.position < end;) {
     const tag = reader.varint();
     if (tag === heartbeatTag.term) body.term = reader.varint();
     else if (tag === heartbeatTag.commit) body.commitIndex = reader.varint();
     else if (tag === heartbeatTag.round) body.round = reader.varint();
+    else if (tag === heartbeatTag.expects) body.expects = readExpectation(reader);
     else reader.skip(tag);
   }
   return body;
@@ -73,19 +80,23 @@ function readAnswer(reader: ProtoReader): Draft<'heartbeatResponse'> {
     else if (tag === answerTag.round) body.round = reader.varint();
     else if (tag === answerTag.priority) body.priority = reader.double();
     else if (tag === answerTag.followerCommit) body.followerCommit = reader.varint() !== 0;
+    else if (tag === directoryTag) body.directory = reader.varint();
     else reader.skip(tag);
   }
   return body;
 }
 
-function readReadIndex(reader: ProtoReader): Draft<'readIndexResponse'> {
-  const body: Draft<'readIndexResponse'> = { term: 0, id: 0, stamp: 0 };
+type ReadFields = Draft<'readIndex'> & Draft<'readIndexResponse'>;
+
+function readReadIndex(reader: ProtoReader): ReadFields {
+  const body: ReadFields = { term: 0, id: 0, stamp: 0 };
   for (const end = reader.end(); reader.position < end;) {
     const tag = reader.varint();
     if (tag === readTag.term) body.term = reader.varint();
     else if (tag === readTag.id) body.id = reader.varint();
     else if (tag === readTag.index) body.index = reader.varint();
     else if (tag === readTag.stamp) body.stamp = reader.double();
+    else if (tag === directoryTag) body.directory = reader.varint();
     else reader.skip(tag);
   }
   return body;

@@ -21,7 +21,7 @@ const entry: fc.Arbitrary<Entry> = fc.record({
   data: payload,
 });
 const candidate = { term: position, lastLogIndex: position, lastLogTerm: position };
-const anyMessage: fc.Arbitrary<RaftMessage> = fc.oneof(
+const plainMessage: fc.Arbitrary<RaftMessage> = fc.oneof(
   fc.record({ type: fc.constant('preVote'), ...candidate }),
   fc.record({ type: fc.constant('preVoteResponse'), term: position, granted: fc.boolean() }),
   fc.record({ type: fc.constant('vote'), ...candidate, transfer: fc.boolean() }),
@@ -103,6 +103,21 @@ const anyMessage: fc.Arbitrary<RaftMessage> = fc.oneof(
   }),
   fc.record({ type: fc.constant('timeoutNow'), term: position }),
 ) as fc.Arbitrary<RaftMessage>;
+const expects = fc.record({
+  origin: position,
+  directory: position,
+  heldIndex: position,
+  heldTerm: position,
+});
+const withDirectories = fc
+  .tuple(plainMessage, position, expects)
+  .map(([message, directory, expects]) => {
+    if (/^(preVote|vote|append|heartbeat)$/.test(message.type)) return { ...message, expects };
+    return /^(snapshot|readIndexResponse|timeoutNow)$/.test(message.type)
+      ? message
+      : { ...message, directory };
+  });
+const anyMessage: fc.Arbitrary<RaftMessage> = fc.oneof(plainMessage, withDirectories);
 
 describe('the wire form of Raft messages', () => {
   test('returns the original after encoding and decoding, for any message and any batch', () => {

@@ -6,6 +6,7 @@ import type { RaftFrame, WireEntry, WireSnapshot, WireSnapshotMeta } from './fra
 export const frameOverheadBytes = 64;
 const entryOverheadBytes = 24;
 const snapshotOverheadBytes = 28;
+const expectationOverheadBytes = 24;
 
 /** These messages have the same fields in a frame. */
 const plainTypes = [
@@ -26,8 +27,8 @@ export function messageBytes(message: RaftMessage): number {
     const payloadBytes = message.chunk.data.length + message.snapshot.membership.data.length;
     return frameOverheadBytes + snapshotOverheadBytes + payloadBytes;
   }
-  if (message.type !== 'append') return frameOverheadBytes;
-  let bytes = frameOverheadBytes;
+  let bytes = frameOverheadBytes + ('expects' in message ? expectationOverheadBytes : 0);
+  if (message.type !== 'append') return bytes;
   for (const entry of message.entries) bytes += entryOverheadBytes + entry.data.length;
   return bytes;
 }
@@ -68,31 +69,25 @@ export function frameOfMessage(message: RaftMessage): RaftFrame {
  */
 export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
   if (frame.append !== undefined) {
-    const { term, prevLogIndex, prevLogTerm, commitIndex, syncedIndex } = frame.append;
+    const { term, prevLogIndex, prevLogTerm, commitIndex, syncedIndex, expects } = frame.append;
     const entries = entriesOfWire(frame.append.entries);
     if (entries === null) return null;
-    return syncedIndex === undefined
-      ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex }
-      : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex };
+    const append: RaftMessage =
+      syncedIndex === undefined
+        ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex }
+        : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex };
+    return expects === undefined ? append : { ...append, expects };
   }
   if (frame.appendResponse !== undefined) {
-    const { term, success, index, hintIndex, hintTerm } = frame.appendResponse;
-    return { type: 'appendResponse', term, success, index, hintIndex, hintTerm };
+    const { term, success, index, hintIndex, hintTerm, directory } = frame.appendResponse;
+    return directory === undefined
+      ? { type: 'appendResponse', term, success, index, hintIndex, hintTerm }
+      : { type: 'appendResponse', term, success, index, hintIndex, hintTerm, directory };
   }
-  if (frame.heartbeat !== undefined) {
-    const { term, commitIndex, round } = frame.heartbeat;
-    return { type: 'heartbeat', term, commitIndex, round };
-  }
-  if (frame.readIndex !== undefined) {
-    return { type: 'readIndex', term: frame.readIndex.term, id: frame.readIndex.id };
-  }
+  if (frame.heartbeat !== undefined) return { type: 'heartbeat', ...frame.heartbeat };
+  if (frame.readIndex !== undefined) return { type: 'readIndex', ...frame.readIndex };
   if (frame.heartbeatResponse !== undefined) {
-    const { term, round, priority, followerCommit } = frame.heartbeatResponse;
-    const answer: RaftMessage =
-      followerCommit === true
-        ? { type: 'heartbeatResponse', term, round, followerCommit }
-        : { type: 'heartbeatResponse', term, round };
-    return priority === undefined ? answer : { ...answer, priority };
+    return { type: 'heartbeatResponse', ...frame.heartbeatResponse };
   }
   if (frame.readIndexResponse !== undefined) {
     const { term, id, index, stamp } = frame.readIndexResponse;
@@ -100,7 +95,10 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
   }
   if (frame.snapshot !== undefined) return snapshotMessageOf(frame.snapshot);
   const type = plainTypes.find((one) => frame[one] !== undefined);
-  return type === undefined ? null : ({ type, ...frame[type] } as RaftMessage);
+  if (type === undefined) return null;
+  // proto-loader names each optional field that is present once more, with an underscore.
+  const fields = Object.entries(frame[type] ?? {}).filter(([name]) => !name.startsWith('_'));
+  return { type, ...Object.fromEntries(fields) } as RaftMessage;
 }
 
 function wireSnapshotOf(message: SnapshotRequest): WireSnapshot {

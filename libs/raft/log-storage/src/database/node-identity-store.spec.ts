@@ -28,6 +28,18 @@ describe('The identity of a node', () => {
     await rm(directory, { recursive: true });
   });
 
+  it('has a directory id that lasts as long as the log', async () => {
+    const id = await storage.identity.directoryId('a');
+    await storage.identity.claim({ nodeId: 'a', clusterId: 'c' });
+    await reopen();
+    expect(await storage.identity.directoryId('a')).toBe(id);
+    await expect(storage.identity.directoryId('b')).rejects.toThrow('belongs to node a');
+    await storage.close();
+    await rm(directory, { recursive: true });
+    await open();
+    expect(await storage.identity.directoryId('a')).not.toBe(id);
+  });
+
   it('has an incarnation based on the time of day, which increases with every start in any case', async () => {
     expect(await storage.identity.bumpIncarnation()).toBe(1_000_000);
     await reopen();

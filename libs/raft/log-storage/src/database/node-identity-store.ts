@@ -1,5 +1,5 @@
 import { StorageError } from '@kiwi/kernel';
-import type { NodeId } from '@kiwi/raft-core';
+import type { DirectoryId, NodeId } from '@kiwi/raft-core';
 import { encodeRecord } from './record.ts';
 import { recordKey } from './keys.ts';
 import type { BatchWriter } from './batch-writer.ts';
@@ -9,6 +9,8 @@ export interface DirectoryClaim {
   readonly nodeId: NodeId;
   /** The cluster, if it has a name. A claim without it matches any cluster. */
   readonly clusterId?: string;
+  /** See `NodeIdentityStore.directoryId`. Earlier releases keep it without knowing it. */
+  readonly directoryId?: DirectoryId;
 }
 
 /** The identity read when a directory is opened. */
@@ -75,9 +77,28 @@ export class NodeIdentityStore {
     const owner = this.#claim;
     const clusterId = claim.clusterId ?? owner?.clusterId;
     if (owner !== null && owner.clusterId === clusterId) return;
-    const merged = clusterId === undefined ? claim : { ...claim, clusterId };
+    const merged = clusterId === undefined ? claim : { ...owner, ...claim, clusterId };
     await this.#put('identity', merged);
     this.#claim = merged;
+  }
+
+  /**
+   * The id for the option `directory` of `RaftNode`. The first call draws it, and claims the
+   * directory. It is stored with the log, so that the two are lost together.
+   *
+   * @param random uniform in [0, 1)
+   * @throws StorageError `KIWI_STORAGE_FOREIGN` when the directory belongs to another node
+   */
+  async directoryId(nodeId: NodeId, random: () => number = Math.random): Promise<DirectoryId> {
+    this.check({ nodeId });
+    if (this.#claim?.directoryId !== undefined) return this.#claim.directoryId;
+    // A source may have only 32 bits in each number.
+    const directoryId =
+      Math.floor(random() * 2 ** 26) * 2 ** 26 + Math.floor(random() * 2 ** 26) + 1;
+    const claim = { ...this.#claim, nodeId, directoryId };
+    await this.#put('identity', claim);
+    this.#claim = claim;
+    return directoryId;
   }
 
   /**
@@ -85,7 +106,9 @@ export class NodeIdentityStore {
    *
    * @throws StorageError `KIWI_STORAGE_FOREIGN` when it belongs to another node.
    */
-  async changeCluster(claim: Required<DirectoryClaim>): Promise<void> {
+  async changeCluster(
+    claim: Required<Pick<DirectoryClaim, 'nodeId' | 'clusterId'>>,
+  ): Promise<void> {
     this.check({ nodeId: claim.nodeId });
     await this.#put('identity', claim);
     this.#claim = claim;

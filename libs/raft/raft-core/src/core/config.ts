@@ -67,7 +67,7 @@ export interface RaftConfig {
    * then does not count, and is rebuilt without a request. Releases before 1.3 cannot read such a
    * log. See `docs/directories.md`.
    */
-  readonly directory?: DirectoryConfig;
+  readonly ownDirectory?: DirectoryConfig;
   /** Interval of a leader's heartbeats. Default of `RaftNode`: 100. */
   readonly heartbeatIntervalMs: number;
   /**
@@ -142,7 +142,7 @@ export function raftConfig(
   const { leaseReads = null, fastFailoverDelayMaxMs = 20 } = options;
   const config: RaftConfig = {
     id: options.id,
-    ...(options.directory !== undefined && { directory: options.directory }),
+    ...(options.ownDirectory !== undefined && { ownDirectory: options.ownDirectory }),
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? 100,
     idleHeartbeatIntervalMs: options.idleHeartbeatIntervalMs ?? options.heartbeatIntervalMs ?? 100,
     electionTimeoutMinMs: options.electionTimeoutMinMs ?? 1000,
@@ -180,10 +180,11 @@ function checkConfig(config: RaftConfig): void {
     throw new RaftError('RAFT_INVALID_CONFIG', text);
   };
   if (config.id === '') refuse('the node id is empty');
-  const { id: directory, bootstrap = 'majority' } = config.directory ?? { id: 1 };
-  if (!isDirectoryId(directory)) refuse('directory.id must be a whole number from 1 to 2^53 - 1');
+  const { id: directory, bootstrap = 'majority' } = config.ownDirectory ?? { id: 1 };
+  if (!isDirectoryId(directory))
+    refuse('ownDirectory.id must be a whole number from 1 to 2^53 - 1');
   if (bootstrap !== 'majority' && bootstrap !== 'all') {
-    refuse("directory.bootstrap must be 'majority' or 'all'");
+    refuse("ownDirectory.bootstrap must be 'majority' or 'all'");
   }
   if (!(heartbeatIntervalMs > 0)) refuse('heartbeatIntervalMs must be above 0');
   if (!(idleIntervalMs(config) >= heartbeatIntervalMs)) {

@@ -1,6 +1,6 @@
 import { invariant } from '../errors.ts';
 import type { RaftConfig } from './config.ts';
-import { isUncounted } from './directories/records.ts';
+import { isUncounted } from './membership/directory-records.ts';
 import type { RaftEffect, RaftNotification, RaftResponse } from './events.ts';
 import { isSupport } from './messages.ts';
 import type { RaftMessage } from './messages.ts';
@@ -132,7 +132,7 @@ export class CoreState {
   }
   /** Whether the members in force have this node's id, but not with its directory. */
   get isUncounted(): boolean {
-    return isUncounted(this.membership, this.id, this.config.directory?.id);
+    return isUncounted(this.membership, this.id, this.config.ownDirectory?.id);
   }
   /** Whether this node waits for a log that it knows to exist. */
   get isCatchingUp(): boolean {
@@ -335,7 +335,7 @@ export class CoreState {
   }
 
   send(to: NodeId, message: RaftMessage, after: WriteTicket | null): void {
-    const directory = this.config.directory?.id;
+    const directory = this.config.ownDirectory?.id;
     const named =
       directory !== undefined && isSupport(message) ? { ...message, directory } : message;
     this.#effects.push({ type: 'send', to, message: named, after });
@@ -381,7 +381,7 @@ export class CoreState {
     if (this.#rebuild !== null || this.isUncounted) return false;
     const { versions } = this.#memberships;
     const own = versions.filter(
-      ({ membership }) => !isUncounted(membership, this.id, this.config.directory?.id),
+      ({ membership }) => !isUncounted(membership, this.id, this.config.ownDirectory?.id),
     );
     return own.some(({ membership }) => new Quorum(membership).isVoter(this.id));
   }

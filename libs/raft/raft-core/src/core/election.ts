@@ -1,7 +1,7 @@
 import { invariant } from '../errors.ts';
 import { overdueMs } from './config.ts';
 import type { CoreState } from './core-state.ts';
-import { expectationOf } from './directories/records.ts';
+import { expectationOf } from './membership/directory-records.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './messages.ts';
 import type { DirectoryId, MonotonicMs, NodeId, Term, WriteTicket } from './types.ts';
 
@@ -228,13 +228,13 @@ export class Election {
     state.setLeader(null);
     state.setRole('preCandidate');
     this.#preVotes.clear();
-    this.#preVotes.set(state.id, state.config.directory?.id);
+    this.#preVotes.set(state.id, state.config.ownDirectory?.id);
     this.restartTimer();
     const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = state.log;
     const term = state.term + 1;
     state.notify({ type: 'election', term, pre: true });
     // An empty peer that hears of a log waits for it, so a crash must not leave this one empty.
-    const isFirstWrite = state.config.directory !== undefined && state.log.persistedIndex === 0;
+    const isFirstWrite = state.config.ownDirectory !== undefined && state.log.persistedIndex === 0;
     const after = isFirstWrite ? state.writes.everything : null;
     for (const peer of state.quorum.voters) {
       if (peer === state.id) continue;
@@ -265,13 +265,13 @@ export class Election {
   /** Only an empty node votes for an empty log, so the votes of all show that none has data. */
   get #needsAll(): boolean {
     const { log, config } = this.#state;
-    return log.lastIndex === 0 && config.directory?.bootstrap === 'all';
+    return log.lastIndex === 0 && config.ownDirectory?.bootstrap === 'all';
   }
 
   /** A candidate without a log may have lost it since this node has voted for it. */
   #mayVoteAgain(from: NodeId, { lastLogIndex }: PreVoteRequest | VoteRequest): boolean {
     const { votedFor, config } = this.#state;
-    return votedFor === from && (lastLogIndex > 0 || config.directory === undefined);
+    return votedFor === from && (lastLogIndex > 0 || config.ownDirectory === undefined);
   }
 
   #areEnough(votes: { has(voter: NodeId): boolean }): boolean {

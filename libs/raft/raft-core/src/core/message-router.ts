@@ -2,7 +2,7 @@ import { invariant } from '../errors.ts';
 import type { CoreState } from './core-state.ts';
 import { findingOf } from './directories/directory-checks.ts';
 import type { DirectoryKeeper } from './directories/directory-keeper.ts';
-import { isUncounted } from './directories/records.ts';
+import { isUncounted } from './membership/directory-records.ts';
 import type { Election } from './election.ts';
 import type { ForwardedReads } from './forwarded-reads.ts';
 import type { Heartbeats } from './heartbeats.ts';
@@ -39,7 +39,7 @@ export class MessageRouter {
   }
 
   receive(from: NodeId, message: RaftMessage): void {
-    if (this.#state.config.directory !== undefined && !this.#admits(from, message)) return;
+    if (this.#state.config.ownDirectory !== undefined && !this.#admits(from, message)) return;
     const counts =
       !isSupport(message) || !isUncounted(this.#state.membership, from, message.directory);
     switch (message.type) {

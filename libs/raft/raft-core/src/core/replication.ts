@@ -1,7 +1,7 @@
 import { invariant } from '../errors.ts';
 import { CommitOffers } from './commit-offers.ts';
 import type { CoreState } from './core-state.ts';
-import { expectationOf, recordOf } from './directories/records.ts';
+import { expectationOf, recordOf } from './membership/directory-records.ts';
 import type { RaftEvent } from './events.ts';
 import type { AppendRequest, AppendResponse, Expectation, SnapshotResponse } from './messages.ts';
 import { Progress } from './progress.ts';

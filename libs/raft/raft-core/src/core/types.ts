@@ -78,7 +78,7 @@ export interface Membership {
    * old ones are forgotten.
    */
   readonly removed?: readonly NodeId[];
-  /** Missing until a leader has recorded them; see `RaftConfig.directory`. */
+  /** Missing until a leader has recorded them; see `RaftConfig.ownDirectory`. */
   readonly directories?: Directories;
 }
 
@@ -108,7 +108,7 @@ export interface NewMember {
   readonly id: NodeId;
   readonly address: string;
   /** Where directories are recorded, this lets a new voter count before a leader has met it. */
-  readonly directory?: DirectoryId;
+  readonly directoryId?: DirectoryId;
 }
 
 /**

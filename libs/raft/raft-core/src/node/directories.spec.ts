@@ -22,7 +22,7 @@ const emptyDirectory = (): Directory => ({ id: ++lastId, storage: new MemoryLogS
 
 async function start(id: NodeId, directory = directories.get(id) ?? emptyDirectory()) {
   directories.set(id, directory);
-  const own = { storage: directory.storage, directory: { id: directory.id, bootstrap } };
+  const own = { storage: directory.storage, ownDirectory: { id: directory.id, bootstrap } };
   return (await cluster.startNode(id, { ...own, ...common })).node;
 }
 

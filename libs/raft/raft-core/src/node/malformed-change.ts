@@ -3,7 +3,7 @@ import type { MembershipChange, NewMember } from '../core/types.ts';
 
 const isId = (id: unknown): boolean => typeof id === 'string';
 const isMember = (member?: Partial<NewMember>): boolean =>
-  isId(member?.id) && isId(member?.address) && isDirectoryId(member?.directory ?? 1);
+  isId(member?.id) && isId(member?.address) && isDirectoryId(member?.directoryId ?? 1);
 
 const ids = { fits: isId, text: 'strings' };
 const members = { fits: isMember, text: 'objects with the strings id and address' };

@@ -23,13 +23,13 @@ export interface RaftNodeOptions {
   readonly storage: LogStorage;
   /**
    * Makes the storage a part of this member's identity, so that its loss is harmless. See
-   * `RaftConfig.directory`. If the storage turns out to be an old copy, the node fails, and the
+   * `RaftConfig.ownDirectory`. If the storage turns out to be an old copy, the node fails, and the
    * `cause` has the code `RAFT_OLD_COPY`.
    */
-  readonly directory?: DirectoryConfig;
+  readonly ownDirectory?: DirectoryConfig;
   /**
    * Whether a leader may begin to record directories. Return false during a rolling upgrade, until
-   * all members have `directory` and none will go back. Default: it may.
+   * all members have `ownDirectory` and none will go back. Default: it may.
    */
   readonly mayRecordDirectories?: () => boolean;
   readonly transport: Transport;

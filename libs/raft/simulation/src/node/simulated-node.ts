@@ -318,8 +318,8 @@ export class SimulatedNode implements RunningNode {
 
   #restore(): SimulatedCore {
     const { membership, random, coreFactory, bootstrap } = this.#options;
-    const directory = bootstrap && { id: this.volume.directory, bootstrap };
-    const config = { ...this.#options.config, ...(directory && { directory }) };
+    const ownDirectory = bootstrap && { id: this.volume.directory, bootstrap };
+    const config = { ...this.#options.config, ...(ownDirectory && { ownDirectory }) };
     const { clockMs: awakeMs, round, ticket, transfer } = this.#options.age;
     const counters = { awakeMs, round, ticket, transfer };
     const stored = { ...restoredState(this.disk, this.snapshot, membership), counters };

@@ -35,6 +35,6 @@ function originOf(message: RaftMessage): number | undefined {
 
 function isOldCopy({ config, log }: CoreState, expects: Expectation): boolean {
   const { directory, heldIndex, heldTerm } = expects;
-  if (directory !== config.directory?.id || heldIndex <= log.commitIndex) return false;
+  if (directory !== config.ownDirectory?.id || heldIndex <= log.commitIndex) return false;
   return heldIndex > log.lastIndex || (heldTerm > 0 && log.termAt(heldIndex) !== heldTerm);
 }

@@ -2,7 +2,7 @@ import type { CoreState } from '../core-state.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { Replication } from '../replication.ts';
 import type { DirectoryId, DirectoryRecord, LogIndex, Membership, NodeId } from '../types.ts';
-import { isUncounted, recordOf } from './records.ts';
+import { isUncounted, recordOf } from '../membership/directory-records.ts';
 
 /** While the log grows, the records say anew after this time what each member holds. */
 const renewalMs = 60_000;
@@ -79,7 +79,7 @@ export class DirectoryKeeper {
   /** Call it only when a change of the members may begin, and carry out the result. */
   next(): Upkeep | null {
     const { membership, config } = this.#state;
-    if (config.directory === undefined) return null;
+    if (config.ownDirectory === undefined) return null;
     const { directories, members } = membership;
     for (const known of [this.#met, this.#marks, this.#away]) {
       for (const id of known.keys()) if (!members.some((one) => one.id === id)) known.delete(id);
@@ -107,13 +107,13 @@ export class DirectoryKeeper {
 
   #directoryOf(id: NodeId): DirectoryId | undefined {
     const { config } = this.#state;
-    return id === config.id ? config.directory?.id : this.#met.get(id)?.directory;
+    return id === config.id ? config.ownDirectory?.id : this.#met.get(id)?.directory;
   }
 
   /** A single member has nobody who could notice a loss, so it records nothing. */
   #firstRecord(): Membership | null {
     const { membership, membershipIndex, quorum, config, peers } = this.#state;
-    if (config.directory === undefined || this.isHeld || peers.length === 0) return null;
+    if (config.ownDirectory === undefined || this.isHeld || peers.length === 0) return null;
     // Such a member may be unable to read the entry.
     if ([...this.#met.values()].some(({ directory }) => directory === undefined)) return null;
     if (!quorum.reached((id) => this.#directoryOf(id) !== undefined)) return null;
@@ -121,7 +121,7 @@ export class DirectoryKeeper {
       const directory = this.#directoryOf(member);
       return directory === undefined ? [] : [{ member, directory, heldIndex: 0, heldTerm: 0 }];
     });
-    const origin = config.directory.id;
+    const origin = config.ownDirectory.id;
     const hasInitialAddresses = membershipIndex === 0;
     return { ...membership, directories: { origin, hasInitialAddresses, records } };
   }

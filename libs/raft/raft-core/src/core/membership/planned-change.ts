@@ -71,7 +71,7 @@ function changedDirectories(directories: Directories, change: MembershipChange):
     const { member, directory, heldIndex, heldTerm } = record;
     return promote.includes(member) ? { member, directory, heldIndex, heldTerm } : record;
   });
-  const named = added.flatMap(({ id: member, directory }) =>
+  const named = added.flatMap(({ id: member, directoryId: directory }) =>
     directory === undefined ? [] : [{ member, directory, heldIndex: 0, heldTerm: 0 }],
   );
   const namesAddresses = added.length + readdress.length > 0;

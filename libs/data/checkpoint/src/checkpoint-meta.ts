@@ -68,7 +68,7 @@ const formatVersions = [
 ];
 
 /** The longest record that the files of a checkpoint take, in every release. */
-export const recordBytesMax = 64 * 1024 * 1024;
+const recordBytesMax = 64 * 1024 * 1024;
 
 /**
  * The metadata of a checkpoint: its position in the log, and replicated state that is not in keys.

@@ -9,7 +9,7 @@ import { once } from 'node:events';
 const computingSpecs = [
   'kiwi-e2e/src/heap-estimates',
   'machine-simulation/src/(machines-suite|scenarios/dropped-waits)',
-  'raft/simulation/src/(check|mutants|swarm)',
+  'raft/simulation/src/(check|model|mutants|swarm)',
 ].join('|');
 const inIdleTime = `test:slow -- --runInBand --testTimeout=3600000 ${computingSpecs}`;
 

@@ -3,7 +3,7 @@ import { valueTypes } from '../../apps/kiwi-e2e/dist/bounded-memory/values.js';
 import { wholeNumber } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
 import { roundOf } from './soak-steps.mjs';
 
-const stepNames = Object.keys(roundOf(0, false));
+const stepNames = ['model', ...Object.keys(roundOf(0, false))];
 
 /** CONTRIBUTING.md explains the options. */
 export function parseSoakOptions() {

@@ -7,6 +7,10 @@ export const simulations = (first, seeds) => [
   `libs/raft/simulation/dist/soak-main.js --first=${first} --seeds=${seeds}`,
 ];
 
+/** The exhaustive search has no seed, so it runs once and is no part of a round. */
+export const modelSearch = (isShort) =>
+  `libs/raft/simulation/dist/model-main.js${isShort ? '' : ' --large'}`;
+
 export const memoryTest = (type, seed) => `${e2e}/memory-main.js --types=${type} --turn=${seed}`;
 
 /** One round with real processes, as the commands of each step. */

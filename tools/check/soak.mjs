@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { describeCounts } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
 import { previousRelease } from '../../apps/kiwi-e2e/dist/releases/release-list.js';
 import { parseSoakOptions } from './soak-options.mjs';
-import { memoryTest, roundOf, simulations } from './soak-steps.mjs';
+import { memoryTest, modelSearch, roundOf, simulations } from './soak-steps.mjs';
 
 /** An interrupted soak repeats at most this many seeds. */
 const seedsPerStep = 100;
@@ -62,7 +62,12 @@ try {
   expectSameTree();
   console.log(`Soak of commit ${commit}, on Node.js ${process.versions.node}.`);
   simulate(options);
-  if (options.minutes > 0) runProcesses(options);
+  const steps = options.steps.filter((step) => step !== 'model');
+  if (options.minutes > 0 && options.steps.includes('model')) {
+    run(modelSearch(isShort));
+    passed.model = 1;
+  }
+  if (options.minutes > 0 && steps.length > 0) runProcesses({ ...options, steps });
   for (const type of options.memory) {
     run(memoryTest(type, seed));
     passed.memory = [...(passed.memory ?? []), type];

@@ -9,7 +9,7 @@ has() { command -v "$1" >/dev/null; }
 
 packages=()
 for pair in chromium:chromium curl:curl openssl:openssl prlimit:util-linux promtool:prometheus \
-  haproxy:haproxy \
+  haproxy:haproxy spin:spin \
   ps:procps redis-cli:redis-tools redis-server:redis-server ruby:ruby sidekiq:ruby-sidekiq; do
   has "${pair%:*}" || packages+=("${pair#*:}")
 done

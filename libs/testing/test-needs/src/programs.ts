@@ -26,6 +26,7 @@ export const programs = [
   'rq',
   'ruby',
   'sidekiq',
+  'spin',
   'valkey-server-9.1',
 ] as const;
 

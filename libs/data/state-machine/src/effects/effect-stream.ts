@@ -7,6 +7,9 @@ export interface StoredEffectStream {
   readonly endsMs: number;
 }
 
+/** A stream ends here, before its offsets could be rounded. Its replicas then need a full sync. */
+const offsetMax = 2 ** 53 - 2 ** 40;
+
 /**
  * The effects of all log entries as one stream of RESP commands, for Redis replicas that follow
  * Kiwi. It is part of the replicated state: every node produces the same bytes at the same offset,
@@ -55,7 +58,8 @@ export class EffectStream {
   /** Must be called for each entry, before its commands. */
   beginEntry(nowMs: number): void {
     this.#db = -1;
-    if (this.isActive && nowMs >= this.#endsMs) this.replaceWith(null);
+    if (this.isActive && (nowMs >= this.#endsMs || this.#offset >= offsetMax))
+      this.replaceWith(null);
   }
 
   /** The effects until {@link endGroup} are one transaction. Groups may be nested. */

@@ -175,3 +175,11 @@ it('the stream ends when no entry prolongs it, and the next one has another id',
 function bytesOf(line: string): number {
   return frameOf(line).length;
 }
+
+it('begins a new stream before years of writes make its offset inexact', () => {
+  machine.effects.replaceWith({ id: 'old', offset: 2 ** 53 - 2 ** 40 - 1, endsMs: Infinity });
+  expect(apply(encodeCommand(['SET', 'k', '1']))).not.toEqual([]);
+  expect(machine.effects.id).toBe('old');
+  apply(effectsFrame.of({ id: 'new', durationMs: 60_000 }).frame);
+  expect(machine.effects.stored()).toMatchObject({ id: 'new', offset: 14 });
+});

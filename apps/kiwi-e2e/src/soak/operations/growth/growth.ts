@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { sleep } from '@kiwi/test-cluster';
+import { clusterStatus, sleep, waitUntil } from '@kiwi/test-cluster';
 import { describeCounts } from '../../../harness/command-line.ts';
 import { operate } from '../../../shards/machines.ts';
 import type { Rounds } from '../../rounds/rounds.ts';
@@ -98,6 +98,11 @@ class GrowthRun {
     const lasting = cluster.nodes.slice(0, 2);
     await this.#probes.skip(skipMs);
     await rounds.all('verify');
+    // A leader has more series and connections, so both samples must find the same roles.
+    for (const port of cluster.node(0).ports) {
+      const leads = async () => (await clusterStatus(port))?.role === 'leader';
+      await waitUntil(`node 1 leads at port ${port}`, leads, 1000 * plan.readySeconds);
+    }
     const sample = this.#print(await sampleOf(this.#stage, this.#probes, lasting));
     if (plan.heapSnapshots) for (const node of lasting) await this.#probes.ask(node, 'snapshot');
     return sample;

@@ -1,3 +1,5 @@
+import { defaultLimits } from '@kiwi/checkpoint-storage';
+
 const kibibyte = 1024;
 const mebibyte = 1024 * kibibyte;
 
@@ -10,10 +12,11 @@ const tolerances = {
   series: { unit: 'series', plus: 4 },
   checkpoint: { unit: 'bytes', plus: 16 * kibibyte },
   files: { unit: 'files', plus: 6 },
+  segments: { unit: 'files of one checkpoint', plus: defaultLimits.segmentsMax },
   restart: { unit: 'ms of CPU time', plus: 100, share: 0.5 },
 } satisfies Record<string, { unit: string; plus: number; share?: number }>;
 
-export type Measure = keyof typeof tolerances;
+type Measure = keyof typeof tolerances;
 export type Figures = Partial<Record<Measure, number>>;
 /** The figures of each node or process, by its name. */
 export type Sample = ReadonlyMap<string, Figures>;

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { ask } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import type { Stage } from '../../stage/stage.ts';
@@ -24,7 +24,7 @@ export async function sampleOf(stage: Stage, probes: Probes, nodes: readonly Kiw
     sample.set(name, {
       series: series.length,
       checkpoint: sum(sizes.map((line) => Number(line.split(' ').at(-1)))) || NaN,
-      files: filesIn(directoryOf(stage, node)),
+      ...filesIn(directoryOf(stage, node)),
     });
     for (const [process, figures] of await probes.ask<Figures>(node, 'measure')) {
       sample.set(process, { ...sample.get(process), ...figures });
@@ -60,10 +60,19 @@ async function metricsOf({ ports }: KiwiProcess): Promise<string[]> {
   return (await Promise.all(ports.map(linesOf))).flat();
 }
 
-/** Folders count too. A standalone node shares its directory with those of the driver. */
-const filesIn = (directory: string): number =>
-  readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
-    (name) => !/^(probes|backup)\b/.test(name),
-  ).length;
+/**
+ * Folders count too. A standalone node shares its directory with those of the driver. The segments
+ * of checkpoints are counted apart, because small ones are merged only when there are many.
+ */
+function filesIn(directory: string): Figures {
+  const segments = new Map<string, number>();
+  let files = 0;
+  for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
+    if (/^(probes|backup)\b/.test(name)) continue;
+    if (!/\bsegment-\d+\.seg$/.test(name)) files++;
+    else segments.set(dirname(name), (segments.get(dirname(name)) ?? 0) + 1);
+  }
+  return { files, segments: Math.max(0, ...segments.values()) };
+}
 
 const sum = (numbers: readonly number[]) => numbers.reduce((total, one) => total + one, 0);

@@ -1,7 +1,7 @@
 import type { AuditLog } from '@kiwi/observability';
 import type { ShardNode } from '@kiwi/shard-node';
 import { nodeContext } from './node-context.ts';
-import type { NodeContext, NodeInput } from './node-context.ts';
+import type { NodeContext, NodeInput, Predecessor } from './node-context.ts';
 import { assembleAdministration } from './steps/administration.ts';
 import type { AdministrationComponents } from './steps/administration.ts';
 import { assembleConsensus } from './steps/consensus.ts';
@@ -33,9 +33,12 @@ export interface NodeComponents
  * Creates and connects the components of a node, without starting them. Each step builds on the
  * earlier ones. Its callbacks lead to later steps, and nothing calls them before the node starts.
  */
-export async function assemble(input: NodeInput): Promise<NodeComponents> {
+export async function assemble(
+  input: NodeInput,
+  predecessor: Predecessor | null,
+): Promise<NodeComponents> {
   const node = nodeContext(input);
-  const transport = await assembleTransport(node, (peer): boolean =>
+  const transport = await assembleTransport(node, predecessor, (peer): boolean =>
     consensus.raft.listensTo(peer),
   );
   const consensus: ConsensusComponents = await assembleConsensus(node, transport, {
@@ -44,7 +47,13 @@ export async function assemble(input: NodeInput): Promise<NodeComponents> {
   });
   const password = (): string => clients.redis.context.settings.requirepass;
   const membership = await assembleMembership(node, transport, consensus, password);
-  const clients: RedisComponents = await assembleRedis(node, transport, consensus, membership);
+  const clients: RedisComponents = await assembleRedis(
+    node,
+    predecessor,
+    transport,
+    consensus,
+    membership,
+  );
   const components = { ...transport, ...consensus, ...membership, ...clients };
   const administration = await assembleAdministration(node, components);
   return {

@@ -137,8 +137,8 @@ export class KiwiServer {
       const configuration =
         shard === null ? await withExtraPorts(configured, data.isNew, world.disk) : configured;
       const founding = await Founding.open(configuration.dataDirectory, world);
-      const input = { configuration, world, logger, data, founding, shard, predecessor: null };
-      const components = await assemble(input);
+      const input = { configuration, world, logger, data, founding, shard };
+      const components = await assemble(input, null);
       shard?.use(components);
       server = new KiwiServer(input, components);
       await server.#start(data.isBeginningAnew);
@@ -182,16 +182,8 @@ export class KiwiServer {
       assertNoDataLost(configuration, logger, world),
     );
     const founding = await Founding.open(configuration.dataDirectory, world);
-    const input = {
-      configuration,
-      world,
-      logger,
-      data,
-      founding,
-      shard: old.shard,
-      predecessor: old,
-    };
-    const components = await assemble(input);
+    const input = { configuration, world, logger, data, founding, shard: old.shard };
+    const components = await assemble(input, old);
     const successor = new KiwiServer(input, components, this.#ports);
     successor.#port = this.#port;
     await successor.#startParts();

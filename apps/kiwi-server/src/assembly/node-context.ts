@@ -22,12 +22,13 @@ export interface NodeInput {
   readonly founding: Founding;
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
-  /** The components whose clients the new ones take over, or null. */
-  readonly predecessor: Predecessor | null;
 }
 
-/** What a member keeps of the one that it replaces in the same process. */
-interface Predecessor {
+/**
+ * What a member takes over from the one that it replaces in the same process. No callback may refer
+ * to it, or each member would keep all former ones in memory.
+ */
+export interface Predecessor {
   readonly redis: RedisServer;
   readonly mixedCalls: MixedCalls;
   readonly certificates: Certificates | null;

@@ -57,6 +57,8 @@ function startTimer(atMs: number): MomentTimer {
   const fire = (): void => {
     timers.delete(atMs);
     for (const callback of callbacks) callback();
+    // Whoever keeps a way to cancel would keep the owners of all these callbacks in memory.
+    callbacks.clear();
   };
   const timer = setTimeout(fire, Math.ceil(atMs - performance.now()) + earlyMs).unref();
   const shared = { callbacks, timer, holders: 0 };

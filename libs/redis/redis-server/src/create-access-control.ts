@@ -23,8 +23,9 @@ export function createAccessControl(
   commands: CommandTable,
   sessions: SessionRegistry,
   { clock, process }: Pick<ServerContext, 'clock' | 'process'>,
+  predecessor: RedisServerOptions['predecessor'],
 ): AccessControl {
-  const { settings, predecessor, userFile = null, usersRecord = null, logger } = options;
+  const { settings, userFile = null, usersRecord = null, logger } = options;
   const cluster = options.shards?.users ?? usersInOwnLog(options);
   const users =
     predecessor?.access.configured ??

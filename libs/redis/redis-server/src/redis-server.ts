@@ -131,8 +131,9 @@ export class RedisServer {
   readonly #clock: Clock;
   #cancelSweep: Cancel | null = null;
 
-  constructor(options: RedisServerOptions) {
-    const { shards = null, predecessor, keyspace, coordinator, settings, logger } = options;
+  /** Callbacks keep `options`. With the predecessor in it, no former server would be freed. */
+  constructor({ predecessor, ...options }: RedisServerOptions) {
+    const { shards = null, keyspace, coordinator, settings, logger } = options;
     const { stateMachine } = coordinator;
     const environment = environmentOf(options);
     const { random, process } = environment;
@@ -238,7 +239,13 @@ export class RedisServer {
       parameters,
       setParameters: predecessor?.setParameters ?? new Set(),
       configFile: options.configFile ?? null,
-      access: createAccessControl(options, commands.table, sessions, { clock, process }),
+      access: createAccessControl(
+        options,
+        commands.table,
+        sessions,
+        { clock, process },
+        predecessor,
+      ),
       pubsub,
       sentinelMaster,
       notifications: new KeyspaceNotifications(keyspace, pubsub, persistence, settings),

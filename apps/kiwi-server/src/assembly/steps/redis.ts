@@ -14,7 +14,7 @@ import { openMixedCalls } from '@kiwi/shard-node';
 import type { MixedCalls } from '@kiwi/shard-node';
 import type { LogFeature } from '@kiwi/state-machine';
 import { threadCompactor } from '../../compaction/thread-compactor.ts';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext, Predecessor } from '../node-context.ts';
 import { RewritableConfig } from '../rewritable-config.ts';
 import { serverSettings } from '../server-settings.ts';
 import type { ConsensusComponents } from './consensus.ts';
@@ -34,11 +34,12 @@ export interface RedisComponents {
 /** Creates the server for Redis clients. */
 export async function assembleRedis(
   node: NodeContext,
+  predecessor: Predecessor | null,
   peers: TransportComponents,
   consensus: ConsensusComponents,
   membership: MembershipComponents,
 ): Promise<RedisComponents> {
-  const { configuration, world, logger, shard, predecessor, audit, memory } = node;
+  const { configuration, world, logger, shard, audit, memory } = node;
   const { certificates } = peers;
   const { keyspace, coordinator, persistence } = consensus;
   const failedLogins = new FailedLogins(audit, world.clock.now);
@@ -53,7 +54,7 @@ export async function assembleRedis(
     heapBytes: world.process.configuredHeapBytes,
   });
   const backlogFile = new BacklogFile(configuration.dataDirectory, world.disk);
-  const settings = await settingsOf(node);
+  const settings = await settingsOf(node, predecessor);
   const mixedCalls = predecessor?.mixedCalls ?? (await openMixedCalls(node));
   const compactor = world.startThread && threadCompactor(world.startThread, world.clock, logger);
   const redis = new RedisServer({
@@ -114,8 +115,11 @@ export async function assembleRedis(
   return { redis, shutdown, backlogFile, fullSyncs, mixedCalls, compactor };
 }
 
-async function settingsOf(node: NodeContext): Promise<ServerSettings> {
-  const { configuration, world, data, shard, predecessor } = node;
+async function settingsOf(
+  node: NodeContext,
+  predecessor: Predecessor | null,
+): Promise<ServerSettings> {
+  const { configuration, world, data, shard } = node;
   const isNew = shard !== null || (data.isNew && !data.isBeginningAnew);
   // A machine that began without shards stays as open or protected as it was.
   const ofMachine = { ...configuration, dataDirectory: configuration.machineDirectory };

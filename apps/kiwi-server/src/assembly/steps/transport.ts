@@ -5,7 +5,7 @@ import { Announcements, watchPeers } from '@kiwi/membership';
 import type { PeerWatch } from '@kiwi/membership';
 import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
 import { logFeaturesOfShards } from '@kiwi/state-machine';
-import type { NodeContext } from '../node-context.ts';
+import type { NodeContext, Predecessor } from '../node-context.ts';
 
 /** The longest request of the admin service has a few addresses. */
 const adminRequestBytesMax = 64 * 1024;
@@ -26,9 +26,10 @@ export interface TransportComponents {
 /** Creates the connections to the other members, and what the node learns over them. */
 export async function assembleTransport(
   node: NodeContext,
+  predecessor: Predecessor | null,
   listensTo: (peer: string) => boolean,
 ): Promise<TransportComponents> {
-  const { configuration, world, logger, shard, predecessor, nodeId, self, audit } = node;
+  const { configuration, world, logger, shard, nodeId, self, audit } = node;
   const { cluster, server } = configuration;
   const certificates =
     predecessor?.certificates ??

@@ -1,4 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it } from '@jest/globals';
 import { Registry } from 'prom-client';
 import { registerProcessMetrics } from './process-metrics.ts';
@@ -14,5 +16,15 @@ describe('the metrics of the process', () => {
     await sleep(1);
 
     expect(await scrapeLongest()).toBeGreaterThan(0.05);
+  });
+
+  it('do not keep the registry of a stopped node in memory', async () => {
+    const registry = new WeakRef(new Registry());
+    registerProcessMetrics(registry.deref() as Registry);
+    await sleep(1);
+    setFlagsFromString('--expose-gc');
+    (runInNewContext('gc') as () => void)();
+
+    expect(registry.deref()).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import { createHistogram } from 'node:perf_hooks';
 import type { Histogram } from 'node:perf_hooks';
-import { collectDefaultMetrics } from 'prom-client';
-import type { Gauge, Registry } from 'prom-client';
+import { collectDefaultMetrics, Registry } from 'prom-client';
+import type { Gauge, Metric } from 'prom-client';
 import { watchSharedTimer } from '@kiwi/kernel';
 
 const neverMs = 2 ** 31 - 1;
@@ -17,12 +17,24 @@ const lagFigures: Readonly<Record<string, (lags: Histogram) => number>> = {
   p99: (lags) => lags.percentile(99),
 };
 
+let shared: Registry | undefined;
+
 /**
- * Registers prom-client's metrics of this process. Its monitor of the event loop would wake the
- * process a hundred times a second. So the delays come from the shared timer, when the process
- * wakes up anyway.
+ * Registers prom-client's metrics of this process. All nodes of a process share them, because their
+ * observers cannot be stopped, and would keep each node's registry, and so the node, in memory.
  */
 export function registerProcessMetrics(registry: Registry): void {
+  shared ??= collectProcessMetrics();
+  for (const { name } of shared.getMetricsAsArray())
+    registry.registerMetric(shared.getSingleMetric(name) as Metric);
+}
+
+/**
+ * prom-client's monitor of the event loop would wake the process a hundred times a second. So the
+ * delays come from the shared timer, when the process wakes up anyway.
+ */
+function collectProcessMetrics(): Registry {
+  const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: neverMs });
   const lags = createHistogram();
   watchSharedTimer((lateMs) => lags.record(Math.max(1, Math.round(1000 * lateMs))));
@@ -37,4 +49,5 @@ export function registerProcessMetrics(registry: Registry): void {
     }
     lags.reset();
   };
+  return registry;
 }

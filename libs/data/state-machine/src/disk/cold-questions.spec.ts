@@ -141,7 +141,12 @@ describe('questions about a large value on disk', () => {
   });
 
   it('need the value for a length that was written before the fourth revision', async () => {
-    const member = new ColdMember('fourthRevision', 'fifthRevision', 'sixthRevision');
+    const member = new ColdMember(
+      'fourthRevision',
+      'fifthRevision',
+      'sixthRevision',
+      'seventhRevision',
+    );
     await member.write(...filling);
     expect(await member.ask('TYPE set')).toEqual(['+set', false]);
     member.machine.features.enable(logFeatures);

@@ -123,7 +123,12 @@ describe('the limits of size in apply', () => {
   });
 
   it('bind only scripts before the fourth revision, and not in their growth', () => {
-    const former = new FullMember('fourthRevision', 'fifthRevision', 'sixthRevision');
+    const former = new FullMember(
+      'fourthRevision',
+      'fifthRevision',
+      'sixthRevision',
+      'seventhRevision',
+    );
     expect(former.call('EVAL', callArguments, '0', 'ZADD', 'zset', '1', 'new')).toBe(':1');
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'list', 'copy')).toMatch(/^-ERR COPY/);
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'zset', 'other')).toBe(':1');

@@ -89,16 +89,16 @@ describe('a log whose clock is ahead', () => {
 
 describe('a batch that asks for a timestamp in the year 2100', () => {
   it('is applied by the leader’s clock, so no key expires early', async () => {
-    cluster = await MemoryCluster.start(1);
+    cluster = await MemoryCluster.start(2);
     const leader = await cluster.leader();
     const client = cluster.client(leader);
     await client.run('SET', 'session', '1', 'PX', '100000');
-    const origin = { node: 9, incarnation: 1, sequence: 1 };
+    const origin = { node: leader.id === '1' ? 2 : 1, incarnation: 2 ** 40, sequence: 1 };
     const batch = new BatchBuilder().build(origin, Date.UTC(2100, 0));
-    const { lastIndex } = leader.raft.status;
-    cluster.peers.channel('9').send(leader.id, peerMessage.batch.kind, batch);
-    await cluster.until(() => leader.raft.status.appliedIndex > lastIndex);
-    expect(await client.run('PTTL', 'session')).toBe(':100000\r\n');
+    cluster.peers.channel(`${origin.node}`).send(leader.id, peerMessage.batch.kind, batch);
+    const { origins } = leader.coordinator.stateMachine;
+    await cluster.until(() => origins.list().some((run) => run.incarnation === origin.incarnation));
+    expect(await client.run('TTL', 'session')).toBe(':100\r\n');
   });
 });
 

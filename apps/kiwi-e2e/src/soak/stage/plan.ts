@@ -29,7 +29,6 @@ export const defaults = {
   files: false,
   minutes: 0,
   plantedLeak: false,
-  heapSnapshots: false,
 };
 
 /** One run of the soak, on one cluster. */

@@ -12,7 +12,7 @@ it('accepts figures that fall, or rise by up to their tolerance', () => {
 it('names each measure that has grown beyond its tolerance', () => {
   const early = { heap: 9e6, descriptors: 30, files: 9 };
   expect(growth(early, { heap: 13e6, descriptors: 35, files: 9 })).toEqual([
-    'heap of node 1 has grown from 9000000 to 13000000 bytes, beyond 12145728',
+    'heap of node 1 has grown from 9000000 to 13000000 bytes, beyond 11097152',
     'descriptors of node 1 has grown from 30 to 35 open, beyond 34',
   ]);
 });

@@ -5,7 +5,7 @@ const mebibyte = 1024 * kibibyte;
 
 /** By how much each measure may rise. The README explains the figures. */
 const tolerances = {
-  heap: { unit: 'bytes', plus: 3 * mebibyte },
+  heap: { unit: 'bytes', plus: 2 * mebibyte },
   buffers: { unit: 'bytes', plus: 2 * mebibyte },
   resident: { unit: 'bytes', plus: 32 * mebibyte },
   descriptors: { unit: 'open', plus: 4 },

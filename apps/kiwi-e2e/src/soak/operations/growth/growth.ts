@@ -36,8 +36,8 @@ export const growth: Operation = {
 };
 
 /**
- * Node 1 leads, and lives through the whole run. Node 2 keeps its directory, and restarts after each
- * sample. The third member is a new one in each round.
+ * Node 1 leads, and lives through the whole run. Node 2 keeps its directory, and restarts after
+ * each sample. The third member is a new one in each round.
  */
 class GrowthRun {
   readonly #stage: Stage;
@@ -103,9 +103,7 @@ class GrowthRun {
       const leads = async () => (await clusterStatus(port))?.role === 'leader';
       await waitUntil(`node 1 leads at port ${port}`, leads, 1000 * plan.readySeconds);
     }
-    const sample = this.#print(await sampleOf(this.#stage, this.#probes, lasting));
-    if (plan.heapSnapshots) for (const node of lasting) await this.#probes.ask(node, 'snapshot');
-    return sample;
+    return this.#print(await sampleOf(this.#stage, this.#probes, lasting));
   }
 
   async #restart(): Promise<Sample> {

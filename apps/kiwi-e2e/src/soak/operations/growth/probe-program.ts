@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { getHeapCodeStatistics, getHeapStatistics, writeHeapSnapshot } from 'node:v8';
+import { writeHeapSnapshot } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
 
 export type ProbeRequest = 'clock' | 'time' | 'measure' | 'snapshot';
@@ -31,12 +31,8 @@ const answers: Record<ProbeRequest, () => unknown> = {
   async measure() {
     // Unlike `gc()`, this repeats until nothing more is freed, and then shrinks the heap.
     await inspect('HeapProfiler.collectGarbage');
-    const code = getHeapCodeStatistics();
-    const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
     const { rss, external } = process.memoryUsage();
     return {
-      // V8 goes on compiling for a long time, but the program limits how much.
-      heap: getHeapStatistics().used_heap_size - codeBytes,
       buffers: external,
       resident: rss,
       descriptors: readdirSync(existsSync('/proc/self/fd') ? '/proc/self/fd' : '/dev/fd').length,

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ask } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
@@ -29,6 +29,9 @@ export async function sampleOf(stage: Stage, probes: Probes, nodes: readonly Kiw
     for (const [process, figures] of await probes.ask<Figures>(node, 'measure')) {
       sample.set(process, { ...sample.get(process), ...figures });
     }
+    for (const [process, path] of await probes.ask<string>(node, 'snapshot')) {
+      sample.set(process, { ...sample.get(process), heap: heapBytesIn(path) });
+    }
   }
   return sample;
 }
@@ -48,6 +51,27 @@ export async function restartOf(stage: Stage, probes: Probes, node: KiwiProcess)
   }
   nemesis.deeds.length = 0;
   return new Map([[`node ${nemesis.idOf(node)}`, { restart }]]);
+}
+
+interface HeapSnapshot {
+  readonly snapshot: { readonly meta: { node_fields: string[]; node_types: [string[]] } };
+  readonly nodes: readonly number[];
+}
+
+/**
+ * The size of the program's objects. V8 goes on adding code and type feedback for a long time,
+ * though the program limits how much, and only a snapshot tells all of that from the rest.
+ */
+function heapBytesIn(path: string): number {
+  const { snapshot, nodes } = JSON.parse(readFileSync(path, 'latin1')) as HeapSnapshot;
+  const { node_fields: fields, node_types: types } = snapshot.meta;
+  const isCounted = types[0].map((type) => !['code', 'object shape', 'native'].includes(type));
+  const [type, size] = [fields.indexOf('type'), fields.indexOf('self_size')];
+  let bytes = 0;
+  for (let at = 0; at < nodes.length; at += fields.length) {
+    if (isCounted[nodes[at + type] as number] === true) bytes += nodes[at + size] as number;
+  }
+  return bytes;
 }
 
 /** Without those of Node.js, which adds series at the first garbage collection of each kind. */

@@ -35,9 +35,9 @@ async function command(node: KiwiProcess, ...args: readonly string[]): Promise<v
 
 const damageCalled = (what: string) => damages.find((damage) => damage.what === what) as Damage;
 
-/** Number of times that damaged data was moved aside. */
-async function putAside(data: string): Promise<number> {
-  return (await readdir(data)).filter((name) => name.startsWith('damaged-')).length;
+/** The folders into which damaged data was moved. */
+async function putAside(data: string): Promise<string[]> {
+  return (await readdir(data)).filter((name) => name.startsWith('damaged-'));
 }
 
 describe('a standalone node', () => {
@@ -133,7 +133,7 @@ describe('a member of a cluster', () => {
       expect(await ask(other, 'GET', 'acknowledged')).toBe('by two');
       expect(await heldOfSample(victim, 'sound')).toBe(sampleSize);
     }
-    expect(await putAside(dataOf(victim))).toBe(0);
+    expect(await putAside(dataOf(victim))).toEqual([]);
     await absent.start();
     await victim.kill();
   });
@@ -151,7 +151,9 @@ describe('a member of a cluster', () => {
     expect(await refusal(victim)).not.toContain('repair_started');
     await rebuild(victim);
     expect(await heldOfSample(victim, 'sound')).toBe(sampleSize);
-    expect(await putAside(dataOf(victim))).toBe(before + 1);
+    const [newest, ...others] = await putAside(dataOf(victim));
+    expect([undefined, ...before]).not.toContain(newest);
+    expect(others).toEqual([]);
     // Gives the node its own checkpoint and log again, for the next damage.
     await writeSample(cluster.node(0), what);
     await waitUntil('the sample', async () => (await heldOfSample(victim, what)) === sampleSize);

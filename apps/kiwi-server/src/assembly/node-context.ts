@@ -24,10 +24,7 @@ export interface NodeInput {
   readonly shard: ShardNode | null;
 }
 
-/**
- * What a member takes over from the one that it replaces in the same process. No callback may refer
- * to it, or each member would keep all former ones in memory.
- */
+/** What a member takes over from a replaced one. A callback that refers to it would leak it. */
 export interface Predecessor {
   readonly redis: RedisServer;
   readonly mixedCalls: MixedCalls;

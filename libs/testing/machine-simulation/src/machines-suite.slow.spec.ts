@@ -39,11 +39,13 @@ describe('whole machines', () => {
   it(
     'give the same trace for the same seed, also after another seed in the process',
     async () => {
-      const output = await machines('--seed=391,192,391', '--trace');
+      // Seed 7 begins at an age.
+      const output = await machines('--seed=391,7,391,7', '--trace');
       const [trace = ''] = output.split(/^ +times +seeds/m);
-      const [first = '', other, again] = trace.split(/^(?= +0\.0000 plan )/m);
+      const [first = '', other = '', again, otherAgain] = trace.split(/^(?= +0\.0000 plan )/m);
       expect(first).toContain('leader_changed');
       expect(again?.split('\n')).toEqual(first.split('\n'));
+      expect(otherAgain?.trimEnd().split('\n')).toEqual(other.trimEnd().split('\n'));
       expect(other).not.toBe(first);
     },
     timeoutMs,

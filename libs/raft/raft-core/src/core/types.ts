@@ -2,8 +2,8 @@
 export type NodeId = string;
 
 /**
- * Names the storage of a member: a whole number from 1 to 2^53 - 1, drawn at random when the storage
- * is created, and lost together with it.
+ * Names the storage of a member: a whole number from 1 to 2^53 - 1, drawn at random when the
+ * storage is created, and lost together with it.
  */
 export type DirectoryId = number;
 

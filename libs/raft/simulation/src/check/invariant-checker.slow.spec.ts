@@ -175,13 +175,25 @@ const breakages: readonly {
     },
   },
   {
-    name: 'tells followers a commit index beyond what is known to match',
-    caught: ['state-machine-safety', 'commit-quorum', 'core-threw'],
-    make: sending((send, core) =>
-      send.message.type === 'heartbeat'
-        ? { ...send, message: { ...send.message, commitIndex: core.commitIndex } }
-        : send,
-    ),
+    name: 'commits entries on a follower that are not known to match',
+    caught: ['state-machine-safety', 'commit-quorum'],
+    make: () => {
+      let isForged = false;
+      return {
+        // An empty append that fits the follower's own log raises its commit index.
+        event: (event, core) => {
+          isForged = false;
+          if (event.type !== 'message' || event.message.type !== 'append') return [event];
+          if (core.lastIndex <= core.commitIndex) return [event];
+          const [last] = core.entries(core.lastIndex, core.lastIndex, Infinity) ?? [];
+          if (last === undefined || last.term === event.message.term) return [event];
+          isForged = event.message.commitIndex > core.commitIndex;
+          const fitting = { prevLogIndex: last.index, prevLogTerm: last.term, entries: [] };
+          return [isForged ? { ...event, message: { ...event.message, ...fitting } } : event];
+        },
+        effects: (effects) => effects.filter(({ type }) => !isForged || type !== 'send'),
+      };
+    },
   },
   {
     name: 'serves reads on the leader without asking anybody',

@@ -93,6 +93,13 @@ export const replicationMutants: readonly Mutant[] = [
     file: 'heartbeats.ts',
     find: 'Math.min(log.commitIndex, progress.matchIndex)',
     replace: 'log.commitIndex',
+    also: [
+      {
+        file: 'log-receiver.ts',
+        find: 'request.commitIndex <= verifiedIndex',
+        replace: 'request.commitIndex <= log.lastIndex + 0 * verifiedIndex',
+      },
+    ],
   },
   {
     name: 'loaded-entries-behind-the-wrong-index',

@@ -9,7 +9,7 @@ it('a node that leaks for each connection fails with the measures that have grow
   const kept = /logs are in (.*)/.exec(lines.join('\n'))?.[1];
   if (kept !== undefined) await rm(kept, { recursive: true });
   expect(String(error).match(/\w+(?= of node 1 has grown)/g) ?? error).toEqual([
-    'heap',
     'descriptors',
+    'heap',
   ]);
 }, 300_000);

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { writeHeapSnapshot } from 'node:v8';
+import { getHeapCodeStatistics, getHeapStatistics, writeHeapSnapshot } from 'node:v8';
 import { isMainThread } from 'node:worker_threads';
 
 export type ProbeRequest = 'clock' | 'time' | 'measure' | 'snapshot';
@@ -31,8 +31,12 @@ const answers: Record<ProbeRequest, () => unknown> = {
   async measure() {
     // Unlike `gc()`, this repeats until nothing more is freed, and then shrinks the heap.
     await inspect('HeapProfiler.collectGarbage');
+    const code = getHeapCodeStatistics();
+    const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
     const { rss, external } = process.memoryUsage();
     return {
+      // This includes type feedback, so it only serves for supervisors, which run little code.
+      heap: getHeapStatistics().used_heap_size - codeBytes,
       buffers: external,
       resident: rss,
       descriptors: readdirSync(existsSync('/proc/self/fd') ? '/proc/self/fd' : '/dev/fd').length,

@@ -38,7 +38,9 @@ export class Probes {
       ...shards.map((shard) => [shard, `node ${id}, shard ${shard}`] as const),
     ];
     const answers = new Map<string, T>();
-    for (const [file, name] of processes) {
+    // An idle supervisor would keep the memory that a snapshot takes, which looks like growth.
+    const first = request === 'snapshot' && shards.length > 0 ? 1 : 0;
+    for (const [file, name] of processes.slice(first)) {
       const socket = connect(join(this.#folder, `${id}.${file}.sock`));
       socket.write(request);
       answers.set(name, JSON.parse(await text(socket)) as T);

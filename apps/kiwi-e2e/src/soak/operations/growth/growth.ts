@@ -71,7 +71,11 @@ class GrowthRun {
     let grown = growthBetween(early, await this.#sample(rounds));
     if (grown.length > 0) {
       await sleep(settleMs);
-      grown = growthBetween(early, await this.#sample(rounds));
+      // Only what has grown counts again, because the snapshots have raised the resident memory.
+      const measureOf = (text: string) => text.split(' has grown')[0];
+      const suspects = new Set(grown.map(measureOf));
+      const again = growthBetween(early, await this.#sample(rounds));
+      grown = again.filter((text) => suspects.has(measureOf(text)));
     }
     expectNone([...grown, ...growthBetween(earlyRestart, await this.#restart())]);
   }

@@ -26,6 +26,8 @@ export interface PeerStatus {
   readonly roundTripMs: number | null;
   /** Data accepted for sending and not yet passed to the operating system. */
   readonly pendingBytes: number;
+  /** It is true if the node at its address belongs to another cluster. */
+  readonly isOtherCluster?: boolean;
 }
 
 export interface TransportStatus {
@@ -123,7 +125,8 @@ export class GrpcTransport implements Transport {
     const peers = [...this.#links.values()].map((link): PeerStatus => {
       const { peer: id, dialedAddress: address, roundTripMs, pendingBytes, isConnected } = link;
       const state = isConnected ? 'connected' : 'disconnected';
-      return { id, address, state, roundTripMs, pendingBytes };
+      const other = link.isOtherCluster && { isOtherCluster: true };
+      return { id, address, state, roundTripMs, pendingBytes, ...other };
     });
     return { state: this.#state, port: this.server.port, peers };
   }

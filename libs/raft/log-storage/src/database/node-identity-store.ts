@@ -110,8 +110,9 @@ export class NodeIdentityStore {
     claim: Required<Pick<DirectoryClaim, 'nodeId' | 'clusterId'>>,
   ): Promise<void> {
     this.check({ nodeId: claim.nodeId });
-    await this.#put('identity', claim);
-    this.#claim = claim;
+    const changed = { ...this.#claim, ...claim };
+    await this.#put('identity', changed);
+    this.#claim = changed;
   }
 
   /**

@@ -21,6 +21,8 @@ const fastTimeoutMaxMs = 120;
  * and refusing votes while there is a leader (section 4.2.3 of the thesis).
  */
 export class Election {
+  /** Whether the application forbids a campaign with an empty log at present. */
+  holdsBootstrap = false;
   readonly #state: CoreState;
   readonly #transitions: Transitions;
   /** The time at which a follower or candidate campaigns. */
@@ -54,6 +56,7 @@ export class Election {
   tick(): void {
     const { role, now, votedFor, writes } = this.#state;
     if (role === 'leader' || role === 'learner' || now < this.#deadline) return;
+    if (this.holdsBootstrap && this.#state.log.lastIndex === 0) return;
     // Its vote is not on disk yet. A disk that is slower than the time-out must not make it
     // campaign forever.
     if (role === 'candidate' && this.#ownVote !== null) return;

@@ -29,6 +29,8 @@ export type RaftEvent =
       readonly unfit?: readonly NodeId[];
       /** Whether a leader must not begin to record directories now. */
       readonly holdsDirectories?: boolean;
+      /** Whether this node must not campaign while its log is empty. */
+      readonly holdsBootstrap?: boolean;
     }
   /** `now` is used as for `readIndex`, for the reads of followers. */
   | {

@@ -240,6 +240,7 @@ export class RaftCore {
       case 'tick':
         this.#reconfiguration.holdBack(event.unfit);
         this.#keeper.isHeld = event.holdsDirectories === true;
+        this.#election.holdsBootstrap = event.holdsBootstrap === true;
         this.#tick(event.now, event.aheadMs ?? 0);
         break;
       case 'message':

@@ -244,10 +244,13 @@ export class CoreDriver {
   }
 
   #withHolds(tick: Extract<RaftEvent, { type: 'tick' }>): RaftEvent {
-    const isHeld =
-      this.core.membership.directories === undefined &&
-      this.#settings.options.mayRecordDirectories?.() === false;
-    return this.#withUnfit(isHeld ? { ...tick, holdsDirectories: true } : tick);
+    const { mayRecordDirectories, mayBootstrap } = this.#settings.options;
+    let held = tick;
+    if (this.core.membership.directories === undefined && mayRecordDirectories?.() === false)
+      held = { ...held, holdsDirectories: true };
+    if (this.core.lastIndex === 0 && mayBootstrap?.() === false)
+      held = { ...held, holdsBootstrap: true };
+    return this.#withUnfit(held);
   }
 
   #withUnfit(tick: Extract<RaftEvent, { type: 'tick' }>): RaftEvent {

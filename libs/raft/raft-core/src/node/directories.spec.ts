@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import type { DirectoryConfig } from '../core/config.ts';
 import type { NodeId } from '../core/types.ts';
 import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
+import { planForcedRestart } from './forced-restart.ts';
 import type { NodeOptions } from './raft-node-options.ts';
 import { TestCluster } from './testing/test-cluster.ts';
 
@@ -230,4 +231,31 @@ describe('The records', () => {
     const addVoters = [...'def'].map((id) => ({ id, address: id }));
     await expect(node.changeMembership({ addVoters })).rejects.toThrow('add learners first');
   });
+});
+
+it('begins no cluster while the application knows of one', async () => {
+  let mayBootstrap = false;
+  await found('abc', 'majority', { mayBootstrap: () => mayBootstrap });
+  await pass(10_000);
+  expect(leaders()).toEqual([]);
+  mayBootstrap = true;
+  await write('first');
+  mayBootstrap = false;
+  await stop((await cluster.leader()).node.status.id);
+  await write('second');
+});
+
+it('keeps its origin through a forced restart, because new members replay the old log', async () => {
+  await found();
+  await whole();
+  const origin = (await cluster.leader()).node.membership.directories?.origin;
+  await stop('abc');
+  const { id, storage } = directories.get('c') as Directory;
+  await storage.write(
+    planForcedRestart(await storage.open(), null, { id: 'c', address: 'c' }).write,
+  );
+  await storage.close();
+  const survivor = await start('c');
+  await write('alone');
+  expect(survivor.membership.directories).toMatchObject({ origin, records: [{ directory: id }] });
 });

@@ -1,4 +1,5 @@
-import { decodeMembership } from '../core/membership/membership-codec.ts';
+import { recordOf } from '../core/membership/directory-records.ts';
+import { decodeMembership, encodeMembership } from '../core/membership/membership-codec.ts';
 import { decodeVote } from '../core/rebuild-point.ts';
 import { repairedState } from '../core/repaired-state.ts';
 import type { StoredLog } from '../core/stored-state.ts';
@@ -32,7 +33,7 @@ export function planForcedRestart(
   snapshot: SnapshotMeta | null,
   survivor: NewMember,
 ): ForcedRestart {
-  const data = encodeFounders([survivor]);
+  const alone = decodeMembership(encodeFounders([survivor]));
   if (log.firstIndex > (snapshot?.index ?? 0) + 1) {
     refuse(`the log begins with entry ${log.firstIndex}, and the snapshot before it is missing`);
   }
@@ -44,10 +45,12 @@ export function planForcedRestart(
   const term = terms.at(-1)?.term ?? compactedTerm;
   const newest = memberships.at(-1);
   const next = { index: index + 1, term: Math.max(term, hardState.term) + 1 };
+  const membership = newest === undefined ? nobody : decodeMembership(newest.data);
+  const data = encodeMembership({ ...alone, ...directoriesOf(survivor, membership) });
   return {
     term,
     index,
-    membership: newest === undefined ? nobody : decodeMembership(newest.data),
+    membership,
     write: {
       hardState: { term: next.term, votedFor: null, commitIndex: next.index },
       reset,
@@ -55,6 +58,14 @@ export function planForcedRestart(
       entries: [{ ...next, kind: 'membership', data }],
     },
   };
+}
+
+/** The origin stays, because new members replay the old log, and would refuse a leader of another. */
+function directoriesOf({ id, directoryId }: NewMember, old: Membership): Partial<Membership> {
+  const directory = directoryId ?? recordOf(old, id)?.directory;
+  if (old.directories === undefined || directory === undefined) return {};
+  const records = [{ member: id, directory, heldIndex: 0, heldTerm: 0 }];
+  return { directories: { origin: old.directories.origin, hasInitialAddresses: false, records } };
 }
 
 function refuse(reason: string): never {

@@ -32,6 +32,11 @@ export interface RaftNodeOptions {
    * all members have `ownDirectory` and none will go back. Default: it may.
    */
   readonly mayRecordDirectories?: () => boolean;
+  /**
+   * Whether this node may campaign while its log is empty, and so begin a new cluster. Return false
+   * if you know from elsewhere that the cluster exists. Default: it may.
+   */
+  readonly mayBootstrap?: () => boolean;
   readonly transport: Transport;
   readonly stateMachine: StateMachine;
   /**

@@ -9,6 +9,9 @@ import type { HandshakeFrame, HelloFrame, ProofFrame } from '../wire/frames.ts';
  */
 export const protocolVersion = 1;
 
+/** Begins the objection to a node of another cluster. */
+export const otherCluster = 'this is cluster ';
+
 /** What a node tells others about itself when a stream opens. */
 export interface SelfDescription {
   readonly id: NodeId;
@@ -31,7 +34,7 @@ export function objectionTo(hello: HelloFrame, self: SelfDescription): string | 
     return `a node cannot call itself "${hello.fromId}" here`;
   }
   if (hello.clusterId !== '' && self.clusterId !== '' && hello.clusterId !== self.clusterId) {
-    return `this is cluster ${self.clusterId}, not ${hello.clusterId}`;
+    return `${otherCluster}${self.clusterId}, not ${hello.clusterId}`;
   }
   return null;
 }

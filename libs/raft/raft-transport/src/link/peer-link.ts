@@ -1,5 +1,6 @@
 import type { LogFields, Logger } from '@kiwi/kernel';
 import type { NodeId, RaftMessage } from '@kiwi/raft-core';
+import { otherCluster } from '../handshake/handshake.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import type { PeerFrame } from '../wire/frames.ts';
 import { messageBytes } from '../wire/raft-frame-codec.ts';
@@ -66,6 +67,11 @@ export class PeerLink {
 
   get isConnected(): boolean {
     return this.#connection?.isReady ?? false;
+  }
+
+  /** Whether the last attempt to connect has met a node of another cluster. */
+  get isOtherCluster(): boolean {
+    return this.#lastProblem.startsWith(otherCluster);
   }
 
   get pendingBytes(): number {

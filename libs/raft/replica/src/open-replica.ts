@@ -9,6 +9,7 @@ import { decide } from './members/admission.ts';
 import { claimDirectory, directoryError, folderOf } from './members/directory.ts';
 import type { Identity } from './members/directory.ts';
 import { MemberCalls } from './members/member-calls.ts';
+import { finishSettingAside, setAside } from './members/old-copy.ts';
 import { waitFor } from './members/wait-for.ts';
 import { settingsOf } from './options.ts';
 import type { ReplicaOptions, Settings } from './options.ts';
@@ -35,6 +36,23 @@ export async function openReplica(
   options: ReplicaOptions & { readonly machine: AnyMachine },
 ): Promise<Replica<unknown, unknown, unknown>> {
   const settings = settingsOf(options);
+  await finishSettingAside(settings);
+  const peersOfCopy: string[] = [];
+  try {
+    return await openMember(settings, (peers) => peersOfCopy.push(...peers));
+  } catch (error) {
+    if (peersOfCopy.length === 0) throw error;
+  }
+  settings.warn('its directory is an old copy, so it moves its files aside and joins again');
+  await setAside(settings);
+  return openMember({ ...settings, seeds: [...settings.seeds, ...peersOfCopy] }, () => undefined);
+}
+
+/** @param onOldCopy gets the addresses of the members, just before such a member fails */
+async function openMember(
+  settings: Settings,
+  onOldCopy: (peers: readonly string[]) => unknown,
+): Promise<Replica<unknown, unknown, unknown>> {
   const { machine, logger, world } = settings;
   let database: Database | undefined;
   const openTable = async (onDisk: DiskMachine<unknown, unknown, unknown>) => {
@@ -47,7 +65,8 @@ export async function openReplica(
     'storage' in machine ? machine : new ReplicatedState(machine, new MemoryStore(machine));
   const calls = new MemberCalls(settings);
   const storage = world.newLog(folderOf(settings, 'log'), logger);
-  const identity = await claimDirectory(settings, storage, (id) => join(id, settings, calls));
+  const enter = (id: string) => join(id, settings, calls);
+  const { identity, directoryId } = await claimDirectory(settings, storage, enter);
   const release = async () => database?.close();
   try {
     const state = begun instanceof ReplicatedState ? begun : await openTable(begun);
@@ -55,11 +74,14 @@ export async function openReplica(
     const { stateMachine, snapshots } = machineOptions(settings, state);
     const node = new RaftNode({
       ...{ id: identity.nodeId, members: [], storage, transport, trailingPeers: true },
+      ownDirectory: { id: directoryId },
+      mayRecordDirectories: () => state.observer?.doAllKnowDirectories ?? false,
       isFitToVote: (learner) => state.observer?.isFitToVote(learner) ?? false,
       ...timingOptions(settings),
       stateMachine,
       snapshots,
     });
+    node.on('oldCopy', () => onOldCopy(node.membership.members.map(({ address }) => address)));
     calls.serve(transport.server, (request) => decide(request, node, transport));
     const life = new Lifetime(() => node.stop().finally(release));
     const parts = { settings, identity, state, node, transport, calls, life };

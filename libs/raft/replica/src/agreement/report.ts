@@ -13,6 +13,8 @@ export interface Report {
   /** The newest version of the machine that its program has. */
   readonly version: number;
   readonly digestFormat: number;
+  /** Whether its release can read a log that records directories. It is missing before 1.3. */
+  readonly knowsDirectories?: boolean;
   readonly appliedIndex: number;
   /** The last comparison that it has begun, and its digests when they are ready. */
   readonly round: string | null;

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { randomUuid, silentLogger } from '@kiwi/kernel';
 import type { SegmentLogStorage } from '@kiwi/log-storage';
 import { foundCluster as foundLog } from '@kiwi/raft-core';
-import type { NewMember } from '@kiwi/raft-core';
+import type { DirectoryId, NewMember } from '@kiwi/raft-core';
 import { demand, ReplicaError } from '../errors.ts';
 import { checkMember } from '../options.ts';
 import type { MemberOptions } from '../options.ts';
@@ -16,7 +16,7 @@ export interface Identity {
 
 export function folderOf(
   { directory }: MemberOptions,
-  name: 'log' | 'snapshots' | 'state' | 'restoring',
+  name: 'log' | 'snapshots' | 'state' | 'restoring' | 'discarding',
 ): string {
   return resolve(directory, name);
 }
@@ -66,20 +66,22 @@ export async function claimDirectory(
   options: MemberOptions,
   log: SegmentLogStorage,
   enter: (nodeId: string) => Promise<string>,
-): Promise<Identity> {
+): Promise<{ identity: Identity; directoryId: DirectoryId }> {
   const { random, files } = worldOf(options);
   const { lastIndex } = await log.open();
   try {
     const { nodeId = newNodeId(options.id, random), clusterId } = log.identity.owner ?? {};
     assertOwner(options, nodeId);
-    if (clusterId !== undefined) return { nodeId, clusterId };
+    const claimed = async (identity: Identity) => {
+      await log.identity.claim(identity);
+      return { identity, directoryId: await log.identity.directoryId(nodeId, random.next) };
+    };
+    if (clusterId !== undefined) return await claimed({ nodeId, clusterId });
     const names = await files.list(resolve(options.directory));
     if (lastIndex > 0 || names.includes('snapshots') || names.includes('state')) {
       throw directoryError(options, "holds only part of a member's files; use an empty one");
     }
-    const identity = { nodeId, clusterId: await enter(nodeId) };
-    await log.identity.claim(identity);
-    return identity;
+    return await claimed({ nodeId, clusterId: await enter(nodeId) });
   } finally {
     await log.close();
   }

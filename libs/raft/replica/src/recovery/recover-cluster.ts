@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { FileSnapshotStore } from '@kiwi/checkpoint-storage';
 import { errorCode, messageOf, randomUuid, silentLogger } from '@kiwi/kernel';
 import { planForcedRestart } from '@kiwi/raft-core';
-import type { ForcedRestart, StoredLog } from '@kiwi/raft-core';
+import type { ForcedRestart, NewMember, StoredLog } from '@kiwi/raft-core';
 import { demand, ReplicaError } from '../errors.ts';
 import { assertOwner, directoryError, folderOf } from '../members/directory.ts';
 import { anotherSecret, MemberCalls } from '../members/member-calls.ts';
@@ -36,10 +36,11 @@ export async function recoverCluster(
   const log = world.newLog(folderOf(options, 'log'), silentLogger);
   const stored = await log.open();
   try {
-    const { nodeId, clusterId } = log.identity.owner ?? {};
+    const { nodeId, clusterId, directoryId } = log.identity.owner ?? {};
     if (nodeId === undefined || clusterId === undefined) throw unused;
     assertOwner(options, nodeId);
-    const plan = await planFor(options, nodeId, stored).catch((error: unknown) => {
+    const survivor = { id: nodeId, address: options.address, ...(directoryId && { directoryId }) };
+    const plan = await planFor(options, survivor, stored).catch((error: unknown) => {
       throw directoryError(options, `cannot be recovered: ${messageOf(error)}`);
     });
     if (!dryRun) {
@@ -55,7 +56,7 @@ export async function recoverCluster(
 }
 
 /** Reads the whole snapshot, so that damage shows before anything is changed. */
-async function planFor(options: RecoverOptions, id: string, log: StoredLog) {
+async function planFor(options: RecoverOptions, survivor: NewMember, log: StoredLog) {
   const store = new FileSnapshotStore({
     directory: folderOf(options, 'snapshots'),
     fileSystem: worldOf(options).files,
@@ -68,7 +69,7 @@ async function planFor(options: RecoverOptions, id: string, log: StoredLog) {
     },
   });
   const snapshot = await store.open().finally(() => store.close());
-  return planForcedRestart(log, snapshot, { id, address: options.address });
+  return planForcedRestart(log, snapshot, survivor);
 }
 
 /** Only a leader that a majority has just confirmed tells a stranger that it is no member. */

@@ -43,7 +43,12 @@ async function open(machine: AnyMachine, database = memoryDatabase()) {
     state.read((it) => query(it as S), 60_000);
   const warnings: string[] = [];
   state.observer = {
-    ...{ refusal: null, compare: () => undefined, judged: () => undefined },
+    ...{
+      refusal: null,
+      doAllKnowDirectories: true,
+      compare: () => undefined,
+      judged: () => undefined,
+    },
     ...{ isFitToVote: () => true, warn: (text) => warnings.push(text) },
   };
   async function upgrade(version: number) {

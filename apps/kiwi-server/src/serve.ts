@@ -20,11 +20,17 @@ export async function serve(request: ServeRequest, onServing: () => void): Promi
   await settleData(configuration, { disk: realDisk, clock: realClock }, logger);
   // The lock ends with the process.
   await lockData(configuration, realDisk, logger);
-  const supervisor = (await hasShards(configuration, realDisk))
-    ? await Supervisor.open(configuration, logger)
-    : null;
+  let supervisor: Supervisor | null = null;
   onHangUp(() => void reloadLogSettings(logger, supervisor, request));
-  await (supervisor?.run() ?? run(configuration, logger, onServing)).finally(() => logger.close());
+  try {
+    if (!(await hasShards(configuration, realDisk))) await run(configuration, logger, onServing);
+    // A node that has lost its disk may have learned that it has had shards.
+    if (!(await hasShards(configuration, realDisk))) return;
+    supervisor = await Supervisor.open(configuration, logger);
+    await supervisor.run();
+  } finally {
+    await logger.close();
+  }
 }
 
 /** Runs the shard that the supervisor has started this process for. */

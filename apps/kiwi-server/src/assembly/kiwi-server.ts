@@ -11,7 +11,7 @@ import { logLookups } from '@kiwi/discovery';
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
 import type { Logger, StorageError } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
-import { assertNoDataLost, fetchBeforeStart, startDespiteDamage } from '@kiwi/membership';
+import { fetchBeforeStart, findCluster, startDespiteDamage } from '@kiwi/membership';
 import { footprintOf } from '@kiwi/memory';
 import { startupLines } from '@kiwi/node-status';
 import { budgetShare, reportLimits } from '@kiwi/process-limits';
@@ -56,8 +56,8 @@ export class KiwiServer {
    */
   readonly founded: Promise<void>;
   /**
-   * Resolves when the node has copied a checkpoint to replace its damaged one, or has raised its
-   * incarnation. It must be stopped and started again for this to take effect.
+   * Resolves when the node has copied a checkpoint to replace its damaged one, has given up its
+   * data, or has raised its incarnation. It must be stopped and started again.
    */
   readonly repaired: Promise<void>;
   /** Resolves when all stored data is in memory. */
@@ -87,11 +87,11 @@ export class KiwiServer {
     const { position } = components.coordinator.stateMachine.executor;
     this.#watchdog = new ApplyWatchdog(position, configuration.dataDirectory, logger);
     this.founded = founding.requested;
-    const repairs = [components.diskWatch.repair, components.incarnationRepair];
+    const repairs = [components.diskWatch.repair, components.incarnationRepair, components.rebuild];
     this.repaired = Promise.race(repairs.map(({ restartDue }) => restartDue));
     this.shutdown = components.shutdown.requested;
     this.failed = new Promise((resolve) => {
-      components.raft.on('failed', ({ error }) => resolve(error));
+      components.raft.on('failed', ({ error }) => components.rebuild.isDue || resolve(error));
     });
   }
 
@@ -124,7 +124,7 @@ export class KiwiServer {
       configured,
       world,
       logger,
-      () => assertNoDataLost(configured, logger, world),
+      () => findCluster(configured, logger, world),
       fetchBeforeStart(configured, logger, world),
       found,
     ).catch((error: unknown) => {
@@ -179,7 +179,7 @@ export class KiwiServer {
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
     const [old, world, logger] = [this.#components, this.#world, this.#logger];
     const data = await openData(configuration, world, logger, () =>
-      assertNoDataLost(configuration, logger, world),
+      findCluster(configuration, logger, world),
     );
     const founding = await Founding.open(configuration.dataDirectory, world);
     const input = { configuration, world, logger, data, founding, shard: old.shard };
@@ -234,7 +234,7 @@ export class KiwiServer {
     await redis.stop(drainMs);
     await this.#stopServices(drainMs);
     await this.#handOver();
-    if (shutdown.save) await this.#checkpoint();
+    if (shutdown.save && !this.#components.rebuild.isDue) await this.#checkpoint();
     await this.#stopConsensus();
     const backlog = redis.saveBacklog();
     if (backlog !== null) {
@@ -257,6 +257,7 @@ export class KiwiServer {
     peerWatch.stop();
     joiner.stop();
     returning.stop();
+    this.#components.rebuild.stop();
     await this.#components.diskWatch.stop();
     await this.#completeBackup();
     this.#footprint?.refresh();
@@ -310,6 +311,7 @@ export class KiwiServer {
     this.#components.preference.stop();
     joiner.stop();
     returning.stop();
+    this.#components.rebuild.stop();
     fullSyncs.stop();
     persistence.stop();
     this.#watchdog.stop();

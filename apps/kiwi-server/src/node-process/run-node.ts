@@ -1,6 +1,7 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import { openWithoutShards } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
+import { rejoinWithShards } from '@kiwi/membership';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
 import type { ProcessWorld } from './process-world.ts';
 
@@ -23,7 +24,8 @@ export async function stopServer(
 
 /**
  * The process of a machine with one shard. It serves until a signal arrives or the node fails. A
- * node that has created a cluster, or has repaired its data, is assembled again.
+ * node that has created a cluster, or has repaired its data, is assembled again. One that
+ * belongs to a cluster with shards returns, and leaves a directory for a supervisor.
  */
 export async function runNode(
   configuration: Configuration,
@@ -59,5 +61,8 @@ export async function runNode(
     if (typeof reason === 'string' || !('restart' in reason))
       return stopServer(server, reason, world);
     await server.stop(reason.restart);
+    if (!server.components.rebuild.needsShards) continue;
+    logger.warn('rejoining_with_shards');
+    return rejoinWithShards(configuration, world);
   }
 }

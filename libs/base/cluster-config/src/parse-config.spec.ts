@@ -124,6 +124,7 @@ describe('The file of a three-node cluster', () => {
     expect(parsed).toEqual({
       enabled: true,
       nodeId: 1,
+      bootstrap: 'majority',
       join: [],
       joinsAs: null,
       members: [

@@ -50,8 +50,11 @@ export class Gossip {
     this.#discover = () => discover(seeds, world);
   }
 
-  /** Gossips for as long as the timers of the clock run. */
-  start(): void {
+  /**
+   * Gossips for as long as the timers of the clock run.
+   * @param mayJoin whether a machine that is not in the map asks to be added
+   */
+  start(mayJoin = true): void {
     let known = this.#peers.map;
     this.#peers.onMapChanged(() => {
       const isUrgent = !hasSameLayout(known, this.#peers.map);
@@ -63,7 +66,7 @@ export class Gossip {
     // On the shared timer, the map leaves together with a link's ping.
     onSharedTimer(this.#clock, intervalMs, () => this.#round());
     this.#round();
-    void this.#join();
+    if (mayJoin) void this.#join();
   }
 
   #round(): void {

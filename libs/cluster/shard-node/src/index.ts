@@ -13,3 +13,4 @@ export { openMixedCalls } from './pinning/open-mixed-calls.ts';
 export { pinningRoutes } from './pinning/pinning-routes.ts';
 export type { MemoryClaims } from './room/machine-memory.ts';
 export type { MoveLimits } from './moving/slot-mover.ts';
+export { tickMs, untilOutdated, watchForLostData } from './member-watches.ts';

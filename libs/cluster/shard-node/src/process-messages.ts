@@ -37,6 +37,8 @@ export type ProcessMessage =
   /** The process has replayed its log. */
   | { readonly type: 'loaded' }
   | { readonly type: 'pong'; readonly claim: MemoryClaims[number] }
+  /** The machine has no data, and has guessed the layout of its cluster wrongly. */
+  | { readonly type: 'rejoin' }
   /** A client has sent SHUTDOWN. */
   | { readonly type: 'shutdown' }
   | { readonly type: 'map'; readonly map: ClusterMap }

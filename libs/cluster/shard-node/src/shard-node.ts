@@ -4,7 +4,7 @@ import type { NodeWorld } from '@kiwi/listener';
 import { adoptUsers, clusterChangesIn, parameterLogOf, setParameters } from '@kiwi/redis-server';
 import { answerQuestion, ShardSessions } from '@kiwi/redis-shards';
 import type { Answer, ProcessName, Question, ShardNetwork } from '@kiwi/redis-shards';
-import { ShardTransport } from '@kiwi/shard-transport';
+import { runsAlready, ShardTransport } from '@kiwi/shard-transport';
 import {
   foundingCountOf,
   isAsFounded,
@@ -71,6 +71,7 @@ export class ShardNode implements ShardNetwork {
   readonly peers: ShardPeers;
   readonly member: OwnMember;
   readonly groups: LoggedGroups;
+  readonly bootstrap: FoundingAgreement;
   /** Whether this machine has been a node without shards. */
   readonly isAdopted: boolean;
   readonly users: UsersCopy;
@@ -98,7 +99,6 @@ export class ShardNode implements ShardNetwork {
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
   askedMachines: readonly Machine[];
   readonly #agreement: PinnedAgreement;
-  readonly #founding: FoundingAgreement;
   #adoption: AdoptedMembers | null = null;
   #fail: (error: Error) => void = () => undefined;
   readonly #logger: Logger;
@@ -147,6 +147,10 @@ export class ShardNode implements ShardNetwork {
       onFailure: (address, reason) => {
         logger.info('shard_link_down', { host: address.host, port: address.port, reason });
         this.#agreement.linkFailed(address, reason);
+        // Its cluster may have been resharded, or have begun without shards.
+        const isEmpty = () => !this.hasData && this.map.shards.every(({ term }) => term === 0);
+        if (shard === 0 && reason.endsWith(runsAlready) && isEmpty())
+          tellSupervisor({ type: 'rejoin' });
       },
     });
     this.peers = new ShardPeers(configuration, file.map, this.transport);
@@ -158,7 +162,7 @@ export class ShardNode implements ShardNetwork {
     );
     this.member = new OwnMember(start, this.peers);
     this.groups = new LoggedGroups(this.peers, () => this.#components.coordinator, logger, clock);
-    this.#founding = new FoundingAgreement(start, this.peers);
+    this.bootstrap = new FoundingAgreement(start, this.peers);
     this.users = new UsersCopy(this.peers, clock);
     this.#moves = new SlotService(this, clock, logger, moveLimits);
     const calls: ShardCalls = { ...this.#calls, ...this.#moves.calls };
@@ -235,7 +239,7 @@ export class ShardNode implements ShardNetwork {
     const machine = machineOf(member);
     const isAsked = this.askedMachines.some(({ id }) => id === machine);
     if (this.member.isWaiting || (!isAsked && !this.hasData)) return false;
-    return this.#components.transport.clusterId !== '' || this.#founding.includes(machine);
+    return this.#components.transport.clusterId !== '' || this.bootstrap.includes(machine);
   }
 
   /** Call it before these components get any connection. */
@@ -243,6 +247,8 @@ export class ShardNode implements ShardNetwork {
     const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
     this.#member = { components, leader };
     this.member.began();
+    components.announcements.hasShards = (peer) =>
+      this.peers.processCountOf(machineOf(Number(peer))) > 0;
     this.#backlogIndex = null;
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.resharding.use(components);
@@ -256,12 +262,14 @@ export class ShardNode implements ShardNetwork {
 
   /** Call it ten times a second, once the node has started. */
   tick(): void {
-    const { raft, coordinator } = this.#components;
+    const { raft, coordinator, rebuild } = this.#components;
     this.#adoption?.tick();
     this.groups.publish();
     const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
     const wasServing = this.isServing;
-    const mayServe = own !== undefined && (own.role === 'voter' || this.peers.doLearnersServe);
+    const isSound = raft.status.lastIndex > 0 && !rebuild.isDiverged;
+    const isCounted = own?.role === 'voter' && raft.role !== 'learner';
+    const mayServe = own !== undefined && isSound && (isCounted || this.peers.doLearnersServe);
     this.#followBacklog();
     const isVoter = mayServe && this.#backlogIndex === null && !this.member.isOutdated;
     this.#isCatchingUp = !mayServe || (this.#isCatchingUp && !this.#hasCaughtUp);
@@ -350,6 +358,9 @@ export class ShardNode implements ShardNetwork {
     if (refusal !== null && !this.users.areKnown) return notReady(refusal);
     if (own === undefined) return notReady('this machine has not been added to a cluster');
     if (isGone(this.map, own)) return notReady('this machine was removed from its cluster');
+    const groups = this.map.shards.length;
+    if (this.processCount < groups)
+      return notReady(`its cluster has ${groups} shards, so cluster.shards is too low`);
     // The shard lacks that voter, so an orchestrator must not stop another machine.
     const lost = predecessorOf(this.map, this.index, own);
     if (lost !== undefined) return notReady(`this machine ${predecessorAdvice(lost)}`);

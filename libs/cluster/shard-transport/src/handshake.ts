@@ -8,6 +8,8 @@ const linkPreface = '\x01kiwi-shards/1 ';
 
 /** Begins the reason why a process that pins other databases is refused. */
 export const otherPinned = 'it has cluster.pinned_databases = ';
+/** Ends the reason why a process without a cluster refuses one that began with other shards. */
+export const runsAlready = ', and its cluster runs already';
 
 /**
  * Release 1.0 refuses further words in a greeting, but it does not read the nonce. So later
@@ -85,7 +87,8 @@ function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | nu
   }
   const isCountOpen = has(marks.reshards) && (has(marks.joins) || own.isJoining === true);
   if (!isCountOpen && Number(count) !== own.shardCount) {
-    throw new Error(`it was founded with ${Number(count)} shards, not ${own.shardCount}`);
+    const text = `it was founded with ${Number(count)} shards, not ${own.shardCount}`;
+    throw new Error(clusterId !== '' && own.clusterId === '' ? text + runsAlready : text);
   }
   if (dialedShard !== null && Number(shard) !== dialedShard) {
     throw new Error(`this is its port for shard ${Number(shard)}, not for shard ${dialedShard}`);

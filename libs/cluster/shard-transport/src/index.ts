@@ -1,3 +1,3 @@
 export { ShardTransport, failureMs as linkFailureMs } from './shard-transport.ts';
 export type { LinkAddress } from './shard-transport.ts';
-export { otherPinned } from './handshake.ts';
+export { otherPinned, runsAlready } from './handshake.ts';

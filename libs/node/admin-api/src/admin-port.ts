@@ -77,7 +77,19 @@ export interface NodeStatus {
   readonly commitTerm?: number;
   readonly lastApplied: number;
   readonly lastIndex: number;
+  /** Term of the entry at `lastIndex`. */
+  readonly lastTerm?: number;
   readonly uptimeMs: number;
+  /** The id of this node's data directory, and whether its cluster records such ids. */
+  readonly directory?: { readonly id: number; readonly isRecorded: boolean };
+  /** Why this node is being rebuilt, and what delays that. Undefined while it is not. */
+  readonly rebuild?: Rebuild;
+  /** Why this node has no leader, if that is more than a member that is down. */
+  readonly waiting?: string;
+  /** The members at whose addresses nodes of another cluster answer. Undefined without any. */
+  readonly strangers?: readonly number[];
+  /** It is true if the settings would make this member a cluster of one after a lost disk. */
+  readonly bootstrapsAlone?: boolean;
   /** The members whose data this node has seen differ. Undefined when there are none. */
   readonly differences?: readonly MemberDifference[];
   /** The damage in this node's checkpoint, and what prevents its repair. Undefined without any. */
@@ -96,6 +108,11 @@ export interface NodeStatus {
   };
   /** The names whose look-ups are slow or fail at this node. Undefined without any. */
   readonly lookups?: readonly NameTrouble[];
+}
+
+export interface Rebuild {
+  readonly reason: 'empty_directory' | 'old_copy' | 'differs' | 'damaged';
+  readonly obstacle: string | null;
 }
 
 interface MemberDifference {
@@ -123,6 +140,8 @@ export interface MemberStatus {
   readonly roundTripMs: number | null;
   readonly isLeader: boolean;
   readonly isSelf: boolean;
+  /** It is true if the member has another data directory than it had, and does not vote yet. */
+  readonly isRebuilding?: boolean;
 }
 
 /** What the status says of one search index. */

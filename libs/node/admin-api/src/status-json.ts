@@ -12,6 +12,7 @@ export function memberJson(member: MemberStatus) {
     round_trip_ms: rounded(member.roundTripMs),
     is_leader: member.isLeader,
     is_self: member.isSelf,
+    ...(member.isRebuilding === true && { is_rebuilding: true }),
   };
 }
 
@@ -31,8 +32,13 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     commit_index: status.commitIndex,
     last_applied: status.lastApplied,
     last_index: status.lastIndex,
+    ...(status.lastTerm !== undefined && { last_term: status.lastTerm }),
     uptime_ms: Math.round(status.uptimeMs),
     members: members.map(memberJson),
+    ...(status.rebuild !== undefined && { rebuild: status.rebuild }),
+    ...(status.waiting !== undefined && { waiting: status.waiting }),
+    ...(status.strangers !== undefined && { other_cluster: status.strangers }),
+    ...(status.bootstrapsAlone === true && { bootstraps_alone: true }),
     ...(status.damage !== undefined && { damage: status.damage }),
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
     ...(status.checkpointFailures && { checkpoint_failures: status.checkpointFailures }),

@@ -24,7 +24,8 @@ export { openData } from './open-data.ts';
 export type { NodeData } from './open-data.ts';
 export type { SpaceReserve } from './space-reserve.ts';
 export { RebuiltMark } from './rebuilding/rebuilding.ts';
-export type { FetchSpare } from './repair/replace-damaged.ts';
+export { DamageNote } from './repair/replace-damaged.ts';
+export type { FetchSpare, RebuildFacts } from './repair/replace-damaged.ts';
 export type { SpareCheckpoint, WantedCheckpoint } from './repair/spare-checkpoint.ts';
 export {
   foundingFile,
@@ -34,7 +35,7 @@ export {
   memberDirectory,
   storedMemberIds,
 } from './shards/machine-file.ts';
-export { hasShards, openMachine, openWithoutShards } from './shards/open-machine.ts';
+export { hasShards, joiningFile, openMachine, openWithoutShards } from './shards/open-machine.ts';
 export type { MachineFile } from './shards/machine-file.ts';
 export { FootprintFile } from './shards/footprint-file.ts';
 export { checkMoreProcesses } from './shards/more-processes.ts';

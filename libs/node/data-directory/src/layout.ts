@@ -4,7 +4,7 @@ export const dataFiles = {
   log: 'log',
   /** A folder with the newest checkpoint. */
   checkpoint: 'checkpoint',
-  /** It exists if the checkpoint is damaged, or has been repaired. */
+  /** It exists if the data are damaged, or have been repaired or rebuilt. */
   damage: 'damage',
   /** A folder with another member's checkpoint, which will replace the damaged one. */
   spareCheckpoint: 'checkpoint-spare',

@@ -3,8 +3,8 @@ import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import type { Configuration } from '@kiwi/cluster-config';
 import { release } from '@kiwi/kernel';
-import type { Logger, StorageError } from '@kiwi/kernel';
-import type { LogStorage, StoredLog } from '@kiwi/raft-core';
+import type { Logger, Randomness, StorageError } from '@kiwi/kernel';
+import type { DirectoryId, LogStorage, StoredLog } from '@kiwi/raft-core';
 import { assertLogMatchesCheckpoint } from './damage.ts';
 import { exists } from './disk/disk.ts';
 import type { DataWorld, Disk } from './disk/disk.ts';
@@ -25,8 +25,11 @@ export interface NodeData extends Incarnation {
   readonly damageNote: DamageNote;
   readonly spare: SpareCheckpoint;
   readonly logDirectory: string;
+  readonly directoryId: DirectoryId;
   /** The directory was empty, or has not seen an election yet. */
   readonly isNew: boolean;
+  /** The directory is new, and another member has said that the cluster has data. */
+  readonly isLatecomer: boolean;
   /**
    * This node is being rebuilt and does not know the members of its cluster until the leader sends
    * them; see `RebuiltMark`.
@@ -36,7 +39,7 @@ export interface NodeData extends Incarnation {
 
 /**
  * Opens or creates the data directory for this node only.
- * @param assertNoDataLost throws if an unused directory belongs to a member that had data
+ * @param findCluster asks the other members whether the cluster of an unused directory has data
  * @param fetch gets another member's checkpoint, if the node's own is known to be damaged
  * @param found the damage of the checkpoint that the previous attempt to start has found
  * @throws StorageError when another process uses it, when it belongs to another node, or when its
@@ -44,9 +47,9 @@ export interface NodeData extends Incarnation {
  */
 export async function openData(
   configuration: Configuration,
-  world: DataWorld,
+  world: OpeningWorld,
   logger: Logger,
-  assertNoDataLost: () => Promise<void>,
+  findCluster: () => Promise<boolean>,
   fetch: FetchSpare = () => Promise.resolve(),
   found: StorageError | null = null,
 ): Promise<NodeData> {
@@ -54,21 +57,23 @@ export async function openData(
   await keepPrivate(world.disk, dataDirectory, logger);
   const reserve = await SpaceReserve.open(dataDirectory, world.disk, cluster.shards);
   const open = () =>
-    openFiles(configuration, world, logger, { assertNoDataLost, fetch, found, reserve });
+    openFiles(configuration, world, logger, { findCluster, fetch, found, reserve });
   return reserve === null ? open() : reserve.lendTo(open);
 }
 
+type OpeningWorld = DataWorld & { readonly random: Pick<Randomness, 'next'> };
+
 interface Opening extends Pick<NodeData, 'reserve'> {
-  readonly assertNoDataLost: () => Promise<void>;
+  readonly findCluster: () => Promise<boolean>;
   readonly fetch: FetchSpare;
   readonly found: StorageError | null;
 }
 
 async function openFiles(
   { dataDirectory, cluster }: Configuration,
-  world: DataWorld,
+  world: OpeningWorld,
   logger: Logger,
-  { assertNoDataLost, fetch, found, reserve }: Opening,
+  { findCluster, fetch, found, reserve }: Opening,
 ): Promise<NodeData> {
   const { disk, clock } = world;
   const logDirectory = join(dataDirectory, dataFiles.log);
@@ -82,13 +87,13 @@ async function openFiles(
   // The lock of the log prevents a second process from using the whole directory.
   let stored = await storage.open();
   try {
-    const claim = { nodeId: String(cluster.nodeId) };
-    storage.identity.check(claim);
+    const nodeId = String(cluster.nodeId);
+    storage.identity.check({ nodeId });
     const mark = new RebuiltMark(dataDirectory, disk);
     const isMarked = await mark.isThere();
     const isBeginningAnew = isMarked && stored.memberships.length === 0;
     const wasNeverUsed = stored.lastIndex === 0 && stored.hardState.term === 0;
-    if (wasNeverUsed && !isBeginningAnew) await assertNoDataLost();
+    const isLatecomer = wasNeverUsed && !isBeginningAnew && (await findCluster());
     if (wasNeverUsed) await warnOfRedisFiles(disk, cluster.dataDir, logger);
     const damageNote = await DamageNote.open(dataDirectory, disk);
     const spare = new SpareCheckpoint(dataDirectory, world);
@@ -100,7 +105,7 @@ async function openFiles(
       // Nothing is written before all checks have passed, so a failed start leaves the data
       // unchanged.
       if (isMarked && !isBeginningAnew) await mark.remove();
-      await storage.identity.claim(claim);
+      const directoryId = await storage.identity.directoryId(nodeId, world.random.next);
       const incarnation = await storage.identity.bumpIncarnation();
       if (wasNeverUsed && isBeginningAnew) stored = await mark.prepare(storage, stored);
       const opened = isBeginningAnew
@@ -115,7 +120,9 @@ async function openFiles(
         logDirectory,
         incarnation,
         raiseIncarnation: (above) => storage.identity.bumpIncarnation(above),
+        directoryId,
         isNew: wasNeverUsed,
+        isLatecomer,
         isBeginningAnew,
       };
     } catch (error) {

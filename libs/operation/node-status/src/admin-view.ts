@@ -9,7 +9,7 @@ import type { NameResolver } from '@kiwi/kernel/names';
 import { KiwiError, release, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
-import type { ClusterView, LeaderPreference } from '@kiwi/membership';
+import type { Bootstrap, ClusterView, LeaderPreference, OwnRebuild } from '@kiwi/membership';
 import type { IndexSample, KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { Clocks, Difference } from '@kiwi/coordinator';
@@ -30,6 +30,8 @@ interface AdminViewOptions {
   readonly health: PeerHealthMonitor;
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
+  readonly bootstrap: Pick<Bootstrap, 'status'>;
+  readonly rebuild: Pick<OwnRebuild, 'status' | 'isReplaced' | 'isDiverged'>;
   readonly preference: Pick<LeaderPreference, 'status'>;
   readonly names: Pick<NameResolver, 'troubles'>;
   /** Null without a backup. */
@@ -95,9 +97,12 @@ export class AdminView implements AdminPort {
       ...(commitTerm !== null && { commitTerm }),
       lastApplied: raft.appliedIndex,
       lastIndex: raft.lastIndex,
+      lastTerm: this.#options.raft.termAt(raft.lastIndex) ?? 0,
       uptimeMs: clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),
       ...diskWatch?.status,
+      ...this.#options.bootstrap.status,
+      ...this.#options.rebuild.status,
       ...this.#options.preference.status,
       ...(lookups.length > 0 && { lookups }),
       ...(indexes.length > 0 && { indexes }),
@@ -122,6 +127,7 @@ export class AdminView implements AdminPort {
         roundTripMs: health?.roundTripMs ?? null,
         isLeader: raft.leader === id,
         isSelf,
+        ...(this.#options.rebuild.isReplaced(id) && { isRebuilding: true }),
       };
     });
   }
@@ -183,6 +189,9 @@ export class AdminView implements AdminPort {
       this.#options;
     const { loading } = persistence;
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
+    if (this.#options.rebuild.isDiverged) return { ok: false, reason: 'its data have diverged' };
+    const { waiting } = this.#options.bootstrap.status;
+    if (waiting !== undefined && view.isMember) return { ok: false, reason: waiting };
     const ofShard = shard?.readiness() ?? null;
     if (ofShard !== null) return ofShard;
     if (!view.isMember) {
@@ -190,6 +199,8 @@ export class AdminView implements AdminPort {
       const { absence } = view;
       return { ok: false, reason: refusal === null ? absence : `${absence}: ${refusal}` };
     }
+    // An orchestrator must not stop another member before this one votes again.
+    if (this.#options.rebuild.status.rebuild) return { ok: false, reason: 'it is being rebuilt' };
     const { suspended } = raft.status;
     if (suspended !== null) return { ok: false, reason: suspended.message };
     if (areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };

@@ -4,7 +4,7 @@ export { ConsoleView } from './console-view.ts';
 export { DiskWatch } from './disk-watch.ts';
 export { hasMajorityWithSpace } from './majority-with-space.ts';
 export { PersistenceReport } from './persistence-report.ts';
-export { auditRecovery, logRaftEvents } from './raft-events.ts';
+export { logRaftEvents } from './raft-events.ts';
 export { raftParameters, RedisNodeView } from './redis-node-view.ts';
 export { ServerMetrics } from './server-metrics.ts';
 export { indexFigures } from './index-figures.ts';

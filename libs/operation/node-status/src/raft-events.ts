@@ -5,6 +5,7 @@ import type { RaftNode } from '@kiwi/raft-core';
 
 /** A faulty node repeats its messages, and must not fill the disk with log lines. */
 const refusalEveryMs = 1_000;
+const strangerEveryMs = 60_000;
 
 /** Writes Raft's events to the log, and changes of leader to the audit log. */
 export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): void {
@@ -43,20 +44,12 @@ export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): 
       logger.warn('message_refused', { from, message, reason });
     }
   });
+  let strangerMs = Number.NEGATIVE_INFINITY;
+  raft.on('otherCluster', ({ peer }) => {
+    if (systemClock.now() - strangerMs < strangerEveryMs) return;
+    strangerMs = systemClock.now();
+    logger.error('other_cluster', { peer });
+  });
   raft.on('resumed', () => audit.record('disk_recovered', {}));
   raft.on('failed', ({ error }) => logger.error('node_failed', { error }));
-}
-
-/** Records in the audit log when a node that was rebuilt from the others votes again. */
-export function auditRecovery(raft: RaftNode, audit: AuditLog): void {
-  // The snapshot may be older than the change that made this node a learner.
-  let wasLearner = false;
-  const stop = raft.on('membership', ({ membership, index }) => {
-    const { id } = raft.status;
-    const own = membership.members.find((member) => member.id === id);
-    wasLearner ||= own?.role === 'learner';
-    if (!wasLearner || own?.role !== 'voter' || membership.outgoing.length > 0) return;
-    audit.record('recovery_finished', { nodeId: id, index });
-    stop();
-  });
 }

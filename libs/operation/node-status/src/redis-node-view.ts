@@ -3,7 +3,7 @@ import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { release } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
-import type { Announced, Announcements, ClusterView } from '@kiwi/membership';
+import type { Announced, Announcements, ClusterView, OwnRebuild } from '@kiwi/membership';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { ClusterControl, MemberView, NodeView } from '@kiwi/redis-server';
@@ -14,6 +14,7 @@ interface RedisNodeViewOptions {
   readonly random: Randomness;
   readonly raft: RaftNode;
   readonly view: ClusterView;
+  readonly rebuild: Pick<OwnRebuild, 'isDiverged'>;
   readonly cluster: ClusterControl;
   readonly raftParameters: Readonly<Record<string, string>>;
   readonly health: PeerHealthMonitor;
@@ -42,6 +43,10 @@ export class RedisNodeView implements NodeView {
 
   get isMember(): boolean {
     return this.#options.view.isMember;
+  }
+
+  get isDiverged(): boolean {
+    return this.#options.rebuild.isDiverged;
   }
 
   get clustered(): boolean {

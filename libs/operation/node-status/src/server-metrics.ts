@@ -3,6 +3,7 @@ import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { sumOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
+import type { Bootstrap, OwnRebuild } from '@kiwi/membership';
 import {
   bytesBounds,
   commandSecondsBounds,
@@ -48,6 +49,8 @@ export interface MeasuredComponents {
   readonly health: PeerHealthMonitor;
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
+  readonly bootstrap?: Pick<Bootstrap, 'strangers'>;
+  readonly rebuild?: Pick<OwnRebuild, 'status' | 'replacements'>;
   readonly clocks: Clocks;
   readonly exposure: () => AccessSample;
   readonly clock: Clock;
@@ -99,9 +102,10 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   }
 
   raft(): RaftSample {
-    const { raft, health, shard } = this.#attached();
+    const { raft, health, shard, bootstrap, rebuild } = this.#attached();
     const status = raft.status;
     const voters = status.membership.members.filter(({ role }) => role === 'voter');
+    const hasLog = status.lastIndex > 0;
     return {
       role: status.role,
       term: status.term,
@@ -117,7 +121,11 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
         isSpare: shard.index >= shard.count,
       }),
       voters: voters.length,
-      isVoter: voters.some(({ id }) => id === status.id),
+      // A voter whose directory is empty or not the recorded one does not count for a quorum.
+      isVoter: voters.some(({ id }) => id === status.id) && status.role !== 'learner' && hasLog,
+      rebuildReason: rebuild?.status.rebuild?.reason,
+      rebuilds: rebuild?.replacements ?? 0,
+      strangers: bootstrap?.strangers ?? [],
       electionsStarted: this.#elections,
       leaderChanges: this.#leaderChanges,
       peers: status.membership.members

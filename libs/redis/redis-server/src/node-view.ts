@@ -56,6 +56,8 @@ export interface NodeView {
   readonly runId: string;
   /** It is false before this node joins a cluster and after its removal. It serves no data then. */
   readonly isMember: boolean;
+  /** Whether a quorum has found its data wrong. It serves none until it has been rebuilt. */
+  readonly isDiverged?: boolean;
   /** Whether there are several members. */
   readonly clustered: boolean;
   readonly role: string;

@@ -108,12 +108,11 @@ function attachMetrics(
   components: EarlierParts,
 ): void {
   const { raft, coordinator, redis, peerWatch, persistence, secrets, certificates } = components;
+  const { diskWatch, bootstrap, rebuild } = components;
   metrics.attach({
-    raft,
+    ...{ raft, persistence, diskWatch, bootstrap, rebuild },
     server: redis,
     health: peerWatch.monitor,
-    persistence,
-    diskWatch: components.diskWatch,
     clocks: coordinator.clocks,
     exposure: () => exposureOf(configuration, redis.context, secrets, certificates),
     clock: world.clock,
@@ -128,6 +127,7 @@ function createAdminView(
 ): AdminView {
   const { cluster } = configuration;
   const { raft, coordinator, view, control, peerWatch, persistence, backup, joiner } = components;
+  const { diskWatch, preference, bootstrap, rebuild } = components;
   return new AdminView({
     nodeId: cluster.nodeId,
     clustered: cluster.enabled,
@@ -136,9 +136,7 @@ function createAdminView(
     cluster: control,
     shard,
     health: peerWatch.monitor,
-    persistence,
-    diskWatch: components.diskWatch,
-    preference: components.preference,
+    ...{ persistence, diskWatch, preference, bootstrap, rebuild },
     names: world.network.names,
     backup,
     metrics: new KiwiMetrics({

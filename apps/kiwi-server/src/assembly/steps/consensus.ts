@@ -8,13 +8,8 @@ import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
 import { Keyspace } from '@kiwi/keyspace';
-import {
-  CheckpointTurns,
-  followMembership,
-  MemberSizes,
-  pruneAfterRecovery,
-} from '@kiwi/membership';
-import { auditRecovery, logRaftEvents, PersistenceReport } from '@kiwi/node-status';
+import { Bootstrap, CheckpointTurns, followMembership, MemberSizes } from '@kiwi/membership';
+import { logRaftEvents, PersistenceReport } from '@kiwi/node-status';
 import { stateMemory } from '@kiwi/process-limits';
 import { RaftNode } from '@kiwi/raft-core';
 import type { Member, SnapshotOptions } from '@kiwi/raft-core';
@@ -52,6 +47,7 @@ export interface ConsensusComponents {
   readonly raft: RaftNode;
   readonly firstMembers: readonly Member[];
   readonly sizes: MemberSizes;
+  readonly bootstrap: Bootstrap;
   readonly persistence: PersistenceReport;
   /** Null without one. */
   readonly backup: Backup | null;
@@ -83,7 +79,8 @@ export async function assembleConsensus(
   );
   const firstMembers = await firstMembersOf(node);
   const sizes = createSizes(node, peers, coordinator, () => raft);
-  const start = { members: firstMembers, snapshots, sizes };
+  const bootstrap = new Bootstrap(node, peers.transport, coordinator.stateMachine.features);
+  const start = { members: firstMembers, snapshots, sizes, bootstrap };
   const raft: RaftNode = createRaft(node, peers, coordinator, start, (ms, entries, bytes) => {
     metrics.logWrite(ms, entries, bytes);
     redis.logWritten(ms);
@@ -92,8 +89,7 @@ export async function assembleConsensus(
   logRaftEvents(raft, logger.child({ component: 'raft' }), audit);
   followMembership(raft, peers.peerWatch.monitor, audit);
   peers.announcements.follow(raft);
-  if (data.isBeginningAnew) auditRecovery(raft, audit);
-  if (data.isBeginningAnew) pruneAfterRecovery(raft, node);
+  bootstrap.follow(raft);
   coordinator.start(raft);
   const backup = nodeBackup(
     configuration.backup,
@@ -120,16 +116,8 @@ export async function assembleConsensus(
     backup,
     logger: logger.child({ component: 'checkpoint' }),
   });
-  return {
-    keyspace,
-    coordinator,
-    incarnationRepair,
-    raft,
-    firstMembers,
-    sizes,
-    persistence,
-    backup,
-  };
+  const ofMembers = { firstMembers, sizes, bootstrap };
+  return { keyspace, coordinator, incarnationRepair, raft, ...ofMembers, persistence, backup };
 }
 
 function createReplica(
@@ -240,16 +228,20 @@ function createRaft(
   context: NodeContext,
   { transport }: TransportComponents,
   coordinator: Coordinator,
-  start: { members: readonly Member[]; snapshots: SnapshotOptions; sizes: MemberSizes },
+  start: Pick<ConsensusComponents, 'sizes' | 'bootstrap'> & {
+    members: readonly Member[];
+    snapshots: SnapshotOptions;
+  },
   onWrite: (ms: number, entries: number, bytes: number) => void,
 ): RaftNode {
   const { configuration, world, data, nodeId } = context;
   const { cluster, server, raft: raftLimits } = configuration;
-  const { members, snapshots, sizes } = start;
+  const { members, snapshots, sizes, bootstrap } = start;
   return new RaftNode({
     id: nodeId,
     members,
     storage: data.storage,
+    ...bootstrap.raftOptions,
     transport,
     clock: world.clock,
     random: world.random,
@@ -271,7 +263,7 @@ function createRaft(
     },
     readStamp: () => coordinator.readStamp(),
     isFitToLead: (member) => coordinator.flow.hasCaughtUp(member),
-    isFitToVote: (learner) => sizes.isFitToVote(learner),
+    isFitToVote: (id) => sizes.isFitToVote(id) && !coordinator.comparison.isOutvoted(id),
     onWrite,
   });
 }

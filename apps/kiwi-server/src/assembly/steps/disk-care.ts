@@ -44,7 +44,7 @@ export function assembleDiskCare(
     }),
     donor: new CheckpointDonor({
       ...{ raft, files, clock },
-      isDamaged: () => repair.damage !== null,
+      isDamaged: () => repair.damage !== null || coordinator.comparison.abstains(),
       newId: () => randomUuid(world.random),
     }),
   };

@@ -8,6 +8,7 @@ import {
   ClusterJoiner,
   ClusterView,
   LeaderPreference,
+  OwnRebuild,
   remoteNodes,
   ReturningMember,
 } from '@kiwi/membership';
@@ -27,6 +28,7 @@ export interface MembershipComponents extends DiskCareComponents {
   readonly joiner: ClusterJoiner;
   readonly returning: ReturningMember;
   readonly preference: LeaderPreference;
+  readonly rebuild: OwnRebuild;
 }
 
 /** Creates what joins a cluster, returns to it, and changes its members. */
@@ -39,6 +41,7 @@ export async function assembleMembership(
   const { configuration, world, logger, data, founding, shard, self } = node;
   const { transport, credentials, secrets } = peers;
   const { raft, coordinator } = consensus;
+  const { comparison } = coordinator;
   const adminMethods = adminDefinition();
   const remote = remoteNodes({ credentials, secrets, password }, world, adminMethods);
   const clusterAdmin = new ClusterAdmin({
@@ -48,7 +51,8 @@ export async function assembleMembership(
     found: () => founding.found(raft),
     onTransferred: () => preference.transferred(),
     enabledFeatures: () => coordinator.stateMachine.features.list(),
-    misfitOf: (id, size) => consensus.sizes.misfitOf(id, size),
+    misfitOf: (id, size) => comparison.objectionToNewMembers ?? consensus.sizes.misfitOf(id, size),
+    isHealthy: (id) => peers.peerWatch.monitor.health(id)?.state === 'healthy',
     clusterId: () => transport.clusterId,
     firstMembers: consensus.firstMembers,
   });
@@ -78,9 +82,12 @@ export async function assembleMembership(
     logger: logger.child({ component: 'join' }),
     clock: world.clock,
   });
+  const rebuild = new OwnRebuild(node, { raft, comparison, cluster: clusterAdmin });
+  if (shard === null) peers.announcements.onShardsExpected = () => rebuild.expectShards();
   const diskCare = assembleDiskCare(node, peers, consensus, { view, remote });
   const preference = createPreference(node, peers, consensus, diskCare);
-  return { adminMethods, clusterAdmin, control, view, joiner, returning, preference, ...diskCare };
+  const own = { joiner, returning, preference, rebuild, ...diskCare };
+  return { adminMethods, clusterAdmin, control, view, ...own };
 }
 
 function createPreference(
@@ -99,6 +106,7 @@ function createPreference(
       persistence.loading !== null ||
       diskWatch.lacksSpace ||
       diskWatch.repair.damage !== null ||
+      coordinator.comparison.abstains() ||
       coordinator.comparison.differences.some(({ member }) => member === nodeId) ||
       shard?.isLeaving === true,
     clock: world.clock,

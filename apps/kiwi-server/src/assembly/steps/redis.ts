@@ -137,7 +137,7 @@ function nodeView(
   { configuration, world, nodeId, self }: NodeContext,
   { transport, peerWatch, announced, announcements }: TransportComponents,
   { raft }: ConsensusComponents,
-  { view, control, joiner }: MembershipComponents,
+  { view, control, joiner, rebuild }: MembershipComponents,
 ): RedisNodeView {
   return new RedisNodeView({
     nodeId,
@@ -145,6 +145,7 @@ function nodeView(
     random: world.random,
     raft,
     view,
+    rebuild,
     health: peerWatch.monitor,
     cluster: clusterControl(control, joiner),
     raftParameters: raftParameters(configuration, self.address),

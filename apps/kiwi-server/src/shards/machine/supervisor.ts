@@ -1,5 +1,11 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
-import { checkMoreProcesses, openMachine, withMap, writeMachineFile } from '@kiwi/data-directory';
+import {
+  checkMoreProcesses,
+  joiningFile,
+  openMachine,
+  withMap,
+  writeMachineFile,
+} from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError, onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Logger, Randomness } from '@kiwi/kernel';
@@ -31,6 +37,7 @@ export class Supervisor {
   #file: MachineFile;
   #processes: readonly SupervisedProcess[] = [];
   #requestShutdown: (reason: string) => void = () => undefined;
+  #requestRejoin: (none: null) => void = () => undefined;
   #due: { readonly waitMs: number; readonly cancel: Cancel } | null = null;
   #saved: Promise<void> = Promise.resolve();
 
@@ -62,15 +69,13 @@ export class Supervisor {
   async run(): Promise<void> {
     const shutdown = new Promise<string>((resolve) => (this.#requestShutdown = resolve));
     const stopped = Promise.race([this.#world.stopSignal(), shutdown]);
-    const { shards, busyTimeoutMs } = this.#configuration.cluster;
-    this.#processes = allShards(shards).map((shard) => {
-      const watch = new HangWatch(busyTimeoutMs);
-      const onMessage = (message: ProcessMessage) => this.#received(shard, message);
-      return new SupervisedProcess(shard, this.#world, this.#logger, watch, onMessage);
-    });
+    const rejoin = new Promise<null>((resolve) => (this.#requestRejoin = resolve));
+    this.#startProcesses();
     const stopLooking = onSharedTimer(this.#world.clock, lookMs, () => this.#look());
     try {
       await Promise.race([stopped, this.#started()]);
+      if ((await Promise.race([stopped, rejoin])) === null)
+        await this.#rejoin().then(() => Promise.race([stopped, this.#started()]));
       this.#logger.info('stopping', { reason: await stopped });
     } finally {
       await Promise.all(this.#processes.map((one) => one.stop()));
@@ -84,6 +89,24 @@ export class Supervisor {
   useLogSettings(log: LogConfiguration): void {
     this.#configuration = { ...this.#configuration, log };
     for (const one of this.#processes) one.send({ type: 'log', log });
+  }
+
+  #startProcesses(): void {
+    const { shards, busyTimeoutMs } = this.#configuration.cluster;
+    this.#processes = allShards(shards).map((shard) => {
+      const watch = new HangWatch(busyTimeoutMs);
+      const onMessage = (message: ProcessMessage) => this.#received(shard, message);
+      return new SupervisedProcess(shard, this.#world, this.#logger, watch, onMessage);
+    });
+  }
+
+  /** Starts over without a map. The processes must end first, because they would bring it back. */
+  async #rejoin(): Promise<void> {
+    this.#logger.warn('rejoining_with_shards');
+    await Promise.all(this.#processes.map((one) => one.stop()));
+    this.#file = joiningFile(this.#configuration);
+    this.#passOn();
+    this.#startProcesses();
   }
 
   async #started(): Promise<void> {
@@ -131,6 +154,7 @@ export class Supervisor {
       });
     } else if (message.type === 'map') this.#learn(message.map);
     else if (message.type === 'loaded') this.#loaded(shard);
+    else if (message.type === 'rejoin') this.#requestRejoin(null);
     else if (message.type === 'shutdown') this.#requestShutdown('SHUTDOWN');
     else if (message.type === 'parameters') {
       for (let i = 0; i < message.parameters.length; i += 2) {

@@ -1,16 +1,13 @@
 import { otherAddresses } from '@kiwi/cluster-config';
 import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
-import { nextSharedTimer, onSharedTimer, pause } from '@kiwi/kernel';
+import { onSharedTimer } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { assertNoDataLost } from '@kiwi/membership';
-import { Gossip, ShardNode } from '@kiwi/shard-node';
+import { Gossip, ShardNode, tickMs, untilOutdated, watchForLostData } from '@kiwi/shard-node';
 import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
 import type { World } from '../../assembly/world.ts';
 import type { ProcessWorld } from '../../node-process/process-world.ts';
 import { stopServer } from '../../node-process/run-node.ts';
-
-const tickMs = 100;
 
 /** The channel between the process of a shard and its supervisor. */
 export interface SupervisorLink {
@@ -60,7 +57,8 @@ async function serve(
   void first.loaded.then(() => loading.stop());
   onSharedTimer(world.clock, tickMs, () => node.tick());
   void node.users.keepFresh();
-  if (shard === 0) new Gossip(node.peers, otherAddresses(configuration), logger, world).start();
+  const gossip = () => new Gossip(node.peers, otherAddresses(configuration), logger, world);
+  if (shard === 0) gossip().start(configuration.cluster.joinsAs !== null);
   const failed = Promise.race([
     loading.exceeded,
     node.failed,
@@ -81,43 +79,10 @@ async function serve(
       server.failed,
       failed,
       repaired,
-      removal(node, world),
+      untilOutdated(node, world),
     ]);
     if (reason !== null) return stopServer(server, reason, world);
   }
-}
-
-/**
- * A node without data asks the others at its start whether it should have some. A machine that has
- * lost its disk has lost the list of machines too, so it asks again when it learns of more.
- */
-async function watchForLostData(node: ShardNode, logger: Logger, world: World): Promise<Error> {
-  for (;;) {
-    const { map } = node;
-    const { machines } = map;
-    try {
-      const isDue = machines.length > node.askedMachines.length && !node.hasData;
-      if (isDue) await assertNoDataLost(node.member.configuration, logger, world);
-    } catch (error) {
-      if (!node.hasData) return error as Error;
-    }
-    node.askedMachines = machines;
-    await mapAfter(map, node, world);
-  }
-}
-
-/** Resolves when the member is outdated, and its clients have moved on or had the time for it. */
-async function removal(node: ShardNode, world: World): Promise<null> {
-  while (!node.member.isOutdated) await mapAfter(node.map, node, world);
-  for (let ms = 0; !node.isIdle && ms < 2 * node.requestTimeoutMs; ms += tickMs)
-    await pause(world.clock, tickMs);
-  return null;
-}
-
-/** Resolves at the shared timer, once the map is another than `known`. */
-async function mapAfter(known: ShardNode['map'], node: ShardNode, world: World): Promise<void> {
-  await node.peers.mapAfter(known);
-  await nextSharedTimer(world.clock, tickMs);
 }
 
 async function deleteFormerMembers(

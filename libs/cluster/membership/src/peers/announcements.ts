@@ -17,6 +17,8 @@ interface Announcement extends Announced {
   readonly replicaPort: number;
   /** A process of a shard announces none, because it shares its machine. */
   readonly size?: MachineSize | undefined;
+  /** It is true if the cluster map has the receiver as a machine with shards. */
+  readonly expectsShards?: boolean;
 }
 
 /** The limit of `announce_host`. */
@@ -38,6 +40,10 @@ const featuresMax = 1_000;
 export class Announcements {
   /** The port on which this node acts as a replica, or 0. Set it before the transport starts. */
   replicaPort = 0;
+  /** Whether the machine of a peer runs with shards, as far as this node knows. */
+  hasShards: (peer: NodeId) => boolean = () => false;
+  /** Called when a peer says that about this node. */
+  onShardsExpected: () => void = () => undefined;
   readonly #others = new Map<string, Announcement>();
   readonly #assumedFeatures: readonly string[];
 
@@ -50,13 +56,17 @@ export class Announcements {
     this.#assumedFeatures = assumedFeatures;
     transport.onPeerState((peer, state) => {
       if (state !== 'connected') return;
-      const announcement: Announcement = { ...own, logFeatures, replicaPort: this.replicaPort };
+      const announcement: Announcement = {
+        ...{ ...own, logFeatures, replicaPort: this.replicaPort },
+        ...(this.hasShards(peer) && { expectsShards: true }),
+      };
       transport.sendPeer(peer, ...peerMessage.announced.of(announcement));
     });
     const announced = peerMessage.announced.to((from, received) => {
       const announcement = parse(received);
       const isKept = this.#others.has(from) || this.#others.size < othersMax;
       if (announcement !== null && isKept) this.#others.set(from, announcement);
+      if (announcement?.expectsShards === true) this.onShardsExpected();
     });
     transport.onPeerMessage(dispatcher(announced));
   }
@@ -106,7 +116,7 @@ function parseSize(value: unknown): MachineSize | undefined {
 /** Returns null for an invalid message. */
 function parse(received: unknown): Announcement | null {
   const parsed = received as Record<string, unknown>;
-  const { host, port, logFeatures: features = [], replicaPort, size } = parsed;
+  const { host, port, logFeatures: features = [], replicaPort, size, expectsShards } = parsed;
   if (typeof host !== 'string' || host === '' || host.length > hostCharactersMax) return null;
   if (!isPort(port)) return null;
   if (!Array.isArray(features) || features.length > featuresMax) return null;
@@ -116,5 +126,6 @@ function parse(received: unknown): Announcement | null {
     logFeatures: features.filter((name) => typeof name === 'string'),
     replicaPort: isPort(replicaPort) ? replicaPort : 0,
     size: parseSize(size),
+    ...(expectsShards === true && { expectsShards }),
   };
 }

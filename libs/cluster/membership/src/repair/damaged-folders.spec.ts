@@ -1,50 +1,28 @@
-import { describe, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { memoryDisk } from '@kiwi/data-directory';
 import { silentLogger } from '@kiwi/kernel';
-import { damagedFolderName, pruneAfterRecovery } from './damaged-folders.ts';
+import { pruneDamagedFolders, putAside } from './damaged-folders.ts';
 
-const folders = [1, 2, 3].map((day) => damagedFolderName(Date.UTC(2030, 0, day)));
-const others = [`${folders[0]}-keep`, 'log'];
+const day = (number: number) => Date.UTC(2030, 0, number);
 
-async function recovering() {
+it('completes an interrupted move in the same folder', async () => {
   const disk = memoryDisk();
-  for (const name of [...folders, ...others]) await disk.createDirectory(`/data/${name}`);
-  const self = { id: '1', role: 'learner' };
-  const listeners: (() => void)[] = [];
-  const raft = {
-    status: { id: '1', membership: { members: [self] } },
-    on: (_event: string, listener: () => void) => listeners.push(listener),
-    readIndex: (): Promise<unknown> => Promise.resolve({}),
-  };
-  const configuration = { dataDirectory: '/data' };
-  pruneAfterRecovery(raft as never, { configuration, world: { disk }, logger: silentLogger });
-  const namesAs = async (role: string) => {
-    self.role = role;
-    for (const listener of listeners) listener();
-    await new Promise(setImmediate);
-    return (await disk.list('/data')).toSorted();
-  };
-  return { raft, self, namesAs };
-}
+  await disk.createDirectory('/data/log');
+  const aside = await putAside(disk, '/data', day(1));
+  await disk.createDirectory('/data/checkpoint');
+  expect(await putAside(disk, '/data', day(1))).toBe(aside);
+  expect(await disk.list('/data')).toEqual(['damaged-2030-01-01T00-00-00-000Z']);
+  expect((await disk.list(aside)).toSorted()).toEqual(['checkpoint', 'log']);
+});
 
-describe('the folders with damaged data', () => {
-  const all = [...folders, ...others].sort();
-
-  it('go when a recovery is complete, except the newest and renamed ones', async () => {
-    const { namesAs } = await recovering();
-    expect(await namesAs('learner')).toEqual(all);
-    expect(await namesAs('voter')).toEqual([...others, folders[2]].sort());
-  });
-
-  it('stay while no quorum confirms that the node has caught up', async () => {
-    const { raft, namesAs } = await recovering();
-    raft.readIndex = () => Promise.reject(new Error('There is no leader.'));
-    expect(await namesAs('voter')).toEqual(all);
-  });
-
-  it('stay if the node was a voter only in an old membership', async () => {
-    const { raft, self, namesAs } = await recovering();
-    raft.readIndex = () => Promise.resolve((self.role = 'learner'));
-    expect(await namesAs('voter')).toEqual(all);
-  });
+it('deletes the folders of earlier rebuilds, but not the newest and renamed ones', async () => {
+  const disk = memoryDisk();
+  const first = await putAside(disk, '/data', day(1));
+  await putAside(disk, '/data', day(2));
+  const newest = await putAside(disk, '/data', day(3));
+  const others = [`${first}-keep`, '/data/log'];
+  for (const path of others) await disk.createDirectory(path);
+  await pruneDamagedFolders(disk, '/data', silentLogger);
+  const paths = (await disk.list('/data')).map((name) => `/data/${name}`);
+  expect(paths.toSorted()).toEqual([...others, newest].toSorted());
 });

@@ -1,7 +1,14 @@
-import { join } from 'node:path';
 import { otherAddresses } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { dataFiles, isCheckpointDamage, isDamage, RebuiltMark } from '@kiwi/data-directory';
+import {
+  DamageNote,
+  isCheckpointDamage,
+  isDamage,
+  joiningFile,
+  RebuiltMark,
+  writeMachineFile,
+} from '@kiwi/data-directory';
+import type { RebuildFacts } from '@kiwi/data-directory';
 import { discover } from '@kiwi/discovery';
 import { pause, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
@@ -10,7 +17,7 @@ import type { NodeWorld } from '@kiwi/listener';
 import { AuditLog } from '@kiwi/observability';
 import type { RebuildPoint } from '@kiwi/raft-core';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
-import { damagedFolderName } from './damaged-folders.ts';
+import { putAside } from './damaged-folders.ts';
 import { requestRebuild } from './request-rebuild.ts';
 
 const retryMs = 1_000;
@@ -21,7 +28,7 @@ const standaloneAdvice = 'Restore a backup (docs/operating/backup.md).';
 /**
  * Starts a node whose data may be damaged. A member replaces a damaged checkpoint by that of
  * another member, and keeps its log and its vote. A rebuild gives those up, so it needs
- * `cluster.recover_from_peers`.
+ * `cluster.recover_from_peers`, unless the last run of the node has found its data to be wrong.
  *
  * @param start makes one attempt. It gets the damage that it must repair first, or null.
  * @throws StorageError with the damage and with advice, if the node cannot start
@@ -33,6 +40,11 @@ export async function startDespiteDamage<Started>(
   world: NodeWorld,
 ): Promise<Started> {
   const { enabled, recoverFromPeers } = configuration.cluster;
+  const note = await DamageNote.open(configuration.dataDirectory, world.disk);
+  const { rebuild } = note.facts;
+  if (rebuild?.stage === 'due') {
+    await giveUpData(configuration, { ...rebuild, code: rebuild.reason }, null, logger, world);
+  }
   try {
     return await start(null).catch((error: unknown) => {
       if (!enabled || !isCheckpointDamage(error)) throw error;
@@ -61,19 +73,44 @@ async function rebuildFromPeers(
   logger: Logger,
   world: NodeWorld,
 ): Promise<void> {
-  const { dataDirectory, cluster } = configuration;
+  const { dataDirectory } = configuration;
   const peers = otherAddresses(configuration);
   if (peers.length === 0) throw withAdvice(damage, 'Restore a backup: there is no other member.');
   logger.error('data_damaged', { error: damage, dataDirectory });
   const point = await withRepairPort(configuration, world, () =>
     askUntilAgreed(peers, configuration, logger, world),
   );
+  const cause = { reason: 'damaged', code: damage.code, atMs: world.clock.wallClock() } as const;
+  await giveUpData(configuration, cause, point, logger, world);
+}
+
+async function giveUpData(
+  { dataDirectory, cluster }: Configuration,
+  { reason, atMs, code }: Pick<RebuildFacts, 'reason' | 'atMs'> & { readonly code: string },
+  point: RebuildPoint | null,
+  logger: Logger,
+  { disk }: NodeWorld,
+): Promise<void> {
   // Leave the mark before moving the data. Without it, a node that dies in between would start with
   // the members of its configuration.
-  await new RebuiltMark(dataDirectory, world.disk).leave(cluster.nodeId, point);
-  const movedTo = await putAside(world, dataDirectory);
+  await new RebuiltMark(dataDirectory, disk).leave(cluster.nodeId, point);
+  const movedTo = await putAside(disk, dataDirectory, atMs);
+  const note = await DamageNote.open(dataDirectory, disk);
+  note.change({ rebuild: { reason, stage: 'begun', atMs } });
   const nodeId = String(cluster.nodeId);
-  new AuditLog(logger).record('recovery_started', { nodeId, damage: damage.code, movedTo });
+  new AuditLog(logger).record('recovery_started', { nodeId, damage: code, movedTo });
+}
+
+/**
+ * Makes the directory of a node without shards that of a machine that waits for its cluster map. A
+ * machine with `cluster.shards = 1` that has lost its disk cannot know that it has had shards.
+ */
+export async function rejoinWithShards(
+  configuration: Configuration,
+  { disk, clock }: NodeWorld,
+): Promise<void> {
+  await putAside(disk, configuration.dataDirectory, clock.wallClock());
+  await writeMachineFile(configuration.dataDirectory, joiningFile(configuration), disk);
 }
 
 /** The same error with advice for operators. */
@@ -100,18 +137,4 @@ async function askUntilAgreed(
     }
     await pause(world.clock, retryMs);
   }
-}
-
-async function putAside({ disk, clock }: NodeWorld, dataDirectory: string): Promise<string> {
-  const aside = join(dataDirectory, damagedFolderName(clock.wallClock()));
-  await disk.createDirectory(aside);
-  for (const name of [dataFiles.log, dataFiles.checkpoint]) {
-    await disk
-      .rename(join(dataDirectory, name), join(aside, name))
-      .catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'ENOENT') throw error;
-      });
-  }
-  await disk.syncDirectory(dataDirectory);
-  return aside;
 }

@@ -1,8 +1,10 @@
-import { foundingCountOf } from '@kiwi/sharding';
+import type { Configuration } from '@kiwi/cluster-config';
+import type { ShardBootstrap } from '@kiwi/membership';
+import { foundingCountOf, machinesOf } from '@kiwi/sharding';
 import type { StartMessage } from '../process-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
-type Peers = Pick<ShardPeers, 'map' | 'call' | 'addressOf'>;
+type Peers = Pick<ShardPeers, 'map' | 'call' | 'addressOf' | 'merge' | 'recordOf'>;
 
 /**
  * A founder takes the number of shards and the pinned databases from its own settings. They may be
@@ -10,7 +12,8 @@ type Peers = Pick<ShardPeers, 'map' | 'call' | 'addressOf'>;
  * apply the log. So a member whose group has no id yet hears only from machines with which it has
  * shaken hands, because the handshake compares both.
  */
-export class FoundingAgreement {
+export class FoundingAgreement implements ShardBootstrap {
+  readonly cluster: Configuration['cluster'];
   readonly #start: StartMessage;
   readonly #peers: Peers;
   /** The machines that were asked, with whether they have answered. */
@@ -19,6 +22,25 @@ export class FoundingAgreement {
   constructor(start: StartMessage, peers: Peers) {
     this.#start = start;
     this.#peers = peers;
+    this.cluster = start.configuration.cluster;
+  }
+
+  get isFirstGroup(): boolean {
+    return this.#peers.recordOf(this.#start.shard).generation === undefined;
+  }
+
+  get hasHadLeader(): boolean {
+    return this.#peers.recordOf(this.#start.shard).term > 0;
+  }
+
+  get hasOtherMachines(): boolean {
+    return machinesOf(this.#peers.map).length > 1;
+  }
+
+  unheardMachines(): number[] {
+    return machinesOf(this.#peers.map)
+      .map(({ id }) => id)
+      .filter((machine) => machine !== this.cluster.nodeId && !this.#hasAnswered(machine));
   }
 
   /** Whether such a member may hear from a machine. Raft asks again after a refusal. */
@@ -26,6 +48,10 @@ export class FoundingAgreement {
     const { map } = this.#peers;
     const pins = this.#start.configuration.cluster.pinnedDatabases.length > 0;
     if (foundingCountOf(map) === 1 || (map.clusterId !== '' && !pins)) return true;
+    return this.#hasAnswered(machine);
+  }
+
+  #hasAnswered(machine: number): boolean {
     if (!this.#asked.has(machine)) void this.#ask(machine);
     return this.#asked.get(machine) === true;
   }
@@ -33,7 +59,8 @@ export class FoundingAgreement {
   async #ask(machine: number): Promise<void> {
     this.#asked.set(machine, false);
     try {
-      await this.#peers.call(this.#peers.addressOf(machine, this.#start.shard), 'describe', null);
+      const address = this.#peers.addressOf(machine, this.#start.shard);
+      this.#peers.merge((await this.#peers.call(address, 'describe', null)).map);
       this.#asked.set(machine, true);
     } catch {
       this.#asked.delete(machine);

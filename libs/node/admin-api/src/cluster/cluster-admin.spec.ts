@@ -146,6 +146,28 @@ describe('ClusterAdmin', () => {
     expect(cluster.calls).toEqual([expect.stringContaining('"rebuild":["3"]')]);
   });
 
+  test('rebuilds a working member only beside a healthy quorum, and one at a time', async () => {
+    const cluster = new FakeCluster(3);
+    const ask = () =>
+      cluster.node('3').execute({ type: 'rebuildMember', nodeId: 3, onlyIfSpare: true });
+    cluster.unhealthy.push('2');
+    await expect(ask()).rejects.toThrow('no healthy quorum');
+    cluster.unhealthy.pop();
+    cluster.members.push({ id: '4', address: 'h4:1', role: 'learner', promote: true });
+    await expect(ask()).rejects.toThrow('member 4 is catching up');
+    expect(cluster.calls).toEqual([]);
+    cluster.members.pop();
+    await ask();
+    expect(cluster.calls).toEqual([expect.stringContaining('"rebuild":["3"]')]);
+  });
+
+  test('names the directory of a new voter, so that it counts at once', async () => {
+    const cluster = new FakeCluster(1);
+    cluster.identities.set('h2:1', { nodeId: 2, members: [], directoryId: 77 });
+    await cluster.node('1').execute(change({ addVoters: [{ nodeId: 2, address: 'h2:1' }] }));
+    expect(cluster.calls).toEqual([expect.stringContaining('"directoryId":77')]);
+  });
+
   test('executes several changes as one', async () => {
     const cluster = new FakeCluster(3);
     const address = cluster.launch(4);

@@ -8,6 +8,7 @@ import {
   checkHasMoved,
   checkIdentity,
   checkIsNew,
+  checkIsSpare,
   checkMembersReachable,
   checkRelease,
   checkVoterRemains,
@@ -27,6 +28,8 @@ export interface ClusterAdminOptions {
   readonly enabledFeatures?: () => readonly string[];
   /** Says why a node is too small for the data. A learner has told its size before. */
   readonly misfitOf?: (id: string, size: NodeIdentity['size']) => string | null;
+  /** Whether another member answers on time. Default: it does. */
+  readonly isHealthy?: (id: string) => boolean;
   /** Returns the id of the cluster, or an empty text. Default: none. */
   readonly clusterId?: () => string;
   /** The members with which the cluster began. Default: none. */
@@ -171,7 +174,7 @@ export class ClusterAdmin {
         await this.#remove(request.nodeId);
         return null;
       case 'rebuildMember':
-        await this.#rebuild(request.nodeId);
+        await this.#rebuild(request.nodeId, request.onlyIfSpare === true);
         return null;
       case 'changeMembership':
         await this.#change(request);
@@ -236,10 +239,13 @@ export class ClusterAdmin {
     throw new ClusterError('no_leader', `node ${id} has handed leadership over`);
   }
 
-  async #rebuild(nodeId: number): Promise<void> {
-    const { members } = this.#consensus.status.membership;
+  async #rebuild(nodeId: number, onlyIfSpare: boolean): Promise<void> {
+    const { status } = this.#consensus;
+    const { members } = status.membership;
     findMember(members, nodeId);
     checkVoterRemains(members, [nodeId]);
+    const isHealthy = (id: string) => id === status.id || this.#options.isHealthy?.(id) !== false;
+    if (onlyIfSpare) checkIsSpare(status, nodeId, isHealthy);
     await this.#consensus.changeMembership({ ...nothing, rebuild: [String(nodeId)] });
   }
 
@@ -247,18 +253,21 @@ export class ClusterAdmin {
     const { members } = this.#consensus.status.membership;
     checkChange(members, request);
     if (request.addVoters.length + request.addLearners.length > 0) checkMembersReachable(members);
-    const added = [...request.addVoters, ...request.addLearners];
-    await Promise.all(
-      added.map(async ({ nodeId, address }) => {
-        const identity = await this.#identify(address);
-        checkIdentity(identity, nodeId, address, this.#cluster);
-        this.#checkSize(identity);
-      }),
-    );
+    const admit = async ({ nodeId, address }: NewMember) => {
+      const identity = await this.#identify(address);
+      checkIdentity(identity, nodeId, address, this.#cluster);
+      this.#checkSize(identity);
+      const { directoryId = 0 } = identity;
+      return { id: String(nodeId), address, ...(directoryId > 0 && { directoryId }) };
+    };
+    const [addVoters, addLearners] = await Promise.all([
+      Promise.all(request.addVoters.map(admit)),
+      Promise.all(request.addLearners.map(admit)),
+    ]);
     for (const nodeId of request.promote) this.#checkSize({ nodeId });
     await this.#consensus.changeMembership({
-      addVoters: request.addVoters.map(idAndAddress),
-      addLearners: request.addLearners.map(idAndAddress),
+      addVoters,
+      addLearners,
       promote: request.promote.map(String),
       demote: request.demote.map(String),
       rebuild: [],
@@ -302,8 +311,4 @@ function checkShape(request: ClusterRequest): void {
     checkNodeId(request.nodeId);
   }
   if (request.type === 'transferLeader' && request.target !== null) checkNodeId(request.target);
-}
-
-function idAndAddress(member: NewMember): { id: string; address: string } {
-  return { id: String(member.nodeId), address: member.address };
 }

@@ -4,6 +4,7 @@ import type { ClusterAnswer, ClusterRequest } from './cluster-request.ts';
 interface IdAndAddress {
   readonly id: string;
   readonly address: string;
+  readonly directoryId?: number;
 }
 
 /**
@@ -15,12 +16,17 @@ export interface ConsensusNode {
     readonly id: string;
     readonly leader: string | null;
     readonly membership: {
-      readonly members: readonly (IdAndAddress & { readonly role: 'voter' | 'learner' })[];
+      readonly members: readonly (IdAndAddress & {
+        readonly role: 'voter' | 'learner';
+        readonly promote?: boolean;
+      })[];
       readonly outgoing: readonly string[];
       readonly removed?: readonly string[];
     };
     /** Whether the membership is not known to be committed. */
     readonly isMembershipPending?: boolean;
+    /** The members that answer from other directories than the recorded ones. */
+    readonly uncounted?: readonly string[];
     /** How much of the log each other member is known to have. Only set on the leader. */
     readonly peers?: readonly { readonly id: string; readonly matchIndex: number }[];
   };
@@ -73,6 +79,10 @@ export interface NodeIdentity {
   readonly lacksSpace?: boolean;
   /** Earlier releases do not tell. */
   readonly size?: MachineSize | null;
+  /** The id of its data directory. Earlier releases report 0. */
+  readonly directoryId?: number;
+  /** Whether its cluster rebuilds a member that starts with an empty directory. */
+  readonly recordsDirectories?: boolean;
 }
 
 /** Asks for the next piece of a node's checkpoint; see `ReadCheckpoint` in `admin.proto`. */

@@ -26,9 +26,9 @@ export type ClusterRequest =
   | { readonly type: 'removeMember'; readonly nodeId: number }
   /**
    * For a member that has lost its data and will start without it; see `MembershipChange.rebuild`
-   * of raft-core.
+   * of raft-core. With `onlyIfSpare`, the member still works, and goes only if it is not needed.
    */
-  | { readonly type: 'rebuildMember'; readonly nodeId: number }
+  | { readonly type: 'rebuildMember'; readonly nodeId: number; readonly onlyIfSpare?: boolean }
   | {
       readonly type: 'changeMembership';
       readonly addVoters: readonly NewMember[];

@@ -46,6 +46,21 @@ export function checkVoterRemains(members: Members, leaving: readonly number[]):
   throw new ClusterError('last_voter', text);
 }
 
+/** @throws ClusterError unless the cluster can do without a member until it is rebuilt */
+export function checkIsSpare(
+  { membership: { members }, uncounted = [] }: ConsensusNode['status'],
+  nodeId: number,
+  isHealthy: (id: string) => boolean,
+): void {
+  const others = members.filter(({ id }) => id !== String(nodeId));
+  const busy = others.find(({ id, promote }) => promote === true || uncounted.includes(id));
+  if (busy !== undefined) throw new ClusterError('refused', `member ${busy.id} is catching up`);
+  const isVoter = ({ role }: Members[number]) => role === 'voter';
+  const healthy = others.filter((one) => isVoter(one) && isHealthy(one.id));
+  if (2 * healthy.length > members.filter(isVoter).length) return;
+  throw new ClusterError('refused', 'the other members are no healthy quorum');
+}
+
 /**
  * Returns the id with which the node at `address` joins. @throws ClusterError when it cannot join
  */

@@ -29,6 +29,10 @@ export interface NodeMessage {
   readonly nodeId: number;
 }
 
+export interface RebuildNodeMessage extends NodeMessage {
+  readonly onlyIfSpare: boolean;
+}
+
 export type ChangeMembershipMessage = Omit<
   Extract<ClusterRequest, { type: 'changeMembership' }>,
   'type'

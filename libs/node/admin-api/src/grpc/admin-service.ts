@@ -13,6 +13,7 @@ import type {
   AddLearnerMessage,
   ChangeMembershipMessage,
   NodeMessage,
+  RebuildNodeMessage,
   TransferLeaderMessage,
 } from './admin-messages.ts';
 
@@ -109,7 +110,11 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       promote,
     })),
     RemoveNode: change<NodeMessage>(({ nodeId }) => ({ type: 'removeMember', nodeId })),
-    RebuildNode: change<NodeMessage>(({ nodeId }) => ({ type: 'rebuildMember', nodeId })),
+    RebuildNode: change<RebuildNodeMessage>(({ nodeId, onlyIfSpare }) => ({
+      type: 'rebuildMember',
+      nodeId,
+      ...(onlyIfSpare && { onlyIfSpare }),
+    })),
     ChangeMembership: change<ChangeMembershipMessage>((message) => ({
       ...message,
       type: 'changeMembership',
@@ -128,8 +133,11 @@ function callerOf(call: ServerUnaryCall<unknown, object>): AdminCaller {
 }
 
 function identityMessage(port: AdminPort): object {
-  const { nodeId, version, commitIndex, commitTerm } = port.status();
-  const identity = { nodeId, version, members: port.members().map(memberMessage) };
+  const { nodeId, version, commitIndex, commitTerm, directory } = port.status();
+  const identity = {
+    ...{ nodeId, version, members: port.members().map(memberMessage) },
+    ...(directory && { directoryId: directory.id, recordsDirectories: directory.isRecorded }),
+  };
   if (commitTerm === undefined) return identity;
   return { ...identity, committed: { index: commitIndex, term: commitTerm } };
 }

@@ -9,6 +9,7 @@ export interface Member {
   readonly last_contact_ms: number | null;
   readonly match_index: number | null;
   readonly is_leader: boolean;
+  readonly is_rebuilding?: boolean;
 }
 
 export interface NodeStatus {
@@ -24,8 +25,13 @@ export interface NodeStatus {
   readonly leader_address: string | null;
   readonly last_applied: number;
   readonly last_index: number;
+  readonly last_term?: number;
   readonly uptime_ms: number;
   readonly members: readonly Member[];
+  readonly rebuild?: { readonly reason: string; readonly obstacle: string | null };
+  readonly waiting?: string;
+  readonly other_cluster?: readonly number[];
+  readonly bootstraps_alone?: boolean;
   readonly differences?: readonly Difference[];
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   readonly disk_shortage?: string;

@@ -47,6 +47,14 @@ export function differencesOf({ members }: Members, { member }: MemberView): Dif
     .filter(({ node_id }) => node_id === member.node_id);
 }
 
+/** Why a member is being rebuilt, as it or any other member says. Null if it is not. */
+export function rebuildOf({ members }: Members, one: MemberView): NodeStatus['rebuild'] | null {
+  const isSaid = members
+    .flatMap(({ status }) => status?.members ?? [])
+    .some(({ node_id, is_rebuilding }) => node_id === one.member.node_id && is_rebuilding);
+  return one.status?.rebuild ?? (isSaid ? { reason: 'empty_directory', obstacle: null } : null);
+}
+
 export function isLeader({ status }: ClusterView, { member }: MemberView): boolean {
   return member.node_id === status.leader_id;
 }

@@ -1,11 +1,16 @@
-import { differencesOf, isAlive } from './cluster-view.ts';
+import { differencesOf, isAlive, rebuildOf } from './cluster-view.ts';
 import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { nameOf } from './finding.ts';
 import type { Finding } from './finding.ts';
+import { lostQuorumFinding } from './rebuild-rules.ts';
 
 /** Whether the members can agree, also after the next failure. */
 export function consensusFindings(view: ClusterView): (Finding | null)[] {
-  return [majorityFinding(view), votersFinding(view), releaseFinding(view)];
+  return [
+    lostQuorumFinding(view) ?? majorityFinding(view),
+    votersFinding(view),
+    releaseFinding(view),
+  ];
 }
 
 function majorityFinding({ status, members }: ClusterView): Finding | null {
@@ -45,8 +50,12 @@ function majorityFinding({ status, members }: ClusterView): Finding | null {
   return null;
 }
 
-function votersFinding({ status, members }: ClusterView): Finding | null {
-  const voters = members.filter(({ member }) => member.role === 'voter').length;
+function votersFinding(view: ClusterView): Finding | null {
+  const { status, members } = view;
+  // A member that is being rebuilt becomes a voter again by itself.
+  const voters = members.filter(
+    (one) => one.member.role === 'voter' || rebuildOf(view, one),
+  ).length;
   if (status.mode === 'standalone') return null;
   if (voters === 1) {
     return {
@@ -97,13 +106,13 @@ function findingsOf(view: Members, member: MemberView): readonly Finding[] {
     outvoted.length > 0
       ? {
           what: `${nameOf(member)} has diverged from the majority in ${where}.`,
-          why: 'Its clients may get wrong answers.',
-          advice: `Rebuild it. ${steps}`,
+          why: 'Its clients may have got wrong answers.',
+          advice: `It stops serving, and rebuilds itself. ${steps}`,
         }
       : {
           what: `${nameOf(member)} has diverged from another member in ${where}.`,
-          why: 'There is no majority to show which of them is correct.',
-          advice: `Find out which is wrong, and rebuild it. ${steps}`,
+          why: 'There is no majority to show which of them is correct, so all go on serving.',
+          advice: `Find out which is wrong, and remove it. ${steps}`,
         };
   return [{ code: 'member_differs', severity: 'critical', ...finding }];
 }

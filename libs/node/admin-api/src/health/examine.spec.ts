@@ -240,3 +240,34 @@ it('recommends turning cluster discovery off while a library detects a cluster',
     { code: 'cluster_detected', advice: expect.stringContaining('server.cluster_discovery') },
   ]);
 });
+
+describe('lost data directories', () => {
+  const noLeader = { leader_id: null, role: 'follower' };
+  const empty = { status: { last_index: 0, waiting: 'its data directory is empty' } };
+
+  it('name the member that is being rebuilt, and do not ask for another voter', () => {
+    const rebuild = { reason: 'old_copy', obstacle: null };
+    const view = cluster(3, { 2: { member: { role: 'learner' }, status: { rebuild } } });
+    expect(examine(view, nowMs).map(({ what }) => what)).toEqual([
+      'Member 2 (a:2) is being rebuilt, because its data directory was an old copy.',
+    ]);
+  });
+
+  it('name the member for which the others wait', () => {
+    const [first] = examine(cluster(3, { 1: { isSilent: true }, 2: empty }, noLeader), nowMs);
+    expect(first).toMatchObject({ code: 'no_majority', advice: expect.stringMatching(/member 1/) });
+  });
+
+  it('name the survivor with the latest term, although another has a longer log', () => {
+    const longer = { status: { last_term: 2, last_index: 90 } };
+    const later = { status: { last_term: 3, last_index: 80 } };
+    const view = cluster(5, { 1: longer, 2: later, 3: empty, 4: empty, 5: empty }, noLeader);
+    const [first] = examine(view, nowMs);
+    expect(first).toMatchObject({ code: 'quorum_lost', why: expect.stringMatching(/^Member 2 /) });
+  });
+
+  it('are not suspected while all founders of a new cluster are empty', () => {
+    const view = cluster(3, { 1: empty, 2: empty, 3: { isSilent: true } }, noLeader);
+    expect(codesOf(view)).not.toContain('quorum_lost');
+  });
+});

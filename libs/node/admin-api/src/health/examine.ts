@@ -9,6 +9,7 @@ import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
 import { indexFinding } from './index-rules.ts';
 import { memberFindings } from './member-rules.ts';
+import { rebuildFindings } from './rebuild-rules.ts';
 
 /** Checks a cluster at a moment in Unix milliseconds. The most serious findings come first. */
 export function examine(view: ClusterView, nowMs: number): readonly Finding[] {
@@ -28,6 +29,7 @@ export function examineMember(one: MemberView, nowMs: number): readonly Finding[
 function ofMembers(view: Members, nowMs: number, lag: (one: MemberView) => number | null) {
   return [
     ...differenceFindings(view),
+    ...rebuildFindings(view),
     ...damageFindings(view),
     ...view.members.flatMap((one) => memberFindings(one, lag(one))),
     ...view.members.flatMap(storageFindings),

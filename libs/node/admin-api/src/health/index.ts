@@ -8,8 +8,10 @@ export {
   isAlive,
   isLeader,
   lagOf,
+  rebuildOf,
   storageStateOf,
 } from './cluster-view.ts';
 export type { BackupState, ClusterView, MemberView, StorageState } from './cluster-view.ts';
 export { examine, examineMember } from './examine.ts';
 export type { Finding } from './finding.ts';
+export { causeOf } from './rebuild-rules.ts';

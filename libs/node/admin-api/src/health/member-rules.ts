@@ -72,7 +72,8 @@ function warnOfSilence(one: MemberView, warn: Warn): void {
     warn('member_out_of_reach', 'is unreachable from this host.', why, advice);
     return;
   }
-  const advice = 'Start it. If its disk is lost, remove it and add a new member.';
+  const advice =
+    'Start it, also if its disk is new. If its host is lost, remove it and add a member.';
   warn('member_silent', 'is unreachable.', 'The cluster tolerates fewer failures.', advice);
 }
 

@@ -7,12 +7,14 @@ interface FakeMember {
   readonly id: string;
   readonly address: string;
   readonly role: 'voter' | 'learner';
+  readonly promote?: boolean;
 }
 
 /** Nodes that share one membership, which a request to the leader changes immediately. */
 export class FakeCluster implements RemoteNodes {
   members: FakeMember[];
   readonly removed: string[] = [];
+  readonly unhealthy: string[] = [];
   isMembershipPending = false;
   leader: string | null = '1';
   enabledFeatures: readonly string[] = [];
@@ -47,6 +49,7 @@ export class FakeCluster implements RemoteNodes {
         remote: this,
         found: () => Promise.resolve(void this.calls.push(`${id}: found`)),
         enabledFeatures: () => this.enabledFeatures,
+        isHealthy: (member) => !this.unhealthy.includes(member),
         clusterId: () => 'this-cluster',
         firstMembers: [{ id: '1', address: 'first1:1' }],
         timeoutMs: 300,

@@ -65,7 +65,10 @@ export interface LogOptions {
 
 /** A log that also stores which node it belongs to. */
 export interface NodeLog extends LogStorage {
-  readonly identity: Pick<NodeIdentityStore, 'owner' | 'check' | 'claim' | 'bumpIncarnation'>;
+  readonly identity: Pick<
+    NodeIdentityStore,
+    'owner' | 'check' | 'claim' | 'directoryId' | 'bumpIncarnation'
+  >;
 }
 
 /** Whether a file or directory has this path. */

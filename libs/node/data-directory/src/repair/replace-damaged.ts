@@ -16,11 +16,23 @@ export interface DamageFacts {
   readonly recentRepairs: number;
   /** The number of all repairs of this data directory. */
   readonly repairs: number;
+  /** The last time that the node had to give up its data. */
+  readonly rebuild?: RebuildFacts | undefined;
+  /** When it last gave them up because they differed, in Unix milliseconds. */
+  readonly differedMs?: number | undefined;
+}
+
+export interface RebuildFacts {
+  readonly reason: 'damaged' | 'differs' | 'old_copy';
+  /** `wanted`: it waits for the leader's consent. `due`: the next start moves the files aside. */
+  readonly stage: 'wanted' | 'due' | 'begun';
+  /** When it reached the stage `due`, in Unix milliseconds. */
+  readonly atMs: number;
 }
 
 const noDamage: DamageFacts = { damage: null, peers: [], recentRepairs: 0, repairs: 0 };
 
-/** A file that tells the next start that the checkpoint is damaged, and how often it has been. */
+/** A file that tells the next start what is wrong with the data, and how often that has been so. */
 export class DamageNote {
   readonly #disk: Disk;
   readonly #path: string;
@@ -57,8 +69,11 @@ export class DamageNote {
 function parse(text: string): DamageFacts {
   const count = (value: unknown): number => (Number.isSafeInteger(value) ? Number(value) : 0);
   try {
-    const { damage, peers, recentRepairs, repairs } = JSON.parse(text) as DamageFacts;
+    const facts = JSON.parse(text) as DamageFacts;
+    const { damage, peers, recentRepairs, repairs, rebuild, differedMs } = facts;
     return {
+      ...(rebuild && { rebuild: { ...rebuild, atMs: count(rebuild.atMs) } }),
+      ...(differedMs !== undefined && { differedMs: count(differedMs) }),
       damage: damage && new StorageError(damage.code, damage.message, { details: damage.details }),
       peers: peers.map(String),
       recentRepairs: count(recentRepairs),

@@ -34,9 +34,9 @@ const hidden = { code: 'KIWI_DATA_HIDDEN' };
 async function create(flags: readonly string[] = []): Promise<void> {
   const { storage, checkpoints } = await openData(
     configured(flags),
-    world,
+    { ...world, random: { next: Math.random } },
     silentLogger,
-    async () => undefined,
+    async () => false,
   );
   await checkpoints.close();
   await storage.close();

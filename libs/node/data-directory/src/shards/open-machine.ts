@@ -92,7 +92,13 @@ function keptOrFounded(found: MachineFile | null, configuration: Configuration):
     return foundingFile(nodeId, foundingMap(foundingMachines(configuration), shards, replicas));
   if (found.map.machines.length > 0) return found;
   // A machine that still waits to be added may correct its number of shards.
-  return foundingFile(found.machine, foundingMap([], shards, replicas));
+  return { ...joiningFile(configuration), machine: found.machine };
+}
+
+/** The file of a machine that takes its map from the other machines. */
+export function joiningFile({ cluster }: Configuration): MachineFile {
+  const { nodeId, shards, replicas, pinnedDatabases } = cluster;
+  return { ...foundingFile(nodeId, foundingMap([], shards, replicas)), pinnedDatabases };
 }
 
 function checkFit({ cluster, server, dataDirectory }: Configuration, stored: MachineFile): void {

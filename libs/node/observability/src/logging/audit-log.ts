@@ -26,15 +26,12 @@ export interface AuditEvents {
   };
   /** A leader's checkpoint replaced this node's state, up to this log index. */
   readonly checkpoint_installed: { readonly index: number; readonly from: string | null };
-  /**
-   * Damaged data was moved aside, and this node fetches everything from the other members
-   * (`--recover-from-peers`).
-   */
+  /** This node has lost or given up its data, and does a full sync from the other members. */
   readonly recovery_started: {
     readonly nodeId: string;
-    /** Code of the error that reported the damage. */
+    /** `empty_directory`, `old_copy`, `differs`, or the code of the error that reported damage. */
     readonly damage: string;
-    readonly movedTo: string;
+    readonly movedTo?: string;
   };
   /** The node has caught up with the others, and votes again. */
   readonly recovery_finished: { readonly nodeId: string; readonly index: number };

@@ -241,8 +241,18 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       disk_failed:
         'The disk [refused a write](../operating/recovery.md#when-a-disk-is-full-or-fails). The node leaves consensus until the disk works.',
       data_damaged: 'Startup with `--recover-from-peers` found this damage.',
+      old_copy:
+        'The data directory is an [old copy](../operating/recovery.md#a-lost-disk), because `peer` knows that it has held a later entry. The node moves its files aside, and is rebuilt.',
+      rebuild_postponed:
+        'The data of this node have diverged, and it serves none. It cannot be rebuilt yet, for the given `reason`.',
+      other_cluster:
+        'The member `peer` belongs to [another cluster](../operating/recovery.md#two-clusters), so its messages are dropped.',
     },
     warn: {
+      member_rebuilding:
+        'The leader [rebuilds](../operating/recovery.md#a-lost-disk) `member`, which has a new data directory. The cause may be a missing mount.',
+      rejoining_with_shards:
+        'This machine has no data, and its cluster has other shards than its settings would bootstrap. It takes the layout from the other machines.',
       rebuild_refused:
         'A member did not agree to the recovery or did not answer. The node asks again.',
       incarnation_superseded:
@@ -343,7 +353,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The disk did not give a piece of the data, so this node does not compare it.',
     },
     info: {
-      member_difference_ended: 'The member agrees in that area again, or has left the cluster.',
+      member_difference_ended:
+        'The member agrees in that area again, has been rebuilt, or has left the cluster.',
     },
   },
   Clocks: {

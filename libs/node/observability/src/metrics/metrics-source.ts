@@ -24,6 +24,12 @@ export interface RaftSample {
   /** The number of voters, and whether this node is one of them. */
   readonly voters: number;
   readonly isVoter: boolean;
+  /** Why this node is being rebuilt, if it is. */
+  readonly rebuildReason?: string | undefined;
+  /** How many members this node has begun to rebuild as the leader. */
+  readonly rebuilds?: number;
+  /** The members that belong to another cluster. */
+  readonly strangers?: readonly string[];
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;

@@ -1,7 +1,9 @@
 import { AdminClient } from '../node/admin-client.ts';
 import { CliError } from '../cli-error.ts';
-import type { Print } from '../output.ts';
+import type { Output, Print } from '../output.ts';
 import type { Target } from '../node/target.ts';
+import type { ShardLayout } from '../shards/shard-layout.ts';
+import { takeSteps } from './rebalance.ts';
 
 /** The server waits up to 10 s for elections and other changes. */
 const changeTimeoutMs = 30_000;
@@ -23,14 +25,33 @@ export async function addMember(target: Target, address: string, print: Print): 
   print(added, () => text);
 }
 
-export async function removeMember(target: Target, id: string, print: Print): Promise<void> {
+/** When this returns, the member can be stopped without costing a shard its quorum. */
+export async function removeMember(
+  target: Target,
+  id: string,
+  print: Print,
+  stderr: Output,
+): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
   const removed = await client.post<Change>('/cluster/leave', { node_id: nodeIdOf(id) });
-  print(removed, () =>
-    removed.next === 'rebalance'
-      ? `Machine ${id} is leaving. Keep it running until "kiwi rebalance" has emptied it.`
-      : `Member ${id} was removed. You can stop it now.`,
-  );
+  if (removed.next !== 'rebalance')
+    return print(removed, () => `Member ${id} was removed. You can stop it now.`);
+  if (!needsLeavingMachines(await client.get<ShardLayout>('/cluster/shards')))
+    return print(
+      removed,
+      () => `Machine ${id} is leaving. "kiwi rebalance" moves its shards away.`,
+    );
+  stderr.write('A shard needs the leaving machines for its quorum, so they are emptied now.\n');
+  await takeSteps(target, stderr);
+  print({ node_id: removed.node_id }, () => `Machine ${id} was removed. You can stop it now.`);
+}
+
+function needsLeavingMachines({ machines, shards }: ShardLayout): boolean {
+  const stays = (id: number) => machines.some((one) => one.id === id && !one.is_leaving);
+  return shards.some(({ members }) => {
+    const voters = members.filter(({ role }) => role !== 'learner');
+    return 2 * voters.filter(({ machine }) => stays(machine)).length <= voters.length;
+  });
 }
 
 /** Hands leadership to a member, or to the most up-to-date one. */

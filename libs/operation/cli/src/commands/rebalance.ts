@@ -43,7 +43,8 @@ export async function rebalance(
   });
 }
 
-async function takeSteps(target: Target, log: Output): Promise<ShardMove[]> {
+/** Rebalances until nothing is left to move. */
+export async function takeSteps(target: Target, log: Output): Promise<ShardMove[]> {
   const client = new AdminClient(target, stepTimeoutMs);
   const moves: ShardMove[] = [];
   let [progressedMs, lastLine] = [performance.now(), ''];

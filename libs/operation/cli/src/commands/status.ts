@@ -1,11 +1,13 @@
 import {
   backupStateOf,
+  causeOf,
   differencesOf,
   hasAnswered,
   hasSlowDisk,
   isAlive,
   isLeader,
   lagOf,
+  rebuildOf,
   storageStateOf,
 } from '@kiwi/admin-api/health';
 import type { BackupState, ClusterView, MemberView, Metrics } from '@kiwi/admin-api/health';
@@ -84,9 +86,24 @@ function headline({ status, members }: ClusterView): string {
 }
 
 function memberTables(view: ClusterView): string {
-  return [table(rowsOf(view)), preferenceText(view) ?? [], storageTable(view) ?? []]
+  const notes = view.members.flatMap((one) => noteOn(view, one) ?? []).join('\n');
+  return [table(rowsOf(view)), notes || [], preferenceText(view) ?? [], storageTable(view) ?? []]
     .flat()
     .join('\n\n');
+}
+
+/** Why a member is being rebuilt, or what it waits for. */
+function noteOn(view: ClusterView, one: MemberView): string | null {
+  const name = `Member ${one.member.node_id}`;
+  const { waiting, other_cluster: strangers } = one.status ?? {};
+  const rebuild = rebuildOf(view, one);
+  if (strangers) return `${name} finds another cluster at member ${strangers.join(' and ')}.`;
+  if (waiting !== undefined) return `${name} has no leader: ${waiting}.`;
+  if (!rebuild) return null;
+  const cause = causeOf(rebuild.reason);
+  return rebuild.obstacle === null
+    ? `${name} is being rebuilt, because ${cause}.`
+    : `${name} must be rebuilt, because ${cause}, but ${rebuild.obstacle}.`;
 }
 
 /** The setting of the leader counts, and only the leader knows why it does not hand over. */
@@ -124,6 +141,9 @@ function rowOf(view: ClusterView, one: MemberView): string[] {
 }
 
 function stateOf(view: ClusterView, one: MemberView): string {
+  const rebuild = hasAnswered(one) && rebuildOf(view, one);
+  if (rebuild) return rebuild.obstacle === null ? 'rebuilding' : 'differs';
+  if (one.status?.waiting !== undefined) return 'waiting';
   if (hasAnswered(one) && differencesOf(view, one).length > 0) return 'differs';
   if (one.status?.damage !== undefined) return 'damaged';
   if (one.status?.disk_shortage !== undefined) return 'disk_full';
@@ -168,6 +188,8 @@ function statusJson(view: ClusterView, backup: BackupState): object {
       role: one.member.role,
       is_leader: isLeader(view, one),
       state: stateOf(view, one),
+      rebuild: rebuildOf(view, one) ?? undefined,
+      waiting: one.status?.waiting,
       lag_entries: lagOf(view, one),
       memory_bytes: one.metrics?.get('process_resident_memory_bytes') ?? null,
       disk_used_bytes: one.metrics?.get('kiwi_disk_used_bytes') ?? null,

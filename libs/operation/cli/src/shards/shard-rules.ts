@@ -100,7 +100,7 @@ function silenceFindings(
         ? 'The cluster tolerates fewer failures.'
         : 'Clients may be unable to reach it.',
       advice: isWhole
-        ? `Start it. If it is lost, run "kiwi remove ${id}" and "kiwi rebalance".`
+        ? `Start it, also if its disk is new. If its host is lost, run "kiwi remove ${id}" and "kiwi rebalance".`
         : '"kiwi serve" restarts a process that exits or hangs, and logs why. Check the ports too.',
     },
   ];

@@ -55,7 +55,7 @@ export function addClusterCommands(
     .argument('<id>', 'the id of the member')
     .action(async (id: string, options: Options) => {
       const { removeMember } = await import('../commands/change-members.ts');
-      await removeMember(await target(options), id, printer(stdout, options));
+      await removeMember(await target(options), id, printer(stdout, options), environment.stderr);
     });
   command('rebalance', 'Distributes the shards evenly across the machines.')
     .option('--dry-run', 'only show what would move')

@@ -1,5 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
-import type { NodeId } from '@kiwi/raft-core';
+import type { Membership, NodeId } from '@kiwi/raft-core';
 import { areaName, isSameCursor, startOf } from '@kiwi/state-machine';
 import type { DigestCursor, DigestStep } from '@kiwi/state-machine';
 import type { DigestQuestion } from '../messages/digest-messages.ts';
@@ -13,9 +13,13 @@ interface Dissent {
 
 /**
  * Compares the digests of one step, area by area. A member that differs takes no part in the later
- * areas, because its step ends elsewhere.
+ * areas, because its step ends elsewhere. Only a quorum of the voters outvotes a member, which then
+ * gives up its data. A learner may merely repeat the mistake of the leader that has filled it.
  */
-function dissentsOf(steps: ReadonlyMap<NodeId, DigestStep>): Map<NodeId, Dissent> {
+function dissentsOf(
+  steps: ReadonlyMap<NodeId, DigestStep>,
+  voters: readonly NodeId[],
+): Map<NodeId, Dissent> {
   const dissents = new Map<NodeId, Dissent>();
   let members = [...steps].map(([id, { digests }]) => ({ id, digests: new Map(digests) }));
   const areas = new Set(members.flatMap(({ digests }) => [...digests.keys()]));
@@ -24,9 +28,9 @@ function dissentsOf(steps: ReadonlyMap<NodeId, DigestStep>): Map<NodeId, Dissent
     const majority = members.filter(
       (_, i) => 2 * votes.filter((vote) => vote === votes[i]).length > votes.length,
     );
+    const isOutvoted = 2 * majority.filter(({ id }) => voters.includes(id)).length > voters.length;
     for (const member of members) {
-      if (majority.includes(member)) continue;
-      dissents.set(member.id, { area, isOutvoted: majority.length > 0 });
+      if (!majority.includes(member)) dissents.set(member.id, { area, isOutvoted });
     }
     members = majority;
   }
@@ -50,13 +54,15 @@ export interface Difference {
 interface Finding extends Dissent {
   readonly member: NodeId;
   readonly index: number;
+  /** The recorded data directory of the member at that time. */
+  readonly directory: number | undefined;
   /** The member has agreed from the start of the area up to here. */
   agreedUpTo: DigestCursor | null;
 }
 
 /**
  * The differences that this node knows. One ends when its member has agreed on the whole area, or
- * has left the cluster.
+ * has left the cluster, or has been rebuilt.
  */
 export class Differences {
   readonly #logger: Logger;
@@ -71,21 +77,31 @@ export class Differences {
   }
 
   /** Judges the digests that at least two members have sent for one question. */
-  judge({ index, from }: DigestQuestion, steps: ReadonlyMap<NodeId, DigestStep>): void {
-    const dissents = dissentsOf(steps);
+  judge(
+    { index, from }: DigestQuestion,
+    steps: ReadonlyMap<NodeId, DigestStep>,
+    membership: Membership,
+  ): void {
+    const voters = membership.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
+    const dissents = dissentsOf(steps, voters);
     this.#end((finding) => {
       const step = steps.get(finding.member);
       const dissentArea = dissents.get(finding.member)?.area ?? Infinity;
       return step !== undefined && dissentArea > finding.area && agrees(finding, from, step.next);
     });
     for (const [member, dissent] of dissents) {
-      this.#add({ ...dissent, member, index, agreedUpTo: null });
+      const directory = directoryOf(membership, member);
+      this.#add({ ...dissent, member, index, directory, agreedUpTo: null });
     }
   }
 
   /** Forgets those who are not members any more. A member alone differs from nobody. */
-  keepOnly(members: readonly NodeId[]): void {
-    this.#end(({ member }) => members.length === 1 || !members.includes(member));
+  keepOnly(membership: Membership): void {
+    const ids = membership.members.map(({ id }) => id);
+    this.#end(({ member, directory }) => {
+      const isRebuilt = directory !== undefined && directory !== directoryOf(membership, member);
+      return ids.length === 1 || !ids.includes(member) || isRebuilt;
+    });
   }
 
   #add(finding: Finding): void {
@@ -107,6 +123,10 @@ export class Differences {
       return false;
     });
   }
+}
+
+function directoryOf({ directories }: Membership, id: NodeId): number | undefined {
+  return directories?.records.find(({ member }) => member === id)?.directory;
 }
 
 /** Notes a step in which the member agreed. Returns true if that completes the area. */

@@ -88,6 +88,16 @@ describe('members that compare their digests', () => {
     expect(findings()).toEqual([both, both]);
   });
 
+  it('outvote nobody without a quorum of the voters, and then want no new member', async () => {
+    const { leader, follower } = await start(5);
+    const others = cluster.nodes.filter((node) => node !== leader && node !== follower);
+    for (const { coordinator } of others.slice(1)) coordinator.comparison.abstains = () => true;
+    dbOf(follower).put('key', 'other');
+    await rounds(2, follower);
+    expect(findings()).toEqual(Array(5).fill(`${follower.id}? ${slotOf('key')}`));
+    expect(leader.coordinator.comparison.objectionToNewMembers).toMatch(/no quorum agrees/);
+  });
+
   it('keep a difference in a large slot while its other pieces agree', async () => {
     const { follower, client } = await start(3);
     await client.run('RPUSH', 'key2', ...numbers(7_000));

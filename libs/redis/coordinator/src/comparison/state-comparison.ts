@@ -1,6 +1,6 @@
 import { onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
-import type { NodeId } from '@kiwi/raft-core';
+import type { Membership, NodeId } from '@kiwi/raft-core';
 import { areaCount, startOf } from '@kiwi/state-machine';
 import type { DigestStep } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
@@ -45,6 +45,10 @@ export class StateComparison {
   comparisons = 0;
   /** How often such a step was the last of a round. */
   rounds = 0;
+  /** Called after each step that leaves this node outvoted. */
+  onOutvoted: () => void = () => undefined;
+  /** Whether this node knows that its data are wrong, so that they must not outvote others. */
+  abstains: () => boolean = () => false;
   readonly #host: StateComparisonHost;
   readonly #intervalMs: number;
   readonly #differences: Differences;
@@ -72,6 +76,16 @@ export class StateComparison {
     return this.#differences.all;
   }
 
+  /** A new member would copy the leader's data, and so decide a tie for it without any evidence. */
+  get objectionToNewMembers(): string | null {
+    if (this.differences.every(({ isOutvoted }) => isOutvoted)) return null;
+    return 'the data of the members differ, and no quorum agrees; remove the wrong one first';
+  }
+
+  isOutvoted(id: NodeId): boolean {
+    return this.differences.some(({ member, isOutvoted }) => isOutvoted && member === id);
+  }
+
   /** The timer ends with the coordinator's clock. */
   start(): void {
     if (this.#intervalMs === 0) return;
@@ -87,7 +101,7 @@ export class StateComparison {
       this.#await(this.#questions.filter(({ sinceMs }) => sinceMs > oldMs));
     }
     for (const ballot of this.#ballots.values()) if (ballot.sinceMs <= oldMs) this.#close(ballot);
-    if (this.differences.length > 0) this.#differences.keepOnly(this.#members);
+    if (this.differences.length > 0) this.#differences.keepOnly(this.#membership);
   }
 
   questioned(question: DigestQuestion): void {
@@ -144,7 +158,7 @@ export class StateComparison {
   #digest({ index, from }: DigestQuestion): DigestStep | null {
     const { clock, stateMachine, digestFrom, logger, isLoading } = this.#host;
     const { appliedIndex, isPaused } = stateMachine;
-    if (appliedIndex > index || isPaused || isLoading?.() === true) return null;
+    if (appliedIndex > index || isPaused || isLoading?.() === true || this.abstains()) return null;
     const startedMs = clock.now();
     try {
       return digestFrom(from);
@@ -182,7 +196,8 @@ export class StateComparison {
     const steps = new Map<NodeId, DigestStep>();
     for (const [member, step] of answers) if (step !== null) steps.set(member, step);
     if (steps.size < 2) return;
-    this.#differences.judge(question, steps);
+    this.#differences.judge(question, steps, this.#membership);
+    if (this.isOutvoted(this.#host.consensus.node)) this.onOutvoted();
     const own = steps.get(this.#host.consensus.node);
     if (own !== undefined) this.comparisons++;
     if (own?.next.area === areaCount) this.rounds++;
@@ -194,6 +209,10 @@ export class StateComparison {
   }
 
   get #members(): readonly NodeId[] {
-    return this.#host.consensus.raft.membership.members.map(({ id }) => id);
+    return this.#membership.members.map(({ id }) => id);
+  }
+
+  get #membership(): Membership {
+    return this.#host.consensus.raft.membership;
   }
 }

@@ -14,7 +14,7 @@ import { EvictionWait } from './eviction-wait.ts';
 import { changesSomething } from './logged-call.ts';
 import { refusalOfMemory } from './memory-refusal.ts';
 import { refusalOfTokens } from './once-calls.ts';
-import { notAMember } from './session-transactions.ts';
+import { refusalOfMember } from './session-transactions.ts';
 import type { Session } from './session.ts';
 
 // Redis's exact texts, because clients compare them.
@@ -127,7 +127,8 @@ export class Admission {
   private refusalOfLogged(feature: LogFeature): string | null {
     const { context } = this.session;
     if (context.persistence.loading !== null) return loadingError;
-    if (!context.node.isMember) return notAMember;
+    const ofMember = refusalOfMember(context.node);
+    if (ofMember !== null) return ofMember;
     return context.coordinator.logFeatures.isSupported(feature) ? null : notEveryMember;
   }
 
@@ -141,7 +142,8 @@ export class Admission {
     }
     const moved = session.mode === 'redirect' ? redirectionOf(session, command, args) : null;
     if (moved !== null) return moved;
-    if (!context.node.isMember) return notAMember;
+    const ofMember = refusalOfMember(context.node);
+    if (ofMember !== null) return ofMember;
     const { followed } = context.coordinator.stateMachine;
     if (followed.isRefusing && command.data !== null) {
       // Another member may have confirmed a takeover already, so apply decides about a write.

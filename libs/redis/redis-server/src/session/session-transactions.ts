@@ -2,6 +2,7 @@ import { mapEntryBytes, NameSet, stringBytes, unshared } from '@kiwi/datatypes';
 import { sumOf } from '@kiwi/kernel';
 import { observedKeyBytes } from '@kiwi/state-machine';
 import type { Step } from '@kiwi/coordinator';
+import type { NodeView } from '../node-view.ts';
 import type { Once } from '../once/once-arguments.ts';
 import { redirectionOf } from './cluster-view.ts';
 import type { RegisteredCommand } from './command-registry.ts';
@@ -15,7 +16,11 @@ import { queuedHeapBytes, selectedDatabase, TransactionQueue } from './transacti
 /** The maximum number of watched keys per connection. */
 const watchedKeysMax = 2 ** 20;
 
-export const notAMember = 'CLUSTERDOWN This node is not a member of a cluster';
+/** An error line that says why this node serves no data, or null. */
+export function refusalOfMember({ isMember, isDiverged }: NodeView): string | null {
+  if (!isMember) return 'CLUSTERDOWN This node is not a member of a cluster';
+  return isDiverged === true ? 'CLUSTERDOWN This node has diverged, and must be rebuilt' : null;
+}
 
 const noFrame = Buffer.alloc(0);
 
@@ -286,7 +291,8 @@ export class SessionTransactions {
     // The client of a guest got QUEUED from its own process, so it has seen no previous error.
     if (isGuest && queue.rejection !== null) return abortedBecause(queue.rejection);
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
-    if (!context.node.isMember) return notAMember;
+    const ofMember = refusalOfMember(context.node);
+    if (ofMember !== null) return ofMember;
     if (this.session.mode === 'redirect') {
       let { db } = this.session;
       for (const { command, args } of queue.commands) {

@@ -16,7 +16,7 @@ export const cluster = {
     synonyms: ['id', 'node'],
     doc:
       "This node's id in cluster.members, or an unused id if it joins a cluster. It is required " +
-      'in cluster mode. Never reuse an id for another node.',
+      'in cluster mode. The id of a removed member is refused.',
   }),
   members: list({
     synonyms: ['peers', 'nodes'],
@@ -25,6 +25,15 @@ export const cluster = {
       'entry is "id:host:port", with the address that other members connect to. An IPv6 address ' +
       'needs brackets: "1:[::1]:7379". In flags and environment variables, separate the entries ' +
       'with commas.',
+  }),
+  bootstrap: choice({
+    default: 'majority',
+    choices: ['majority', 'all'],
+    doc:
+      'How many of cluster.members must run with empty data directories to bootstrap a new ' +
+      'cluster. Use "all" in production, on every node: members that have lost their disks then ' +
+      'never start over while one of the listed members has its data. With "majority", two ' +
+      'empty nodes of three bootstrap a cluster if they cannot reach the third.',
   }),
   join: list({
     doc:

@@ -47,8 +47,26 @@ export const raftMetrics: readonly MetricDefinition[] = [
       '1 while this node knows a leader. A process whose shard is not in use lacks it.',
     ],
     kiwi_raft_voters: ['voters', 'Voters of the cluster, or of this shard, running or not.'],
-    kiwi_raft_is_voter: ['isVoter', '1 while this node is one of the voters.'],
+    kiwi_raft_is_voter: ['isVoter', '1 while this node is a voter, and its vote counts.'],
+    kiwi_member_rebuilds_total: [
+      ({ rebuilds = 0 }) => rebuilds,
+      'Members with a new data directory that this node has begun to rebuild as the leader.',
+    ],
   }),
+  {
+    name: 'kiwi_member_rebuilding',
+    type: 'gauge',
+    help: 'Present and 1 while this node is being rebuilt, or waits for that. The reason is empty_directory, old_copy, differs or damaged.',
+    labels: ['reason'],
+    read: ({ raft: { rebuildReason } }) => (rebuildReason ? [[[rebuildReason], 1]] : []),
+  },
+  {
+    name: 'kiwi_raft_peer_other_cluster',
+    type: 'gauge',
+    help: 'Present and 1 for each member at whose address a node of another cluster answers.',
+    labels: ['peer'],
+    read: ({ raft: { strangers = [] } }) => strangers.map((peer) => [[peer], 1]),
+  },
   {
     name: 'kiwi_raft_leader',
     type: 'gauge',

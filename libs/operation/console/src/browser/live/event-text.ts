@@ -31,7 +31,7 @@ const tellings: Readonly<Record<string, Telling>> = {
   disk_recovered: (_fields, node) => ['good', `The disk of node ${node} has recovered`],
   recovery_started: ({ damage }, node) => [
     'bad',
-    `Node ${node} had damaged data (${damage}) and is recovering from its peers`,
+    `Node ${node} is being rebuilt from its peers (${damage})`,
   ],
   recovery_finished: (_fields, node) => ['good', `Node ${node} has recovered and votes again`],
 };

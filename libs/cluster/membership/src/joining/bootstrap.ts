@@ -1,0 +1,149 @@
+import type { NodeStatus } from '@kiwi/admin-api';
+import type { Configuration } from '@kiwi/cluster-config';
+import type { Coordinator } from '@kiwi/coordinator';
+import type { NodeData } from '@kiwi/data-directory';
+import type { Clock } from '@kiwi/kernel';
+import type { NodeId, RaftNode, RaftNodeOptions } from '@kiwi/raft-core';
+import type { GrpcTransport } from '@kiwi/raft-transport';
+
+/** What the machine of a shard's member knows about the bootstrap of its group. */
+export interface ShardBootstrap {
+  /** The settings of the whole machine. */
+  readonly cluster: Configuration['cluster'];
+  /** Whether the group is one of those with which the cluster began. */
+  readonly isFirstGroup: boolean;
+  /** Whether the cluster map says that the group has had a leader. */
+  readonly hasHadLeader: boolean;
+  readonly hasOtherMachines: boolean;
+  /** Asks the other machines for their maps. Returns those that have not answered yet. */
+  unheardMachines(): readonly number[];
+}
+
+interface BootstrappingNode {
+  readonly configuration: Pick<Configuration, 'cluster'>;
+  readonly data: Pick<NodeData, 'directoryId' | 'isLatecomer'>;
+  readonly shard: { readonly bootstrap: ShardBootstrap } | null;
+  readonly world: { readonly clock: Pick<Clock, 'now'> };
+}
+
+/** A member of another cluster repeats its messages within this time. */
+const strangerMs = 10_000;
+
+/**
+ * Keeps a member with an empty data directory from beginning a cluster that exists already, and
+ * says what a member without a leader waits for. Raft's own rules are in its `docs/directories.md`.
+ */
+export class Bootstrap {
+  readonly #node: BootstrappingNode;
+  readonly #transport: Pick<GrpcTransport, 'status'>;
+  readonly #features: Pick<Coordinator['stateMachine']['features'], 'has'>;
+  readonly #startedMs: number;
+  /** When each member last sent a message from another history than this node's. */
+  readonly #strangers = new Map<NodeId, number>();
+  #raft: Pick<RaftNode, 'status'> | null = null;
+  #hasSeenLeader = false;
+
+  constructor(
+    node: BootstrappingNode,
+    transport: Pick<GrpcTransport, 'status'>,
+    features: Pick<Coordinator['stateMachine']['features'], 'has'>,
+  ) {
+    this.#node = node;
+    this.#transport = transport;
+    this.#features = features;
+    this.#startedMs = node.world.clock.now();
+  }
+
+  get raftOptions(): Pick<
+    RaftNodeOptions,
+    'ownDirectory' | 'mayRecordDirectories' | 'mayBootstrap'
+  > {
+    const { configuration, data } = this.#node;
+    return {
+      ownDirectory: { id: data.directoryId, bootstrap: configuration.cluster.bootstrap },
+      // The first entry of a new cluster is the record, so that no member has a log without it.
+      mayRecordDirectories: () =>
+        this.#features.has('seventhRevision') || this.#raft?.status.lastIndex === 0,
+      mayBootstrap: () => !this.#exists && !this.#isListening && this.#unheard.length === 0,
+    };
+  }
+
+  /** Call it before Raft starts. */
+  follow(raft: Pick<RaftNode, 'status' | 'on'>): void {
+    this.#raft = raft;
+    raft.on('leader', ({ leader }) => (this.#hasSeenLeader ||= leader !== null));
+    raft.on('otherCluster', ({ peer }) => {
+      if (raft.status.membership.members.some(({ id }) => id === peer))
+        this.#strangers.set(peer, this.#node.world.clock.now());
+    });
+  }
+
+  get status(): Pick<NodeStatus, 'directory' | 'waiting' | 'strangers' | 'bootstrapsAlone'> {
+    const { configuration, data, shard } = this.#node;
+    const { members = [], directories } = this.#raft?.status.membership ?? {};
+    const [waiting, strangers] = [this.#waiting, this.strangers.map(Number)];
+    const isAlone = (shard?.bootstrap ?? configuration).cluster.members.length === 1;
+    const hasOthers = shard?.bootstrap.hasOtherMachines ?? members.length > 1;
+    return {
+      directory: { id: data.directoryId, isRecorded: directories !== undefined },
+      ...(waiting !== null && { waiting }),
+      ...(strangers.length > 0 && { strangers }),
+      ...(isAlone && hasOthers && { bootstrapsAlone: true }),
+    };
+  }
+
+  /** The members that belong to another cluster. */
+  get strangers(): NodeId[] {
+    const sinceMs = this.#node.world.clock.now() - strangerMs;
+    return this.#transport.status.peers
+      .filter(
+        ({ id, isOtherCluster }) =>
+          isOtherCluster ?? (this.#strangers.get(id) ?? -Infinity) > sinceMs,
+      )
+      .map(({ id }) => id);
+  }
+
+  get #isOnlyFounder(): boolean {
+    const { configuration, shard } = this.#node;
+    const isCluster = (shard?.bootstrap ?? configuration).cluster.enabled;
+    const isFirst = shard?.bootstrap.isFirstGroup ?? true;
+    return isCluster && isFirst && configuration.cluster.members.length === 1;
+  }
+
+  get #exists(): boolean {
+    const { data, shard } = this.#node;
+    const isMapped = shard?.bootstrap.hasHadLeader === true;
+    return data.isLatecomer || isMapped || (this.#isOnlyFounder && this.#hasSeenLeader);
+  }
+
+  /** The only founder needs no vote and knows no peer, so it gives later members time to dial it. */
+  get #isListening(): boolean {
+    const { configuration, world } = this.#node;
+    const waitMs = 1.5 * configuration.cluster.electionTimeoutMaxMs;
+    return this.#isOnlyFounder && world.clock.now() - this.#startedMs < waitMs;
+  }
+
+  /** All founders of a shard may be empty while other machines know that it has had data. */
+  get #unheard(): readonly number[] {
+    const { bootstrap } = this.#node.shard ?? {};
+    const asksAll = bootstrap?.cluster.bootstrap === 'all' && bootstrap.isFirstGroup;
+    return asksAll ? bootstrap.unheardMachines() : [];
+  }
+
+  get #waiting(): string | null {
+    if (this.#raft === null) return null;
+    const { leader, lastIndex, membership, isCatchingUp, uncounted = [] } = this.#raft.status;
+    if (leader !== null || membership.members.length === 0) return null;
+    if (lastIndex > 0) {
+      if (uncounted.length === 0) return null;
+      return `member ${uncounted.join(' and ')} must be rebuilt before its vote counts`;
+    }
+    if (this.#exists || isCatchingUp === true)
+      return 'its data directory is empty, and only a quorum with the data can rebuild it';
+    if (this.#node.configuration.cluster.bootstrap !== 'all') return null;
+    const silent = this.#transport.status.peers.filter(({ state }) => state !== 'connected');
+    const missing = new Set([...silent.map(({ id }) => Number(id)), ...this.#unheard]);
+    if (missing.size === 0) return null;
+    return `it bootstraps only with all founders, and waits for ${[...missing].join(' and ')}`;
+  }
+}

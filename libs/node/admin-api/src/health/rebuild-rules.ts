@@ -1,0 +1,120 @@
+import { isAlive, rebuildOf } from './cluster-view.ts';
+import type { ClusterView, Members, MemberView } from './cluster-view.ts';
+import { nameOf, namesOf, warning } from './finding.ts';
+import type { Finding } from './finding.ts';
+
+const causes: Readonly<Record<string, readonly [what: string, advice: string]>> = {
+  empty_directory: [
+    'its data directory was empty',
+    'Unless you have replaced its disk, check that its volume is mounted.',
+  ],
+  old_copy: [
+    'its data directory was an old copy',
+    'Unless you have restored a snapshot of its disk, check that the disk honors fsync.',
+  ],
+  differs: [
+    'its data differed from those of the majority',
+    'Test the RAM of its host, and keep its folder damaged-<time> for a bug report.',
+  ],
+  damaged: ['its data were corrupt', 'Check the disk and the RAM of its host.'],
+};
+
+/** Says why a member is being rebuilt, such as `its data directory was empty`. */
+export const causeOf = (reason: string): string => causes[reason]?.[0] ?? reason;
+
+/** Who is being rebuilt, who waits, and who has met another cluster. */
+export function rebuildFindings(view: Members): (Finding | null)[] {
+  return view.members.flatMap((one) => [
+    rebuildFinding(view, one),
+    waitFinding(one),
+    strangerFinding(one),
+    aloneFinding(one),
+  ]);
+}
+
+function rebuildFinding(view: Members, one: MemberView): Finding | null {
+  const rebuild = rebuildOf(view, one);
+  if (!rebuild) return null;
+  const { reason, obstacle } = rebuild;
+  const advice = causes[reason]?.[1] ?? 'Its log has the details.';
+  if (obstacle === null) {
+    const what = `${nameOf(one)} is being rebuilt, because ${causeOf(reason)}.`;
+    return warning('member_rebuilding', what, 'It votes again when it has caught up.', advice);
+  }
+  return {
+    code: 'rebuild_postponed',
+    severity: 'critical',
+    what: `${nameOf(one)} serves no data, because ${causeOf(reason)}.`,
+    why: `It cannot be rebuilt yet: ${obstacle}.`,
+    advice,
+  };
+}
+
+function waitFinding(one: MemberView): Finding | null {
+  const waiting = one.status?.waiting;
+  if (waiting === undefined) return null;
+  const advice = 'Start the missing members. See "A lost disk" in docs/operating/recovery.md.';
+  const what = `${nameOf(one)} has no leader: ${waiting}.`;
+  return warning('member_waits', what, 'It serves no data.', advice);
+}
+
+function strangerFinding(one: MemberView): Finding | null {
+  const strangers = one.status?.other_cluster;
+  if (strangers === undefined) return null;
+  return {
+    code: 'other_cluster',
+    severity: 'critical',
+    what: `${nameOf(one)} finds another cluster at the address of member ${strangers.join(' and ')}.`,
+    why: 'Members that had lost their data may have bootstrapped it. Each side keeps its own data.',
+    advice: 'See "Two clusters" in docs/operating/recovery.md.',
+  };
+}
+
+function aloneFinding(one: MemberView): Finding | null {
+  if (one.status?.bootstraps_alone !== true) return null;
+  return warning(
+    'bootstraps_alone',
+    `${nameOf(one)} lists only itself in cluster.members.`,
+    'If it loses its disk while the others cannot reach it, it bootstraps a second cluster.',
+    'Replace that setting with cluster.join and the addresses of the other members.',
+  );
+}
+
+/** Whether lost data directories keep the cluster from electing a leader. */
+export function lostQuorumFinding(view: ClusterView): Finding | null {
+  if (view.status.leader_id !== null) return null;
+  const voters = view.members.filter(({ member }) => member.role === 'voter');
+  const isLost = (one: MemberView) => {
+    const rebuild = rebuildOf(view, one);
+    // A member whose rebuild is postponed still has its log, and votes.
+    if (rebuild) return rebuild.obstacle === null;
+    return one.status?.last_index === 0 && one.status.waiting !== undefined;
+  };
+  const [lost, kept] = [voters.filter(isLost), voters.filter((one) => !isLost(one))];
+  const isQuorum = (some: readonly MemberView[]) => 2 * some.length > voters.length;
+  const [best] = view.members.filter((one) => !isLost(one) && hasLog(one)).sort(byLog);
+  if (lost.length === 0 || best === undefined || isQuorum(kept.filter(isAlive))) return null;
+  const missing = kept.filter((one) => !isAlive(one));
+  const what = `${namesOf(lost)} lost the data directory, so no quorum has the data.`;
+  if (isQuorum(kept)) {
+    const why = 'The cluster accepts no writes, because it could lose acknowledged ones.';
+    const advice = `Start ${namesOf(missing).toLowerCase()}. The others are then rebuilt.`;
+    return { code: 'no_majority', severity: 'critical', what, why, advice };
+  }
+  const { last_index: index, last_term: term } = best.status ?? {};
+  return {
+    code: 'quorum_lost',
+    severity: 'critical',
+    what,
+    why: `${nameOf(best)} has the most data of those that answer: entry ${index} of term ${term}.`,
+    advice:
+      'If volumes are not mounted, mount them and restart those members. Otherwise see ' +
+      '"Recover from quorum loss" in docs/operating/backup.md.',
+  };
+}
+
+const hasLog = ({ status }: MemberView): boolean => (status?.last_index ?? 0) > 0;
+
+function byLog({ status: a }: MemberView, { status: b }: MemberView): number {
+  return (b?.last_term ?? 0) - (a?.last_term ?? 0) || (b?.last_index ?? 0) - (a?.last_index ?? 0);
+}

@@ -16,8 +16,9 @@ import { root } from '../docs/repository-files.ts';
 
 const manual = readFileSync(join(root, 'docs/operating/members.md'), 'utf8');
 const section = /^## From one node to three$[^]*?^## /m.exec(manual)?.[0] ?? '';
-const [alone = '', first = '', second = '', third = '', members = '', rebalance = '', ...untested] =
+const [alone = '', first = '', second = '', third = '', members = '', ...later] =
   section.match(/(?<=^ {4}kiwi ).*/gm) ?? [];
+const [rebalance = '', firstAgain = '', ...untested] = later;
 
 let parent = '';
 let ports: number[] = [];
@@ -113,6 +114,8 @@ it.each([
         return output.includes('4 keys');
       },
     );
+    rmSync(join(parent, '1'), { recursive: true });
+    await start(1, firstAgain, flags).replies('MGET a b c d', '1,2,3,4');
   },
   180_000,
 );

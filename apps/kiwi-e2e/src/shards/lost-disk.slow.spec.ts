@@ -6,9 +6,7 @@ import { keyOfShard } from '../harness/slot-leaders.ts';
 import { launchMachine, operate } from './machines.ts';
 
 it('a machine that has lost its disk, and with it the list of machines, is rebuilt', async () => {
-  // Only the leader that saw the data can reveal their loss, so there must be no election.
-  const calm = ['--cluster-election-timeout-min-ms=3000', '--cluster-election-timeout-max-ms=4000'];
-  const flags = ['--shards=2', secretFlag, '--enable-debug-command=yes', ...calm];
+  const flags = ['--shards=2', secretFlag, '--enable-debug-command=yes'];
   const cluster = await KiwiCluster.start(2, flags);
   const first = cluster.node(0);
   const areSpread = async () => !/ -$/m.test(await operate(first, 'members'));
@@ -20,7 +18,7 @@ it('a machine that has lost its disk, and with it the list of machines, is rebui
 
   await third.kill();
   await rm(join(cluster.directory, 'node-3'), { recursive: true });
-  third.launch(['--recover-from-peers']);
+  third.launch();
   for (const shard of [0, 1]) {
     const digestOf = ({ port }: { port: number }) => ask({ port: port + shard }, 'DEBUG', 'DIGEST');
     const expected = await digestOf(first);

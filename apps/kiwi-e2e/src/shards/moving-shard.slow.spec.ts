@@ -79,8 +79,8 @@ it('connections keep their state while their shard leaves and returns', async ()
     expect(readdirSync(join(cluster.directory, 'shard-0'))).toEqual(['member-1001']);
   }, 1);
   await across(async () => {
-    await operate(first, 'remove', '2');
-    expect(await operate(first, 'rebalance')).toContain('Machine 2 was removed');
+    // The shard has no other voter, so the command does not return before it has moved.
+    expect(await operate(first, 'remove', '2')).toContain('Machine 2 was removed');
     expect(await second.stop()).toBe(0);
   }, 2);
 }, 120_000);

@@ -4,6 +4,7 @@ import { release } from '@kiwi/kernel';
 import { ask, serverProgram } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { root } from '../../docs/repository-files.ts';
+import { expectOnlyCopyIsAwaited } from '../../durability/lost-directory.ts';
 import { previousRelease } from '../../releases/release-list.ts';
 import type { Stage } from '../stage/stage.ts';
 import { expectFeatureWaits, expectFeatureWorks, waitForSwitch } from './new-feature.ts';
@@ -49,6 +50,7 @@ export const upgrade: Operation = {
     await rounds.round(() => nemesis.kill(...nodes)).then(verify);
     await expectFeatureWorks(nodes);
     await expectSearchWorks(nodes);
+    if (nodes.length === 3) await rounds.round(() => expectOnlyCopyIsAwaited(cluster)).then(verify);
   },
 };
 

@@ -65,6 +65,20 @@ export class SimulatedDisk {
     this.#device.wipe();
   }
 
+  /** Takes a snapshot of the volume. The result puts it back, once the processes have ended. */
+  snapshot(): () => void {
+    const keeps = () => true;
+    const copy = this.#device.tree.afterPowerLoss({
+      keepsChangeOfNames: keeps,
+      keptSize: (_synced, size) => size,
+      keepsSector: keeps,
+    });
+    return () => {
+      this.#device.wipe();
+      this.#device.tree = copy;
+    };
+  }
+
   /** Makes each operation take this many times as long. */
   slowDown(factor: number): Cancel {
     this.#device.slowness = factor;

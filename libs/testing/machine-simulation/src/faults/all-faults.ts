@@ -1,5 +1,6 @@
 import type { Fault } from './fault.ts';
 import { damagedMember, lostDisk } from './members/lost-data.ts';
+import { emptiedDirectory, missingMounts, oldCopy } from './members/lost-directories.ts';
 import { joining, leaderTransfer, leaving, moving } from './members/member-changes.ts';
 import {
   bridge,
@@ -83,6 +84,9 @@ export const allFaults: readonly Fault[] = [
   moving,
   lostDisk,
   damagedMember,
+  emptiedDirectory,
+  oldCopy,
+  missingMounts,
   leaderTransfer,
   resharding,
   troubleAtAStep,

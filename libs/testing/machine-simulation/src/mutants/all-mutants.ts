@@ -5,6 +5,7 @@ import { checkpointMutants, diskMutants } from './catalog/disk-mutants.ts';
 import { clockMutants, expiryMutants } from './catalog/time-mutants.ts';
 import { dataMutants, scriptMutants } from './catalog/data-mutants.ts';
 import { definitionMutants } from './catalog/definition-mutants.ts';
+import { directoryMutants } from './catalog/directory-mutants.ts';
 import { feedMutants } from './catalog/feed-mutants.ts';
 import { followerCommitMutants } from './catalog/follower-commit-mutants.ts';
 import { forwardingMutants, pinnedMutants } from './catalog/forwarding-mutants.ts';
@@ -50,6 +51,7 @@ export const allMutants: readonly Mutant[] = [
   reshardedReaderMutants,
   backupMutants,
   memberMutants,
+  directoryMutants,
   cachingMutants,
   expiryMutants,
   userMutants,

@@ -23,6 +23,22 @@ export async function operate(
   attended.delete(stage.cluster);
 }
 
+const weakened = new WeakSet<Cluster>();
+
+/**
+ * Runs what takes a copy of the data away, or needs all of them, unless something of that kind is
+ * under way. Two of them at once could cost a quorum for good.
+ */
+export async function weaken(stage: Stage, action: () => Promise<void>): Promise<void> {
+  if (weakened.has(stage.cluster)) return;
+  weakened.add(stage.cluster);
+  await action();
+  weakened.delete(stage.cluster);
+}
+
+export const operateWeakened: typeof operate = (stage, procedure) =>
+  operate(stage, (operator) => weaken(stage, () => procedure(operator)));
+
 /**
  * Someone who changes the cluster as the manual says, and repeats a request until it has worked.
  */

@@ -179,7 +179,9 @@ export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
   const needsSecret = shards > 1 || resharding !== null || shape.password !== '';
   const secret = needsSecret && { 'cluster-secret': 'secret-of-the-members' };
   const ages = drawAges(further, quietMs + troubleMs);
-  return { ...shape, settings: { ...settings, ...secret, ...rare }, disk, resharding, ages };
+  const bootstrap = { 'cluster-bootstrap': further.pick(['majority', 'all']) };
+  const all = { ...settings, ...secret, ...rare, ...bootstrap };
+  return { ...shape, settings: all, disk, resharding, ages };
 }
 
 function settingsOf(shape: Shape): Settings {

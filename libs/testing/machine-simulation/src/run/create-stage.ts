@@ -46,6 +46,7 @@ const alarms = new Set([
   'checkpoint_stale_pages',
   'member_differs',
   'digest_failed',
+  'other_cluster',
   'message_refused',
   'command_failed',
   'pubsub.message_refused',
@@ -78,7 +79,10 @@ export function createStage(
     backupStore: new SimulatedBackupStore(scheduler, random.fork()),
     note: (actor: string, text: string) => onLine?.(traceLine(scheduler.now, actor, text)),
   };
-  const lockstep = new Lockstep((violation) => scheduler.abort(violation));
+  const expectedAlarms = new Set<string>();
+  const lockstep = new Lockstep((violation) => {
+    if (!expectedAlarms.has('other_cluster')) scheduler.abort(violation);
+  });
   const crossings = new Crossings(plan.ages, reached);
   const serving = (server: KiwiServer, process: SimulatedProcess): void => {
     watchDecisions(server, reached);
@@ -94,7 +98,7 @@ export function createStage(
     if (path !== null) reached(path);
     if (onLine !== undefined) shared.note(record.process.name, describeRecord(record));
     checkCheckpointsLoad({ scheduler, reached }, record, (loaded) => crossings.loaded(loaded));
-    if (!isAlarm(record)) return;
+    if (!isAlarm(record) || expectedAlarms.has(record.event)) return;
     scheduler.abort(new Violation('no alarm', `${record.process.name}: ${describeRecord(record)}`));
   });
   const stirred: (() => void)[] = [];
@@ -102,6 +106,7 @@ export function createStage(
     ...shared,
     cluster,
     random,
+    expectedAlarms,
     faults: { underWay: 0, begun: 0, calmFromMs: Infinity },
     isTracing: onLine !== undefined,
     reached,

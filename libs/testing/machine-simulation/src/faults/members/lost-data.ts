@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { dataFiles, memberDirectory } from '@kiwi/data-directory';
 import { reserving } from '../../machines/cluster.ts';
 import type { Machine } from '../../machines/machine.ts';
-import { operate } from '../../operator/operator.ts';
+import { operateWeakened } from '../../operator/operator.ts';
 import type { Operator } from '../../operator/operator.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
@@ -68,7 +68,7 @@ export function withVictim(
   stage: Stage,
   procedure: (operator: Operator, machine: Machine) => Promise<void>,
 ): Promise<void> {
-  return operate(stage, async (operator) => {
+  return operateWeakened(stage, async (operator) => {
     await operator.settle();
     const [machine] = drawMinority(stage);
     if (machine !== undefined) await procedure(operator, machine);

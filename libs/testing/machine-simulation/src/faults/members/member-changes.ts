@@ -3,7 +3,7 @@ import type { Cancel } from '@kiwi/kernel';
 import { machineOf } from '@kiwi/sharding';
 import { reserving } from '../../machines/cluster.ts';
 import type { Machine } from '../../machines/machine.ts';
-import { operate } from '../../operator/operator.ts';
+import { operate, operateWeakened, weaken } from '../../operator/operator.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { Fault } from '../fault.ts';
@@ -44,9 +44,12 @@ export const leaving: Fault = {
       }
       // Kiwi refuses a removal that would leave a shard with fewer copies than it has.
       if (cluster.machines.length <= fewest) return;
-      await operator.remove(machine);
-      await operator.untilFree([machine]);
-      cluster.retire(machine);
+      const leave = async () => {
+        await operator.remove(machine);
+        await operator.untilFree([machine]);
+        cluster.retire(machine);
+      };
+      await (cluster.machines.length > 3 ? leave() : weaken(stage, leave));
     }),
 };
 
@@ -88,7 +91,7 @@ export const moving: Fault = {
   name: 'moving',
   suits: isCluster,
   inflict: (stage) =>
-    operate(stage, async (operator) => {
+    operateWeakened(stage, async (operator) => {
       const { cluster, random, scheduler } = stage;
       await operator.settle();
       const movers = random.chance(0.3) ? cluster.machines : [random.pick(cluster.machines)];

@@ -1,7 +1,7 @@
 import { allShards } from '@kiwi/sharding';
 import { receiptsKeptMs } from '@kiwi/state-machine';
 import type { Cluster } from '../../machines/cluster.ts';
-import { operate } from '../../operator/operator.ts';
+import { operateWeakened } from '../../operator/operator.ts';
 import { phaseOf, Resharder } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { nextStep } from '../../stage/waiting.ts';
@@ -106,7 +106,7 @@ async function lowerProcesses(stage: Stage): Promise<void> {
 
 /** No machine joins or leaves meanwhile. It does nothing while another procedure is under way. */
 function setProcesses(stage: Stage, countOf: () => number | null): Promise<void> {
-  return operate(stage, async (operator) => {
+  return operateWeakened(stage, async (operator) => {
     await operator.settle();
     const count = countOf();
     if (count !== null) await new Resharder(stage).setProcesses(count);

@@ -36,6 +36,14 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'replica-trusts-old-copy',
+    mistake: 'A member votes with an old copy of its directory.',
+    scenario: stories.oldCopy,
+    file: 'libs/raft/replica/src/open-replica.ts',
+    find: 'state.observer?.doAllKnowDirectories ?? false',
+    replace: 'false',
+  },
+  {
     name: 'replica-moved-members-stay-apart',
     mistake: 'Members dial only the addresses in their logs.',
     scenario: stories.allMove,

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { GrpcTransport } from '@kiwi/raft-transport';
 import type { World } from '@kiwi/replica/world';
 import type { ProcessDisk } from '../../disk/process-disk.ts';
@@ -25,8 +26,11 @@ export function memberWorld(stage: ReplicaStage, member: Member, loop: EventLoop
       // The server's own listener would open a real port.
       server.start = async () => {
         await start(null);
-        if (listen)
-          await network.listen({ ...listen, ipv6Only: false }, (socket) => server.attach(socket));
+        if (!listen) return;
+        const place = { ...listen, ipv6Only: false };
+        const port = await network.listen(place, (socket) => server.attach(socket));
+        const stop = server.stop.bind(server);
+        server.stop = () => stop().finally(() => void port.close());
       };
       return transport;
     },
@@ -41,7 +45,10 @@ async function openRows(
   directory: string,
   rows: Map<string, Uint8Array>,
 ): ReturnType<World['openDatabase']> {
+  // The rows have moved away with their folder.
+  if ((await files.size(directory)) === null) rows.clear();
   await files.createDirectory(directory);
+  await files.syncDirectory(dirname(directory));
   return {
     get: (key) => rows.get(key),
     from: (first) => [...rows].filter(([key]) => key >= first).sort(([a], [b]) => (a < b ? -1 : 1)),

@@ -36,3 +36,21 @@ export const allMove: ReplicaStory = {
     await service.check();
   },
 };
+
+/** A member starts on a snapshot of its disk from before a write that it has acknowledged. */
+export const oldCopy: ReplicaStory = {
+  async play(service) {
+    const [, member] = service.cast;
+    await service.check();
+    await service.scheduler.sleep(2000);
+    const rollBack = member.disk.snapshot();
+    await service.check();
+    member.kill();
+    rollBack();
+    member.expected = /is an old copy, so it moves/;
+    member.start();
+    await service.settled();
+    await service.check();
+    assert.equal(member.complaints.length, 1, 'the old copy goes unnoticed');
+  },
+};

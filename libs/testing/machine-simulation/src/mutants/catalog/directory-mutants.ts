@@ -1,0 +1,121 @@
+import * as stories from '../../scenarios/stories/lost-directories.ts';
+import type { Mutant } from '../mutant.ts';
+
+const bootstrap = 'libs/cluster/membership/src/joining/bootstrap.ts';
+const rebuild = 'libs/cluster/membership/src/repair/own-rebuild.ts';
+
+/** Mistakes about data directories that are empty, old or wrong. */
+export const directoryMutants: readonly Mutant[] = [
+  {
+    name: 'directories-are-not-recorded',
+    mistake: 'An empty directory votes for its member.',
+    scenario: stories.onlyCopyIsDown,
+    file: bootstrap,
+    find: "this.#features.has('seventhRevision') || this.#raft?.status.lastIndex === 0",
+    replace: 'false',
+  },
+  {
+    name: 'directories-of-two-bootstrap',
+    mistake: 'Two empty founders start over, although all must agree.',
+    scenario: stories.twoFoundersAreEmpty,
+    file: bootstrap,
+    find: 'bootstrap: configuration.cluster.bootstrap',
+    replace: "bootstrap: 'majority'",
+  },
+  {
+    name: 'directories-forget-the-survivor',
+    mistake: 'Empty founders start over beside a member that has the data.',
+    scenario: stories.emptyFoundersMeetTheThird,
+    file: bootstrap,
+    find: 'data.isLatecomer || ',
+    replace: '',
+  },
+  {
+    name: 'directories-hide-second-cluster',
+    mistake: 'Nobody reports a second cluster.',
+    scenario: stories.secondCluster,
+    file: 'libs/raft/raft-transport/src/link/peer-link.ts',
+    find: 'return this.#lastProblem.startsWith(otherCluster);',
+    replace: 'return false;',
+  },
+  {
+    name: 'directories-of-one-bootstrap',
+    mistake: 'The first node of a cluster starts over at once.',
+    scenario: stories.onlyFounderIsEmpty,
+    file: bootstrap,
+    find: '&& !this.#isListening ',
+    replace: '',
+  },
+  {
+    name: 'directories-stay-old',
+    mistake: 'A member stops at its old copy, and is not rebuilt.',
+    scenario: stories.oldCopyReturns,
+    file: rebuild,
+    find: "this.#giveUp('old_copy');",
+    replace: '',
+  },
+  {
+    name: 'directories-keep-wrong-layout',
+    mistake: 'An emptied machine insists on the shards of its settings.',
+    scenario: stories.reshardedMachineIsEmpty,
+    file: 'libs/cluster/shard-node/src/shard-node.ts',
+    find: "tellSupervisor({ type: 'rejoin' });",
+    replace: ';',
+  },
+  {
+    name: 'directories-ignore-the-map',
+    mistake: 'A shard begins again although it has had a leader.',
+    scenario: stories.onlyReplicaIsEmpty,
+    file: bootstrap,
+    find: '|| isMapped ',
+    replace: '',
+  },
+  {
+    name: 'directories-skip-other-machines',
+    mistake: 'A shard begins again before it has asked the other machines.',
+    scenario: stories.onlyReplicaIsEmpty,
+    file: bootstrap,
+    find: ' && this.#unheard.length === 0',
+    replace: '',
+  },
+  {
+    name: 'diverged-member-serves',
+    mistake: 'A member that a quorum has outvoted goes on serving.',
+    scenario: stories.memberDiffersTwice,
+    file: 'libs/operation/node-status/src/redis-node-view.ts',
+    find: 'return this.#options.rebuild.isDiverged;',
+    replace: 'return false;',
+  },
+  {
+    name: 'diverged-member-loops',
+    mistake: 'A member is rebuilt again and again.',
+    scenario: stories.memberDiffersTwice,
+    file: rebuild,
+    find: 'Math.abs(sinceMs) < divergedPauseMs',
+    replace: 'false',
+  },
+  {
+    name: 'diverged-member-forgets',
+    mistake: 'A restart makes a diverged member serve again.',
+    scenario: stories.memberDiffersTwice,
+    file: rebuild,
+    find: "?.stage === 'wanted') this.#diverged();",
+    replace: "?.stage === 'wanted') void 0;",
+  },
+  {
+    name: 'diverged-shard-serves',
+    mistake: 'A machine sends its clients to its own diverged member.',
+    scenario: stories.shardMemberDiffers,
+    file: 'libs/cluster/shard-node/src/shard-node.ts',
+    find: ' && !rebuild.isDiverged',
+    replace: '',
+  },
+  {
+    name: 'diverged-members-go-together',
+    mistake: 'Two members are rebuilt at the same time.',
+    scenario: stories.twoMembersDiffer,
+    file: rebuild,
+    find: 'onlyIfSpare: true',
+    replace: 'onlyIfSpare: false',
+  },
+];

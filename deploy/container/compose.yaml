@@ -25,6 +25,8 @@ x-environment: &environment
 x-founder: &founder
   <<: *environment
   KIWI_CLUSTER_MEMBERS: 1:kiwi-1:7379,2:kiwi-2:7379,3:kiwi-3:7379
+  # Two nodes that have lost their volumes then wait for the third, and do not start over.
+  KIWI_CLUSTER_BOOTSTRAP: all
 
 x-joiner: &joiner
   <<: *environment

@@ -92,7 +92,7 @@ spec:
       containers:
         - name: kiwi
           image: registry.example/kiwi:1.2.0
-          # Each volume has its own member id, because an id must never return without its data.
+          # Each volume has its own member id.
           command: [/bin/sh, -ec]
           args:
             - |
@@ -116,15 +116,16 @@ spec:
               fi
               id=$(cat /data/node-id)
               if [ "$id" -le 3 ]; then
-                set -- "--cluster-members=1:$(member 0),2:$(member 1),3:$(member 2)"
+                set -- "--cluster-members=1:$(member 0),2:$(member 1),3:$(member 2)" \
+                  --cluster-bootstrap=all
               else
                 set -- "--cluster-join=$(member 0),$(member 1),$(member 2)" \
                   "--cluster-announce-host=$HOSTNAME.kiwi-members"
               fi
               exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
           env:
-            # The first three nodes bootstrap the cluster. Set it to false once they run, so that a
-            # node that has lost its volume joins as a new member.
+            # The first three nodes bootstrap the cluster. With false, a node that has lost its
+            # volume joins as a new member, instead of being rebuilt under its old id.
             - name: FOUNDING
               value: 'true'
             - name: KIWI_BINDING

@@ -99,6 +99,11 @@ tests:
       - { series: 'kiwi_clock_offset_seconds{job="kiwi",instance="a"}', values: '-5x200' }
       - { series: 'kiwi_member_differs{job="kiwi",instance="a",member="2"}', values: '1x200' }
       - { series: 'kiwi_member_differs{job="kiwi",instance="b",member="2"}', values: '1x200' }
+      - { series: 'kiwi_member_rebuilds_total{job="kiwi",instance="a"}', values: '0x150 1x50' }
+      - series: 'kiwi_member_rebuilding{job="kiwi",instance="b",reason="differs"}'
+        values: '1x200'
+      - series: 'kiwi_raft_peer_other_cluster{job="kiwi",instance="a",peer="2"}'
+        values: '1x200'
       - { series: 'kiwi_disk_damaged{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_disk_slow{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_shard_process_hangs_total{job="kiwi",instance="a"}', values: '0x150 1x50' }
@@ -147,6 +152,9 @@ tests:
           - { labels: '{alertname="KiwiLeaderChangesOften"}', value: 1 }
           - { labels: '{alertname="KiwiSlowDisk"}', value: 1 }
           - { labels: '{alertname="KiwiMemberDiffers"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberRebuilt"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberRebuilding"}', value: 1 }
+          - { labels: '{alertname="KiwiOtherCluster"}', value: 1 }
           - { labels: '{alertname="KiwiDiskDamaged"}', value: 1 }
           - { labels: '{alertname="KiwiDiskFallsBehind"}', value: 1 }
           - { labels: '{alertname="KiwiProcessHung"}', value: 1 }

@@ -29,7 +29,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ with $labels.shard }}Shard {{ . }}{{ else }}The cluster{{ end }} has no leader, so reads and writes wait.'
-          description: An election takes about a second. Start members that are down until a majority runs.
+          description: An election takes about a second. Start members that are down until a majority runs. "kiwi doctor" says whom the cluster waits for.
 
       - alert: KiwiMemberDown
         expr: up{job="kiwi"} == 0
@@ -151,7 +151,30 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The data of member {{ $labels.member }} differs from that of the others.
-          description: Its clients may get wrong answers. "kiwi doctor" names the slot, and docs/operating/recovery.md says how to rebuild the member.
+          description: A member that a quorum has outvoted stops serving and rebuilds itself. Otherwise clients may get wrong answers. "kiwi doctor" names the slot.
+
+      - alert: KiwiMemberRebuilt
+        expr: sum by (job, shard) (increase(kiwi_member_rebuilds_total[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A member has lost or given up its data within the last hour.
+          description: The log of the leader names it (member_rebuilding). Unless you have replaced its disk, check that its volume is mounted.
+
+      - alert: KiwiMemberRebuilding
+        expr: kiwi_member_rebuilding == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} is not rebuilt after 15 minutes ({{ $labels.reason }}).'
+          description: A full sync of much data takes that long. Otherwise "kiwi doctor" says what it waits for.
+
+      - alert: KiwiOtherCluster
+        expr: kiwi_raft_peer_other_cluster == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} finds another cluster at the address of member {{ $labels.peer }}.'
+          description: Members that had lost their data may have started over. See "Two clusters" in docs/operating/recovery.md.
 
       - alert: KiwiDiskDamaged
         expr: kiwi_disk_damaged == 1 or increase(kiwi_disk_repairs_total[1h]) > 0

@@ -13,8 +13,8 @@ nodes: 3
 shards: 1
 
 # Whether the first three pods bootstrap a cluster if their volumes are empty. An installation
-# assumes true, and an upgrade needs a value. Set it to false once the cluster runs, so that a pod
-# that has lost its volume joins as a new member.
+# assumes true, and an upgrade needs a value. With true, one of them that has lost its volume is
+# rebuilt under its old id. With false, it joins as a new member.
 bootstrap: null
 
 # The resources of a pod. Request a core for each shard. The shards share the memory.

@@ -18,10 +18,10 @@ async function refusal(node: KiwiProcess): Promise<string> {
   return node.output.slice(before);
 }
 
-/** Starts the node with the flag and waits until it votes again. */
-async function rebuild(node: KiwiProcess): Promise<void> {
+/** Starts the node, by default with the flag, and waits until it votes again. */
+async function rebuild(node: KiwiProcess, flags = ['--recover-from-peers']): Promise<void> {
   const before = node.output.length;
-  node.launch(['--recover-from-peers']);
+  node.launch(flags);
   await node.ready();
   await waitUntil('its vote', () => node.output.slice(before).includes('recovery_finished'));
 }
@@ -184,21 +184,13 @@ describe('a member of a cluster', () => {
     expect(await heldOfSample(leader, 'sound')).toBe(sampleSize);
   });
 
-  it('that was rebuilt and then loses its whole disk does not start without data on its own', async () => {
-    // A leader elected after the loss would not know the member's progress.
-    // The restart in the test before may cause a further election, which the victim can win.
-    await waitUntil('another leader', async () => {
-      await command(victim, 'RAFT.TRANSFER_LEADER', '1');
-      return (await cluster.leader()) !== victim;
-    });
+  it('that was rebuilt and then loses its whole disk is rebuilt again without the flag', async () => {
     await writeSample(cluster.node(0), 'lost');
     await victim.kill();
     for (const name of ['log', 'checkpoint']) {
       await rm(join(dataOf(victim), name), { recursive: true });
     }
-    expect(await refusal(victim)).toMatch(/the leader knows it to have stored the log up to entry/);
-
-    await rebuild(victim);
+    await rebuild(victim, []);
     expect(await heldOfSample(victim, 'lost')).toBe(sampleSize);
   });
 });

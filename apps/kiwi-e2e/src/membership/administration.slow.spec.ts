@@ -47,6 +47,7 @@ describe('administration', () => {
       expect(await health(2)).toEqual({ status: 'NOT_SERVING' });
       expect(await call(2, 'Identify')).toEqual({
         nodeId: 2,
+        directoryId: expect.stringMatching(/^[1-9]\d*$/),
         offersCheckpoint: true,
         size: {
           memoryBytes: expect.stringMatching(/^[1-9]\d+$/),

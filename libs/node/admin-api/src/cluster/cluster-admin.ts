@@ -212,8 +212,7 @@ export class ClusterAdmin {
     const nodeId = checkIdentity(identity, request.nodeId, address, this.#cluster);
     checkIsNew(this.#consensus.status.membership.members, nodeId, address);
     this.#checkSize(identity);
-    const member = { id: String(nodeId), address };
-    await this.#consensus.addLearner(member, { promoteWhenCaughtUp: promote });
+    await this.#consensus.addLearner(memberOf(identity, address), { promoteWhenCaughtUp: promote });
     return { nodeId, address };
   }
 
@@ -257,8 +256,7 @@ export class ClusterAdmin {
       const identity = await this.#identify(address);
       checkIdentity(identity, nodeId, address, this.#cluster);
       this.#checkSize(identity);
-      const { directoryId = 0 } = identity;
-      return { id: String(nodeId), address, ...(directoryId > 0 && { directoryId }) };
+      return memberOf(identity, address);
     };
     const [addVoters, addLearners] = await Promise.all([
       Promise.all(request.addVoters.map(admit)),
@@ -311,4 +309,9 @@ function checkShape(request: ClusterRequest): void {
     checkNodeId(request.nodeId);
   }
   if (request.type === 'transferLeader' && request.target !== null) checkNodeId(request.target);
+}
+
+/** With its directory, a new member counts at once, and not only when the leader has met it. */
+function memberOf({ nodeId, directoryId = 0 }: NodeIdentity, address: string) {
+  return { id: String(nodeId), address, ...(directoryId > 0 && { directoryId }) };
 }

@@ -227,11 +227,12 @@ export class RaftNode<Result = unknown> {
    * committed. Errors as for {@link changeMembership}.
    */
   addLearner(
-    { id, address }: NewMember,
+    { id, address, directoryId }: NewMember,
     options: { readonly promoteWhenCaughtUp?: boolean } & Abortable = {},
   ): Promise<void> {
     const promoteWhenCaughtUp = options.promoteWhenCaughtUp ?? false;
-    return this.changeMembership({ addLearners: [{ id, address, promoteWhenCaughtUp }] }, options);
+    const learner = { id, address, promoteWhenCaughtUp, ...(directoryId && { directoryId }) };
+    return this.changeMembership({ addLearners: [learner] }, options);
   }
 
   /** Makes a learner a voter. Errors as for {@link changeMembership}. */

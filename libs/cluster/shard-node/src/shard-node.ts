@@ -247,8 +247,7 @@ export class ShardNode implements ShardNetwork {
     const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
     this.#member = { components, leader };
     this.member.began();
-    components.announcements.hasShards = (peer) =>
-      this.peers.processCountOf(machineOf(Number(peer))) > 0;
+    components.announcements.hasShards = (peer) => this.peers.processCountOf(Number(peer)) > 0;
     this.#backlogIndex = null;
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.resharding.use(components);

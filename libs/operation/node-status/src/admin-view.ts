@@ -193,14 +193,16 @@ export class AdminView implements AdminPort {
     const { waiting } = this.#options.bootstrap.status;
     if (waiting !== undefined && view.isMember) return { ok: false, reason: waiting };
     const ofShard = shard?.readiness() ?? null;
+    if (ofShard?.ok === false) return ofShard;
+    // An orchestrator must not stop another member before this one votes again.
+    if (view.isMember && this.#options.rebuild.status.rebuild)
+      return { ok: false, reason: 'it is being rebuilt' };
     if (ofShard !== null) return ofShard;
     if (!view.isMember) {
       const refusal = joinRefusal();
       const { absence } = view;
       return { ok: false, reason: refusal === null ? absence : `${absence}: ${refusal}` };
     }
-    // An orchestrator must not stop another member before this one votes again.
-    if (this.#options.rebuild.status.rebuild) return { ok: false, reason: 'it is being rebuilt' };
     const { suspended } = raft.status;
     if (suspended !== null) return { ok: false, reason: suspended.message };
     if (areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };

@@ -93,11 +93,14 @@ export class Supervisor {
 
   #startProcesses(): void {
     const { shards, busyTimeoutMs } = this.#configuration.cluster;
-    this.#processes = allShards(shards).map((shard) => {
+    const processes = allShards(shards).map((shard): SupervisedProcess => {
       const watch = new HangWatch(busyTimeoutMs);
-      const onMessage = (message: ProcessMessage) => this.#received(shard, message);
+      // A message can arrive after the end of its process.
+      const onMessage = (message: ProcessMessage) =>
+        this.#processes === processes && this.#received(shard, message);
       return new SupervisedProcess(shard, this.#world, this.#logger, watch, onMessage);
     });
+    this.#processes = processes;
   }
 
   /** Starts over without a map. The processes must end first, because they would bring it back. */

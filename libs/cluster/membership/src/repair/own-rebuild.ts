@@ -184,9 +184,13 @@ export class OwnRebuild {
     if (!this.#hasPlace) return;
     this.#isRebuilding = false;
     audit.record('recovery_finished', { nodeId, index: raft.status.commitIndex });
-    await pruneDamagedFolders(world.disk, configuration.dataDirectory, logger).catch(
-      (error: unknown) => logger.warn('damaged_data_kept', { error }),
-    );
+    try {
+      if (data.damageNote.facts.rebuild?.stage === 'begun')
+        data.damageNote.change({ rebuild: undefined });
+      await pruneDamagedFolders(world.disk, configuration.dataDirectory, logger);
+    } catch (error) {
+      logger.warn('damaged_data_kept', { error });
+    }
   }
 
   /** Whether the member counts, and waits for no promotion. */

@@ -95,7 +95,7 @@ export function lostQuorumFinding(view: ClusterView): Finding | null {
   const [best] = view.members.filter((one) => !isLost(one) && hasLog(one)).sort(byLog);
   if (lost.length === 0 || best === undefined || isQuorum(kept.filter(isAlive))) return null;
   const missing = kept.filter((one) => !isAlive(one));
-  const what = `${namesOf(lost)} lost the data directory, so no quorum has the data.`;
+  const what = `The data of ${namesOf(lost).toLowerCase()} are missing, so no quorum has them.`;
   if (isQuorum(kept)) {
     const why = 'The cluster accepts no writes, because it could lose acknowledged ones.';
     const advice = `Start ${namesOf(missing).toLowerCase()}. The others are then rebuilt.`;

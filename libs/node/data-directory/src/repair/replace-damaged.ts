@@ -16,7 +16,7 @@ export interface DamageFacts {
   readonly recentRepairs: number;
   /** The number of all repairs of this data directory. */
   readonly repairs: number;
-  /** The last time that the node had to give up its data. */
+  /** Why the node gives up its data. It is missing once the node has been rebuilt. */
   readonly rebuild?: RebuildFacts | undefined;
   /** When it last gave them up because they differed, in Unix milliseconds. */
   readonly differedMs?: number | undefined;

@@ -23,7 +23,12 @@ export function verdictOf({ members, leaderId, mode }: ConsoleUpdate): Verdict {
     const detail = 'Add it to a cluster with “kiwi add”, or make it the first member of a new one.';
     return { level: 'attention', title: 'This node is not a member of a cluster', detail };
   }
-  if (leaderId === null) return withoutLeader(up.length, voters.length, majority);
+  if (leaderId === null) {
+    const findings = members.flatMap(({ state }) => state?.findings ?? []);
+    const wait = findings.find(({ code }) => code === 'member_waits');
+    const verdict = withoutLeader(up.length, voters.length, majority);
+    return wait === undefined ? verdict : { ...verdict, detail: `${wait.what} ${wait.advice}` };
+  }
   const spare = up.length - majority;
   const silent = members.filter((member) => !isUp(member));
   if (silent.length > 0) {

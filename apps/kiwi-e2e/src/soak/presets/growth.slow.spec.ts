@@ -8,8 +8,6 @@ it('a node that leaks for each connection fails with the measures that have grow
   const error = await soak(args, (line) => lines.push(line)).catch(String);
   const kept = /logs are in (.*)/.exec(lines.join('\n'))?.[1];
   if (kept !== undefined) await rm(kept, { recursive: true });
-  expect(String(error).match(/\w+(?= of node 1 has grown)/g) ?? error).toEqual([
-    'descriptors',
-    'heap',
-  ]);
+  const measures = String(error).match(/\w+(?= of node 1 has grown)/g);
+  expect(measures?.toSorted() ?? error).toEqual(['descriptors', 'heap']);
 }, 300_000);

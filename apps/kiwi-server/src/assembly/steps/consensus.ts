@@ -79,7 +79,7 @@ export async function assembleConsensus(
   );
   const firstMembers = await firstMembersOf(node);
   const sizes = createSizes(node, peers, coordinator, () => raft);
-  const bootstrap = new Bootstrap(node, peers.transport, coordinator.stateMachine.features);
+  const bootstrap = new Bootstrap(node, peers.transport, coordinator);
   const start = { members: firstMembers, snapshots, sizes, bootstrap };
   const raft: RaftNode = createRaft(node, peers, coordinator, start, (ms, entries, bytes) => {
     metrics.logWrite(ms, entries, bytes);

@@ -26,6 +26,8 @@ interface BootstrappingNode {
   readonly world: { readonly clock: Pick<Clock, 'now'> };
 }
 
+type Features = Pick<Coordinator, 'stateMachine' | 'logFeatures'>;
+
 /** A member of another cluster repeats its messages within this time. */
 const strangerMs = 10_000;
 
@@ -36,7 +38,7 @@ const strangerMs = 10_000;
 export class Bootstrap {
   readonly #node: BootstrappingNode;
   readonly #transport: Pick<GrpcTransport, 'status'>;
-  readonly #features: Pick<Coordinator['stateMachine']['features'], 'has'>;
+  readonly #coordinator: Features;
   readonly #startedMs: number;
   /** When each member last sent a message from another history than this node's. */
   readonly #strangers = new Map<NodeId, number>();
@@ -46,11 +48,11 @@ export class Bootstrap {
   constructor(
     node: BootstrappingNode,
     transport: Pick<GrpcTransport, 'status'>,
-    features: Pick<Coordinator['stateMachine']['features'], 'has'>,
+    coordinator: Features,
   ) {
     this.#node = node;
     this.#transport = transport;
-    this.#features = features;
+    this.#coordinator = coordinator;
     this.#startedMs = node.world.clock.now();
   }
 
@@ -61,9 +63,7 @@ export class Bootstrap {
     const { configuration, data } = this.#node;
     return {
       ownDirectory: { id: data.directoryId, bootstrap: configuration.cluster.bootstrap },
-      // The first entry of a new cluster is the record, so that no member has a log without it.
-      mayRecordDirectories: () =>
-        this.#features.has('seventhRevision') || this.#raft?.status.lastIndex === 0,
+      mayRecordDirectories: () => this.#mayRecord,
       mayBootstrap: () => !this.#exists && !this.#isListening && this.#unheard.length === 0,
     };
   }
@@ -101,6 +101,19 @@ export class Bootstrap {
           isOtherCluster ?? (this.#strangers.get(id) ?? -Infinity) > sinceMs,
       )
       .map(({ id }) => id);
+  }
+
+  /**
+   * The first entry of a new cluster is the record, so that no member has a log without it. But a
+   * resharding may create a group during a rolling upgrade, and 1.2 could not read that entry.
+   */
+  get #mayRecord(): boolean {
+    const { stateMachine, logFeatures } = this.#coordinator;
+    if (stateMachine.features.has('seventhRevision')) return true;
+    if (this.#raft?.status.lastIndex !== 0) return false;
+    const { configuration, shard } = this.#node;
+    if (configuration.cluster.bootstrap === 'all') return true;
+    return shard?.bootstrap.isFirstGroup !== false || logFeatures.isSupported('seventhRevision');
   }
 
   get #isOnlyFounder(): boolean {

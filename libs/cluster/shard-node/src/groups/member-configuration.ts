@@ -52,8 +52,6 @@ export function memberConfiguration(
       ...cluster,
       enabled: true,
       nodeId: self.id,
-      // A later group needs all founders anyway, before it gets its log features and any slot.
-      ...(generationOf(memberId) > 0 && { bootstrap: 'all' }),
       ...(!keepsMembers && {
         members: isFounder ? founders : [],
         joinsAs: isFounder ? null : self,

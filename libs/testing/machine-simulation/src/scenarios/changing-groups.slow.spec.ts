@@ -110,7 +110,7 @@ it(
 );
 
 it(
-  'a founder that first starts after the setting has risen applies nothing',
+  'a founder that first starts after the setting has risen takes the shards of its cluster',
   () =>
     runScenario({ shards: 2, startsMachines: true }, async (stage) => {
       const [late, ...others] = stage.cluster.machines as [Machine, ...Machine[]];
@@ -119,7 +119,8 @@ it(
       late.settings['cluster-shards'] = 3;
       late.start();
       await stage.scheduler.sleep(5_000);
-      expect(nodeOf(processOf(late, 0)).hasData).toBe(false);
+      expect(nodeOf(processOf(late, 0)).foundingShape).toEqual({ index: 0, count: 2 });
+      expect(nodeOf(processOf(late, 0)).isServing).toBe(true);
     }),
   timeoutMs,
 );

@@ -11,8 +11,8 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'An empty directory votes for its member.',
     scenario: stories.onlyCopyIsDown,
     file: bootstrap,
-    find: "this.#features.has('seventhRevision') || this.#raft?.status.lastIndex === 0",
-    replace: 'false',
+    find: '() => this.#mayRecord',
+    replace: '() => false',
   },
   {
     name: 'directories-of-two-bootstrap',

@@ -82,7 +82,7 @@ tests:
           - exp_labels: { job: kiwi, shard: '1', severity: critical }
             exp_annotations:
               summary: Shard 1 has no leader, so reads and writes wait.
-              description: An election takes about a second. Start members that are down until a majority runs.
+              description: An election takes about a second. Start members that are down until a majority runs. "kiwi doctor" says whom the cluster waits for.
 
   - name: a fault of a machine fires once
     interval: 1m

@@ -84,7 +84,7 @@ export function delay({ network }: Stage, from: End, to: End, delayMs: number): 
   return network.links.impair({ affects: between(from, to), delayMs });
 }
 
-export function isolate(stage: Stage, process: SimulatedProcess): Cancel {
+export function isolate(stage: Stage, process: NonNullable<End>): Cancel {
   const heals = [cut(stage, process, all), cut(stage, all, process)];
   return () => heals.forEach((heal) => heal());
 }
@@ -125,7 +125,8 @@ export function checkpointAtFounding({ cluster, scheduler }: Stage): void {
   const stop = cluster.onLog(({ event, process }) => {
     if (event === 'log_features_enabled') scheduler.after(0, () => void checkpoint(process));
   });
-  scheduler.after(2_000, stop);
+  // The only founder waits three seconds for former peers.
+  scheduler.after(cluster.machines.length === 1 ? 5_000 : 2_000, stop);
 }
 
 /** Kills the machine just after a checkpoint of all that it has applied, and starts it again. */

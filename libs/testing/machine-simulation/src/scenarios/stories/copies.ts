@@ -47,10 +47,13 @@ export const backupOfFencedWrites: Scenario = {
     const client = await clientAt(stage, forwarder);
     await append(stage, client, 'e1');
     await completeBackup(stage);
-    // Each leader begins with an entry of its own. The first other one is the fence.
+    // Each leader begins with an entry of its own, and renews the records of the directories. The
+    // first other entry is the fence.
+    let records = 0;
+    follower.server?.components.raft.on('membership', () => records++);
     const batches = () => {
       const { lastIndex = 0, term = 0 } = follower.server?.components.raft.status ?? {};
-      return lastIndex - term;
+      return lastIndex - term - records;
     };
     const batchesBefore = batches();
     const mend = delaySyncs(stage, 200);

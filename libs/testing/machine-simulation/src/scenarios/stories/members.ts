@@ -31,16 +31,27 @@ async function move(stage: Stage, machines: readonly Machine[], informed = machi
   await operator.settle();
 }
 
-/** A member whose configuration no longer names the others does not found a second cluster. */
+/**
+ * A member whose configuration no longer names the others does not found a second cluster. It has
+ * voted, but has no log that would name them.
+ */
 export const editedMembers: Scenario = {
-  async story(stage, { follower }) {
-    const { machine } = follower;
-    machine.kill();
-    isolate(stage, follower);
+  beforeStart({ cluster }) {
+    const stop = cluster.onLog(({ event, fields, process }) => {
+      if (event !== 'role' || fields['role'] !== 'leader') return;
+      const hasVoted = (one: SimulatedProcess) => one.server?.components.raft.status.votedFor;
+      cluster.processes.find((one) => one !== process && hasVoted(one))?.machine.kill();
+      stop();
+    });
+  },
+  async story(stage) {
+    const machine = stage.cluster.machines.find(({ isUp }) => !isUp) as Machine;
+    isolate(stage, { machine });
     machine.settings['cluster-members'] = `${machine.id}:${machine.address}`;
     machine.start();
-    await stage.scheduler.sleep(3_000);
-    const { outcome } = await (await clientAt(stage, follower)).send(['SET', 'key', 'value']);
+    await stage.scheduler.sleep(4_000);
+    const client = await clientAt(stage, machine.processes[0] as SimulatedProcess);
+    const { outcome } = await client.send(['SET', 'key', 'value']);
     assert.equal(outcome.kind, 'refused', 'a single member of three takes a write');
   },
 };
@@ -145,7 +156,10 @@ export const checkpointBeforeMove: Scenario = {
     await stage.scheduler.sleep(4_000);
     await (await clientAt(stage, leader)).demand(['SET', 'filler', 'x'.repeat(100_000)]);
     for (const member of [leader, third]) await checkpoint(member);
+    let searches = 0;
+    stage.cluster.onLog(({ event }) => (searches += Number(event === 'peer_found')));
     await move(stage, stage.cluster.machines);
+    assert.equal(searches, 0, 'a member has to search for an address that its settings name');
     const term = stage.cluster.leaderOf(0)?.server?.components.raft.status.term ?? Infinity;
     assert.ok(term < 10, `the members need ${term} terms to agree on their addresses`);
   },

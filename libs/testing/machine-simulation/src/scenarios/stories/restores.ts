@@ -63,7 +63,7 @@ export const backupOfWrongClock: Scenario = {
 export const backupStoreFails: Scenario = {
   machines: 1,
   settings,
-  beforeStart: (stage) => stage.scheduler.after(4_000, stage.backupStore.disturb({ refusals: 1 })),
+  beforeStart: (stage) => stage.scheduler.after(7_000, stage.backupStore.disturb({ refusals: 1 })),
   async story(stage, { leader }) {
     const { backupStore, scheduler } = stage;
     const client = await clientAt(stage, leader);

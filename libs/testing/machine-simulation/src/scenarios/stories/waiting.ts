@@ -42,12 +42,12 @@ export const workerReturns: Scenario = {
     await stage.scheduler.sleep(300);
     follower.machine.kill();
     heal();
-    await expectReply(producer, 'LPUSH jobs job', 1);
+    const pushed = expectReply(producer, 'LPUSH jobs job', 1);
     // The node finds no leader before its worker is back, so that pop is in its first batch.
     // That batch must come well before the leader passes the reservation on by itself.
     const mend = delay(stage, all, follower, 30);
     follower.machine.start();
-    await stage.scheduler.sleep(70);
+    await Promise.all([pushed, stage.scheduler.sleep(70)]);
     const returned = await clientAt(stage, follower);
     mend();
     await expectReply(returned, 'BRPOP jobs 2', null);

@@ -110,7 +110,7 @@ export interface NodeStatus {
   readonly lookups?: readonly NameTrouble[];
 }
 
-export interface Rebuild {
+interface Rebuild {
   readonly reason: 'empty_directory' | 'old_copy' | 'differs' | 'damaged';
   readonly obstacle: string | null;
 }

@@ -129,7 +129,7 @@ export class Bootstrap {
     return data.isLatecomer || isMapped || (this.#isOnlyFounder && this.#hasSeenLeader);
   }
 
-  /** The only founder needs no vote and knows no peer, so it gives later members time to dial it. */
+  /** The only founder needs no vote and knows no peer, so later members need time to dial it. */
   get #isListening(): boolean {
     const { configuration, world } = this.#node;
     const waitMs = 1.5 * configuration.cluster.electionTimeoutMaxMs;

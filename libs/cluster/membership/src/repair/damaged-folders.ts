@@ -7,7 +7,7 @@ import type { Logger } from '@kiwi/kernel';
 const namePattern = new RegExp(`^${folderPrefixes.damaged}\\d{4}-[\\dT-]{18}Z$`);
 
 /**
- * Moves the log and the checkpoint into a folder that is named after the time, and returns its path.
+ * Moves the log and the checkpoint into a folder named after the time, and returns its path.
  * After a crash, the same call completes the move.
  */
 export async function putAside(disk: Disk, dataDirectory: string, unixMs: number): Promise<string> {
@@ -27,8 +27,8 @@ export async function putAside(disk: Disk, dataDirectory: string, unixMs: number
 }
 
 /**
- * Deletes the folders of earlier rebuilds. Call it when one is complete: until then, any of them may
- * be needed if the other members fail. The newest stays as evidence.
+ * Deletes the folders of earlier rebuilds. Call it when one is complete: until then, any of them
+ * may be needed if the other members fail. The newest stays as evidence.
  */
 export async function pruneDamagedFolders(
   disk: Disk,

@@ -60,7 +60,7 @@ export function planForcedRestart(
   };
 }
 
-/** The origin stays, because new members replay the old log, and would refuse a leader of another. */
+/** The origin stays, because new members replay the old log, and would refuse another one. */
 function directoriesOf({ id, directoryId }: NewMember, old: Membership): Partial<Membership> {
   const directory = directoryId ?? recordOf(old, id)?.directory;
   if (old.directories === undefined || directory === undefined) return {};

@@ -5,7 +5,7 @@ import { folderOf } from './directory.ts';
 
 /**
  * Moves the files of a member into the folder `old-copy-<time>`, so that it joins again as a new
- * one. They pass through the folder `discarding`, so that a crash cannot leave a part of them in use.
+ * one. They pass through the folder `discarding`, so that no crash leaves a part of them in use.
  */
 export async function setAside(settings: Settings): Promise<void> {
   await settings.world.files.createDirectory(folderOf(settings, 'discarding'));

@@ -77,7 +77,7 @@ export const onlyCopyIsDown: Scenario = {
   },
 };
 
-/** With `cluster.bootstrap = all`, two empty founders wait for the third, which they cannot reach. */
+/** With `cluster.bootstrap = all`, two empty founders wait for a third that is cut off. */
 export const twoFoundersAreEmpty: Scenario = {
   settings: needsAll,
   async story(stage, { leader, follower, third }) {
@@ -133,7 +133,7 @@ export const onlyFounderIsEmpty: Scenario = {
   async story(stage, { leader }) {
     const operator = new Operator(stage);
     await ask(stage, leader, 'SET key v', 'OK');
-    for (const _ of [2, 3]) await operator.add();
+    while (stage.cluster.machines.length < 3) await operator.add();
     await operator.settle();
     assert(findingsAt(stage, leader)['bootstraps_alone']);
     leader.machine.kill();
@@ -206,7 +206,7 @@ export const memberDiffersTwice: Scenario = {
     await corrupt(stage, leader);
     await expectHealed(stage, keyOf(0));
     await corrupt(stage, leader);
-    for (const _ of ['at once', 'after a restart']) {
+    for (let restarts = 0; restarts < 2; restarts++) {
       await stage.scheduler.sleep(2_000);
       await expectRefusal(stage, leader, keyOf(0));
       assert.match(findingsAt(stage, leader)['rebuild_postponed'] ?? '', /within the last day/);

@@ -83,7 +83,10 @@ export interface NodeStatus {
   /** The id of this node's data directory, and whether its cluster records such ids. */
   readonly directory?: { readonly id: number; readonly isRecorded: boolean };
   /** Why this node is being rebuilt, and what delays that. Undefined while it is not. */
-  readonly rebuild?: Rebuild;
+  readonly rebuild?: {
+    readonly reason: 'empty_directory' | 'old_copy' | 'differs' | 'damaged';
+    readonly obstacle: string | null;
+  };
   /** Why this node has no leader, if that is more than a member that is down. */
   readonly waiting?: string;
   /** The members at whose addresses nodes of another cluster answer. Undefined without any. */
@@ -108,11 +111,6 @@ export interface NodeStatus {
   };
   /** The names whose look-ups are slow or fail at this node. Undefined without any. */
   readonly lookups?: readonly NameTrouble[];
-}
-
-interface Rebuild {
-  readonly reason: 'empty_directory' | 'old_copy' | 'differs' | 'damaged';
-  readonly obstacle: string | null;
 }
 
 interface MemberDifference {

@@ -32,14 +32,29 @@ export async function untilAllVote({ nodes }: KiwiCluster): Promise<void> {
   );
 }
 
-/** One member misses a write and another loses it. They must wait for the third. */
-export async function expectOnlyCopyIsAwaited(cluster: KiwiCluster): Promise<void> {
+/** The checks of the soak's workloads allow keys with this prefix. */
+const key = 'barrier:only-copy';
+
+const directly = {
+  kill: (node: KiwiProcess): Promise<unknown> => node.kill(),
+  launch: (node: KiwiProcess): void => node.launch(),
+};
+
+/**
+ * One member misses a write and another loses it. They must wait for the third.
+ * @param control ends and starts the nodes
+ */
+export async function expectOnlyCopyIsAwaited(
+  cluster: KiwiCluster,
+  control = directly,
+): Promise<void> {
   const [keeper, loser, absent] = [cluster.node(0), cluster.node(1), cluster.node(2)];
-  await absent.kill();
-  const write = async () => (await ask(keeper, 'SET', 'only-copy', 'kept')) === 'OK';
+  await control.kill(absent);
+  const write = async () => (await ask(keeper, 'SET', key, 'kept')) === 'OK';
   await waitUntil('two members acknowledge a write', write, 60_000);
-  await Promise.all([keeper.kill(), loseDirectory(cluster, loser)]);
-  for (const node of [loser, absent]) node.launch();
+  await Promise.all([control.kill(keeper), control.kill(loser)]);
+  await loseDirectory(cluster, loser);
+  for (const node of [loser, absent]) control.launch(node);
   let output = '';
   const namesKeeper = async () => {
     ({ output } = await runKiwi('doctor', `--address=127.0.0.1:${absent.port}`));
@@ -47,7 +62,7 @@ export async function expectOnlyCopyIsAwaited(cluster: KiwiCluster): Promise<voi
   };
   await waitUntil(() => output, namesKeeper, 60_000);
   assert.equal((await absent.status()).leader_id, null);
-  keeper.launch();
+  control.launch(keeper);
   await untilAllVote(cluster);
-  for (const node of cluster.nodes) assert.equal(await ask(node, 'GET', 'only-copy'), 'kept');
+  for (const node of cluster.nodes) assert.equal(await ask(node, 'GET', key), 'kept');
 }

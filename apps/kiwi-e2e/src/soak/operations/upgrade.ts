@@ -50,7 +50,8 @@ export const upgrade: Operation = {
     await rounds.round(() => nemesis.kill(...nodes)).then(verify);
     await expectFeatureWorks(nodes);
     await expectSearchWorks(nodes);
-    if (nodes.length === 3) await rounds.round(() => expectOnlyCopyIsAwaited(cluster)).then(verify);
+    if (nodes.length !== 3) return;
+    await rounds.round(() => expectOnlyCopyIsAwaited(cluster, nemesis)).then(verify);
   },
 };
 

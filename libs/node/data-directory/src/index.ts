@@ -39,3 +39,4 @@ export { hasShards, joiningFile, openMachine, openWithoutShards } from './shards
 export type { MachineFile } from './shards/machine-file.ts';
 export { FootprintFile } from './shards/footprint-file.ts';
 export { checkMoreProcesses } from './shards/more-processes.ts';
+export { deleteFormerMembers } from './shards/former-members.ts';

@@ -1,11 +1,10 @@
 import { otherAddresses } from '@kiwi/cluster-config';
-import { memberDirectory, storedMemberIds } from '@kiwi/data-directory';
+import { deleteFormerMembers, storedMemberIds } from '@kiwi/data-directory';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { Gossip, ShardNode, tickMs, untilOutdated, watchForLostData } from '@kiwi/shard-node';
 import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
-import type { World } from '../../assembly/world.ts';
 import type { ProcessWorld } from '../../node-process/process-world.ts';
 import { stopServer } from '../../node-process/run-node.ts';
 
@@ -70,7 +69,13 @@ async function serve(
   });
   for (let server = first; ; server = await server.replaceBy(node.member.next())) {
     world.onServing(server);
-    await deleteFormerMembers(start, node.member.id, logger, world);
+    await deleteFormerMembers(
+      configuration.dataDirectory,
+      shard,
+      node.member.id,
+      world.disk,
+      logger,
+    );
     void server.shutdown.then(() => supervisor.tell({ type: 'shutdown' }));
     // The supervisor starts the process again, which completes a repair.
     const repaired = server.repaired.then(() => 'repair');
@@ -82,19 +87,5 @@ async function serve(
       untilOutdated(node, world),
     ]);
     if (reason !== null) return stopServer(server, reason, world);
-  }
-}
-
-async function deleteFormerMembers(
-  { configuration, shard }: StartMessage,
-  present: number,
-  logger: Logger,
-  world: World,
-): Promise<void> {
-  const { dataDirectory } = configuration;
-  const ids = await storedMemberIds(dataDirectory, shard, world.disk);
-  for (const member of ids.filter((id) => id < present)) {
-    await world.disk.removeAll(memberDirectory(dataDirectory, shard, member));
-    if (member > 0) logger.info('shard_data_deleted', { member });
   }
 }

@@ -1,0 +1,18 @@
+import type { Logger } from '@kiwi/kernel';
+import type { Disk } from '../disk/disk.ts';
+import { memberDirectory, storedMemberIds } from './machine-file.ts';
+
+/** Deletes the data of a shard's members on this machine that came before the present one. */
+export async function deleteFormerMembers(
+  dataDirectory: string,
+  shard: number,
+  present: number,
+  disk: Disk,
+  logger: Logger,
+): Promise<void> {
+  const ids = await storedMemberIds(dataDirectory, shard, disk);
+  for (const member of ids.filter((id) => id < present)) {
+    await disk.removeAll(memberDirectory(dataDirectory, shard, member));
+    if (member > 0) logger.info('shard_data_deleted', { member });
+  }
+}

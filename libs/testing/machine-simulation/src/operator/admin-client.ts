@@ -84,7 +84,9 @@ export class AdminClient {
     await new Promise((resolve) => socket.once('close', resolve));
     const [, status, text = ''] = /^HTTP\/1.1 (\d+).*?\r\n\r\n(.*\})\s*$/s.exec(response) ?? [];
     if (status === undefined) return { kind: isSent ? 'unknown' : 'refused', text: 'no response' };
-    if (['400', '401', '403', '500'].includes(status))
+    // The target of a transfer may have lost its directory since the operator has chosen it.
+    const isDemoted = text.includes('is a learner and cannot lead');
+    if (['400', '401', '403', '500'].includes(status) && !isDemoted)
       throw new Violation('known errors', `${method} ${path} at ${address} got ${status} ${text}`);
     return { kind: status === '200' ? 'done' : status === '504' ? 'unknown' : 'refused', text };
   }

@@ -86,7 +86,13 @@ export class DirectoryKeeper {
     }
     if (directories === undefined) {
       const next = this.#firstRecord();
-      return next && { type: 'record', next };
+      if (next === null) return null;
+      // A member that this leaves without a record stops counting, also with earlier answers.
+      for (const id of this.#state.peers) {
+        const hasAcknowledged = (this.#replication.progress(id)?.matchIndex ?? 0) > 0;
+        if (hasAcknowledged && !recordOf(next, id)) this.#replication.beginAnew(id);
+      }
+      return { type: 'record', next };
     }
     const changed = this.uncounted.filter((id) => this.#directoryOf(id) !== undefined);
     const { voters } = this.#state.quorum;

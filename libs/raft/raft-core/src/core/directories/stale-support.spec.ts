@@ -55,3 +55,18 @@ describe('A node with a directory', () => {
     expect(test.core.lastIndex).toBe(0);
   });
 });
+
+it('forgets the acknowledgments of a member that the first record leaves out', () => {
+  const test = TestCore.leader({ config: { ownDirectory: { id: 1 } } });
+  const { term } = test.core;
+  test.persisted();
+  test.acknowledge('b', 1);
+  test.propose('x');
+  const { lastTicket } = test;
+  test.acknowledge('b', 2);
+  test.receive('c', { type: 'heartbeatResponse', term, round: 1, directory: 3 });
+  test.elapse(200);
+  expect(test.core.membership.directories?.records.map(({ member }) => member)).toEqual(['a', 'c']);
+  test.step({ type: 'persisted', ticket: lastTicket });
+  expect(test.core.commitIndex).toBe(1);
+});

@@ -1,9 +1,10 @@
-// Writes the generated parts of docs/reference. It reads the compiled libraries, so build first.
-// With --check it writes nothing, and fails if a page differs from the source.
+// Writes the generated parts of docs/reference, and control.proto. It reads the compiled libraries,
+// so build first. With --check it writes nothing, and fails if a file differs from the source.
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { format } from 'oxfmt';
+import { controlProto } from './control-proto.mjs';
 import { libraryApis } from './library-api.mjs';
 import { logEventTables } from './log-events.mjs';
 import { metricsTable } from './metrics.mjs';
@@ -30,12 +31,17 @@ for (const [name, content] of Object.entries(pages)) {
   const filled = before.replace(generatedPart, (_, begin, end) => `${begin}\n${content}\n${end}`);
   const { code: after, errors } = await format(page, filled, formatting);
   if (errors.length > 0) throw new Error(`${page} cannot be formatted: ${errors[0].message}`);
-  if (after === before) continue;
+  await update(page, after);
+}
+await update('proto/kiwi/shard/v1/control.proto', await controlProto());
+
+async function update(file, text) {
+  if (text === (await readFile(join(root, file), 'utf8'))) return;
   if (check) {
-    console.error(`${page} differs from the source. Run "npm run docs".`);
+    console.error(`${file} differs from the source. Run "npm run docs".`);
     process.exitCode = 1;
   } else {
-    await writeFile(join(root, page), after);
-    console.log(`Wrote ${page}.`);
+    await writeFile(join(root, file), text);
+    console.log(`Wrote ${file}.`);
   }
 }

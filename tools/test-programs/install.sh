@@ -9,10 +9,12 @@ has() { command -v "$1" >/dev/null; }
 
 packages=()
 for pair in chromium:chromium curl:curl openssl:openssl prlimit:util-linux promtool:prometheus \
-  haproxy:haproxy spin:spin \
+  haproxy:haproxy protoc:protobuf-compiler spin:spin \
   ps:procps redis-cli:redis-tools redis-server:redis-server ruby:ruby sidekiq:ruby-sidekiq; do
   has "${pair%:*}" || packages+=("${pair#*:}")
 done
+# protoc needs the well-known types, such as google/protobuf/empty.proto.
+has protoc || packages+=(libprotobuf-dev)
 has gcc || packages+=(gcc libc6-dev)
 # Without this package, Debian's Python cannot create the environments below.
 python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)

@@ -19,20 +19,17 @@ const here = (file) => fileURLToPath(new URL(file, import.meta.url));
 const pySyncObjVersion = '0.3.17';
 const pythonPackages = resolve('bench-results', `pysyncobj-${pySyncObjVersion}`);
 
-const replicaOver = (streams, label) => ({
-  label,
-  hasJit: true,
-  syncs: 'the log, once for each write',
-  prepare({ build }) {
-    if (build) compile(['libs/raft/replica/tsconfig.lib.json']);
-    return [process.execPath, here('member.mjs'), streams];
-  },
-});
-
 /** `prepare` returns the command of the library's driver. */
 const libraries = {
-  kiwi: replicaOver('grpc', '@kiwi/replica'),
-  direct: replicaOver('direct', '@kiwi/replica with directStreams'),
+  kiwi: {
+    label: '@kiwi/replica',
+    hasJit: true,
+    syncs: 'the log, once for each write',
+    prepare({ build }) {
+      if (build) compile(['libs/raft/replica/tsconfig.lib.json']);
+      return [process.execPath, here('member.mjs')];
+    },
+  },
   hashicorp: {
     label: 'hashicorp/raft with Bolt',
     syncs: "Bolt's pages and then its root, for each write",

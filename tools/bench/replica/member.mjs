@@ -2,15 +2,14 @@
 import { createInterface } from 'node:readline';
 import { foundCluster, openReplica } from '@kiwi/replica';
 
-const [streams, directory, id, ...addresses] = process.argv.slice(2);
+const [directory, id, ...addresses] = process.argv.slice(2);
 const member = { id, directory, address: addresses[id] };
 const machine = {
   initial: () => ({ bytes: 0 }),
   apply: (state, command) => (state.bytes += command.length),
 };
 if (id === '0') await foundCluster(member);
-const directStreams = streams === 'direct';
-const replica = await openReplica({ ...member, join: addresses[0], machine, directStreams });
+const replica = await openReplica({ ...member, join: addresses[0], machine });
 console.log('ready');
 for await (const line of createInterface({ input: process.stdin })) {
   const figures = replica.leader === id ? await load(...line.split(' ').map(Number)) : null;

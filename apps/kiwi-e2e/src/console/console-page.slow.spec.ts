@@ -49,7 +49,7 @@ withChromium('the web console in a browser', () => {
       await page.getByRole('row', { name: `Node ${old} Leader` }).waitFor();
 
       await leader.kill();
-      await verdict.getByText(`Node ${old} is unreachable`).waitFor();
+      await verdict.getByText(new RegExp(`Member ${old} .* is unreachable`)).waitFor();
       const next = cluster.nodes.indexOf(await cluster.leader()) + 1;
       expect(next).not.toBe(old);
       await verdict.getByText(`Leader: node ${next} since`).waitFor();

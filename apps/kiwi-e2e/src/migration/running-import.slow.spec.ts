@@ -128,7 +128,7 @@ describeWithRedis('an import', () => {
     await ask(redis, 'SET', 'key', 'v');
     const running = await follow();
     await ask(redis, 'SWAPDB', '0', '1');
-    running.interrupt();
+    await running.interrupt();
     expect(await running.ended).toEqual({ code: 1, output: expect.stringContaining('SWAPDB') });
   });
 

@@ -85,10 +85,13 @@ withPrograms('a cluster that speaks only TLS', () => {
 
   it('refuses certificates of other authorities', async () => {
     const elsewhere = mkdtempSync(join(directory, 'other-'));
-    const { certificate, key } = new CertificateAuthority(elsewhere).issue('client');
-    const shown = ['--cert', certificate, '--key', key, '--cacert', authority.certificate];
-    const ping = await runProgram('redis-cli', ['--tls', ...shown, '-p', port(0), 'PING']);
-    expect(ping.output).not.toContain('PONG');
+    const ping = async (issuer: CertificateAuthority) => {
+      const { certificate, key } = issuer.issue('client');
+      const shown = ['--cert', certificate, '--key', key, '--cacert', authority.certificate];
+      return (await runProgram('redis-cli', ['--tls', ...shown, '-p', port(0), 'PING'])).output;
+    };
+    expect(await ping(authority)).toContain('PONG');
+    expect(await ping(new CertificateAuthority(elsewhere))).not.toContain('PONG');
   });
 
   it('takes new certificates without an error and without an election', async () => {

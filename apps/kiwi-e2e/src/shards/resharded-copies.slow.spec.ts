@@ -51,7 +51,8 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
     await Promise.all([cluster.destroy(), server.stop()]);
   });
 
-  it('keeps its pinned database and its replica while one shard is in use', async () => {
+  it('gives replicas, exports and imports every key before and after', async () => {
+    // It keeps its pinned database and its replica while one shard is in use.
     const node = cluster.node(0);
     await write(await connections.open(node.port));
     expect(await operate(node, 'pin', '1')).toBe('Pinned databases: 1\n');
@@ -68,9 +69,8 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
     const first = await connections.open(node.port);
     expect(await first('INFO', 'stats')).toMatch(/sync_full:1\r\nsync_partial_ok:1\r/);
     expect(await exportTo('whole.rdb', '--whole-streams')).toContain('Exported 400 keys');
-  }, 120_000);
 
-  it('gives that replica every key once after the slots have moved', async () => {
+    // It gives that replica every key once after the slots have moved.
     await redis('REPLICAOF', 'NO', 'ONE');
     await operate(cluster.node(0), 'reshard', '3', '--force');
     await redis('REPLICAOF', '127.0.0.1', String(cluster.node(0).port));
@@ -78,17 +78,15 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
     await write(kiwi);
     await untilEqual(redis, kiwi);
     await redis('REPLICAOF', 'NO', 'ONE');
-  }, 120_000);
 
-  it('exports and imports all keys', async () => {
+    // It exports and imports all keys.
     const before = await contentOf(kiwi);
     expect(await exportTo('all.rdb')).toContain('Exported 400 keys');
     await kiwi('FLUSHALL');
     await operate(cluster.node(0), 'import', join(cluster.directory, 'all.rdb'));
     expect(await contentOf(kiwi)).toBe(before);
-  }, 120_000);
 
-  it('follows a Redis by the slots that its shards own, and pins nothing meanwhile', async () => {
+    // It follows a Redis by the slots that its shards own, and pins nothing meanwhile.
     await write(redis);
     expect(await kiwi('REPLICAOF', '127.0.0.1', String(server.port))).toBe('OK');
     await untilEqual(kiwi, redis);
@@ -99,5 +97,5 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
     await write(redis);
     await untilEqual(kiwi, redis);
     await expect(operate(cluster.node(0), 'pin', '2')).rejects.toThrow('follows a Redis');
-  }, 120_000);
+  }, 480_000);
 });

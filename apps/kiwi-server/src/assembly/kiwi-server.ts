@@ -1,4 +1,5 @@
 import type { Condition, NodeStatus } from '@kiwi/admin-api';
+import type { Backup } from '@kiwi/backup';
 import type { Configuration } from '@kiwi/cluster-config';
 import {
   FootprintFile,
@@ -20,6 +21,8 @@ import { ApplyWatchdog } from '../watchdog/apply-watchdog.ts';
 import { assemble } from './assemble.ts';
 import type { NodeInput } from './node-context.ts';
 import type { NodeComponents } from './assemble.ts';
+import { stopParts } from './shutdown-order.ts';
+import type { Phase } from './shutdown-order.ts';
 import { realWorld } from './world.ts';
 import type { World } from './world.ts';
 
@@ -191,9 +194,7 @@ export class KiwiServer {
     old.redis.handOver(components.redis);
     components.shard?.use(components);
     this.#ports.serve(components);
-    old.preference.stop();
-    await this.#stopServices(0);
-    await this.#stopConsensus();
+    await this.#stopParts(['leadership', 'services', 'checkpoints', 'raft', 'peers']);
     // What the two share may still refer to the old data. FLUSHALL would read the closed files.
     for (const database of old.keyspace.slottedDatabases) database.empty();
     old.keyspace.feeds.clear();
@@ -225,60 +226,42 @@ export class KiwiServer {
   }
 
   async #stop(reason: string): Promise<void> {
-    const { redis, audit, shutdown, certificates, backlogFile, shard } = this.#components;
+    const { redis, raft, audit, shutdown, backlogFile, rebuild } = this.#components;
     this.#logger.info('stopping', { reason });
-    this.#components.preference.stop();
     const closed = this.#ports.close();
-    const hasFailed = this.#components.raft.status.failed !== null;
+    const hasFailed = raft.status.failed !== null;
     const drainMs = hasFailed ? failedDrainTimeoutMs : drainTimeoutMs;
-    await redis.stop(drainMs);
-    await this.#stopServices(drainMs);
+    await this.#stopParts(['leadership', 'clients', 'services'], drainMs);
     await this.#handOver();
-    if (shutdown.save && !this.#components.rebuild.isDue) await this.#checkpoint();
-    await this.#stopConsensus();
+    if (shutdown.save && !rebuild.isDue) await this.#checkpoint();
+    await this.#stopParts(['checkpoints', 'raft', 'peers']);
     const backlog = redis.saveBacklog();
     if (backlog !== null) {
       await backlogFile.save(backlog).catch((error: unknown) => {
         this.#logger.warn('replication_backlog_not_saved', { error });
       });
     }
-    shard?.transport.stop();
-    certificates?.stop();
+    await this.#stopParts(['process']);
     this.#ports.cut();
     await closed;
     audit.record('node_stopped', { nodeId: String(this.#configuration.cluster.nodeId), reason });
   }
 
-  async #stopServices(drainMs: number): Promise<void> {
-    const { coordinator, console, admin, peerWatch, joiner, returning } = this.#components;
-    await coordinator.stop(drainMs);
-    console.stop();
-    await admin.close();
-    peerWatch.stop();
-    joiner.stop();
-    returning.stop();
-    this.#components.rebuild.stop();
-    await this.#components.diskWatch.stop();
-    await this.#completeBackup();
-    this.#footprint?.refresh();
-    await this.#footprint?.stop();
-  }
-
-  async #stopConsensus(): Promise<void> {
-    const { persistence, fullSyncs, raft, transport, secrets } = this.#components;
-    fullSyncs.stop();
-    persistence.stop();
-    await raft.stop();
-    this.#watchdog.stop();
-    this.#components.compactor?.stop();
-    await transport.stop();
-    secrets.stop();
+  #stopParts(phases: readonly Phase[], drainMs = 0, isOrderly = true): Promise<void> {
+    const { admin, backup, shard } = this.#components;
+    if (isOrderly && phases.includes('services')) this.#footprint?.refresh();
+    const own = {
+      watchdog: this.#watchdog,
+      footprint: this.#footprint,
+      admin: { stop: () => admin.close() },
+      backup: isOrderly && backup !== null ? { stop: () => this.#completeBackup(backup) } : null,
+      links: shard?.transport ?? null,
+    };
+    return stopParts({ ...this.#components, ...own }, phases, drainMs);
   }
 
   /** The next leader continues the backup, but a standalone node has none. */
-  async #completeBackup(): Promise<void> {
-    const { backup } = this.#components;
-    if (backup === null) return;
+  async #completeBackup(backup: Backup): Promise<void> {
     await withTimeout(this.#world.clock, backupTimeoutMs, backup.stop()).catch((error: unknown) =>
       this.#logger.warn('backup_incomplete', { error }),
     );
@@ -304,29 +287,11 @@ export class KiwiServer {
 
   /** Stops everything except Raft at once, after a failed start or a kill. */
   async #abandon(): Promise<void> {
-    const { redis, coordinator, admin, console, transport } = this.#components;
-    const { peerWatch, persistence, certificates, secrets } = this.#components;
-    const { joiner, returning, fullSyncs, backup } = this.#components;
-    backup?.abandon();
-    this.#components.preference.stop();
-    joiner.stop();
-    returning.stop();
-    this.#components.rebuild.stop();
-    fullSyncs.stop();
-    persistence.stop();
-    this.#watchdog.stop();
-    this.#components.compactor?.stop();
+    this.#components.backup?.abandon();
     const closed = this.#ports.close();
-    await redis.stop(0);
-    await coordinator.stop(0);
-    console.stop();
-    await admin.close();
-    await this.#components.diskWatch.stop();
-    await this.#footprint?.stop();
-    peerWatch.stop();
-    await transport.stop();
-    certificates?.stop();
-    secrets.stop();
+    await this.#stopParts(['leadership', 'clients', 'services', 'checkpoints', 'peers'], 0, false);
+    // The links of a shard's process must survive a failed start, which may be repeated.
+    this.#components.certificates?.stop();
     this.#ports.cut();
     await closed;
   }
@@ -360,6 +325,7 @@ export class KiwiServer {
     await raft.start();
     this.#components.diskWatch.start();
     this.#components.preference.start();
+    this.#components.upgrade.start();
     backup?.start();
     this.loaded = persistence.started();
     this.#footprint = new FootprintFile(this.#configuration.dataDirectory, this.#world, () =>

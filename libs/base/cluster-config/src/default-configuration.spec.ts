@@ -63,6 +63,7 @@ describe('An empty configuration', () => {
       electionTimeoutMaxMs: 2000,
       busyTimeoutMs: 30_000,
       digestIntervalMs: 1000,
+      finalizeUpgrades: 'auto',
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,

@@ -138,6 +138,7 @@ describe('The file of a three-node cluster', () => {
       electionTimeoutMaxMs: 6000,
       busyTimeoutMs: 30_000,
       digestIntervalMs: 1000,
+      finalizeUpgrades: 'auto',
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,

@@ -5,8 +5,9 @@ import { messageOf, onSharedTimer } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { hasSameLayout, machinesOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
-import { firstProcessAt } from './machine-admin.ts';
+import { addMachine, firstProcessAt } from './machine-admin.ts';
 import type { ShardPeers } from './shard-peers.ts';
+import { exchangeMaps } from './shard-peers.ts';
 
 const intervalMs = 1_000;
 /** An agreement saves the exchanges of this time, which are two of three. */
@@ -86,7 +87,7 @@ export class Gossip {
     const peers = this.#peers;
     for (let sent = null; sent === null || !hasSameLayout(sent, peers.map);) {
       sent = peers.map;
-      peers.merge(await peers.call(peers.addressOf(machine, 0), 'gossip', sent));
+      peers.merge(await peers.call({ machine, shard: 0 }, exchangeMaps, sent));
     }
     this.#agreed.set(machine, { map: peers.map, atMs: this.#clock.now() });
   }
@@ -106,7 +107,7 @@ export class Gossip {
     this.#isAskingSeeds = true;
     const known = machinesOf(peers.map).map((machine) => memberOn(machine, 0).address);
     const ask = async (seed: string) =>
-      peers.merge(await peers.call(firstProcessAt(seed), 'gossip', peers.map));
+      peers.merge(await peers.call(firstProcessAt(seed), exchangeMaps, peers.map));
     const seeds = await this.#discover();
     await Promise.allSettled(seeds.filter((seed) => !known.includes(seed)).map(ask));
     this.#isAskingSeeds = false;
@@ -121,7 +122,7 @@ export class Gossip {
     const refusals: string[] = [];
     for (const seed of await this.#discover()) {
       try {
-        await peers.call(firstProcessAt(seed), 'addMachine', address);
+        await peers.call(firstProcessAt(seed), addMachine, address);
         return this.#logger.info('joined', { address });
       } catch (error) {
         refusals.push(messageOf(error));

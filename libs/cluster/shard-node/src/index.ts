@@ -1,4 +1,3 @@
-export { isUnknownCall } from './control/shard-calls.ts';
 export { Gossip } from './gossip.ts';
 export { pendingMoves, targetsRoute, shardRoutes } from './shard-routes.ts';
 export { reshardingRoutes } from './resharding/resharding-routes.ts';

@@ -1,6 +1,7 @@
 import { ClusterError } from '@kiwi/admin-api';
 import type { AdminPort, ClusterAnswer, ClusterRequest, NewMember } from '@kiwi/admin-api';
 import { memberOn, parseMember } from '@kiwi/cluster-config';
+import { integer, message, rpc, text } from '@kiwi/rpc';
 import type { LinkAddress } from '@kiwi/shard-transport';
 import {
   isGone,
@@ -12,8 +13,13 @@ import {
   withMachine,
 } from '@kiwi/sharding';
 import type { ClusterMap, Machine } from '@kiwi/sharding';
+import { describe } from './describe.ts';
 import { rebalancingMisfit } from './room/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
+import { exchangeMaps } from './shard-peers.ts';
+
+/** A new machine asks to be added. The request is its address, as host:port. */
+export const addMachine = rpc('addMachine', text, message({ nodeId: integer, address: text }));
 
 /** With shards, operators add and remove machines. Rebalancing changes the members of shards. */
 export class MachineAdmin {
@@ -23,6 +29,7 @@ export class MachineAdmin {
   constructor(shard: number, peers: ShardPeers) {
     this.#shard = shard;
     this.#peers = peers;
+    peers.serve(addMachine, (address) => this.add(address));
   }
 
   /** @param group executes requests in the Raft group of this process */
@@ -56,7 +63,7 @@ export class MachineAdmin {
       throw new ClusterError('no_leader', 'this machine is not part of a running cluster yet');
     }
     const { machine, map, size } = await peers
-      .call(firstProcessAt(address), 'describe', null)
+      .call(firstProcessAt(address), describe, null)
       .catch((cause: Error) => {
         throw new ClusterError('unreachable', cause.message, { cause });
       });
@@ -66,16 +73,16 @@ export class MachineAdmin {
     }
     const groups = peers.map.shards.length;
     if (processCountOf(peers.map, machine) < groups) {
-      const text = `the machine at ${address} needs cluster.shards = ${groups} or more`;
-      throw new ClusterError('refused', text);
+      const reason = `the machine at ${address} needs cluster.shards = ${groups} or more`;
+      throw new ClusterError('refused', reason);
     }
     // This waits for other machines, so it comes before the check against a second addition.
     const planned = withMachine(peers.map, { ...machine, version: Infinity });
     const misfit = isNew ? await rebalancingMisfit(peers, planned, machine.id, size) : null;
     const known = peers.map.machines.find(({ id }) => id === machine.id);
     if (known !== undefined && !(isNew ? isGone(peers.map, known) : known.isLeaving)) {
-      const text = `machine ${known.id} at ${memberOn(known, 0).address} is a member already`;
-      throw new ClusterError('already_member', text);
+      const reason = `machine ${known.id} at ${memberOn(known, 0).address} is a member already`;
+      throw new ClusterError('already_member', reason);
     }
     if (misfit !== null) throw new ClusterError('refused', misfit);
     await this.#announce({ ...machine, version: (known?.version ?? 0) + 1 });
@@ -95,8 +102,8 @@ export class MachineAdmin {
     const leaving = { ...machine, isLeaving: true, version: machine.version + 1 };
     const [stranded] = strandedShards(withMachine(map, leaving));
     if (stranded !== undefined) {
-      const text = `no other machine can take shard ${stranded} from machine ${id}; add one first`;
-      throw new ClusterError('refused', text);
+      const reason = `no other machine can take shard ${stranded} from machine ${id}; add one first`;
+      throw new ClusterError('refused', reason);
     }
     await this.#announce(leaving);
     return null;
@@ -106,8 +113,11 @@ export class MachineAdmin {
   async #announce(machine: Machine): Promise<void> {
     const peers = this.#peers;
     const map = peers.merge(withMachine(peers.map, machine));
-    const tell = ({ id }: Machine) => peers.call(peers.addressOf(id, 0), 'gossip', map);
-    await Promise.allSettled(machinesOf(map).map(tell));
+    await peers.gather(
+      exchangeMaps,
+      map,
+      peers.all.filter(({ shard }) => shard === 0),
+    );
   }
 }
 

@@ -8,7 +8,7 @@ let readiness: MachineReadiness;
 beforeEach(() => {
   machines = new VirtualMachines();
   const peers = machines.start(1);
-  readiness = new MachineReadiness(peers);
+  readiness = new MachineReadiness(peers, async () => ({ ok: true, reason: null }));
   host = peers.addressOf(1, 0).host;
 });
 

@@ -1,9 +1,12 @@
 import type { Condition } from '@kiwi/admin-api';
-import { allShards } from '@kiwi/sharding';
+import { empty, orNull, rpc, text } from '@kiwi/rpc';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** A process needs up to a second for its answer, and probes usually wait for three. */
 const answerTimeoutMs = 2_000;
+
+/** The response says why the receiver is not ready, or is null. */
+const checkReadiness = rpc('checkReadiness', empty, orNull(text));
 
 /**
  * Whether the other processes of a machine are ready, for that of shard 0. An orchestrator probes
@@ -14,8 +17,12 @@ export class MachineReadiness {
   readonly #peers: ShardPeers;
   #asking: Promise<Condition | null> | null = null;
 
-  constructor(peers: ShardPeers) {
+  constructor(peers: ShardPeers, ownReadiness: () => Promise<Condition>) {
     this.#peers = peers;
+    peers.serve(checkReadiness, async () => {
+      const { ok, reason } = await ownReadiness();
+      return ok ? null : (reason ?? '');
+    });
   }
 
   /**
@@ -27,19 +34,18 @@ export class MachineReadiness {
   }
 
   async #askAll(): Promise<Condition | null> {
-    const others = allShards(this.#peers.processCountOf(this.#peers.own.id)).slice(1);
-    const reasons = await Promise.all(others.map((shard) => this.#ask(shard)));
-    const reason = reasons.find((one) => one !== null);
-    return reason === undefined ? null : { ok: false, reason };
-  }
-
-  async #ask(shard: number): Promise<string | null> {
-    const peers = this.#peers;
-    const address = peers.addressOf(peers.own.id, shard);
-    const name = `the process of shard ${shard} on this machine`;
-    return peers.call(address, 'checkReadiness', null, answerTimeoutMs).then(
-      (reason) => (reason === null ? null : `${name} is not ready: ${reason}`),
-      () => `${name} does not answer`,
+    const { self, others } = this.#peers;
+    const local = others.filter(({ machine }) => self.shard === 0 && machine === self.machine);
+    const { answers, missing } = await this.#peers.gather(
+      checkReadiness,
+      null,
+      local,
+      answerTimeoutMs,
     );
+    const unready = answers.find(({ response }) => response !== null);
+    const { process } = unready ?? missing[0] ?? {};
+    if (process === undefined) return null;
+    const state = unready ? `is not ready: ${unready.response}` : 'does not answer';
+    return { ok: false, reason: `the process of shard ${process.shard} on this machine ${state}` };
   }
 }

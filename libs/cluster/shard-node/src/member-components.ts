@@ -26,7 +26,6 @@ export interface MemberComponents {
   readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;
   readonly adminView: { ready(): Promise<Condition> };
-  readonly console: { answer(question: unknown): unknown };
   /** The memory that the data of all shards of the machine may take, and those of one. */
   readonly capacity: { readonly machineBytes: number; readonly processBytes: number };
   readonly size: MachineSize;

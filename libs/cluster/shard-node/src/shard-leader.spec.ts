@@ -104,7 +104,13 @@ it.each([
   const machine = { ...peers.machine(1), id: 4, host: 'm4' };
   peers.merge({ ...foundedMap, machines: [machine] });
   if (described !== null) {
-    machines.hosts.set('m4', () => ({ machine, map: foundedMap, isIdle: true, ...described }));
+    machines.hosts.set('m4', () => ({
+      machine,
+      map: foundedMap,
+      isIdle: true,
+      logFeatures: [],
+      ...described,
+    }));
   }
   const { members: basis } = peers.recordOf(0);
   const taking = leader.take({ shard: 0, type: 'add', member: 4, replaced: null, basis });
@@ -123,7 +129,13 @@ it.each([
   ['does not wait for those of another machine at its address', 7, 'removed 3'],
 ])('%s', async (_, memberId, outcome) => {
   const machine = peers.machine(3);
-  machines.hosts.set('m3', () => ({ machine, map: foundedMap, isIdle: false, memberId }));
+  machines.hosts.set('m3', () => ({
+    machine,
+    map: foundedMap,
+    isIdle: false,
+    logFeatures: [],
+    memberId,
+  }));
   Object.assign(raft, { remove: (id: string) => Promise.reject(new Error(`removed ${id}`)) });
   const { members: basis } = peers.recordOf(0);
   const taking = leader.take({ shard: 0, type: 'remove', member: 3, replaced: null, basis });

@@ -1,9 +1,12 @@
 import { memberOn } from '@kiwi/cluster-config';
 import { pause } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
+import { integer, message, oneOf, orNull, repeated, rpc } from '@kiwi/rpc';
 import { generationOf, machineOf, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
 import type { ClusterMap, Machine, Ownership, RebalancingStep, ShardMember } from '@kiwi/sharding';
+import { describe } from './describe.ts';
 import { removedOf } from './groups/removed-members.ts';
+import { clusterMap, shardMember } from './map-messages.ts';
 import type { MemberComponents } from './member-components.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
@@ -16,6 +19,19 @@ const stableMs = 1_000;
 const ownershipMs = 500;
 /** Writes pause during a hand-over, so one that failed is not repeated soon. */
 export const handOverRetryMs = 30_000;
+
+/** The leader of a shard changes its members. It fails with the reason if the step has to wait. */
+export const takeStep = rpc(
+  'takeStep',
+  message<RebalancingStep>({
+    shard: integer,
+    type: oneOf('add', 'promote', 'demote', 'remove'),
+    member: integer,
+    replaced: orNull(integer),
+    basis: repeated(shardMember),
+  }),
+  clusterMap,
+);
 
 export type LeaderComponents = Pick<
   MemberComponents,
@@ -49,6 +65,7 @@ export class ShardLeader {
     this.#peers = peers;
     this.#logger = logger;
     this.#clock = clock;
+    peers.serve(takeStep, (step) => this.take(step).then(() => peers.map));
   }
 
   /** Call it ten times a second. */
@@ -100,13 +117,13 @@ export class ShardLeader {
   async #checkProcess({ type, member }: RebalancingStep): Promise<void> {
     if (type === 'promote' || type === 'demote') return;
     const machine = machineOf(member);
-    const address = this.#peers.addressOf(machine, this.#shard);
-    const answer = await this.#peers.call(address, 'describe', null).catch(() => null);
+    const process = { machine, shard: this.#shard };
+    const answer = await this.#peers.call(process, describe, null).catch(() => null);
     if (type === 'add' && answer?.memberId !== member) {
       throw new Error(`machine ${machine} ${answer === null ? 'does not answer' : 'is not ready'}`);
     }
     const enabled = this.#components.coordinator.stateMachine.features.list();
-    if (type === 'add' && !enabled.every((feature) => answer?.logFeatures?.includes(feature))) {
+    if (type === 'add' && !enabled.every((feature) => answer?.logFeatures.includes(feature))) {
       throw new Error(`machine ${machine} runs an earlier release`);
     }
     // Another machine may have taken over the address of a lost one.

@@ -1,13 +1,13 @@
 import type { Condition } from '@kiwi/admin-api';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
-import { adoptUsers, clusterChangesIn, parameterLogOf, setParameters } from '@kiwi/redis-server';
-import { answerQuestion, ShardSessions } from '@kiwi/redis-shards';
-import type { Answer, ProcessName, Question, ShardNetwork } from '@kiwi/redis-shards';
+import { setParameters } from '@kiwi/redis-server';
+import { ShardSessions } from '@kiwi/redis-shards';
+import type { ShardNetwork } from '@kiwi/redis-shards';
+import { ownRelease } from '@kiwi/rpc';
 import { runsAlready, ShardTransport } from '@kiwi/shard-transport';
 import {
   foundingCountOf,
-  isAsFounded,
   isGone,
   isPinnedBySetting,
   machineOf,
@@ -24,13 +24,12 @@ import type {
   SlotTable,
 } from '@kiwi/sharding';
 import { logFeatures } from '@kiwi/state-machine';
-import { handleCall } from './control/shard-calls.ts';
-import type { ShardCalls } from './control/shard-calls.ts';
 import { CatalogCopies } from './copies/catalog-copies.ts';
 import { FeedCopies } from './copies/feed-copies.ts';
 import { LibraryCopies } from './copies/library-copies.ts';
 import { ShardCopies } from './copies/shard-copies.ts';
-import { feedCalls } from './feeds/feed-calls.ts';
+import { describe } from './describe.ts';
+import { serveFeeds } from './feeds/feed-calls.ts';
 import { FeedMoves } from './feeds/feed-moves.ts';
 import { AdoptedMembers } from './groups/adopted-members.ts';
 import { FoundingAgreement } from './groups/founding-agreement.ts';
@@ -48,10 +47,10 @@ import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
 import { MachineMemory } from './room/machine-memory.ts';
 import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
-import { ClusterResharding, reshardingCalls } from './resharding/cluster-resharding.ts';
+import { ClusterResharding } from './resharding/cluster-resharding.ts';
 import { ShardPeers } from './shard-peers.ts';
-import { spreadParameters } from './spread-parameters.ts';
-import { readUsers, UsersCopy } from './users-copy.ts';
+import { UsersCopy } from './users-copy.ts';
+import { serveUsers } from './users-source.ts';
 
 type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits };
 
@@ -77,16 +76,13 @@ export class ShardNode implements ShardNetwork {
   readonly users: UsersCopy;
   readonly feedMoves: FeedMoves;
   readonly copies: ShardCopies;
-  readonly catalogCopies: CatalogCopies = new CatalogCopies(this);
-  readonly #libraryCopies: LibraryCopies = new LibraryCopies(this);
-  readonly #feedCopies: FeedCopies;
+  readonly catalogCopies: CatalogCopies;
   readonly #moves: SlotService;
   readonly memory: MachineMemory;
   readonly room: ShardRoom;
   readonly admin: MachineAdmin;
   readonly resharding: ClusterResharding;
-  /** Only the process of shard 0 speaks for its machine. */
-  readonly machineReadiness: MachineReadiness | null;
+  readonly machineReadiness: MachineReadiness;
   /** Resolves when the member must stop, because its log has other pinned databases. */
   readonly failed: Promise<Error>;
   isServing = false;
@@ -134,7 +130,7 @@ export class ShardNode implements ShardNetwork {
         clusterId: this.map.clusterId,
         shardCount: foundingCountOf(this.map),
         isJoining: this.map.machines.length === 0,
-        hasChanged: !isAsFounded(this.map) || this.table.highestEpoch > 0,
+        release: ownRelease,
         pinnedDatabases: configuration.cluster.pinnedDatabases,
         hasLoggedPins: !isPinnedBySetting(this.map),
         shard,
@@ -143,7 +139,7 @@ export class ShardNode implements ShardNetwork {
       secureContext: () =>
         (configuration.tls.members && this.#components.certificates?.context) || null,
       onSession: (stream) => this.routing.admit(stream),
-      onCall: (method, request) => handleCall(calls, method, request),
+      onCall: (method, request) => this.peers.handlers.answer(method, request),
       onFailure: (address, reason) => {
         logger.info('shard_link_down', { host: address.host, port: address.port, reason });
         this.#agreement.linkFailed(address, reason);
@@ -153,7 +149,7 @@ export class ShardNode implements ShardNetwork {
           tellSupervisor({ type: 'rejoin' });
       },
     });
-    this.peers = new ShardPeers(configuration, file.map, this.transport);
+    this.peers = new ShardPeers(configuration, file.map, this.transport, shard);
     this.#agreement = new PinnedAgreement(
       configuration.cluster.pinnedDatabases,
       shard,
@@ -165,15 +161,18 @@ export class ShardNode implements ShardNetwork {
     this.bootstrap = new FoundingAgreement(start, this.peers);
     this.users = new UsersCopy(this.peers, clock);
     this.#moves = new SlotService(this, clock, logger, moveLimits);
-    const calls: ShardCalls = { ...this.#calls, ...this.#moves.calls };
     this.feedMoves = new FeedMoves(this.peers, this.slots);
-    this.#feedCopies = new FeedCopies(this, logger);
-    const kinds = [this.catalogCopies, this.#libraryCopies, this.#feedCopies];
+    this.catalogCopies = new CatalogCopies(this);
+    const kinds = [this.catalogCopies, new LibraryCopies(this), new FeedCopies(this, logger)];
     this.copies = new ShardCopies(this, clock, kinds);
     this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers);
     this.resharding = new ClusterResharding(this, clock, moveLimits.heavyBytes);
-    this.machineReadiness = shard === 0 ? new MachineReadiness(this.peers) : null;
+    this.machineReadiness = new MachineReadiness(this.peers, () =>
+      this.#components.adminView.ready(),
+    );
+    if (shard === 0) serveUsers(this.peers, () => this.#serving, this.#agreement);
+    this.peers.serve(describe, () => this.#description);
     // A machine that joins has guessed how its cluster was founded.
     if (file.map.machines.length === 0) {
       let isGuessed = true;
@@ -188,7 +187,9 @@ export class ShardNode implements ShardNetwork {
       clock,
       memoryUser(() => this.#member?.components),
     );
-    this.room = new ShardRoom(shard, this.peers, clock, (bytes) => this.#roomFor(bytes));
+    this.room = new ShardRoom(shard, this.peers, clock, (bytes) =>
+      roomOf(this.#components, this.memory, bytes),
+    );
   }
 
   /** That of the present member. */
@@ -252,6 +253,7 @@ export class ShardNode implements ShardNetwork {
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
     this.resharding.use(components);
     this.routing.serve(components.redis.context);
+    serveFeeds(this, components);
     this.#moves.use(components);
     const { catalog } = components.coordinator.stateMachine;
     if (!catalog.isCopy) catalog.onChanged(() => this.#clock.atEndOfTurn(() => this.copies.tick()));
@@ -324,7 +326,7 @@ export class ShardNode implements ShardNetwork {
     this.slots.learn(shard, ownership);
   }
 
-  spreadDefinitions(kind: string): Promise<readonly number[]> {
+  spreadDefinitions(kind: string): Promise<void> {
     return this.copies.spread(kind);
   }
 
@@ -332,18 +334,8 @@ export class ShardNode implements ShardNetwork {
     return this.peers.isNear(shard);
   }
 
-  get otherProcesses(): ProcessName[] {
-    return this.peers.processNames.filter(
-      ({ machine, shard }) => machine !== this.machine || shard !== this.index,
-    );
-  }
-
-  async ask({ machine, shard }: ProcessName, question: Question): Promise<Answer> {
-    return this.peers.call(this.peers.addressOf(machine, shard), 'ask', question);
-  }
-
-  spreadParameters(args: readonly string[]): Promise<string | null> {
-    return spreadParameters(this.peers, args);
+  keepParameters(parameters: readonly string[]): void {
+    this.#tellSupervisor({ type: 'parameters', parameters });
   }
 
   /** Says whether this port can serve. It returns null when that depends on the own member. */
@@ -371,93 +363,28 @@ export class ShardNode implements ShardNetwork {
     return this.isServing || isVoter ? null : { ok: true, reason: null };
   }
 
-  readonly #calls: Omit<ShardCalls, keyof SlotService['calls']> = {
-    gossip: (map) => this.peers.merge(map),
-    ...reshardingCalls(
-      () => this.#components,
-      () => this.resharding,
-    ),
-    describe: () => {
-      const { map, isIdle, peers } = this;
-      return {
-        machine: peers.own,
-        map,
-        isIdle,
-        logFeatures,
-        enabledFeatures: this.isServing
-          ? this.#components.coordinator.stateMachine.features.list()
-          : undefined,
-        memberId: this.member.id,
-        size: this.#member?.components.size,
-      };
-    },
-    addMachine: (address) => this.admin.add(address),
-    takeStep: async (step) => {
-      await this.#member?.leader.take(step);
-      return this.map;
-    },
-    readUsers: async (digest) => {
-      if (!this.isServing) throw new Error('this process does not serve shard 0');
-      const { coordinator, redis } = this.#components;
-      const answer = await readUsers(coordinator, digest);
-      // The member may have applied the list of its cluster during this read.
-      const fault = this.#agreement.faultOf(coordinator.stateMachine);
-      if (fault !== null) throw fault;
-      const { isFollowing } = coordinator.stateMachine.followed;
-      return { ...answer, isFollowing, subscribedBytes: redis.context.pubsub.census.loggedBytes };
-    },
-    adoptUsers: ({ users, replaces }) => {
-      if (!this.isServing) throw new Error('this process does not serve shard 0');
-      return adoptUsers(this.#components.coordinator, users, replaces);
-    },
-    logParameters: ({ changes }) => {
-      const log = parameterLogOf(this.#components.coordinator);
-      if (this.index !== 0 || !this.isServing || !log.isEnabled) {
-        return 'TRYAGAIN This process cannot log parameters for shard 0';
-      }
-      return changes.length === 0 ? null : log.change(changes);
-    },
-    readPinned: () => this.#pinChanger.read(),
-    changePinned: (request) => this.#pinChanger.change(request),
-    adoptPinned: (offer) => this.#pinChanger.adopt(offer),
-    learnPinned: (ownership) => this.slots.learn(0, ownership),
-    reportMixing: () => this.#components.pinning.report(),
-    refreshUsers: () => this.users.refresh(),
-    ...feedCalls(this, () => this.#components),
-    copyCatalog: (offer) => this.catalogCopies.adopt(offer),
-    copyLibraries: (offer) => this.#libraryCopies.adopt(offer),
-    copyFeeds: (copy) => this.#feedCopies.adopt(copy),
-    spreadCopies: (kind) => this.copies.giveEverywhere(kind),
-    checkReadiness: async () => {
-      const { ok, reason } = await this.#components.adminView.ready();
-      return ok ? null : (reason ?? '');
-    },
-    observe: (question) => this.#components.console.answer(question),
-    ask: (question) => answerQuestion(this.#components.redis.context, question),
-    measureRoom: ({ bytes }) => this.#roomFor(bytes),
-    setParameters: async (args) => {
-      if (clusterChangesIn(args).length > 0) await this.users.refresh();
-      const { context } = this.#components.redis;
-      const refusal = setParameters(context, args);
-      if (refusal !== null) throw new Error(refusal);
-      // A restarted process gets the logged values from shard 0, where they may change meanwhile.
-      const isLocal = (at: number) => !context.parameters.has(args[at - (at % 2)] as string);
-      const parameters = args.filter((_, at) => at >= 2 && isLocal(at));
-      this.#tellSupervisor({ type: 'parameters', parameters });
-    },
-  };
+  get #description() {
+    const { map, isIdle, isServing, peers, member } = this;
+    const { coordinator, size } = this.#components;
+    const enabledFeatures = isServing ? coordinator.stateMachine.features.list() : undefined;
+    return {
+      machine: peers.own,
+      map,
+      isIdle,
+      logFeatures,
+      enabledFeatures,
+      memberId: member.id,
+      size,
+    };
+  }
 
   get #components(): MemberComponents {
     if (this.#member === null) throw new Error('the node is not assembled yet');
     return this.#member.components;
   }
 
-  get #pinChanger(): MemberComponents['pinning']['changer'] {
+  get #serving(): MemberComponents {
     if (!this.isServing) throw new Error(`this process does not serve shard ${this.index}`);
-    return this.#components.pinning.changer;
-  }
-
-  #roomFor(bytes: number) {
-    return roomOf(this.#components, this.memory, bytes);
+    return this.#components;
   }
 }

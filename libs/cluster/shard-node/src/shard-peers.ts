@@ -1,5 +1,7 @@
 import { localAddress, ownMachine } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
+import { Processes, rpc } from '@kiwi/rpc';
+import type { ProcessName, Rpc } from '@kiwi/rpc';
 import type { LinkAddress, ShardTransport } from '@kiwi/shard-transport';
 import {
   allShards,
@@ -11,17 +13,20 @@ import {
   processCountOf,
 } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/sharding';
-import { checkedResponse } from './control/shard-calls.ts';
-import type { Method, RequestOf, ResponseOf } from './control/shard-calls.ts';
+import { clusterMap } from './map-messages.ts';
 
 export const callTimeoutMs = 3_000;
 
 const noGroup = foundingRecord([]);
 
+/** Each side takes over what is newer in the map of the other. */
+export const exchangeMaps = rpc('gossip', clusterMap, clusterMap);
+
 type Links = Pick<ShardTransport, 'call' | 'hasFailed'>;
 
 /** What a process knows about the other processes of its cluster, and calls to them. */
-export class ShardPeers {
+export class ShardPeers extends Processes<LinkAddress> {
+  readonly self: ProcessName;
   readonly own: Machine;
   readonly #processCount: number;
   readonly #local: { readonly host: string; readonly port: number };
@@ -30,13 +35,16 @@ export class ShardPeers {
   readonly #waiting: (() => void)[] = [];
   #map: ClusterMap;
 
-  constructor(configuration: Configuration, map: ClusterMap, transport: Links) {
+  constructor(configuration: Configuration, map: ClusterMap, transport: Links, shard: number) {
+    super();
     this.#processCount = configuration.cluster.shards;
     this.own = { ...ownMachine(configuration), processes: this.#processCount };
     // A certificate names the address that the other machines use.
     this.#local = configuration.tls.members ? this.own : localAddress(configuration);
     this.#transport = transport;
     this.#map = map;
+    this.self = { machine: this.own.id, shard };
+    this.serve(exchangeMaps, (other) => this.merge(other));
   }
 
   get map(): ClusterMap {
@@ -86,16 +94,11 @@ export class ShardPeers {
     return machine === undefined ? 0 : processCountOf(this.#map, machine);
   }
 
-  /** The processes of all machines, this one included. Some may have no group. */
-  get processNames(): { readonly machine: number; readonly shard: number }[] {
+  get all(): ProcessName[] {
     const ids = new Set([this.own.id, ...machinesOf(this.#map).map(({ id }) => id)]);
     return [...ids].flatMap((machine) =>
       allShards(this.processCountOf(machine)).map((shard) => ({ machine, shard })),
     );
-  }
-
-  get processes(): LinkAddress[] {
-    return this.processNames.map(({ machine, shard }) => this.addressOf(machine, shard));
   }
 
   /**
@@ -136,25 +139,25 @@ export class ShardPeers {
     return this.#transport.hasFailed(this.addressOf(machine, shard));
   }
 
-  /** Rejects with the error of the other process, or with the reason why it gave no answer. */
-  async call<M extends Method>(
-    address: LinkAddress,
-    method: M,
-    request: RequestOf<M>,
-    timeoutMs = callTimeoutMs,
-  ): Promise<ResponseOf<M>> {
-    return checkedResponse(method, await this.#transport.call(address, method, request, timeoutMs));
-  }
-
   /** Calls the process that leads a shard according to the map, once. It may no longer lead. */
-  async callLeader<M extends Method>(
+  async callLeader<Request, Response>(
     shard: number,
-    method: M,
-    request: RequestOf<M>,
-    timeoutMs = callTimeoutMs,
-  ): Promise<ResponseOf<M>> {
+    call: Rpc<Request, Response>,
+    request: NoInfer<Request>,
+    timeoutMs?: number,
+  ): Promise<Response> {
     const leader = this.#map.shards[shard]?.leader ?? null;
     if (leader === null) throw new Error('it has no leader');
-    return this.call(this.addressOf(machineOf(leader), shard), method, request, timeoutMs);
+    return this.call({ machine: machineOf(leader), shard }, call, request, timeoutMs);
+  }
+
+  protected send(
+    to: ProcessName | LinkAddress,
+    name: string,
+    request: unknown,
+    ms = callTimeoutMs,
+  ) {
+    const address = 'host' in to ? to : this.addressOf(to.machine, to.shard);
+    return this.#transport.call(address, name, request, ms);
   }
 }

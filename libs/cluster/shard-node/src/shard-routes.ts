@@ -14,6 +14,7 @@ import {
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import { unfinishedAdoption } from './machine-admin.ts';
 import { rebalancingMisfit } from './room/machine-fit.ts';
+import { takeStep } from './shard-leader.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 const stepTimeoutMs = 15_000;
@@ -42,7 +43,7 @@ function json(value: unknown): AdminResponse {
   return { headers: { 'content-type': 'application/json' }, body: JSON.stringify(value) };
 }
 
-/** Earlier releases name one range, so `slots` is the largest. It is null without any. */
+/** `slots` is the largest range, for programs that expect only one. It is null without any. */
 function slotsJson(ranges: SlotRanges) {
   const [slots = null] = ranges.toSorted((a, b) => b.last - b.first - (a.last - a.first));
   return { slots, ranges };
@@ -85,7 +86,7 @@ async function takeNextStep(peers: ShardPeers): Promise<unknown> {
   try {
     const unfinished = unfinishedAdoption(peers.map);
     if (unfinished !== null) throw new Error(unfinished);
-    peers.merge(await peers.callLeader(shard, 'takeStep', step, stepTimeoutMs));
+    peers.merge(await peers.callLeader(shard, takeStep, step, stepTimeoutMs));
     const from = replaced === null ? null : machineOf(replaced);
     return { state: 'progressed', shard, step: type, machine: machineOf(member), from };
   } catch (error) {

@@ -1,16 +1,14 @@
-import { createHash } from 'node:crypto';
 import { User, Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import { pause, untilSharedTimerMs } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
-import { parameterLogOf, reachReadPoint } from '@kiwi/redis-server';
 import type { SharedUsers } from '@kiwi/redis-server';
-import type { Coordinator } from '@kiwi/coordinator';
+import { empty, orNull, rpc, text } from '@kiwi/rpc';
 import { LoggedParameters } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
-import type { UsersAnswer } from './control/control-messages.ts';
 import { callTimeoutMs } from './shard-peers.ts';
 import type { ShardPeers } from './shard-peers.ts';
+import { logParameters, logUsers, readUsers } from './users-source.ts';
 
 /** A process that has missed the notice of a change finds it within this time. */
 const refreshMs = 1_000;
@@ -19,6 +17,9 @@ const encodingMsPerMebibyte = 500;
 const encodingMsMax = 30_000;
 const unreachable = 'CLUSTERDOWN Shard 0, which keeps the users, does not answer';
 const unconfirmed = 'INDETERMINATE Shard 0 has not confirmed the change; repeat it';
+
+/** The receiver reads the users again. The response is an error line or null. */
+const refreshUsers = rpc('refreshUsers', empty, orNull(text));
 
 /** This process's copy of the users and parameters that shard 0 keeps. */
 export class UsersCopy implements SharedUsers {
@@ -30,6 +31,8 @@ export class UsersCopy implements SharedUsers {
   };
   isFollowing = false;
   subscribedBytes = 0;
+  /** Whether shard 0 has enabled the features of this release. */
+  isFinalized = false;
   readonly #peers: ShardPeers;
   readonly #clock: Clock;
   #index = 0;
@@ -43,6 +46,7 @@ export class UsersCopy implements SharedUsers {
     this.#clock = clock;
     // Nobody may do anything until the real users are known.
     this.copy.set(new User('default'));
+    peers.serve(refreshUsers, () => this.refresh());
   }
 
   get areKnown(): boolean {
@@ -75,7 +79,7 @@ export class UsersCopy implements SharedUsers {
     const timeoutMs = callTimeoutMs + this.#encodingMs;
     for (const voter of this.#peers.votersOf(0)) {
       const answer = await this.#peers
-        .call(voter, 'readUsers', this.#digest, timeoutMs)
+        .call(voter, readUsers, this.#digest, timeoutMs)
         .catch(() => null);
       if (answer === null) continue;
       const { index, digest, users, parameters } = answer;
@@ -83,8 +87,9 @@ export class UsersCopy implements SharedUsers {
       // Another answer has changed the copy meanwhile.
       if (users === null && digest !== this.#digest) return this.refresh();
       [this.#index, this.#digest] = [index, digest];
-      this.isFollowing = answer.isFollowing ?? false;
-      this.subscribedBytes = answer.subscribedBytes ?? 0;
+      this.isFollowing = answer.isFollowing;
+      this.subscribedBytes = answer.subscribedBytes;
+      this.isFinalized = answer.isFinalized === true;
       this.parameters.isEnabled = parameters !== undefined;
       this.parameters.copy.replaceWith(parameters ?? []);
       if (users !== null) this.copy.replaceWith(users);
@@ -99,7 +104,7 @@ export class UsersCopy implements SharedUsers {
     const voter = voters[this.#adoptions++ % voters.length];
     if (voter === undefined) return unreachable;
     const failure = await this.#peers
-      .call(voter, 'adoptUsers', { users, replaces })
+      .call(voter, logUsers, { users, replaces })
       .catch(() => unreachable);
     if (failure !== null) return failure;
     await this.refreshEverywhere();
@@ -107,45 +112,17 @@ export class UsersCopy implements SharedUsers {
   }
 
   async refreshEverywhere(): Promise<void> {
-    const peers = this.#peers;
-    await Promise.allSettled(peers.processes.map((one) => peers.call(one, 'refreshUsers', null)));
+    await this.#peers.gather(refreshUsers, null);
   }
 
   async #changeParameters(changes: readonly ParameterChange[]): Promise<string | null> {
     const peers = this.#peers;
     for (const voter of peers.votersOf(0)) {
       // A change is sent only once, because a late copy could undo a newer one.
-      if ((await peers.call(voter, 'readUsers', this.#digest).catch(() => null)) === null) continue;
-      const failure = await peers
-        .call(voter, 'logParameters', { changes })
-        .catch(() => unconfirmed);
+      if ((await peers.call(voter, readUsers, this.#digest).catch(() => null)) === null) continue;
+      const failure = await peers.call(voter, logParameters, { changes }).catch(() => unconfirmed);
       return failure ?? ((await this.refresh()) === null ? null : unconfirmed);
     }
     return unreachable;
   }
-}
-
-const digests = new WeakMap<object, string>();
-
-/** The digest of their JSON, which may be too large for the heap as one string. */
-function digestOf(users: readonly StoredUser[]): string {
-  const hash = createHash('sha256').update('[');
-  users.forEach((user, i) => hash.update(`${i === 0 ? '' : ','}${JSON.stringify(user)}`));
-  return hash.update(']').digest('hex');
-}
-
-/** Answers `readUsers` on a voter of shard 0. The read is linearizable. */
-export async function readUsers(
-  coordinator: Coordinator,
-  knownDigest: string,
-): Promise<UsersAnswer> {
-  const failure = await reachReadPoint(coordinator);
-  if (failure !== null) throw new Error(failure);
-  const { users, appliedIndex: index } = coordinator.stateMachine;
-  const digest = digests.get(users) ?? digestOf(users.list());
-  digests.set(users, digest);
-  users.onChanged = () => digests.delete(users);
-  const { copy, isEnabled } = parameterLogOf(coordinator);
-  const parameters = isEnabled ? copy.list : undefined;
-  return { index, digest, users: digest === knownDigest ? null : users.list(), parameters };
 }

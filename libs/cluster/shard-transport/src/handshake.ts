@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { proofOf, provenSecret } from '@kiwi/kernel';
+import { objectionToRelease } from '@kiwi/rpc';
 import { pinnedText } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
 
@@ -12,11 +13,10 @@ export const otherPinned = 'it has cluster.pinned_databases = ';
 export const runsAlready = ', and its cluster runs already';
 
 /**
- * Release 1.0 refuses further words in a greeting, but it does not read the nonce. So later
- * releases append these marks to that, each behind a plus sign.
+ * The words of a greeting are fixed, so further facts follow its nonce, each behind a plus sign.
+ * Kiwi 1.2 expects the first one.
  */
-const marks = { reshards: 'reshards', joins: 'joins', logsPins: 'logs-pins' };
-
+const marks = { reshards: 'reshards', joins: 'joins', logsPins: 'logs-pins', release: 'release=' };
 const lineBytesMax = 1024;
 export const nonceBytes = 16;
 
@@ -27,8 +27,8 @@ export interface LinkIdentity {
   readonly shardCount: number;
   /** Whether its machine knows no cluster yet, and so only guesses that number. */
   readonly isJoining?: boolean;
-  /** Whether the shards or their slots have changed, of which release 1.0 would know nothing. */
-  readonly hasChanged?: boolean;
+  /** Kiwi 1.2 and older releases announce none. */
+  readonly release?: string | undefined;
   /** Two processes must have the same ones. Default: none. */
   readonly pinnedDatabases?: PinnedList;
   /** Whether the log alone says which databases are pinned, so that the lists may differ. */
@@ -44,6 +44,7 @@ export interface LinkIdentity {
  * secrets. So the secret never crosses the network, and a recorded handshake is useless.
  *
  * @param dialedShard the shard that this side wants to reach; null on the side that was dialed
+ * @returns the release that the other side has announced
  * @throws Error that says why the other side is not a process of this cluster
  */
 export async function shakeHands(
@@ -51,10 +52,11 @@ export async function shakeHands(
   own: LinkIdentity,
   dialedShard: number | null,
   randomNonce: Buffer,
-): Promise<void> {
+): Promise<string | undefined> {
   const nonce = [
     randomNonce.toString('hex'),
     marks.reshards,
+    ...(own.release === undefined ? [] : [marks.release + own.release]),
     ...(own.isJoining === true ? [marks.joins] : []),
     ...(own.hasLoggedPins === true ? [marks.logsPins] : []),
   ].join('+');
@@ -75,6 +77,15 @@ export async function shakeHands(
     throw new Error('it has another cluster.secret');
   }
   if (!isDialing) prove();
+  const release = new RegExp(`\\+${marks.release}([\\d.]+)`).exec(answer)?.[1];
+  if (release !== undefined) checkRelease({ release });
+  return release;
+}
+
+/** @throws Error if the other side is too old */
+export function checkRelease(peer: Parameters<typeof objectionToRelease>[0]): void {
+  const objection = objectionToRelease(peer);
+  if (objection !== null) throw new Error(`it ${objection}`);
 }
 
 function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | null): void {
@@ -82,10 +93,7 @@ function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | nu
   const words = line.slice(linkPreface.length).split(' ');
   const [nonce = '', shard, count, clusterId = '', ...pinned] = words;
   const has = (mark: string) => nonce.split('+').includes(mark);
-  if (!has(marks.reshards) && own.hasChanged === true) {
-    throw new Error('its release cannot follow the changed shards of this cluster; upgrade it');
-  }
-  const isCountOpen = has(marks.reshards) && (has(marks.joins) || own.isJoining === true);
+  const isCountOpen = has(marks.joins) || own.isJoining === true;
   if (!isCountOpen && Number(count) !== own.shardCount) {
     const text = `it was founded with ${Number(count)} shards, not ${own.shardCount}`;
     throw new Error(clusterId !== '' && own.clusterId === '' ? text + runsAlready : text);
@@ -97,7 +105,6 @@ function checkGreeting(line: string, own: LinkIdentity, dialedShard: number | nu
     throw new Error('it belongs to another cluster');
   }
   if (has(marks.logsPins) || own.hasLoggedPins === true) return;
-  // An earlier release names none, so a cluster with pinned databases does not let it in.
   const [theirs, ours] = [pinned.map(Number), own.pinnedDatabases ?? []].map(pinnedText);
   if (theirs !== ours) throw new Error(`${otherPinned}${theirs}, and this machine has ${ours}`);
 }

@@ -11,6 +11,7 @@ import { ShardTransport, unusedMs } from './shard-transport.ts';
 import type { LinkAddress } from './shard-transport.ts';
 
 const transports: ShardTransport[] = [];
+let description: object;
 let server: Server;
 let address: LinkAddress;
 let onSession: (stream: ShardStream) => void;
@@ -20,11 +21,22 @@ function transportOf(identity: Partial<LinkIdentity> = {}, clock = realClock): S
     clock,
     random: realRandomness,
     connect: ({ host, port }) => connect(port, host),
-    identity: () => ({ clusterId: 'c', shardCount: 2, shard: 0, secrets: ['s'], ...identity }),
+    identity: () => ({
+      clusterId: 'c',
+      shardCount: 2,
+      shard: 0,
+      secrets: ['s'],
+      release: '1.3',
+      ...identity,
+    }),
     secureContext: () => null,
     onSession: (stream) => onSession(stream),
     onCall: (method, argument) =>
-      method === 'echo' ? argument : Promise.reject(new Error(method)),
+      method === 'echo'
+        ? argument
+        : method === 'describe'
+          ? description
+          : Promise.reject(new Error(method)),
     onFailure: () => undefined,
   });
   transports.push(transport);
@@ -116,27 +128,32 @@ it.each([
 it.each([
   { shardCount: 3, isJoining: true },
   { pinnedDatabases: [1], hasLoggedPins: true },
-  { hasChanged: true },
 ])('a process with %j gets a link', async (identity) => {
   expect(await echo(transportOf(identity), 1)).toBe(1);
 });
 
-it.each([
-  [{}, 'it closed the connection'],
-  [{ shardCount: 3, isJoining: true }, 'was founded with 2 shards, not 3'],
-  [{ hasChanged: true }, 'its release cannot follow the changed shards'],
-])('a process with %j greets release 1.0, and ends with: %s', async (identity, reason) => {
-  const greeting = new Promise<string>((resolve) =>
-    server.removeAllListeners('connection').on('connection', (socket: Socket) =>
-      socket.once('data', (line) => {
-        resolve(String(line));
-        socket.end('\x01kiwi-shards/1 00ff 1 2 c\n');
-      }),
-    ),
-  );
-  await expect(echo(transportOf(identity), 1)).rejects.toThrow(reason);
-  // That release would take further words for pinned databases.
-  expect((await greeting).split(' ').slice(4)).toEqual(['c\n']);
+/** The dialed process announces no release, and has these log features. */
+function listenAsOlder(...logFeatures: string[]): void {
+  const older = transportOf({ shard: 1, release: undefined });
+  description = { logFeatures };
+  server
+    .removeAllListeners('connection')
+    .on('connection', (socket: Socket) => older.attach(socket));
+}
+
+it('a process of Kiwi 1.2 gets a link', async () => {
+  listenAsOlder('sixthRevision');
+  expect(await echo(transportOf(), 1)).toBe(1);
+});
+
+it('a process of Kiwi 1.1 gets no stream, and the caller learns why', async () => {
+  listenAsOlder('movingSlots');
+  let streams = 0;
+  onSession = () => void streams++;
+  const transport = transportOf();
+  const outcome = outcomeOf(transport.open(address));
+  await expect(echo(transport, 1)).rejects.toThrow('it runs Kiwi 1.1 or older, but 1.3 needs 1.2');
+  expect([streams, (await outcome).isOrderly]).toEqual([0, true]);
 });
 
 it('the port of another shard is not used', async () => {

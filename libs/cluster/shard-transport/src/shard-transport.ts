@@ -5,7 +5,7 @@ import type { Clock, Randomness } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import { answerCall, makeCall } from './calls.ts';
 import type { CallHandler } from './calls.ts';
-import { nonceBytes, shakeHands } from './handshake.ts';
+import { checkRelease, nonceBytes, shakeHands } from './handshake.ts';
 import type { LinkIdentity } from './handshake.ts';
 import { Link } from './link.ts';
 
@@ -136,10 +136,21 @@ export class ShardTransport {
     other.connected(deliverTo(link));
   }
 
-  async #dial(link: Link, address: LinkAddress): Promise<void> {
-    const { host, port } = address;
+  #connect({ host, port }: LinkAddress): LinkSocket {
     const secureContext = this.#options.secureContext();
-    const socket = this.#options.connect({ host, port, tls: secureContext && { secureContext } });
+    return this.#options.connect({ host, port, tls: secureContext && { secureContext } });
+  }
+
+  /** Kiwi 1.2 greets as 1.1 does. So a second link asks it, before the first carries anything. */
+  async #askRelease(address: LinkAddress): Promise<void> {
+    const [link, socket] = [this.#newLink(), this.#connect(address)];
+    void this.#run(link, socket, address, true).then(() => link.lost());
+    const asked = makeCall(this.#options.clock, link.open('call'), ['describe', null], failureMs);
+    checkRelease((await asked.finally(() => socket.destroySoon())) ?? {});
+  }
+
+  async #dial(link: Link, address: LinkAddress): Promise<void> {
+    const socket = this.#connect(address);
     const key = keyOf(address);
     const closeIfUnused = (): void => {
       if (link.lookForUse()) stopLooking = this.#options.clock.schedule(unusedMs, closeIfUnused);
@@ -165,7 +176,12 @@ export class ShardTransport {
   }
 
   /** Carries a link until the connection ends. Resolves with the reason. */
-  async #run(link: Link, socket: LinkSocket, dialed: LinkAddress | null): Promise<string> {
+  async #run(
+    link: Link,
+    socket: LinkSocket,
+    dialed: LinkAddress | null,
+    onlyAsks = false,
+  ): Promise<string> {
     const { clock, random, identity } = this.#options;
     this.#sockets.add(socket);
     const closed = new Promise((resolve) => socket.once('close', resolve));
@@ -184,8 +200,12 @@ export class ShardTransport {
       else if (!isPatient || (dialed !== null && ++intervals % localPingSpacing === 0)) link.ping();
     });
     try {
-      await shakeHands(socket, identity(), dialed?.shard ?? null, random.bytes(nonceBytes));
-      if (dialed !== null) this.#failures.delete(keyOf(dialed));
+      const nonce = random.bytes(nonceBytes);
+      const release = await shakeHands(socket, identity(), dialed?.shard ?? null, nonce);
+      if (dialed !== null && !onlyAsks) {
+        if (release === undefined) await this.#askRelease(dialed);
+        this.#failures.delete(keyOf(dialed));
+      }
       link.connected((frames) => socket.write(frames, 'latin1'));
       socket.on('data', (chunk: Buffer) => {
         silentPings = 0;

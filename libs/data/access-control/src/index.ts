@@ -14,7 +14,6 @@ export {
   withAllChannels,
 } from './file/user-file.ts';
 export type { ParsedUserFile } from './file/user-file.ts';
-export { namesDatabases } from './user/databases.ts';
 export { hashPassword, User } from './user/user.ts';
 export { rulesForTheLog } from './user/rules-for-the-log.ts';
 export type { CommandRuleCheck, Selector } from './user/selector.ts';

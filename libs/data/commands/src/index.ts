@@ -37,7 +37,7 @@ export type {
   KeySpec,
   Work,
 } from './table/command.ts';
-export { isLogFeature, logFeatures, logFeaturesOfShards } from './table/log-features.ts';
+export { isLogFeature, logFeatures, newLogFeatures } from './table/log-features.ts';
 export type { LogFeature } from './table/log-features.ts';
 export { keysWithValues } from './string/mset.ts';
 export { clientCallOf } from './replicated/client-call.ts';

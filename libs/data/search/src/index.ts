@@ -15,7 +15,6 @@ export { leasesIn } from './aggregate/deferred-rows.ts';
 export { describeDefinition, describedPairs } from './definition/describe-definition.ts';
 export { coversKey, fieldNamed } from './definition/index-definition.ts';
 export type { Field, IndexDefinition } from './definition/index-definition.ts';
-export { needsSixthRevision } from './definition/needs-sixth-revision.ts';
 export { alteredArguments, parseDefinition } from './definition/parse-definition.ts';
 export type { Document } from './documents/document.ts';
 export { documentOf } from './filter/document-of.ts';

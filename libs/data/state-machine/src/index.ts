@@ -25,7 +25,7 @@ export { mayChangeSlots } from './batches/slot-entries.ts';
 export type { ScriptOrder } from './entry/control-entries.ts';
 export type { ApplyPosition } from './faults/apply-position.ts';
 export { featureOfRevision, revisionOf } from './enabled-features.ts';
-export { isLogFeature, logFeatures, logFeaturesOfShards } from '@kiwi/commands';
+export { isLogFeature, logFeatures, newLogFeatures } from '@kiwi/commands';
 export type { LogFeature } from '@kiwi/commands';
 export { ClusterIdentity } from './cluster-identity.ts';
 export { EffectStream } from './effects/effect-stream.ts';

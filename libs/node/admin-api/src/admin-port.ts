@@ -93,6 +93,8 @@ export interface NodeStatus {
   readonly strangers?: readonly number[];
   /** It is true if the settings would make this member a cluster of one after a lost disk. */
   readonly bootstrapsAlone?: boolean;
+  /** Since when it has waited for the operator to finalize an upgrade, in Unix ms. */
+  readonly upgradeHeldSinceMs?: number;
   /** The members whose data this node has seen differ. Undefined when there are none. */
   readonly differences?: readonly MemberDifference[];
   /** The damage in this node's checkpoint, and what prevents its repair. Undefined without any. */

@@ -39,6 +39,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.waiting !== undefined && { waiting: status.waiting }),
     ...(status.strangers !== undefined && { other_cluster: status.strangers }),
     ...(status.bootstrapsAlone === true && { bootstraps_alone: true }),
+    ...(status.upgradeHeldSinceMs && { upgrade_held_since_ms: status.upgradeHeldSinceMs }),
     ...(status.damage !== undefined && { damage: status.damage }),
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
     ...(status.checkpointFailures && { checkpoint_failures: status.checkpointFailures }),

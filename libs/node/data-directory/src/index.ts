@@ -4,6 +4,7 @@ export { createPrivate, ensurePrivate, readText } from './disk/disk.ts';
 export type { Disk, DiskSpace, LogOptions, NodeLog } from './disk/disk.ts';
 export { memoryDisk } from './disk/memory-disk.ts';
 export { realDisk } from './disk/real-disk.ts';
+export { noteHeldUpgrade } from './files/held-upgrade.ts';
 export { BacklogFile, ClusterIdFile, keepFirstMembers, LastAddress } from './files/node-files.ts';
 export {
   markExtraPorts,

@@ -23,6 +23,8 @@ export const dataFiles = {
   extraPorts: 'extra-ports',
   /** It exists while the node is being rebuilt from its peers. */
   rebuilt: 'rebuilt',
+  /** The release whose upgrade the node has held, and since when. */
+  heldUpgrade: 'held-upgrade',
   /** The end of the stream to Redis replicas. */
   backlog: 'replication-backlog',
   /** The users that the configuration named at the last start. */

@@ -2,6 +2,7 @@ import { parseBasic } from '@kiwi/admin-api';
 import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
+import type { Processes } from '@kiwi/rpc';
 import { requestBytesMax } from './browser/console-data.ts';
 import type { CommandReply, ConsoleSession } from './browser/console-data.ts';
 import type { EditResult } from './browser/edit-data.ts';
@@ -12,21 +13,23 @@ import type { CommandCaller, Send } from './commands/run-commands.ts';
 import { readEditRequest } from './edits/edit-requests.ts';
 import { runEdit } from './edits/run-edit.ts';
 import { pageHeaders, pageRoutes } from './page-routes.ts';
-import type { ProcessReport, ShardProcesses } from './shards/shard-processes.ts';
 import { ShardsWatch } from './shards/shards-watch.ts';
-import { ClusterWatch } from './stream/cluster-watch.ts';
-import type { ClusterKnowledge, ConsolePeers } from './stream/cluster-watch.ts';
+import type { ShardedCluster } from './shards/shards-watch.ts';
+import { clusterUpdate } from './stream/cluster-update.ts';
+import type { ClusterKnowledge } from './stream/cluster-update.ts';
 import { LiveStreams } from './stream/live-streams.ts';
-import { isQuestion } from './stream/node-report.ts';
+import type { Watch } from './stream/live-streams.ts';
+import { observe } from './stream/node-report.ts';
 import { OwnRecord } from './stream/own-record.ts';
 import type { ObservedNode } from './stream/own-record.ts';
+import { Reports } from './stream/reports.ts';
 
 /** What the console needs from a node. The application implements it. */
 export interface ConsolePort extends ObservedNode {
   cluster(): ClusterKnowledge;
-  readonly peers: ConsolePeers;
-  /** Null without shards. With shards, the console asks these instead of `peers`. */
-  readonly shards: ShardProcesses | null;
+  readonly processes: Processes;
+  /** Null without shards. */
+  readonly shards: ShardedCluster | null;
   /** Who may use the admin API. The console asks again while a page is open. */
   readonly access: AdminAccess;
   /** Describes the user with this name to the page. */
@@ -54,12 +57,20 @@ export class Console {
     this.#clock = clock;
     this.#port = port;
     this.#own = new OwnRecord(port, wallClock);
-    const { nodeId, peers, shards } = port;
-    const cluster = (): ClusterKnowledge => port.cluster();
-    const watch =
+    const { processes, shards } = port;
+    processes.serve(observe, (question) => ({
+      ...this.#own.report(question),
+      group: port.cluster(),
+    }));
+    const reports = new Reports(processes, wallClock);
+    const watch: Watch =
       shards === null
-        ? new ClusterWatch({ nodeId, own: this.#own, peers, cluster, wallClock })
-        : new ShardsWatch(shards, wallClock);
+        ? {
+            reports,
+            firstWaitMs: 250,
+            update: (seen) => clusterUpdate(port.cluster(), reports, seen),
+          }
+        : new ShardsWatch(shards, reports);
     this.#streams = new LiveStreams(watch, clock);
     this.#stopMeasuring = onSharedTimer(clock, measureEveryMs, () => {
       this.#own.measure();
@@ -71,13 +82,6 @@ export class Console {
   /** Shows an audited event on the page, if it concerns the cluster. */
   happened(name: string, fields: object): void {
     this.#own.happened(name, fields);
-  }
-
-  /** Answers the console of another process of a cluster with shards. */
-  answer(question: unknown): ProcessReport {
-    if (!isQuestion(question)) throw new Error('the question of a console needs two times');
-    const { term, leaderId, members } = this.#port.cluster();
-    return { ...this.#own.report(question), group: { term, leaderId, members } };
   }
 
   /** Ends all streams, so that the HTTP server can close. */

@@ -3,13 +3,19 @@ import type { AdminPort, BackupAnswer, Condition, MemberStatus, NodeStatus } fro
 import { examineMember, metricsOf } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
 import type { Backup } from '@kiwi/backup';
-import { readinessOf } from '@kiwi/console';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import type { NameResolver } from '@kiwi/kernel/names';
 import { KiwiError, release, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
-import type { Bootstrap, ClusterView, LeaderPreference, OwnRebuild } from '@kiwi/membership';
+import type {
+  Announcements,
+  Bootstrap,
+  ClusterUpgrade,
+  ClusterView,
+  LeaderPreference,
+  OwnRebuild,
+} from '@kiwi/membership';
 import type { IndexSample, KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { Clocks, Difference } from '@kiwi/coordinator';
@@ -33,6 +39,8 @@ interface AdminViewOptions {
   readonly bootstrap: Pick<Bootstrap, 'status'>;
   readonly rebuild: Pick<OwnRebuild, 'status' | 'isReplaced' | 'isDiverged'>;
   readonly preference: Pick<LeaderPreference, 'status'>;
+  readonly upgrade: Pick<ClusterUpgrade, 'status'>;
+  readonly announcements: Pick<Announcements, 'objections'>;
   readonly names: Pick<NameResolver, 'troubles'>;
   /** Null without a backup. */
   readonly backup: Backup | null;
@@ -104,6 +112,7 @@ export class AdminView implements AdminPort {
       ...this.#options.bootstrap.status,
       ...this.#options.rebuild.status,
       ...this.#options.preference.status,
+      ...this.#options.upgrade.status,
       ...(lookups.length > 0 && { lookups }),
       ...(indexes.length > 0 && { indexes }),
     };
@@ -156,15 +165,14 @@ export class AdminView implements AdminPort {
 
   /** What `kiwi doctor` would find about this member. It is null if the node is no member. */
   findings(): readonly Finding[] | null {
-    const { persistence, clocks, clock } = this.#options;
+    const { persistence, clock } = this.#options;
     const status = statusJson(this.status(), this.members());
     const member = status.members.find(({ is_self }) => is_self);
     if (member === undefined) return null;
-    const readiness = readinessOf({
-      loading: persistence.loading !== null,
-      suspended: this.suspended,
-      warnings: clocks.warnings,
-    });
+    const reason = persistence.loading === null ? this.suspended : 'it is loading its data';
+    const warnings = this.#readinessWarnings;
+    const readiness =
+      reason === null ? { status: 'ready', warnings } : { status: 'not_ready', reason, warnings };
     const metrics = metricsOf(this.#options.metrics.figures());
     return examineMember({ member, status, readiness, metrics, refusal: null }, clock.wallClock());
   }
@@ -179,14 +187,27 @@ export class AdminView implements AdminPort {
     if (scope === 'process') return this.#ownReadiness();
     const [own, obstacle] = await Promise.all([
       this.#ownReadiness(),
-      this.#options.shard?.machineReadiness?.obstacle(),
+      this.#options.shard?.machineReadiness.obstacle(),
     ]);
     return own.ok ? (obstacle ?? own) : own;
   }
 
+  get #objections(): string[] {
+    const { announcements, view } = this.#options;
+    return [...announcements.objections].flatMap(([id, reason]) =>
+      view.find(id) ? [`member ${id} ${reason}`] : [],
+    );
+  }
+
+  get #readinessWarnings(): string[] {
+    return [...this.#objections, ...this.#options.clocks.warnings];
+  }
+
   async #ownReadiness(): Promise<Condition> {
-    const { persistence, shard, view, joinRefusal, raft, areWritesStuck, clocks, clock } =
-      this.#options;
+    const [objection] = this.#objections;
+    const hasLeader = this.#options.raft.status.leader !== null;
+    if (objection !== undefined && !hasLeader) return { ok: false, reason: objection };
+    const { persistence, shard, view, joinRefusal, raft, areWritesStuck, clock } = this.#options;
     const { loading } = persistence;
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
     if (this.#options.rebuild.isDiverged) return { ok: false, reason: 'its data have diverged' };
@@ -211,7 +232,7 @@ export class AdminView implements AdminPort {
         const reason = this.#options.obstacle?.() ?? null;
         // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
         return reason === null
-          ? { ok: true, reason, warnings: clocks.warnings }
+          ? { ok: true, reason, warnings: this.#readinessWarnings }
           : { ok: false, reason };
       },
       (error: Error): Condition => ({ ok: false, reason: error.message }),

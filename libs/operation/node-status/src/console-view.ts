@@ -2,19 +2,14 @@ import type { AdminAccess } from '@kiwi/admin-api';
 import { consoleCommands } from '@kiwi/console';
 import type {
   ClusterKnowledge,
-  ConsolePeers,
   ConsolePort,
   ConsoleSession,
   LoadCounters,
   LocalClient,
   ServerLine,
   NodeState,
-  ShardProcesses,
 } from '@kiwi/console';
-import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { RedisServer } from '@kiwi/redis-server';
-import { dispatcher, peerMessage } from '@kiwi/coordinator';
-import { isUnknownCall } from '@kiwi/shard-node';
 import type { ShardNode } from '@kiwi/shard-node';
 import type { AdminView } from './admin-view.ts';
 import type { ServerMetrics } from './server-metrics.ts';
@@ -24,7 +19,6 @@ export interface ConsoleViewOptions {
   readonly admin: AdminView;
   readonly metrics: ServerMetrics;
   readonly redis: RedisServer;
-  readonly transport: GrpcTransport;
   readonly access: AdminAccess;
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
@@ -34,16 +28,16 @@ export interface ConsoleViewOptions {
 export class ConsoleView implements ConsolePort {
   readonly nodeId: number;
   readonly access: AdminAccess;
-  readonly peers: ConsolePeers;
-  readonly shards: ShardProcesses | null;
+  readonly processes: ConsolePort['processes'];
+  readonly shards: ShardNode | null;
   readonly #options: ConsoleViewOptions;
 
   constructor(options: ConsoleViewOptions) {
     this.#options = options;
     this.nodeId = options.nodeId;
     this.access = options.access;
-    this.peers = consolePeers(options.transport);
-    this.shards = options.shard && shardProcesses(options.shard);
+    this.processes = options.redis.context.sessions.processes;
+    this.shards = options.shard;
   }
 
   counters(): LoadCounters {
@@ -125,35 +119,4 @@ export class ConsoleView implements ConsolePort {
   connect(client: LocalClient): ServerLine {
     return this.#options.redis.connectInProcess({ ...client, coversAllShards: true });
   }
-}
-
-function shardProcesses({ machine, peers }: ShardNode): ShardProcesses {
-  return {
-    machine,
-    map: () => peers.map,
-    ask: (other, shard, question) =>
-      peers.call(peers.addressOf(other, shard), 'observe', question).catch((error: unknown) => {
-        if (isUnknownCall(error)) return null;
-        throw error;
-      }),
-  };
-}
-
-function consolePeers(transport: GrpcTransport): ConsolePeers {
-  const { consoleQuestion, consoleReport } = peerMessage;
-  const on = (
-    message: typeof consoleReport,
-    handler: (member: number, payload: Uint8Array) => void,
-  ): void =>
-    void transport.onPeerMessage(
-      dispatcher(message.to((from, payload) => handler(Number(from), payload))),
-    );
-  return {
-    ask: (member, question) =>
-      void transport.sendPeer(String(member), ...consoleQuestion.of(question)),
-    answer: (member, report) =>
-      void transport.sendPeer(String(member), ...consoleReport.of(report)),
-    onQuestion: (handler) => on(consoleQuestion, handler),
-    onReport: (handler) => on(consoleReport, handler),
-  };
 }

@@ -5,7 +5,6 @@ import type { NodeId } from '@kiwi/raft-core';
 import { transportSuite } from '@kiwi/raft-core/testing';
 import type { TransportSubject } from '@kiwi/raft-core/testing';
 import { GrpcTransport } from './grpc-transport.ts';
-import { streamKinds } from './testing/local-transports.ts';
 
 /** Ports that were free a moment ago, so that a restarted node can use the same one. */
 async function freePorts(ids: readonly NodeId[]): Promise<Map<NodeId, number>> {
@@ -19,14 +18,13 @@ async function freePorts(ids: readonly NodeId[]): Promise<Map<NodeId, number>> {
   return ports;
 }
 
-async function localSubject(directStreams: boolean): Promise<TransportSubject> {
+async function localSubject(): Promise<TransportSubject> {
   const ports = await freePorts(['a', 'b', 'c']);
   const address = (id: NodeId): string => `127.0.0.1:${ports.get(id)}`;
   return {
     create: (id) =>
       new GrpcTransport({
         id,
-        directStreams,
         address: address(id),
         listen: { host: '127.0.0.1', port: ports.get(id) ?? 0 },
       }),
@@ -35,7 +33,6 @@ async function localSubject(directStreams: boolean): Promise<TransportSubject> {
   };
 }
 
-describe.each(streamKinds)('GrpcTransport over %s keeps the contract of Transport:', (_, kind) => {
-  for (const { name, run } of transportSuite)
-    test(name, () => run(() => localSubject(kind.directStreams)));
+describe('GrpcTransport keeps the contract of Transport:', () => {
+  for (const { name, run } of transportSuite) test(name, () => run(localSubject));
 });

@@ -6,7 +6,6 @@ import {
   LocalTransports,
   patientTiming,
   pause,
-  streamKinds,
   until,
   untilConnected,
 } from './testing/local-transports.ts';
@@ -26,8 +25,8 @@ const oneOfEach: readonly RaftMessage[] = [
   { type: 'timeoutNow', term: 7 },
 ];
 
-describe.each(streamKinds)('GrpcTransport over %s', (_, streams) => {
-  const local = new LocalTransports(streams);
+describe('GrpcTransport', () => {
+  const local = new LocalTransports();
   afterEach(() => local.stopAll());
 
   test('delivers every kind of message unchanged', async () => {

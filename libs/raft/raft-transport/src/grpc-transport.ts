@@ -3,13 +3,12 @@ import { BusyPeers, BusySigns } from './busy/busy-signs.ts';
 import { PeerLink } from './link/peer-link.ts';
 import { GrpcServer } from './server/grpc-server.ts';
 import { IncomingPeers } from './server/incoming-peers.ts';
-import type { IncomingCall } from './server/incoming-stream.ts';
 import { PeerRelay } from './relay/peer-relay.ts';
 import { grpcSlackBytes, resolveSettings } from './transport-options.ts';
 import type { GrpcTransportOptions, TransportSettings } from './transport-options.ts';
 import { frameOverheadBytes } from './wire/raft-frame-codec.ts';
 import { loadNodeServices } from './wire/services.ts';
-import type { NodeServices, StreamMethod } from './wire/services.ts';
+import type { NodeServices } from './wire/services.ts';
 
 export type PeerState = 'connected' | 'disconnected';
 
@@ -85,7 +84,7 @@ export class GrpcTransport implements Transport {
       },
       closedByPeer: (peer) => this.#closedByPeer(peer),
       heard: (peer, isPing) => this.#heard(peer, isPing),
-      raftMessage: (peer, message) => this.#handler?.message(peer, message),
+      raftMessage: (peer, message) => this.#raftMessage(peer, message),
       left: (peer) => {
         this.#busyPeers.forget(peer);
         if (!this.#links.has(peer)) this.#relay.forget(peer);
@@ -105,7 +104,7 @@ export class GrpcTransport implements Transport {
       connected: () =>
         [...this.#links.values()].filter((link) => link.isConnected).map((link) => link.peer),
       sendFrame: (to, frame, bytes) => this.#links.get(to)?.sendPeer(frame, bytes) ?? false,
-      raftMessage: (from, message) => this.#handler?.message(from, message),
+      raftMessage: (from, message) => this.#raftMessage(from, message),
       peerMessage: (from, kind, payload) => this.#peerMessage(from, kind, payload),
     });
     const { messageBytesMax, requestBytesMax } = this.#settings.limits;
@@ -182,6 +181,7 @@ export class GrpcTransport implements Transport {
   }
 
   send(to: NodeId, message: RaftMessage): void {
+    if (this.#settings.refuses(to)) return;
     const link = this.#links.get(to);
     if (link === undefined) this.#incoming.sendRaft(to, message);
     else if (link.isConnected || !this.#relay.sendRaft(to, message)) link.sendRaft(message);
@@ -264,23 +264,14 @@ export class GrpcTransport implements Transport {
   }
 
   #addServices(): void {
-    const { raft, peer, control, replicate, exchange } = this.#services;
+    const { raft, peer } = this.#services;
     const incoming = this.#incoming;
-    const alsoDirect = <F>(
-      { path, codec }: StreamMethod<F>,
-      serve: (call: IncomingCall<F>) => void,
-    ) => {
-      // A direct stream copies each message at once, so all streams can share the encoder's buffer.
-      const encode = codec.encoderOfStream();
-      this.server.addDirectMethod(path, { encode, decode: codec.decode, serve });
-      return serve;
-    };
     this.server.addService(raft, {
-      Control: alsoDirect(control, (call) => incoming.acceptControl(call)),
-      Replicate: alsoDirect(replicate, (call) => incoming.acceptReplicate(call)),
+      Control: incoming.acceptControl.bind(incoming),
+      Replicate: incoming.acceptReplicate.bind(incoming),
     });
     this.server.addService(peer, {
-      Exchange: alsoDirect(exchange, (call) => incoming.acceptExchange(call)),
+      Exchange: incoming.acceptExchange.bind(incoming),
       Busy: this.#busyPeers.receive,
     });
   }
@@ -296,7 +287,7 @@ export class GrpcTransport implements Transport {
       disconnected: (id) => this.#peerState(id, 'disconnected'),
       unreachable: (id) => this.#handler?.peerUnreachable(id),
       closedByPeer: (id) => this.#closedByPeer(id),
-      raftMessage: (id, message) => this.#handler?.message(id, message),
+      raftMessage: (id, message) => this.#raftMessage(id, message),
       peerMessage: (id, kind, payload) => this.#peerMessage(id, kind, payload),
       contact: (id, roundTripMs) => this.#contact(id, roundTripMs),
     });
@@ -324,6 +315,10 @@ export class GrpcTransport implements Transport {
     if (state === 'disconnected') this.#busySigns?.remove(peer);
     this.#relay.announce();
     for (const listener of this.#peerStateListeners) listener(peer, state);
+  }
+
+  #raftMessage(from: NodeId, message: RaftMessage): void {
+    if (!this.#settings.refuses(from)) this.#handler?.message(from, message);
   }
 
   #peerMessage(from: NodeId, kind: number, payload: Uint8Array): void {

@@ -6,7 +6,6 @@ import {
   LocalTransports,
   patientTiming,
   pause,
-  streamKinds,
   until,
   untilConnected,
 } from './testing/local-transports.ts';
@@ -35,8 +34,8 @@ afterEach(async () => {
   await Promise.all(children.splice(0).map((child) => child.kill()));
 });
 
-describe.each(streamKinds)('a peer in its own process, dialed with %s,', (_, streams) => {
-  const local = new LocalTransports(streams);
+describe('a peer in its own process', () => {
+  const local = new LocalTransports();
   afterEach(() => local.stopAll());
 
   test('is reported closed when it is killed, once and without any delay', async () => {

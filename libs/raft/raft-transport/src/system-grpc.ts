@@ -1,17 +1,12 @@
-import { connect as connectSocket } from 'node:net';
-import type { Socket } from 'node:net';
 import { Client, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServerOptions } from '@grpc/grpc-js';
-import { dialOptions } from '@kiwi/kernel/names';
 import { ThreadSignSender } from './busy/thread-sign-sender.ts';
 import type { GrpcChannel, GrpcEndpoint, GrpcNetwork } from './network/grpc-network.ts';
 import { resolvedTarget } from './network/grpc-resolver.ts';
-import { splitAddress } from './network/split-address.ts';
 
 /** gRPC over the sockets of this machine. Its streams are those of grpc-js, without a wrapper. */
 export const systemGrpc: GrpcNetwork = {
   openChannel,
-  connect,
   createEndpoint,
   startSignSender: (options) => new ThreadSignSender(options),
 };
@@ -51,13 +46,6 @@ function openChannel(
       }),
     close: () => client.close(),
   };
-}
-
-/** An address without a valid port is left to gRPC, which reports the error. */
-function connect(address: string): Socket | null {
-  const { host, port } = splitAddress(address);
-  if (!host || port < 1 || port > 65_535) return null;
-  return connectSocket({ ...dialOptions(host), port, noDelay: true });
 }
 
 function createEndpoint(options: ServerOptions): GrpcEndpoint {

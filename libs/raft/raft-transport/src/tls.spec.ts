@@ -4,13 +4,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
 import { GrpcTransport } from './grpc-transport.ts';
 import { certificateFor } from './testing/certificate.ts';
-import {
-  appendOf,
-  LocalTransports,
-  patientTiming,
-  streamKinds,
-  until,
-} from './testing/local-transports.ts';
+import { appendOf, LocalTransports, patientTiming, until } from './testing/local-transports.ts';
 
 const transports = new LocalTransports({ timing: patientTiming });
 afterEach(() => transports.stopAll());
@@ -21,8 +15,8 @@ function newTls() {
 }
 
 needs(describe, 'openssl')('A transport with the option tls', () => {
-  it.each(streamKinds)('carries an entry of the size that it states over %s', async (_, kind) => {
-    const options = { ...kind, tls: newTls(), limits: { messageBytesMax: 200_000 } };
+  it('carries an entry of the size that it states', async () => {
+    const options = { tls: newTls(), limits: { messageBytesMax: 200_000 } };
     const [a, b] = await transports.startConnected(['a', 'b'], options);
     expect(a?.transport.messageBytesMax).toBe(200_000);
     a?.transport.send('b', appendOf(1, new Uint8Array(200_000)));

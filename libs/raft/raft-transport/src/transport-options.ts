@@ -111,15 +111,14 @@ export interface GrpcTransportOptions {
    * asked for each stream and each message of the application; `RaftNode` judges Raft's own.
    */
   readonly accepts?: (peer: NodeId) => boolean;
+  /** Whether to drop Raft's messages to and from a node for now. Its streams stay open. */
+  readonly refuses?: (peer: NodeId) => boolean;
   /**
    * Lets another thread tell the peers when a long computation blocks the event loop. They report
    * that as `peerBusy` and keep their connections. Default: this node gives no such signs.
    */
   readonly busySigns?: BusySignOptions;
-  /**
-   * Whether this node dials with a framing of Kiwi's own, which is cheaper than gRPC. Every node
-   * accepts both kinds. Default: false.
-   */
+  /** @deprecated It has no effect: all streams use gRPC. */
   readonly directStreams?: boolean;
   readonly limits?: Partial<TransportLimits>;
   readonly timing?: Partial<TransportTiming>;
@@ -134,7 +133,7 @@ export interface GrpcTransportOptions {
 
 /** The options with all defaults. */
 export interface TransportSettings extends Required<
-  Omit<GrpcTransportOptions, 'listen' | 'tls' | 'reflection' | 'busySigns'>
+  Omit<GrpcTransportOptions, 'listen' | 'tls' | 'reflection' | 'busySigns' | 'directStreams'>
 > {
   /** The id may become known while the node runs. */
   clusterId: string;
@@ -197,8 +196,8 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     credentials: credentialsOf(options),
     secrets: options.secrets ?? (() => noSecrets),
     accepts: options.accepts ?? (() => true),
+    refuses: options.refuses ?? (() => false),
     busySigns: busySigns?.busyTimeoutMs === 0 ? null : busySigns,
-    directStreams: options.directStreams ?? false,
     limits,
     timing,
     logger: options.logger ?? silentLogger,

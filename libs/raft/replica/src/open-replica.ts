@@ -112,9 +112,9 @@ async function join(nodeId: string, settings: Settings, calls: MemberCalls): Pro
 }
 
 function newTransport(settings: Settings, { nodeId, clusterId }: Identity): GrpcTransport {
-  const { address, listen, logger, secret, tls, directStreams = false } = settings;
+  const { address, listen, logger, secret, tls } = settings;
   return settings.world.newTransport({
-    ...{ id: nodeId, clusterId, address, listen, logger, directStreams, reflection: false },
+    ...{ id: nodeId, clusterId, address, listen, logger, reflection: false },
     limits: { requestBytesMax: 4096 },
     // A closed connection starts an election, so the transport must be as patient as Raft.
     timing: {

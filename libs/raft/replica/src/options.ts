@@ -28,7 +28,7 @@ export interface ReplicaOptions extends MemberOptions {
   readonly secret?: string | undefined;
   /** Encrypts all connections. Each is PEM, and the certificate names the host of `address`. */
   readonly tls?: Readonly<Record<'key' | 'cert' | 'ca', string | Buffer>> | undefined;
-  /** Sends the messages of gRPC without HTTP/2, which is faster. Default: false. */
+  /** @deprecated It has no effect: members always use gRPC. */
   readonly directStreams?: boolean | undefined;
   /** How long a call keeps trying. Default: 10 seconds. */
   readonly timeoutMs?: number | undefined;

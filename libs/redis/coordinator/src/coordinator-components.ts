@@ -122,6 +122,7 @@ function foundationOf(
     membership: () => consensus.raft.membership,
     isEnabled: (feature) => stateMachine.features.has(feature),
     featuresOf: logFeaturesOf,
+    hold: options.hold,
   });
   const turn = new Turn(options.atEndOfTurn, endOfTurn);
   const answered = new AnsweredClients(turn);

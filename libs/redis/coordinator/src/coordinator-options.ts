@@ -3,6 +3,7 @@ import type { Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Clock, NodeId } from '@kiwi/raft-core';
 import type { ScriptEngine } from '@kiwi/state-machine';
+import type { FeatureHold } from './cluster/log-features.ts';
 import type { PeerChannel } from './cluster/peer-channel.ts';
 
 export interface CoordinatorOptions {
@@ -26,6 +27,8 @@ export interface CoordinatorOptions {
   readonly logFeaturesOf?: (member: NodeId) => readonly string[];
   /** Whether a member has announced its features since this node started. Default: all have. */
   readonly hasAnnounced?: (member: NodeId) => boolean;
+  /** Default: no member holds any feature. */
+  readonly hold?: FeatureHold;
   /** The ids of the commands that the operator wants to be skipped; see `CommandSkipping`. */
   readonly skipCommands?: readonly string[];
   /** The time between two steps of `StateComparison`. Default: 0, this node takes no part. */

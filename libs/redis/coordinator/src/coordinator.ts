@@ -140,6 +140,11 @@ export class Coordinator implements LocalBatches {
     });
   }
 
+  /** A leader logs the features that members hold, if all of them support those. */
+  finalizeUpgrade(): void {
+    this.#components.enabling.refresh(true);
+  }
+
   /**
    * Waits up to `timeoutMs` until everything submitted is answered. Then it accepts nothing more,
    * and cancels all its timers.

@@ -6,7 +6,6 @@ export type { Difference } from './comparison/differences.ts';
 export { resendAfterMs } from './lanes/write-lane.ts';
 export { peerMessage } from './messages/catalog.ts';
 export type { Message } from './messages/catalog.ts';
-export { OpenQuestions } from './messages/open-questions.ts';
 export { dispatcher } from './messages/peer-message.ts';
 export type { MemoryCapacity } from '@kiwi/memory';
 export type { Forwarder, ReadTracker, CoordinatorClient } from './operations/client.ts';

@@ -1,23 +1,16 @@
 import { definitionsText, storedIndexes } from '@kiwi/commands';
-import type { IndexDefinitions, LackingData } from '@kiwi/commands';
+import type { LackingData } from '@kiwi/commands';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { Logger } from '@kiwi/kernel';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import {
-  askForIndexes,
-  CarriedIndexes,
-  needsSixthRevision,
-  parseDefinition,
-  permissionFor,
-} from '@kiwi/search';
+import { askForIndexes, CarriedIndexes, permissionFor } from '@kiwi/search';
 import type { Ask } from '@kiwi/search';
 import type { EncodedFrame } from '@kiwi/state-machine';
-import { UnfinishedUpgrade } from './permanent-error.ts';
 
 /** What is left out is part of every checkpoint, and a Redis may create indexes without end. */
 const namedMax = 100;
 
-export interface FollowedIndexesHost extends Pick<Coordinator, 'stateMachine' | 'logFeatures'> {
+export interface FollowedIndexesHost extends Pick<Coordinator, 'stateMachine'> {
   readonly logger: Logger;
   /** Works like `SourceCommands.stepWithout`. */
   readonly stepWithout: (lacking: LackingData) => EncodedFrame | null;
@@ -72,7 +65,7 @@ export class FollowedIndexes {
   }
 
   #steps(): EncodedFrame[] {
-    const { stateMachine, logFeatures, stepWithout, logger } = this.#host;
+    const { stateMachine, stepWithout, logger } = this.#host;
     const lacking = this.#lacking.splice(0);
     if (stateMachine.catalog.isCopy) return [];
     const named = (one: LackingData) =>
@@ -85,23 +78,8 @@ export class FollowedIndexes {
     if (definitions.dialect !== undefined) this.#carried.dialect = 1;
     this.#hasDefined ||= definitions.indexes.length > 0 || stateMachine.catalog.version > 0;
     if (!this.#hasDefined && definitions.dialect === undefined) return steps;
-    const isUnderstood = logFeatures.isSupported('sixthRevision') || suitsEarlierKiwi(definitions);
-    if (!logFeatures.isSupported('indexes') || !isUnderstood) {
-      throw new UnfinishedUpgrade(
-        'it has search indexes, which must wait until every member runs this release of Kiwi',
-      );
-    }
     const args = ['DEFINEINDEXES', definitionsText(definitions)];
     const command = stateMachine.commands.commandOf(args);
     return [...steps, { command, args, db: 0, frame: encodeCommand(args) }];
   }
-}
-
-function suitsEarlierKiwi({ indexes, dialect }: IndexDefinitions): boolean {
-  return (
-    dialect === undefined &&
-    indexes.every(
-      ({ name, args, synonyms }) => !synonyms && !needsSixthRevision(parseDefinition(name, args)),
-    )
-  );
 }

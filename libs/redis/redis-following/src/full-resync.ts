@@ -6,7 +6,7 @@ import type { RdbKey, RdbRecord } from '@kiwi/rdb';
 import type { SourceConnection } from '@kiwi/redis-client';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { FollowedIndexes } from './followed-indexes.ts';
-import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
+import { PermanentError } from './permanent-error.ts';
 import type { PieceQueue } from './piece-queue.ts';
 import type { SourceCommands } from './source-commands.ts';
 
@@ -103,7 +103,6 @@ function lasting<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    if (error instanceof UnfinishedUpgrade) throw new PermanentError(error.message);
     if (!(error instanceof StorageError)) throw error;
     throw new PermanentError(`its data cannot be read: ${error.message.replace(/\.$/, '')}`);
   }

@@ -1,18 +1,11 @@
 import { afterEach, expect, it } from '@jest/globals';
-import { silentLogger } from '@kiwi/kernel';
-import { systemClock } from '@kiwi/raft-core';
-import { openSocket } from '@kiwi/redis-client';
 import { newestRedis, OracleServer } from '@kiwi/redis-oracle';
 import type { RedisProgram } from '@kiwi/redis-oracle';
-import { defaultSettings, environmentOf } from '@kiwi/redis-server';
 import { until } from '@kiwi/redis-server/testing';
-import { MemoryCluster } from '@kiwi/coordinator/testing';
-import type { MemoryNode } from '@kiwi/coordinator/testing';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
 import { startFollower } from './testing/follower.ts';
 import { PartialRedis } from './testing/partial-redis.ts';
-import { UpstreamLink } from './upstream-link.ts';
 
 const itWithRedis = needs(it, newestRedis.program);
 
@@ -124,47 +117,3 @@ needs(it, 'valkey-server-9.1')('field deadlines of Valkey are no fault', async (
     await source('HPEXPIRETIME h FIELDS 1 a'),
   );
 });
-
-itWithRedis(
-  'beside a member of an earlier release, a failure ends the link, and a new command waits',
-  async () => {
-    const { port, source } = await startSource(newestRedis);
-    const cluster = await MemoryCluster.start(
-      3,
-      {},
-      { clock: systemClock, earlierReleases: ['3'] },
-    );
-    cleanups.push(() => cluster.stop());
-    for (const { coordinator } of cluster.nodes) {
-      const upstream = new UpstreamLink({
-        ...environmentOf(),
-        dial: openSocket,
-        ...{ coordinator, shards: null, logger: silentLogger },
-        ...{ settings: defaultSettings, tls: () => ({}) },
-      });
-      upstream.start();
-      cleanups.push(() => upstream.stop());
-    }
-    const [first] = cluster.nodes as [MemoryNode];
-    const { replicaOf, followed } = first.coordinator.stateMachine;
-    const link = async () => {
-      await cluster.client(first).submitted(replicaOf, 'REPLICAOF', '127.0.0.1', `${port}`);
-      await until(() => followed.state?.isLinked === true);
-    };
-    await link();
-    await source('SET s v');
-    await source('DEBUG REPLICATE DEL s');
-    await source('RENAME s d');
-    await until(() => followed.state?.fault.includes('RENAME') === true);
-    expect(followed.state).not.toHaveProperty('loss');
-    expect(await source('WAIT 1 50')).toBe(0);
-    await link();
-    expect(String(first.keyspace.databases[0]?.peek('d'))).toBe('v');
-
-    await source('XADD x IDMP producer id * f v');
-    await until(() => /XADD of the key "x", which must wait/.test(followed.state?.fault ?? ''));
-    expect(first.keyspace.databases[0]?.has('x')).toBe(false);
-    expect(await source('WAIT 1 50')).toBe(0);
-  },
-  30_000,
-);

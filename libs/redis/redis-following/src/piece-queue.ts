@@ -2,7 +2,7 @@ import { pause } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { EncodedFrame } from '@kiwi/state-machine';
-import { FailedCommand } from './permanent-error.ts';
+import { PermanentError } from './permanent-error.ts';
 
 /** Pieces on their way into the log. More would only fill memory. */
 const bytesMax = 8 * 1024 * 1024;
@@ -59,7 +59,7 @@ export class PieceQueue {
     this.#pieces++;
     this.#bytes += bytes;
     coordinator.followed
-      .replicate(piece, steps, (fault) => this.#fail(new FailedCommand(fault, piece.from)))
+      .replicate(piece, steps, (fault) => this.#fail(new PermanentError(fault)))
       .then((isCurrent) => {
         if (!isCurrent) throw new Error('another link has taken over');
         if (this.#failure === null) onApplied();

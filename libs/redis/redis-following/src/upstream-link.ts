@@ -3,15 +3,14 @@ import { onSharedTimer, pause, randomUuid } from '@kiwi/kernel';
 import type { Cancel, Randomness } from '@kiwi/kernel';
 import type { Follower } from '@kiwi/redis-server';
 import type { Coordinator } from '@kiwi/coordinator';
-import { haltFrame, linkFrame, syncedFrame } from '@kiwi/state-machine';
-import type { EncodedFrame, StoredFollowing } from '@kiwi/state-machine';
-import { FailedCommand, PermanentError } from './permanent-error.ts';
+import { haltFrame, linkFrame } from '@kiwi/state-machine';
+import type { StoredFollowing } from '@kiwi/state-machine';
+import { PermanentError } from './permanent-error.ts';
 import { UpstreamReader } from './upstream-reader.ts';
 import type { UpstreamReaderOptions } from './upstream-reader.ts';
 
 const lookMs = 100;
 const retryMs = 1_000;
-const unknownStream = '0'.repeat(40);
 
 export interface UpstreamLinkOptions extends Omit<UpstreamReaderOptions, 'tls'> {
   readonly random: Randomness;
@@ -104,26 +103,12 @@ export class UpstreamLink implements Follower {
   async #halt({ link, end: { signal } }: Attempt, fault: PermanentError): Promise<void> {
     while (link !== null && this.#state?.link === link && !signal.aborted) {
       try {
-        const changes = this.#changesFor(link, fault);
-        await Promise.all(changes.map((change) => this.#coordinator.followed.change(change)));
+        await this.#coordinator.followed.change(haltFrame.of({ link, fault: fault.message }));
         return;
       } catch {
         await pause(this.#options.clock, retryMs, signal);
       }
     }
-  }
-
-  #changesFor(link: string, fault: PermanentError): readonly EncodedFrame[] {
-    const { message } = fault;
-    if (this.#coordinator.logFeatures.isSupported('secondRevision')) {
-      return [haltFrame.of({ link, fault: message })];
-    }
-    // Members of an earlier release cannot halt, and have moved past a failed command. A position
-    // in a stream that no Redis knows makes their next link copy everything again.
-    const ended = linkFrame.of({ link: randomUuid(this.#options.random), fault: message });
-    if (!(fault instanceof FailedCommand) || this.#state?.data !== 'complete') return [ended];
-    const position = { replicationId: unknownStream, offset: fault.offset, database: 0 };
-    return [syncedFrame.of({ link, ...position }), ended];
   }
 
   async #link(attempt: Attempt): Promise<never> {

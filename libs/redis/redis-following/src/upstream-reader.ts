@@ -59,7 +59,6 @@ export class UpstreamReader {
     this.#commands = new SourceCommands(coordinator.stateMachine, settings);
     this.#indexes = new FollowedIndexes({
       stateMachine: coordinator.stateMachine,
-      logFeatures: coordinator.logFeatures,
       logger: options.logger,
       stepWithout: (lacking) => this.#commands.stepWithout(lacking, 0),
     });

@@ -3,7 +3,7 @@ export { clusterDetectingClients } from './commands/cluster/discovery.ts';
 export { protectedModeText } from './access/access-control.ts';
 export { reachReadPoint, adoptUsers, OwnRequest } from './access/catch-up.ts';
 export type { UserFile } from './access/configured-users.ts';
-export { answerWith, clientAnswerers } from './commands/connection/answer-question.ts';
+export { serveQuestions } from './commands/connection/answer-question.ts';
 export type { Answerer } from './commands/connection/answer-question.ts';
 export { prepareTracking } from './commands/connection/client-tracking.ts';
 export { unblockedError } from './commands/connection/client-unblock.ts';
@@ -14,12 +14,11 @@ export { countedShareOf } from './commands/pubsub/counted-share.ts';
 export { pairsOf, sectionText } from './commands/reply-fields.ts';
 export type { InfoFields } from './commands/reply-fields.ts';
 export { parameterLogOf } from './cluster-parameters.ts';
-export { clusterChangesIn } from './commands/server/cluster-config.ts';
 export {
   logParameters,
   resetStatistics,
   setParameters,
-  setsPassword,
+  spreadParameters,
 } from './commands/server/config.ts';
 export { searchConfig } from './commands/server/search-config.ts';
 export { infoText, sectionsNamed } from './commands/server/info.ts';
@@ -49,15 +48,9 @@ export { storageFigures } from './memory/server-memory.ts';
 export type { ClusterControl, MemberView, NodeView } from './node-view.ts';
 export { innerCall, parseOnce, withOnce } from './once/once-arguments.ts';
 export type { LoadingProgress, PersistenceView } from './persistence-view.ts';
-export {
-  clusterWideId,
-  describeProcesses,
-  isSame,
-  ownersOf,
-  serialsMax,
-} from './processes/process-name.ts';
-export type { ProcessName } from './processes/process-name.ts';
-export { askProcesses, countRows, noClient, totalOf } from './processes/question.ts';
+export { clusterWideId, ownersOf, serialsMax } from './processes/client-ids.ts';
+export type { MemberLinks } from './processes/member-processes.ts';
+export { ask, askProcesses, countRows, noClient, totalOf } from './processes/question.ts';
 export type { Answer, Answers, Question } from './processes/question.ts';
 export type { PubSubPeers } from './pubsub/member.ts';
 export { Publisher } from './pubsub/order/publisher.ts';

@@ -1,4 +1,5 @@
 import { dataCommands } from '@kiwi/commands';
+import { noPeers } from '@kiwi/coordinator';
 import { onSharedTimer, pause, stoppableClock } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import { slotCount } from '@kiwi/keyspace';
@@ -7,6 +8,8 @@ import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
 import type { UserFile } from './access/configured-users.ts';
 import { ClusterParameters, parameterLogOf } from './cluster-parameters.ts';
+import { serveQuestions } from './commands/connection/answer-question.ts';
+import { serveParameters } from './commands/server/config.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import type { Connection } from './connection/connection.ts';
 import { InProcessConnection } from './connection/in-process-connection.ts';
@@ -14,7 +17,6 @@ import type { InProcessClient, InProcessLine } from './connection/in-process-con
 import { SocketConnection } from './connection/socket-connection.ts';
 import type { ClientSocket } from './connection/socket-connection.ts';
 import { createAccessControl } from './create-access-control.ts';
-import { connectMembers, createSessions } from './create-sessions.ts';
 import { environmentOf } from './environment/server-environment.ts';
 import type { ServerEnvironment } from './environment/server-environment.ts';
 import type { Extension } from './extension.ts';
@@ -25,7 +27,9 @@ import type { NodeView } from './node-view.ts';
 import { KeyspaceNotifications } from './notifications/keyspace-notifications.ts';
 import { withoutCheckpoints } from './persistence-view.ts';
 import type { PersistenceView } from './persistence-view.ts';
+import { clientIds } from './processes/client-ids.ts';
 import type { MemberLinks } from './processes/member-processes.ts';
+import { MemberProcesses } from './processes/member-processes.ts';
 import { memberOf, noPubSubPeers } from './pubsub/member.ts';
 import type { PubSubPeers } from './pubsub/member.ts';
 import { PubSub } from './pubsub/pubsub.ts';
@@ -43,6 +47,7 @@ import { CommandRegistry } from './session/command-registry.ts';
 import type { ServerContext } from './session/server-context.ts';
 import type { Audit } from './session/server-services.ts';
 import type { SessionCommand } from './session/session-command.ts';
+import { SessionRegistry } from './session/session-registry.ts';
 import { isStranded } from './session/session-wait.ts';
 import { Session } from './session/session.ts';
 import type { Shards } from './session/shards.ts';
@@ -75,8 +80,10 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly persistence?: PersistenceView;
   /** The other nodes, for pub/sub. Default: none. */
   readonly pubSubPeers?: PubSubPeers;
-  /** The way to the clients of the other members. A standalone node has none. */
-  readonly memberLinks?: MemberLinks | null;
+  /** The way to the other members. Default: there are none. */
+  readonly memberLinks?: MemberLinks;
+  /** Whether the ids of clients name their node. By default, they count from 1 without shards. */
+  readonly hasClusterWideIds?: boolean;
   /** CONFIG SET changes them. */
   readonly settings: ServerSettings;
   /** How much data this node can hold. Default: only `maxmemory` is a limit. */
@@ -156,8 +163,12 @@ export class RedisServer {
       this.context.notifications.refresh();
     };
     stateMachine.executor.useEncodingLimits(settings);
-    const members = connectMembers(options, clock, () => this.context);
-    const sessions = predecessor?.sessions ?? createSessions(options, clock, members);
+    const links = options.memberLinks ?? { ...noPeers, releaseOf: () => null };
+    const members = new MemberProcesses(links, options.node, clock, shards?.peers.handlers);
+    const processes = shards?.peers ?? members;
+    const ids =
+      shards || options.hasClusterWideIds ? clientIds(processes.self, wallClock()) : undefined;
+    const sessions = predecessor?.sessions ?? new SessionRegistry(clock, processes, ids);
     const backlog = new Backlog();
     const persistence = options.persistence ?? withoutCheckpoints(startedMs);
     coordinator.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
@@ -275,6 +286,8 @@ export class RedisServer {
     );
     Object.assign(this.context, { extension });
     coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
+    if (shards === null) serveQuestions(processes, this.context);
+    serveParameters(this.context);
     this.#follower = options.followerFor?.(this.context) ?? null;
   }
 

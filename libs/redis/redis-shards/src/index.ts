@@ -1,13 +1,11 @@
 export { serialAgeMsMax } from './forwarding/shard-channel.ts';
 export type { ShardedExtension } from './guest/guest-protocol.ts';
 export { MixedCalls } from './mixing/mixed-calls.ts';
-export { addCount, areMixedCounts } from './mixing/mixed-counts.ts';
-export type { MixedCount, MixedCounts } from './mixing/mixed-counts.ts';
+export { addCount, mixedCounts } from './mixing/mixed-counts.ts';
+export type { MixedCount } from './mixing/mixed-counts.ts';
 export { breaksWith } from './mixing/mixing.ts';
-export type { Answer, ProcessName, Question } from '@kiwi/redis-server';
 export { reachOf } from './routing/session-router.ts';
 export type { ShardNetwork } from './shard-network.ts';
 export { ShardSessions } from './shard-sessions.ts';
 export { mergedStreamId } from './spanning/merged-stream.ts';
 export type { ShardReach } from './spanning/shard-reach.ts';
-export { answerQuestion } from './totals/answer-question.ts';

@@ -18,13 +18,10 @@ export interface ShardNetwork extends Shards {
   /** Enters what a shard has said into `table`. */
   learn(shard: number, ownership: Ownership): void;
   /**
-   * Resolves when all shards have copied what shard 0 has applied of one kind of definitions,
-   * except the returned ones, which take no copies before an upgrade ends. Rejects with the reason
-   * after the time of a request.
+   * Resolves when all shards have copied what shard 0 has applied of one kind of definitions.
+   * Rejects with the reason after the time of a request.
    */
-  spreadDefinitions(kind: string): Promise<readonly number[]>;
+  spreadDefinitions(kind: string): Promise<void>;
   /** Whether a healthy voter of a shard runs on this machine. */
   isNear(shard: number): boolean;
-  /** Repeats a successful CONFIG SET in all processes. Resolves with an error line or null. */
-  spreadParameters(args: readonly string[]): Promise<string | null>;
 }

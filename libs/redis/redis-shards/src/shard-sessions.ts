@@ -1,10 +1,11 @@
-import { askProcesses, ownersOf } from '@kiwi/redis-server';
+import { askProcesses, ownersOf, serveQuestions } from '@kiwi/redis-server';
 import type { Routing, ServerContext, Session } from '@kiwi/redis-server';
 import type { ShardStream } from '@kiwi/sharding';
 import { GuestSession } from './guest/guest.ts';
 import { Listeners } from './listeners.ts';
 import { SessionRouter } from './routing/session-router.ts';
 import type { ShardNetwork } from './shard-network.ts';
+import { shardAnswerers } from './totals/answer-question.ts';
 import { ClusterFigures } from './totals/cluster-figures.ts';
 
 /**
@@ -26,6 +27,7 @@ export class ShardSessions implements Routing {
   /** New guests run in this server. */
   serve(context: ServerContext): void {
     this.#server = context;
+    serveQuestions(this.#network.peers, context, shardAnswerers);
     this.tableChanged();
     const { fences } = context.coordinator;
     fences.onFenced = () => {
@@ -62,8 +64,8 @@ export class ShardSessions implements Routing {
     const { clientId } = guest;
     const own = this.#context.sessions.get(clientId);
     if (own !== undefined) return own.evict();
-    const owners = ownersOf([clientId], this.#network.otherProcesses);
-    void askProcesses(this.#network, guest, owners, 'kill', ['ID', String(clientId)]);
+    const owners = ownersOf([clientId], this.#network.peers.others);
+    void askProcesses(this.#network.peers, guest, owners, 'kill', ['ID', String(clientId)]);
   }
 
   close(): void {
@@ -102,7 +104,7 @@ export class ShardSessions implements Routing {
     const { isServing } = this.#network;
     this.#listeners.tick();
     for (const guest of this.#guests) {
-      guest.forwarder?.followReplies();
+      guest.forwarder.followReplies();
       if (!isServing || guest.isEnding) guest.dismiss();
     }
     for (const session of this.#context.sessions) {

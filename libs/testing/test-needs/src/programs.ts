@@ -17,6 +17,7 @@ export const programs = [
   'openssl',
   'prlimit',
   'promtool',
+  'protoc',
   'ps',
   'redis-check-rdb',
   'redis-cli',

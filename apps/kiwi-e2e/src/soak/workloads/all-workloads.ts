@@ -88,7 +88,6 @@ export const allWorkloads: Readonly<Record<string, Workload>> = {
   },
   // It comes last, so that no other workload delays a fault until its burst is over.
   once: {
-    objection: ({ during }) => during === 'upgrade' && 'needs ONCE, which release 1.1 lacks',
     create: (stage) => [new OnceRun(stage)],
   },
 };

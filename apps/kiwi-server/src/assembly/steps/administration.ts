@@ -3,6 +3,7 @@ import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
 import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
+import { ClusterUpgrade } from '@kiwi/membership';
 import { AdminView, ConsoleView, indexFigures } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
 import {
@@ -25,6 +26,7 @@ export interface AdministrationComponents {
   readonly adminView: AdminView;
   readonly console: Console;
   readonly pinning: ClusterPinning;
+  readonly upgrade: ClusterUpgrade;
 }
 
 type EarlierParts = TransportComponents &
@@ -41,7 +43,9 @@ export async function assembleAdministration(
   const { cluster, server } = configuration;
   const { transport, secrets, adminMethods, clusterAdmin, redis } = components;
   attachMetrics(node, components);
-  const adminView = createAdminView(node, components);
+  const { processes } = redis.context.sessions;
+  const upgrade = new ClusterUpgrade(node, components.coordinator, processes);
+  const adminView = createAdminView(node, components, upgrade);
   transport.server.followReadiness(async () => (await adminView.ready()).ok);
   const access = new UserAccess({
     context: redis.context,
@@ -63,22 +67,13 @@ export async function assembleAdministration(
     }),
   );
   const console = new Console(
-    new ConsoleView({
-      nodeId: cluster.nodeId,
-      admin: adminView,
-      metrics,
-      redis,
-      transport,
-      access,
-      shard,
-    }),
+    new ConsoleView({ nodeId: cluster.nodeId, admin: adminView, metrics, redis, access, shard }),
     world.clock,
   );
   audit.onRecord = (name, fields) => console.happened(name, fields);
   const pinning = new ClusterPinning({
     ...components,
-    own: cluster.nodeId,
-    members: () => components.raft.membership.members,
+    processes,
     configured: cluster.pinnedDatabases,
     shard,
     clock: world.clock,
@@ -91,6 +86,7 @@ export async function assembleAdministration(
     port: adminView,
     routes: [
       ...console.routes,
+      ...upgrade.routes,
       ...pinningRoutes(pinning),
       ...reshardingRoutes(shard?.resharding.port ?? withoutShards(components, pinning)),
       ...(shard === null
@@ -100,7 +96,7 @@ export async function assembleAdministration(
     access,
     hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
   });
-  return { admin, adminView, console, pinning };
+  return { admin, adminView, console, pinning, upgrade };
 }
 
 function attachMetrics(
@@ -124,10 +120,11 @@ function attachMetrics(
 function createAdminView(
   { configuration, world, shard, metrics }: NodeContext,
   components: EarlierParts,
+  upgrade: ClusterUpgrade,
 ): AdminView {
   const { cluster } = configuration;
   const { raft, coordinator, view, control, peerWatch, persistence, backup, joiner } = components;
-  const { diskWatch, preference, bootstrap, rebuild } = components;
+  const { diskWatch, preference, bootstrap, rebuild, announcements } = components;
   return new AdminView({
     nodeId: cluster.nodeId,
     clustered: cluster.enabled,
@@ -136,7 +133,7 @@ function createAdminView(
     cluster: control,
     shard,
     health: peerWatch.monitor,
-    ...{ persistence, diskWatch, preference, bootstrap, rebuild },
+    ...{ persistence, diskWatch, preference, bootstrap, rebuild, upgrade, announcements },
     names: world.network.names,
     backup,
     metrics: new KiwiMetrics({

@@ -143,7 +143,12 @@ function createReplica(
     commands: new CommandTable([...dataCommands, ...scripts.commands]),
     scripts,
     peers: peerChannel(transport),
-    logFeaturesOf: (member) => announcements.logFeaturesOf(member),
+    logFeaturesOf: (member) => announcements.of(member)?.logFeatures ?? [],
+    hold: {
+      isManual: cluster.finalizeUpgrades === 'manual',
+      heldBy: (member) => announcements.of(member)?.heldFeatures ?? [],
+      isLifted: () => shard?.users.isFinalized === true,
+    },
     hasAnnounced: (member) => announcements.of(member) !== null,
     skipCommands: cluster.skipCommands,
     digestIntervalMs: cluster.digestIntervalMs,
@@ -198,6 +203,7 @@ function createCheckpoints(
     onReplaced: () => coordinator.stateReplaced(),
     memory: stateMemory(keyspace, memory, world.process.crash),
     pacing: { clock: world.clock, capacity: memory },
+    isHolding: () => coordinator.logFeatures.isHolding,
     onSaving: (ended) => void turns.take(ended),
     // Errors are reported by the event `snapshotFailed`.
     requestSave: () =>

@@ -8,11 +8,10 @@ import { diskSettings } from '@kiwi/process-limits';
 import { UpstreamLink } from '@kiwi/redis-following';
 import { searchExtension } from '@kiwi/redis-search';
 import { RedisServer } from '@kiwi/redis-server';
-import type { PubSubPeers, ServerSettings } from '@kiwi/redis-server';
+import type { MemberLinks, PubSubPeers, ServerSettings } from '@kiwi/redis-server';
 import type { Compactor } from '@kiwi/runs';
 import { openMixedCalls } from '@kiwi/shard-node';
 import type { MixedCalls } from '@kiwi/shard-node';
-import type { LogFeature } from '@kiwi/state-machine';
 import { threadCompactor } from '../../compaction/thread-compactor.ts';
 import type { NodeContext, Predecessor } from '../node-context.ts';
 import { RewritableConfig } from '../rewritable-config.ts';
@@ -57,12 +56,14 @@ export async function assembleRedis(
   const settings = await settingsOf(node, predecessor);
   const mixedCalls = predecessor?.mixedCalls ?? (await openMixedCalls(node));
   const compactor = world.startThread && threadCompactor(world.startThread, world.clock, logger);
+  const links = linksOf(peers);
   const redis = new RedisServer({
     watches: mixedCalls,
     shards: shard,
     predecessor: predecessor?.redis.context ?? null,
-    pubSubPeers: peersWith('messageOrder', peers),
-    memberLinks: configuration.cluster.enabled ? peersWith('sixthRevision', peers) : null,
+    pubSubPeers: links,
+    memberLinks: links,
+    hasClusterWideIds: configuration.cluster.enabled,
     coordinator,
     keyspace,
     settings,
@@ -155,11 +156,8 @@ function nodeView(
   });
 }
 
-/** Adapts the transport's application messages for a protocol that came with this feature. */
-function peersWith(
-  feature: LogFeature,
-  { transport, announcements }: TransportComponents,
-): PubSubPeers {
+/** Adapts the transport's application messages. */
+function linksOf({ transport, announcements }: TransportComponents): PubSubPeers & MemberLinks {
   return {
     get ids() {
       return transport.status.peers.map(({ id }) => id);
@@ -168,8 +166,7 @@ function peersWith(
     onMessage: (handler) => void transport.onPeerMessage(handler),
     onLink: (handler) =>
       void transport.onPeerState((peer, state) => handler(peer, state === 'connected')),
-    isOfEarlierRelease: (peer) =>
-      announcements.of(peer) !== null && !announcements.logFeaturesOf(peer).includes(feature),
+    releaseOf: (peer) => announcements.releaseOf(peer),
   };
 }
 

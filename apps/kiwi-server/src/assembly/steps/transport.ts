@@ -4,7 +4,6 @@ import { Certificates, ClusterSecrets } from '@kiwi/listener';
 import { Announcements, watchPeers } from '@kiwi/membership';
 import type { PeerWatch } from '@kiwi/membership';
 import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
-import { logFeaturesOfShards } from '@kiwi/state-machine';
 import type { NodeContext, Predecessor } from '../node-context.ts';
 
 /** The longest request of the admin service has a few addresses. */
@@ -55,11 +54,11 @@ export async function assembleTransport(
     clusterId: clusterId.id,
     secrets: () => secrets.current,
     accepts: (peer) => listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
+    refuses: (peer): boolean => announcements.objections.has(peer),
     id: nodeId,
     address: self.address,
     logger: transportLog,
     reflection: server.grpcReflection,
-    directStreams: configuration.raft.directStreams,
     limits: { messageBytesMax: messageBytesCeiling, requestBytesMax: adminRequestBytesMax },
     timing: {
       pingIntervalMs: cluster.heartbeatIntervalMs,
@@ -78,7 +77,8 @@ export async function assembleTransport(
   const announcements = new Announcements(
     transport,
     shard === null ? { ...announced, size: node.size } : announced,
-    shard === null || shard.member.isAdopted ? [] : logFeaturesOfShards,
+    cluster.finalizeUpgrades === 'manual',
+    transportLog,
   );
   // A successor keeps the ports of its process.
   announcements.replicaPort = predecessor?.announcements.replicaPort ?? 0;

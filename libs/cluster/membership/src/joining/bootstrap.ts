@@ -105,14 +105,14 @@ export class Bootstrap {
 
   /**
    * The first entry of a new cluster is the record, so that no member has a log without it. But a
-   * resharding may create a group during a rolling upgrade, and 1.2 could not read that entry.
+   * resharding may create a group before an upgrade is final, and 1.2 could not read that entry.
    */
   get #mayRecord(): boolean {
     const { stateMachine, logFeatures } = this.#coordinator;
     if (stateMachine.features.has('seventhRevision')) return true;
     if (this.#raft?.status.lastIndex !== 0) return false;
     const { configuration, shard } = this.#node;
-    if (configuration.cluster.bootstrap === 'all') return true;
+    if (configuration.cluster.bootstrap === 'all' && !logFeatures.isHolding) return true;
     return shard?.bootstrap.isFirstGroup !== false || logFeatures.isSupported('seventhRevision');
   }
 

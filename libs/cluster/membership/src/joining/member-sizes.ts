@@ -13,10 +13,7 @@ interface MemberSizesOptions {
   readonly logger: Logger;
 }
 
-/**
- * Decides whether a node is large enough for a cluster without shards. A node of an earlier release
- * names no size, and is admitted.
- */
+/** Decides whether a node is large enough for a cluster without shards. */
 export class MemberSizes {
   readonly #options: MemberSizesOptions;
   readonly #postponed = new Set<string>();

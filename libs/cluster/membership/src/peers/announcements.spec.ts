@@ -1,12 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
 import { peerMessage } from '@kiwi/coordinator';
+import { silentLogger } from '@kiwi/kernel';
 import { logFeatures } from '@kiwi/state-machine';
 import { Announcements } from './announcements.ts';
 
 type Transport = ConstructorParameters<typeof Announcements>[0];
 
 /** A node with one peer. `received` receives the messages of that peer. */
-function node(own = { host: 'one', port: 7379 }) {
+function node(holdsFeatures = false) {
   let received: (kind: number, payload: Uint8Array) => void = () => undefined;
   let connected = (): void => undefined;
   const sent: unknown[] = [];
@@ -24,7 +25,12 @@ function node(own = { host: 'one', port: 7379 }) {
       return true;
     },
   };
-  const announcements = new Announcements(transport, own);
+  const announcements = new Announcements(
+    transport,
+    { host: 'one', port: 7379 },
+    holdsFeatures,
+    silentLogger,
+  );
   const announce = (announcement: unknown): void =>
     received(peerMessage.announced.kind, Buffer.from(JSON.stringify(announcement)));
   return { announcements, announce, connected: () => connected(), sent };
@@ -35,7 +41,9 @@ describe('Announcements', () => {
     const { announcements, connected, sent } = node();
     announcements.replicaPort = 27_379;
     connected();
-    expect(sent).toEqual([{ host: 'one', port: 7379, logFeatures, replicaPort: 27_379 }]);
+    expect(sent).toMatchObject([
+      { host: 'one', port: 7379, release: '1.3', logFeatures, replicaPort: 27_379 },
+    ]);
   });
 
   it('forget a removed member once its removal cannot be undone', () => {
@@ -50,15 +58,19 @@ describe('Announcements', () => {
     expect(isKnown).toEqual([true, true, true, false]);
   });
 
-  it('return the log features that a node announced last', () => {
+  it('list held features apart, where the previous release does not look', () => {
+    const { connected, sent } = node(true);
+    connected();
+    const offered = logFeatures.filter((one) => one !== 'seventhRevision');
+    expect(sent).toMatchObject([{ logFeatures: offered, heldFeatures: ['seventhRevision'] }]);
+  });
+
+  it('object to a peer before 1.2 until it is upgraded', () => {
     const { announcements, announce } = node();
-    expect(announcements.logFeaturesOf('2')).toEqual([]);
-    announce({ host: 'two', port: 1, logFeatures: ['clock', 'newer'] });
-    expect(announcements.logFeaturesOf('2')).toEqual(['clock', 'newer']);
-    // The peer has been downgraded to a release without log features.
-    announce({ host: 'two', port: 1 });
-    expect(announcements.of('2')).toMatchObject({ host: 'two', port: 1 });
-    expect(announcements.logFeaturesOf('2')).toEqual([]);
+    announce({ host: 'two', port: 1, logFeatures: ['movingSlots'] });
+    expect(announcements.objections.get('2')).toMatch(/runs Kiwi 1.1 or older, but 1.3 needs 1.2/);
+    announce({ host: 'two', port: 1, logFeatures: ['sixthRevision'] });
+    expect([announcements.objections.size, announcements.releaseOf('2')]).toEqual([0, '1.2']);
   });
 
   it('tell a node without a replica port from one that has not connected', () => {
@@ -67,8 +79,6 @@ describe('Announcements', () => {
     for (const [replicaPort, known] of [
       [2, 2],
       [undefined, 0],
-      [70_000, 0],
-      ['2', 0],
     ]) {
       announce({ host: 'two', port: 1, replicaPort });
       expect(announcements.replicaPortOf('2')).toBe(known);
@@ -79,10 +89,12 @@ describe('Announcements', () => {
     { host: '', port: 1 },
     { host: 'two', port: 0 },
     { host: 'two', port: 1, logFeatures: 'clock' },
+    { host: 'two', port: 1, replicaPort: 70_000 },
+    { host: 'two'.repeat(10_000), port: 1 },
     null,
-  ])('ignore %j', (announcement) => {
+  ])('ignore a malformed one (%#)', (announcement) => {
     const { announcements, announce } = node();
     announce(announcement);
-    expect([announcements.of('2'), announcements.logFeaturesOf('2')]).toEqual([null, []]);
+    expect(announcements.of('2')).toBeNull();
   });
 });

@@ -1,8 +1,22 @@
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { dispatcher, peerMessage } from '@kiwi/coordinator';
+import type { Logger } from '@kiwi/kernel';
 import type { MachineSize } from '@kiwi/memory';
-import { logFeatures } from '@kiwi/state-machine';
+import {
+  fits,
+  flag,
+  integer,
+  message,
+  objectionToRelease,
+  orMissing,
+  ownRelease,
+  port,
+  releaseOf,
+  repeated,
+  text,
+} from '@kiwi/rpc';
+import { logFeatures, newLogFeatures } from '@kiwi/state-machine';
 
 /** The address of a node for clients. */
 export interface Announced {
@@ -10,32 +24,43 @@ export interface Announced {
   readonly port: number;
 }
 
-/** The announcement of a node to its peers. Earlier releases announce only the address. */
 interface Announcement extends Announced {
-  readonly logFeatures: readonly string[];
+  readonly release?: string | undefined;
+  readonly logFeatures?: readonly string[] | undefined;
+  /** Those that it supports too, but only once the operator finalizes the upgrade. */
+  readonly heldFeatures?: readonly string[] | undefined;
   /** 0 if it has none. */
-  readonly replicaPort: number;
+  readonly replicaPort?: number | undefined;
   /** A process of a shard announces none, because it shares its machine. */
   readonly size?: MachineSize | undefined;
   /** It is true if the cluster map has the receiver as a machine with shards. */
-  readonly expectsShards?: boolean;
+  readonly expectsShards?: boolean | undefined;
 }
 
-/** The limit of `announce_host`. */
-const hostCharactersMax = 255;
-const portMax = 65_535;
+export const machineSize = message<MachineSize>({
+  memoryBytes: integer,
+  processBytes: integer,
+  heapBytes: integer,
+  hasBudget: flag,
+});
+
+const announcement = message<Announcement>({
+  ...{ host: text, port, replicaPort: orMissing(port), release: orMissing(text) },
+  ...{ logFeatures: orMissing(repeated(text)), heldFeatures: orMissing(repeated(text)) },
+  ...{ size: orMissing(machineSize), expectsShards: orMissing(flag) },
+});
+
 export type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
 
 /** This is more nodes than any cluster has. Without a secret, anybody can invent them. */
 const othersMax = 1_000;
 
-/** This is more features than any release will have. */
-const featuresMax = 1_000;
+const announcementBytesMax = 16 * 1024;
 
 /**
  * Information that nodes exchange whenever they connect: their addresses for clients, which may
- * differ from those for peers, and the log features they support (`LogFeatures` in
- * `@kiwi/coordinator`).
+ * differ from those for peers, their releases, and the log features they support (`LogFeatures`
+ * in `@kiwi/coordinator`).
  */
 export class Announcements {
   /** The port on which this node acts as a replica, or 0. Set it before the transport starts. */
@@ -45,28 +70,35 @@ export class Announcements {
   /** Called when a peer says that about this node. */
   onShardsExpected: () => void = () => undefined;
   readonly #others = new Map<string, Announcement>();
-  readonly #assumedFeatures: readonly string[];
+  /** Why this node exchanges no Raft messages with a peer. */
+  readonly objections = new Map<NodeId, string>();
 
-  /** @param assumedFeatures of a node that has not connected since this node started */
   constructor(
     transport: PeerMessages,
     own: Announced & Pick<Announcement, 'size'>,
-    assumedFeatures: readonly string[] = [],
+    holdsFeatures: boolean,
+    logger: Logger,
   ) {
-    this.#assumedFeatures = assumedFeatures;
+    const heldFeatures = holdsFeatures ? newLogFeatures : [];
+    const offered = logFeatures.filter((one) => !heldFeatures.includes(one));
     transport.onPeerState((peer, state) => {
       if (state !== 'connected') return;
-      const announcement: Announcement = {
-        ...{ ...own, logFeatures, replicaPort: this.replicaPort },
-        ...(this.hasShards(peer) && { expectsShards: true }),
+      const sent: Announcement = {
+        ...{ ...own, release: ownRelease, logFeatures: offered, heldFeatures },
+        ...{ replicaPort: this.replicaPort, expectsShards: this.hasShards(peer) },
       };
-      transport.sendPeer(peer, ...peerMessage.announced.of(announcement));
+      transport.sendPeer(peer, ...peerMessage.announced.of(sent));
     });
     const announced = peerMessage.announced.to((from, received) => {
-      const announcement = parse(received);
-      const isKept = this.#others.has(from) || this.#others.size < othersMax;
-      if (announcement !== null && isKept) this.#others.set(from, announcement);
-      if (announcement?.expectsShards === true) this.onShardsExpected();
+      if (!fits(announcement, received) || received.host === '' || received.port === 0) return;
+      if (JSON.stringify(received).length > announcementBytesMax) return;
+      if (received.expectsShards === true) this.onShardsExpected();
+      if (!this.#others.has(from) && this.#others.size >= othersMax) return;
+      this.#others.set(from, received);
+      const reason = objectionToRelease(received);
+      if (reason === null) return void this.objections.delete(from);
+      if (!this.objections.has(from)) logger.error('peer_release_refused', { peer: from, reason });
+      this.objections.set(from, reason);
     });
     transport.onPeerMessage(dispatcher(announced));
   }
@@ -77,55 +109,31 @@ export class Announcements {
     raft.on('membership', ({ membership: { removed = [] } }) => {
       // A new leader may undo the newest change, and the member would not announce itself again.
       for (const id of this.#others.keys()) {
-        if (before.includes(id) && removed.includes(id)) this.#others.delete(id);
+        if (!before.includes(id) || !removed.includes(id)) continue;
+        this.#others.delete(id);
+        this.objections.delete(id);
       }
       before = removed;
     });
   }
 
-  /** The address of a node for clients. Null if it has not connected since this node started. */
-  of(id: string): Announced | null {
+  /** What a node has announced. Null if it has not connected since this node started. */
+  of(id: string): Announcement | null {
     return this.#others.get(id) ?? null;
   }
 
   /** The port on which another node acts as a replica. It is 0 without one, and null if unknown. */
   replicaPortOf(id: string): number | null {
-    return this.#others.get(id)?.replicaPort ?? null;
+    const announced = this.of(id);
+    return announced === null ? null : (announced.replicaPort ?? 0);
   }
 
   sizeOf(id: string): MachineSize | null {
     return this.#others.get(id)?.size ?? null;
   }
 
-  /** The log features that a node supports. */
-  logFeaturesOf(id: string): readonly string[] {
-    return this.#others.get(id)?.logFeatures ?? this.#assumedFeatures;
+  releaseOf(id: string): string | null {
+    const known = this.of(id);
+    return known && releaseOf(known);
   }
-}
-
-function isPort(value: unknown): value is number {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= portMax;
-}
-
-function parseSize(value: unknown): MachineSize | undefined {
-  const { memoryBytes, processBytes, heapBytes, hasBudget } = (value ?? {}) as MachineSize;
-  if (![memoryBytes, processBytes, heapBytes].every(Number.isSafeInteger)) return undefined;
-  return { memoryBytes, processBytes, heapBytes, hasBudget: Boolean(hasBudget) };
-}
-
-/** Returns null for an invalid message. */
-function parse(received: unknown): Announcement | null {
-  const parsed = received as Record<string, unknown>;
-  const { host, port, logFeatures: features = [], replicaPort, size, expectsShards } = parsed;
-  if (typeof host !== 'string' || host === '' || host.length > hostCharactersMax) return null;
-  if (!isPort(port)) return null;
-  if (!Array.isArray(features) || features.length > featuresMax) return null;
-  return {
-    host,
-    port,
-    logFeatures: features.filter((name) => typeof name === 'string'),
-    replicaPort: isPort(replicaPort) ? replicaPort : 0,
-    size: parseSize(size),
-    ...(expectsShards === true && { expectsShards }),
-  };
 }

@@ -20,7 +20,7 @@ export interface CheckpointTurnsOptions {
 
 /**
  * Lets the members write their checkpoints one after the other, so that a majority is free of them.
- * It is a courtesy and no lock: after a lost notice, or beside an earlier release, two overlap.
+ * It is a courtesy and no lock: after a lost notice, two overlap.
  */
 export class CheckpointTurns {
   readonly #options: CheckpointTurnsOptions;

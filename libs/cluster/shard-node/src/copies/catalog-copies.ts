@@ -1,6 +1,13 @@
+import { anyValue, integer, message, rpc } from '@kiwi/rpc';
 import { catalogCopyFrame, isStoredCatalog } from '@kiwi/state-machine';
-import type { CatalogOffer, CatalogVersion } from '../control/catalog-messages.ts';
-import type { CopiedKind, CopyingNode, CopyOutcome } from './shard-copies.ts';
+import type { CopiedKind, CopyingNode } from './shard-copies.ts';
+
+/** A shard logs the search indexes, unless it has later ones. With null, the call only asks. */
+const copyCatalog = rpc(
+  'copyCatalog',
+  message({ catalog: anyValue }),
+  message({ version: integer }),
+);
 
 /** Copies the definitions of the search indexes. */
 export class CatalogCopies implements CopiedKind {
@@ -9,29 +16,26 @@ export class CatalogCopies implements CopiedKind {
 
   constructor(node: CopyingNode) {
     this.#node = node;
+    node.peers.serve(copyCatalog, ({ catalog }) => this.#adopt(catalog));
   }
 
   version(): number {
     return this.#node.coordinator.stateMachine.catalog.version;
   }
 
-  async give(shard: number): Promise<CopyOutcome> {
+  async give(shard: number): Promise<void> {
     const { peers, coordinator } = this.#node;
     const { catalog } = coordinator.stateMachine;
-    if (catalog.version === 0) return 'copied';
-    const { version } = await peers.callLeader(shard, 'copyCatalog', { catalog: null });
+    if (catalog.version === 0) return;
+    const { version } = await peers.callLeader(shard, copyCatalog, { catalog: null });
     if (version < catalog.version)
-      await peers.callLeader(shard, 'copyCatalog', { catalog: catalog.current });
-    return 'copied';
+      await peers.callLeader(shard, copyCatalog, { catalog: catalog.current });
   }
 
-  /** Answers `copyCatalog`. */
-  async adopt({ catalog }: CatalogOffer): Promise<CatalogVersion> {
+  async #adopt(catalog: unknown) {
     const { coordinator } = this.#node;
     if (catalog !== null) {
       if (!isStoredCatalog(catalog)) throw new Error('the catalog is malformed');
-      if (!coordinator.logFeatures.isSupported('indexes'))
-        throw new Error('a member runs an earlier release, or has not connected yet');
       await coordinator.commit(catalogCopyFrame.of({ catalog }));
     }
     return { version: coordinator.stateMachine.catalog.version };

@@ -1,9 +1,20 @@
 import type { Logger } from '@kiwi/kernel';
+import { integer, message, repeated, rpc } from '@kiwi/rpc';
 import { feedsCopyFrame } from '@kiwi/state-machine';
 import type { FeedsCopy } from '@kiwi/state-machine';
-import type { CopyReceipt } from '../control/copy-messages.ts';
-import type { CopiedKind, CopyingNode, CopyOutcome } from './shard-copies.ts';
-import { takesCopies } from './takes-copies.ts';
+import { feedDefinition } from '../feeds/feed-calls.ts';
+import type { CopiedKind, CopyingNode } from './shard-copies.ts';
+import { checkTakesCopies } from './shard-copies.ts';
+
+/** A shard logs the definitions of feeds, unless it has later ones. It answers with its version. */
+const copyFeeds = rpc(
+  'copyFeeds',
+  message<FeedsCopy>({
+    version: integer,
+    feeds: repeated(message({ definition: feedDefinition, serial: integer })),
+  }),
+  message({ version: integer }),
+);
 
 /** Copies the definitions of the feeds; see `FeedCatalog` of the state machine. */
 export class FeedCopies implements CopiedKind {
@@ -14,6 +25,7 @@ export class FeedCopies implements CopiedKind {
   constructor(node: CopyingNode, logger: Logger) {
     this.#node = node;
     this.#logger = logger;
+    node.peers.serve(copyFeeds, (copy) => this.#adopt(copy));
   }
 
   version(): number {
@@ -21,19 +33,16 @@ export class FeedCopies implements CopiedKind {
     return feedCatalog.isUsed ? feedCatalog.version : 0;
   }
 
-  async give(shard: number): Promise<CopyOutcome> {
+  async give(shard: number): Promise<void> {
     const { peers, coordinator } = this.#node;
-    const { feedCatalog, features } = coordinator.stateMachine;
-    if (!features.has('sixthRevision')) return 'unsupported';
-    const { version } = await peers.callLeader(shard, 'copyFeeds', feedCatalog.copy());
-    return version === null ? 'unsupported' : 'copied';
+    checkTakesCopies(coordinator);
+    await peers.callLeader(shard, copyFeeds, coordinator.stateMachine.feedCatalog.copy());
   }
 
-  /** Answers `copyFeeds`. */
-  async adopt(copy: FeedsCopy): Promise<CopyReceipt> {
+  async #adopt(copy: FeedsCopy) {
     const { coordinator } = this.#node;
     const { feedCatalog } = coordinator.stateMachine;
-    if (!(await takesCopies(coordinator))) return { version: null };
+    checkTakesCopies(coordinator);
     if (copy.version > feedCatalog.version) {
       const warn = (feed: string) => this.#logger.warn('feed_part_dropped', { feed });
       await coordinator.commit(feedsCopyFrame.of({ copy }, 0, (feeds) => feeds.forEach(warn)));

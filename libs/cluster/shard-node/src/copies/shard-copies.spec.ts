@@ -5,7 +5,11 @@ import type { CopyingNode } from './shard-copies.ts';
 
 /** Spreads from a process that knows of one shard, whose voters answer like this. */
 function spreadThrough(...voters: (() => Promise<unknown>)[]) {
-  const peers = { votersOf: () => voters, call: (voter: () => unknown) => voter() };
+  const peers = {
+    serve: () => undefined,
+    votersOf: () => voters,
+    call: (voter: () => unknown) => voter(),
+  };
   const node = { index: 1, count: 1, requestTimeoutMs: 0, peers } as unknown as CopyingNode;
   return new ShardCopies(node, new ManualClock(), []).spread('functions');
 }
@@ -17,5 +21,10 @@ it('a process that has not heard of a new shard does not confirm a change withou
 
 it('one voter is enough while the others run without shards', async () => {
   const silent = () => new Promise(() => undefined);
-  expect(await spreadThrough(silent, () => Promise.resolve({ unsupported: [1] }))).toEqual([1]);
+  expect(await spreadThrough(silent, () => Promise.resolve({ unsupported: [] }))).toBeUndefined();
+});
+
+it('a change is not confirmed while Kiwi 1.2 names a shard that takes no copy', async () => {
+  const naming = () => Promise.resolve({ unsupported: [1] });
+  await expect(spreadThrough(naming)).rejects.toThrow('shard 1 takes no copies');
 });

@@ -7,16 +7,21 @@ import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf, pause } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
+import { integer, message, repeated, rpc, text } from '@kiwi/rpc';
 import { allShards } from '@kiwi/sharding';
-import { isUnknownCall } from '../control/shard-calls.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
 /** Another group may have taken the index of a shard, so its answer counts only this long. */
 const confirmedMs = 5_000;
 const retryMs = 100;
 
-/** `unsupported`: the shard, or shard 0, still has the rules of an earlier release. */
-export type CopyOutcome = 'copied' | 'unsupported';
+/** A member of shard 0 answers when the other shards have its definitions of the named kind. */
+const spreadCopies = rpc(
+  'spreadCopies',
+  text,
+  // Only Kiwi 1.2 names shards here, if they have not enabled its features.
+  message({ unsupported: repeated(integer) }),
+);
 
 /** One kind of definitions, as a member of shard 0 sees it. */
 export interface CopiedKind {
@@ -25,7 +30,7 @@ export interface CopiedKind {
   /** It rises with each change. While it is 0, the leader sends nothing by itself. */
   version(): number;
   /** Resolves when a shard has the present version or a later one. */
-  give(shard: number): Promise<CopyOutcome>;
+  give(shard: number): Promise<void>;
 }
 
 export interface CopyingNode {
@@ -33,13 +38,13 @@ export interface CopyingNode {
   /** The number of shards in use. */
   readonly count: number;
   readonly requestTimeoutMs: number;
-  readonly peers: Pick<ShardPeers, 'call' | 'callLeader' | 'votersOf'>;
+  readonly peers: Pick<ShardPeers, 'serve' | 'call' | 'callLeader' | 'votersOf'>;
   readonly coordinator: Coordinator;
 }
 
 interface Attempt {
   readonly version: number;
-  readonly outcome: Promise<CopyOutcome>;
+  readonly outcome: Promise<void>;
   /** When the same version is due again. It is null while the attempt is in flight. */
   dueMs: number | null;
 }
@@ -58,6 +63,7 @@ export class ShardCopies {
     this.#node = node;
     this.#clock = clock;
     this.#attempts = new Map(kinds.map((kind) => [kind, []]));
+    node.peers.serve(spreadCopies, (name) => this.#giveEverywhere(name));
   }
 
   /** Call it ten times a second. */
@@ -80,28 +86,27 @@ export class ShardCopies {
   }
 
   /** See `ShardNetwork.spreadDefinitions`. Any process may call it. */
-  async spread(name: string): Promise<readonly number[]> {
+  async spread(name: string): Promise<void> {
     const { requestTimeoutMs } = this.#node;
     for (const endMs = this.#clock.now() + requestTimeoutMs; ; await pause(this.#clock, retryMs)) {
       try {
-        return (await this.#askFirstShard(name)).unsupported;
+        const [shard] = (await this.#askFirstShard(name)).unsupported;
+        if (shard === undefined) return;
+        throw new Error(`shard ${shard} takes no copies before the upgrade is complete`);
       } catch (error) {
-        if (isUnknownCall(error)) return this.#otherShards;
         if (this.#clock.now() >= endMs) throw error;
       }
     }
   }
 
-  /** Answers `spreadCopies`. */
-  async giveEverywhere(name: string): Promise<{ unsupported: number[] }> {
+  async #giveEverywhere(name: string): Promise<{ unsupported: number[] }> {
     const kind = [...this.#attempts.keys()].find((one) => one.name === name);
     if (kind === undefined || this.#node.index > 0)
       throw new Error(`this process spreads no ${name}`);
     const failure = await reachReadPoint(this.#node.coordinator);
     if (failure !== null) throw new Error(failure);
-    const shards = this.#otherShards;
-    const outcomes = await Promise.all(shards.map((shard) => this.#give(kind, shard)));
-    return { unsupported: shards.filter((_, i) => outcomes[i] === 'unsupported') };
+    await Promise.all(this.#otherShards.map((shard) => this.#give(kind, shard)));
+    return { unsupported: [] };
   }
 
   /**
@@ -110,10 +115,10 @@ export class ShardCopies {
    */
   #askFirstShard(name: string): Promise<{ readonly unsupported: readonly number[] }> {
     const { peers, count } = this.#node;
-    if (count > 1) return peers.callLeader(0, 'spreadCopies', name);
-    const answers = peers.votersOf(0).map((voter) => peers.call(voter, 'spreadCopies', name));
+    if (count > 1) return peers.callLeader(0, spreadCopies, name);
+    const answers = peers.votersOf(0).map((voter) => peers.call(voter, spreadCopies, name));
     return Promise.any(answers).catch(({ errors }: AggregateError) => {
-      throw errors.find(isUnknownCall) ?? errors[0] ?? new Error('shard 0 has no voter');
+      throw errors[0] ?? new Error('shard 0 has no voter');
     });
   }
 
@@ -121,11 +126,11 @@ export class ShardCopies {
     return allShards(this.#node.count).slice(1);
   }
 
-  async #give(kind: CopiedKind, shard: number): Promise<CopyOutcome> {
+  async #give(kind: CopiedKind, shard: number): Promise<void> {
     const wanted = kind.version();
     const running = this.#attempt(kind, shard);
-    const outcome = await running.outcome;
-    return running.version >= wanted ? outcome : this.#attempt(kind, shard).outcome;
+    await running.outcome;
+    if (running.version < wanted) await this.#attempt(kind, shard).outcome;
   }
 
   /** Returns the attempt in flight, or begins one. */
@@ -134,8 +139,7 @@ export class ShardCopies {
     const last = attempts[shard];
     if (last?.dueMs === null) return last;
     const version = kind.version();
-    const outcome = kind.give(shard).catch((cause: unknown): CopyOutcome => {
-      if (isUnknownCall(cause)) return 'unsupported';
+    const outcome = kind.give(shard).catch((cause: unknown) => {
       throw new Error(`shard ${shard} has not confirmed the ${kind.name}: ${messageOf(cause)}`, {
         cause,
       });
@@ -151,4 +155,11 @@ export class ShardCopies {
     );
     return attempt;
   }
+}
+
+/** @throws Error unless this member's shard can take a copy of functions or feeds */
+export function checkTakesCopies({ stateMachine: { features, slots } }: Coordinator): void {
+  // A late copy may be meant for a retired group with the same index.
+  if (slots.index >= slots.count) throw new Error('it is not in use yet');
+  if (!features.has('sixthRevision')) throw new Error('it has not enabled its features yet');
 }

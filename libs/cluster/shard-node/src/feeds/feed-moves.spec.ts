@@ -1,12 +1,13 @@
 import { beforeEach, expect, it } from '@jest/globals';
 import { feedEvents } from '@kiwi/keyspace';
+import { MemoryProcess } from '@kiwi/rpc/testing';
 import { SlotTable } from '@kiwi/sharding';
 import type { FeedOutline } from '@kiwi/state-machine';
 import type { ShardPeers } from '../shard-peers.ts';
+import { attachListeners } from './feed-calls.ts';
 import { FeedMoves } from './feed-moves.ts';
 
 const limits = { valueBytesMax: 0, bytesMax: 1, ageMaxSeconds: 0, ttlSeconds: 0 };
-const processes = [0, 1].map((shard) => ({ host: 'm1', port: 7379 + shard, shard, isLocal: true }));
 
 function feedIn(db: number, otherGroups: string[] = []): FeedOutline {
   const definition = { name: `of${db}`, db, prefix: '', events: feedEvents, ...limits };
@@ -21,17 +22,24 @@ let moves: FeedMoves;
 
 beforeEach(() => {
   changes = [];
-  const callLeader = async (shard: number, method: string, request: unknown) => {
+  const callLeader = async (
+    shard: number,
+    { name: method }: { name: string },
+    request: unknown,
+  ) => {
     if (method !== 'readFeeds') return void changes.push([shard, method, request]);
     const feeds = [feedIn(0, shard === 2 ? ['g'] : []), feedIn(1, ['g'])];
     return { epoch: 10 + shard, outlines: { position: { ms: shard + 5, seq: 0 }, mark: 0, feeds } };
   };
-  const call = async ({ shard }: { shard: number }) => {
-    const answer = shard === 0 ? null : answers.shift();
-    if (answer instanceof Error) throw answer;
-    return answer;
-  };
-  const peers = { processes, call, callLeader } as unknown as ShardPeers;
+  const processes: MemoryProcess[] = [];
+  for (const shard of [0, 1]) {
+    new MemoryProcess({ machine: 1, shard }, processes).serve(attachListeners, () => {
+      const answer = shard === 0 ? null : answers.shift();
+      if (answer instanceof Error) throw answer;
+      return answer ?? null;
+    });
+  }
+  const peers = Object.assign(processes[0] ?? {}, { callLeader }) as unknown as ShardPeers;
   moves = new FeedMoves(peers, { table: SlotTable.founding(3, [1]) });
 });
 
@@ -53,7 +61,7 @@ it('names a feed with a group in any shard, unless its database is pinned', asyn
 it('holds a change up for a process that answers, but not for one that is lost', async () => {
   const silence = new Error('no answer');
   answers = [silence, 'not yet'];
-  await expect(moves.announce()).rejects.toThrow('m1:7380: not yet');
+  await expect(moves.announce()).rejects.toThrow('shard 1 of machine 1: not yet');
   answers = [silence, silence];
   await expect(moves.announce()).resolves.toBeUndefined();
 });

@@ -1,7 +1,9 @@
+import { describeProcesses } from '@kiwi/rpc';
 import { allShards } from '@kiwi/sharding';
 import type { SlotTable } from '@kiwi/sharding';
 import type { FeedOutlines } from '@kiwi/state-machine';
 import type { ShardPeers } from '../shard-peers.ts';
+import { attachListeners, keepFloors, raiseFeedClock, readFeeds, seedFeeds } from './feed-calls.ts';
 
 /** A process that misses this many calls has failed, and may lose messages as after any fault. */
 const announcementsMax = 2;
@@ -12,22 +14,19 @@ const announcementsMax = 2;
  * be taken now, and can be repeated, also by a later leader.
  */
 export class FeedMoves {
-  readonly #peers: Pick<ShardPeers, 'call' | 'callLeader' | 'processes'>;
+  readonly #peers: ShardPeers;
   readonly #known: { readonly table: SlotTable };
 
-  constructor(
-    peers: Pick<ShardPeers, 'call' | 'callLeader' | 'processes'>,
-    known: { readonly table: SlotTable },
-  ) {
+  constructor(peers: ShardPeers, known: { readonly table: SlotTable }) {
     this.#peers = peers;
     this.#known = known;
   }
 
   /** Gives a shard without slots its parts of the feeds, before readers ask for them. */
   async seed(shard: number): Promise<void> {
-    const { epoch } = await this.#peers.callLeader(shard, 'readFeeds', null);
+    const { epoch } = await this.#peers.callLeader(shard, readFeeds, null);
     const outlines = await this.#read(0);
-    await this.#peers.callLeader(shard, 'seedFeeds', { epoch, outlines });
+    await this.#peers.callLeader(shard, seedFeeds, { epoch, outlines });
   }
 
   /**
@@ -37,30 +36,27 @@ export class FeedMoves {
   async raiseClocks(shards: readonly number[]): Promise<void> {
     const { position } = await this.#read(0);
     const others = shards.filter((shard) => shard > 0);
-    await Promise.all(others.map((one) => this.#peers.callLeader(one, 'raiseFeedClock', position)));
+    await Promise.all(others.map((one) => this.#peers.callLeader(one, raiseFeedClock, position)));
   }
 
   /** Call it when these shards have no slots left, and before shard 0 ceases to count them. */
   async leaveFloors(retiring: readonly number[]): Promise<void> {
     for (const shard of retiring) {
       const outlines = await this.#read(shard);
-      if (outlines.feeds.length > 0) await this.#peers.callLeader(0, 'keepFloors', outlines);
+      if (outlines.feeds.length > 0) await this.#peers.callLeader(0, keepFloors, outlines);
     }
   }
 
   /** Resolves when the listeners of all reachable processes hear every shard in use. */
   async announce(): Promise<void> {
     const ownership = this.#known.table.first;
-    const announceTo = async (address: ShardPeers['processes'][number]): Promise<void> => {
-      for (let attempt = 0; attempt < announcementsMax; attempt++) {
-        const reason = await this.#peers
-          .call(address, 'attachListeners', ownership)
-          .catch(() => undefined);
-        if (reason === null) return;
-        if (reason !== undefined) throw new Error(`${address.host}:${address.port}: ${reason}`);
-      }
-    };
-    await Promise.all(this.#peers.processes.map(announceTo));
+    let left = this.#peers.all;
+    for (let attempt = 0; attempt < announcementsMax; attempt++) {
+      const { answers, missing } = await this.#peers.gather(attachListeners, ownership, left);
+      const late = answers.find(({ response }) => response !== null);
+      if (late) throw new Error(`${describeProcesses([late.process])}: ${late.response}`);
+      left = missing.map(({ process }) => process);
+    }
   }
 
   /** The feeds whose groups work on keys that change with the number of shards. */
@@ -76,7 +72,7 @@ export class FeedMoves {
 
   /** The feeds of pinned databases stay whole, so they are left out. */
   async #read(shard: number): Promise<FeedOutlines> {
-    const { outlines } = await this.#peers.callLeader(shard, 'readFeeds', null);
+    const { outlines } = await this.#peers.callLeader(shard, readFeeds, null);
     const { pinned } = this.#known.table;
     const feeds = outlines.feeds.filter(({ definition }) => !pinned.includes(definition.db));
     return { ...outlines, feeds };

@@ -1,10 +1,11 @@
 import type { Configuration } from '@kiwi/cluster-config';
 import type { ShardBootstrap } from '@kiwi/membership';
 import { foundingCountOf, machinesOf } from '@kiwi/sharding';
+import { describe } from '../describe.ts';
 import type { StartMessage } from '../process-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
-type Peers = Pick<ShardPeers, 'map' | 'call' | 'addressOf' | 'merge' | 'recordOf'>;
+type Peers = Pick<ShardPeers, 'map' | 'call' | 'merge' | 'recordOf'>;
 
 /**
  * A founder takes the number of shards and the pinned databases from its own settings. They may be
@@ -59,8 +60,8 @@ export class FoundingAgreement implements ShardBootstrap {
   async #ask(machine: number): Promise<void> {
     this.#asked.set(machine, false);
     try {
-      const address = this.#peers.addressOf(machine, this.#start.shard);
-      this.#peers.merge((await this.#peers.call(address, 'describe', null)).map);
+      const process = { machine, shard: this.#start.shard };
+      this.#peers.merge((await this.#peers.call(process, describe, null)).map);
       this.#asked.set(machine, true);
     } catch {
       this.#asked.delete(machine);

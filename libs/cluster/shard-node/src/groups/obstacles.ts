@@ -2,6 +2,7 @@ import { messageOf } from '@kiwi/kernel';
 import { allShards, machineOf, machinesOf, processCountOf } from '@kiwi/sharding';
 import type { Machine } from '@kiwi/sharding';
 import type { LogFeature } from '@kiwi/state-machine';
+import { describe } from '../describe.ts';
 import { restartAdvice, restartedLayout } from '../room/machine-fit.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
@@ -11,7 +12,7 @@ const feature: LogFeature = 'movingSlots';
 export async function obstaclesOf(peers: ShardPeers, count: number): Promise<string[]> {
   const { map } = peers;
   // A plan follows the rules of shard 0, so every shard must be able to.
-  const needed = [feature, ...(await enabledFeaturesOf(peers, 0).catch(() => []))];
+  const needed = await enabledFeaturesOf(peers, 0).catch(() => []);
   const ofMachines = machinesOf(map).map((one) => obstacleOfMachine(peers, one, count, needed));
   const found = (await Promise.all(ofMachines)).filter((text) => text !== null);
   // A shard's trouble most likely follows from that of a machine.
@@ -25,7 +26,7 @@ export async function enabledFeaturesOf(
   peers: ShardPeers,
   shard: number,
 ): Promise<readonly string[]> {
-  const { memberId, enabledFeatures } = await peers.callLeader(shard, 'describe', null);
+  const { memberId, enabledFeatures } = await peers.callLeader(shard, describe, null);
   if (memberId !== peers.recordOf(shard).leader) throw new Error('its leader has just changed');
   if (enabledFeatures === undefined) throw new Error('its leader does not serve yet');
   return enabledFeatures;
@@ -38,13 +39,13 @@ async function obstacleOfMachine(
   needed: readonly string[],
 ): Promise<string | null> {
   const restart = `restart it with cluster.shards = ${Math.max(count, 2)}`;
-  const answer = await peers.call(peers.addressOf(id, 0), 'describe', null).catch(() => null);
+  const answer = await peers.call({ machine: id, shard: 0 }, describe, null).catch(() => null);
   if (answer === null && known === 0) return `node ${id} runs without shards; ${restart}`;
   if (answer?.machine.id !== id) {
     const removal = `${isLeaving ? '' : `"kiwi remove ${id}" and `}"kiwi rebalance"`;
     return `machine ${id} does not answer; start it, or run ${removal}`;
   }
-  if (!needed.every((one) => answer.logFeatures?.includes(one)))
+  if (!needed.every((one) => answer.logFeatures.includes(one)))
     return `machine ${id} runs an earlier release; upgrade it (docs/operating/upgrades.md)`;
   // Its own record may not have arrived by gossip yet.
   const processes = processCountOf(peers.merge(answer.map), peers.machine(id));

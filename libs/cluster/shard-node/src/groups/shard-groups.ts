@@ -94,11 +94,8 @@ export class LoggedGroups implements ShardGroups {
   }
 
   async #commit(frame: EncodedFrame): Promise<void> {
-    const coordinator = this.#coordinator();
-    if (!coordinator.stateMachine.features.has('movingSlots'))
-      throw new Error('a member of shard 0 runs an earlier release');
     const before = this.#peers.map.generation;
-    await withTimeout(this.#clock, patienceMs, coordinator.commit(frame));
+    await withTimeout(this.#clock, patienceMs, this.#coordinator().commit(frame));
     this.publish();
     const { generation, shards } = this.#peers.map;
     if (generation !== before)

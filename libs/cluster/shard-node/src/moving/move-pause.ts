@@ -1,4 +1,7 @@
-import type { SlotsSize } from '../control/resharding-messages.ts';
+export interface SlotsSize {
+  readonly keys: number;
+  readonly bytes: number;
+}
 
 // Both fit the pauses on a slow machine, for tiny strings and for hashes of 300 bytes.
 const copiedBytesPerMs = 16 * 1024;

@@ -9,12 +9,8 @@ import {
   strayFrame,
 } from '@kiwi/state-machine';
 import type { EncodedFrame, StateView } from '@kiwi/state-machine';
-import type { ShardCalls } from '../control/shard-calls.ts';
-
-type TargetCalls = Pick<
-  ShardCalls,
-  'offerMove' | 'adoptScripts' | 'stagePieces' | 'activateMove' | 'discardMove' | 'receiveStray'
->;
+import type { ShardPeers } from '../shard-peers.ts';
+import * as calls from './move-calls.ts';
 
 interface MoveTarget {
   /** @throws Error unless this process serves its shard */
@@ -29,47 +25,45 @@ export function obstacleIn({ holds: { cause } }: StateView['slots'], otherwise: 
 }
 
 /** How a shard answers the source of a move. It keeps nothing outside its log. */
-export function targetCalls(target: MoveTarget): TargetCalls {
+export function serveTarget(peers: ShardPeers, target: MoveTarget): void {
   async function commit(...frames: EncodedFrame[]): Promise<Ownership> {
     const coordinator = target.coordinator();
     await coordinator.commit(...frames);
     return coordinator.stateMachine.slots.ownership;
   }
 
-  return {
-    async offerMove({ bytes, listsScripts }) {
-      const refusal = await target.refusalOfRoom(bytes);
-      if (refusal !== null) throw new Error(refusal);
-      const { slots, resharding, scripts } = target.coordinator().stateMachine;
-      if (!resharding.takesSlots) throw new Error(`shard ${slots.index} takes no slots`);
-      if (slots.isMoving) throw new Error(`shard ${slots.index} takes part in another move`);
-      const known = listsScripts ? (scripts?.list() ?? []) : [];
-      return { ownership: slots.ownership, scripts: known.map(({ source }) => sha1(source)) };
-    },
-    adoptScripts: (scripts) => commit(scriptsFrame.of(scripts)),
-    async stagePieces({ contents, index, isLast, ...move }) {
-      const { slots } = target.coordinator().stateMachine;
-      let [staged, obstacle] = [0, 'the target has refused the keys'];
-      const onOutcome = (isStaged: boolean): void => {
-        if (isStaged) staged++;
-        else obstacle = obstacleIn(slots, obstacle);
-      };
-      const frames = contents.map((encoded, i) => {
-        const content = Buffer.from(encoded, 'base64').toString('latin1');
-        const place = { index: index + i, isLast: isLast && i === contents.length - 1 };
-        return pieceFrame.of({ ...move, ...place, content }, 0, onOutcome);
-      });
-      const ownership = await commit(...frames);
-      if (staged < frames.length) throw new Error(obstacle);
-      return ownership;
-    },
-    activateMove: (activation) => commit(activateFrame.of(activation)),
-    async discardMove(cancellation) {
-      for (let isOver = false; ;) {
-        const ownership = await commit(discardFrame.of(cancellation, 0, (is) => (isOver = is)));
-        if (isOver) return ownership;
-      }
-    },
-    receiveStray: ({ db, ...stray }) => commit(strayFrame.of(stray, db)),
-  };
+  peers.serve(calls.offerMove, async ({ bytes, listsScripts }) => {
+    const refusal = await target.refusalOfRoom(bytes);
+    if (refusal !== null) throw new Error(refusal);
+    const { slots, resharding, scripts } = target.coordinator().stateMachine;
+    if (!resharding.takesSlots) throw new Error(`shard ${slots.index} takes no slots`);
+    if (slots.isMoving) throw new Error(`shard ${slots.index} takes part in another move`);
+    const known = listsScripts ? (scripts?.list() ?? []) : [];
+    return { ownership: slots.ownership, scripts: known.map(({ source }) => sha1(source)) };
+  });
+  peers.serve(calls.adoptScripts, (scripts) => commit(scriptsFrame.of(scripts)));
+  peers.serve(calls.stagePieces, async ({ contents, index, isLast, ...move }) => {
+    const { slots } = target.coordinator().stateMachine;
+    let [staged, obstacle] = [0, 'the target has refused the keys'];
+    const onOutcome = (isStaged: boolean): void => {
+      if (isStaged) staged++;
+      else obstacle = obstacleIn(slots, obstacle);
+    };
+    const frames = contents.map((encoded, i) => {
+      const content = Buffer.from(encoded, 'base64').toString('latin1');
+      const place = { index: index + i, isLast: isLast && i === contents.length - 1 };
+      return pieceFrame.of({ ...move, ...place, content }, 0, onOutcome);
+    });
+    const ownership = await commit(...frames);
+    if (staged < frames.length) throw new Error(obstacle);
+    return ownership;
+  });
+  peers.serve(calls.activateMove, (activation) => commit(activateFrame.of(activation)));
+  peers.serve(calls.discardMove, async (cancellation) => {
+    for (let isOver = false; ;) {
+      const ownership = await commit(discardFrame.of(cancellation, 0, (is) => (isOver = is)));
+      if (isOver) return ownership;
+    }
+  });
+  peers.serve(calls.receiveStray, ({ db, ...stray }) => commit(strayFrame.of(stray, db)));
 }

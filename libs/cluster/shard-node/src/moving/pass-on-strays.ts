@@ -3,6 +3,7 @@ import { addressFrame, forgetFrame, slotOfCall } from '@kiwi/state-machine';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { KnownSlots } from './known-slots.ts';
+import { receiveStray } from './move-calls.ts';
 
 interface StrayHost {
   readonly coordinator: Pick<Coordinator, 'stateMachine'>;
@@ -31,7 +32,7 @@ export async function passOnStrays(
     if (!first?.address) continue;
     const { to, number } = first.address;
     const stray = { from: slots.index, number, db: first.db, args: first.args };
-    const receiver = await peers.callLeader(to, 'receiveStray', stray);
+    const receiver = await peers.callLeader(to, receiveStray, stray);
     await commit(forgetFrame.of({ number, after: receiver.epoch }));
   }
 }

@@ -1,7 +1,8 @@
 import { scriptKinds, sha1 } from '@kiwi/state-machine';
 import type { StateView } from '@kiwi/state-machine';
-import type { MoveConsent } from '../control/move-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
+import { adoptScripts } from './move-calls.ts';
+import type { MoveConsent } from './move-calls.ts';
 
 /** One entry takes scripts up to this size. */
 const bytesPerCall = 512 * 1024;
@@ -53,7 +54,7 @@ export class ScriptCopy {
   }
 
   async #send(kind: string, sources: readonly string[]): Promise<void> {
-    await this.#peers.callLeader(this.#to, 'adoptScripts', { kind, sources });
+    await this.#peers.callLeader(this.#to, adoptScripts, { kind, sources });
     for (const source of sources) this.#copied.add(source);
   }
 }

@@ -6,25 +6,20 @@
 import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf, pause, withTimeout } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
-import {
-  databaseCount,
-  droppedKeysMax,
-  measureSlots,
-  prefetchSlots,
-  slotPieces,
-} from '@kiwi/keyspace';
+import { droppedKeysMax, measureSlots, prefetchSlots, slotPieces } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { differenceOf, intersectionOf } from '@kiwi/sharding';
 import type { Ownership, SlotRange } from '@kiwi/sharding';
 import { cancelFrame, dropFrame, freezeFrame, releaseFrame } from '@kiwi/state-machine';
 import type { EncodedFrame, OutgoingMove } from '@kiwi/state-machine';
-import type { MovedSlots, MoveRequest } from '../control/move-messages.ts';
-import type { SlotsSize } from '../control/resharding-messages.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { KnownSlots } from './known-slots.ts';
+import { activateMove, discardMove, offerMove, stagePieces } from './move-calls.ts';
+import type { MovedSlots, MoveRequest } from './move-calls.ts';
 import { MovePace } from './move-pace.ts';
 import type { ClientLoad } from './move-pace.ts';
 import { firstMoveKeys, heavyBytes, nextMoveKeys, weightOf } from './move-pause.ts';
+import type { SlotsSize } from './move-pause.ts';
 import { obstacleIn } from './move-target.ts';
 import { nextPieces, pieceBytes } from './next-pieces.ts';
 import { passOnStrays } from './pass-on-strays.ts';
@@ -158,7 +153,7 @@ export class SlotMover {
   ): Promise<void> {
     const { clock, limits, peers } = this.#host;
     const offer = { bytes, listsScripts: !scripts.hasBegun };
-    const consent = await peers.callLeader(to, 'offerMove', offer);
+    const consent = await peers.callLeader(to, offerMove, offer);
     await scripts.begin(consent);
     const [basis, { epoch }] = [consent.ownership.epoch, this.#slots];
     // A former leader may plan the same move. Only one may copy it, since their pieces differ.
@@ -171,7 +166,6 @@ export class SlotMover {
     try {
       // A script may have run for these slots up to the moment of their freezing.
       await scripts.update();
-      await this.#checkTokens(move);
       const startMs = clock.now();
       const target = await this.#copy(move);
       this.#nextKeys = nextMoveKeys(keys, clock.now() - startMs);
@@ -194,19 +188,6 @@ export class SlotMover {
     this.#dropping = this.#drop(released, target, steps).catch(() => undefined);
   }
 
-  /** A member of Kiwi 1.1 would stop at a piece with records of ONCE. */
-  async #checkTokens({ to, first, last }: OutgoingMove): Promise<void> {
-    const { keyspace, peers } = this.#host;
-    const hasTokens = keyspace.movedDatabases.some(
-      ({ index, contents }) =>
-        index > databaseCount && contents.counts.nextFilledSlot(first) <= last,
-    );
-    if (!hasTokens) return;
-    const { enabledFeatures } = await peers.callLeader(to, 'describe', null, this.#patienceMs);
-    if (enabledFeatures?.includes('sixthRevision') === true) return;
-    throw new Error(`shard ${to} cannot take tokens of ONCE until all its members are upgraded`);
-  }
-
   /** Resolves with what the target says once it has all pieces. */
   async #copy({ to, number, basis, first, last }: OutgoingMove): Promise<Ownership> {
     const { clock, keyspace, limits, peers } = this.#host;
@@ -221,7 +202,7 @@ export class SlotMover {
       return { ...move, index, ...nextPieces(pieces, index) };
     };
     for (let sent = await encode(0); ;) {
-      const staged = peers.callLeader(to, 'stagePieces', sent, this.#patienceMs);
+      const staged = peers.callLeader(to, stagePieces, sent, this.#patienceMs);
       if (sent.isLast) return staged;
       const index = sent.index + sent.contents.length;
       // The pause lets the call leave, so the target logs these pieces while the next are encoded.
@@ -259,9 +240,9 @@ export class SlotMover {
     const { peers, keyspace } = this.#host;
     const { index: from, epoch: after } = this.#slots;
     if (phase === 'cancelled')
-      return peers.callLeader(to, 'discardMove', { from, number, basis, after });
+      return peers.callLeader(to, discardMove, { from, number, basis, after });
     const clocks = { clockMs: Math.ceil(clockMs), ...keyspace.feeds.clock.position };
-    return peers.callLeader(to, 'activateMove', { from, number, after, ...clocks });
+    return peers.callLeader(to, activateMove, { from, number, after, ...clocks });
   }
 
   /** Nobody may read the keys while a long script has paused. */

@@ -3,6 +3,7 @@ import { allShards } from '@kiwi/sharding';
 import type { Ownership, SlotTable } from '@kiwi/sharding';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { KnownSlots } from './known-slots.ts';
+import { awaitSlots } from './move-calls.ts';
 
 /** Who waits for news goes on after this time, and who is asked for news answers after that. */
 const waitingMs = 50;
@@ -63,7 +64,7 @@ export class SlotNews {
     if (voter === undefined) return;
     this.#asked.add(shard);
     const epoch = this.#slots.table.epochOf(shard);
-    const answer = await this.#peers.call(voter, 'awaitSlots', { epoch }).catch(() => null);
+    const answer = await this.#peers.call(voter, awaitSlots, { epoch }).catch(() => null);
     this.#asked.delete(shard);
     this.#attempts[shard] = answer !== null && answer.epoch > epoch ? attempt : attempt + 1;
     if (answer !== null) this.#slots.learn(shard, answer);

@@ -1,10 +1,10 @@
 import type { Clock, Logger } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
-import type { ShardCalls } from '../control/shard-calls.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { KnownSlots } from './known-slots.ts';
-import { targetCalls } from './move-target.ts';
+import { awaitSlots, moveSlots, slotState } from './move-calls.ts';
+import { serveTarget } from './move-target.ts';
 import { SlotMover } from './slot-mover.ts';
 import type { MoveLimits } from './slot-mover.ts';
 import { SlotNews } from './slot-news.ts';
@@ -29,7 +29,23 @@ export class SlotService {
   constructor(process: Process, clock: Clock, logger: Logger, limits: MoveLimits) {
     this.#process = process;
     this.#world = { clock, logger, limits };
-    this.news = new SlotNews(process.slots, process.peers, clock);
+    const { slots, peers } = process;
+    this.news = new SlotNews(slots, peers, clock);
+    serveTarget(peers, {
+      coordinator: () => this.#serving.coordinator,
+      refusalOfRoom: (bytes) => process.room.refusalOf(bytes),
+    });
+    peers.serve(awaitSlots, ({ epoch }) =>
+      this.news.ownershipAfter(epoch, this.#serving.coordinator.stateMachine.slots),
+    );
+    peers.serve(slotState, async () => {
+      const { coordinator } = this.#serving;
+      const failure = await reachReadPoint(coordinator);
+      if (failure !== null) throw new Error(failure);
+      const { ownership, isBusy } = coordinator.stateMachine.slots;
+      return { ownership, isBusy };
+    });
+    peers.serve(moveSlots, (request) => this.#serving.mover.move(request));
   }
 
   /** The process has a new member. */
@@ -52,23 +68,6 @@ export class SlotService {
   tick(): void {
     if (this.#process.isServing) this.#member?.mover.tick();
   }
-
-  readonly calls = {
-    ...targetCalls({
-      coordinator: () => this.#serving.coordinator,
-      refusalOfRoom: (bytes) => this.#process.room.refusalOf(bytes),
-    }),
-    awaitSlots: ({ epoch }) =>
-      this.news.ownershipAfter(epoch, this.#serving.coordinator.stateMachine.slots),
-    slotState: async () => {
-      const { coordinator } = this.#serving;
-      const failure = await reachReadPoint(coordinator);
-      if (failure !== null) throw new Error(failure);
-      const { ownership, isBusy } = coordinator.stateMachine.slots;
-      return { ownership, isBusy };
-    },
-    moveSlots: (request) => this.#serving.mover.move(request),
-  } satisfies Partial<ShardCalls>;
 
   get #serving(): Member & { readonly mover: SlotMover } {
     const { isServing, index } = this.#process;

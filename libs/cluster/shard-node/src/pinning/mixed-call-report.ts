@@ -1,7 +1,15 @@
-import { addCount, breaksWith } from '@kiwi/redis-shards';
+import { addCount, breaksWith, mixedCounts } from '@kiwi/redis-shards';
 import type { MixedCount } from '@kiwi/redis-shards';
+import { empty, integer, message, repeated, rpc } from '@kiwi/rpc';
+import type { Gathered, ValueOf } from '@kiwi/rpc';
 import type { PinnedList, ReshardMixedCall } from '@kiwi/sharding';
-import type { Reports } from './machine-reports.ts';
+
+/** A process reports the calls that a resharding would break, and its cluster.pinned_databases. */
+export const reportMixing = rpc(
+  'reportMixing',
+  empty,
+  message({ ...mixedCounts, configured: repeated(integer) }),
+);
 
 interface MixedCall extends ReshardMixedCall {
   /** The time of the last such call, in Unix ms. */
@@ -23,18 +31,20 @@ export interface MixedCallReport {
 }
 
 export function mixedCallReport(
-  { answered, unanswered }: Reports,
+  { answers, missing }: Gathered<ValueOf<typeof reportMixing.response>>,
   pinned: PinnedList,
   nowMs: number,
 ): MixedCallReport {
   const sums = new Map<string, MixedCount>();
-  const obstacles: string[] = [];
-  let sinceMs = answered.size > 0 ? 0 : nowMs;
-  for (const [id, { counts, configured, ...report }] of answered) {
+  const obstacles = new Set<string>();
+  const sinceMs = new Map<number, number>();
+  for (const { process, response } of answers) {
+    const [id, { counts, configured }] = [process.machine, response];
     for (const count of counts) if (breaksWith(count, pinned)) addCount(sums, count);
-    sinceMs = Math.max(sinceMs, report.sinceMs);
+    // A process without counts keeps no file, and so forgets since when its machine has counted.
+    sinceMs.set(id, Math.min(response.sinceMs, sinceMs.get(id) ?? Infinity));
     for (const database of configured.filter((one) => !pinned.includes(one))) {
-      obstacles.push(
+      obstacles.add(
         `cluster.pinned_databases of node ${id} names database ${database}, which is not pinned. ` +
           `Run "kiwi pin ${database}", or correct that setting.`,
       );
@@ -48,8 +58,8 @@ export function mixedCallReport(
   );
   return {
     calls: calls.sort((a, b) => b.refused - a.refused || b.divided - a.divided),
-    unanswered: unanswered.map((id) => `node ${id}`),
-    countedForMs: Math.max(0, nowMs - sinceMs),
-    obstacles,
+    unanswered: [...new Set(missing.map(({ process }) => `node ${process.machine}`))],
+    countedForMs: answers.length === 0 ? 0 : Math.max(0, nowMs - Math.max(...sinceMs.values())),
+    obstacles: [...obstacles],
   };
 }

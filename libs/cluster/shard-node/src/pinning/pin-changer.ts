@@ -12,7 +12,7 @@ import type {
   PinnedState,
   PinOutcome,
   PinRequest,
-} from '../control/pin-messages.ts';
+} from './pin-calls.ts';
 
 const retryMs = 500;
 
@@ -24,13 +24,8 @@ const advice: Readonly<Record<NonNullable<PinRefusal>, string>> = {
   changing: 'Another change of the pinned databases is not finished. Repeat this in a moment.',
 };
 
-const oldRelease = 'Some members run an earlier release, or have not connected yet. Upgrade all.';
-
 export interface PinChangerHost {
-  readonly coordinator: Pick<
-    Coordinator,
-    'stateMachine' | 'logFeatures' | 'isLeader' | 'commit' | 'transaction'
-  >;
+  readonly coordinator: Pick<Coordinator, 'stateMachine' | 'isLeader' | 'commit' | 'transaction'>;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Brings a list to a member of another shard, which answers by its `adopt`. */
@@ -62,10 +57,8 @@ export class PinChanger {
 
   /** Call it in a member of shard 0. If it rejects, the change may still happen. */
   async change({ database, isPinned }: PinRequest): Promise<PinOutcome> {
-    const { logFeatures, stateMachine } = this.#host.coordinator;
-    const { pinned } = stateMachine;
+    const { pinned } = this.#host.coordinator.stateMachine;
     const outcome = (failure: PinFailure | null) => ({ databases: pinned.list, failure });
-    if (!logFeatures.isSupported('movingSlots')) return outcome(refused(oldRelease));
     // The request may be a repetition, whose first attempt has lost its leader.
     await this.#finish();
     const request = { database, isPinned, isOfSetting: false };
@@ -81,9 +74,7 @@ export class PinChanger {
 
   /** Call it in a member of any other shard. */
   async adopt(offer: PinnedOffer): Promise<PinnedReceipt> {
-    const { logFeatures, stateMachine } = this.#host.coordinator;
-    const { slots } = stateMachine;
-    if (!logFeatures.isSupported('movingSlots')) return { epoch: slots.epoch, refusal: oldRelease };
+    const { slots } = this.#host.coordinator.stateMachine;
     const refusal = await this.#commit((tell) => pinListFrame.of(offer, 0, tell));
     return { epoch: slots.epoch, refusal: refusal && advice[refusal] };
   }

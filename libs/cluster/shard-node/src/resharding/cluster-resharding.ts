@@ -1,14 +1,6 @@
 import type { Clock } from '@kiwi/kernel';
 import { withShard } from '@kiwi/sharding';
 import { countFrame, intakeFrame } from '@kiwi/state-machine';
-import type { EncodedFrame } from '@kiwi/state-machine';
-import type {
-  ReshardOrder,
-  ReshardResult,
-  Survey,
-  SurveyRequest,
-} from '../control/resharding-messages.ts';
-import type { ShardCalls } from '../control/shard-calls.ts';
 import type { MemberComponents } from '../member-components.ts';
 import { Conductor } from './conductor.ts';
 import { executeOrder, ForwardedOrders } from './forwarded-orders.ts';
@@ -16,10 +8,9 @@ import { commitFrame, leaderHost } from './leader-host.ts';
 import type { ReshardingNode } from './leader-host.ts';
 import { PlanDesk } from './plan-desk.ts';
 import { summaryOf } from './progress.ts';
+import { countShards, listReplicas, reshard, setIntake, survey } from './resharding-calls.ts';
 import type { ReshardingPort } from './resharding-routes.ts';
 import { surveySlots } from './slot-survey.ts';
-
-type Calls = 'reshard' | 'setIntake' | 'countShards' | 'surveySlots' | 'listReplicas';
 
 /** Each new summary is gossiped and saved by every machine. */
 const summaryEveryMs = 500;
@@ -37,7 +28,7 @@ export class ClusterResharding {
   #summary = { serial: 0, dueMs: 0 };
 
   constructor(node: ReshardingNode, clock: Clock, heavyBytes: number) {
-    this.port = new ForwardedOrders(node.peers, node.slots);
+    this.port = new ForwardedOrders(node.peers);
     this.#node = node;
     this.#clock = clock;
     this.#heavyBytes = heavyBytes;
@@ -45,6 +36,7 @@ export class ClusterResharding {
 
   use(member: MemberComponents): void {
     this.#member = member;
+    this.#serve(member);
     if (this.#node.index !== 0) return;
     const host = leaderHost(this.#node, member, this.#clock, () => conductor.waiting);
     const conductor: Conductor = new Conductor(host);
@@ -64,16 +56,18 @@ export class ClusterResharding {
     this.#publishSummary(desk);
   }
 
-  execute(order: ReshardOrder): Promise<ReshardResult> {
-    return executeOrder(this.#desk, order);
-  }
-
-  commit(frame: EncodedFrame): Promise<void> {
-    return commitFrame(this.#present, this.#clock, frame);
-  }
-
-  survey(request: SurveyRequest): Promise<Survey> {
-    return surveySlots(this.#present.keyspace, request, this.#heavyBytes, this.#clock);
+  #serve(member: MemberComponents): void {
+    const { peers } = this.#node;
+    const { coordinator, keyspace, redis } = member;
+    peers.serve(reshard, (order) => executeOrder(this.#desk, order));
+    peers.serve(setIntake, async (intake) => {
+      await commitFrame(member, this.#clock, intakeFrame.of(intake));
+      if (coordinator.stateMachine.resharding.serial !== intake.serial)
+        throw new Error('it knows a later step of the change');
+    });
+    peers.serve(countShards, (count) => commitFrame(member, this.#clock, countFrame.of(count)));
+    peers.serve(survey, (request) => surveySlots(keyspace, request, this.#heavyBytes, this.#clock));
+    peers.serve(listReplicas, () => redis.context.downstreamReplicas.addresses);
   }
 
   get #present(): MemberComponents {
@@ -101,23 +95,4 @@ export class ClusterResharding {
     if (JSON.stringify(resharding) === JSON.stringify(record.resharding)) return;
     peers.merge(withShard(peers.map, 0, { ...record, resharding, version: record.version + 1 }));
   }
-}
-
-/** How a process answers the calls of the conductor, and of the routes. */
-export function reshardingCalls(
-  member: () => MemberComponents,
-  resharding: () => ClusterResharding,
-): Pick<ShardCalls, Calls> {
-  return {
-    reshard: (order) => resharding().execute(order),
-    async setIntake(intake) {
-      await resharding().commit(intakeFrame.of(intake));
-      if (member().coordinator.stateMachine.resharding.serial !== intake.serial) {
-        throw new Error('it knows a later step of the change');
-      }
-    },
-    countShards: (count) => resharding().commit(countFrame.of(count)),
-    surveySlots: (request) => resharding().survey(request),
-    listReplicas: () => member().redis.context.downstreamReplicas.addresses,
-  };
 }

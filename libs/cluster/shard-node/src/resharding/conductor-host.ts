@@ -1,7 +1,7 @@
 import type { Clock } from '@kiwi/kernel';
 import type { Ownership, SlotTable, Transfer } from '@kiwi/sharding';
 import type { EncodedFrame, StateView } from '@kiwi/state-machine';
-import type { MovedSlots } from '../control/move-messages.ts';
+import type { MovedSlots } from '../moving/move-calls.ts';
 
 /** The log of shard 0, as one of its members sees it. */
 interface PlanLog {

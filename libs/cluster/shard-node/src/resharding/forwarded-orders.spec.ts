@@ -1,26 +1,24 @@
 import { expect, it } from '@jest/globals';
 import { ClusterError } from '@kiwi/admin-api';
-import { tableOf, withShard } from '@kiwi/sharding';
+import { withShard } from '@kiwi/sharding';
 import type { ShardRecord } from '@kiwi/sharding';
-import { handleCall } from '../control/shard-calls.ts';
-import type { ShardCalls } from '../control/shard-calls.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import { foundedMap } from '../testing/virtual-machines.ts';
 import { executeOrder, ForwardedOrders } from './forwarded-orders.ts';
+import type { ReshardOrder } from './resharding-calls.ts';
 import type { ReshardingPort } from './resharding-routes.ts';
 
 const record = foundedMap.shards[0] as ShardRecord;
 const map = withShard(foundedMap, 0, { ...record, term: 1, leader: 2 });
 
 function ordersTo(leader: (request: unknown) => unknown): ForwardedOrders {
-  const callLeader = async (_shard: number, _method: string, request: unknown) => leader(request);
+  const callLeader = async (_shard: number, _call: unknown, request: unknown) => leader(request);
   const peers = { map, callLeader: callLeader as ShardPeers['callLeader'] };
-  return new ForwardedOrders(peers, { table: tableOf(map) });
+  return new ForwardedOrders(peers);
 }
 
 function ordersAt(desk: ReshardingPort | null): ForwardedOrders {
-  const calls: Pick<ShardCalls, 'reshard'> = { reshard: (order) => executeOrder(desk, order) };
-  return ordersTo((request) => handleCall(calls as ShardCalls, 'reshard', request));
+  return ordersTo((order) => executeOrder(desk, order as ReshardOrder));
 }
 
 it('a lost answer leaves the outcome of a change open, but not that of a question', async () => {
@@ -37,11 +35,4 @@ it('the errors of the leader keep their reason', async () => {
   const fail = () => Promise.reject(new ClusterError('indeterminate', 'repeat it'));
   const orders = ordersAt({ progress: fail, start: fail, stop: fail });
   await expect(orders.start({ shards: 4 }, '')).rejects.toMatchObject({ reason: 'indeterminate' });
-});
-
-it('with a leader of an earlier release, the slots are shown and a change is refused', async () => {
-  const orders = ordersTo(() => handleCall({} as ShardCalls, 'reshard2', null));
-  expect((await orders.progress()).shards.map(({ slots }) => slots)).toEqual([5461, 5461, 5462]);
-  const refused = { state: 'refused', refusals: [{ code: 'machines' }] };
-  expect(await orders.start({ shards: 4 }, '')).toMatchObject(refused);
 });

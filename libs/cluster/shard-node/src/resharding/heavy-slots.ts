@@ -37,7 +37,7 @@ export async function findHeavy(survey: Surveyor, table: SlotTable, slots = allS
   const found = surveys.flatMap((answer, shard) =>
     answer instanceof Error
       ? []
-      : answer.heavy.map(({ slot, bytes, keys = 0 }) => ({ slot, shard, bytes, keys })),
+      : answer.heavy.map(({ slot, bytes, keys }) => ({ slot, shard, bytes, keys })),
   );
   const totalBytes = sumOf(surveys, (answer) => (answer instanceof Error ? 0 : answer.total.bytes));
   return { found: found.sort((a, b) => weightOf(b) - weightOf(a)), totalBytes, surveys };

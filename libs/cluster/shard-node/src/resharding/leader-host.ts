@@ -8,12 +8,14 @@ import type { FeedMoves } from '../feeds/feed-moves.ts';
 import type { ShardGroups } from '../groups/shard-groups.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { KnownSlots } from '../moving/known-slots.ts';
+import { moveSlots, slotState } from '../moving/move-calls.ts';
 import type { ShardRoom } from '../room/shard-room.ts';
 import { callTimeoutMs } from '../shard-peers.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { AssessmentHost } from './assessment.ts';
 import type { ConductedShards } from './conductor-host.ts';
 import type { DeskHost } from './plan-desk.ts';
+import { countShards, listReplicas, setIntake, survey } from './resharding-calls.ts';
 import { exactSurveyMs } from './slot-survey.ts';
 
 /** The parts of a process that outlive its member. */
@@ -33,15 +35,12 @@ const moveTimeoutMs = 10_000;
 const heavyMoveTimeoutMs = 60_000;
 const quickSurveyTimeoutMs = 1_000;
 
-/** Logs a frame of a change of shards. It rejects if that takes long, or a member lacks it. */
+/** Logs a frame of a change of shards. It rejects if that takes long. */
 export async function commitFrame(
   { coordinator }: Pick<MemberComponents, 'coordinator'>,
   clock: Clock,
   frame: EncodedFrame,
 ): Promise<void> {
-  if (!coordinator.logFeatures.isSupported('movingSlots')) {
-    throw new Error('a member runs an earlier release');
-  }
   await withTimeout(clock, callTimeoutMs, coordinator.commit(frame));
 }
 
@@ -76,21 +75,21 @@ export function leaderHost(
 function shardsOf(node: ReshardingNode, member: MemberComponents): ConductedShards {
   const { peers, feedMoves, catalogCopies, copies } = node;
   return {
-    stateOf: (shard) => peers.callLeader(shard, 'slotState', null),
+    stateOf: (shard) => peers.callLeader(shard, slotState, null),
     async seed(shard, count, after) {
       await member.pinning.seedPinned(shard);
       await feedMoves.seed(shard);
       await catalogCopies.give(shard);
-      await peers.callLeader(shard, 'countShards', { count, after });
+      await peers.callLeader(shard, countShards, { count, after });
     },
     async setIntake(shard, serial, isOpen) {
       // A change that was confirmed before the shard came into use must arrive before its keys.
       if (isOpen && shard > 0) await copies.giveAll(shard);
-      await peers.callLeader(shard, 'setIntake', { serial, isOpen });
+      await peers.callLeader(shard, setIntake, { serial, isOpen });
     },
     move({ from, to, slots }, allowsPause) {
       const timeoutMs = allowsPause ? heavyMoveTimeoutMs : moveTimeoutMs;
-      return peers.callLeader(from, 'moveSlots', { to, slots, allowsPause }, timeoutMs);
+      return peers.callLeader(from, moveSlots, { to, slots, allowsPause }, timeoutMs);
     },
   };
 }
@@ -101,16 +100,14 @@ function findingsOf(node: ReshardingNode, member: MemberComponents): AssessmentH
   return {
     survey(shard, request) {
       const timeoutMs = request.isExact ? exactSurveyMs + callTimeoutMs : quickSurveyTimeoutMs;
-      return peers.callLeader(shard, 'surveySlots', request, timeoutMs);
+      return peers.callLeader(shard, survey, request, timeoutMs);
     },
     followed: () => followed.state && `${followed.state.host}:${followed.state.port}`,
     machineObstacles: (count) => node.groups.obstacles(count),
     forecast: (transfers) => node.room.forecast(transfers),
     async replicas() {
       // A process that does not answer is among the obstacles of the machines.
-      const ask = (one: ShardPeers['processes'][number]) =>
-        peers.call(one, 'listReplicas', null).catch(() => []);
-      return (await Promise.all(peers.processes.map(ask))).flat();
+      return (await peers.gather(listReplicas, null)).answers.flatMap(({ response }) => response);
     },
     mixedCalls: () => member.pinning.mixedCalls(),
     feedsWithGroups: () => node.feedMoves.feedsWithGroups(),

@@ -10,7 +10,7 @@ import type {
 } from '@kiwi/sharding';
 import { receiptsKeptMs } from '@kiwi/state-machine';
 import type { Plan } from '@kiwi/state-machine';
-import type { SlotsSize } from '../control/resharding-messages.ts';
+import type { SlotsSize } from '../moving/move-pause.ts';
 import { findHeavy, withPause } from './heavy-slots.ts';
 import { sizeTransfers } from './transfer-sizes.ts';
 import type { Surveyor } from './transfer-sizes.ts';

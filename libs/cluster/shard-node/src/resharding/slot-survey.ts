@@ -3,8 +3,9 @@ import type { Clock } from '@kiwi/kernel';
 import { measureSlots, prefetchSlots, slotBytes } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { SlotRange } from '@kiwi/sharding';
-import type { SlotsSize, Survey, SurveyRequest } from '../control/resharding-messages.ts';
 import { keyWeightBytes, weightOf } from '../moving/move-pause.ts';
+import type { SlotsSize } from '../moving/move-pause.ts';
+import type { Survey, SurveyRequest } from './resharding-calls.ts';
 
 /** Clients wait for one step. */
 const stepKeysMax = 8_192;

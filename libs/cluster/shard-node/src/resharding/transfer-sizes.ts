@@ -1,6 +1,6 @@
 import { allShards, slotCountOf } from '@kiwi/sharding';
 import type { ReshardTransfer, Transfer } from '@kiwi/sharding';
-import type { Survey, SurveyRequest } from '../control/resharding-messages.ts';
+import type { Survey, SurveyRequest } from './resharding-calls.ts';
 
 /** Asks the leader of a shard. */
 export type Surveyor = (shard: number, request: SurveyRequest) => Promise<Survey>;

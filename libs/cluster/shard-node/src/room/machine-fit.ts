@@ -2,9 +2,11 @@ import { capacityOf, misfitOf, restartMisfitOf } from '@kiwi/memory';
 import type { Footprint, Layout, MachineSize } from '@kiwi/memory';
 import { isAsFounded, machinesOf, plannedMoves, processCountOf, votersOf } from '@kiwi/sharding';
 import type { ClusterMap, Machine } from '@kiwi/sharding';
+import { describe } from '../describe.ts';
 import type { ShardPeers } from '../shard-peers.ts';
+import { measureRoom } from './member-room.ts';
 
-// A process that does not answer, or runs an earlier release, names no size and causes no refusal.
+// A process that does not answer names no size and causes no refusal.
 
 const look = { bytes: 0 };
 /** A machine that asks to join must get its answer although another one is down. */
@@ -75,13 +77,11 @@ function layoutOf(
 }
 
 function footprintsOf(peers: ShardPeers): Promise<(Footprint | undefined)[]> {
-  const ask = async (shard: number) =>
-    (await peers.callLeader(shard, 'measureRoom', look)).footprint;
+  const ask = async (shard: number) => (await peers.callLeader(shard, measureRoom, look)).footprint;
   return Promise.all(peers.map.shards.map((_, shard) => ask(shard).catch(() => undefined)));
 }
 
 function sizeOf(peers: ShardPeers, machine: number): Promise<MachineSize | undefined> {
-  const ask = async () =>
-    (await peers.call(peers.addressOf(machine, 0), 'describe', null, answerMs)).size;
-  return ask().catch(() => undefined);
+  const asked = peers.call({ machine, shard: 0 }, describe, null, answerMs);
+  return asked.then(({ size }) => size).catch(() => undefined);
 }

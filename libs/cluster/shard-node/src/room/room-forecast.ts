@@ -2,7 +2,7 @@ import { sumOf } from '@kiwi/kernel';
 import { recentLogBytes } from '@kiwi/memory';
 import { foundersFor, machineOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
-import type { MemberRoom } from '../control/room-messages.ts';
+import type { MemberRoom } from './member-room.ts';
 import { lack, processName } from './shortage.ts';
 
 /** Keys that one shard will give to another, with about the memory that they take. */
@@ -78,7 +78,7 @@ export async function forecastRoom(
     // Even keys that stay on their machine need room to move, and fill the log of a new shard.
     const logOf = (shard: number) =>
       map.shards[shard] ? 0 : Math.min(gainOf(shard), recentLogBytes);
-    const bytes = sumOf(shards.map((one) => gainOf(one) + logOf(one))) + (room.headroomBytes ?? 1);
+    const bytes = sumOf(shards.map((one) => gainOf(one) + logOf(one))) + room.headroomBytes;
     if (!room.isOnDisk) note(lack(who, 'memory', room.machineBytes, bytes), room.evicts);
     // Each shard keeps room on the shared disk for its own data, so the fullest one counts.
     const spare = members.filter(isHere).map((one) => one.room.diskBytes ?? Infinity);

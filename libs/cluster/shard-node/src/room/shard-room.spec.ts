@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { MemberRoom } from '../control/room-messages.ts';
+import type { MemberRoom } from './member-room.ts';
 import { foundedMap, VirtualMachines } from '../testing/virtual-machines.ts';
 import { forecastRoom } from './room-forecast.ts';
 import { ShardRoom } from './shard-room.ts';
@@ -7,7 +7,8 @@ import { ShardRoom } from './shard-room.ts';
 const roomy: MemberRoom = {
   ...{ shareBytes: 1000, processBytes: 1000, machineBytes: 1000, heapBytes: 1000 },
   ...{ allowedBytes: null, diskBytes: 2000, dataBytes: 800, heapDataBytes: 0 },
-  ...{ isOnDisk: false, evicts: false, hasFairShare: false },
+  ...{ isOnDisk: false, evicts: false, hasFairShare: false, headroomBytes: 1 },
+  footprint: { baseBytes: 0, keyBytes: 0, residentBytes: 0, heapBytes: 0 },
 };
 
 /** Machine 1 asks. Machine 2 has the given room, and machine 3 is down unless it has one too. */

@@ -1,10 +1,11 @@
 import type { Clock } from '@kiwi/kernel';
 import { footprintOf, reserveShare, wholeBytes } from '@kiwi/memory';
 import { machineOf } from '@kiwi/sharding';
-import type { MemberRoom } from '../control/room-messages.ts';
+import type { MemberRoom } from './member-room.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { MachineMemory, MemoryUser } from './machine-memory.ts';
+import { measureRoom } from './member-room.ts';
 import { askAll, forecastRoom } from './room-forecast.ts';
 import type { Member, RoomForecast, SizedTransfer } from './room-forecast.ts';
 import { processName, shortageOf } from './shortage.ts';
@@ -16,7 +17,7 @@ const answerMs = 500;
 /** A shard that has filled this much of its fair share will not get much more. */
 const fairShareMin = 0.9;
 
-type Peers = Pick<ShardPeers, 'own' | 'map' | 'addressOf' | 'call'>;
+type Peers = Pick<ShardPeers, 'own' | 'map' | 'serve' | 'call'>;
 
 /** Finds out whether shards have room for the keys that are to come. */
 export class ShardRoom {
@@ -39,6 +40,7 @@ export class ShardRoom {
     this.#peers = peers;
     this.#clock = clock;
     this.#ownRoom = ownRoom;
+    peers.serve(measureRoom, ({ bytes }) => ownRoom(bytes));
   }
 
   /**
@@ -80,7 +82,7 @@ export class ShardRoom {
   async #ask(machine: number, shard: number, bytes: number, timeoutMs?: number) {
     const peers = this.#peers;
     if (machine === peers.own.id && shard === this.#index) return this.#ownRoom(bytes);
-    return peers.call(peers.addressOf(machine, shard), 'measureRoom', { bytes }, timeoutMs);
+    return peers.call({ machine, shard }, measureRoom, { bytes }, timeoutMs);
   }
 }
 

@@ -1,5 +1,5 @@
 import { humanBytes } from '@kiwi/redis-server';
-import type { MemberRoom } from '../control/room-messages.ts';
+import type { MemberRoom } from './member-room.ts';
 
 const onDisk = 'keep the data on disk with storage.memory_bytes';
 const limits = {

@@ -50,10 +50,15 @@ export class VirtualMachines {
       if (handler === undefined) throw new Error(`${to.host} did not answer in time`);
       return copyOf(await handler(method, copyOf(request)));
     };
-    const peers = new ShardPeers(parseConfig({ env: {}, argv }), map, {
-      call,
-      hasFailed: (to) => this.failedHosts.has(to.host),
-    });
+    const peers = new ShardPeers(
+      parseConfig({ env: {}, argv }),
+      map,
+      {
+        call,
+        hasFailed: (to) => this.failedHosts.has(to.host),
+      },
+      0,
+    );
     this.hosts.set(host, (_, request) => peers.merge(request as ClusterMap));
     return peers;
   }

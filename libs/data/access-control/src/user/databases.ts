@@ -1,5 +1,4 @@
 import { RuleError } from './rule-error.ts';
-import { selectorRules } from './words.ts';
 
 const indexMax = 2 ** 31 - 1;
 
@@ -48,12 +47,6 @@ export class Databases {
   rules(): readonly string[] {
     return this.isAll ? [] : [this.describe()];
   }
-}
-
-/** Whether valid rules, with their selectors joined, include one about databases. */
-export function namesDatabases(rules: readonly string[]): boolean {
-  const words = rules.flatMap((rule) => (rule.startsWith('(') ? selectorRules(rule) : rule));
-  return words.some((word) => Databases.ofRule(word) !== null);
 }
 
 function indexOf(text: string): number {

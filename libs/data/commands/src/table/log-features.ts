@@ -55,5 +55,8 @@ export function isLogFeature(name: unknown): name is LogFeature {
   return logFeatures.includes(name as LogFeature);
 }
 
-/** Every release with shards supports these. So a member of a shard need not announce them. */
-export const logFeaturesOfShards = logFeatures.slice(0, logFeatures.indexOf('following') + 1);
+/**
+ * The features of this release, which a manual upgrade holds. Every peer supports the others,
+ * because older ones are refused. Each release begins this list anew.
+ */
+export const newLogFeatures: readonly LogFeature[] = ['seventhRevision'];

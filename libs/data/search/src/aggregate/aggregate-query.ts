@@ -45,7 +45,6 @@ const pageRowsDefault = 1000;
  */
 export class AggregateQuery implements Query {
   readonly dialect: number;
-  readonly isRevised: boolean;
   readonly timeoutMs: number | null;
   readonly cursor: CursorOptions | null = null;
   readonly #selection: Selection;
@@ -76,7 +75,6 @@ export class AggregateQuery implements Query {
     if (addsScores) hitCells.push({ cell: scope.addKnown('__score'), of: (hit) => hit.score });
     hitCells.push(query.knn === null ? { cell: rankCell, of: () => 0 } : distanceCell(rankCell, 0));
     const plan = planOf(steps, scope, this.cursor !== null);
-    this.isRevised = scope.isRevised;
     this.dialect = options.dialect;
     this.timeoutMs = options.timeoutMs;
     this.#plan = plan;

@@ -91,7 +91,6 @@ class PlanBuilder {
         if (beforeGroup.includes('sort')) {
           throw new CommandError('ERR SORTBY comes twice: name all properties in one SORTBY');
         }
-        this.#documents.isRevised ||= step.max !== null && isMaxReplaced(later);
         return this.#sort(
           isMaxReplaced(later) ? { ...step, max: null } : step,
           beforeGroup.includes('limit'),

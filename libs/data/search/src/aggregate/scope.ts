@@ -1,6 +1,6 @@
 import { CommandError } from '@kiwi/commands';
 import { NameMap } from '@kiwi/datatypes';
-import { fieldNamed, wasFolded } from '../definition/index-definition.ts';
+import { fieldNamed } from '../definition/index-definition.ts';
 import type { Field, IndexDefinition } from '../definition/index-definition.ts';
 import { columnsMax } from '../limits.ts';
 import type { NamedField } from '../queries/query-arguments.ts';
@@ -67,8 +67,6 @@ export interface FieldLoad extends Load {
 /** The scope before the first GROUPBY, in which rows are documents. */
 export class DocumentScope extends Scope {
   readonly loads: FieldLoad[] = [];
-  /** See `Query.isRevised`. */
-  isRevised = false;
   /** The cells that steps have asked for. */
   readonly usedCells = new Set<number>();
   /** Properties that come without a document. */
@@ -125,7 +123,6 @@ export class DocumentScope extends Scope {
     if (isHash || this.#dialect < 3) return;
     const arrayCell = this.newCell();
     const source = sourceOf(definition, identifier, { ...reading, dialect: this.#dialect });
-    this.isRevised = true;
     this.arrayCells.set(cell, arrayCell);
     this.loads.push({ cell: arrayCell, source, indexed: null });
   }
@@ -151,7 +148,6 @@ export class DocumentScope extends Scope {
     if (field.type === 'VECTOR' || (this.#definition.keyType === 'JSON' && !isInIndex)) {
       return this.load({ identifier: name, alias: null });
     }
-    this.isRevised ||= wasFolded(this.#definition, field);
     this.#sortKeyNames.add(name);
     this.loads.push({
       cell: this.add(name, true),

@@ -130,9 +130,3 @@ export function coversKey(definition: IndexDefinition, key: string): boolean {
 export function stopWordsOf(definition: IndexDefinition): ReadonlySet<string> {
   return definition.stopWords ?? defaultStopWords;
 }
-
-/** Whether Kiwi 1.1 may have the sort keys of this field in small letters, unlike this release. */
-export function wasFolded({ keyType }: IndexDefinition, field: Field): boolean {
-  const hasCase = field.type === 'TEXT' || (field.type === 'TAG' && !field.isCaseSensitive);
-  return keyType === 'JSON' && field.isSortable && hasCase;
-}

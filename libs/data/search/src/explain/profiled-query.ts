@@ -1,4 +1,3 @@
-import { CommandError, notEveryMember } from '@kiwi/commands';
 import { formatDouble } from '@kiwi/datatypes';
 import type { Steps } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -28,10 +27,6 @@ export class ProfiledQuery implements Query {
     this.#parsingMs = now() - startMs;
     this.#now = now;
     if (this.#query.cursor !== null) throw unsupported('WITHCURSOR in FT.PROFILE');
-  }
-
-  get isRevised(): boolean {
-    return this.#query.isRevised;
   }
 
   get dialect(): number {
@@ -69,8 +64,6 @@ export class ProfiledQuery implements Query {
   }
 
   *finish(results: readonly ShardResult[], host: FinishingHost = {}): Steps<Answer> {
-    // A shard of Kiwi 1.1 runs the plain query.
-    if (!results.every((result) => 'profile' in result)) throw new CommandError(notEveryMember);
     const parts = results as readonly ProfiledResult[];
     const merging = new Profiler(this.#now);
     const answer = yield* merging.run(

@@ -36,7 +36,6 @@ const defaultLimit: Step = { kind: 'limit', offset: 0, count: 10 };
 /** FT.HYBRID. It fuses the best hits of two lists, and the pipeline gets the best rows first. */
 export class HybridQuery implements Query {
   readonly dialect = 2;
-  readonly isRevised: boolean;
   readonly cursor = null;
   readonly #request: HybridRequest;
   readonly #plan: Plan;
@@ -61,7 +60,6 @@ export class HybridQuery implements Query {
     const plan = planOf(hasLimit ? steps : [...steps, defaultLimit], scope, false);
     const loads = [...plan.earlyLoads, ...plan.lateLoads];
     this.#request = request;
-    this.isRevised = scope.isRevised;
     this.#plan = plan;
     this.#rowPlan = { width: scope.width, hitCells: [], loads };
   }

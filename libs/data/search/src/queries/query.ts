@@ -14,8 +14,6 @@ export interface Query {
   /** TIMEOUT in milliseconds, or null. 0 means that the client sets no limit. */
   readonly timeoutMs: number | null;
   readonly dialect: number;
-  /** Whether Kiwi 1.1 builds other rows for it, so that results of both releases must not merge. */
-  readonly isRevised: boolean;
   /** WITHCURSOR, or null. */
   readonly cursor: CursorOptions | null;
   /** Whether scores depend on the documents of other shards. */

@@ -1,8 +1,7 @@
 import { formatDouble } from '@kiwi/datatypes';
 import type { Steps } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { wasFolded } from '../definition/index-definition.ts';
-import type { Field, IndexDefinition } from '../definition/index-definition.ts';
+import type { IndexDefinition } from '../definition/index-definition.ts';
 import type { SortKey } from '../documents/document.ts';
 import { Budget, checkRowCount } from '../queries/budget.ts';
 import type { Answer, Host, Query, ShardContent, ShardResult } from '../queries/query.ts';
@@ -35,16 +34,12 @@ interface SearchResult extends PartialResult<LoadedHit> {
 /** FT.SEARCH. */
 export class SearchQuery implements Query {
   readonly cursor = null;
-  readonly isRevised: boolean;
   readonly #request: SearchRequest;
   readonly #fields: ReturnedFields;
 
   constructor(definition: IndexDefinition, args: readonly string[]) {
     this.#request = parseSearch(definition, args);
     this.#fields = returnedFieldsOf(definition, this.#request);
-    const { order } = this.#request.selection;
-    this.isRevised =
-      order.by === 'field' && wasFolded(definition, definition.fields[order.field] as Field);
   }
 
   get dialect(): number {

@@ -18,7 +18,9 @@ let move: Generator<string, void, undefined>;
 let turnedBack: number;
 
 function upTo(step: string): void {
-  while (move.next().value !== step);
+  for (let next = move.next(); next.value !== step; next = move.next()) {
+    if (next.done) throw new Error(`The move has ended before ${step}.`);
+  }
 }
 
 const name = () => ({ from: 0, number: source.slots.outgoing?.number ?? 0 });

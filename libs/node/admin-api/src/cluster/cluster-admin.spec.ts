@@ -45,7 +45,11 @@ describe('ClusterAdmin', () => {
     for (const request of [add(2, address), change({ addVoters: [{ nodeId: 2, address }] })]) {
       await expect(cluster.node('1').execute(request)).rejects.toThrow('an earlier release');
     }
-    cluster.identities.set(address, { nodeId: 2, members: [], logFeatures: ['later', 'clock'] });
+    cluster.identities.set(address, {
+      nodeId: 2,
+      members: [],
+      logFeatures: ['later', 'sixthRevision', 'clock'],
+    });
     await cluster.node('1').execute(add(2, address));
     expect(cluster.calls).toEqual(['1: add 2 for promotion']);
   });

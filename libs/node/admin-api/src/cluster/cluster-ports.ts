@@ -69,17 +69,16 @@ export interface NodeIdentity {
   }[];
   /** The last entry that it knows to be committed. */
   readonly committed?: { readonly index: number; readonly term: number } | null;
-  /** The log features that its release supports. Earlier releases report none. */
+  /** The log features that its release supports. */
   readonly logFeatures?: readonly string[];
-  /** The id of its cluster. Earlier releases and new nodes report none. */
+  /** The id of its cluster. New nodes report none. */
   readonly clusterId?: string;
-  /** Whether it would send its checkpoint to a damaged member. Earlier releases do not. */
+  /** Whether it would send its checkpoint to a damaged member. */
   readonly offersCheckpoint?: boolean;
-  /** Whether its disk is nearly full or fails. Earlier releases do not tell. */
+  /** Whether its disk is nearly full or fails. */
   readonly lacksSpace?: boolean;
-  /** Earlier releases do not tell. */
   readonly size?: MachineSize | null;
-  /** The id of its data directory. Earlier releases report 0. */
+  /** The id of its data directory. Kiwi 1.2 reports 0. */
   readonly directoryId?: number;
   /** Whether its cluster rebuilds a member that starts with an empty directory. */
   readonly recordsDirectories?: boolean;

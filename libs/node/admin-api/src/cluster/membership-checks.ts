@@ -1,3 +1,4 @@
+import { objectionToRelease } from '@kiwi/rpc';
 import { ClusterError } from './cluster-error.ts';
 import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.ts';
 import type { ClusterRequest, NewMember } from './cluster-request.ts';
@@ -91,6 +92,9 @@ export function checkRelease(
   enabledFeatures: readonly string[],
   address: string,
 ): void {
+  const objection = objectionToRelease({ logFeatures });
+  if (objection !== null)
+    throw new ClusterError('wrong_node', `the node at ${address} ${objection}`);
   if (enabledFeatures.every((feature) => logFeatures.includes(feature))) return;
   const text = `the node at ${address} runs an earlier release of Kiwi, which cannot apply the log of this cluster; upgrade it first`;
   throw new ClusterError('wrong_node', text);

@@ -32,6 +32,7 @@ export interface NodeStatus {
   readonly waiting?: string;
   readonly other_cluster?: readonly number[];
   readonly bootstraps_alone?: boolean;
+  readonly upgrade_held_since_ms?: number;
   readonly differences?: readonly Difference[];
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   readonly disk_shortage?: string;

@@ -1,53 +1,12 @@
-import { differencesOf, isAlive, rebuildOf } from './cluster-view.ts';
+import { differencesOf, rebuildOf } from './cluster-view.ts';
 import type { ClusterView, Members, MemberView } from './cluster-view.ts';
-import { nameOf } from './finding.ts';
+import { nameOf, namesOf, warning } from './finding.ts';
 import type { Finding } from './finding.ts';
 import { lostQuorumFinding } from './rebuild-rules.ts';
 
 /** Whether the members can agree, also after the next failure. */
 export function consensusFindings(view: ClusterView): (Finding | null)[] {
-  return [
-    lostQuorumFinding(view) ?? majorityFinding(view),
-    votersFinding(view),
-    releaseFinding(view),
-  ];
-}
-
-function majorityFinding({ status, members }: ClusterView): Finding | null {
-  const voters = members.filter(({ member }) => member.role === 'voter');
-  const alive = voters.filter(isAlive);
-  const needed = Math.floor(voters.length / 2) + 1;
-  if (alive.length < needed) {
-    return {
-      code: 'no_majority',
-      severity: 'critical',
-      what: `Only ${alive.length} of ${voters.length} voters can be reached, and a quorum needs ${needed}.`,
-      why: 'The cluster accepts no writes.',
-      advice:
-        'Start the missing members with their data. If their addresses have changed, put another ' +
-        "member's new address in their cluster.join or cluster.members.",
-    };
-  }
-  if (status.leader_id === null) {
-    return {
-      code: 'no_leader',
-      severity: 'critical',
-      what: 'The cluster has no leader.',
-      why: 'It accepts no writes.',
-      advice:
-        'An election takes a few seconds. If this persists, check the network between members.',
-    };
-  }
-  if (voters.length > 2 && alive.length === needed) {
-    return {
-      code: 'no_spare_member',
-      severity: 'warning',
-      what: `${alive.length} of ${voters.length} voters are reachable.`,
-      why: 'If one more fails, the cluster loses its quorum.',
-      advice: 'Start the missing members, or remove and replace them.',
-    };
-  }
-  return null;
+  return [lostQuorumFinding(view), votersFinding(view), releaseFinding(view)];
 }
 
 function votersFinding(view: ClusterView): Finding | null {
@@ -63,7 +22,9 @@ function votersFinding(view: ClusterView): Finding | null {
       severity: 'warning',
       what: 'The cluster has one voter.',
       why: 'It cannot tolerate any failure.',
-      advice: 'Add two members: kiwi add <host:port>.',
+      advice: status.shard
+        ? 'Use three machines, and cluster.replicas = 3.'
+        : 'Add two members: kiwi add <host:port>.',
     };
   }
   if (voters % 2 === 1) return null;
@@ -86,6 +47,21 @@ function releaseFinding({ members }: ClusterView): Finding | null {
     why: 'New features stay disabled until all members are upgraded.',
     advice: 'Complete the upgrade.',
   };
+}
+
+const heldMsMax = 7 * 24 * 3_600_000;
+
+export function heldUpgradeFinding({ members }: Members, nowMs: number): Finding | null {
+  const late = members.filter(
+    ({ status }) => nowMs - (status?.upgrade_held_since_ms ?? nowMs) > heldMsMax,
+  );
+  if (late.length === 0) return null;
+  return warning(
+    'upgrade_not_finalized',
+    `${namesOf(late)} began an upgrade over a week ago, and it is not finalized.`,
+    'The features and fixes that change the log stay disabled.',
+    'Run "kiwi upgrade --finalize", or roll back. See docs/operating/upgrades.md.',
+  );
 }
 
 const steps = 'See "A member that differs" in docs/operating/recovery.md.';

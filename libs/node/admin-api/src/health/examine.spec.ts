@@ -2,7 +2,8 @@ import { describe, expect, it } from '@jest/globals';
 import type { Member, NodeStatus } from './answers.ts';
 import { lagOf } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
-import { examine, examineMember } from './examine.ts';
+import { examine } from './examine.ts';
+import { clusterHealth, examineMember } from './group-health.ts';
 
 interface Change {
   readonly isSilent?: boolean;
@@ -64,8 +65,9 @@ const expiry = (days: number) => ({
   kiwi_certificate_expiry_timestamp_seconds: nowMs / 1000 + days * 86_400,
 });
 
+const findingsOf = (view: ClusterView, atMs: number) => examine(clusterHealth(view, atMs));
 const codesOf = (view: ClusterView): readonly string[] =>
-  examine(view, nowMs).map(({ code }) => code);
+  findingsOf(view, nowMs).map(({ code }) => code);
 
 describe('a member by itself', () => {
   it('finds what the doctor finds about it', () => {
@@ -74,7 +76,7 @@ describe('a member by itself', () => {
     expect(codesOf(view)).toEqual(['certificate_expired', 'disk_damaged', 'disk_slow']);
     expect(view.members.map((one) => examineMember(one, nowMs))).toEqual([
       [],
-      examine(view, nowMs),
+      findingsOf(view, nowMs),
       [],
     ]);
   });
@@ -89,15 +91,15 @@ describe('a member by itself', () => {
 
 describe('kiwi doctor', () => {
   it('finds nothing in a healthy cluster', () => {
-    expect(examine(cluster(3), nowMs)).toEqual([]);
-    expect(examine(cluster(1, {}, { mode: 'standalone' }), nowMs)).toEqual([]);
+    expect(findingsOf(cluster(3), nowMs)).toEqual([]);
+    expect(findingsOf(cluster(1, {}, { mode: 'standalone' }), nowMs)).toEqual([]);
   });
 
   it('finds checkpoints that keep failing, with the cause, but not a single failure', () => {
     const failing = (count: number) =>
       cluster(3, { 2: { status: { checkpoint_failures: { count, error: 'EIO' } } } });
-    expect(examine(failing(2), nowMs)).toEqual([]);
-    expect(examine(failing(3), nowMs)).toMatchObject([
+    expect(findingsOf(failing(2), nowMs)).toEqual([]);
+    expect(findingsOf(failing(3), nowMs)).toMatchObject([
       { code: 'checkpoints_fail', severity: 'critical', what: expect.stringContaining('EIO') },
     ]);
   });
@@ -130,17 +132,17 @@ describe('kiwi doctor', () => {
     const seen = (node_id: number, is_outvoted: boolean) => ({
       status: { differences: [{ node_id, area: 'slot 12', is_outvoted }] },
     });
-    const findings = examine(cluster(3, { 1: seen(3, false), 2: seen(3, true) }), nowMs);
+    const findings = findingsOf(cluster(3, { 1: seen(3, false), 2: seen(3, true) }), nowMs);
     expect(findings.map(({ severity, what }) => [severity, what])).toEqual([
       ['critical', 'Member 3 (a:3) has diverged from the majority in slot 12.'],
     ]);
-    expect(examine(cluster(3, { 1: seen(2, false) }), nowMs)[0]?.why).toMatch(/no majority/);
+    expect(findingsOf(cluster(3, { 1: seen(2, false) }), nowMs)[0]?.why).toMatch(/no majority/);
   });
 
   it('names the loss of the majority first', () => {
     const view = cluster(3, { 2: { isSilent: true }, 3: { isSilent: true } }, { leader_id: null });
     expect(codesOf(view)).toEqual(['no_majority', 'member_silent', 'member_silent']);
-    expect(examine(view, nowMs)[0]?.what).toMatch(
+    expect(findingsOf(view, nowMs)[0]?.what).toMatch(
       /Only 1 of 3 voters can be reached, and a quorum needs 2/,
     );
   });
@@ -210,8 +212,8 @@ describe('kiwi doctor', () => {
 
   it('warns when the next failure would stop the cluster', () => {
     expect(codesOf(cluster(3, { 3: { isSilent: true } }))).toEqual([
-      'no_spare_member',
       'member_silent',
+      'no_spare_member',
     ]);
     expect(codesOf(cluster(5, { 3: { isSilent: true } }))).toEqual(['member_silent']);
   });
@@ -223,7 +225,7 @@ it('names a search index that has failed on a member', () => {
     { ...sizes, name: 'fine', state: 'ready', fault: null },
     { ...sizes, name: 'users', state: 'failed', fault: 'no memory' },
   ];
-  const findings = examine(cluster(3, { 2: { status: { indexes } } }), 0);
+  const findings = findingsOf(cluster(3, { 2: { status: { indexes } } }), 0);
   expect(findings.filter(({ code }) => code === 'index_failed')).toMatchObject([
     {
       what: 'Member 2 (a:2) cannot serve the search index users.',
@@ -234,7 +236,7 @@ it('names a search index that has failed on a member', () => {
 
 it('recommends turning cluster discovery off while a library detects a cluster', () => {
   const findings = (count: number) =>
-    examine(cluster(3, { 2: { metrics: { kiwi_cluster_detecting_clients: count } } }), nowMs);
+    findingsOf(cluster(3, { 2: { metrics: { kiwi_cluster_detecting_clients: count } } }), nowMs);
   expect(findings(0)).toEqual([]);
   expect(findings(1)).toMatchObject([
     { code: 'cluster_detected', advice: expect.stringContaining('server.cluster_discovery') },
@@ -248,13 +250,13 @@ describe('lost data directories', () => {
   it('name the member that is being rebuilt, and do not ask for another voter', () => {
     const rebuild = { reason: 'old_copy', obstacle: null };
     const view = cluster(3, { 2: { member: { role: 'learner' }, status: { rebuild } } });
-    expect(examine(view, nowMs).map(({ what }) => what)).toEqual([
+    expect(findingsOf(view, nowMs).map(({ what }) => what)).toEqual([
       'Member 2 (a:2) is being rebuilt, because its data directory was an old copy.',
     ]);
   });
 
   it('name the member for which the others wait', () => {
-    const [first] = examine(cluster(3, { 1: { isSilent: true }, 2: empty }, noLeader), nowMs);
+    const [first] = findingsOf(cluster(3, { 1: { isSilent: true }, 2: empty }, noLeader), nowMs);
     expect(first).toMatchObject({ code: 'no_majority', advice: expect.stringMatching(/member 1/) });
   });
 
@@ -262,7 +264,7 @@ describe('lost data directories', () => {
     const longer = { status: { last_term: 2, last_index: 90 } };
     const later = { status: { last_term: 3, last_index: 80 } };
     const view = cluster(5, { 1: longer, 2: later, 3: empty, 4: empty, 5: empty }, noLeader);
-    const [first] = examine(view, nowMs);
+    const [first] = findingsOf(view, nowMs);
     expect(first).toMatchObject({ code: 'quorum_lost', why: expect.stringMatching(/^Member 2 /) });
   });
 
@@ -270,4 +272,14 @@ describe('lost data directories', () => {
     const view = cluster(3, { 1: empty, 2: empty, 3: { isSilent: true } }, noLeader);
     expect(codesOf(view)).not.toContain('quorum_lost');
   });
+});
+
+it('warns of an upgrade that has not been finalized for a week', () => {
+  const heldFor = (days: number) =>
+    findingsOf(
+      cluster(3, { 2: { status: { upgrade_held_since_ms: nowMs - days * 86_400_000 } } }),
+      nowMs,
+    );
+  expect(heldFor(6)).toEqual([]);
+  expect(heldFor(8)).toMatchObject([{ code: 'upgrade_not_finalized' }]);
 });

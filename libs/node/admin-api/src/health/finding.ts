@@ -24,3 +24,9 @@ export function namesOf(members: readonly MemberView[]): string {
 export function warning(code: string, what: string, why: string, advice: string): Finding {
   return { code, severity: 'warning', what, why, advice };
 }
+
+export function bySeverity(findings: readonly (Finding | null)[]): Finding[] {
+  return findings
+    .filter((one) => one !== null)
+    .sort((a, b) => a.severity.localeCompare(b.severity));
+}

@@ -12,6 +12,9 @@ export {
   storageStateOf,
 } from './cluster-view.ts';
 export type { BackupState, ClusterView, MemberView, StorageState } from './cluster-view.ts';
-export { examine, examineMember } from './examine.ts';
+export { examine, quorumOf } from './examine.ts';
+export type { GroupHealth } from './examine.ts';
+export { bySeverity, warning } from './finding.ts';
 export type { Finding } from './finding.ts';
+export { clusterHealth, examineMember, groupHealth } from './group-health.ts';
 export { causeOf } from './rebuild-rules.ts';

@@ -17,7 +17,9 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
     findings.push({ code, severity: 'warning', what: `${nameOf(one)} ${what}`, why, advice });
   };
   if (!hasAnswered(one)) {
-    warnOfSilence(one, warn);
+    const advice = "Run kiwi doctor on a member's host, or allow HTTP connections from this host.";
+    const why = 'The leader can reach it, but it cannot be checked from here.';
+    if (isAlive(one)) warn('member_out_of_reach', 'is unreachable from this host.', why, advice);
     return findings;
   }
   const { readiness } = one;
@@ -63,18 +65,6 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
     warn(code, what(Math.round((100 * part) / whole)), why, advice);
   }
   return findings;
-}
-
-function warnOfSilence(one: MemberView, warn: Warn): void {
-  if (isAlive(one)) {
-    const advice = "Run kiwi doctor on a member's host, or allow HTTP connections from this host.";
-    const why = 'The leader can reach it, but it cannot be checked from here.';
-    warn('member_out_of_reach', 'is unreachable from this host.', why, advice);
-    return;
-  }
-  const advice =
-    'Start it, also if its disk is new. If its host is lost, remove it and add a member.';
-  warn('member_silent', 'is unreachable.', 'The cluster tolerates fewer failures.', advice);
 }
 
 /** Large values and collections fill the heap before the rest of the memory. */

@@ -70,7 +70,9 @@ export class FakeCluster implements RemoteNodes {
   identify(address: string): Promise<NodeIdentity> {
     const identity = this.identities.get(address);
     const error = new ClusterError('unreachable', `no Kiwi node answers at ${address}`);
-    return identity === undefined ? Promise.reject(error) : Promise.resolve(identity);
+    return identity === undefined
+      ? Promise.reject(error)
+      : Promise.resolve({ logFeatures: ['sixthRevision'], ...identity });
   }
 
   execute(address: string, request: ClusterRequest): Promise<ClusterAnswer> {

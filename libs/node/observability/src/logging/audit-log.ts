@@ -59,6 +59,7 @@ export interface AuditEvents {
     readonly allowsPause: boolean;
   };
   readonly resharding_stopped: ShardChange & { readonly client: string };
+  readonly upgrade_finalizing: { readonly client: string; readonly release: string };
   readonly resharding_finished: ShardChange & {
     readonly keys: number;
     readonly durationMs: number;

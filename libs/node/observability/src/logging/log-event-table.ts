@@ -26,6 +26,7 @@ export const auditEvents = {
       'A `client` has begun to change the number of shards `from` one `to` another. The leader of shard 0 records it.',
     resharding_stopped: 'A `client` has stopped that change. The slots stay where they are.',
     resharding_finished: 'That change is complete, and the emptied shards are retired.',
+    upgrade_finalizing: 'A `client` has asked to finalize the upgrade to a `release`.',
     client_killed: 'CLIENT KILL of the client `by` has closed a connection.',
     config_changed: 'A client set a parameter with CONFIG SET. Secrets appear as `***`.',
   },
@@ -112,6 +113,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       busy_signs_failed:
         'The thread that reports slow commands to the other members has ended. Until a restart, a slow command can cause an election.',
       listener_failed: 'The port for other members cannot be opened.',
+      peer_release_refused:
+        'A `peer` runs a release that is too old, so this node exchanges no Raft messages with it. Upgrade one release at a time.',
     },
     warn: {
       lookup_slow: 'The look-up of a name takes more than a second. Dials use its last address.',
@@ -123,8 +126,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'A member sent a kind of message that this release does not know. It was dropped.',
     },
     info: {
-      peer_connected:
-        'The connection to another member is open. It uses gRPC unless `direct` is true.',
+      peer_connected: 'The connection to another member is open.',
       peer_not_connected:
         'The connection to another member could not be opened. The node tries again.',
       lookup_recovered: 'A name that was slow or failed resolves quickly again.',

@@ -9,7 +9,6 @@ const backupTimeoutMs = 24 * 3_600_000;
 interface MadeBackup {
   readonly target: string;
   readonly index: number;
-  /** Earlier releases do not say. */
   readonly lostFiles?: number;
 }
 

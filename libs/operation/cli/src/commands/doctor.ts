@@ -1,4 +1,4 @@
-import { examine } from '@kiwi/admin-api/health';
+import { clusterHealth, examine } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
 import { viewCluster } from '../cluster-view.ts';
 import type { Print } from '../output.ts';
@@ -17,7 +17,7 @@ export async function runDoctor(target: Target, print: Print): Promise<number> {
   const sharded = await findShards(target);
   const findings =
     sharded === null
-      ? examine(await viewCluster(target), Date.now())
+      ? examine(clusterHealth(await viewCluster(target), Date.now()))
       : examineShards(await reportOf(sharded), Date.now());
   print(findings, () =>
     findings.length === 0 ? 'Nothing is wrong.' : findings.map(describe).join('\n\n'),

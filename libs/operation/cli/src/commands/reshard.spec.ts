@@ -105,7 +105,7 @@ describe('kiwi reshard', () => {
       isUnbalanced: true,
     });
     expect(requests[0]).toBe(
-      '1 POST {"shards":2,"dry_run":false,"force":true,"allow_pause":false}',
+      '1 POST {"shards":2,"dry_run":false,"force":true,"allow_pause":false,"allow_divided":false}',
     );
     expect(stderr.split('\n')).toEqual([
       'The change from 1 to 2 shards moves 8192 slots with 500 keys (1.0 MiB).',

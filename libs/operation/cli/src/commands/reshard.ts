@@ -47,9 +47,8 @@ export function orderOf(shards: string | undefined, flags: ReshardFlags): Order 
       `"${shards}" is no number of shards. Use a whole number from 1 to ${shardsMax}.`,
     );
   }
-  const request = { shards: Number(shards), dry_run: dryRun, force, allow_pause: allowPause };
-  // Release 1.1 refuses a field that it does not know.
-  return flags.allowDivided === true ? { ...request, allow_divided: true } : request;
+  const consents = { force, allow_pause: allowPause, allow_divided: flags.allowDivided === true };
+  return { shards: Number(shards), dry_run: dryRun, ...consents };
 }
 
 /** Executes `kiwi reshard`, and returns its exit code. The cluster itself conducts the change. */

@@ -19,7 +19,7 @@ import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
 import type { Print } from '../output.ts';
 import { askProgress } from '../reshard/reshard-client.ts';
-import { findShards, machineTable, rangesOf, rangesText } from '../shards/shard-layout.ts';
+import { findShards, machineTable, rangesText } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
 import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
@@ -52,7 +52,7 @@ async function showShards(cluster: ShardedCluster, print: Print): Promise<void> 
   const groups = layout.shards.map(({ shard }) => views[shard]?.group ?? null);
   const shards = groups.map((group) => group && statusJson(group, backupStateOf(group)));
   const sections = layout.shards.map((one) => {
-    const title = `Shard ${one.shard}, ${rangesText(rangesOf(one))}`;
+    const title = `Shard ${one.shard}, ${rangesText(one.ranges)}`;
     const view = groups[one.shard];
     if (!view) return `${title}: no voter answers`;
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;

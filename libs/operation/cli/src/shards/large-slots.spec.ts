@@ -27,8 +27,12 @@ async function examine(keys: number, reply: unknown) {
   }));
   const members = [{ machine: 1, role: 'voter' }];
   const layout = {
-    ...{ replicas: 1, machines: [{ id: 1, address, zone: '', is_leaving: false }], moves: [] },
-    shards: shares.map(({ shard, ranges }) => ({ shard, ranges, slots: null, leader: 1, members })),
+    ...{
+      replicas: 1,
+      machines: [{ id: 1, address, zone: '', is_leaving: false, processes: 2 }],
+      moves: [],
+    },
+    shards: shares.map(({ shard, ranges }) => ({ shard, ranges, leader: 1, members })),
   };
   const views = shares.map(() => ({ group: null, processes: [] }));
   const status = { address, shard: { index: 0, count: 2, machine: 1 } } as NodeStatus;

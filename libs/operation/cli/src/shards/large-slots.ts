@@ -5,7 +5,7 @@ import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { sizeText } from '../output.ts';
 import { isUneven } from './change-text.ts';
-import { findVoter, rangesOf, targetsOf } from './shard-layout.ts';
+import { findVoter, targetsOf } from './shard-layout.ts';
 import type { ShardedCluster, ShardLayout } from './shard-layout.ts';
 import type { ClusterSummary } from './shard-summary.ts';
 
@@ -38,7 +38,7 @@ export async function examineSlots(
   cluster: ShardedCluster,
   summary: ClusterSummary,
 ): Promise<SlotReport> {
-  const owners = cluster.layout.shards.filter((one) => rangesOf(one).length > 0);
+  const owners = cluster.layout.shards.filter((one) => one.ranges.length > 0);
   if (owners.length < 2) return { largest: [], hasPinned: false };
   const client = new AdminClient(cluster.target, memberTimeoutMs);
   const [pinned, ...largest] = await Promise.all([
@@ -87,6 +87,6 @@ async function largestAt(
     if (!Array.isArray(reply) || reply.length === 0) return [];
     const [[slot, fields]] = reply as [[number, (string | number)[]]];
     const value = Number(fields[fields.indexOf(figure) + 1]);
-    return hasSlot(rangesOf(owner), slot) ? [{ shard, slot, figure, value }] : [];
+    return hasSlot(owner.ranges, slot) ? [{ shard, slot, figure, value }] : [];
   });
 }

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@kiwi/admin-api/health';
 import { slotCountOf, slotsText } from '@kiwi/sharding';
-import type { SlotRange, SlotRanges } from '@kiwi/sharding';
+import type { SlotRanges } from '@kiwi/sharding';
 import { AdminClient, firstToAnswer, memberTargets } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { table } from '../output.ts';
@@ -13,14 +13,12 @@ export interface ShardLayout {
     readonly address: string;
     readonly zone: string;
     readonly is_leaving: boolean;
-    /** It is 0 for a node that still runs without shards. Release 1.0 has one for each shard. */
-    readonly processes?: number;
+    /** It is 0 for a node that still runs without shards. */
+    readonly processes: number;
   }[];
   readonly shards: readonly {
     readonly shard: number;
-    /** Release 1.0 names only `slots`. Use {@link rangesOf}. */
-    readonly ranges?: SlotRanges;
-    readonly slots: SlotRange | null;
+    readonly ranges: SlotRanges;
     readonly leader: number | null;
     readonly members: readonly { readonly machine: number; readonly role: string }[];
   }[];
@@ -48,10 +46,6 @@ export async function findShards(target: Target): Promise<ShardedCluster | null>
   return { target, asked, layout: await client.get<ShardLayout>('/cluster/shards') };
 }
 
-export function rangesOf({ ranges, slots }: ShardLayout['shards'][number]): SlotRanges {
-  return ranges ?? (slots === null ? [] : [slots]);
-}
-
 /** Such as `slots 0-99,4096`. Many ranges are only counted. */
 export function rangesText(ranges: SlotRanges): string {
   if (ranges.length === 0) return 'no slots';
@@ -60,8 +54,8 @@ export function rangesText(ranges: SlotRanges): string {
 }
 
 /** How many processes each machine runs. Those beyond the shards only forward. */
-export function processCounts({ machines, shards }: ShardLayout): number[] {
-  return machines.map(({ processes = shards.length }) => Math.max(processes, 1));
+export function processCounts({ machines }: ShardLayout): number[] {
+  return machines.map(({ processes }) => Math.max(processes, 1));
 }
 
 /** Where the process of a shard on a machine may answer. */

@@ -61,9 +61,20 @@ function viewOf(shard: number, state: State): ShardView {
 function look(state: State) {
   const layout: ShardLayout = {
     replicas: 3,
-    machines: machines.map((id) => ({ id, address: `m${id}:7379`, zone: '', is_leaving: false })),
+    machines: machines.map((id) => ({
+      id,
+      address: `m${id}:7379`,
+      zone: '',
+      is_leaving: false,
+      processes: shards.length,
+    })),
     shards: shards.map((shard) => {
-      return { shard, slots: { first: 0, last: 0 }, leader: 1, members: membersOf(shard, state) };
+      return {
+        shard,
+        ranges: [{ first: 0, last: 0 }],
+        leader: 1,
+        members: membersOf(shard, state),
+      };
     }),
     moves: [],
   };

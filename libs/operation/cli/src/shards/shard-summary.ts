@@ -1,10 +1,9 @@
-import { isAlive, isLeader, lagOf } from '@kiwi/admin-api/health';
+import { isAlive, isLeader, lagOf, quorumOf } from '@kiwi/admin-api/health';
 import { counted, sumOf } from '@kiwi/kernel';
 import { hotShards } from '@kiwi/sharding';
 import type { ReshardProgress } from '@kiwi/sharding';
 import { sizeText, table } from '../output.ts';
 import { changeLines, isUneven } from './change-text.ts';
-import { rangesOf } from './shard-layout.ts';
 import type { ShardLayout, ShardMove } from './shard-layout.ts';
 import type { ProcessView, ShardView } from './shard-views.ts';
 
@@ -48,25 +47,28 @@ export function summarize(
   const areUneven = resharding !== null && isUneven(resharding);
   const hot = hotShards(
     layout.shards.map((one) =>
-      areUneven || rangesOf(one).length === 0 ? null : (loads[one.shard] ?? null),
+      areUneven || one.ranges.length === 0 ? null : (loads[one.shard] ?? null),
     ),
   );
   const shards = layout.shards.map(({ shard, members }): ShardFigures => {
     const { group, processes } = views[shard] as ShardView;
     const voters = group?.members.filter(({ member }) => member.role === 'voter') ?? [];
-    const alive = voters.filter(isAlive);
     const leader = processes.find(
       ({ member }) => group && member && isLeader(group, member) && isAlive(member),
     );
+    const { state, alive } = quorumOf({
+      processes: voters.map((one) => ({ role: 'voter', isAlive: isAlive(one) })),
+      hasLeader: leader !== undefined,
+    });
     const lags = voters.flatMap((one) => (group && lagOf(group, one)) ?? []);
     // Every member has a copy of the data, so only one counts.
     const copy = leader?.metrics ?? voters.find(({ metrics }) => metrics !== null)?.metrics;
     return {
       shard,
-      state: stateOf(voters.length, alive.length, leader !== undefined),
+      state,
       leader: leader?.machine ?? null,
       voters: voters.length || members.filter(({ role }) => role === 'voter').length,
-      voters_alive: alive.length,
+      voters_alive: alive,
       lag_entries: lags.length === 0 ? null : Math.max(...lags),
       keys: copy?.get('kiwi_keys') ?? null,
       data_bytes: copy?.get('kiwi_storage_data_bytes') ?? copy?.get('kiwi_keyspace_bytes') ?? null,
@@ -86,12 +88,6 @@ export function summarize(
   const processes = views.flatMap((view) => view.processes);
   const { machines, moves } = layout;
   return { shards, machines: machines.length, processes, copies, moves, resharding };
-}
-
-function stateOf(voters: number, alive: number, hasLeader: boolean): ShardFigures['state'] {
-  if (2 * alive <= voters) return 'no_majority';
-  if (!hasLeader) return 'no_leader';
-  return alive < voters ? 'degraded' : 'ok';
 }
 
 function totalsOf({ shards, processes }: ClusterSummary) {

@@ -1,6 +1,7 @@
+import { warning } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
 import { outliers } from '@kiwi/sharding';
-import { fromTo, isHalfDone, isRunning, isUneven, wayOn } from './change-text.ts';
+import { fromTo, isHalfDone, isUneven, wayOn } from './change-text.ts';
 import { amounts } from './large-slots.ts';
 import type { LargeSlot, SlotReport } from './large-slots.ts';
 import type { ClusterSummary } from './shard-summary.ts';
@@ -8,54 +9,32 @@ import type { ClusterSummary } from './shard-summary.ts';
 /** A shard has at least 64 slots, so this is over six times the share of one. */
 const largeSlotShare = 0.1;
 
-const warning = (code: string, what: string, why: string, advice: string): Finding => ({
-  ...{ code, severity: 'warning' },
-  ...{ what, why, advice },
-});
+export function stoppedFinding({ resharding }: ClusterSummary): Finding | null {
+  if (!resharding?.change || !isHalfDone(resharding)) return null;
+  const what = `Resharding ${fromTo(resharding.change)} was stopped halfway.`;
+  return warning(
+    'resharding_stopped',
+    what,
+    'The shards have unequal numbers of slots.',
+    wayOn(resharding.change),
+  );
+}
 
-/** A change of shards that advances is no problem. */
-export function changeFindings({ resharding }: ClusterSummary): Finding[] {
-  const change = resharding?.change ?? null;
-  if (resharding === null || change === null) return [];
-  const title = `Resharding ${fromTo(change)}`;
-  if (isHalfDone(resharding)) {
-    const why = 'The shards have unequal numbers of slots.';
-    return [warning('resharding_stopped', `${title} was stopped halfway.`, why, wayOn(change))];
-  }
-  if (!isRunning(change) || change.waiting === null) return [];
-  return [
-    warning(
-      'resharding_stuck',
-      `${title} is waiting: ${change.waiting.replace(/\.?$/, '.')}`,
-      'It cannot finish until that is resolved.',
-      'Fix the cause, and it resumes automatically. To cancel it, run "kiwi reshard --stop".',
-    ),
-  ];
+export function hotShardsOf({ shards }: ClusterSummary, { largest }: SlotReport) {
+  const busy = largest
+    .filter(({ figure, value }) => figure === 'cpu-usec' && value > 0)
+    .sort((a, b) => b.value - a.value);
+  return shards
+    .filter(({ is_hot }) => is_hot)
+    .map(({ shard, commands_per_second: load }) => ({
+      shard,
+      load,
+      slot: busy.find((one) => one.shard === shard)?.slot,
+    }));
 }
 
 /** The shards and slots that have far more than their share. */
-export function shareFindings(summary: ClusterSummary, slots: SlotReport): Finding[] {
-  return [...hotFindings(summary, slots), ...sizeFindings(summary, slots)];
-}
-
-function hotFindings({ shards }: ClusterSummary, { largest }: SlotReport): Finding[] {
-  return shards
-    .filter(({ is_hot }) => is_hot)
-    .map(({ shard, commands_per_second }) => {
-      const [busiest] = largest
-        .filter((one) => one.shard === shard && one.figure === 'cpu-usec' && one.value > 0)
-        .sort((a, b) => b.value - a.value);
-      const slot = busiest === undefined ? '' : ` Slot ${busiest.slot} has been its busiest.`;
-      return warning(
-        'hot_shard',
-        `Shard ${shard} runs ${commands_per_second} commands per second, far more than the others.${slot}`,
-        'It will be the first bottleneck, and adding shards cannot split a single slot.',
-        '"CLUSTER SLOT-STATS ORDERBY CPU-USEC" shows the busy slots, and MONITOR their keys. Split such a key or hash tag.',
-      );
-    });
-}
-
-function sizeFindings({ resharding }: ClusterSummary, slots: SlotReport): Finding[] {
+export function sizeFindings({ resharding }: ClusterSummary, slots: SlotReport): Finding[] {
   if (resharding === null || isUneven(resharding)) return [];
   // An operator has put the pinned databases into shard 0 on purpose.
   const shards = resharding.shards.filter(({ shard }) => shard > 0 || !slots.hasPinned);

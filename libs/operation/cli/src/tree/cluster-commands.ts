@@ -8,6 +8,7 @@ import { withNodeOptions } from './node-options.ts';
 interface Options extends NodeOptions {
   readonly json?: boolean;
   readonly dryRun?: boolean;
+  readonly finalize?: boolean;
 }
 
 const exitCodes =
@@ -102,6 +103,12 @@ export function addClusterCommands(
     .action(async (id: string | undefined, options: Options) => {
       const { transferLeadership } = await import('../commands/change-members.ts');
       await transferLeadership(await target(options), id, printer(stdout, options));
+    });
+  command('upgrade', 'Shows the releases of the nodes, and whether you can roll back.')
+    .option('--finalize', 'enable the features of this release, which ends the way back')
+    .action(async (options: Options) => {
+      const { upgrade } = await import('../commands/upgrade.ts');
+      await upgrade(await target(options), options.finalize === true, printer(stdout, options));
     });
   command('backup', 'Checks the backup and brings it up to date.').action(
     async (options: Options) => {

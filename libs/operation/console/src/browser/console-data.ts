@@ -34,8 +34,8 @@ export interface NodeState {
   readonly suspended: string | null;
   /** Problems that need attention although the node works. */
   readonly warnings: readonly string[];
-  /** The most serious come first. The node that serves the page adds them if they are missing. */
-  readonly findings?: readonly Finding[] | null;
+  /** The most serious come first. A node that is no member has none. */
+  readonly findings: readonly Finding[] | null;
   readonly clients: number;
   readonly blockedClients: number;
   readonly memoryBytes: number;
@@ -57,7 +57,9 @@ export interface NodeState {
 }
 
 /** A finding of the rules of health, which `kiwi doctor` applies too. */
-type Finding = Readonly<Record<'code' | 'severity' | 'what' | 'why' | 'advice', string>>;
+export type Finding = Readonly<Record<'code' | 'what' | 'why' | 'advice', string>> & {
+  readonly severity: 'critical' | 'warning';
+};
 
 /** A node's data on disk. Counts are since its start. */
 export interface StorageState {
@@ -113,6 +115,10 @@ export interface StreamUpdate {
   readonly atMs: number;
   /** Whether the page must forget what it has: the first message of a connection. */
   readonly isFirst: boolean;
+  /** What is wrong with the cluster. The most serious come first. */
+  readonly findings: readonly Finding[];
+  /** How many more voters may fail before any shard loses its quorum. */
+  readonly spareVoters: number;
   /** New points by node id. */
   readonly points: Readonly<Record<string, readonly LoadPoint[]>>;
   readonly events: readonly ClusterEvent[];

@@ -34,7 +34,7 @@ export interface ConsoleShard {
    * - `led`: a majority follows a leader.
    * - `leaderless`: members answer, and no majority of them has a leader.
    * - `silent`: no member answers.
-   * - `unknown`: only members of a release without a console answer.
+   * - `unknown`: only members without shards are left, which cannot be asked.
    */
   readonly condition: 'led' | 'leaderless' | 'silent' | 'unknown';
   readonly term: number;
@@ -52,11 +52,11 @@ export interface ShardProcess {
   readonly role: 'leader' | 'voter' | 'learner' | 'forwarder';
   /**
    * - `answers`: it tells its state.
-   * - `earlier`: it answers, but its release has no console, or it runs without shards.
+   * - `unsharded`: it still runs without shards.
    * - `cutOff`: it answers this page, but not the leader of its shard.
    * - `silent`: it does not answer this page.
    */
-  readonly contact: 'answers' | 'earlier' | 'cutOff' | 'silent';
+  readonly contact: 'answers' | 'unsharded' | 'cutOff' | 'silent';
   /** Entries that it lacks. Null if no leader says. */
   readonly lagEntries: number | null;
   readonly state: NodeState | null;

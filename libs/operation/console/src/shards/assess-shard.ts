@@ -1,12 +1,15 @@
+import type { GroupHealth } from '@kiwi/admin-api/health';
 import { machineOf } from '@kiwi/sharding';
 import type { ShardRecord } from '@kiwi/sharding';
 import type { ConsoleShard, ShardProcess } from '../browser/shards-data.ts';
-import { withFindings } from '../stream/state-findings.ts';
-import type { Answer, GroupView } from './shard-processes.ts';
+import { isReachable, isVoter } from '../browser/shards/shard-facts.ts';
+import type { GroupView, NodeReport } from '../stream/node-report.ts';
 
 type Assessment = Pick<ConsoleShard, 'condition' | 'term' | 'processes'>;
 type Member = Pick<GroupView['members'][number], 'id' | 'role'>;
-type Report = Exclude<Answer, 'earlier' | null>;
+type Report = Required<NodeReport>;
+/** A node that still runs without shards cannot be asked. */
+type Answer = NodeReport | 'unsharded' | null;
 
 /**
  * The state of a shard, from what its processes say now. The map only supplies the members while
@@ -27,13 +30,13 @@ export function assessShard(
   const ofNamed = reports.find(({ group }) => group.term === term && leads(group));
   const members: readonly Member[] =
     ofNamed?.group.members ??
-    record.members.map(({ id, isVoter }) => ({ id, role: isVoter ? 'voter' : 'learner' }));
+    record.members.map((one) => ({ id: one.id, role: one.isVoter ? 'voter' : 'learner' }));
 
   /** A member that does not answer this page counts while another one hears from it. */
   const followsNamed = (member: number): boolean => {
     const answer = answerOf(member);
     if (isReport(answer)) return answer.group.term === term && answer.group.leaderId === named;
-    return answer === 'earlier' || views.some((view) => healthIn(view, member) === 'healthy');
+    return answer === 'unsharded' || views.some((view) => healthIn(view, member) === 'healthy');
   };
   const voters = members.filter(({ role }) => role === 'voter').map(({ id }) => id);
   const isLed =
@@ -42,9 +45,8 @@ export function assessShard(
 
   const processes = [...answers].map(([machine, answer]): ShardProcess => {
     const member = members.find(({ id }) => machineOf(id) === machine);
-    const told = isReport(answer) ? answer.state : null;
-    const state = withFindings(told, member?.id ?? machine, `machine ${machine}`);
-    const contact = answer === null ? 'silent' : state === null ? 'earlier' : 'answers';
+    const state = isReport(answer) ? answer.state : null;
+    const contact = answer === 'unsharded' ? answer : state === null ? 'silent' : 'answers';
     if (member === undefined) {
       return { machine, role: 'forwarder', contact, lagEntries: null, state };
     }
@@ -65,12 +67,13 @@ function conditionWithoutLeader(processes: readonly ShardProcess[]): ConsoleShar
   const answering = voters.filter(({ contact }) => contact !== 'silent');
   if (answering.length === 0) return 'silent';
   // Such members may have a leader, but they do not say.
-  const earlier = answering.filter(({ contact }) => contact === 'earlier');
-  const isHidden = earlier.length === answering.length && earlier.length > voters.length / 2;
+  const unsharded = answering.filter(({ contact }) => contact === 'unsharded');
+  const isHidden = unsharded.length === answering.length && unsharded.length > voters.length / 2;
   return isHidden ? 'unknown' : 'leaderless';
 }
 
-const isReport = (answer: Answer): answer is Report => answer !== null && answer !== 'earlier';
+const isReport = (answer: Answer): answer is Report =>
+  answer !== 'unsharded' && answer?.group !== undefined;
 
 const isOfMember = ({ group }: Report): boolean => group.members.some(({ isSelf }) => isSelf);
 
@@ -79,3 +82,18 @@ const leads = ({ members }: GroupView): boolean =>
 
 const healthIn = ({ members }: GroupView, member: number) =>
   members.find(({ id }) => id === member)?.health;
+
+export function healthOf(
+  row: Pick<ConsoleShard, 'index' | 'processes'> & Partial<ConsoleShard>,
+): GroupHealth {
+  const { index: shard, isInUse = false, condition, processes } = row;
+  return {
+    ...{ shard, isInUse, hasLeader: condition === 'led' || condition === 'unknown' },
+    processes: processes.map((one) => ({
+      machine: one.machine,
+      role: isVoter(one) ? 'voter' : one.role,
+      isAlive: isReachable(one),
+    })),
+    findings: processes.flatMap(({ state }) => state?.findings ?? []),
+  };
+}

@@ -6,6 +6,7 @@ import type { ShardsUpdate } from '../browser/shards-data.ts';
 import { totalOf } from '../browser/shards/data-totals.ts';
 import { slotsNamed } from '../browser/shards/names.ts';
 import { shardsVerdictOf } from '../browser/shards/shards-verdict.ts';
+import { Reports } from '../stream/reports.ts';
 import { MadeUpMachines } from '../testing/made-up-machines.ts';
 import type { MadeUpProcess } from '../testing/made-up-machines.ts';
 import { ShardsWatch } from './shards-watch.ts';
@@ -17,7 +18,7 @@ let history: ClusterHistory;
 
 beforeEach(() => {
   machines = new MadeUpMachines(4);
-  watch = new ShardsWatch(machines, () => machines.nowMs);
+  watch = new ShardsWatch(machines, new Reports(machines, () => machines.nowMs));
   seen = new Map();
   history = new ClusterHistory();
 });
@@ -25,7 +26,7 @@ beforeEach(() => {
 /** What the page gets after some seconds. */
 async function after(seconds = 1): Promise<ShardsUpdate> {
   machines.second();
-  watch.ask();
+  watch.reports.ask();
   await setImmediate();
   const update = watch.update(seen);
   history.add(update);
@@ -54,7 +55,7 @@ test('a healthy cluster shows its leaders, their view of lag, and each key once'
   expect(shardsVerdictOf(update)).toEqual({
     level: 'healthy',
     title: 'All 4 shards on 3 machines are healthy',
-    detail: 'One machine may fail, and every shard keeps its majority.',
+    detail: 'One machine may fail without an interruption.',
   });
   expect(update.shards[1]).toMatchObject({
     ...{ condition: 'led', load: 30, slots: [{ first: 4096, last: 8191 }] },
@@ -74,32 +75,29 @@ describe('a failure', () => {
     const update = await after();
     expect(shardsVerdictOf(update)).toMatchObject({
       level: 'trouble',
-      title: 'Shard 1 has no leader',
-      detail: expect.stringMatching(/^Machine 2 is unreachable. An election .* 3 of 4 shards/),
+      title: 'Shard 1: There is no leader',
+      detail: expect.stringMatching(/An election/),
     });
     expect(totalOf('keys', update.shards, history)).toMatchObject({ now: 300, missing: [1] });
 
     change(ofShard(1), { group: { term: 2, leaderId: 3 } });
-    expect(shardsVerdictOf(await after())).toMatchObject({
-      title: 'Machine 2 is unreachable',
-      detail: expect.stringContaining('Shards 0 to 3 stop if one more voter fails.'),
-    });
+    expect((await after()).findings.map(({ what }) => what)).toEqual([
+      'Machine 2 (10.0.0.2:7379) is unreachable.',
+      'All shards: 2 of 3 voters are reachable.',
+    ]);
   });
 
   test('of the majority stops a shard whose leader has not stepped down yet', async () => {
     change(ofShard(0, [2, 3]), { behaviour: 'dead' });
     machines.process(1, 0).failed = [2, 3];
-    expect(shardsVerdictOf(await after())).toMatchObject({
-      title: 'Shard 0 has no leader',
-      detail: expect.stringContaining('Shard 0 lacks a majority'),
-    });
+    expect(await verdict()).toMatch(/^trouble: Shard 0: Only 1 of 3 voters can be reached/);
   });
 
   test('of all members leaves a gap in the totals, even beside a forwarder', async () => {
     machines.add(4);
     await after();
     change(ofShard(2), { behaviour: 'dead' });
-    expect(await verdict(5)).toBe('trouble: Shard 2 does not answer');
+    expect(await verdict(5)).toBe('trouble: Shard 2: No voter is reachable');
     const { now, missing, series } = totalOf('keys', (await after()).shards, history);
     expect({ now, missing }).toEqual({ now: 300, missing: [2] });
     expect(new Set(series)).toEqual(new Set([null, 400]));
@@ -110,7 +108,9 @@ describe('a failure', () => {
     await after();
     machines.process(3, 0).behaviour = 'frozen';
     machines.questions = 0;
-    expect(await verdict(4)).toBe('attention: Shard 0 is unreachable on machine 3');
+    expect(await verdict(4)).toBe(
+      'attention: Machine 3 (10.0.0.3:7379) is unreachable for shard 0',
+    );
     expect(machines.questions).toBe(4 * 11 + 1);
   });
 
@@ -130,27 +130,11 @@ describe('a failure', () => {
   });
 });
 
-describe('a release without a console', () => {
-  test('is not taken for a dead machine, and may lead', async () => {
-    change(machines.processesOn(2), { behaviour: 'earlier' });
-    expect(await verdict()).toBe('attention: Machine 2 runs another release');
-    const { shards } = await after();
-    expect(shards[1]?.processes[1]).toMatchObject({ role: 'leader', contact: 'earlier' });
-    expect(totalOf('keys', shards, history)).toMatchObject({ now: 400, missing: [] });
-  });
-
-  test('on all members leaves a shard unknown', async () => {
-    change(ofShard(3), { behaviour: 'earlier' });
-    const { detail } = shardsVerdictOf(await after());
-    expect(detail).toContain('cannot see whether shard 3 can serve');
-  });
-});
-
 test('a shard is hot after lasting load, not after one busy second', async () => {
   await after(5);
   machines.process(1, 2).load = 2_000;
   expect(await verdict()).toMatch(/^healthy/);
-  expect(await verdict(2)).toBe('attention: Shard 2 is much busier than the others');
+  expect(await verdict(2)).toMatch(/^attention: Shard 2 runs \d+ commands per second, far more/);
 });
 
 test('a new machine appears once it has been asked', async () => {
@@ -205,7 +189,9 @@ describe('a change of the number of shards', () => {
     machines.publish(0, { resharding });
     expect(await verdict()).toBe('changing: The cluster is changing from 4 to 3 shards');
     machines.publish(0, { resharding: { ...resharding, waiting: 'shard 1 has no room' } });
-    expect(await verdict()).toBe('attention: The change from 4 to 3 shards waits');
+    expect(await verdict()).toBe(
+      'attention: Resharding from 4 to 3 shards is waiting: shard 1 has no room',
+    );
   });
 
   test('leaves shards with several ranges or none, whose loads are not compared', async () => {
@@ -239,15 +225,15 @@ test('a process beyond the shards is missed only on a machine that runs it', asy
     { index: 4, processes: [{ machine: 2, role: 'forwarder' }] },
   ]);
   machines.process(2, 4).behaviour = 'dead';
-  expect(await verdict()).toBe('attention: Shard 4 is unreachable on machine 2');
+  expect(await verdict()).toBe('attention: Machine 2 (10.0.0.2:7379) is unreachable for shard 4');
 });
 
 test('a node that still runs without shards is not unreachable', async () => {
   machines = new MadeUpMachines(1);
-  watch = new ShardsWatch(machines, () => machines.nowMs);
+  watch = new ShardsWatch(machines, new Reports(machines, () => machines.nowMs));
   machines.restart(3, 0);
   machines.process(3, 0).behaviour = 'dead';
   expect(await verdict()).toBe('changing: Machine 3 still runs without shards');
   machines.process(1, 0).failed = [3];
-  expect(await verdict()).toBe('attention: Machine 3 is unreachable');
+  expect(await verdict()).toBe('attention: Machine 3 (10.0.0.3:7379) is unreachable');
 });

@@ -1,4 +1,4 @@
-import { sumOf } from '@kiwi/kernel';
+import { examine, quorumOf } from '@kiwi/admin-api/health';
 import {
   allShards,
   hotShards,
@@ -20,12 +20,9 @@ import type {
   ShardsUpdate,
 } from '../browser/shards-data.ts';
 import type { Watch } from '../stream/live-streams.ts';
-import { assessShard } from './assess-shard.ts';
-import { ProcessRecord } from './shard-processes.ts';
-import type { ShardProcesses } from './shard-processes.ts';
+import type { Reports } from '../stream/reports.ts';
+import { assessShard, healthOf } from './assess-shard.ts';
 
-/** The past load of all processes together that a new page gets. It is about 2 MB. */
-const pastPointsMax = 10_000;
 /** A shard's load is the mean of this time, so that one busy second does not make it hot. */
 const loadMs = 5_000;
 
@@ -37,84 +34,70 @@ interface Plan {
   readonly slots: readonly SlotRanges[];
 }
 
-/** Asks every process of every machine for its state while somebody looks at this one. */
+/** What this process knows about its cluster with shards. */
+export interface ShardedCluster {
+  readonly machine: number;
+  readonly map: ClusterMap;
+}
+
+/** Makes the messages to the page of a cluster with shards. */
 export class ShardsWatch implements Watch {
   /** The first question to a process has to dial it. */
   readonly firstWaitMs = 2_500;
-  readonly #processes: ShardProcesses;
-  readonly #wallClock: () => number;
-  #records = new Map<string, ProcessRecord>();
+  readonly reports: Reports;
+  readonly #cluster: ShardedCluster;
   /** Planning is expensive, and the map rarely changes. */
   #plan: Plan | null = null;
 
-  /** @param wallClock Unix ms */
-  constructor(processes: ShardProcesses, wallClock: () => number) {
-    this.#processes = processes;
-    this.#wallClock = wallClock;
-  }
-
-  ask(): void {
-    const map = this.#processes.map();
-    const machines = machinesOf(map);
-    const processes = sumOf(machines, (machine) => processesOf(map, machine).length);
-    const pointsMax = Math.ceil(pastPointsMax / processes);
-    const before = this.#records;
-    this.#records = new Map();
-    for (const machine of machines) {
-      const { id } = machine;
-      for (const shard of processesOf(map, machine)) {
-        const key = processKey(id, shard);
-        const record = before.get(key) ?? new ProcessRecord(this.#wallClock);
-        this.#records.set(key, record);
-        void record.ask((question) => this.#processes.ask(id, shard, { ...question, pointsMax }));
-      }
-    }
-  }
-
-  get hasAllReports(): boolean {
-    return [...this.#records.values()].every(({ isSettled }) => isSettled);
+  constructor(cluster: ShardedCluster, reports: Reports) {
+    this.#cluster = cluster;
+    this.reports = reports;
   }
 
   update(seen: Map<string, number>): ShardsUpdate {
     const isFirst = seen.size === 0;
-    const map = this.#processes.map();
+    const { map } = this.#cluster;
     const machines = machinesOf(map).filter(({ id }) => !this.#isNew(map, id));
     const points: Record<string, readonly LoadPoint[]> = {};
     const events: ShardEvent[] = [];
     for (const machine of machines) {
       const { id } = machine;
-      for (const shard of processesOf(map, machine)) {
+      for (const shard of allShards(processCountOf(map, machine))) {
         const key = processKey(id, shard);
-        const news = this.#records.get(key)?.heard.newsFor(seen, key);
+        const news = this.reports.recordOf(id, shard)?.newsFor(seen, key);
         points[key] = news?.points ?? [];
         events.push(...(news?.events ?? []).map((event) => ofMachines(event, shard)));
       }
     }
     if (this.#plan?.map !== map) this.#plan = planOf(map);
-    return {
-      atMs: this.#wallClock(),
-      isFirst,
-      machines: machines.map(
-        ({ id, clientHost: host, clientPort, zone, isLeaving, processes }) => ({
+    const [shards, spares] = [this.#shardsOf(this.#plan, machines), this.#sparesOf(map, machines)];
+    const groups = [...shards, ...spares].map(healthOf);
+    const hot = shards
+      .filter(({ isHot }) => isHot)
+      .map(({ index, load }) => ({ shard: index, load }));
+    const shown = machines.map(
+      ({ id, clientHost: host, clientPort, zone, isLeaving, processes }) => ({
+        ...{
           id,
-          address: `${host.includes(':') ? `[${host}]` : host}:${clientPort}`,
           zone,
           isLeaving,
-          isSelf: id === this.#processes.machine,
+          isSelf: id === this.#cluster.machine,
           hasShards: processes !== 0,
-        }),
+        },
+        address: `${host.includes(':') ? `[${host}]` : host}:${clientPort}`,
+      }),
+    );
+    const resharding = map.shards[0]?.resharding ?? null;
+    return {
+      ...{ atMs: this.reports.wallClock(), isFirst, machines: shown, shards, spares, resharding },
+      findings: examine({ hasShards: true, machines: shown, groups, resharding, hot }),
+      spareVoters: Math.min(
+        ...groups.filter((one) => one.isInUse).map((one) => quorumOf(one).spare),
       ),
-      shards: this.#shardsOf(this.#plan, machines),
-      spares: this.#sparesOf(map, machines),
-      resharding: map.shards[0]?.resharding ?? null,
       moves: this.#plan.moves,
       points,
       events: events.sort((a, b) => a.atMs - b.atMs).slice(-shardEventsMax),
     };
-  }
-
-  idle(): void {
-    this.#records.clear();
   }
 
   /** A machine that was just added would look unreachable until it has had time to answer. */
@@ -122,21 +105,24 @@ export class ShardsWatch implements Watch {
     const isMember = shards.some(({ members }) =>
       members.some(({ id }) => machineOf(id) === machine),
     );
-    const isAsked = (shard: number) => this.#records.get(processKey(machine, shard))?.isSettled;
-    return !isMember && !allShards(shards.length).every(isAsked);
+    const records = allShards(shards.length).flatMap(
+      (shard) => this.reports.recordOf(machine, shard) ?? [],
+    );
+    return !isMember && (records.length === 0 || records.some(({ isSettled }) => !isSettled));
   }
 
   #shardsOf({ map, slots }: Plan, machines: readonly Machine[]): readonly ConsoleShard[] {
     const shards = map.shards.map((record, index) => {
-      const recordOn = (machine: number) => this.#records.get(processKey(machine, index));
       // Only the leader knows whether a node without shards lives.
       const answerOf = ({ id, processes }: Machine) =>
-        recordOn(id)?.answer ?? (processes === 0 ? 'earlier' : null);
+        processes === 0 ? ('unsharded' as const) : this.reports.of(id, index);
       const answers = new Map(machines.map((machine) => [machine.id, answerOf(machine)]));
       const assessment = assessShard(record, answers);
       const loads = assessment.processes
         .filter(({ role, state }) => role !== 'forwarder' && state !== null)
-        .map(({ machine }) => recordOn(machine)?.heard.points.after(this.#wallClock() - loadMs))
+        .map(({ machine }) =>
+          this.reports.recordOf(machine, index)?.points.after(this.reports.wallClock() - loadMs),
+        )
         .map((points) => meanLoad(points ?? []));
       const load = loads.length === 0 ? null : Math.round(loads.reduce((a, b) => a + b));
       return {
@@ -159,19 +145,14 @@ export class ShardsWatch implements Watch {
     return allShards(count)
       .slice(map.shards.length)
       .map((index) => {
-        const answers = machines.flatMap(({ id }) => {
-          const record = this.#records.get(processKey(id, index));
-          return record?.isSettled === true ? [[id, record.answer] as const] : [];
-        });
+        const asked = machines.filter(({ id }) => this.reports.recordOf(id, index)?.isSettled);
+        const answers = asked.map(({ id }) => [id, this.reports.of(id, index)] as const);
         return { index, processes: assessShard(noGroup, new Map(answers)).processes };
       });
   }
 }
 
 const noGroup = { term: 0, members: [] };
-
-const processesOf = (map: ClusterMap, machine: Machine): number[] =>
-  allShards(Math.max(map.shards.length, processCountOf(map, machine)));
 
 function planOf(map: ClusterMap): Plan {
   const table = map.shards.length === 0 ? null : tableOf(map);

@@ -2,24 +2,18 @@ import { expect, test } from '@jest/globals';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { realClock } from '@kiwi/kernel';
-import { ClusterWatch } from './cluster-watch.ts';
+import { MemoryProcess } from '@kiwi/rpc/testing';
+import { clusterUpdate } from './cluster-update.ts';
 import { LiveStreams } from './live-streams.ts';
-import type { OwnRecord } from './own-record.ts';
-
-const ignore = (): void => undefined;
+import { Reports } from './reports.ts';
 
 /** The streams of a node that is not a member of a cluster yet. */
-const streams = (): LiveStreams =>
-  new LiveStreams(
-    new ClusterWatch({
-      nodeId: 1,
-      own: {} as OwnRecord,
-      peers: { ask: ignore, answer: ignore, onQuestion: ignore, onReport: ignore },
-      cluster: () => ({ term: 0, leaderId: null, mode: 'cluster', members: [] }),
-      wallClock: () => 1_000,
-    }),
-    realClock,
-  );
+function streams(): LiveStreams {
+  const reports = new Reports(new MemoryProcess(), () => 1_000);
+  const cluster = { term: 0, leaderId: null, mode: 'cluster', members: [] } as const;
+  const update = (seen: Map<string, number>) => clusterUpdate(cluster, reports, seen);
+  return new LiveStreams({ reports, firstWaitMs: 0, update }, realClock);
+}
 
 /** Collects what the stream sends. */
 function textsOf(stream: Readable): readonly string[] {
@@ -35,7 +29,7 @@ test('a node without members also tells its state every second', async () => {
   while (texts.length < 2) await once(stream, 'data');
   live.tick();
   await once(stream, 'data');
-  const state = expect.stringMatching(/^data: \{"atMs":1000,.+"members":\[\]/);
+  const state = expect.stringMatching(/^data: \{.+"members":\[\],"atMs":1000,/);
   expect(texts).toEqual([': kiwi\n\n', state, state]);
   live.stop();
 });

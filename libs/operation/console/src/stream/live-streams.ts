@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { pause } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
 import type { StreamUpdate } from '../browser/console-data.ts';
+import type { Reports } from './reports.ts';
 
 /** Enough for every screen of a team. More would only cost. */
 const streamsMax = 32;
@@ -11,17 +12,12 @@ const unreadBytesMax = 4 * 1024 * 1024;
 const answerMs = 50;
 const firstStepMs = 10;
 
-/** Gathers the state of the cluster. */
 export interface Watch {
+  readonly reports: Reports;
   /** How long the first message to a page waits for all reports. */
   readonly firstWaitMs: number;
-  readonly hasAllReports: boolean;
-  /** Asks everybody for what is new. Their reports arrive later. */
-  ask(): void;
   /** The latest state, and the points and events that are newer than `seen`, which is updated. */
   update(seen: Map<string, number>): StreamUpdate;
-  /** Nobody looks any more. */
-  idle(): void;
 }
 
 interface Viewer {
@@ -62,7 +58,7 @@ export class LiveStreams {
   /** Call it once per second. */
   tick(): void {
     if (this.#viewers.size === 0) return;
-    this.#watch.ask();
+    this.#watch.reports.ask();
     const send = (): void => {
       for (const viewer of this.#viewers) if (viewer.hasBegun) this.#send(viewer);
     };
@@ -74,9 +70,9 @@ export class LiveStreams {
   }
 
   async #begin(viewer: Viewer): Promise<void> {
-    this.#watch.ask();
+    this.#watch.reports.ask();
     const { firstWaitMs } = this.#watch;
-    for (let ms = 0; ms < firstWaitMs && !this.#watch.hasAllReports; ms += firstStepMs) {
+    for (let ms = 0; ms < firstWaitMs && !this.#watch.reports.areSettled; ms += firstStepMs) {
       await pause(this.#clock, firstStepMs);
     }
     if (this.#viewers.has(viewer)) this.#send(viewer);
@@ -96,6 +92,6 @@ export class LiveStreams {
 
   #leave(viewer: Viewer): void {
     this.#viewers.delete(viewer);
-    if (this.#viewers.size === 0) this.#watch.idle();
+    if (this.#viewers.size === 0) this.#watch.reports.clear();
   }
 }

@@ -1,6 +1,7 @@
-import type { ClusterEvent, LoadPoint, NodeState } from '../browser/console-data.ts';
+import type { ClusterEvent, LoadPoint } from '../browser/console-data.ts';
 import { History } from './history.ts';
 import type { NodeReport, ReportQuestion } from './node-report.ts';
+import { isReport } from './node-report.ts';
 import { eventsMax, pointsMax } from './own-record.ts';
 
 /** Without a report for so long, the state of a node is unknown. */
@@ -11,18 +12,30 @@ export class MemberRecord {
   readonly points = new History<LoadPoint>(pointsMax);
   readonly events = new History<ClusterEvent>(eventsMax);
   #question: ReportQuestion = { pointsAfterMs: 0, eventsAfterMs: 0 };
-  #state: NodeState | null = null;
+  /** Whether its first question has an answer or has failed. */
+  isSettled = false;
+  #report: NodeReport | null = null;
+  #isAsking = false;
   #heardMs = 0;
   /** How far the clock here is ahead. Kept, so that the times of a node stay in order. */
   #aheadMs: number | null = null;
 
-  /** Asks for what is new. */
-  get question(): ReportQuestion {
-    return this.#question;
+  /** Asks for what is new, unless a question is still in flight. */
+  async ask(
+    call: (question: ReportQuestion) => Promise<unknown>,
+    now: () => number,
+  ): Promise<void> {
+    if (this.#isAsking) return;
+    this.#isAsking = true;
+    // The transport logs why a process does not answer.
+    const report = await call(this.#question).catch(() => null);
+    this.#report = isReport(report) ? report : null;
+    if (this.#report !== null) this.#heard(this.#report, now());
+    [this.#isAsking, this.isSettled] = [false, true];
   }
 
-  stateAt(nowMs: number): NodeState | null {
-    return nowMs - this.#heardMs < silenceMsMax ? this.#state : null;
+  reportAt(nowMs: number): NodeReport | null {
+    return nowMs - this.#heardMs < silenceMsMax ? this.#report : null;
   }
 
   /** What is newer than the times that `seen` has under this key. It updates them. */
@@ -34,8 +47,8 @@ export class MemberRecord {
     return { points, events };
   }
 
-  heard(report: NodeReport, nowMs: number): void {
-    const { state, points, events } = report;
+  #heard(report: NodeReport, nowMs: number): void {
+    const { points, events } = report;
     const aheadMs = nowMs - report.nowMs;
     const hasChanged = this.#aheadMs === null || Math.abs(aheadMs - this.#aheadMs) > 1_000;
     if (hasChanged) this.#aheadMs = aheadMs;
@@ -43,7 +56,6 @@ export class MemberRecord {
       ...item,
       atMs: item.atMs + (this.#aheadMs ?? 0),
     });
-    this.#state = state;
     this.#heardMs = nowMs;
     this.points.add(points.slice(-pointsMax).map(here));
     this.events.add(events.slice(-eventsMax).map(here));

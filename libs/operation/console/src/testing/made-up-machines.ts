@@ -1,15 +1,23 @@
-import { foundingMap, machineOf, withMachine, withShard } from '@kiwi/sharding';
+import { Processes } from '@kiwi/rpc';
+import type { ProcessName } from '@kiwi/rpc';
+import {
+  allShards,
+  foundingMap,
+  machineOf,
+  processCountOf,
+  withMachine,
+  withShard,
+} from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/sharding';
 import type { ClusterEvent, LoadPoint, NodeState } from '../browser/console-data.ts';
 import { processKey } from '../browser/shards-data.ts';
-import type { ProcessReport, ShardProcesses } from '../shards/shard-processes.ts';
-import type { ReportQuestion } from '../stream/node-report.ts';
+import type { NodeReport, ReportQuestion } from '../stream/node-report.ts';
 
-const healthyState: NodeState = {
+export const healthyState: NodeState = {
   ...{ version: '0.1.0', uptimeMs: 1000, loading: false, suspended: null, warnings: [] },
   ...{ clients: 0, blockedClients: 0, memoryBytes: 10, memoryBytesMax: 100 },
   ...{ diskBytes: 100, diskUsedBytes: 50, hits: 0, misses: 0, evicted: 0 },
-  ...{ slowCallId: -1, lagEntries: {} },
+  ...{ slowCallId: -1, lagEntries: {}, findings: [] },
 };
 
 const machineAt = (id: number): Machine => ({
@@ -19,7 +27,7 @@ const machineAt = (id: number): Machine => ({
 
 /** A process. Unless a spec says otherwise, it agrees with the map. */
 export interface MadeUpProcess {
-  behaviour: 'answers' | 'dead' | 'frozen' | 'earlier';
+  behaviour: 'answers' | 'dead' | 'frozen';
   group: { term?: number; leaderId?: number | null };
   /** The members that it has not heard from. */
   failed: number[];
@@ -31,8 +39,9 @@ export interface MadeUpProcess {
 }
 
 /** Three machines with shards, as machine 1 sees them. Each shard has 100 keys. */
-export class MadeUpMachines implements ShardProcesses {
+export class MadeUpMachines extends Processes {
   readonly machine = 1;
+  readonly self = { machine: 1, shard: 0 };
   nowMs = 1_000_000;
   questions = 0;
   #map: ClusterMap;
@@ -40,12 +49,19 @@ export class MadeUpMachines implements ShardProcesses {
 
   /** Machine 1 leads shard 0, machine 2 shard 1, and so on. */
   constructor(shardCount: number) {
+    super();
     const map = foundingMap([1, 2, 3].map(machineAt), shardCount, 3);
     const shards = map.shards.map((one, i) => ({ ...one, term: 1, leader: (i % 3) + 1 }));
     this.#map = { ...map, shards };
   }
 
-  map(): ClusterMap {
+  get all(): ProcessName[] {
+    return this.#map.machines.flatMap((one) =>
+      allShards(processCountOf(this.#map, one)).map((shard) => ({ machine: one.id, shard })),
+    );
+  }
+
+  get map(): ClusterMap {
     return this.#map;
   }
 
@@ -93,15 +109,19 @@ export class MadeUpMachines implements ShardProcesses {
     }
   }
 
-  ask(machine: number, shard: number, question: ReportQuestion): Promise<unknown> {
+  protected send(
+    { machine, shard }: ProcessName,
+    _name: string,
+    question: unknown,
+  ): Promise<unknown> {
     this.questions++;
     const { behaviour } = this.process(machine, shard);
     if (behaviour === 'dead') return Promise.reject(new Error('the connection was refused'));
     if (behaviour === 'frozen') return new Promise(() => undefined);
-    return Promise.resolve(behaviour === 'earlier' ? null : this.#report(machine, shard, question));
+    return Promise.resolve(this.#report(machine, shard, question as ReportQuestion));
   }
 
-  #report(machine: number, shard: number, question: ReportQuestion): ProcessReport {
+  #report(machine: number, shard: number, question: ReportQuestion): NodeReport {
     const { group, failed, state, points, events } = this.process(machine, shard);
     const record = this.#map.shards[shard] ?? { term: 0, leader: null, members: [] };
     const own = this.#memberOn(machine, shard);

@@ -1,6 +1,6 @@
 import type { Writable } from 'node:stream';
-import { packetOf, uncompressedFlag } from '../direct/packets.ts';
 import type { FrameBatch } from '../wire/frames.ts';
+import { packetOf } from '../wire/packets.ts';
 import type { BatchStream } from './frame-writer.ts';
 
 /** The layers of a client call of grpc-js. They are not documented. */
@@ -40,7 +40,7 @@ export class CallWriter<F> implements BatchStream<F> {
     }
     // A stream must not be used within its own callback (nodejs/node#49147). After an error it
     // closes, and the call reports that.
-    const packet = packetOf(uncompressedFlag, this.#encode(batch));
+    const packet = packetOf(this.#encode(batch));
     this.#stream.write(packet, () => void Promise.resolve().then(written));
   }
 

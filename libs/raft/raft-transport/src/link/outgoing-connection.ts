@@ -2,6 +2,7 @@ import type { StatusObject } from '@grpc/grpc-js';
 import type { NodeId, RaftMessage } from '@kiwi/raft-core';
 import { isControlMessage } from '@kiwi/raft-core';
 import { DialingHandshake } from '../handshake/handshake.ts';
+import type { GrpcChannel } from '../network/grpc-network.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import { byeReason } from '../wire/frames.ts';
 import type { ByeReason, PeerFrame, RaftFrame } from '../wire/frames.ts';
@@ -9,7 +10,7 @@ import { frameOfMessage, frameOverheadBytes, messageOfFrame } from '../wire/raft
 import type { NodeServices } from '../wire/services.ts';
 import { ControlPings } from './control-pings.ts';
 import { isRefusal, openChannel, OutgoingStream } from './outgoing-stream.ts';
-import type { OutgoingStreamEvents, StreamChannel } from './outgoing-stream.ts';
+import type { OutgoingStreamEvents } from './outgoing-stream.ts';
 
 /**
  * - `failed`: there was no answer.
@@ -45,7 +46,7 @@ const controlEndsWithinMs = 50;
 export class OutgoingConnection {
   readonly #events: OutgoingConnectionEvents;
   readonly #settings: TransportSettings;
-  readonly #channels: readonly StreamChannel[];
+  readonly #channels: readonly GrpcChannel[];
   readonly #control: OutgoingStream<RaftFrame>;
   readonly #replicate: OutgoingStream<RaftFrame>;
   readonly #exchange: OutgoingStream<PeerFrame>;
@@ -104,11 +105,6 @@ export class OutgoingConnection {
 
   get isReady(): boolean {
     return this.#awaitedHandshakes === 0 && !this.#isOver;
-  }
-
-  /** Whether no stream had to use gRPC. */
-  get isDirect(): boolean {
-    return this.#control.isDirect && this.#replicate.isDirect && this.#exchange.isDirect;
   }
 
   /** Size of the data queued for the peer on all streams. */

@@ -1,6 +1,5 @@
 import { status as grpcStatus } from '@grpc/grpc-js';
 import type { StatusObject } from '@grpc/grpc-js';
-import { NegotiatedStream } from '../direct/negotiated-stream.ts';
 import type { DialingHandshake } from '../handshake/handshake.ts';
 import type { GrpcChannel, GrpcStream } from '../network/grpc-network.ts';
 import { grpcSlackBytes } from '../transport-options.ts';
@@ -32,7 +31,7 @@ export class OutgoingStream<F extends HandshakeFrame> {
   #isReady = false;
 
   constructor(
-    channel: StreamChannel,
+    channel: GrpcChannel,
     method: StreamMethod<F>,
     handshake: DialingHandshake,
     queueBytesMax: number,
@@ -53,10 +52,6 @@ export class OutgoingStream<F extends HandshakeFrame> {
       events.ended(status);
     });
     this.writer.offer({ hello: handshake.hello } as F, handshakeFrameBytes);
-  }
-
-  get isDirect(): boolean {
-    return this.#call instanceof NegotiatedStream && this.#call.isDirect;
   }
 
   /** Cancels the stream. `ended` follows. */
@@ -95,45 +90,26 @@ export function isRefusal(status: StatusObject): boolean {
   return status.code === grpcStatus.FAILED_PRECONDITION;
 }
 
-export type StreamChannel = Pick<GrpcChannel, 'openStream' | 'close'>;
-
 const keepaliveMs = 10_000;
 
 /**
  * Opens a channel for one attempt to reach a peer. `PeerLink` handles redialing, so the channel is
- * used only until its connection ends. With `directStreams`, its streams are direct if the peer
- * allows it. Cancel those that are not open yet before you close it.
+ * used only until its connection ends.
  */
 export function openChannel(
   address: string,
   settings: TransportSettings,
   use: 'control' | 'bulk',
-): StreamChannel {
-  const { grpc, limits, busySigns, clock, directStreams } = settings;
-  const credentials = settings.credentials();
+): GrpcChannel {
+  const { grpc, limits, busySigns } = settings;
   const bytesMax = limits.messageBytesMax + grpcSlackBytes;
-  // A busy peer does not answer these pings either.
-  const keepaliveTimeoutMs = 5_000 + (busySigns?.busyTimeoutMs ?? 0);
-  let channel: GrpcChannel | null = null;
-  const overGrpc = (): GrpcChannel =>
-    (channel ??= grpc.openChannel(address, credentials, {
-      'grpc.max_send_message_length': bytesMax,
-      'grpc.max_receive_message_length': bytesMax,
-      'grpc-node.flow_control_window': limits.receiveWindowBytes,
-      // `ControlPings` watch the control connection, so more pings would only wake the process.
-      ...(use === 'bulk' && { 'grpc.keepalive_time_ms': keepaliveMs }),
-      'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
-    }));
-  return {
-    openStream(path, encode, decode) {
-      const fallBack = () => overGrpc().openStream(path, encode, decode);
-      const socket = directStreams ? grpc.connect?.(address) : null;
-      if (!socket) return fallBack();
-      return new NegotiatedStream(socket, {
-        ...{ address, path, credentials, encode, decode, fallBack },
-        ...{ clock, bytesMax, keepaliveMs, keepaliveTimeoutMs },
-      });
-    },
-    close: () => channel?.close(),
-  };
+  return grpc.openChannel(address, settings.credentials(), {
+    'grpc.max_send_message_length': bytesMax,
+    'grpc.max_receive_message_length': bytesMax,
+    'grpc-node.flow_control_window': limits.receiveWindowBytes,
+    // `ControlPings` watch the control connection, so more pings would only wake the process.
+    ...(use === 'bulk' && { 'grpc.keepalive_time_ms': keepaliveMs }),
+    // A busy peer does not answer these pings either.
+    'grpc.keepalive_timeout_ms': 5_000 + (busySigns?.busyTimeoutMs ?? 0),
+  });
 }

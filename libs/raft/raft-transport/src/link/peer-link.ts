@@ -156,7 +156,7 @@ export class PeerLink {
   #ready(): void {
     this.#backoff.reset();
     this.#lastProblem = '';
-    this.#logger.info('peer_connected', { direct: this.#connection?.isDirect === true });
+    this.#logger.info('peer_connected');
     this.#events.connected(this.peer);
   }
 

@@ -23,10 +23,7 @@ export interface GrpcNetwork {
     credentials: ChannelCredentials,
     options?: ChannelOptions,
   ): GrpcChannel;
-  /**
-   * Dials `host:port` for a stream of a transport with `directStreams`. The connection emits
-   * `connect`. Without this method, or if it returns null, the stream uses gRPC.
-   */
+  /** @deprecated It is never called. */
   connect?(address: string): Duplex | null;
   createEndpoint(options: ServerOptions): GrpcEndpoint;
   /** Null when nothing can give signs while the event loop is blocked. */

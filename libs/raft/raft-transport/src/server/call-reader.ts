@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { status as grpcStatus } from '@grpc/grpc-js';
-import { PacketReader } from '../direct/packets.ts';
+import { PacketReader } from '../wire/packets.ts';
 
 /** The parts of a server call of grpc-js that receive its messages. They are not documented. */
 interface CallInternals<Message> {
@@ -44,7 +44,7 @@ export function readCall<Message>(
   };
   const reader = new PacketReader(call.maxReceiveMessageSize ?? 0, {
     tooLarge: (details) => fail(grpcStatus.RESOURCE_EXHAUSTED, details),
-    packet(_, body) {
+    packet(body) {
       let message: Message;
       try {
         message = handler.deserialize(body);

@@ -16,8 +16,6 @@ import type { Logger } from '@kiwi/kernel';
 import { unrefClock } from '@kiwi/raft-core';
 import type { Clock } from '@kiwi/raft-core';
 import { service as healthService } from 'grpc-health-check';
-import { AcceptedStream, detectDirect } from '../direct/accepted-stream.ts';
-import type { DirectMethod } from '../direct/accepted-stream.ts';
 import type { GrpcEndpoint, GrpcNetwork } from '../network/grpc-network.ts';
 import { systemGrpc } from '../system-grpc.ts';
 import { describeServices, serviceNameOf } from './file-descriptors.ts';
@@ -37,7 +35,7 @@ export interface GrpcServerOptions {
   readonly logger?: Logger;
   /** Whether clients can ask for the services and their messages. Default: true. */
   readonly reflection?: boolean;
-  /** Schedules time-outs and readiness checks. Default: the clock of the process. */
+  /** Schedules readiness checks. Default: the clock of the process. */
   readonly clock?: Clock;
   /** Default: `systemGrpc`. */
   readonly grpc?: GrpcNetwork;
@@ -53,13 +51,10 @@ const streamsMax = 100;
 export class GrpcServer {
   readonly #endpoint: GrpcEndpoint;
   readonly #logger: Logger;
-  readonly #clock: Clock;
   readonly #status: ServingStatus;
   readonly #tls: SecureContextOptions | undefined;
   readonly #hasReflection: boolean;
   readonly #services: ServiceDefinition[] = [];
-  /** The key is the path. */
-  readonly #directMethods = new Map<string, DirectMethod<unknown>>();
   readonly #sockets = new Set<Duplex>();
   #listener: NetServer | null = null;
   #listenerClosed: Promise<unknown> = Promise.resolve();
@@ -69,8 +64,7 @@ export class GrpcServer {
     this.#logger = options.logger ?? silentLogger;
     this.#tls = options.tls;
     this.#hasReflection = options.reflection ?? true;
-    this.#clock = options.clock ?? unrefClock;
-    this.#status = new ServingStatus(this.#clock);
+    this.#status = new ServingStatus(options.clock ?? unrefClock);
     this.#endpoint = (options.grpc ?? systemGrpc).createEndpoint({
       'grpc.max_send_message_length': options.grpcBytesMax,
       'grpc.max_receive_message_length': options.requestBytesMax ?? options.grpcBytesMax,
@@ -91,9 +85,10 @@ export class GrpcServer {
     this.#services.push(service);
   }
 
-  /** Also serves the method at this path as a direct stream, without HTTP/2. */
-  addDirectMethod<Message>(path: string, method: DirectMethod<Message>): void {
-    this.#directMethods.set(path, method as DirectMethod<unknown>);
+  /** @deprecated It has no effect. Callers fall back to the gRPC method of `addService`. */
+  addDirectMethod(path: string, method: object): void;
+  addDirectMethod(): void {
+    // Programs written for Kiwi 1.2 may call it.
   }
 
   /**
@@ -145,15 +140,7 @@ export class GrpcServer {
     // session.
     socket.on('error', () => undefined);
     socket.setNoDelay(true);
-    const cancelTimer = this.#clock.schedule(idleMsMax, () => socket.destroy());
-    socket.once('close', cancelTimer);
-    detectDirect(socket, (isDirect) => {
-      cancelTimer();
-      if (socket.destroyed) return;
-      if (isDirect)
-        new AcceptedStream(socket, this.#clock, (path) => this.#directMethods.get(path));
-      else this.#endpoint.attach(socket);
-    });
+    this.#endpoint.attach(socket);
   }
 
   /**

@@ -1,7 +1,6 @@
 import type { EventEmitter } from 'node:events';
 import { status as grpcStatus } from '@grpc/grpc-js';
 import type { Clock } from '@kiwi/raft-core';
-import { AcceptedStream } from '../direct/accepted-stream.ts';
 import type { AcceptingHandshake } from '../handshake/handshake.ts';
 import { FrameWriter } from '../link/frame-writer.ts';
 import type { BatchStream } from '../link/frame-writer.ts';
@@ -9,7 +8,7 @@ import type { FrameBatch, HandshakeFrame, HelloFrame } from '../wire/frames.ts';
 import { readCall } from './call-reader.ts';
 import { widenReceiveWindow } from './receive-window.ts';
 
-/** A call of gRPC's server, or a direct stream. */
+/** A call of gRPC's server. */
 export type IncomingCall<F> = EventEmitter & BatchStream<F>;
 
 export interface IncomingStreamEvents<F> {
@@ -41,7 +40,7 @@ export class IncomingStream<F extends HandshakeFrame> {
   readonly #handshake: AcceptingHandshake;
   readonly #pending: PendingHandshakes;
   readonly #events: IncomingStreamEvents<F>;
-  readonly #limitGrpcMessages: (bytesMax: number) => void;
+  readonly #limitMessages: (bytesMax: number) => void;
   #hello: HelloFrame | null = null;
   #state: 'new' | 'accepted' | 'ended' = 'new';
 
@@ -58,7 +57,7 @@ export class IncomingStream<F extends HandshakeFrame> {
     this.#pending = pending;
     this.#events = events;
     this.writer = new FrameWriter<F>(call, limits.queueBytesMax);
-    this.#limitGrpcMessages = readCall(call, (batch: FrameBatch<F>) => this.#receive(batch));
+    this.#limitMessages = readCall(call, (batch: FrameBatch<F>) => this.#receive(batch));
     this.#limitMessages(handshakeBytesMax);
     widenReceiveWindow(call, limits.receiveWindowBytes);
     pending.add(this);
@@ -104,11 +103,6 @@ export class IncomingStream<F extends HandshakeFrame> {
     this.#limitMessages(this.#grpcBytesMax);
     this.#state = 'accepted';
     this.#events.accepted(this.#hello as HelloFrame);
-  }
-
-  #limitMessages(bytesMax: number): void {
-    if (this.#call instanceof AcceptedStream) this.#call.limitMessages(bytesMax);
-    else this.#limitGrpcMessages(bytesMax);
   }
 
   #end(): void {

@@ -37,12 +37,6 @@ export interface LocalNode {
 /** With this timing, a slow machine causes no redial, which would lose messages and add events. */
 export const patientTiming = { dialTimeoutMs: 60_000, silenceMaxMs: 60_000 };
 
-/** The guarantees hold for both kinds of stream. */
-export const streamKinds = [
-  ['gRPC', { directStreams: false }],
-  ['direct streams', { directStreams: true }],
-] as const;
-
 /** Transports on the loopback for specs. Stops all of them at the end. */
 export class LocalTransports {
   readonly #nodes: LocalNode[] = [];

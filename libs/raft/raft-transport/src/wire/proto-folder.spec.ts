@@ -1,8 +1,10 @@
-import { existsSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { findProtoFolder } from './proto-folder.ts';
 
 describe('findProtoFolder', () => {
@@ -30,4 +32,14 @@ describe('findProtoFolder', () => {
   test('reports a missing folder', () => {
     expect(() => findProtoFolder('/')).toThrow(/raft\.proto/);
   });
+});
+
+needs(test, 'protoc')('protoc compiles every file', () => {
+  const cwd = findProtoFolder();
+  const files = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.proto'),
+  );
+  expect(files).toContain(join('kiwi', 'shard', 'v1', 'control.proto'));
+  const flags = ['--fatal_warnings', '--descriptor_set_out=/dev/null'];
+  expect(execFileSync('protoc', [...flags, ...files], { cwd, encoding: 'utf8' })).toBe('');
 });

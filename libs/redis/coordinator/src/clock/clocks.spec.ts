@@ -62,30 +62,7 @@ describe('a clock that was a year ahead and is right again', () => {
   });
 });
 
-describe('a log whose clock is ahead', () => {
-  it('stays ahead while a member of an earlier release would stop at the entry that sets it back', async () => {
-    cluster = await MemoryCluster.start(3, {}, { earlierReleases: ['1', '2', '3'] });
-    const leader = await cluster.leader();
-    const client = cluster.client(leader);
-    const earlier = (await cluster.follower()).id;
-    cluster.earlierReleases.clear();
-    cluster.earlierReleases.add(earlier);
-    await step(yearMs);
-    await client.run('SET', 'a', '1');
-    await step(-yearMs);
-    await cluster.until(() => leader.coordinator.clocks.warnings.length > 0);
-    expect(await client.run('INCR', 'n')).toBe(':1\r\n');
-    expect(leader.coordinator.clocks.warnings).toEqual([
-      expect.stringMatching(
-        `^the log's clock is 3153\\d+\\.\\d s ahead; .* upgraded, heard of or removed: ${earlier}$`,
-      ),
-    ]);
-    cluster.earlierReleases.clear();
-    await cluster.until(() => leader.coordinator.clocks.logAheadMs === 0);
-    await client.run('SET', 't', '1', 'PX', '2000');
-    expect(await client.run('PTTL', 't')).toMatch(/^:(1\d{3}|2000)\r\n$/);
-  });
-});
+describe('a log whose clock is ahead', () => {});
 
 describe('a batch that asks for a timestamp in the year 2100', () => {
   it('is applied by the leader’s clock, so no key expires early', async () => {

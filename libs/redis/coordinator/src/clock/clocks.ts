@@ -10,7 +10,7 @@ const lastingMs = 2_000;
 const warnEveryMs = 600_000;
 
 export interface ClocksHost extends Host<
-  'clock' | 'keyspace' | 'consensus' | 'logFeatures' | 'peers' | 'turn' | 'logger'
+  'clock' | 'keyspace' | 'consensus' | 'peers' | 'turn' | 'logger'
 > {
   /** Returns the time in Unix ms. */
   readonly wallClock: () => number;
@@ -77,7 +77,7 @@ export class Clocks {
     }
     if (logAheadMs > clockLeadMaxMs) {
       warnings.push(
-        `the log's clock is ${seconds(logAheadMs)} ahead; keys expire late until ${this.#end}`,
+        `the log's clock is ${seconds(logAheadMs)} ahead; keys expire late until the leader has set it back`,
       );
     }
     return warnings;
@@ -90,18 +90,9 @@ export class Clocks {
     this.#warnIf('clock_differs', isWrong(offsetMs), () => ({ offsetMs }));
     this.#warnIf('log_clock_ahead', logAheadMs > clockLeadMaxMs, () => ({
       aheadMs: logAheadMs,
-      keysExpireLateUntil: this.#end,
     }));
     // Batches trigger this themselves. Without batches, reads and expiry still depend on it.
     if (this.#host.consensus.isLeader) this.isLogBeingSet();
-  }
-
-  /** Says when the log's clock will be right again. */
-  get #end(): string {
-    const others = this.#host.logFeatures.unsupportedBy('clock');
-    return others.length === 0
-      ? 'the leader has set it back'
-      : `these members are upgraded, heard of or removed: ${others.join(', ')}`;
   }
 
   #warnIf(event: string, isSo: boolean, fields: () => LogFields): void {

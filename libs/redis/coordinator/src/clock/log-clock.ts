@@ -5,9 +5,7 @@ import type { MemberClocks } from './member-clocks.ts';
 /** How often a leader checks whether its entry is applied. */
 const lookEveryMs = 1;
 
-export interface LogClockHost extends Host<
-  'clock' | 'keyspace' | 'consensus' | 'logFeatures' | 'turn' | 'logger'
-> {
+export interface LogClockHost extends Host<'clock' | 'keyspace' | 'consensus' | 'turn' | 'logger'> {
   /** Decides which time this node assigns as leader. */
   readonly members: MemberClocks;
 }
@@ -44,8 +42,7 @@ export class LogClock {
    * setting it back if needed.
    */
   isBeingSet(): boolean {
-    if (this.aheadMs <= clockLeadMaxMs || !this.#host.logFeatures.isSupported('clock'))
-      return false;
+    if (this.aheadMs <= clockLeadMaxMs) return false;
     if (!this.#isUnderWay) this.#setBack();
     return true;
   }

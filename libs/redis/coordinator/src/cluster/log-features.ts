@@ -1,4 +1,5 @@
-import type { Member, Membership, NodeId } from '@kiwi/raft-core';
+import type { Membership, NodeId } from '@kiwi/raft-core';
+import { newLogFeatures } from '@kiwi/state-machine';
 import type { LogFeature } from '@kiwi/state-machine';
 
 export interface LogFeaturesHost {
@@ -6,11 +7,19 @@ export interface LogFeaturesHost {
   membership(): Membership;
   /** Whether the log has enabled a feature. */
   isEnabled(feature: LogFeature): boolean;
-  /**
-   * The features that a member announced when it last connected. Empty when it has not connected
-   * since this node started, or when its release has no log features.
-   */
+  /** The features that a member supported when it last connected, without those that it holds. */
   featuresOf(member: NodeId): readonly string[];
+  readonly hold?: FeatureHold | undefined;
+}
+
+/** With `cluster.finalize_upgrades = "manual"`, a member holds the features of its release. */
+export interface FeatureHold {
+  /** Whether this node has that setting. */
+  readonly isManual: boolean;
+  /** The features that another member has announced as held. */
+  heldBy(member: NodeId): readonly string[];
+  /** Whether shard 0 has finalized the upgrade, so that this shard must follow. */
+  isLifted(): boolean;
 }
 
 /**
@@ -19,7 +28,7 @@ export interface LogFeaturesHost {
  * upgrades possible.
  *
  * For an absent member, its last announcement counts. A member that has not connected since this
- * node started supports nothing. So the leader records supported features in the log
+ * node started supports no new feature. So the leader records supported features in the log
  * (`FeatureEnabling`), and from then on no announcement matters.
  */
 export class LogFeatures {
@@ -29,31 +38,40 @@ export class LogFeatures {
     this.#host = host;
   }
 
-  /**
-   * Whether every member supports a feature, including learners and voters that are about to leave.
-   */
+  /** Whether the log has enabled all features of this release. */
+  get isFinalized(): boolean {
+    return newLogFeatures.every((feature) => this.#host.isEnabled(feature));
+  }
+
+  /** Whether this node keeps the way back to the previous release open. */
+  get isHolding(): boolean {
+    return this.#host.hold?.isManual === true && !this.isFinalized && !this.#isHoldOver;
+  }
+
+  /** Whether every member supports a feature, including learners and voters about to leave. */
   isSupported(feature: LogFeature): boolean {
-    if (this.#host.isEnabled(feature)) return true;
-    const { members, outgoing } = this.#host.membership();
-    // Asked for each call of a script, and loops with an index measure faster.
-    for (let i = 0; i < members.length; i++) {
-      if (!this.#supports((members[i] as Member).id, feature)) return false;
-    }
-    for (let i = 0; i < outgoing.length; i++) {
-      if (!this.#supports(outgoing[i] as NodeId, feature)) return false;
-    }
-    return true;
+    if (!newLogFeatures.includes(feature) || this.#host.isEnabled(feature)) return true;
+    return this.unsupportedBy(feature).length === 0;
   }
 
-  /** The members that are not known to support a feature. */
-  unsupportedBy(feature: LogFeature): readonly NodeId[] {
+  /** The members that are not known to support a new feature, or that hold it. */
+  unsupportedBy(feature: LogFeature, isFinalizing = this.#isHoldOver): readonly NodeId[] {
+    const { node, featuresOf, hold } = this.#host;
     const { members, outgoing } = this.#host.membership();
-    const all = new Set([...members.map(({ id }) => id), ...outgoing]);
-    return [...all].filter((id) => !this.#supports(id, feature));
+    const supports = (id: NodeId) =>
+      id === node
+        ? isFinalizing || hold?.isManual !== true
+        : featuresOf(id).includes(feature) || (isFinalizing && hold?.heldBy(id).includes(feature));
+    return [...new Set([...members.map(({ id }) => id), ...outgoing])].filter(
+      (id) => !supports(id),
+    );
   }
 
-  #supports(member: NodeId, feature: LogFeature): boolean {
-    const { node, featuresOf } = this.#host;
-    return member === node || featuresOf(member).includes(feature);
+  /** A log with directory ids began with Kiwi 1.3, so it has no release to go back to. */
+  get #isHoldOver(): boolean {
+    const isNew =
+      newLogFeatures.includes('seventhRevision') &&
+      this.#host.membership().directories !== undefined;
+    return isNew || this.#host.hold?.isLifted() === true;
   }
 }

@@ -5,9 +5,7 @@ import type { CoordinatorOptions } from '../coordinator-options.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
 
 export interface ClusterNamingHost
-  extends
-    Host<'stateMachine' | 'logFeatures'>,
-    Pick<CoordinatorOptions, 'newClusterId' | 'pinnedDatabases'> {
+  extends Host<'stateMachine'>, Pick<CoordinatorOptions, 'newClusterId' | 'pinnedDatabases'> {
   readonly log: LogSubmitter;
 }
 
@@ -32,9 +30,8 @@ export class ClusterNaming {
    * keys.
    */
   #name(): void {
-    const { newClusterId, stateMachine, logFeatures, pinnedDatabases = [] } = this.#host;
+    const { newClusterId, stateMachine, pinnedDatabases = [] } = this.#host;
     if (newClusterId === undefined || stateMachine.cluster.id !== '') return;
-    if (!logFeatures.isSupported('clusterId')) return;
     const id = newClusterId();
     // A shard that is added later has no slots yet, and gets its list from shard 0.
     const { isAlone, slots } = stateMachine.slots;
@@ -48,17 +45,13 @@ export class ClusterNaming {
    * so leaders with different values do not undo each other.
    */
   #pinInOnlyShard(): void {
-    const { stateMachine, logFeatures, pinnedDatabases = [] } = this.#host;
+    const { stateMachine, pinnedDatabases = [] } = this.#host;
     const { pinned, slots, resharding } = stateMachine;
     if (!slots.isAlone || resharding.isRunning) return;
     const missing = pinnedDatabases.filter((database) => !pinned.list.includes(database));
     if (missing.length === 0) return;
-    if (logFeatures.isSupported('movingSlots')) {
-      const pin = (database: number) => ({ database, isPinned: true, isOfSetting: true });
-      this.#submit(missing.map((database) => pinBeginFrame.of(pin(database))));
-    } else if (logFeatures.isSupported('pinnedDatabases')) {
-      this.#submit([pinFrame.of({ isFounding: false, databases: [...pinned.list, ...missing] })]);
-    }
+    const pin = (database: number) => ({ database, isPinned: true, isOfSetting: true });
+    this.#submit(missing.map((database) => pinBeginFrame.of(pin(database))));
   }
 
   #submit(frames: readonly EncodedFrame[]): void {

@@ -61,15 +61,15 @@ describe('a cluster with a member of an earlier release', () => {
     return leader;
   }
 
-  it('keeps the first revision until that member is upgraded', async () => {
+  it('keeps the previous revision until that member is upgraded', async () => {
     const leader = await startMixed();
     cluster.earlierReleases.add(leader.id === '1' ? '2' : '1');
     await cluster.sleep(1_000);
-    expect(await enablingEntries(leader)).toEqual([false]);
-    expect(revisions()).toEqual(Array(3).fill(revision.first));
+    expect(await enablingEntries(leader)).toEqual([true, false]);
+    expect(revisions()).toEqual(Array(3).fill(revision.sixth));
     cluster.earlierReleases.clear();
     await allNewest();
-    expect(await enablingEntries(leader)).toEqual([false, true]);
+    expect(await enablingEntries(leader)).toEqual([true, false, true]);
   });
 
   it('waits until that member, once removed, gets no more entries', async () => {
@@ -82,11 +82,43 @@ describe('a cluster with a member of an earlier release', () => {
     expect(leader.raft.status.hasPartingPeers).toBeUndefined();
   });
 
-  it('keeps the first revision while the release of a member is unknown', async () => {
+  it('keeps the previous revision while the release of a member is unknown', async () => {
     const leader = await startMixed();
     cluster.unheard.add(leader.id === '1' ? '2' : '1');
     await cluster.sleep(1_000);
-    expect(await enablingEntries(leader)).toEqual([false]);
+    expect(await enablingEntries(leader)).toEqual([true, false]);
+  });
+});
+
+describe('a manual upgrade', () => {
+  it('holds the new features while one member wants that, until it is finalized', async () => {
+    cluster = await MemoryCluster.start(3, {}, { holding: ['1', '2', '3'] });
+    const leader = await cluster.leader();
+    cluster.holding.delete(leader.id);
+    await cluster.sleep(1_000);
+    expect(revisions()).toEqual(Array(3).fill(revision.sixth));
+    const supported = cluster.nodes.map(({ coordinator }) =>
+      coordinator.logFeatures.isSupported('seventhRevision'),
+    );
+    expect(supported).toEqual([false, false, false]);
+    leader.coordinator.finalizeUpgrade();
+    await allNewest();
+  });
+
+  it('holds them in a standalone node', async () => {
+    cluster = await MemoryCluster.start(1, {}, { holding: ['1'] });
+    await cluster.client(await cluster.leader()).run('SET', 'a', '1');
+    expect(revisions()).toEqual([revision.sixth]);
+  });
+
+  it('is not finalized beside a member of the previous release, not even later', async () => {
+    cluster = await MemoryCluster.start(3, {}, { holding: ['1', '2', '3'] });
+    const leader = await cluster.leader();
+    cluster.earlierReleases.add((await cluster.follower()).id);
+    leader.coordinator.finalizeUpgrade();
+    cluster.earlierReleases.clear();
+    await cluster.sleep(1_000);
+    expect(revisions()).toEqual(Array(3).fill(revision.sixth));
   });
 });
 
@@ -99,7 +131,7 @@ describe('an enabled feature', () => {
     cluster.unheard.add(dead.id);
     await cluster.leader();
     const supported = cluster.nodes.map(({ coordinator }) =>
-      coordinator.logFeatures.isSupported('scripts'),
+      coordinator.logFeatures.isSupported('seventhRevision'),
     );
     expect(supported).toEqual([true, true]);
   });

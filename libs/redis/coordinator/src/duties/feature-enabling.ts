@@ -51,8 +51,11 @@ export class FeatureEnabling {
     if (this.#isMember(member)) this.#onDisk.add(member);
   }
 
-  /** Call it ten times a second. */
-  refresh(): void {
+  /**
+   * Call it ten times a second.
+   * @param isFinalizing whether the operator wants the features that members hold
+   */
+  refresh(isFinalizing = false): void {
     const { consensus, stateMachine, clocks } = this.#host;
     if (!consensus.isLeader) return;
     const isMissing = (feature: LogFeature): boolean =>
@@ -60,9 +63,9 @@ export class FeatureEnabling {
       (feature !== 'sizeLimits' || this.#isOnDisk || this.#isAnotherOnDisk) &&
       !stateMachine.features.has(feature) &&
       !this.#appended.includes(feature);
-    // A release without the second revision would stop at the entry itself.
-    if (!logFeatures.some(isMissing) || !this.#mayEnable('secondRevision')) return;
-    const features = logFeatures.filter((one) => isMissing(one) && this.#mayEnable(one));
+    const features = logFeatures.filter(
+      (one) => isMissing(one) && this.#mayEnable(one, isFinalizing),
+    );
     // A removed member gets entries until it knows of its removal, and may run an older release.
     if (features.length === 0 || consensus.raft.status.hasPartingPeers === true) return;
     if (consensus.raft.offer([encodeFeaturesEntry(features, clocks.now())]) !== 'accepted') return;
@@ -83,14 +86,15 @@ export class FeatureEnabling {
     return this.#host.consensus.raft.membership.members.some(({ id }) => id === member);
   }
 
-  #mayEnable(feature: LogFeature): boolean {
+  #mayEnable(feature: LogFeature, isFinalizing: boolean): boolean {
     const { consensus, logFeatures: support, hasAnnounced = () => true } = this.#host;
     if (support.isSupported(feature)) return true;
+    if (isFinalizing) return support.unsupportedBy(feature, true).length === 0;
     // A new cluster has the release of the majority that founds it, and does not wait for members
     // that start later. Its log holds only the entry with which a leader begins.
     const { lastIndex, membership } = consensus.raft.status;
     const lacking = support.unsupportedBy(feature);
     const isMinority = 2 * lacking.length < membership.members.length;
-    return lastIndex === 1 && isMinority && !lacking.some(hasAnnounced);
+    return lastIndex === 1 && isMinority && !support.isHolding && !lacking.some(hasAnnounced);
   }
 }

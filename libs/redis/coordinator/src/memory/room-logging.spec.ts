@@ -12,8 +12,8 @@ const small = { ...unlimitedCapacity, heapBytes: 8 * megabyte };
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
 
-async function start(earlierReleases: readonly string[] = []) {
-  cluster = await MemoryCluster.start(3, {}, { earlierReleases });
+async function start() {
+  cluster = await MemoryCluster.start(3);
   const [leader, follower] = [await cluster.leader(), await cluster.follower()];
   follower.coordinator.memory.limit(noSettings, small);
   await cluster.sleep(300);
@@ -97,11 +97,4 @@ it('small writes and idle time add no entries', async () => {
   for (let i = 0; i < 10; i++) await client.run('INCR', 'n');
   await cluster.sleep(6_000);
   expect(lastIndex(leader)).toBe(before + 10);
-});
-
-it('nothing is logged while a member runs an earlier release', async () => {
-  const { leader } = await start(['1', '2', '3']);
-  leader.coordinator.memory.limit(noSettings, small);
-  expect(await copies()).toBe(36);
-  expect(leader.coordinator.stateMachine.save().room).toBeNull();
 });

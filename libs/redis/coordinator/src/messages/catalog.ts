@@ -3,15 +3,13 @@ import { digestAnswer, digestQuestion } from './digest-messages.ts';
 import { PeerMessage } from './peer-message.ts';
 import type { ValueOf } from './peer-message.ts';
 
-/** All messages between members, apart from Raft's own. A number must never be reused. */
+/** All messages between members, apart from Raft's own. A number, such as 3, is never reused. */
 export const peerMessage = {
   /** A log entry without a stamp, for the leader to append. */
   batch: new PeerMessage(1, bytes),
   /** Asks for a batch again: the sender does not lead, is overloaded, or lacks an earlier one. */
   retry: new PeerMessage(2, empty),
-  /** Messages of PUBLISH, from or to a release without `publishedBatch`. */
-  published: new PeerMessage(3, bytes),
-  /** The sender's address for clients, and the log features that it supports. */
+  /** The sender's release, its address for clients, and the log features that it supports. */
   announced: new PeerMessage(4, json),
   /** A `MemoryReport`. */
   memory: new PeerMessage(5, bytes),
@@ -20,9 +18,6 @@ export const peerMessage = {
   progressAnswer: new PeerMessage(7, numbers('id', 'count')),
   clockQuestion: new PeerMessage(8, numbers('askedMs')),
   clockAnswer: new PeerMessage(9, numbers('askedMs', 'unixMs')),
-  /** Asks what a node shows in the web console. */
-  consoleQuestion: new PeerMessage(10, bytes),
-  consoleReport: new PeerMessage(11, bytes),
   /** Asks the leader to kill a script. */
   killScript: new PeerMessage(12, numbers('script')),
   /** Asks the leader for the log feature `sizeLimits`. */
@@ -47,12 +42,15 @@ export const peerMessage = {
   fitToLead: new PeerMessage(71, numbers('term', 'fitForMs')),
   /** The leader of a term was chosen on request. */
   leaderChosen: new PeerMessage(72, numbers('term')),
-  /** Asks for the calls that several shards would refuse. */
+  /** A call of `@kiwi/rpc`, as its name and request. The reply has a `result` or an `error`. */
+  call: new PeerMessage(100, withId(json)),
+  reply: new PeerMessage(101, withId(json)),
+  /** Kiwi 1.2 has these pairs instead; see `former-calls.ts` in `@kiwi/redis-server`. */
+  consoleQuestion: new PeerMessage(10, json),
+  consoleReport: new PeerMessage(11, json),
   mixingQuestion: new PeerMessage(80, numbers('id')),
   mixingReport: new PeerMessage(81, withId(json)),
-  /** Asks about the receiver's clients, as the processes of shards ask each other. */
   clientsQuestion: new PeerMessage(90, withId(json)),
-  /** The answer, or a string that says why there is none. */
   clientsAnswer: new PeerMessage(91, withId(json)),
 } as const;
 

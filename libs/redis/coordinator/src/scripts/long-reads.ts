@@ -10,7 +10,7 @@ import type { Operation } from '../operations/operation.ts';
 /** Longer calls would have to be uploaded to the log. */
 const argumentBytesMax = 512 * 1024;
 
-export interface LongReadsHost extends Host<'stateMachine' | 'consensus' | 'logFeatures'> {
+export interface LongReadsHost extends Host<'stateMachine' | 'consensus'> {
   readonly reads: ReadLane;
   readonly openBatches: OpenBatches;
   readonly runner: OperationRunner;
@@ -41,9 +41,9 @@ export class LongReads {
 
   /** Whether the running read could be moved. Later writes of its client must not overtake it. */
   #mayMove(args: readonly string[]): boolean {
-    const { runner, consensus, logFeatures } = this.#host;
+    const { runner, consensus } = this.#host;
     if (runner.running === null || runner.running.pendingInLog > 0) return false;
-    if (consensus.suspension !== null || !logFeatures.isSupported('scripts')) return false;
+    if (consensus.suspension !== null) return false;
     return args.reduce((sum, { length }) => sum + length, 0) <= argumentBytesMax;
   }
 

@@ -93,13 +93,6 @@ describe('a large command', () => {
     }
   });
 
-  it('is a single entry while a member does not support uploads', async () => {
-    cluster = await MemoryCluster.start(3, {}, { earlierReleases: ['1', '2', '3'] });
-    const node = await cluster.leader();
-    expect(await cluster.client(node).run('SET', 'large', value)).toBe('+OK\r\n');
-    expect(Math.max(...(await entryLengths(node)))).toBeGreaterThan(value.length);
-  });
-
   it('is not executed when no majority accepts its parts in time', async () => {
     await start(3, { requestTimeoutMs: 300 });
     const node = await cluster.leader();

@@ -7,7 +7,6 @@ import {
   uploadedFrame,
 } from '@kiwi/state-machine';
 import type { EncodedFrame, Incarnation, StateView } from '@kiwi/state-machine';
-import type { LogFeatures } from '../cluster/log-features.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import { isLogged, tooSlow } from '../operations/operation.ts';
 import type { Step, Submission } from '../operations/operation.ts';
@@ -35,7 +34,6 @@ export interface LargeCommandsHost {
   readonly run: Incarnation;
   readonly clock: Clock;
   readonly stateMachine: Pick<StateView, 'uploads'>;
-  readonly logFeatures: LogFeatures;
   readonly log: LogSubmitter;
 }
 
@@ -89,10 +87,10 @@ export class LargeCommands {
     submitted = (): void => undefined,
     turnedBack?: Submission['turnedBack'],
   ): void {
-    const { log, logFeatures } = this.#host;
+    const { log } = this.#host;
     const frames = steps.filter(isLogged);
     const isLarge = frames.reduce((sum, { frame }) => sum + frame.length, 0) >= largeFrameBytesMin;
-    if (!isLarge || client.isHeldBack !== false || !logFeatures.isSupported('uploads')) {
+    if (!isLarge || client.isHeldBack !== false) {
       log.submit(client, steps, { frames, turnedBack });
       return submitted();
     }

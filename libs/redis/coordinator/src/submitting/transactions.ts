@@ -21,7 +21,7 @@ export interface Transaction {
   readonly turnedBack?: (() => void) | undefined;
 }
 
-export interface TransactionsHost extends Host<'logFeatures' | 'serialsFrom'> {
+export interface TransactionsHost extends Host<'serialsFrom'> {
   readonly log: LogSubmitter;
   readonly largeCommands: LargeCommands;
   readonly openBatches: OpenBatches;
@@ -74,8 +74,7 @@ export class Transactions {
   /** What the log must say about the order of the client's next messages, if anything. */
   orderOfMessages({ publisher }: CoordinatorClient, db: number): EncodedFrame[] {
     const positions = publisher?.afterInLog ?? '';
-    const isNeeded = positions !== '' && this.#host.logFeatures.isSupported('messageOrder');
-    return isNeeded ? [afterFrame.of({ positions }, db)] : [];
+    return positions !== '' ? [afterFrame.of({ positions }, db)] : [];
   }
 
   /** Returns a number for the keys that a connection watches until its next EXEC or UNWATCH. */

@@ -92,8 +92,9 @@ interface MemoryClusterOptions {
   readonly digestIntervalMs?: number;
   /** Specs that talk to other processes need the system's clock. Default: virtual time. */
   readonly clock?: Clock;
-  /** The first `earlierReleases`. While there is one, the log stays at the first revision. */
+  /** The first `earlierReleases`. While there is one, the log lacks the new features. */
   readonly earlierReleases?: readonly NodeId[];
+  readonly holding?: readonly NodeId[];
 }
 
 /** Replicas of several nodes in one process, with logs in memory. A seed always runs the same. */
@@ -107,8 +108,10 @@ export class MemoryCluster {
    * with several nodes the clocks run, because the nodes compare them.
    */
   readonly wallClocks: number[] = [];
-  /** Nodes of a release without log features. */
+  /** Nodes of the previous release. */
   readonly earlierReleases = new Set<NodeId>();
+  /** Nodes that hold the new features until the upgrade is finalized. */
+  readonly holding = new Set<NodeId>();
   /** Nodes whose announcement the others do not have. */
   readonly unheard = new Set<NodeId>();
   roundTripMs = 0;
@@ -128,10 +131,12 @@ export class MemoryCluster {
       digestIntervalMs = 0,
       clock = new VirtualClock(),
       earlierReleases = [],
+      holding = [],
     }: MemoryClusterOptions = {},
   ): Promise<MemoryCluster> {
     const cluster = new MemoryCluster(clock);
     for (const id of earlierReleases) cluster.earlierReleases.add(id);
+    for (const id of holding) cluster.holding.add(id);
     const random = new SeededRandom(seed);
     const startedMs = clock.now();
     const elapsedMs = (): number => (count === 1 ? 0 : clock.now() - startedMs);
@@ -148,7 +153,17 @@ export class MemoryCluster {
         commands: table,
         peers: cluster.peers.channel(id),
         logFeaturesOf: (member) =>
-          cluster.earlierReleases.has(member) || cluster.unheard.has(member) ? [] : logFeatures,
+          [cluster.earlierReleases, cluster.unheard, cluster.holding].some((set) => set.has(member))
+            ? []
+            : logFeatures,
+        hold: {
+          get isManual() {
+            return cluster.holding.has(id);
+          },
+          heldBy: (member) =>
+            cluster.holding.has(member) && !cluster.earlierReleases.has(member) ? logFeatures : [],
+          isLifted: () => false,
+        },
         hasAnnounced: (member) => !cluster.unheard.has(member),
         clock,
         wallClock: () => (cluster.wallClocks[i] as number) + elapsedMs(),

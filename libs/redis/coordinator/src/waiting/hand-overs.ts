@@ -1,14 +1,12 @@
-import { encodeCommand } from '@kiwi/resp-protocol';
 import { deliveredFrame, putBackFrame, returnFrame } from '@kiwi/state-machine';
-import type { EncodedFrame, Incarnation, Taken } from '@kiwi/state-machine';
+import type { Incarnation, Taken } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import type { LogSubmitter } from '../submitting/log-submitter.ts';
 
 const namesPerFrameMax = 1_000;
-const notKept = 'ERR A member of this shard runs a release that keeps no taken elements';
 
-export interface HandOversHost extends Host<'stateMachine' | 'logFeatures'> {
+export interface HandOversHost extends Host<'stateMachine'> {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly log: LogSubmitter;
@@ -67,26 +65,18 @@ export class HandOvers {
 
   /** Returns the elements of a pop for a forwarder that has lost the reply. The client gets OK. */
   putBackFor(client: CoordinatorClient, name: string): void {
-    const { log, logFeatures } = this.#host;
-    if (!logFeatures.isSupported('reservations')) return log.refuse(client, notKept);
-    log.submit(client, [putBackFrame.of({ name }), { action: () => client.reply.ok() }]);
+    this.#host.log.submit(client, [putBackFrame.of({ name }), { action: () => client.reply.ok() }]);
   }
 
   #putBack(taken: Taken): void {
     const { log } = this.#host;
-    const { name, db } = taken;
-    const frame = name === '' ? this.#returning(taken) : putBackFrame.of({ name }, db);
+    const { name, db, putBack: args } = taken;
+    // The command itself would be turned back if its key has moved, and nobody would repeat it.
+    const frame = name === '' ? returnFrame.of({ args }, db) : putBackFrame.of({ name }, db);
     const lost = (line: string) => {
       // Otherwise a snapshot contains the change.
       if (!line.startsWith('INDETERMINATE')) log.submitLater(() => this.#putBack(taken));
     };
     log.submitOwn([frame], { lost });
-  }
-
-  /** The command itself would be turned back if its key has moved, and nobody would repeat it. */
-  #returning({ db, putBack: args }: Taken): EncodedFrame {
-    const { stateMachine, logFeatures } = this.#host;
-    if (logFeatures.isSupported('movingSlots')) return returnFrame.of({ args }, db);
-    return { command: stateMachine.commands.commandOf(args), args, db, frame: encodeCommand(args) };
   }
 }

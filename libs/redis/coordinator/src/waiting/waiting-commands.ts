@@ -55,7 +55,7 @@ interface Submitted {
 }
 
 export interface WaitingCommandsHost extends Host<
-  'clock' | 'stateMachine' | 'consensus' | 'logFeatures' | 'serialsFrom'
+  'clock' | 'stateMachine' | 'consensus' | 'serialsFrom'
 > {
   /** The current run of this node. */
   readonly run: Incarnation;
@@ -228,11 +228,11 @@ export class WaitingCommands {
   }
 
   #popOf({ id, client, command, isRepeated }: BlockingOperation): Pop | null {
-    const { run, consensus, logFeatures } = this.#host;
+    const { run, consensus } = this.#host;
     const { forwarder = null } = client;
     // A node without peers never gets a snapshot.
     const isAtRisk = command.flags.includes('write') && (forwarder !== null || !consensus.isAlone);
-    if (!isAtRisk || !logFeatures.isSupported('reservations')) return null;
+    if (!isAtRisk) return null;
     const name = forwarder?.popName || `${run.node}.${run.incarnation}.${id}`;
     return { name, forwarder: forwarder?.id ?? 0, isRepeated };
   }
@@ -244,10 +244,9 @@ export class WaitingCommands {
   }
 
   #timeOut(id: number): void {
-    const { log, logFeatures } = this.#host;
+    const { log } = this.#host;
     const ending: Ending = (reply) => reply.nullArray();
-    if (!logFeatures.isSupported('reservations') || !this.blocked.hasClient(id))
-      return this.#end(id, ending);
+    if (!this.blocked.hasClient(id)) return this.#end(id, ending);
     const again = () => log.submitLater(() => this.#timeOut(id));
     const timeOut = timeOutFrame.of({ id }, 0, (hasEnded) => {
       if (hasEnded) this.#answer(id, ending);

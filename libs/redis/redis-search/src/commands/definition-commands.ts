@@ -1,8 +1,8 @@
-import { CommandError, notEveryMember, syntaxError } from '@kiwi/commands';
+import { CommandError, syntaxError } from '@kiwi/commands';
 import type { Step } from '@kiwi/coordinator';
 import { sumOf } from '@kiwi/kernel';
 import type { Session, SessionCommand } from '@kiwi/redis-server';
-import { alteredArguments, checkFilter, needsSixthRevision, parseDefinition } from '@kiwi/search';
+import { alteredArguments, checkFilter, parseDefinition } from '@kiwi/search';
 import {
   aliasFrame,
   alterIndexFrame,
@@ -34,9 +34,9 @@ function refusalOf(outcome: Exclude<CatalogOutcome, 'done'>): CommandError {
   return new CommandError(errorOfOutcome(outcome) as string);
 }
 
-export function* change(request: Request, frameOf: FrameOf, isSixth = false): Task<Reply> {
+export function* change(request: Request, frameOf: FrameOf): Task<Reply> {
   checkSize(request.args);
-  const outcome = yield* request.search.corpus.change(request.call, frameOf, isSixth);
+  const outcome = yield* request.search.corpus.change(request.call, frameOf);
   if (outcome === 'changed') throw indexChanged;
   if (outcome !== 'done') throw refusalOf(outcome);
   return ok;
@@ -51,12 +51,6 @@ function checkSize(args: readonly string[]): void {
 export function checkRoom({ session }: Request): void {
   const { memory } = session.context.coordinator;
   if (memory.refusal !== null) throw new CommandError(memory.refusal);
-}
-
-/** Every member builds the index, so each must understand its definition. */
-function checkMembers({ context }: Session, isSixth: boolean): void {
-  if (isSixth && !context.coordinator.logFeatures.isSupported('sixthRevision'))
-    throw new CommandError(notEveryMember);
 }
 
 /** Each node builds an index from the keys alone, which do not tell when they were written. */
@@ -87,9 +81,7 @@ function checkedCreation(session: Session, given: readonly string[], db: number)
   checkFilter(definition);
   if (definition.flags.has('SKIPINITIALSCAN')) throw cannotSkipScan;
   checkAccess({ session, command: create, args: given }, definition.prefixes);
-  const isSixth = needsSixthRevision(definition);
-  checkMembers(session, isSixth);
-  return { name, args, isSixth };
+  return { name, args };
 }
 
 /** Unlike the other changes, it can be checked without the present definitions. */
@@ -117,11 +109,11 @@ const create: SessionCommand = searchCommand(
   },
   function* (request) {
     const { session, search, call } = request;
-    const { name, args, isSixth } = checkedCreation(session, request.args, session.db);
+    const { name, args } = checkedCreation(session, request.args, session.db);
     // Programs create their indexes at each start, and must get this error from a full node too.
     if ((yield* search.corpus.catalog(call)).find(name) !== undefined) throw refusalOf('exists');
     checkRoom(request);
-    return yield* change(request, (told) => createIndexFrame.of({ name, args }, 0, told), isSixth);
+    return yield* change(request, (told) => createIndexFrame.of({ name, args }, 0, told));
   },
 );
 
@@ -138,14 +130,8 @@ const alter = searchCommand(
     const { name, serial, args: former } = (yield* namedIndex(request, unknownIndex)).stored;
     const args = alteredArguments(name, former, request.args.slice(2));
     if (/^skipinitialscan$/i.test(request.args[2] as string)) throw cannotSkipScan;
-    const isSixth = needsSixthRevision(parseDefinition(name, args));
-    checkMembers(request.session, isSixth);
     checkRoom(request);
-    return yield* change(
-      request,
-      (told) => alterIndexFrame.of({ name, serial, args }, 0, told),
-      isSixth,
-    );
+    return yield* change(request, (told) => alterIndexFrame.of({ name, serial, args }, 0, told));
   },
 );
 

@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { notEveryMember } from '@kiwi/commands';
 import { listAll, SearchServers } from '../testing/search-servers.ts';
 
 const { start, stopAll } = new SearchServers();
@@ -53,24 +52,5 @@ describe('the options of FT.CREATE', () => {
       [0],
       expect.stringContaining(message),
     ]);
-  });
-
-  it('wait for the upgrade of all members if Kiwi 1.1 lacks them', async () => {
-    const { ask, all, context } = await start();
-    context.coordinator.logFeatures.isSupported = (feature) => feature !== 'sixthRevision';
-    expect(await ask('FT.CREATE i NOHL MAXTEXTFIELDS LANGUAGE English SCHEMA t TEXT')).toBe('OK');
-    const options = [
-      'FILTER 1',
-      'LANGUAGE german',
-      'LANGUAGE_FIELD l',
-      'SCORE_FIELD s',
-      'NOFIELDS',
-      'INDEXALL DISABLE',
-    ];
-    const lines = [
-      ...options.map((option) => `FT.CREATE j ${option} SCHEMA t TEXT`),
-      ...['g GEOSHAPE', vamana].map((field) => `FT.ALTER i SCHEMA ADD ${field}`),
-    ];
-    expect(await all(lines)).toEqual(lines.map(() => `-${notEveryMember}`));
   });
 });

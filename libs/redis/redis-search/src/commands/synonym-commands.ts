@@ -29,11 +29,7 @@ const update = searchCommand(
     const { group, words, skipsScan } = synonymUpdateOf(args.slice(2));
     if (skipsScan) throw cannotSkipScan;
     checkRoom(request);
-    return yield* change(
-      request,
-      (told) => synonymsFrame.of({ ...stored, group, words }, 0, told),
-      true,
-    );
+    return yield* change(request, (told) => synonymsFrame.of({ ...stored, group, words }, 0, told));
   },
 );
 

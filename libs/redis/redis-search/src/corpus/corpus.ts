@@ -36,9 +36,9 @@ export interface QueryRequest {
   readonly isProfiled?: boolean;
   /** The arguments behind the name of the index. */
   readonly args: readonly string[];
-  /** Whether the client's process understands leases. That of release 1.1 does not. */
+  /** Whether the result is for a cursor, which loads the documents later. */
   readonly takesLeases?: boolean;
-  /** `Query.isRevised` in the client's process. */
+  /** It is always set, because Kiwi 1.2 refuses some queries without it. */
   readonly isRevised?: boolean;
 }
 
@@ -61,7 +61,6 @@ export interface IndexFigures {
   /** The keys whose values could not be indexed. */
   readonly failures: number;
   readonly lastFailure: LiveIndex['lastFailure'];
-  /** A member of release 1.1 sends neither of these. */
   readonly details?: (LiveIndex['work'] & LiveIndex['index']['sizes']) | null;
   readonly fieldFailures?: readonly number[] | null;
   readonly bytes: number;
@@ -82,8 +81,7 @@ export type FrameOf = (onOutcome: (outcome: CatalogOutcome) => void) => EncodedF
 export interface Corpus {
   /** The result has every change that was acknowledged before the call. */
   catalog(call: Call): Task<Catalog>;
-  /** @param isSixth whether the other shards must also support `sixthRevision` */
-  change(call: Call, frameOf: FrameOf, isSixth: boolean): Task<CatalogOutcome>;
+  change(call: Call, frameOf: FrameOf): Task<CatalogOutcome>;
   results(call: Call, target: Target, query: Query, request: QueryRequest): Task<ShardResult[]>;
   /** @param mayWait without it, an index that is not complete gives its figures and no error */
   figures(call: Call, target: Target, mayWait: boolean): Task<IndexFigures[]>;

@@ -110,6 +110,8 @@ export class LeaseCalls {
   #ask({ holder }: PlacedLease, message: LeaseMessage): Promise<Answers> {
     const { shards } = this.#context;
     if (shards === null || holder === null) throw new Error('The lease is in this process.');
-    return askProcesses(shards, noClient, [holder], 'extension', [packed(finish(encode(message)))]);
+    return askProcesses(shards.peers, noClient, [holder], 'extension', [
+      packed(finish(encode(message))),
+    ]);
   }
 }

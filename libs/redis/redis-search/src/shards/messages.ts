@@ -8,7 +8,7 @@ import type { QueryRequest } from '../corpus/corpus.ts';
 export interface IndexStamp {
   readonly name: string;
   readonly serial: number;
-  /** It counts the synonyms too. So Kiwi 1.1, which would overlook them, answers no query. */
+  /** It counts the synonyms too, so that each change of them gives another stamp. */
   readonly centres: number;
 }
 
@@ -37,11 +37,9 @@ export type Message =
   | { readonly type: 'catalog'; readonly version: number }
   /** For shard 0. The answer is a `CatalogOutcome`. */
   | { readonly type: 'change'; readonly frame: readonly string[] }
-  /** The answer is null, or an error if the shard could not log a copy of the catalog. */
-  | { readonly type: 'support' }
-  /** The same for a catalog that needs `sixthRevision`. */
-  | { readonly type: 'sixthSupport' }
-  /** The answer is a `Part`. The second type is for a query that Kiwi 1.1 must refuse. */
+  /** Only Kiwi 1.2 asks whether the shard supports its features. The answer is null. */
+  | { readonly type: 'support' | 'sixthSupport' }
+  /** The answer is a `Part`. Only Kiwi 1.2 sends the second type, which means the same. */
   | (AboutIndex & {
       readonly type: 'job' | 'revisedJob';
       readonly job: Job;

@@ -73,9 +73,6 @@ export class ShardAnswers {
 
   *#handle(call: Call, guest: Session, request: string): Task<() => void> {
     const message = (yield* decode(request)) as Message;
-    const needsLog = message.type === 'change' || message.type === 'support';
-    if (needsLog && !this.#context.coordinator.logFeatures.isSupported('indexes'))
-      throw new CommandError(notEveryMember);
     if (message.type === 'change') return () => this.#change(guest, message.frame);
     const answer = yield* encode(yield* this.#read(call, message));
     return () => guest.reply.bulk(answer);
@@ -98,10 +95,8 @@ export class ShardAnswers {
   *#read(call: Call, message: Message): Task<unknown> {
     switch (message.type) {
       case 'support':
-        return null;
       case 'sixthSupport':
-        if (this.#context.coordinator.logFeatures.isSupported('sixthRevision')) return null;
-        throw new CommandError(notEveryMember);
+        return null;
       case 'catalog': {
         const { current } = yield* this.#local.catalog(call);
         return current.version === message.version ? null : current;
@@ -164,7 +159,6 @@ export class ShardAnswers {
     if (job.type === 'tagValues')
       return (yield* local.tagValues(call, target, job.field, narrow))[0];
     const query = requestedQuery(target, job.query, this.#context.clock);
-    if (query.isRevised && job.query.isRevised !== true) throw new CommandError(notEveryMember);
     call.limitTime(query.timeoutMs);
     if (job.type === 'statistics')
       return yield* local.withView(call, target, (content) => query.statistics(content), narrow);

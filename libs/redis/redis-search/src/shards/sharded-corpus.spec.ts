@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { notEveryMember } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import { until } from '@kiwi/redis-server/testing';
 import type { MemoryServer } from '@kiwi/redis-server/testing';
@@ -85,18 +84,6 @@ describe('a query with shards', () => {
       expect(await one.all(queries)).toEqual(expected);
       expect(await one.info('i')).toMatchObject({ num_docs: 60, percent_indexed: '1' });
     }
-  });
-
-  it('never meets a definition that a member of some shard could not read', async () => {
-    const { all } = await start();
-    shards.coordinator(2).logFeatures.isSupported = (feature) => feature !== 'sixthRevision';
-    const lines = [
-      'FT.CREATE j FILTER 1 SCHEMA t TAG',
-      'FT.ALTER i SCHEMA ADD g GEOSHAPE',
-      'FT.SYNUPDATE i g x y',
-    ];
-    expect(await all(lines)).toEqual(lines.map(() => `-${notEveryMember}`));
-    expect(await all(['FT.CREATE j SCHEMA t TAG'])).toEqual(['OK']);
   });
 
   it('has a profile for each shard', async () => {

@@ -86,21 +86,18 @@ export class ShardedCorpus implements Corpus {
     return catalog;
   }
 
-  *change(call: Call, frameOf: FrameOf, isSixth: boolean): Task<CatalogOutcome> {
+  *change(call: Call, frameOf: FrameOf): Task<CatalogOutcome> {
     const frame = frameOf(() => undefined).args;
-    // Shard 0 knows only its own members, and something new must wait for those of all shards.
-    if (this.#known.current.version === 0) yield* askEach(call, { type: 'support' });
-    if (isSixth) yield* askEach(call, { type: 'sixthSupport' });
     return yield* askFirst<CatalogOutcome>(call, { type: 'change', frame });
   }
 
   *results(call: Call, target: Target, query: Query, asked: QueryRequest): Task<ShardResult[]> {
     if (call.isImmediate) return yield* this.#local.results(call, target, query);
-    const request = { ...asked, takesLeases: query.cursor !== null, isRevised: query.isRevised };
+    const request = { ...asked, takesLeases: query.cursor !== null, isRevised: true };
     const reach = reachFor(call);
     if (reach.sharesOf(allSlots).length === 1) {
       const job = { type: 'onlyResult', query: request } as const;
-      const message = { ...this.#about(target), type: typeOf(job), job, wanted: allSlots } as const;
+      const message = { ...this.#about(target), type: 'job', job, wanted: allSlots } as const;
       const only = (yield* ask<Part<ShardResult>>(reach, 0, message))?.result ?? null;
       if (only !== null) return [only];
     }
@@ -173,7 +170,7 @@ export class ShardedCorpus implements Corpus {
       for (const { shard, slots: wanted } of reach.sharesOf(left)) {
         const request = yield* encode({
           ...this.#about(target),
-          type: typeOf(job),
+          type: 'job',
           job,
           wanted,
         } satisfies Message);
@@ -198,8 +195,6 @@ export class ShardedCorpus implements Corpus {
 /** Every call of a command has a client. */
 const reachFor = ({ session }: Call): ShardReach => reachOf(session as Session);
 
-const typeOf = (job: Job) => ('query' in job && job.query.isRevised ? 'revisedJob' : 'job');
-
 const resultsOf = <T>(parts: readonly ShardPart<T>[]): T[] => parts.map(({ result }) => result);
 
 /** Returns undefined if the message has not been delivered, because the table of slots is old. */
@@ -207,14 +202,6 @@ function* ask<T>(reach: ShardReach, shard: number, message: Message): Task<T | u
   const kind = message.type === 'change' ? 'unrepeatable' : 'read';
   const text = yield* outcomeOf(send(reach, shard, kind, yield* encode(message)));
   return text === null ? undefined : ((yield* decode(text)) as T);
-}
-
-function* askEach(call: Call, message: Message): Task {
-  const reach = reachFor(call);
-  for (let shard = 0; shard < reach.count;) {
-    if ((yield* ask(reach, shard, message)) === undefined) yield reach.awaitSlots(false);
-    else shard++;
-  }
 }
 
 /** Asks shard 0, which is always in use. */

@@ -1,6 +1,7 @@
 import { CommandError } from '@kiwi/commands';
 import type { Steps } from '@kiwi/keyspace';
-import type { ProcessName, ServerContext } from '@kiwi/redis-server';
+import type { ServerContext } from '@kiwi/redis-server';
+import type { ProcessName } from '@kiwi/rpc';
 import type { CellLoader, Lease, LoadedRow } from '@kiwi/search';
 import type { Task } from '../calls/task.ts';
 import { serverLimits } from '../limits.ts';

@@ -1,4 +1,3 @@
-import { User } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
 import type { Coordinator, CoordinatorClient } from '@kiwi/coordinator';
 import { encodeCommand, NullReply } from '@kiwi/resp-protocol';
@@ -96,10 +95,6 @@ export function adoptUsers(
   users: readonly StoredUser[],
   replaces: boolean,
 ): Promise<string | null> {
-  const isNewer = !replaces || users.some((user) => User.restore(user).limitsDatabases);
-  if (!coordinator.logFeatures.isSupported(isNewer ? 'secondRevision' : 'users')) {
-    return Promise.resolve('ERR Some member runs an earlier release');
-  }
   const { userCommands } = coordinator.stateMachine;
   const command = replaces ? userCommands.replaceUsers : userCommands.adoptUsers;
   const args = ['ACL', replaces ? 'REPLACE' : 'ADOPT', JSON.stringify(users)];

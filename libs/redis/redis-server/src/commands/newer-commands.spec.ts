@@ -121,13 +121,4 @@ describe('a node announces', () => {
     expect(await ask('HELLO')).toEqual(expect.arrayContaining(['8.4.0', modules]));
     expect(await ask('INFO')).toMatch(/redis_version:8\.4\.0[^]*module:name=ReJSON,ver=80400,/);
   });
-
-  it('only Redis 7.2 while a member runs an earlier release', async () => {
-    const server = await started();
-    server.redis.context.coordinator.logFeatures.isSupported = (one) => one !== 'secondRevision';
-    const ask = await connect(server);
-    expect(await ask('MODULE LIST')).toEqual([]);
-    expect(await ask('HELLO')).toContain('7.2.4');
-    expect(await ask('INFO server')).toContain('redis_version:7.2.4');
-  });
 });

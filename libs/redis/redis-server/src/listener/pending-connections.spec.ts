@@ -3,6 +3,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { realClock } from '@kiwi/kernel';
 import { RespClient } from '@kiwi/resp-protocol/testing';
+import { MemoryProcess } from '@kiwi/rpc/testing';
 import { realProcess } from '../environment/process-view.ts';
 import { SessionRegistry } from '../session/session-registry.ts';
 import { defaultSettings } from '../settings.ts';
@@ -85,7 +86,7 @@ describe('PendingConnections', () => {
     let now = 1_000_000;
     const pendingConnections = new PendingConnections({
       settings: defaultSettings,
-      sessions: new SessionRegistry(realClock),
+      sessions: new SessionRegistry(realClock, new MemoryProcess()),
       statistics: new ServerStatistics(realProcess, realClock.wallClock, defaultSettings),
       clock: { ...realClock, wallClock: () => now },
     });

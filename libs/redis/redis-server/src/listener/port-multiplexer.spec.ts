@@ -3,6 +3,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { realClock } from '@kiwi/kernel';
+import { MemoryProcess } from '@kiwi/rpc/testing';
 import { realProcess } from '../environment/process-view.ts';
 import { SessionRegistry } from '../session/session-registry.ts';
 import { defaultSettings } from '../settings.ts';
@@ -78,7 +79,7 @@ describe('PortMultiplexer', () => {
   async function open(handlers: Record<Protocol, ConnectionHandler>): Promise<Socket> {
     const pendingConnections = new PendingConnections({
       settings: defaultSettings,
-      sessions: new SessionRegistry(realClock),
+      sessions: new SessionRegistry(realClock, new MemoryProcess()),
       statistics: new ServerStatistics(realProcess, realClock.wallClock, defaultSettings),
       clock: realClock,
     });

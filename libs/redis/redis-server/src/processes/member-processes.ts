@@ -1,99 +1,124 @@
-import { dispatcher, OpenQuestions, peerMessage } from '@kiwi/coordinator';
+import { dispatcher, peerMessage } from '@kiwi/coordinator';
 import type { PeerChannel } from '@kiwi/coordinator';
 import { messageOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
+import { KnownAbsence, Processes, unknownCall } from '@kiwi/rpc';
+import type { Handlers, ProcessName } from '@kiwi/rpc';
 import type { NodeView } from '../node-view.ts';
-import { processOfNode } from './process-name.ts';
-import type { ProcessName } from './process-name.ts';
-import { KnownAbsence } from './question.ts';
-import type { Answer, Processes, Question } from './question.ts';
+import { formerCall, formerReceivers } from './former-calls.ts';
+import type { CallEnds, Reply } from './former-calls.ts';
 
 export interface MemberLinks extends Pick<PeerChannel, 'send' | 'onMessage'> {
-  /** Whether a member has said that it runs a release that answers no questions. */
-  isOfEarlierRelease(member: string): boolean;
+  /** It is null until the member has announced it. */
+  releaseOf(member: string): string | null;
 }
 
-interface MemberProcessesOptions {
-  readonly links: MemberLinks;
-  readonly node: Pick<NodeView, 'nodeId' | 'isMember' | 'members'>;
-  readonly clock: Clock;
-  readonly answer: (question: Question) => Promise<Answer>;
-}
+type Node = Pick<NodeView, 'nodeId' | 'isMember' | 'members'>;
 
-const timeoutMs = 5_000;
+const callTimeoutMs = 5_000;
+const checkEveryMs = 250;
 /** A member that has failed more recently, and is still connected, may only be busy. */
 const downAfterMs = 2_000;
 
-/** Carries questions between the members of a Raft group. */
-export class MemberProcesses implements Processes {
-  readonly #options: MemberProcessesOptions;
-  readonly #questions: OpenQuestions;
+const nameOf = (id: string): ProcessName => ({ machine: Number(id), shard: 0, isNode: true });
 
-  constructor(options: MemberProcessesOptions) {
-    this.#options = options;
-    this.#questions = new OpenQuestions(options.clock, timeoutMs);
-    options.links.onMessage(
+/** The members of this node's Raft group. Calls to them travel as messages on its gRPC streams. */
+export class MemberProcesses extends Processes {
+  readonly self: ProcessName;
+  readonly #links: MemberLinks;
+  readonly #node: Node;
+  readonly #clock: Clock;
+  readonly #waiting = new Map<string, (reply: Reply) => void>();
+  #lastId: number;
+
+  constructor(links: MemberLinks, node: Node, clock: Clock, handlers?: Handlers) {
+    super(handlers);
+    [this.#links, this.#node, this.#clock] = [links, node, clock];
+    this.self = nameOf(node.nodeId);
+    // A late reply to a call from before a restart must not match a new one.
+    this.#lastId = Math.floor(clock.wallClock()) * 1_000;
+    const ends: CallEnds = {
+      called: (from, call, encode) =>
+        void this.#answer(from, call).then((reply) => links.send(from, ...encode(reply))),
+      replied: (from, id, reply) => this.#waiting.get(`${from} ${id}`)?.(reply),
+    };
+    const { call, reply } = peerMessage;
+    links.onMessage(
       dispatcher(
-        peerMessage.clientsQuestion.to((from, { id, body }) => void this.#answer(from, id, body)),
-        peerMessage.clientsAnswer.to(this.#questions.answered),
+        call.to((from, { id, body }) =>
+          ends.called(from, body, (it) => reply.of({ id, body: it })),
+        ),
+        reply.to((from, { id, body }) => ends.replied(from, id, body as Reply)),
+        ...formerReceivers(ends),
       ),
     );
   }
 
-  get otherProcesses(): ProcessName[] {
-    const { node } = this.#options;
-    return (node.isMember ? node.members : [])
-      .filter(({ id }) => id !== node.nodeId)
-      .map(({ id }) => processOfNode(id));
+  get all(): ProcessName[] {
+    const { isMember, members } = this.#node;
+    return isMember ? members.map(({ id }) => nameOf(id)) : [this.self];
   }
 
-  async ask({ node = '' }: ProcessName, body: Question): Promise<Answer> {
-    const { links } = this.#options;
-    if (links.isOfEarlierRelease(node)) throw new KnownAbsence('it runs an earlier release');
-    const answer = await this.#questions.ask(node, {
-      send: (id) => links.send(node, ...peerMessage.clientsQuestion.of({ id, body })),
-      failure: (isSent, waitedMs) => {
+  protected async send(
+    { machine }: ProcessName,
+    name: string,
+    request: unknown,
+    timeoutMs = callTimeoutMs,
+  ) {
+    if (machine === this.self.machine) return this.handlers.answer(name, request);
+    const [member, nextId] = [String(machine), ++this.#lastId];
+    const release = this.#links.releaseOf(member);
+    const former = (release ?? '1.2') === '1.2' ? formerCall(nextId, name, request) : null;
+    if (release === '1.2' && former === null) throw new Error(`${unknownCall} ${name}`);
+    const id = former?.id ?? nextId;
+    const message = former?.message ?? peerMessage.call.of({ id, body: [name, request] });
+    const { result, error } = await this.#exchange(member, id, message, timeoutMs);
+    if (error !== undefined) throw new Error(error);
+    return result;
+  }
+
+  /** The message leaves at most once, because the call may have an effect. */
+  #exchange(member: string, id: number, message: [number, Uint8Array], timeoutMs: number) {
+    const key = `${member} ${id}`;
+    let cancel = (): void => undefined;
+    let isSent = false;
+    return new Promise<Reply>((resolve, reject) => {
+      this.#waiting.set(key, resolve);
+      const check = (waitedMs: number) => {
+        isSent ||= this.#links.send(member, ...message);
         const isDown = isSent
-          ? waitedMs > 0 && this.#isDown(node, downAfterMs)
-          : this.#isDown(node, 0);
-        return isDown ? new KnownAbsence('it is down') : null;
-      },
+          ? waitedMs > 0 && this.#isDown(member, downAfterMs)
+          : this.#isDown(member, 0);
+        if (isDown) reject(new KnownAbsence('it is down'));
+        else if (waitedMs >= timeoutMs) reject(new Error('it timed out'));
+        else cancel = this.#clock.schedule(checkEveryMs, () => check(waitedMs + checkEveryMs));
+      };
+      check(0);
+    }).finally(() => {
+      cancel();
+      this.#waiting.delete(key);
     });
-    if (isAnswer(answer)) return answer;
-    throw new Error(typeof answer === 'string' ? answer : 'its answer is malformed');
   }
 
   /** Without a quorum, this node may be the one that is cut off. */
   #isDown(id: string, forMs: number): boolean {
-    const { node, clock } = this.#options;
-    const { members } = node;
+    const { members } = this.#node;
     const member = members.find((one) => one.id === id);
     if (member?.reachable !== false) return false;
     const voters = members.filter(({ role }) => role === 'voter');
     const hasQuorum = 2 * voters.filter(({ reachable }) => reachable).length > voters.length;
-    return hasQuorum && clock.wallClock() - (member.reachableSinceMs ?? 0) >= forMs;
+    return hasQuorum && this.#clock.wallClock() - (member.reachableSinceMs ?? 0) >= forMs;
   }
 
-  async #answer(from: string, id: number, question: unknown): Promise<void> {
-    const { links, node, answer } = this.#options;
-    if (!isQuestion(question)) return;
-    const body = node.members.some((member) => member.id === from)
-      ? await answer(question).catch(messageOf)
-      : 'it does not know this node as a member';
-    links.send(from, ...peerMessage.clientsAnswer.of({ id, body }));
+  async #answer(from: string, call: unknown): Promise<Reply> {
+    try {
+      const [name, request] = call as [string, unknown];
+      // The console also shows a new member that is still waiting for its first checkpoint.
+      if (name !== 'observe' && !this.#node.members.some(({ id }) => id === from))
+        throw new Error('it does not know this node as a member');
+      return { result: await this.handlers.answer(name, request) };
+    } catch (error) {
+      return { error: messageOf(error) };
+    }
   }
-}
-
-function areTexts(value: unknown): boolean {
-  return Array.isArray(value) && value.every((one) => typeof one === 'string');
-}
-
-function isQuestion(value: unknown): value is Question {
-  const { topic, words, clientId, clientAddress } = value as Record<string, unknown>;
-  return areTexts([topic, clientAddress]) && areTexts(words) && typeof clientId === 'number';
-}
-
-function isAnswer(value: unknown): value is Answer {
-  const { rows } = value as Record<string, unknown>;
-  return Array.isArray(rows) && rows.every(areTexts);
 }

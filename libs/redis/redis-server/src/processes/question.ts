@@ -1,78 +1,41 @@
-import { messageOf, sumOf } from '@kiwi/kernel';
-import { describeProcesses } from './process-name.ts';
-import type { ProcessName } from './process-name.ts';
-
-/** The way to the other processes that serve clients: nodes, or the processes of all shards. */
-export interface Processes {
-  /** All of them, with or without data, except this one. */
-  readonly otherProcesses: readonly ProcessName[];
-  /** Resolves with what `answerWith` gives there. Rejects with the reason, in a few seconds. */
-  ask(process: ProcessName, question: Question): Promise<Answer>;
-}
-
-export const noOtherProcesses: Processes = {
-  otherProcesses: [],
-  ask: () => Promise.reject(new Error('this node is standalone')),
-};
+import { sumOf } from '@kiwi/kernel';
+import { integer, KnownAbsence, message, repeated, rpc, text } from '@kiwi/rpc';
+import type { Processes, ProcessName, ValueOf } from '@kiwi/rpc';
 
 /**
- * What one process asks another one about its clients and statistics. The asking process has
- * checked the permissions of its client.
+ * The receiver reports on its clients or statistics, or changes them. The `Answerer` of each topic
+ * says what the words and rows hold. The caller has checked the permissions of its client.
  */
-export interface Question {
-  /** A topic of the sender's release. */
-  readonly topic: string;
-  readonly words: readonly string[];
-  /** The client that asks. The id is 0 if the process asks for itself. */
-  readonly clientId: number;
-  readonly clientAddress: string;
-}
-
-/** The `Answerer` of each topic says what its rows hold. */
-export interface Answer {
-  readonly rows: readonly (readonly string[])[];
-}
+export const ask = rpc(
+  'ask',
+  message({ topic: text, words: repeated(text), clientId: integer, clientAddress: text }),
+  message({ rows: repeated(repeated(text)) }),
+);
+export type Question = ValueOf<typeof ask.request>;
+export type Answer = ValueOf<typeof ask.response>;
 
 export interface Answers extends Answer {
   /** Names the processes that gave no answer, and says why. Null if all have answered. */
   readonly gap: string | null;
-  /** Whether all of those have failed with `KnownAbsence`. */
-  readonly isGapKnown?: boolean;
+  /** Whether a read lacks an answer that it needs. A change needs all of them. */
+  readonly isPartial?: boolean;
 }
-
-/**
- * A node runs an earlier release, or has failed while the asking one has a quorum. Reads do without
- * it, but a change that misses it is no success.
- */
-export class KnownAbsence extends Error {}
 
 /** Stands for the client when a process asks for itself. */
 export const noClient = { id: 0, address: '' };
 
 /** Asks these processes in the name of a client. */
 export async function askProcesses(
-  network: Processes,
+  processes: Processes,
   { id, address }: typeof noClient,
-  processes: readonly ProcessName[],
+  to: readonly ProcessName[],
   topic: string,
   words: readonly string[] = [],
 ): Promise<Answers> {
   const question = { topic, words, clientId: id, clientAddress: address };
-  const results = await Promise.allSettled(
-    processes.map(async (process) => network.ask(process, question)),
-  );
-  const rows = results.flatMap((one) => (one.status === 'fulfilled' && one.value.rows) || []);
-  const failures = results.filter((one) => one.status === 'rejected');
-  const [failure] = failures;
-  if (failure === undefined) return { rows, gap: null };
-  const missing = describeProcesses(processes.filter((_, i) => results[i]?.status === 'rejected'));
-  const gap = `No answer came from ${missing} (${messageOf(failure.reason)})`;
-  return { rows, gap, isGapKnown: failures.every(({ reason }) => reason instanceof KnownAbsence) };
-}
-
-/** Whether a read lacks the answer of a process that it needs. */
-export function isPartial({ gap, isGapKnown }: Answers): boolean {
-  return gap !== null && isGapKnown !== true;
+  const { answers, missing, gap } = await processes.gather(ask, question, to);
+  const isPartial = !missing.every(({ error }) => error instanceof KnownAbsence);
+  return { rows: answers.flatMap(({ response }) => response.rows), gap, isPartial };
 }
 
 /** The rows of an answer that is a number. */

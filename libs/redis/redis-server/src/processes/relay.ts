@@ -1,7 +1,6 @@
 import { stringBytes } from '@kiwi/datatypes';
-import type { ProcessName } from './process-name.ts';
+import type { Processes, ProcessName } from '@kiwi/rpc';
 import { askProcesses, noClient } from './question.ts';
-import type { Processes } from './question.ts';
 
 /**
  * What a relay tells the process of a client. Between `open` and `close`, the client relies on the

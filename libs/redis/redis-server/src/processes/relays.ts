@@ -1,6 +1,7 @@
 import { sumOf } from '@kiwi/kernel';
-import { describeProcesses, ownersOf } from './process-name.ts';
-import type { ProcessName } from './process-name.ts';
+import type { ProcessName } from '@kiwi/rpc';
+import { describeProcesses } from '@kiwi/rpc';
+import { ownersOf } from './client-ids.ts';
 import { overflow, Relay } from './relay.ts';
 import type { RelayHost } from './relay.ts';
 
@@ -31,7 +32,7 @@ export class Relays {
 
   /** Makes a client a target of the relay to each process that may have it. That is usually one. */
   add(target: number): Relay[] {
-    const owners = ownersOf([target], this.#host.processes.otherProcesses);
+    const owners = ownersOf([target], this.#host.processes.others);
     const relays = owners.map((owner) => this.#to(owner));
     for (const { targets } of relays) targets.add(target);
     return relays;

@@ -1,7 +1,7 @@
 import { peerMessage } from '@kiwi/coordinator';
 import type { Member } from './member.ts';
 import { memberRoute, routesMax } from './order/stamp.ts';
-import { decodeBatch, encodeBatch, encodePublished } from './published-codec.ts';
+import { decodeBatch, encodeBatch } from './published-codec.ts';
 import type { Sent } from './published-codec.ts';
 
 /**
@@ -89,14 +89,9 @@ export class Broadcast {
     this.#unsent = [];
     this.#unsentBytes = 0;
     const { peers, incarnation } = this.#member;
-    let batch: Buffer | undefined;
-    for (const peer of peers.ids) {
-      if (peers.isOfEarlierRelease(peer)) {
-        peers.send(peer, peerMessage.published.kind, encodePublished(messages));
-      } else {
-        batch ??= encodeBatch({ incarnation, position: this.position, messages });
-        peers.send(peer, peerMessage.publishedBatch.kind, batch);
-      }
-    }
+    const { ids } = peers;
+    if (ids.length === 0) return;
+    const batch = encodeBatch({ incarnation, position: this.position, messages });
+    for (const peer of ids) peers.send(peer, peerMessage.publishedBatch.kind, batch);
   }
 }

@@ -14,8 +14,6 @@ export interface PubSubPeers {
   onMessage(handler: (from: string, kind: number, payload: Uint8Array) => void): void;
   /** Sets a handler for when the direct link to a peer comes about or ends. */
   onLink(handler: (peer: string, isConnected: boolean) => void): void;
-  /** Whether a peer has said that it runs a release without the log feature `messageOrder`. */
-  isOfEarlierRelease(peer: string): boolean;
 }
 
 /** A single node has no peers. */
@@ -24,7 +22,6 @@ export const noPubSubPeers: PubSubPeers = {
   send: () => false,
   onMessage: () => undefined,
   onLink: () => undefined,
-  isOfEarlierRelease: () => false,
 };
 
 /** The member of a Raft group that runs in this process. With shards, another may succeed it. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeBatch, decodePublished, encodeBatch, encodePublished } from './published-codec.ts';
+import { decodeBatch, encodeBatch } from './published-codec.ts';
 
 const bytes = fc.uint8Array().map((array) => Buffer.from(array).toString('latin1'));
 const messages = fc.array(
@@ -26,10 +26,10 @@ describe('published messages between nodes', () => {
   it('are rejected when truncated, and never read past their end', () => {
     fc.assert(
       fc.property(messages, fc.nat(), (sent, cut) => {
-        const whole = encodePublished(sent);
-        const part = whole.subarray(0, whole.length === 0 ? 0 : cut % whole.length);
+        const whole = encodeBatch({ incarnation: 1, position: 7, messages: sent });
+        const part = whole.subarray(0, cut % whole.length);
         try {
-          expect(decodePublished(part).length).toBeLessThanOrEqual(sent.length);
+          expect(decodeBatch(part).messages.length).toBeLessThanOrEqual(sent.length);
         } catch (error) {
           expect(error).toBeInstanceOf(RangeError);
         }

@@ -43,16 +43,8 @@ export function decodeBatch(payload: Uint8Array): Batch {
   return { incarnation, position, messages: decodePublished(bytes.subarray(batchHeaderBytes)) };
 }
 
-/** Encodes messages for a member of an earlier release, which knows no batches and no stamps. */
-export function encodePublished(messages: readonly Published[]): Buffer {
-  return encodeRecords(
-    messages.map((one) => ({ ...one, after: '', label: '' })),
-    0,
-  );
-}
-
 /** Throws a RangeError unless the payload consists of whole records. */
-export function decodePublished(payload: Uint8Array): Sent[] {
+function decodePublished(payload: Uint8Array): Sent[] {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
   const whole = bytes.length <= shortPayloadMax ? bytes.toString('latin1') : null;
   const textOf = (start: number, end: number) =>

@@ -1,12 +1,10 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
-import { peerMessage } from '@kiwi/coordinator';
 import { standInMember } from '../testing/member-view.ts';
 import { receiptTicksMax } from './counts/count-feed.ts';
 import { silentTicksMax } from './counts/peer-counts.ts';
 import type { PubSubPeers } from './member.ts';
 import { patienceTicks } from './order/inbox.ts';
-import { decodePublished, encodePublished } from './published-codec.ts';
 import { PubSub } from './pubsub.ts';
 import type { SubscriptionKind } from './subscriptions.ts';
 
@@ -24,7 +22,6 @@ let nodes: Map<string, Node>;
 class Node {
   readonly pubsub: PubSub;
   readonly heard: string[] = [];
-  isOld = false;
   leader: string | null;
   receive: Parameters<PubSubPeers['onMessage']>[0] = () => undefined;
   link: Parameters<PubSubPeers['onLink']>[0] = () => undefined;
@@ -35,7 +32,6 @@ class Node {
       send: (to, kind, payload) => packets.push({ from: id, to, kind, payload }) > 0,
       onMessage: (handler) => (this.receive = handler),
       onLink: (handler) => (this.link = handler),
-      isOfEarlierRelease: (peer) => nodes.get(peer)?.isOld === true,
     };
     this.leader = id;
     const member = standInMember(Number(id), { peers, incarnation, leader: () => this.leader });
@@ -220,15 +216,5 @@ describe('the messages of plain PUBLISH', () => {
     wait(3);
     two.link('1', false);
     expect(reached).toEqual([1, 2, 3]);
-  });
-
-  it('travel in the old format to and from an earlier release', () => {
-    two.isOld = true;
-    one.publish('to the old one');
-    const [{ kind, payload }] = takeSent() as [Packet];
-    expect(kind).toBe(peerMessage.published.kind);
-    expect(decodePublished(payload)).toMatchObject([{ message: 'to the old one' }]);
-    two.receive('1', kind, encodePublished([{ isSharded: false, channel: 'news', message: 'm' }]));
-    expect(two.heard).toEqual(['m']);
   });
 });

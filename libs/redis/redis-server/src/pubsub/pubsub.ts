@@ -6,7 +6,6 @@ import { Census } from './counts/census.ts';
 import type { Member } from './member.ts';
 import { RouteWaits } from './order/inbox.ts';
 import type { Stamp } from './order/stamp.ts';
-import { decodePublished } from './published-codec.ts';
 import type { Published, Sent } from './published-codec.ts';
 import { byKind, PubSubMessage, Subscriptions } from './subscriptions.ts';
 
@@ -137,9 +136,6 @@ export class PubSub {
       ),
       peerMessage.counts.to((from, update) => census.updateReceived(from, update)),
       peerMessage.countsReceipt.to((from, receipt) => census.receiptReceived(from, receipt)),
-      peerMessage.published.to((_, payload) => {
-        for (const published of decodePublished(payload)) this.deliver(published);
-      }),
     );
     member.peers.onMessage((from, kind, payload) => {
       try {

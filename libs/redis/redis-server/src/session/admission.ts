@@ -13,7 +13,6 @@ import { DistantReads } from './distant-reads.ts';
 import { EvictionWait } from './eviction-wait.ts';
 import { changesSomething } from './logged-call.ts';
 import { refusalOfMemory } from './memory-refusal.ts';
-import { refusalOfTokens } from './once-calls.ts';
 import { refusalOfMember } from './session-transactions.ts';
 import type { Session } from './session.ts';
 
@@ -163,17 +162,12 @@ export class Admission {
     if (feature !== undefined && !context.coordinator.logFeatures.isSupported(feature)) {
       return notEveryMember;
     }
-    if (!session.access.isFree && runsScript(command)) {
-      // The entry names the user, or has its rules.
-      const needed = session.access.user.limitsDatabases ? 'secondRevision' : 'users';
-      if (!context.coordinator.logFeatures.isSupported(needed)) return notEveryMember;
-    }
     const refusal = refusalOfMemory(session, command, args);
     const once = session.once ?? session.transactions.once;
     if (once === null) return refusal;
     // Even a write that frees memory adds a record.
     once.refusal ??= refusal ?? context.coordinator.memory.refusal ?? undefined;
-    return refusalOfTokens(session);
+    return null;
   }
 }
 

@@ -1,6 +1,6 @@
 import { CommandError } from '@kiwi/commands';
-import { ownersOf } from '../processes/process-name.ts';
-import type { ProcessName } from '../processes/process-name.ts';
+import type { ProcessName } from '@kiwi/rpc';
+import { ownersOf } from '../processes/client-ids.ts';
 import { askProcesses } from '../processes/question.ts';
 import type { Answers } from '../processes/question.ts';
 import { replyLate } from './late-replies.ts';
@@ -17,7 +17,7 @@ export function scopeOf({ attributes, destination }: Session): 'node' | 'cluster
  */
 export function othersInScope(session: Session, ids?: readonly number[]): readonly ProcessName[] {
   if (scopeOf(session) === 'node') return [];
-  const others = session.context.sessions.processes.otherProcesses;
+  const others = session.context.sessions.processes.others;
   return ids === undefined ? others : ownersOf(ids, others);
 }
 

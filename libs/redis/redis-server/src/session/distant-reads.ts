@@ -1,4 +1,4 @@
-import { askProcesses, isPartial, noClient } from '../processes/question.ts';
+import { askProcesses, noClient } from '../processes/question.ts';
 import { later } from './destination.ts';
 import type { Session } from './session.ts';
 
@@ -22,13 +22,13 @@ export class DistantReads {
     this.#fetched = null;
     if (fetched?.key === key) return fetched.refusal;
     const { members, keyspace } = session.context;
-    const others = members.otherProcesses;
+    const others = members.others;
     if (others.length === 0) return null;
     const { db } = session.transactions;
     session.gate.barrier = 'laterReply';
     void askProcesses(members, noClient, others, 'accessed', [String(db), key]).then((answers) => {
       for (const [atMs] of answers.rows) keyspace.databases[db]?.noteAccess(key, Number(atMs));
-      this.#fetched = { key, refusal: isPartial(answers) ? `CLUSTERDOWN ${answers.gap}` : null };
+      this.#fetched = { key, refusal: answers.isPartial ? `CLUSTERDOWN ${answers.gap}` : null };
       session.resume();
     });
     return later;

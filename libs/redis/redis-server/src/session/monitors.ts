@@ -1,5 +1,5 @@
+import type { Processes } from '@kiwi/rpc';
 import { askProcesses, noClient } from '../processes/question.ts';
-import type { Processes } from '../processes/question.ts';
 import { Relays } from '../processes/relays.ts';
 import type { RelaysHost } from '../processes/relays.ts';
 import { representation, withoutSecrets } from '../shown-arguments.ts';
@@ -83,7 +83,7 @@ export class Monitors {
 
   #subscribe(): Promise<unknown> {
     const ids = [...this.#clusterWide].map(({ id }) => String(id));
-    return askProcesses(this.#processes, noClient, this.#processes.otherProcesses, 'monitor', ids);
+    return askProcesses(this.#processes, noClient, this.#processes.others, 'monitor', ids);
   }
 
   #refresh(): void {

@@ -3,7 +3,7 @@
  * `Session.once` holds the token. Only its logged form differs. In a transaction, ONCE is queued by
  * itself, and the whole queue becomes one logged command, because every member keeps its reply.
  */
-import { feedKeysOf, firstKeyOf, fitsArity, notEveryMember } from '@kiwi/commands';
+import { feedKeysOf, firstKeyOf, fitsArity } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { readOnlyReplica, tokenArguments, tokenCallsAt } from '@kiwi/state-machine';
@@ -49,12 +49,6 @@ function obstacleOf(
   return isLoggable && data.isNodeSpecific !== true ? null : 'its reply differs between nodes';
 }
 
-/** An error line if this node's group cannot log a token yet. */
-export function refusalOfTokens({ context }: Session): string | null {
-  if (context.coordinator.logFeatures.isSupported('sixthRevision')) return null;
-  return notEveryMember;
-}
-
 /** An error line if EXEC must not run a transaction that has a token. */
 export function refusalOfOnceExec(session: Session, queue: TransactionQueue): string | null {
   const { access, db } = session;
@@ -63,7 +57,7 @@ export function refusalOfOnceExec(session: Session, queue: TransactionQueue): st
     const denial = access.refusalInTransaction(command, args, db);
     if (denial !== null) return denial;
   }
-  return refusalOfTokens(session);
+  return null;
 }
 
 /** The logged form of a command with a token. */

@@ -1,6 +1,7 @@
 import type { Logger, StoppableClock } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Coordinator } from '@kiwi/coordinator';
+import type { Processes } from '@kiwi/rpc';
 import type { AccessControl } from '../access/access-control.ts';
 import type { ClusterParameters } from '../cluster-parameters.ts';
 import type { ServerEnvironment } from '../environment/server-environment.ts';
@@ -10,7 +11,6 @@ import type { ServerMemory } from '../memory/server-memory.ts';
 import type { NodeView } from '../node-view.ts';
 import type { KeyspaceNotifications } from '../notifications/keyspace-notifications.ts';
 import type { PersistenceView } from '../persistence-view.ts';
-import type { Processes } from '../processes/question.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { DownstreamReplicas } from '../replication/downstream-replicas.ts';
 import type { SentinelMaster } from '../sentinel/sentinel-master.ts';

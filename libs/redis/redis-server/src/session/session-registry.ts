@@ -1,7 +1,6 @@
 import type { Clock } from '@kiwi/kernel';
+import type { Processes } from '@kiwi/rpc';
 import { ConnectionMap } from '../connection/connection-map.ts';
-import { noOtherProcesses } from '../processes/question.ts';
-import type { Processes } from '../processes/question.ts';
 import { Redirects } from '../processes/redirects.ts';
 import { ClientPause } from './client-pause.ts';
 import { Monitors } from './monitors.ts';
@@ -20,7 +19,7 @@ export class SessionRegistry {
   readonly #nextId: () => number;
 
   /** @param nextId by default, the ids count from 1 */
-  constructor(clock: Clock, processes = noOtherProcesses, nextId?: () => number) {
+  constructor(clock: Clock, processes: Processes, nextId?: () => number) {
     const host = { processes, atEndOfTurn: clock.atEndOfTurn, nextId: () => this.nextId() };
     this.processes = processes;
     this.monitors = new Monitors(clock.wallClock, host);

@@ -1,13 +1,14 @@
 /** What sessions need in a cluster with several shards. `@kiwi/redis-shards` implements it. */
+import type { Processes } from '@kiwi/rpc';
 import type { ClusterMap, PinnedList, Shard, SlotTable } from '@kiwi/sharding';
 import type { ClusterUsers } from '../access/configured-users.ts';
 import type { ParameterLog } from '../cluster-parameters.ts';
-import type { Processes } from '../processes/question.ts';
 import type { Destination } from './destination.ts';
 import type { Session } from './session.ts';
 
 /** The shard of this process, and what it knows of the others. */
-export interface Shards extends Shard, Processes {
+export interface Shards extends Shard {
+  readonly peers: Processes;
   readonly machine: number;
   /** The newest table that this process knows. `count` is the number of shards in use there. */
   readonly table: SlotTable;
@@ -18,6 +19,8 @@ export interface Shards extends Shard, Processes {
   readonly isServing: boolean;
   readonly users: SharedUsers;
   readonly routing: Routing;
+  /** Lets a restart of this process keep these names and values of CONFIG SET. */
+  keepParameters(parameters: readonly string[]): void;
 }
 
 /** The users of the cluster are in the log of shard 0. Every process has a copy. */

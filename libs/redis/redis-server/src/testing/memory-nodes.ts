@@ -2,6 +2,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { ManualClock } from '@kiwi/kernel/testing';
 import { newestRevision } from '@kiwi/keyspace';
 import { MemoryNetwork } from '@kiwi/raft-core';
+import { ownRelease, previousRelease } from '@kiwi/rpc';
 import type { PubSubPeers } from '../pubsub/member.ts';
 import { memberView } from './member-view.ts';
 import { MemoryServer } from './memory-server.ts';
@@ -19,7 +20,7 @@ export class MemoryNodes {
   readonly servers: MemoryServer[] = [];
   /** The nodes that count as failed, and that questions about clients do not reach. */
   readonly down = new Set<string>();
-  /** The nodes that say that they run a release without such questions. */
+  /** The nodes that say that they run the previous release. */
   readonly ofEarlierRelease = new Set<string>();
   readonly #handlers: (readonly [node: string, handler: Handler])[] = [];
   readonly #onLink: (() => void)[] = [];
@@ -79,10 +80,11 @@ export class MemoryNodes {
       },
       view: { nodeId: id, clustered: true, members },
       pubSubPeers: peers,
+      hasClusterWideIds: true,
       memberLinks: {
         ...peers,
         send: (to, kind, payload) => reaches(to) && peers.send(to, kind, payload),
-        isOfEarlierRelease: (peer) => this.ofEarlierRelease.has(peer),
+        releaseOf: (peer) => (this.ofEarlierRelease.has(peer) ? previousRelease : ownRelease),
       },
     });
   }
@@ -103,7 +105,6 @@ export class MemoryNodes {
       onMessage: (handler) => void this.#handlers.push([id, handler]),
       onLink: (handler) =>
         void this.#onLink.push(() => others.forEach((one) => handler(one, true))),
-      isOfEarlierRelease: () => false,
     };
   }
 }

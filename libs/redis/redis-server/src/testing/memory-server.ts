@@ -33,6 +33,7 @@ export interface MemoryServerOptions extends Pick<
   | 'extension'
   | 'pubSubPeers'
   | 'memberLinks'
+  | 'hasClusterWideIds'
 > {
   /** Its place among `MemoryNodes`. Default: it is alone. */
   readonly member?: {

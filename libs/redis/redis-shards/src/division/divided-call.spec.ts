@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Users } from '@kiwi/access-control';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { setParameters } from '@kiwi/redis-server';
 import { MemoryServer, until } from '@kiwi/redis-server/testing';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { plainReply } from '@kiwi/resp-protocol/testing';
@@ -157,11 +158,12 @@ describe('a divided command that fails', () => {
 
   it('is indeterminate if one shard is out of memory', async () => {
     await runIn(1, 'SET', b, 'old');
-    await runIn(1, 'CONFIG', 'SET', 'maxmemory', '1');
-    const { memory } = shards.server(1).redis.context.coordinator;
+    const { context } = shards.server(1).redis;
+    const { memory } = context.coordinator;
+    setParameters(context, ['CONFIG', 'SET', 'maxmemory', '1']);
     await until(() => memory.isFull);
     const reply = await run('MSET', a, '1', b, '1');
-    await runIn(1, 'CONFIG', 'SET', 'maxmemory', '0');
+    setParameters(context, ['CONFIG', 'SET', 'maxmemory', '0']);
     await until(() => !memory.isFull);
     expect([reply, await run('MGET', a, b)]).toEqual([partial('OOM'), ['1', 'old']]);
   });

@@ -1,4 +1,4 @@
-import { CommandError, decodePage, noSuchFeed, pageArguments } from '@kiwi/commands';
+import { CommandError, decodePage, pageArguments } from '@kiwi/commands';
 import type { FeedPage, PageRequest } from '@kiwi/commands';
 import { compareStreamIds, streamIdMax, streamIdMin } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
@@ -108,8 +108,6 @@ export class FeedParts {
       ...args,
     ]);
     if (reply[0] === '$') return decodePage(reply.slice(reply.indexOf('\n') + 1));
-    // An earlier release does not know the request.
-    if (reply.startsWith('-ERR unknown command')) throw noSuchFeed(this.name);
     if (!reply.startsWith('-INDETERMINATE')) throw new CommandError(reply.slice(1, -2));
     throw new CommandError(`CLUSTERDOWN Shard ${shard} did not answer; nothing was read`);
   }

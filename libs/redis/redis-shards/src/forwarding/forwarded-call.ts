@@ -67,8 +67,6 @@ export class ForwardedCall extends OrderedCall {
   isWideRead = false;
   /** How many replies come before the one that counts. */
   leadingReplies = 0;
-  /** Whether it is a single command with ONCE. */
-  hasToken = false;
   /** Whether CLIENT CACHING came before it. */
   isCachingGiven = false;
   /** The `ShardChannel.epoch` in which the keys of a transaction were watched. */

@@ -1,5 +1,5 @@
 import type { ServerEnvironment } from '@kiwi/redis-server';
-import { textOf, typeOf } from '@kiwi/resp-protocol';
+import { typeOf } from '@kiwi/resp-protocol';
 import type { Fence } from '@kiwi/state-machine';
 import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
@@ -33,9 +33,7 @@ export function putBackLostPop(
     // It may be repeated like a read, because only the first one finds the elements.
     const call = new ForwardedCall('read', encodeRequest(guestRequest.putBack, name));
     call.onReply = (reply) => {
-      // `-ERR` comes from a shard with a member of an earlier release, which has kept nothing.
-      const isOver = typeOf(reply) !== '-' || textOf(reply).startsWith('-ERR');
-      if (isOver || shard >= network.count) channel.close();
+      if (typeOf(reply) !== '-' || shard >= network.count) channel.close();
       else environment.clock.schedule(retryMs, ask);
     };
     channel.send(call);

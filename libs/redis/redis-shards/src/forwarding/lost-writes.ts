@@ -5,7 +5,7 @@ import type { Fence } from '@kiwi/state-machine';
  * waits for it there. Each must be fenced before the client's next command runs anywhere else.
  */
 export class LostWrites {
-  /** Names the present guest. Null before its introduction, and for one of an earlier release. */
+  /** Names the present guest. Null before its introduction. */
   guest: Fence | null = null;
   readonly #unfenced: Fence[] = [];
   #isGuestHolding = false;

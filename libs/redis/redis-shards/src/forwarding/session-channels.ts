@@ -111,7 +111,7 @@ export class SessionChannels implements ChannelOwner {
   /** Passes a question of the client's `Inbox` to its guest. Returns false if none can answer. */
   askToReach(shard: number, route: string, position: number): boolean {
     const channel = this.channels[shard];
-    if (channel?.keepsOrder !== true) return false;
+    if (channel?.isAccepted !== true) return false;
     channel.tell(encodeRequest(guestRequest.reach, route, String(position)));
     return true;
   }

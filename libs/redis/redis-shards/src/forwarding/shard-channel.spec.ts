@@ -156,15 +156,6 @@ it.each([
   expect([await withdrawn, shard.received()]).toEqual([false, 'A']);
 });
 
-it('a wait is withdrawn from a guest that may be too old to report it', async () => {
-  const shard = channelTo(true);
-  const call = shard.send('read', 'A');
-  shard.answer(encodeNotice(guestNotice.accepted));
-  const withdrawn = shard.channel.withdraw(call, '*-1\r\n');
-  shard.close(true);
-  expect([await withdrawn, call.reply]).toEqual([true, '*-1\r\n']);
-});
-
 it('a withdrawal ends when the waiting client is gone', async () => {
   const shard = channelTo(true);
   const withdrawn = shard.channel.withdraw(shard.send('unrepeatable', 'A'), '*-1\r\n');
@@ -268,13 +259,6 @@ it('while the fence fails, later calls are not executed, and each tries it again
   expect([shard.fences, shard.received()]).toEqual([['1 1 7', '1 1 7'], '']);
 });
 
-it('a shard of an earlier release goes on without a fence', () => {
-  const shard = channelTo(true, "-ERR unknown command '@fence'\r\n");
-  shard.send('write', 'A');
-  shard.close(false);
-  expect(shard.received()).toMatch(/^@ticket .* A$/);
-});
-
 it.each([true, false])('a wait goes on where it began (orderly: %s)', (isOrderly) => {
   const shard = channelTo(true);
   const call = Object.assign(shard.send('read', 'from now'), { dependsOnStart: true });
@@ -314,11 +298,4 @@ it('a read that silences one member after another is given up', () => {
   }
   expect(calls[0]?.reply).toMatch(/^-CLUSTERDOWN/);
   expect(shard.received()).toBe('next');
-});
-
-it('gives no ticket to a guest of Kiwi 1.1 for ONCE, because the next read would get it', () => {
-  const { channel, answer, received } = channelTo(true);
-  channel.send(Object.assign(new ForwardedCall('write', 'ONCE'), { hasToken: true }));
-  answer('');
-  expect(received()).toBe('ONCE');
 });

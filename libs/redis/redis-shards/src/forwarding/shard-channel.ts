@@ -26,8 +26,7 @@
  * - A read that is repeated never sees a later write of its client.
  * - `-CLUSTERDOWN` is never the reply to a write that may have run.
  *
- * Time only limits how long the channel tries. A shard with a member of an earlier release has no
- * fences, so there the first invariant rests on `retryWindowMs` and the second does not hold.
+ * Time only limits how long the channel tries.
  */
 import { Queue } from '@kiwi/redis-server';
 import type { Publisher, ServerEnvironment } from '@kiwi/redis-server';
@@ -60,8 +59,6 @@ type Environment = Pick<ServerEnvironment, 'clock' | 'random' | 'serialsFrom'>;
 
 interface Introduction {
   readonly serial: number;
-  readonly namesPops: boolean;
-  readonly knowsOnce: boolean;
   readonly atMs: number;
 }
 
@@ -97,8 +94,7 @@ export class ShardChannel {
   epoch = 0;
   /** What has arrived since the channel was last idle. */
   receivedBytes = 0;
-  /** Whether the present guest has sent `guestNotice.keepsOrder`. */
-  keepsOrder = false;
+  isAccepted = false;
   private readonly shard: number;
   private readonly network: Members;
   private readonly owner: ChannelOwner;
@@ -116,7 +112,6 @@ export class ShardChannel {
   private leadingRepliesSeen = 0;
   private stream: ShardStream | null = null;
   private isRemote = false;
-  private isAccepted = false;
   /** What the present guest has told in its introduction, and when. Null before that. */
   private introduction: Introduction | null = null;
   /** Takes the next reply, which belongs to an introduction or a fence. No call is in flight. */
@@ -183,9 +178,7 @@ export class ShardChannel {
       this.sendState(stream);
       this.sendEpoch(stream, call);
       if (call.kind !== 'read') this.sendPublisher(stream);
-      // A guest that does not know the command would use its ticket for the next one.
-      const isUnknown = call.hasToken && this.introduction?.knowsOnce !== true;
-      if (hasTicket && !isUnknown) stream.write(this.ticketFor(call));
+      if (hasTicket) stream.write(this.ticketFor(call));
       if (call.isPop) this.namePop(call, stream);
       if (call.isCachingGiven) stream.write(encodeRequest(guestRequest.caching));
       if (call.watchEpoch !== null && call.watchEpoch !== this.epoch) {
@@ -298,22 +291,15 @@ export class ShardChannel {
     stream.write(encodeRequest(guestRequest.fence, ...fields));
   }
 
-  /** A guest of an earlier release answers with an error. */
   private introduced(line: string): void {
-    const fields = line[0] === '+' ? line.slice(1).split(' ').map(Number) : [];
-    const [node, incarnation = 0, guest = 0, serial = 0, namesPops, knowsOnce] = fields;
-    if (node !== undefined) this.lostWrites.guest = { node, incarnation, guest };
-    this.introduction = {
-      serial,
-      namesPops: namesPops === 1,
-      knowsOnce: knowsOnce === 1,
-      atMs: this.environment.clock.now(),
-    };
+    const [node = 0, incarnation = 0, guest = 0, serial = 0] = line.slice(1).split(' ').map(Number);
+    this.lostWrites.guest = { node, incarnation, guest };
+    this.introduction = { serial, atMs: this.environment.clock.now() };
   }
 
-  /** `-ERR` comes from a shard without fences. After another error, the next call tries again. */
+  /** After an error, the next call tries again. */
   private fenceAnswered(line: string): void {
-    if (line[0] === '+' || line.startsWith('-ERR')) return this.lostWrites.fenced();
+    if (line[0] === '+') return this.lostWrites.fenced();
     for (const call of this.calls.takeAll()) {
       call.answer(call.isInDoubt ? outcomeUnknown(this.shard) : notExecuted(this.shard));
       this.owner.gaveUp(call);
@@ -332,10 +318,9 @@ export class ShardChannel {
     stream.write(encodeRequest(guestRequest.epoch, String(routedAt)));
   }
 
-  /** A guest that keeps the order has said so before its introduction. */
   private sendPublisher(stream: ShardStream): void {
     const { publisher } = this.owner;
-    if (publisher === undefined || !this.keepsOrder) return;
+    if (publisher === undefined) return;
     if (this.publisherVersion === publisher.version) return;
     this.publisherVersion = publisher.version;
     stream.write(encodeRequest(guestRequest.publisher, publisher.before(''), publisher.label));
@@ -347,8 +332,8 @@ export class ShardChannel {
   }
 
   private namePop(call: ForwardedCall, stream: ShardStream): void {
-    call.popName = this.introduction?.namesPops === true ? `${this.name}.${++this.lastPop}` : '';
-    if (call.popName !== '') stream.write(encodeRequest(guestRequest.pop, call.popName));
+    call.popName = `${this.name}.${++this.lastPop}`;
+    stream.write(encodeRequest(guestRequest.pop, call.popName));
   }
 
   private ticketFor(call: ForwardedCall): string {
@@ -413,7 +398,7 @@ export class ShardChannel {
 
   private noticed(notice: string): void {
     if (notice[0] === guestNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
-    if (notice === guestNotice.keepsOrder) return void (this.keepsOrder = true);
+    if (notice === guestNotice.keepsOrder) return;
     if (notice !== guestNotice.accepted) return this.owner.notice(this.shard, notice);
     this.isAccepted = true;
     this.attempt = 0;
@@ -433,9 +418,7 @@ export class ShardChannel {
       const mayHaveBegun = this.isAccepted && position < this.sent;
       if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
       const isOvertaken = call.kind === 'read' && position < lastChange;
-      // A guest without an introduction may be of an earlier release, which reports no waits.
-      const hasWaitedSilently = mayHaveBegun && isOrderly && this.lostWrites.guest === null;
-      if (!call.hasWaited && !hasWaitedSilently) cancelWithdrawal(call);
+      if (!call.hasWaited) cancelWithdrawal(call);
       if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.shard);
       const reply = isOvertaken ? notExecuted(this.shard) : this.finalReplyTo(call, nowMs);
       // A shard that is retired never answers, and has no keys.
@@ -469,7 +452,6 @@ export class ShardChannel {
   private dropGuest(): void {
     // The guest must not report a pop as delivered while this side asks to put it back.
     this.stream?.abort(this.sent > 0);
-    this.keepsOrder = false;
     if (this.isAccepted) this.owner.guestLost(this.shard);
     this.lostWrites.guestDropped();
     this.stream = this.introduction = this.onPrepared = this.wideRead = null;

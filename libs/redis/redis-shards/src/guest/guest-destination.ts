@@ -55,19 +55,17 @@ export class GuestDestination extends LocalDestination {
     this.narrowedTo = slots;
   }
 
-  /** Handles `guestRequest.hold`. A process of release 1.1 names no holder and no command. */
+  /** Handles `guestRequest.hold`. */
   holdMoves(holder: string, command = ''): void {
     const { session } = this;
     const { coordinator } = session.context;
-    const canResume = holder !== '' && coordinator.stateMachine.features.has('sixthRevision');
+    const canResume = coordinator.stateMachine.features.has('sixthRevision');
     const frame = canResume ? holdForFrame.of({ holder, command }) : holdFrame.of({});
     const write = (): void => {
       const { ownership, isMoving } = coordinator.stateMachine.slots;
       session.reply.bulk(JSON.stringify({ ownership, isMoving, canResume } satisfies HeldShard));
     };
-    // No move can begin while a member of an earlier release would stop at the frame.
-    if (!coordinator.logFeatures.isSupported('movingSlots')) session.answer(write);
-    else coordinator.commitFor(session, frame, write);
+    coordinator.commitFor(session, frame, write);
   }
 
   /** Handles `guestRequest.resume`. If the frame is lost, the hold expires. */

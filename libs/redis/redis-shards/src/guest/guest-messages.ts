@@ -9,27 +9,19 @@ import { encodeNotice, guestNotice } from './guest-protocol.ts';
 
 /**
  * What a guest does for the order of messages. The `Publisher` and the `Inbox` that count are in
- * the client's process, unless that runs an earlier release.
+ * the client's process.
  */
 export class GuestMessages extends SessionSubscriptions {
   declare readonly session: Session;
-  #keepsOrder = false;
-
-  /** The client's process knows stamps. */
-  beginOrder(): void {
-    if (!this.#keepsOrder) this.session.output.sendAhead(encodeNotice(guestNotice.keepsOrder));
-    this.#keepsOrder = true;
-  }
 
   override deliver(message: PubSubMessage, stamp: Stamp | null): void {
     const encoded = message.encoded(this.session.reply.protocol);
-    if (stamp === null || !this.#keepsOrder) this.session.push(encoded);
+    if (stamp === null) this.session.push(encoded);
     else notify(this.session, guestNotice.stampedMessage, withStamp(stamp, encoded));
   }
 
   /** The notice must come before the reply, after which the client may publish elsewhere. */
   published(route: string, position: number): void {
-    if (!this.#keepsOrder) return;
     this.session.output.sendAhead(encodeNotice(guestNotice.published, `${route}:${position}`));
   }
 

@@ -35,16 +35,13 @@ export const guestRequest = {
   confirm: '@confirm',
   /** As INFO with these sections. It is a part of the client's INFO, so it counts as no command. */
   info: '@info',
-  /**
-   * Answers in one line with the fields of the guest's `Fence`, with `Receipts.serial`, with 1 if
-   * it knows `pop` and `putBack`, and with another 1 if it knows ONCE.
-   */
+  /** Answers in one line with the fields of the guest's `Fence`, and `Receipts.serial`. */
   introduce: '@introduce',
   /** The fields of a `Fence`. Answers when it is in the log. */
   fence: '@fence',
-  /** The positions and the label of the client's `Publisher`. It needs `guestNotice.keepsOrder`. */
+  /** The positions and the label of the client's `Publisher`. */
   publisher: '@publisher',
-  /** A route and a position, for which to send `guestNotice.reached`. It needs the same. */
+  /** A route and a position, for which to send `guestNotice.reached`. */
   reach: '@reach',
   /** A name for the next blocking command. */
   pop: '@pop',
@@ -85,19 +82,12 @@ export interface GuestState {
   readonly protocol: 2 | 3;
   readonly readOnly: boolean;
   readonly noTouch: boolean;
-  /** Only releases up to 1.1 send it. Later ones ask each process for its commands. */
-  readonly isMonitor?: boolean;
   readonly tracking: TrackingOptions | null;
-  /** Whether the client's process knows `guestNotice.waiting`. Earlier releases do not. */
-  readonly reportsWaits?: boolean;
-  /** Whether it knows the notices about the order of messages. Earlier releases do not. */
-  readonly keepsOrder?: boolean;
-  readonly countedShare?: CountedShare;
-  /** Whether it answers `ShardStream.probe`. Earlier releases do not. */
-  readonly answersProbes?: boolean;
-  /** Earlier releases tell neither of these. */
-  readonly clientId?: number;
-  readonly noEvict?: boolean;
+  /** Whether the caller reads the notice of that name. A Redis replica's stream does not. */
+  readonly keepsOrder: boolean;
+  readonly countedShare: CountedShare;
+  readonly clientId: number;
+  readonly noEvict: boolean;
 }
 
 /**
@@ -113,7 +103,7 @@ export const guestNotice = {
   invalidation: 'i',
   /** The next call waits. Its request follows, in a form that means the same at any later time. */
   waiting: 'b',
-  /** The guest knows the requests about the order of messages. */
+  /** It follows `accepted`. Only Kiwi 1.2 waits for it. */
   keepsOrder: 'o',
   /** A message for a subscriber, in the form of `withStamp`. */
   stampedMessage: 's',
@@ -137,10 +127,12 @@ export function encodeRequest(...args: readonly string[]): string {
   return encodeCommand(args).toString('latin1');
 }
 
+/** A guest of Kiwi 1.2 uses only what its client's process says that it knows. */
+const abilities = { reportsWaits: true, answersProbes: true };
+
 /**
  * The request that gives a guest the state of its client's connection.
  * @param listens whether the guest reports changed keys
- * @param keepsOrder whether the caller reads the notices about the order of messages
  */
 export function stateRequest(session: Session, listens: boolean, keepsOrder = true): string {
   const { address, tracking } = session;
@@ -149,13 +141,11 @@ export function stateRequest(session: Session, listens: boolean, keepsOrder = tr
     ...{ address, name, db, readOnly, noTouch },
     user: describedUser(session.access.user),
     protocol: session.reply.protocol,
-    reportsWaits: true,
     keepsOrder,
     countedShare: countedShareOf(session),
-    answersProbes: true,
     clientId: session.id,
     noEvict: !session.isEvictable,
     tracking: listens && tracking !== null ? tracking.options : null,
   };
-  return encodeRequest(guestRequest.state, JSON.stringify(state));
+  return encodeRequest(guestRequest.state, JSON.stringify({ ...state, ...abilities }));
 }

@@ -21,15 +21,13 @@ export class GuestSession extends Session {
   override readonly wait: GuestWait = new GuestWait(this);
   override readonly subscriptions: GuestMessages = new GuestMessages(this, this.context.pubsub);
   override readonly publisher: GuestPublisher = new GuestPublisher(this);
-  /** It is null if the client's process runs a release that answers no probes. */
-  forwarder: GuestForwarder | null = null;
-  /** The id of its client, or 0 if that is unknown. */
+  readonly forwarder: GuestForwarder;
+  /** The id of its client. It is 0 until the first `guestRequest.state`. */
   clientId = 0;
   isEvicted = false;
   readonly #stream: ShardStream;
   readonly #connection: GuestConnection;
   readonly #uncounted = { bytesIn: 0, bytesOut: 0 };
-  #reportsWaits = false;
   #feeds: GuestFeeds | null = null;
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
@@ -42,11 +40,11 @@ export class GuestSession extends Session {
     });
     super(context, connection, { destinationOf: (guest) => new GuestDestination(guest) });
     this.#stream = stream;
+    this.forwarder = new GuestForwarder(this, stream, () => this.dismiss());
     this.#connection = connection;
     this.attributes.countedShare = 'all';
     this.parser.authenticated = true;
     this.listen();
-    stream.write(encodeNotice(guestNotice.accepted));
   }
 
   /**
@@ -114,8 +112,7 @@ export class GuestSession extends Session {
         return this.#fence({ node: Number(first), incarnation, guest });
       }
       case guestRequest.pop:
-        if (this.forwarder !== null) this.forwarder.popName = first;
-        return;
+        return void (this.forwarder.popName = first);
       case guestRequest.putBack:
         return this.context.coordinator.handOvers.putBackFor(this, first);
       case guestRequest.feedPage:
@@ -134,7 +131,6 @@ export class GuestSession extends Session {
   /** Tells the client's process how to continue a wait at another member. */
   override waitBegan(args = this.blocked?.args ?? []): void {
     super.waitBegan(args);
-    if (!this.#reportsWaits) return;
     const request = encodeCommand(args).toString('latin1');
     // A pushed message could come after the reply, and would seem to belong to the next call.
     this.reply.raw(encodeNotice(guestNotice.waiting, request));
@@ -142,7 +138,7 @@ export class GuestSession extends Session {
   }
 
   override settled(): void {
-    this.forwarder?.followReplies();
+    this.forwarder.followReplies();
     this.destination.endWatches();
     super.settled();
   }
@@ -172,34 +168,29 @@ export class GuestSession extends Session {
   #introduce(): void {
     const { fences, stateMachine } = this.context.coordinator;
     const { node, incarnation, guest } = fences.fenceOf(this);
+    // Kiwi 1.2 expects two more fields, which say that the guest knows `pop` and ONCE.
     const line = [node, incarnation, guest, stateMachine.receipts.serial, 1, 1].join(' ');
     this.answer(() => this.reply.simple(line));
   }
 
   #fence(fence: Fence): void {
     const { coordinator } = this.context;
-    // A member of an earlier release would stop at the frame.
-    if (!coordinator.logFeatures.isSupported('secondRevision')) {
-      return this.refuse('ERR A member of this shard runs a release without fences');
-    }
     const args = fenceArguments(fence);
     const frame = encodeCommand(args);
     coordinator.write(this, coordinator.stateMachine.fence, args, 0, frame, 0, frame.length);
   }
 
-  #assume({ user, protocol, tracking, isMonitor, ...state }: GuestState): void {
-    const { address, name, db, readOnly, noTouch, noEvict = false } = state;
+  #assume({ user, protocol, tracking, address, clientId, ...state }: GuestState): void {
+    // A process that names no client is older than Kiwi 1.2, and is sent away.
+    if (!clientId) return this.end();
+    const notices = [guestNotice.accepted, ...(state.keepsOrder ? [guestNotice.keepsOrder] : [])];
+    if (this.clientId === 0) this.#stream.write(notices.map((one) => encodeNotice(one)).join(''));
+    const { name, db, readOnly, noTouch, noEvict, countedShare } = state;
     this.#connection.address = address;
-    Object.assign(this.attributes, { name, db, readOnly, noTouch, noEvict });
-    this.clientId = state.clientId ?? 0;
-    this.#reportsWaits = state.reportsWaits === true;
-    this.attributes.countedShare = state.countedShare ?? 'all';
-    if (state.keepsOrder === true) this.subscriptions.beginOrder();
-    if (state.answersProbes === true)
-      this.forwarder ??= new GuestForwarder(this, this.#stream, () => this.dismiss());
+    Object.assign(this.attributes, { name, db, readOnly, noTouch, noEvict, countedShare });
+    this.clientId = clientId;
     this.reply.protocol = protocol;
     this.access.actAs(userDescribedBy(user) as User);
-    if (isMonitor) this.monitor();
     // The client's process redirects the invalidations.
     this.track(tracking && { ...tracking, redirect: 0 });
   }

@@ -25,7 +25,7 @@ async function run(lines: string): Promise<void> {
   const client = await server.connect();
   const argsOf = (line: string) => line.split(' ').map((arg) => arg.replaceAll('~', ' '));
   await client.pipeline(lines.split('; ').map(argsOf));
-  client.close();
+  await client.close();
 }
 
 const counted = (pinned: number[] = []) =>

@@ -1,4 +1,4 @@
-import { databaseCount } from '@kiwi/keyspace';
+import { fits, float, integer, message, oneOf, repeated, text } from '@kiwi/rpc';
 import type { Mixing } from './mixing.ts';
 
 /** Only some calls of a busy command are looked at, so the true numbers may be higher. */
@@ -31,19 +31,10 @@ export function addCount(counts: Map<string, MixedCount>, count: MixedCount): vo
   });
 }
 
-/** Checks what a file holds, or a peer has sent. */
-export function areMixedCounts(value: unknown): value is MixedCounts {
-  const { sinceMs, counts } = (value ?? {}) as Partial<MixedCounts>;
-  return Number.isFinite(sinceMs) && Array.isArray(counts) && counts.every(isCount);
-}
+const count = message<MixedCount>({
+  ...{ command: text, scope: oneOf('slots', 'shards', 'databases') },
+  ...{ database: integer, otherDatabase: integer, refused: float, divided: float, lastMs: float },
+});
+export const mixedCounts = { sinceMs: float, counts: repeated(count) };
 
-function isCount(value: unknown): boolean {
-  const count = (value ?? {}) as Partial<MixedCount>;
-  const isDatabase = (db = -1) => Number.isInteger(db) && db >= 0 && db < databaseCount;
-  return (
-    typeof count.command === 'string' &&
-    ['slots', 'shards', 'databases'].includes(count.scope ?? '') &&
-    [count.database, count.otherDatabase].every(isDatabase) &&
-    [count.refused, count.divided, count.lastMs].every(Number.isFinite)
-  );
-}
+export const areMixedCounts = (value: unknown) => fits(message<MixedCounts>(mixedCounts), value);

@@ -36,16 +36,9 @@ export class CallSender {
     return this.blocked !== null;
   }
 
-  command(
-    shard: number,
-    command: RegisteredCommand,
-    frame: string | Buffer,
-    hasToken = false,
-  ): void {
+  command(shard: number, command: RegisteredCommand, frame: string | Buffer): void {
     const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
-    const call = new ForwardedCall(kind, frame);
-    call.hasToken = hasToken;
-    this.channels.forward(shard, call);
+    this.channels.forward(shard, new ForwardedCall(kind, frame));
   }
 
   divided(division: Division, command: RegisteredCommand): void {

@@ -218,7 +218,7 @@ export class SessionRouter implements Destination {
     } else if (typeof route === 'object') {
       if (!(route instanceof TransactionDivision)) sender.divided(route, command);
     } else if (data !== null && command.mayBlock(args)) sender.blocking(route, command, args);
-    else sender.command(route, command, frameOf(args, session), session.once !== null);
+    else sender.command(route, command, frameOf(args, session));
     if (info.wholeDatabases !== undefined && route !== spanning) this.holdBehindWhole();
   }
 

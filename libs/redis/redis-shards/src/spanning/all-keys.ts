@@ -43,7 +43,7 @@ async function readSlots(
   shard: number,
   wanted: SlotRanges,
 ): Promise<{ readonly covered: SlotRanges; readonly reply: string }> {
-  // A shard that is as it was founded may run an earlier release, and turns back if it is not.
+  // A shard that is as it was founded has no foreign keys, and turns back if it is not.
   const isNarrowed = channels.table.epochOf(shard) > 0;
   const narrowing = isNarrowed ? [encodeCommand([guestRequest.slots, slotsText(wanted)])] : [];
   const request = Buffer.concat([...narrowing, encodeCommand(args)]);

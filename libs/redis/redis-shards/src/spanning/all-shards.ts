@@ -1,4 +1,4 @@
-import { logParameters } from '@kiwi/redis-server';
+import { logParameters, spreadParameters } from '@kiwi/redis-server';
 import { changeDefinitions } from '../definition-change.ts';
 import { isError } from '../replies.ts';
 import { askAll, numberOf, runHere } from '../spanning-call.ts';
@@ -34,7 +34,7 @@ export const changeFunctions: SpanningCommand = (call) => {
   const { placement, channels } = call.router;
   const { redirects, home } = placement;
   if (redirects && home > 0) return channels.ask(home, 'write', call.args);
-  return changeDefinitions(call, { kind: 'functions', doneBefore, isSentToEach: redirects });
+  return changeDefinitions(call, { kind: 'functions', doneBefore });
 };
 
 /** @param replies that of each shard */
@@ -67,7 +67,7 @@ export const configSet: SpanningCommand = async (call) => {
   call.session.flush();
   const reply = runHere(call);
   if (isError(reply)) return reply;
-  const failure = await call.router.network.spreadParameters(call.args);
+  const failure = await spreadParameters(call.session, call.args, call.router.network.peers.all);
   return failure === null ? reply : `-${failure.replaceAll(/[\r\n]/g, ' ')}\r\n`;
 };
 

@@ -43,13 +43,8 @@ export const info: SpanningCommand = async (call) => {
 
 /** The client's own guests answer, because they have seen its writes. */
 async function sectionsOfShards({ session, router }: SpanningCall): Promise<string[]> {
-  const askFor = async (shard: number): Promise<string> => {
-    const ask = (name: string) =>
-      router.channels.ask(shard, 'read', [name, 'keyspace', 'replication']);
-    const reply = await ask(guestRequest.info);
-    // An earlier release does not know the request.
-    return reply.startsWith('-ERR unknown command') ? ask('INFO') : reply;
-  };
+  const askFor = (shard: number) =>
+    router.channels.ask(shard, 'read', [guestRequest.info, 'keyspace', 'replication']);
   const replies = await Promise.all(
     allShards(router.network.count).map((shard) => unlessLate(session, askFor(shard))),
   );

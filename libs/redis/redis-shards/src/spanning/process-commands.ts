@@ -61,7 +61,7 @@ function askOthers(
   topic: Topic,
   words: readonly string[] = [],
 ): Promise<Answers> {
-  return askProcesses(network, session, network.otherProcesses, topic, words);
+  return askProcesses(network.peers, session, network.peers.others, topic, words);
 }
 
 function failure({ session, command }: SpanningCall, line: string): string {

@@ -1,4 +1,4 @@
-import { CommandError, notEveryMember } from '@kiwi/commands';
+import { CommandError } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import type { Session } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
@@ -86,8 +86,7 @@ export class ShardReach {
     if (this.#session.closed) throw clientLeft;
     const reply = await this.#channels.askOnce(shard, kind, encodeCommand(args));
     if (reply === null || !isError(reply)) return reply;
-    const isUnknown = reply.startsWith('-ERR unknown command');
-    throw new CommandError(isUnknown ? notEveryMember : reply.slice(1, -2));
+    throw new CommandError(reply.slice(1, -2));
   }
 }
 

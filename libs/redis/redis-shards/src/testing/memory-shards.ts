@@ -2,19 +2,20 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Users } from '@kiwi/access-control';
 import type { Coordinator } from '@kiwi/coordinator';
 import { keySlot } from '@kiwi/keyspace';
-import { isSame } from '@kiwi/redis-server';
-import type { ProcessName, SharedUsers } from '@kiwi/redis-server';
+import type { SharedUsers } from '@kiwi/redis-server';
 import { MemoryServer } from '@kiwi/redis-server/testing';
 import type { MemoryServerOptions } from '@kiwi/redis-server/testing';
+import type { ProcessName } from '@kiwi/rpc';
+import { MemoryProcess } from '@kiwi/rpc/testing';
 import { allShards, shardOfSlot, SlotTable } from '@kiwi/sharding';
 import type { SlotRange } from '@kiwi/sharding';
+import { feedsCopyFrame, librariesCopyFrame } from '@kiwi/state-machine';
 import { framesOfMove } from '@kiwi/state-machine/testing';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ShardSessions } from '../shard-sessions.ts';
-import { answerQuestion } from '../totals/answer-question.ts';
 import { StreamEnd } from './stream-pair.ts';
 
-/** One machine with a server in memory for each shard. Its users and parameters do not spread. */
+/** One machine with a server in memory for each shard. Its users do not spread. */
 export class MemoryShards {
   readonly #servers: MemoryServer[] = [];
   /** The shards that cannot be reached. */
@@ -26,7 +27,7 @@ export class MemoryShards {
   /** How long a command waits for a shard that is unreachable, or for a slot that is moving. */
   requestTimeoutMs = 30;
   /** The processes of the cluster, in the order of `#servers`. */
-  readonly #names: ProcessName[] = [];
+  readonly #processes: MemoryProcess[] = [];
   readonly #routings: ShardSessions[] = [];
   readonly count: number;
   readonly #pinned: readonly number[];
@@ -94,16 +95,29 @@ export class MemoryShards {
     await Promise.all(this.#servers.map((server) => server.stop()));
   }
 
+  async #copyDefinitions(): Promise<void> {
+    const { feedCatalog, scripts } = this.coordinator(0).stateMachine;
+    const frames = [feedsCopyFrame.of({ copy: feedCatalog.copy() })];
+    const { changes, libraries } = scripts?.functions ?? {};
+    if (changes && libraries) frames.push(librariesCopyFrame.of(changes.copy(libraries, null)));
+    for (const shard of allShards(this.count).slice(1)) {
+      if (this.unreachable.has(shard)) throw new Error(`shard ${shard} is unreachable`);
+      await this.coordinator(shard).commit(...frames);
+    }
+  }
+
   #networkOf(name: ProcessName): ShardNetwork {
     const { machine, shard: index } = name;
-    const names = this.#names;
-    names.push(name);
+    const peers = new MemoryProcess(name, this.#processes);
+    peers.beforeCall = ({ shard }) => {
+      if (this.unreachable.has(shard)) throw new Error('it is unreachable');
+    };
     const done = () => Promise.resolve(null);
     const users: SharedUsers = {
       ...{ copy: new Users(), areKnown: true, adopt: done, refresh: done },
       parameters: {
         copy: { list: [], onChanged: () => undefined },
-        isEnabled: false,
+        isEnabled: true,
         change: done,
       },
       isFollowing: false,
@@ -129,14 +143,8 @@ export class MemoryShards {
         }
         if (table === known) await sleep(2);
       },
-      get otherProcesses() {
-        return names.filter((one) => one !== name);
-      },
-      ask: async (process, question) => {
-        if (this.unreachable.has(process.shard)) throw new Error('it is unreachable');
-        const { redis } = this.server(names.findIndex((one) => isSame(one, process)));
-        return answerQuestion(redis.context, question);
-      },
+      peers,
+      keepParameters: () => undefined,
       map: { clusterId: '', replicas: 1, machines: [], shards: [] },
       get requestTimeoutMs() {
         return timeoutMs();
@@ -148,9 +156,8 @@ export class MemoryShards {
         this.streams[shard] = stream;
         return { stream, isRemote: this.areRemote };
       },
-      spreadDefinitions: async () => allShards(table.count).slice(1),
+      spreadDefinitions: () => this.#copyDefinitions(),
       isNear: () => !this.areRemote,
-      spreadParameters: done,
       get routing() {
         return routing;
       },

@@ -1,12 +1,5 @@
-import {
-  answerWith,
-  clientAnswerers,
-  clusterWideId,
-  countRows,
-  resetStatistics,
-  serialsMax,
-} from '@kiwi/redis-server';
-import type { Answer, Answerer, Question, ServerContext, SlowCall } from '@kiwi/redis-server';
+import { clusterWideId, countRows, resetStatistics, serialsMax } from '@kiwi/redis-server';
+import type { Answerer, ServerContext, SlowCall } from '@kiwi/redis-server';
 import type { ShardedExtension } from '../guest/guest-protocol.ts';
 import { figuresOf } from './info-totals.ts';
 
@@ -19,8 +12,7 @@ export type Topic =
   | 'figures'
   | 'extension';
 
-const answerers: Readonly<Record<Topic, Answerer>> = {
-  ...clientAnswerers,
+export const shardAnswerers: Readonly<Record<Topic, Answerer>> = {
   slowCalls: ({ context }, [count]) => slowRowsOf(context, Number(count)),
   slowCount: ({ context }) => countRows(context.statistics.slowLog.length),
   resetSlowCalls({ context }) {
@@ -37,11 +29,6 @@ const answerers: Readonly<Record<Topic, Answerer>> = {
     [await (context.extension as ShardedExtension).answerDirectly(request)],
   ],
 };
-
-/** Answers another process. It rejects with the reason if this one cannot. */
-export function answerQuestion(context: ServerContext, question: Question): Promise<Answer> {
-  return answerWith(answerers, context, question);
-}
 
 /** The newest slow calls of this process as rows of an `Answer`. Their ids name the process. */
 export function slowRowsOf(

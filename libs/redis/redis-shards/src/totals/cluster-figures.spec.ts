@@ -1,5 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { ManualClock } from '@kiwi/kernel/testing';
+import { ask } from '@kiwi/redis-server';
+import { MemoryProcess } from '@kiwi/rpc/testing';
 import { ClusterFigures } from './cluster-figures.ts';
 import type { ProcessFigures } from './cluster-figures.ts';
 
@@ -9,19 +11,18 @@ function setUp(health: 'steady' | 'down' = 'steady') {
   const cluster = { delaysMs: [0, 0, 5, 5], questions: 0 };
   const members = [{ id: 3, isVoter: true, health }];
   const shards = [{ term: 1, version: 1, leader: null, members, removed: [] }];
-  const figures = new ClusterFigures(
-    {
-      map: { clusterId: '', replicas: 3, machines: [], shards },
-      otherProcesses: [2, 3].map((machine) => ({ machine, shard: 0 })),
-      async ask({ machine }) {
-        cluster.questions++;
-        const rows = [['asked', String(clock.now())]];
-        await clock.sleep(cluster.delaysMs[machine] ?? 0);
-        return { rows };
-      },
-    },
-    clock,
-  );
+  const processes: MemoryProcess[] = [];
+  const peers = new MemoryProcess({ machine: 1, shard: 0 }, processes);
+  for (const machine of [2, 3]) {
+    new MemoryProcess({ machine, shard: 0 }, processes).serve(ask, async () => {
+      cluster.questions++;
+      const rows = [['asked', String(clock.now())]];
+      await clock.sleep(cluster.delaysMs[machine] ?? 0);
+      return { rows };
+    });
+  }
+  const map = { clusterId: '', replicas: 3, machines: [], shards };
+  const figures = new ClusterFigures({ map, peers }, clock);
   const timed = async (round: Promise<readonly ProcessFigures[]>) => {
     const startedMs = clock.now();
     const result = round.then((all) => ({

@@ -1,19 +1,20 @@
 import type { Clock } from '@kiwi/kernel';
+import { ask } from '@kiwi/redis-server';
+import type { ProcessName } from '@kiwi/rpc';
 import { machineOf } from '@kiwi/sharding';
-import type { ProcessName, Question } from '@kiwi/redis-server';
 import type { ShardNetwork } from '../shard-network.ts';
 
 const ageMsMax = 1_000;
 const patienceMs = 1_000;
 /** For a process that is probably down. It is still asked, so that its return is noticed. */
 const doubtfulPatienceMs = 50;
-const question: Question = { topic: 'figures', words: [], clientId: 0, clientAddress: '' };
+const question = { topic: 'figures', words: [], clientId: 0, clientAddress: '' };
 
 /** Fields of INFO by name. */
 export type Figures = ReadonlyMap<string, string>;
 
 export interface ProcessFigures extends ProcessName {
-  /** Null if the process has not answered in time, or runs an earlier release. */
+  /** Null if the process has not answered in time. */
   readonly figures: Figures | null;
 }
 
@@ -24,7 +25,7 @@ type Round = Promise<readonly ProcessFigures[]>;
  * clients, so a crowd that sends INFO costs the cluster no more than one impatient client.
  */
 export class ClusterFigures {
-  readonly #network: Pick<ShardNetwork, 'otherProcesses' | 'ask' | 'map'>;
+  readonly #network: Pick<ShardNetwork, 'peers' | 'map'>;
   readonly #clock: Pick<Clock, 'now' | 'schedule'>;
   /** The processes that were late in their last round, and have not answered since. */
   readonly #silent = new Set<string>();
@@ -32,7 +33,7 @@ export class ClusterFigures {
   #next: Round | null = null;
 
   constructor(
-    network: Pick<ShardNetwork, 'otherProcesses' | 'ask' | 'map'>,
+    network: Pick<ShardNetwork, 'peers' | 'map'>,
     clock: Pick<Clock, 'now' | 'schedule'>,
   ) {
     this.#network = network;
@@ -51,7 +52,7 @@ export class ClusterFigures {
   }
 
   async #begin(): Round {
-    const round = Promise.all(this.#network.otherProcesses.map((one) => this.#ask(one)));
+    const round = Promise.all(this.#network.peers.others.map((one) => this.#ask(one)));
     const last = (this.#last = { round, endedMs: Infinity });
     this.#next = null;
     await round;
@@ -71,7 +72,7 @@ export class ClusterFigures {
         cancel();
         resolve({ ...process, figures });
       };
-      this.#network.ask(process, question).then(
+      this.#network.peers.call(process, ask, question).then(
         ({ rows }) => {
           this.#silent.delete(key);
           end(new Map(rows.map(([name = '', value = '']) => [name, value])));

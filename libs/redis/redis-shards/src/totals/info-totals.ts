@@ -2,7 +2,6 @@ import { sumOf } from '@kiwi/kernel';
 import {
   clientFields,
   commandStatistics,
-  describeProcesses,
   errorStatistics,
   humanBytes,
   memoryFields,
@@ -14,6 +13,7 @@ import {
   statsFields,
 } from '@kiwi/redis-server';
 import type { InfoFields, ServerContext } from '@kiwi/redis-server';
+import { describeProcesses } from '@kiwi/rpc';
 import type { Shard } from '@kiwi/sharding';
 import type { Figures, ProcessFigures } from './cluster-figures.ts';
 

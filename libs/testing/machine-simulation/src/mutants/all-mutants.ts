@@ -28,6 +28,7 @@ import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
 import { parameterMutants } from './catalog/parameter-mutants.ts';
 import { tokenMutants } from './catalog/token-mutants.ts';
+import { upgradeMutants } from './catalog/upgrade-mutants.ts';
 import { userMutants } from './catalog/user-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -52,6 +53,7 @@ export const allMutants: readonly Mutant[] = [
   backupMutants,
   memberMutants,
   directoryMutants,
+  upgradeMutants,
   cachingMutants,
   expiryMutants,
   userMutants,

@@ -17,8 +17,6 @@ interface Listener {
 
 /** Linux repeats the first packet of a connection after 1, 2, 4 and up to 64 seconds. */
 const synPauseMaxMs = 64_000;
-/** The share of the direct streams that fall back to gRPC, as with an older release. */
-const grpcShare = 0.25;
 const firstEphemeralPort = 32_768;
 const ownHosts = ['127.0.0.1', 'localhost', '::1', '0.0.0.0', '::'];
 
@@ -62,10 +60,6 @@ export class SimulatedNetwork {
           const dial = (connected: () => void) => this.#dial(host, loop, target, connected);
           return new SimulatedChannel(loop, dial, options);
         },
-        connect: (address) =>
-          this.#medium.random.chance(grpcShare)
-            ? null
-            : this.#connect(host, loop, placeOf(address)),
         createEndpoint: (options) => new SimulatedEndpoint(options),
         // A computation takes no virtual time, so no process is ever busy.
         startSignSender: null,

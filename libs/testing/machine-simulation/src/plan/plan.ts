@@ -172,7 +172,6 @@ export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
   const further = random.fork();
   const disk = drawDiskPlan(further);
   const rare = {
-    'raft-direct-streams': further.chance(0.25),
     ...(further.chance(0.25) && { 'preferred-leaders': further.pick(['1', '2,3']) }),
   };
   const resharding = drawReshardingPlan(further, shape, reshards);

@@ -11,7 +11,7 @@ export async function stallReaders(stage: Stage, address: string, key: string): 
   for (let i = 0; i < clientsPerKind; i++) {
     const connection = await new SimulatedClient(stage, `reader-${i}`, { address }).connect();
     connection.stopReading();
-    connection.pipeline(Array.from({ length: repliesPerClient }, () => ['GET', key]));
+    void connection.pipeline(Array.from({ length: repliesPerClient }, () => ['GET', key]));
   }
 }
 

@@ -57,7 +57,6 @@ export function drawSetup(random: SeededRandom): Setup {
   return {
     members: random.pick([1, 2, 3, 3, 3, 3, 3, 3, 3, 5]),
     isOnDisk: random.chance(0.4),
-    directStreams: random.chance(0.5),
     electionTimeoutMs: random.pick([500, 1000, 1000]),
     timeoutMs: random.pick([700, 3000]),
     snapshotLogBytes: random.pick([600, 2000, defaultSetup.snapshotLogBytes]),

@@ -35,6 +35,14 @@ export const cluster = {
       'never start over while one of the listed members has its data. With "majority", two ' +
       'empty nodes of three bootstrap a cluster if they cannot reach the third.',
   }),
+  finalizeUpgrades: choice({
+    default: 'auto',
+    choices: ['auto', 'manual'],
+    doc:
+      'When the features of a new release are enabled, which ends the way back to the previous ' +
+      'one. With "auto", that is when all members run it. With "manual" on every node, it is ' +
+      'when you run "kiwi upgrade --finalize". A new cluster always has all features.',
+  }),
   join: list({
     doc:
       'The "host:port" addresses of members of a running cluster. A new node uses this instead ' +

@@ -30,9 +30,6 @@ export const raft = {
   }),
   directStreams: boolean({
     default: false,
-    doc:
-      'Whether this node sends Raft messages without HTTP/2 instead of over gRPC. Any gain in ' +
-      'throughput is small, and gRPC tools cannot read the traffic. Members with different ' +
-      'values work together.',
+    doc: 'Deprecated. It has no effect, because Raft messages always use gRPC.',
   }),
 };

@@ -25,6 +25,8 @@ const update = (points: ConsoleUpdate['points'], atMs = nowMs, isFirst = false):
   leaderId: 1,
   mode: 'cluster',
   members: [],
+  findings: [],
+  spareVoters: 0,
   points,
   events: [],
 });

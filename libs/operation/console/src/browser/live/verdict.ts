@@ -1,4 +1,10 @@
-import type { ConsoleMember, ConsoleUpdate, NodeState } from '../console-data.ts';
+import type {
+  ConsoleMember,
+  ConsoleUpdate,
+  Finding,
+  NodeState,
+  StreamUpdate,
+} from '../console-data.ts';
 
 export interface Verdict {
   readonly level: 'healthy' | 'changing' | 'attention' | 'trouble';
@@ -6,7 +12,7 @@ export interface Verdict {
   readonly detail: string;
 }
 
-export interface Problem extends Omit<Verdict, 'level'> {
+interface Problem extends Omit<Verdict, 'level'> {
   /** Two or three words, for a place that says whom they concern. */
   readonly brief: string;
 }
@@ -15,66 +21,41 @@ export interface Problem extends Omit<Verdict, 'level'> {
 const setupCodes = ['no_backup', 'open_to_clients', 'open_to_members'];
 
 /** Whether the cluster is healthy, in one line, and what follows from it. */
-export function verdictOf({ members, leaderId, mode }: ConsoleUpdate): Verdict {
-  const voters = members.filter(({ role }) => role === 'voter');
-  const up = voters.filter(isUp);
-  const majority = Math.floor(voters.length / 2) + 1;
+export function verdictOf(update: ConsoleUpdate): Verdict {
+  const { members, mode } = update;
   if (members.length === 0) {
     const detail = 'Add it to a cluster with “kiwi add”, or make it the first member of a new one.';
     return { level: 'attention', title: 'This node is not a member of a cluster', detail };
   }
-  if (leaderId === null) {
-    const findings = members.flatMap(({ state }) => state?.findings ?? []);
-    const wait = findings.find(({ code }) => code === 'member_waits');
-    const verdict = withoutLeader(up.length, voters.length, majority);
-    return wait === undefined ? verdict : { ...verdict, detail: `${wait.what} ${wait.advice}` };
-  }
-  const spare = up.length - majority;
-  const silent = members.filter((member) => !isUp(member));
-  if (silent.length > 0) {
-    const who = silent.map(({ id }) => id).join(' and ');
-    const subject = silent.length === 1 ? `Node ${who} is` : `Nodes ${who} are`;
-    return {
-      level: 'attention',
-      title: `${subject} unreachable`,
-      detail: `${up.length} of ${voters.length} voters are up, so reads and writes continue. ${reserve(spare)}`,
-    };
-  }
-  const problem = members.flatMap(({ state }) => problemsOf(state))[0];
-  if (problem !== undefined)
-    return { level: 'attention', title: problem.title, detail: problem.detail };
-  if (mode === 'standalone') {
-    return { level: 'healthy', title: 'This node is healthy', detail: 'Standalone, no replicas.' };
-  }
-  const all = members.length === 1 ? 'The only member' : `All ${members.length} members`;
-  const title = `${all} ${members.length === 1 ? 'is' : 'are'} healthy`;
-  return { level: 'healthy', title, detail: reserve(spare) };
+  const all = members.length === 1 ? 'The only member is' : `All ${members.length} members are`;
+  const [title, detail] =
+    mode === 'standalone'
+      ? ['This node is healthy', 'Standalone, no replicas.']
+      : [`${all} healthy`, reserve(update, 'voter')];
+  return worstFinding(update) ?? { level: 'healthy', title, detail };
+}
+
+export function worstFinding({ findings }: StreamUpdate): Verdict | null {
+  const worst = findings.find(({ code }) => !setupCodes.includes(code));
+  if (worst === undefined) return null;
+  const { title, detail } = problemOf(worst);
+  return { level: worst.severity === 'critical' ? 'trouble' : 'attention', title, detail };
+}
+
+export function reserve({ spareVoters: spare }: StreamUpdate, noun: string): string {
+  if (spare <= 0) return `If a ${noun} fails, reads and writes may stop.`;
+  return `${spare === 1 ? `One ${noun}` : `${spare} ${noun}s`} may fail without an interruption.`;
 }
 
 /** A member that is only suspected may answer in a moment. */
-export const isUp = ({ isSelf, health }: ConsoleMember): boolean => isSelf || health !== 'failed';
-
-function withoutLeader(up: number, voters: number, majority: number): Verdict {
-  const detail =
-    up < majority
-      ? `${up} of ${voters} voters are up, and ${majority} are needed. Start the others: until then, reads and writes wait.`
-      : 'An election is in progress, which takes about a second. Until then, reads and writes wait.';
-  return { level: 'trouble', title: 'The cluster has no leader', detail };
-}
-
-function reserve(spare: number): string {
-  if (spare <= 0) return 'If another voter fails, reads and writes stop.';
-  const many = spare === 1 ? 'One voter' : `${spare} voters`;
-  return `${many} may fail without an interruption.`;
-}
+export const isUp = ({ health }: ConsoleMember): boolean => health !== 'failed';
 
 /** What needs attention on a member that works. */
-export function problemsOf(state: NodeState | null, prefix = ''): readonly Problem[] {
-  return (state?.findings ?? [])
-    .filter(({ code }) => !setupCodes.includes(code))
-    .map(({ code, what, why, advice }) => ({
-      brief: code.replace(/^(member|storage|following)_/, '').replaceAll('_', ' '),
-      title: prefix + what.replace(/\.$/, ''),
-      detail: `${why} ${advice}`,
-    }));
+export function problemsOf(state: NodeState | null): readonly Problem[] {
+  return (state?.findings ?? []).filter(({ code }) => !setupCodes.includes(code)).map(problemOf);
+}
+
+function problemOf({ code, what, why, advice }: Finding): Problem {
+  const brief = code.replace(/^(member|storage|following)_/, '').replaceAll('_', ' ');
+  return { brief, title: what.replace(/\.$/, ''), detail: `${why} ${advice}` };
 }

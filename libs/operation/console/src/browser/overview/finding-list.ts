@@ -1,7 +1,7 @@
-import type { NodeState } from '../console-data.ts';
+import type { StreamUpdate } from '../console-data.ts';
 import { element, setText } from '../view/dom.ts';
 
-/** All findings of the members. It is hidden without any. */
+/** All findings of the cluster. It is hidden without any. */
 export class FindingList {
   readonly #list = element('ul', { class: 'events' });
   readonly root = element(
@@ -11,9 +11,8 @@ export class FindingList {
     this.#list,
   );
 
-  show(states: readonly (NodeState | null)[]): void {
-    const findings = states.flatMap((state) => state?.findings ?? []);
-    const texts = [...new Set(findings.map(({ what, why, advice }) => `${what} ${why} ${advice}`))];
+  show({ findings }: StreamUpdate): void {
+    const texts = findings.map(({ what, why, advice }) => `${what} ${why} ${advice}`);
     const list = this.#list;
     this.root.hidden = texts.length === 0;
     while (list.children.length > texts.length) list.lastChild?.remove();

@@ -40,7 +40,7 @@ export class Overview {
     this.#members.show(update, history);
     this.#storage.show(members.map(({ id, state }) => [`Node ${id}`, state]));
     this.#feeds.show([members.find(({ isLeader }) => isLeader)?.state]);
-    this.#panels.findings.show(members.map(({ state }) => state));
+    this.#panels.findings.show(update);
     this.#panels.events.show(tell(history.events), atMs);
     const slowCallId = members.find(({ isSelf }) => isSelf)?.state?.slowCallId;
     if (slowCallId !== undefined) {

@@ -1,5 +1,6 @@
 import type { NodeState } from '../console-data.ts';
 import type { ClusterHistory } from '../live/cluster-history.ts';
+import { problemsOf } from '../live/verdict.ts';
 import { figureCells, figureTable } from '../overview/figure-table.ts';
 import { processKey } from '../shards-data.ts';
 import type { ConsoleMachine, ShardProcess, ShardsUpdate } from '../shards-data.ts';
@@ -16,7 +17,7 @@ import {
   unknown,
 } from '../view/format.ts';
 import { sumOf } from './data-totals.ts';
-import { isMember, isReachable, problemsIn, processesOn, processRows } from './shard-facts.ts';
+import { isMember, isReachable, processesOn, processRows } from './shard-facts.ts';
 
 const columns = [
   ['state', 'Status'],
@@ -97,11 +98,9 @@ function statusOf(
   const away = processes.filter((one) => !isReachable(one)).length;
   if (away === processes.length) return ['trouble', 'Unreachable'];
   if (away > 0) return ['trouble', `${away} of ${processes.length} unreachable`];
-  const [problem] = processes.flatMap((one, shard) => problemsIn(shard, one));
+  const [problem] = processes.flatMap(({ state }) => problemsOf(state));
   if (problem !== undefined) return ['attention', capital(problem.brief)];
-  if (!hasShards) return ['attention', 'Without shards'];
-  const isEarlier = processes.some(({ contact }) => contact === 'earlier');
-  return isEarlier ? ['attention', 'Other release'] : ['healthy', 'Healthy'];
+  return hasShards ? ['healthy', 'Healthy'] : ['attention', 'Without shards'];
 }
 
 const diskShare = ({ diskBytes, diskUsedBytes }: NodeState): readonly number[] =>

@@ -1,15 +1,13 @@
 import type { LoadPoint } from '../console-data.ts';
+import { problemsOf } from '../live/verdict.ts';
 import type { ConsoleMove, ShardProcess } from '../shards-data.ts';
 import { element, setAttributes, setText } from '../view/dom.ts';
 import { shortCount } from '../view/format.ts';
-import { isMember, problemsIn } from './shard-facts.ts';
+import { isMember } from './shard-facts.ts';
 
 export interface TileContent {
-  readonly shard: number;
   readonly term: number;
   readonly process: ShardProcess;
-  /** See `ConsoleMachine.hasShards`. */
-  readonly hasShards: boolean;
   readonly point: LoadPoint | null;
   /** Those of this shard. */
   readonly moves: readonly ConsoleMove[];
@@ -38,9 +36,9 @@ export class ProcessTile {
   }
 
   show(content: TileContent): void {
-    const { shard, process, point } = content;
+    const { process, point } = content;
     const [tone, note] = noteOf(content);
-    const problems = problemsIn(shard, process).map(({ title, detail }) => `${title}. ${detail}`);
+    const problems = problemsOf(process.state).map(({ title, detail }) => `${title}. ${detail}`);
     setAttributes(this.#tile, {
       'data-role': process.role,
       'data-tone': tone,
@@ -53,13 +51,13 @@ export class ProcessTile {
   }
 }
 
-function noteOf({ shard, term, process, moves, hasShards }: TileContent): readonly [Tone, string] {
+function noteOf({ term, process, moves }: TileContent): readonly [Tone, string] {
   const { machine, role, contact, lagEntries } = process;
   if (contact === 'silent') return ['trouble', 'unreachable'];
   if (contact === 'cutOff') return ['trouble', 'cut off from leader'];
-  const [problem] = problemsIn(shard, process);
+  const [problem] = problemsOf(process.state);
   if (problem !== undefined) return ['attention', problem.brief];
-  if (contact === 'earlier') return ['attention', hasShards ? 'other release' : 'without shards'];
+  if (contact === 'unsharded') return ['attention', 'without shards'];
   const lag = lagEntries === null ? [] : [`lag ${shortCount(lagEntries)}`];
   const position = role === 'leader' ? [`term ${term}`] : lag;
   const move = moves.find(({ from, to }) => from === machine || to === machine);

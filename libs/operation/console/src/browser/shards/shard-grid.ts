@@ -112,12 +112,9 @@ class ShardRow {
       memory: data === null ? unknown : bytes(data.memoryBytes),
     });
     for (const [i, process] of processes.entries()) {
-      const hasShards = update.machines[i]?.hasShards !== false;
       this.#tiles[i]?.show({
-        shard: index,
         term,
         process,
-        hasShards,
         point: pointOf(process),
         moves,
       });

@@ -72,7 +72,7 @@ export class ShardsOverview {
     this.#feeds.show(
       shards.map(({ processes }) => processes.find(({ role }) => role === 'leader')?.state),
     );
-    this.#panels.findings.show(states);
+    this.#panels.findings.show(update);
     this.#panels.events.show(tellShards(history.events, shards.length), atMs);
     const slowCalls = [
       ...states.map((state) => state?.slowCallId),

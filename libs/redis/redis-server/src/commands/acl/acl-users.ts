@@ -1,7 +1,6 @@
 import {
   detailedDenialText,
   formatUserFile,
-  namesDatabases,
   rulesForTheLog,
   withAllChannels,
 } from '@kiwi/access-control';
@@ -28,10 +27,6 @@ export const forAdmins = { ...forAll, ...administrative } as const;
 
 /** The tips of subcommands that change something on every node. */
 const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] as const;
-
-const databasesTooEarly = new CommandError(
-  'ERR Rules about databases need every member of the cluster to run this release of Kiwi',
-);
 
 const perUser = 'O(N) where N is the number of users';
 
@@ -160,8 +155,6 @@ export const aclSetUser: ServerCommand = {
     const logged = rulesForTheLog(name, rules, context.access.checkRule);
     if (logged === null) return null;
     const hasAllChannels = context.settings.aclPubsubDefault === 'allchannels';
-    const isNewer = hasAllChannels || namesDatabases(logged);
-    if (isNewer && !context.coordinator.logFeatures.isSupported('secondRevision')) return null;
     if (hasAllChannels) {
       return {
         command: context.coordinator.stateMachine.userCommands.setListener,
@@ -173,13 +166,9 @@ export const aclSetUser: ServerCommand = {
     const { setUser } = context.coordinator.stateMachine.userCommands;
     return { command: setUser, args, frame: encodeCommand(['ACL', 'SETUSER', name, ...logged]) };
   },
-  /** Runs only if a rule is invalid for every user, or if some member could not apply it. */
+  /** Runs only if a rule is invalid for every user. */
   run({ context }, [, , name = '', ...rules]) {
     context.coordinator.stateMachine.users.changed(name, rules, context.access.checkRule);
-    if (context.settings.aclPubsubDefault !== 'allchannels') throw databasesTooEarly;
-    throw new CommandError(
-      'ERR acl-pubsub-default allchannels needs every member of the cluster to run this release of Kiwi',
-    );
   },
 };
 
@@ -218,19 +207,16 @@ export const aclLoad: ServerCommand = {
     if (access.userFile === null) return null;
     const { users, faults } = readUserFile(access.userFile, settings, access.checkRule);
     if (faults.length > 0) return null;
-    const isNewer = users.some((user) => user.limitsDatabases);
-    if (isNewer && !coordinator.logFeatures.isSupported('secondRevision')) return null;
     access.configured.fileHas(users);
     const stored = JSON.stringify(users.map((user) => user.store()));
     const call = ['ACL', 'REPLACE', stored];
     const { replaceUsers } = coordinator.stateMachine.userCommands;
     return { command: replaceUsers, args: call, frame: encodeCommand(call) };
   },
-  /** Reports the faults of the file, or that some member could not apply it. */
+  /** Reports the faults of the file. */
   run({ context: { access, settings } }) {
     if (access.userFile === null) throw noFile;
     const { faults } = readUserFile(access.userFile, settings, access.checkRule);
-    if (faults.length === 0) throw databasesTooEarly;
     throw new CommandError(
       `ERR ${faults.join('')}WARNING: ACL errors detected, no change to the previously active ACL rules was performed`,
     );

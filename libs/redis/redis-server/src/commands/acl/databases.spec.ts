@@ -90,20 +90,6 @@ describe('a user with some databases', () => {
     expect(await ask(admin, 'ACL CAT')).toEqual(expect.arrayContaining(['json', 'bloom']));
     expect(await ask(admin, 'ACL SETUSER u -json.sett')).toMatch(/Unknown command/);
   });
-
-  it('stays out of the log while a member runs an earlier release', async () => {
-    await logIn('db=0');
-    server.redis.context.coordinator.logFeatures.isSupported = (one) => one !== 'secondRevision';
-    const waits = /needs? every member/;
-    for (const rule of ['db=1', 'ALLDBS', '(+get resetdbs)']) {
-      expect(await ask(admin, 'ACL SETUSER v', rule)).toMatch(waits);
-    }
-    expect(await ask(client, 'EVAL return 0')).toMatch(waits);
-    file = 'user v db=1';
-    expect(await ask(admin, 'ACL LOAD')).toMatch(waits);
-    file = 'user v alldbs (alldbs)';
-    expect(await ask(admin, 'ACL LOAD')).toBe('OK');
-  });
 });
 
 describeWithRecording('Rules about databases', { redis: newestValkey }, ({ expectSame }) => {

@@ -1,5 +1,6 @@
-import { countRows } from '../../processes/question.ts';
-import type { Answer, Question } from '../../processes/question.ts';
+import type { Processes } from '@kiwi/rpc';
+import { ask, countRows } from '../../processes/question.ts';
+import type { Answer } from '../../processes/question.ts';
 import type { RelayEvent } from '../../processes/relay.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import { pushInvalidation } from '../../session/session-tracking.ts';
@@ -12,7 +13,7 @@ type Rows = Answer['rows'];
 export type Answerer = (by: Asker, words: readonly string[]) => Rows | Promise<Rows>;
 
 /** The topics about clients. */
-export const clientAnswerers: Readonly<Record<string, Answerer>> = {
+const clientAnswerers: Readonly<Record<string, Answerer>> = {
   /** The words are filters. Each row has the line of a client. */
   clients: (by, filters) => clientLines(by, filters).map((line) => [line]),
   kill(by, filters) {
@@ -62,13 +63,16 @@ export const clientAnswerers: Readonly<Record<string, Answerer>> = {
   },
 };
 
-/** Answers another process. It rejects with the reason if this one cannot. */
-export async function answerWith(
-  answerers: typeof clientAnswerers,
+/** Answers the other processes about clients, and about further topics. */
+export function serveQuestions(
+  processes: Processes,
   context: ServerContext,
-  { topic, words, clientId, clientAddress }: Question,
-): Promise<Answer> {
-  const answerer = Object.hasOwn(answerers, topic) ? answerers[topic] : undefined;
-  if (answerer === undefined) throw new Error(`this release has no topic ${topic}`);
-  return { rows: await answerer({ id: clientId, address: clientAddress, context }, words) };
+  further: typeof clientAnswerers = {},
+): void {
+  const answerers = new Map(Object.entries({ ...clientAnswerers, ...further }));
+  processes.serve(ask, async ({ topic, words, clientId, clientAddress }) => {
+    const answerer = answerers.get(topic);
+    if (answerer === undefined) throw new Error(`this release has no topic ${topic}`);
+    return { rows: await answerer({ id: clientId, address: clientAddress, context }, words) };
+  });
 }

@@ -1,5 +1,5 @@
 import { CommandError } from '@kiwi/commands';
-import { isPartial, totalOf } from '../../processes/question.ts';
+import { totalOf } from '../../processes/question.ts';
 import { clientLine } from '../../session/client-line.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
@@ -38,7 +38,7 @@ export const clientList: SessionCommand = {
     const ids = idsIn(filters);
     if (ids === undefined && leavesListToLeader(session)) return reply.verbatim('txt', '');
     askOthers(session, othersInScope(session, ids), ['clients', ...filters], (answers) => {
-      if (isPartial(answers) && !allowsGaps) {
+      if (answers.isPartial && !allowsGaps) {
         return reply.error(`CLUSTERDOWN ${answers.gap}. CLIENT LIST REACHABLE shows the rest`);
       }
       const lines = [...own, ...answers.rows.flat()];
@@ -56,9 +56,9 @@ function leavesListToLeader(session: Session): boolean {
   if (attributes.scope !== null || context.settings.readonlyMaxAgeMs > 0) return false;
   const { leader, isLeader } = context.coordinator;
   if (leader === null || isLeader || countedShareOf(session) !== 'none') return false;
-  const others = othersInScope(session);
-  // A leader of an earlier release lists only its own clients.
-  return others.some(({ node = leader }) => node === leader);
+  return othersInScope(session).some(
+    ({ machine, isNode }) => !isNode || String(machine) === leader,
+  );
 }
 
 function inOrder(ids: readonly number[], lines: readonly string[]): string[] {

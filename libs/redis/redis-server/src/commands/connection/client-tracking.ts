@@ -1,4 +1,4 @@
-import { ownersOf } from '../../processes/process-name.ts';
+import { ownersOf } from '../../processes/client-ids.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { trackedBytes } from '../../tracking/tracking-table.ts';
@@ -180,7 +180,7 @@ function redirectArgument(session: Session, text: string): number | string {
   const id = Number(text);
   const { sessions } = session.context;
   if (sessions.get(id) !== undefined) return id;
-  return ownersOf([id], sessions.processes.otherProcesses).length > 0 ? id : noSuchTarget;
+  return ownersOf([id], sessions.processes.others).length > 0 ? id : noSuchTarget;
 }
 
 /** An error for options that exclude each other or the active ones. Checked only for ON. */

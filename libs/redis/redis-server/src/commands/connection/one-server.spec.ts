@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
+import { empty, integer, OlderRelease, rpc } from '@kiwi/rpc';
 import { MemoryNodes } from '../../testing/memory-nodes.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
@@ -8,7 +9,6 @@ import { until } from '../../testing/until.ts';
 let nodes: MemoryNodes;
 const open: RespClient[] = [];
 
-const absences = ['down', 'ofEarlierRelease'] as const;
 const serverOf = (node: number) => nodes.servers[node - 1] as MemoryServer;
 const sessionsOf = (node: number) => serverOf(node).redis.context.sessions;
 const error = (pattern: RegExp) => ({ line: expect.stringMatching(pattern) });
@@ -98,9 +98,9 @@ describe('CLIENT LIST', () => {
     }
   });
 
-  it.each(absences)('works without a node: %s', async (state) => {
+  it('works without a node that is down', async () => {
     const [a] = await connectAll();
-    nodes[state].add('3');
+    nodes.down.add('3');
     expect(await a.names()).toEqual(['at1', 'at2']);
   });
 });
@@ -136,9 +136,9 @@ it('a transaction has a limit of questions', async () => {
   expect(replies.at(-1)).toEqual([...Array<string>(100).fill(''), error(/up to 100 times/)]);
 });
 
-it.each(absences)('a change that has missed a node is no success: %s', async (state) => {
+it('a change that has missed a node is no success', async () => {
   const [a, , c] = await connectAll();
-  nodes[state].add('3');
+  nodes.down.add('3');
   for (const line of ['KILL TYPE normal', 'PAUSE 9000 WRITE', 'UNPAUSE', `UNBLOCK ${c.id}`]) {
     expect(await a.run(`CLIENT ${line}`)).toEqual(
       error(/^INDETERMINATE No answer came from node 3/),
@@ -146,6 +146,29 @@ it.each(absences)('a change that has missed a node is no success: %s', async (st
   }
   expect(await a.run(`CLIENT TRACKING ON REDIRECT ${c.id}`)).toEqual(error(/^CLUSTERDOWN/));
   expect(await a.run('CLIENT GETREDIR')).toBe(-1);
+});
+
+it('a node that runs the previous release takes part through its own messages', async () => {
+  const [a, , c] = await connectAll();
+  nodes.ofEarlierRelease.add('3');
+  expect(await a.names()).toEqual(['at1', 'at2', 'at3']);
+  expect(await a.run(`CLIENT KILL ID ${c.id}`)).toBe(1);
+  for (const password of ['p', '']) {
+    expect(await a.run(`CONFIG SET requirepass ${password}`)).toBe('OK');
+    expect(serverOf(3).settings.requirepass).toBe(password);
+  }
+});
+
+it('a call that the previous release lacks is not sent to it', async () => {
+  nodes.ofEarlierRelease.add('3');
+  const call = rpc('countApples', empty, integer);
+  for (const { redis } of nodes.servers) redis.context.sessions.processes.serve(call, () => 7);
+  const { answers, missing } = await serverOf(1).redis.context.sessions.processes.gather(
+    call,
+    null,
+  );
+  expect(answers.map(({ response }) => response)).toEqual([7, 7]);
+  expect(missing.map(({ error }) => error)).toEqual([expect.any(OlderRelease)]);
 });
 
 it('MONITOR reaches a node that returns, and costs nothing after its end', async () => {
@@ -265,9 +288,9 @@ describe('CONFIG SET requirepass', () => {
     expect(replies.flat().at(-1)).toEqual(error(line));
   });
 
-  it.each(absences)('names a node that has missed it: %s', async (state) => {
+  it('names a node that has missed it', async () => {
     const { run } = await connect(1);
-    nodes[state].add('3');
+    nodes.down.add('3');
     expect(await run('CONFIG SET requirepass p')).toMatchObject(error(/^INDETERMINATE .*node 3/));
     expect(passwords()).toEqual(['p', 'p', '']);
   });

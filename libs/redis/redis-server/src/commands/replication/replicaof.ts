@@ -55,10 +55,8 @@ const common = {
   logged(client, args) {
     if (isDone(client, args) || (!isEnd(args) && faultOf(client, args) !== null)) return null;
     if (isEnd(args) && !isForced(args) && isLinkStalled(client.context.coordinator)) return null;
-    const { logFeatures, stateMachine } = client.context.coordinator;
-    // Before the second revision, nothing refuses a takeover, and some members do not know FORCE.
-    const canForce = logFeatures.isSupported('secondRevision');
-    const end = isForced(args) && canForce ? ['NONE', 'FORCE'] : ['NO', 'ONE'];
+    const { stateMachine } = client.context.coordinator;
+    const end = isForced(args) ? ['NONE', 'FORCE'] : ['NO', 'ONE'];
     const call = isEnd(args) ? end : [args[1] ?? '', String(Number(args[2]))];
     const change = ['REPLICAOF', ...call];
     const command = stateMachine.replicaOf;

@@ -1,13 +1,16 @@
 import { globMatch } from '@kiwi/commands';
 import { messageOf } from '@kiwi/kernel';
+import { empty, repeated, rpc, text } from '@kiwi/rpc';
+import type { ProcessName } from '@kiwi/rpc';
 import { parameterBytesMax, parametersFrame } from '@kiwi/state-machine';
 import { clusterParameterOf, secretParameters } from '../../parameters/redis-parameters.ts';
+import { replyLate } from '../../session/late-replies.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { parameterRules } from '../../settings.ts';
 import type { ConfigChange } from '../../settings.ts';
-import { askOthers, checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
+import { checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
 import {
   catchUpBriefly,
@@ -72,8 +75,7 @@ const set: SessionCommand = {
   stepInMulti(session, args, db) {
     const { context } = session;
     const changes = validClusterChanges(context, args);
-    if (changes.length === 0 || !context.coordinator.logFeatures.isSupported('sixthRevision'))
-      return undefined;
+    if (changes.length === 0) return undefined;
     return parametersFrame.of({ changes }, db, (_, reply) => {
       if (reply !== null) session.transactions.runStep(set, args);
     });
@@ -94,7 +96,7 @@ function validClusterChanges(context: ServerContext, args: readonly string[]) {
 }
 
 /** Whether a call of CONFIG SET changes `requirepass`. */
-export function setsPassword(args: readonly string[]): boolean {
+function setsPassword(args: readonly string[]): boolean {
   return namesOf(args).some((name) => name.toLowerCase() === 'requirepass');
 }
 
@@ -121,23 +123,46 @@ export function setHere(session: Session, args: readonly string[]): void {
 /** A password must stay out of the log and the backup, and yet leave no node open. */
 function sharePassword(session: Session): void {
   const { context, reply } = session;
-  const question = ['requirepass', context.settings.requirepass] as const;
-  askOthers(session, othersInScope(session), question, ({ gap }) => {
-    if (gap === null) reply.ok();
-    else reply.error(`INDETERMINATE ${gap}. The others have the new password`);
-  });
+  const args = ['CONFIG', 'SET', 'requirepass', context.settings.requirepass];
+  const spread = spreadParameters(session, args, othersInScope(session));
+  replyLate(
+    session,
+    spread.then((failure) => () => (failure === null ? reply.ok() : reply.error(failure))),
+  );
 }
 
 type Setter = Pick<Session, 'context' | 'address'>;
 
-/** Takes the password that a client has set at another node. */
-export function answerRequirepass(by: Setter, [password]: readonly string[]): [] {
-  if (password === undefined) throw new Error('the password is missing');
-  const args = ['CONFIG', 'SET', 'requirepass', password];
-  const refusal = setParameters(by.context, args);
-  if (refusal !== null) throw new Error(refusal);
-  logChange(by, args);
-  return [];
+/** The receiver repeats a CONFIG SET. The client's address takes the place of its first word. */
+const repeatSet = rpc('setParameters', repeated(text), empty);
+
+/** Repeats a successful CONFIG SET in these processes. Resolves with an error line or null. */
+export async function spreadParameters(
+  { context, address }: Setter,
+  args: readonly string[],
+  to: readonly ProcessName[],
+): Promise<string | null> {
+  const { processes } = context.sessions;
+  const { missing, gap } = await processes.gather(repeatSet, args.with(0, address), to);
+  // A silent machine may still serve clients, and would admit them without the new password.
+  if (gap !== null && setsPassword(args))
+    return `INDETERMINATE ${gap}. The others have the new password`;
+  const local = missing.find(({ process }) => process.machine === processes.self.machine)?.process;
+  if (local === undefined) return null;
+  return `INDETERMINATE The process of shard ${local.shard} did not confirm the change; repeat it`;
+}
+
+export function serveParameters(context: ServerContext): void {
+  const { shards, sessions, parameters } = context;
+  sessions.processes.serve(repeatSet, async (args) => {
+    if (clusterChangesIn(args).length > 0) await shards?.users.refresh();
+    const refusal = setParameters(context, args);
+    if (refusal !== null) throw new Error(refusal);
+    if (shards === null) return logChange({ context, address: args[0] ?? '' }, args);
+    // A restarted process gets the logged values from shard 0, where they may change meanwhile.
+    const isLocal = (at: number) => !parameters.has(args[at - (at % 2)] as string);
+    shards.keepParameters(args.filter((_, at) => at >= 2 && isLocal(at)));
+  });
 }
 
 /** Makes the changes of a CONFIG SET that the log does not decide. Returns an error or null. */
@@ -147,8 +172,7 @@ export function setParameters(context: ServerContext, args: readonly string[]): 
   Object.assign(context.settings, changes);
   context.parameters.enforce();
   settingsChanged(context);
-  for (const text of namesOf(args)) {
-    const name = text.toLowerCase();
+  for (const name of namesOf(args).map((one) => one.toLowerCase())) {
     if (parameterRules.names.includes(name)) context.setParameters.add(name);
   }
   return null;

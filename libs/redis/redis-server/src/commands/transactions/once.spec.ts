@@ -189,11 +189,7 @@ it('shows the inner command to COMMAND GETKEYS and to feeds', async () => {
   expect(plainReply(await client.command('XLEN', '__feed__:f'))).toBe(1);
 });
 
-it.each([false, true])('waits for the switch, if support by all is %s', async (isSupported) => {
-  const { keyspace, coordinator } = server.redis.context;
-  keyspace.revision = revision.fifth;
-  coordinator.logFeatures.isSupported = (feature) => feature !== 'sixthRevision' || isSupported;
-  const { appliedIndex } = coordinator.stateMachine;
+it('is refused by a log that has not enabled it yet', async () => {
+  server.redis.context.keyspace.revision = revision.fifth;
   expect(await run('ONCE t INCR k')).toBe(notEveryMember);
-  expect(coordinator.stateMachine.appliedIndex > appliedIndex).toBe(isSupported);
 });

@@ -14,15 +14,7 @@ export const changeMutants: readonly Mutant[] = [
     mistake: 'A change begins although a machine does not know its frames.',
     scenario: refused.machineOfEarlierRelease,
     file: 'libs/cluster/shard-node/src/groups/obstacles.ts',
-    find: '!needed.every((one) => answer.logFeatures?.includes(one))',
-    replace: 'false',
-  },
-  {
-    name: 'change-admits-earlier-release',
-    mistake: 'A process of release 1.0 gets a link after slots have moved.',
-    scenario: refused.greetingOfEarlierRelease,
-    file: nodeFile,
-    find: '!isAsFounded(this.map) || this.table.highestEpoch > 0',
+    find: '!needed.every((one) => answer.logFeatures.includes(one))',
     replace: 'false',
   },
   {
@@ -122,7 +114,7 @@ export const changeMutants: readonly Mutant[] = [
     mistake: 'HELLO at a process without data says master while the cluster follows a Redis.',
     scenario: refused.spareProcessWhileFollowing,
     file: 'libs/cluster/shard-node/src/users-copy.ts',
-    find: 'answer.isFollowing ?? false',
+    find: 'answer.isFollowing',
     replace: 'false',
   },
 ];

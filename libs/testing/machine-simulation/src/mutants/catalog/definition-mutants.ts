@@ -16,7 +16,7 @@ export const definitionMutants: readonly Mutant[] = [
     mistake: 'A change is confirmed when only shard 0 has it.',
     scenario: definitions.definitionsOutliveTheirClient,
     file: 'libs/redis/redis-shards/src/definition-change.ts',
-    find: 'await router.network.spreadDefinitions(kind)',
+    find: 'await network.spreadDefinitions(kind)',
     replace: '[]',
   },
   {

@@ -133,7 +133,7 @@ export const forwardingMutants: readonly Mutant[] = [
     also: [
       {
         file: channel,
-        find: 'if (!call.hasWaited && !hasWaitedSilently) cancelWithdrawal(call);',
+        find: 'if (!call.hasWaited) cancelWithdrawal(call);',
         replace: '',
       },
     ],

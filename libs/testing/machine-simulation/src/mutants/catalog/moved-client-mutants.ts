@@ -59,7 +59,7 @@ export const movedClientMutants: readonly Mutant[] = [
     mistake: 'The source forgets a job that it has not passed on.',
     scenario: clients.jobReturnsToMovedQueue,
     file: 'libs/cluster/shard-node/src/moving/pass-on-strays.ts',
-    find: "await peers.callLeader(to, 'receiveStray', stray)",
+    find: 'await peers.callLeader(to, receiveStray, stray)',
     replace: 'slots',
   },
   {

@@ -17,8 +17,8 @@ export const sessionMutants: readonly Mutant[] = [
     mistake: 'A restarted node refuses scripts while a member is dead.',
     scenario: writes.restartWithoutMember,
     file: features,
-    find: 'if (this.#host.isEnabled(feature)) return true;',
-    replace: '',
+    find: '!newLogFeatures.includes(feature) || this.#host.isEnabled(feature)',
+    replace: 'false',
   },
   {
     name: 'stuck-follower',

@@ -55,7 +55,7 @@ export const totalsMutants: readonly Mutant[] = [
     mistake: 'CLIENT LIST and CLIENT KILL succeed although a process has not answered.',
     scenario: slowness.silentProcess,
     file: 'libs/redis/redis-server/src/processes/question.ts',
-    find: 'if (failure === undefined) return { rows, gap: null };',
-    replace: 'if (failure === undefined || rows.length >= 0) return { rows, gap: null };',
+    find: 'gap, isPartial };',
+    replace: 'gap: null, isPartial: false };',
   },
 ];

@@ -28,14 +28,6 @@ export const tokenMutants: readonly Mutant[] = [
     replace: 'args',
   },
   {
-    name: 'token-moves-to-old-release',
-    mistake: 'Records of ONCE move to a shard that cannot store them.',
-    scenario: tokens.tokensForOldTarget,
-    file: 'libs/cluster/shard-node/src/moving/slot-mover.ts',
-    find: 'await this.#checkTokens(move);',
-    replace: '',
-  },
-  {
     name: 'token-retry-ends-restore',
     mistake: 'A restore takes the retry of a write for the write.',
     scenario: tokens.restoreBeforeToken,

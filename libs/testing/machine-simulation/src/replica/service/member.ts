@@ -144,13 +144,13 @@ export class Member {
 
   async #serve(options: MemberOptions): Promise<void> {
     const { setup, seeds, note } = this.#stage;
-    const { directStreams, electionTimeoutMs, timeoutMs, snapshotLogBytes } = setup;
+    const { electionTimeoutMs, timeoutMs, snapshotLogBytes } = setup;
     const { loop } = this;
     const log = (event: string, fields?: LogFields) =>
       note(this.name, `${event} ${JSON.stringify(fields)}`);
     const quirk: Quirk = (pages, mark, append) => this.quirk?.(pages, mark, append) ?? append();
     const replica = await openReplica({
-      ...{ ...options, directStreams, electionTimeoutMs, timeoutMs, snapshotLogBytes },
+      ...{ ...options, electionTimeoutMs, timeoutMs, snapshotLogBytes },
       join: seeds,
       machine: journalMachine(this.version, setup.isOnDisk, quirk),
       logger: { debug: () => undefined, info: log, warn: log, error: log },

@@ -5,7 +5,6 @@ import type { BasicStage, Stage } from '../../stage/stage.ts';
 export const defaultSetup = {
   members: 3,
   isOnDisk: false,
-  directStreams: true,
   electionTimeoutMs: 1000,
   timeoutMs: 10_000,
   snapshotLogBytes: 2 ** 24,

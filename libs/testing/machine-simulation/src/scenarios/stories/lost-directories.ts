@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { statusJson } from '@kiwi/admin-api';
 import type { NodeStatus } from '@kiwi/admin-api';
-import { examine } from '@kiwi/admin-api/health';
+import { clusterHealth, examine } from '@kiwi/admin-api/health';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { unrecorded } from '../../operator/directories.ts';
@@ -55,7 +55,7 @@ function findingsAt(stage: Stage, at: At): Record<string, string> {
     ...{ member, readiness: null, metrics: null, refusal: null },
     status: answerOf(stage.cluster.machines.find(({ id }) => id === member.node_id)),
   }));
-  const findings = examine({ status, members }, 0);
+  const findings = examine(clusterHealth({ status, members }, 0));
   return Object.fromEntries(findings.map((one) => [one.code, Object.values(one).join(' ')]));
 }
 

@@ -7,7 +7,6 @@ import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
 import { clientAt, expectReply, neighbourOf } from '../cast.ts';
 import { growing, interceptCalls, moveUntil, movingCastOf, shrinking } from '../moving-cast.ts';
-import { reshard } from '../resharding-cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 const strangerHost = '10.0.3.1';
@@ -47,17 +46,6 @@ export const machineOfEarlierRelease: Scenario = {
       return { ...answer, logFeatures: answer.logFeatures.filter((one) => one !== 'movingSlots') };
     });
     await expectRefusal(stage, { shards: 1, force: true }, /runs an earlier release/);
-  },
-};
-
-/** A process of release 1.0 would route by the slots of the founding, so it gets no link later. */
-export const greetingOfEarlierRelease: Scenario = {
-  ...shrinking,
-  async story(stage, { leader }) {
-    const greeting = '\x01kiwi-shards/1 00ff 1 2 \n';
-    assert.ok((await greet(stage, leader, greeting)).isOpen, 'it is refused too early');
-    await reshard(stage, 1);
-    assert.ok(!(await greet(stage, leader, greeting)).isOpen, 'the handshake goes on');
   },
 };
 

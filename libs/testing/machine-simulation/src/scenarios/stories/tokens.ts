@@ -1,5 +1,4 @@
 // Clients that repeat a write with ONCE.
-import assert from 'node:assert/strict';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { once } from '../../workloads/data/once.ts';
 import { clientAt, expectReply, restartFromCheckpoint, withForwarder } from '../cast.ts';
@@ -7,7 +6,6 @@ import {
   endMoves,
   expectReplies,
   growing,
-  interceptCalls,
   keepTable,
   moveUntil,
   movingCastOf,
@@ -60,26 +58,6 @@ export const tokensAcrossMove: Scenario = {
     await expectReplies(attempts(), replies);
     await late.send(['ONCE', 'u', 'DEL', 'a', 'b'], { expected: /^CROSSSLOT/ });
     await expectReply(writers[0] as SimulatedClient, 'MGET a {a}2', ['1', '1']);
-  },
-};
-
-/** A slot with tokens stays while its target has a member of Kiwi 1.1. */
-export const tokensForOldTarget: Scenario = {
-  ...growing,
-  async story(stage) {
-    const { source } = await movingCastOf(stage);
-    await expectReply(await clientAt(stage, source), 'ONCE t INCR a', 1);
-    let isOld = true;
-    interceptCalls(source, 'describe', async (send) => {
-      const answer = (await send()) as { enabledFeatures?: string[] };
-      const enabledFeatures = answer.enabledFeatures?.filter((one) => one !== 'sixthRevision');
-      return isOld ? { ...answer, enabledFeatures } : answer;
-    });
-    await moveUntil(stage, 'FREEZE');
-    await stage.scheduler.sleep(1_000);
-    assert.equal(source.server?.components.keyspace.tokensOf(0).size, 1, 'the token has moved');
-    isOld = false;
-    await endMoves(stage);
   },
 };
 

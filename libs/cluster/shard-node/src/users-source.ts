@@ -1,0 +1,78 @@
+// How shard 0 serves the users and cluster-wide parameters that `UsersCopy` fetches.
+import { createHash } from 'node:crypto';
+import type { StoredUser } from '@kiwi/access-control';
+import { adoptUsers, parameterLogOf, reachReadPoint } from '@kiwi/redis-server';
+import { flag, integer, message, orMissing, orNull, repeated, rpc, text } from '@kiwi/rpc';
+import type { ParameterChange } from '@kiwi/state-machine';
+import type { MemberComponents } from './member-components.ts';
+import type { PinnedAgreement } from './pinned-agreement.ts';
+import type { ShardPeers } from './shard-peers.ts';
+
+const users = repeated(
+  message<StoredUser>({ name: text, rules: repeated(text), selectors: repeated(repeated(text)) }),
+);
+const changes = repeated(message<ParameterChange>({ name: text, value: orNull(text) }));
+
+/** A voter of shard 0 makes a linearizable read. The request is the digest of the caller's users. */
+export const readUsers = rpc(
+  'readUsers',
+  text,
+  message({
+    index: integer,
+    digest: text,
+    /** It is null if the caller has these users already. */
+    users: orNull(users),
+    /** It is missing until the log has enabled them. */
+    parameters: orMissing(changes),
+    isFollowing: flag,
+    subscribedBytes: integer,
+    isFinalized: orMissing(flag),
+  }),
+);
+/** A voter of shard 0 logs configured users. The response is an error line or null. */
+export const logUsers = rpc('adoptUsers', message({ users, replaces: flag }), orNull(text));
+/** A voter of shard 0 logs cluster-wide parameters. The response is an error line or null. */
+export const logParameters = rpc('logParameters', message({ changes }), orNull(text));
+
+/** @param serving throws unless this process serves its shard */
+export function serveUsers(
+  peers: ShardPeers,
+  serving: () => MemberComponents,
+  agreement: PinnedAgreement,
+): void {
+  peers.serve(readUsers, async (knownDigest) => {
+    const { coordinator, redis } = serving();
+    const failure = await reachReadPoint(coordinator);
+    if (failure !== null) throw new Error(failure);
+    // The member may have applied the list of its cluster during this read.
+    const fault = agreement.faultOf(coordinator.stateMachine);
+    if (fault !== null) throw fault;
+    const { users, followed, appliedIndex: index } = coordinator.stateMachine;
+    const digest = digests.get(users) ?? digestOf(users.list());
+    digests.set(users, digest);
+    users.onChanged = () => digests.delete(users);
+    const { copy, isEnabled } = parameterLogOf(coordinator);
+    return {
+      ...{ index, digest, users: digest === knownDigest ? null : users.list() },
+      parameters: isEnabled ? copy.list : undefined,
+      isFollowing: followed.isFollowing,
+      subscribedBytes: redis.context.pubsub.census.loggedBytes,
+      isFinalized: coordinator.logFeatures.isFinalized,
+    };
+  });
+  peers.serve(logUsers, (offer) => adoptUsers(serving().coordinator, offer.users, offer.replaces));
+  peers.serve(logParameters, ({ changes }) => {
+    const log = parameterLogOf(serving().coordinator);
+    if (!log.isEnabled) return 'TRYAGAIN This process cannot log parameters for shard 0';
+    return changes.length === 0 ? null : log.change(changes);
+  });
+}
+
+const digests = new WeakMap<object, string>();
+
+/** The digest of their JSON, which may be too large for the heap as one string. */
+function digestOf(list: readonly StoredUser[]): string {
+  const hash = createHash('sha256').update('[');
+  list.forEach((user, i) => hash.update(`${i === 0 ? '' : ','}${JSON.stringify(user)}`));
+  return hash.update(']').digest('hex');
+}

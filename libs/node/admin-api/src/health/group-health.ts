@@ -1,0 +1,63 @@
+import { isAlive, lagOf } from './cluster-view.ts';
+import type { ClusterView, Members, MemberView } from './cluster-view.ts';
+import { accessFindings } from './access-rules.ts';
+import { backupFindings } from './backup-rules.ts';
+import { discoveryFinding } from './client-rules.ts';
+import { consensusFindings, differenceFindings, heldUpgradeFinding } from './consensus-rules.ts';
+import type { ClusterHealth, GroupHealth } from './examine.ts';
+import { bySeverity } from './finding.ts';
+import { damageFindings, storageFindings } from './storage-rules.ts';
+import type { Finding } from './finding.ts';
+import { followingFindings } from './following-rules.ts';
+import { indexFinding } from './index-rules.ts';
+import { memberFindings } from './member-rules.ts';
+import { rebuildFindings } from './rebuild-rules.ts';
+
+/** What the members of a Raft group say, at a moment in Unix milliseconds. */
+export function groupHealth(view: ClusterView, nowMs: number): GroupHealth {
+  const { status, members } = view;
+  return {
+    ...{ shard: 0, isInUse: true, hasLeader: status.leader_id !== null },
+    processes: members.map((one) => ({
+      machine: one.member.node_id,
+      role: one.member.role,
+      isAlive: isAlive(one),
+    })),
+    findings: bySeverity([
+      ...consensusFindings(view),
+      ...ofMembers(view, nowMs, (one) => lagOf(view, one)),
+    ]),
+  };
+}
+
+/** The same for a whole cluster without shards. */
+export function clusterHealth(view: ClusterView, nowMs: number): ClusterHealth {
+  const machines = view.members.map(({ member }) => ({
+    id: member.node_id,
+    address: member.address,
+  }));
+  return { hasShards: false, machines, groups: [groupHealth(view, nowMs)] };
+}
+
+/** Checks what a member can tell without asking the others. */
+export function examineMember(one: MemberView, nowMs: number): readonly Finding[] {
+  const findings = bySeverity(ofMembers({ members: [one] }, nowMs, () => null));
+  // The leader makes the backup, so only it knows that there is none.
+  return findings.filter(({ code }) => code !== 'no_backup' || one.member.is_leader);
+}
+
+function ofMembers(view: Members, nowMs: number, lag: (one: MemberView) => number | null) {
+  return [
+    ...differenceFindings(view),
+    ...rebuildFindings(view),
+    ...damageFindings(view),
+    ...view.members.flatMap((one) => memberFindings(one, lag(one))),
+    ...view.members.flatMap(storageFindings),
+    ...view.members.map(indexFinding),
+    ...followingFindings(view),
+    ...backupFindings(view),
+    ...accessFindings(view, nowMs),
+    discoveryFinding(view),
+    heldUpgradeFinding(view, nowMs),
+  ];
+}

@@ -107,6 +107,7 @@ tests:
       - { series: 'kiwi_disk_damaged{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_disk_slow{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_shard_process_hangs_total{job="kiwi",instance="a"}', values: '0x150 1x50' }
+      - { series: 'kiwi_memory_full{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_disk_full{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_checkpoint_failures_total{job="kiwi",instance="a"}', values: '0+1x200' }
       - { series: 'kiwi_checkpoint_consecutive_failures{job="kiwi",instance="a"}', values: '3x200' }
@@ -148,6 +149,7 @@ tests:
           - { labels: '{alertname="KiwiDiskRefusesWrites"}', value: 1 }
           - { labels: '{alertname="KiwiDiskNearlyFull"}', value: 1 }
           - { labels: '{alertname="KiwiMemoryNearlyFull"}', value: 1 }
+          - { labels: '{alertname="KiwiMemoryFull"}', value: 1 }
           - { labels: '{alertname="KiwiMemberLags"}', value: 1 }
           - { labels: '{alertname="KiwiLeaderChangesOften"}', value: 1 }
           - { labels: '{alertname="KiwiSlowDisk"}', value: 1 }

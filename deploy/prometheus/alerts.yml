@@ -105,6 +105,14 @@ groups:
           summary: The data takes {{ $value | humanizePercentage }} of the memory that {{ $labels.instance }} may use.
           description: At the limit, the cluster evicts keys or refuses writes, depending on maxmemory-policy.
 
+      - alert: KiwiMemoryFull
+        expr: max by (job, shard) (kiwi_memory_full) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The cluster {{ $labels.job }} refuses writes for lack of memory.
+          description: kiwi doctor names the limit, and what takes the memory. kiwi_tokens_bytes is the part of ONCE.
+
       - alert: KiwiMemberLags
         expr: >-
           max by (job, shard, peer) (kiwi_raft_peer_lag_entries) > 10000

@@ -132,7 +132,7 @@ describe('the web console of a node with a password', () => {
     await redis.call('ACL', 'DELUSER', 'guest');
     expect(await guest).toMatch(/^: kiwi\n\n/);
     const stopped = cluster.node(0).stop();
-    expect(await stays).toMatch(/^: kiwi\n\ndata: \{"atMs":\d+,"isFirst":true/);
+    expect(await stays).toMatch(/^: kiwi\n\ndata: \{.*"isFirst":true/);
     expect(await stopped).toBe(0);
   });
 });

@@ -44,17 +44,25 @@ it('kiwi doctor and a dry run say that a new machine has nothing yet', async () 
 
 it('connections keep their state while their shard leaves and returns', async () => {
   const open = (shard = 0) => connections.open(first.port + shard);
-  const [client, watcher, subscriber] = [await open(), await open(), await open()];
+  const [client, watcher] = [await open(), await open()];
   const waiters = [await open(0), await open(1)];
   const readers = [await open(0), await open(1)];
-  await subscriber('SUBSCRIBE', 'news');
+  const subscribe = async () => {
+    const subscriber = await open();
+    await subscriber('SUBSCRIBE', 'news');
+    return subscriber;
+  };
   const across = async (move: () => Promise<unknown>, count: number) => {
     await watcher('WATCH', counter);
     const popped = waiters.map((waiter) => waiter('BLPOP', queue, '0'));
     const read = readers.map((reader) => reader('XREAD', 'BLOCK', '0', 'STREAMS', stream, '$'));
     const allWait = async () => /blocked_clients:4/.test(String(await client('INFO', 'clients')));
     await waitUntil('the clients of both processes wait', allWait);
+    const former = await subscribe();
     await move();
+    // Nobody has delivered to it between the two members, so it has to learn of that.
+    await expect(former.receive()).rejects.toThrow('closed');
+    const subscriber = await subscribe();
     await client('XADD', stream, `${count}-0`, 'f', 'v');
     const entries = [[stream, [[`${count}-0`, ['f', 'v']]]]];
     expect(await Promise.all(read)).toEqual([entries, entries]);

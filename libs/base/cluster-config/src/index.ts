@@ -37,3 +37,4 @@ export type { ConfigurationFile } from './sources/toml-file.ts';
 export { withoutPasswords } from './sources/without-passwords.ts';
 export { helpText, sampleConfiguration, printConfiguration } from './text/help-text.ts';
 export { settingsReference } from './text/reference.ts';
+export { findOtherDirective } from './redis/other-directives.ts';

@@ -40,6 +40,12 @@ const table = {
   output: droppable('unread output'),
   log: { description: 'recent log entries' },
   backlog: { description: 'the backlog for Redis replicas' },
+  published: {
+    description: 'messages kept for other members',
+    givesWay: true,
+    share: 1 / 8,
+    reserve: 1 / 64,
+  },
   indexes: { description: 'search indexes', overshoot: indexOvershoot.built },
   cursors: droppable('search cursors and snapshots'),
   scriptCache: { description: 'cached scripts', isOnHeap: true },

@@ -96,8 +96,11 @@ export class Ledger {
 
   /** What the consumers that give way use. */
   get droppable(): Usage {
-    const { output, cursors } = this.accounts;
-    return { bytes: output.bytes + cursors.bytes, heapBytes: output.heapBytes + cursors.heapBytes };
+    const { output, cursors, published } = this.accounts;
+    return {
+      bytes: output.bytes + cursors.bytes + published.bytes,
+      heapBytes: output.heapBytes + cursors.heapBytes,
+    };
   }
 
   /** The memory that trimming all feeds would free. Beyond twice the records, it is of groups. */
@@ -153,6 +156,14 @@ export class Ledger {
       .sort((a, b) => b.bytes - a.bytes)
       .filter(({ bytes }, rank) => rank === 0 || (rank < 3 && bytes >= mebibyte))
       .map(({ name, bytes }) => `${name} ${size(bytes)}`);
-    return `${largest.join(', ')}, of ${size(this.dataBytesMax(limit) + other[limit])}`;
+    const whole = `${largest.join(', ')}, of ${size(this.dataBytesMax(limit) + other[limit])}`;
+    const { count = 0, memoryBytes = 0 } = this.data.tokens ?? {};
+    if (!this.hasManyTokens) return whole;
+    return `${whole}; ${count} tokens of ONCE take ${size(memoryBytes)} until they expire`;
+  }
+
+  /** Tokens are never evicted, and DBSIZE does not count them, so they can puzzle an operator. */
+  get hasManyTokens(): boolean {
+    return (this.data.tokens?.memoryBytes ?? 0) > this.data.contentBytes / 10;
   }
 }

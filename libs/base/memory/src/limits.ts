@@ -34,6 +34,7 @@ export const emptyBytes = mebibyte;
 /** The figures of a keyspace. `contentBytes` includes the keys on disk. */
 export interface Data extends Readonly<Record<`${'heap' | 'memory' | 'content'}Bytes`, number>> {
   readonly pinnedBytes?: number;
+  readonly tokens?: { readonly count: number; readonly memoryBytes: number };
   readonly disk: { readonly budgetBytes: number } | null;
   readonly feeds: Readonly<Record<'bytes' | 'contentBytes' | 'roomBytes', number>> & {
     readonly list: readonly { readonly definition: { readonly bytesMax: number } }[];

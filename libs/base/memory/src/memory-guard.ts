@@ -38,6 +38,7 @@ export class MemoryGuard {
   readonly #order: PressureOrder;
   #realHeap: RealHeap | null = null;
   #pressure: Pressure = 'none';
+  #shortage = '';
   #ownFullDisk: string | null = null;
   #heardMs = -Infinity;
   #sent: Partial<MemoryReport> = { pressure: 'none', fullDisk: null };
@@ -77,6 +78,12 @@ export class MemoryGuard {
   /** Whether writes are refused for lack of memory. */
   get isFull(): boolean {
     return this.#pressure === 'full';
+  }
+
+  /** Says who is out of what while {@link isFull}, and is null otherwise. */
+  get shortage(): string | null {
+    if (!this.isFull) return null;
+    return this.#shortage || this.#describe(this.exceededLimit ?? 'maxmemory');
   }
 
   /** Whether connections should be read more slowly. */
@@ -178,6 +185,7 @@ export class MemoryGuard {
 
   #adopt(pressure: Pressure = 'none', fullDisk: string | null = null, cause = ''): void {
     this.#pressure = pressure;
+    this.#shortage = cause;
     this.fullDisk = fullDisk;
     if (fullDisk !== null) this.refusal = outOfDisk(fullDisk);
     else this.refusal = pressure === 'full' ? outOfMemory(cause) : null;
@@ -220,8 +228,12 @@ export class MemoryGuard {
   }
 
   #causeAt(limit: MemoryLimit, purpose = ''): string {
-    // For a single node at its `maxmemory`, the line of Redis says it all.
-    if (limit === 'maxmemory' && this.#host.otherVoters().length === 0) return '';
+    // For a single node with keys at its `maxmemory`, the line of Redis says it all.
+    const isPlain = limit === 'maxmemory' && this.#host.otherVoters().length === 0;
+    return isPlain && !this.ledger.hasManyTokens ? '' : this.#describe(limit, purpose);
+  }
+
+  #describe(limit: MemoryLimit, purpose = ''): string {
     return `Member ${this.#host.node} is out of ${limit}${purpose}: ${this.ledger.describe(limit)}.`;
   }
 }

@@ -13,7 +13,7 @@ const users = repeated(
 );
 const changes = repeated(message<ParameterChange>({ name: text, value: orNull(text) }));
 
-/** A voter of shard 0 makes a linearizable read. The request is the digest of the caller's users. */
+/** A voter of shard 0 reads linearizably. The request is the digest of the caller's users. */
 export const readUsers = rpc(
   'readUsers',
   text,

@@ -80,7 +80,7 @@ export { decodePage, feedPage, pageArguments, raisesFeedClock } from './feed/fee
 export type { FeedPage, PageRecord, PageRequest } from './feed/feed-page.ts';
 export { feedRangeOf, feedReadOf } from './feed/whole-feed-call.ts';
 export type { FeedRange } from './feed/whole-feed-call.ts';
-export { beyondClockError, noSuchFeed, trimmedError } from './stream/feed-positions.ts';
+export { beyondClockError, trimmedError } from './stream/feed-positions.ts';
 export { beginStream, beginStreams } from './stream/write-entries.ts';
 export {
   fitSynonymLimits,

@@ -1,4 +1,5 @@
 import type { Part, PartOwner } from '@kiwi/datatypes';
+import { sumOf } from '@kiwi/kernel';
 import { AccessTable } from './access/access-table.ts';
 import type { AccessKind, FrequencySettings } from './access/access-table.ts';
 import { KeyspaceCut } from './checkpoint/keyspace-cut.ts';
@@ -116,6 +117,15 @@ export class Keyspace {
   /** Works like {@link tokensOf}, but creates no database, so it is safe outside apply. */
   existingTokensOf(db: number): Database | undefined {
     return this.allDatabases[tokensAt + db];
+  }
+
+  /** The records of ONCE. Those on disk take no memory. */
+  get tokens(): { readonly count: number; readonly memoryBytes: number } {
+    const all = this.allDatabases.slice(tokensAt);
+    return {
+      count: sumOf(all, ({ size }) => size),
+      memoryBytes: sumOf(all, (one) => one.memoryBytes),
+    };
   }
 
   /** One of {@link allDatabases}. Those of tokens begin here, so they cost nothing before. */

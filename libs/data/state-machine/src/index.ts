@@ -58,7 +58,6 @@ export { scriptKinds } from './scripts/script-store.ts';
 export type { StoredScript } from './scripts/script-store.ts';
 export { calledAsUser } from './users/user-commands.ts';
 export type { FeedsCopy } from './feeds/feed-catalog.ts';
-export type { LibrariesCopy } from './scripts/library-changes.ts';
 export { outlineFeeds } from './feeds/feed-outline.ts';
 export type { FeedOutline, FeedOutlines } from './feeds/feed-outline.ts';
 export { fedKeys } from './batches/fed-keys.ts';

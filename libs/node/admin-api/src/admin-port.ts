@@ -101,6 +101,8 @@ export interface NodeStatus {
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   /** Why this node's disk can take no more data. Undefined while it can. */
   readonly diskShortage?: string;
+  /** Who is out of which memory, while the cluster refuses writes for that reason. */
+  readonly memoryShortage?: string;
   /** How many checkpoints have failed in a row, and why the last did. Undefined after a success. */
   readonly checkpointFailures?: { readonly count: number; readonly error: string };
   /** The search indexes as this node has them. Undefined when there are none. */

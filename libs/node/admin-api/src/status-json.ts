@@ -42,6 +42,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.upgradeHeldSinceMs && { upgrade_held_since_ms: status.upgradeHeldSinceMs }),
     ...(status.damage !== undefined && { damage: status.damage }),
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
+    ...(status.memoryShortage !== undefined && { memory_shortage: status.memoryShortage }),
     ...(status.checkpointFailures && { checkpoint_failures: status.checkpointFailures }),
     ...(status.leaderPreference !== undefined && { leader_preference: status.leaderPreference }),
     ...(status.lookups !== undefined && { lookups: status.lookups }),

@@ -29,6 +29,8 @@ export const dataFiles = {
   backlog: 'replication-backlog',
   /** The users that the configuration named at the last start. */
   configuredUsers: 'configured-users',
+  /** The same for cluster-wide parameters. */
+  configuredParameters: 'configured-parameters',
   /** The counts of the calls that several shards would refuse. */
   mixedCalls: 'mixed-calls',
   /** The memory that the data needed when the node last ran. */

@@ -47,6 +47,7 @@ interface AdminViewOptions {
   readonly metrics: KiwiMetrics;
   readonly clock: Clock;
   readonly clocks: Clocks;
+  readonly memory: { readonly shortage: string | null };
   /** Says what else keeps a node that has caught up from being ready. */
   readonly obstacle?: () => string | null;
   readonly areWritesStuck: () => boolean;
@@ -83,7 +84,7 @@ export class AdminView implements AdminPort {
 
   status(): NodeStatus {
     const { nodeId, view, shard, clustered, clock, diskWatch, names } = this.#options;
-    const lookups = names.troubles;
+    const [lookups, { shortage }] = [names.troubles, this.#options.memory];
     const indexes = this.#options.indexes?.() ?? [];
     const raft = this.#options.raft.status;
     const commitTerm = this.#options.raft.termAt(raft.commitIndex);
@@ -109,6 +110,7 @@ export class AdminView implements AdminPort {
       uptimeMs: clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),
       ...diskWatch?.status,
+      ...(shortage !== null && { memoryShortage: shortage }),
       ...this.#options.bootstrap.status,
       ...this.#options.rebuild.status,
       ...this.#options.preference.status,

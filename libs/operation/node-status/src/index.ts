@@ -8,3 +8,4 @@ export { logRaftEvents } from './raft-events.ts';
 export { raftParameters, RedisNodeView } from './redis-node-view.ts';
 export { ServerMetrics } from './server-metrics.ts';
 export { indexFigures } from './index-figures.ts';
+export { settingsRoute } from './settings-route.ts';

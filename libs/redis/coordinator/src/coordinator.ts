@@ -43,6 +43,8 @@ import { replyLost } from './waiting/time-outs.ts';
  * answers the operations when they are applied here (docs/internals/architecture.md).
  */
 export class Coordinator implements LocalBatches {
+  /** Called after a snapshot has taken the place of entries that this node has not applied. */
+  onStateReplaced: () => void = () => undefined;
   readonly node: number;
   readonly incarnation: number;
   readonly stateMachine: StateView;
@@ -411,6 +413,7 @@ export class Coordinator implements LocalBatches {
     timeOuts.failSkipped(skipped);
     waitingCommands.stateReplaced(replyLost);
     this.handOvers.stateReplaced();
+    this.onStateReplaced();
     writes.sendAgain();
   }
 

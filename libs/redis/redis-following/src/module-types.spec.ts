@@ -62,8 +62,22 @@ it('applies the commands of JSON, Bloom filters and suggestions', async () => {
 it("reads the CBOR of Redis 8.8, and applies JSON.MSET by Redis's rules", async () => {
   // The key j with {"a":1} in encoding 4.
   const document = '07016a' + '8145e25238df912c04' + '0504a1616101' + '00';
-  const kiwi = await follow([document], ['JSON.MSET j $.b {"x":1} j $.b.x 2 j $.no.such 3']);
+  const kiwi = await follow([document], ['JSON.MSET j $.b {"x":1} j $.b 2']);
   expect(await kiwi('JSON.GET j')).toBe('{"a":1,"b":{"x":1}}');
+});
+
+it.each([
+  'JSON.SET d $.a.b.c 5',
+  'JSON.SET d $.a.b.c 5 NX',
+  'JSON.MSET d $.x 1 d $.a.b.c 5',
+  'JSON.MERGE d $.a.b.c 5',
+  'JSON.NUMINCRBY d $.a.n 5',
+  'JSON.ARRAPPEND d $.a.list 5',
+  'JSON.STRAPPEND d $.a.text "x"',
+])('halts at %s, whose path only the source has created', async (line) => {
+  const kiwi = await follow([], ['JSON.SET d $ {"a":{}}', line]);
+  expect(await kiwi('INFO replication')).toMatch(/fault:its JSON.*json-auto-create-deep-paths/);
+  expect(await kiwi('REPLICAOF NO ONE')).not.toBe('OK');
 });
 
 it.each([

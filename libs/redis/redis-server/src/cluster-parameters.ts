@@ -3,9 +3,10 @@ import type { Logger } from '@kiwi/kernel';
 import { parametersFrame } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { OwnRequest } from './access/catch-up.ts';
+import type { UserFile } from './access/configured-users.ts';
+import { ConfiguredValues } from './configured-values.ts';
 import { clusterParameterOf } from './parameters/redis-parameters.ts';
 import type { StoredParameter } from './parameters/redis-parameters.ts';
-import { defaultSettings } from './settings.ts';
 import type { ServerSettings } from './settings.ts';
 
 /** The log that keeps the cluster-wide parameters. With shards, it is that of shard 0. */
@@ -32,19 +33,32 @@ export function parameterLogOf(coordinator: Coordinator): ParameterLog {
   };
 }
 
-/** Keeps the cluster's values in the settings of this node, where they win over its own. */
+/** A value of this node's configuration that CONFIG SET has replaced. */
+export interface Override {
+  readonly parameter: string;
+  readonly value: string;
+  readonly configured: string;
+}
+
+/** Keeps the cluster's values in the settings of this node, where they win over its older ones. */
 export class ClusterParameters {
   readonly log: ParameterLog;
+  readonly configured: ConfiguredValues;
   readonly #settings: ServerSettings;
-  readonly #configured: Readonly<ServerSettings>;
   readonly #logger: Logger;
   #inForce = new Map<StoredParameter, string | null>();
+  #adoption: Promise<string | null> | null = null;
 
   /** @param settings as the configuration has them */
-  constructor(log: ParameterLog, settings: ServerSettings, logger: Logger) {
+  constructor(
+    log: ParameterLog,
+    settings: ServerSettings,
+    record: UserFile | null,
+    logger: Logger,
+  ) {
     this.log = log;
     this.#settings = settings;
-    this.#configured = { ...settings };
+    this.configured = new ConfiguredValues(settings, record, logger);
     this.#logger = logger;
     this.enforce();
   }
@@ -55,12 +69,26 @@ export class ClusterParameters {
     return parameter !== undefined && this.#inForce.has(parameter);
   }
 
+  /** The parameters whose values in the log differ from those of the configuration. */
+  get changedNames(): string[] {
+    return [...this.#inForce.keys()]
+      .filter(({ show }) => show(this.#settings) !== show(this.configured.settings))
+      .map(({ name }) => name);
+  }
+
+  get overrides(): Override[] {
+    return [...this.#inForce.keys()].flatMap((parameter) => this.#overrideOf(parameter) ?? []);
+  }
+
   /** Call it when the log or the settings have changed. */
   enforce(): void {
     const former = this.#inForce;
     this.#inForce = new Map();
     for (const parameter of former.keys()) Object.assign(this.#settings, this.#resetOf(parameter));
-    for (const { name, value } of this.log.copy.list) {
+    const { list } = this.log.copy;
+    // An edit counts here at once. Otherwise a leader could evict keys by the former policy.
+    const all = [...list, ...this.configured.changesTo(list)];
+    for (const [name, value] of new Map(all.map((one) => [one.name, one.value]))) {
       const parameter = clusterParameterOf(name);
       // A later release may know more names and values.
       if (parameter === undefined) continue;
@@ -73,14 +101,38 @@ export class ClusterParameters {
     }
   }
 
-  #resetOf({ field }: StoredParameter): object {
-    return { [field]: Reflect.get(this.#configured, field) as unknown };
+  /**
+   * Gives the cluster the edits of the configuration. Resolves with an error line or null.
+   * @param catchUp makes the copy of the log current
+   */
+  async adoptEdits(catchUp: () => Promise<string | null>): Promise<string | null> {
+    if (!this.configured.hasEdits) return null;
+    return (this.#adoption ??= this.#adopt(catchUp).finally(() => (this.#adoption = null)));
   }
 
-  #report({ name: parameter, show }: StoredParameter): void {
-    const [value, configured] = [show(this.#settings), show(this.#configured)];
-    if (configured === value || configured === show(defaultSettings)) {
-      this.#logger.info('cluster_parameter_applied', { parameter, value });
-    } else this.#logger.warn('configured_parameter_overridden', { parameter, value, configured });
+  async #adopt(catchUp: () => Promise<string | null>): Promise<string | null> {
+    let failure = await catchUp();
+    const changes = failure === null ? this.configured.changesTo(this.log.copy.list) : [];
+    if (changes.length > 0) failure = await this.log.change(changes);
+    if (failure === null) this.configured.settle(this.log.copy.list);
+    return failure;
+  }
+
+  #resetOf({ field }: StoredParameter): object {
+    return { [field]: Reflect.get(this.configured.settings, field) as unknown };
+  }
+
+  #overrideOf({ name: parameter, show }: StoredParameter): Override | null {
+    const [value, configured = value] = [
+      show(this.#settings),
+      this.configured.stated.get(parameter),
+    ];
+    return configured === value ? null : { parameter, value, configured };
+  }
+
+  #report(parameter: StoredParameter): void {
+    const [override, value] = [this.#overrideOf(parameter), parameter.show(this.#settings)];
+    if (override !== null) this.#logger.warn('configured_parameter_overridden', { ...override });
+    else this.#logger.info('cluster_parameter_applied', { parameter: parameter.name, value });
   }
 }

@@ -9,6 +9,8 @@ import { protectedModeText } from './access/access-control.ts';
 import type { UserFile } from './access/configured-users.ts';
 import { ClusterParameters, parameterLogOf } from './cluster-parameters.ts';
 import { serveQuestions } from './commands/connection/answer-question.ts';
+import { adoptEdits } from './commands/server/cluster-config.ts';
+import { serveRewrite } from './commands/server/config-rewrite.ts';
 import { serveParameters } from './commands/server/config.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import type { Connection } from './connection/connection.ts';
@@ -25,6 +27,7 @@ import { ServerMemory } from './memory/server-memory.ts';
 import type { DiskSettingsOf } from './memory/server-memory.ts';
 import type { NodeView } from './node-view.ts';
 import { KeyspaceNotifications } from './notifications/keyspace-notifications.ts';
+import { serveSettings } from './commands/server/compare-settings.ts';
 import { withoutCheckpoints } from './persistence-view.ts';
 import type { PersistenceView } from './persistence-view.ts';
 import { clientIds } from './processes/client-ids.ts';
@@ -101,6 +104,8 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly userFile?: UserFile;
   /** Tells the next start whether the configured users have changed. */
   readonly usersRecord?: UserFile;
+  /** The same for the configured values of cluster-wide parameters. */
+  readonly parametersRecord?: UserFile;
   readonly audit?: Audit;
   readonly watches?: CallWatches | null;
   /** Without it, this node brings no data from a followed Redis. */
@@ -155,6 +160,7 @@ export class RedisServer {
       new ClusterParameters(
         shards?.users.parameters ?? parameterLogOf(coordinator),
         settings,
+        options.parametersRecord ?? null,
         logger,
       );
     parameters.log.copy.onChanged = () => {
@@ -193,6 +199,7 @@ export class RedisServer {
     const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
     coordinator.subscribers.source = pubsub.census.forScripts;
     coordinator.subscribers.allChanged();
+    coordinator.onStateReplaced = () => pubsub.missed();
     coordinator.onLeader(() => pubsub.census.leaderChanged());
     const tracking = new TrackingTable(keyspace, settings, queueMicrotask);
     const clients = () => [...sessions, ...(shards?.routing.sessions ?? [])];
@@ -288,6 +295,8 @@ export class RedisServer {
     coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
     if (shards === null) serveQuestions(processes, this.context);
     serveParameters(this.context);
+    serveRewrite(this.context);
+    serveSettings(this.context);
     this.#follower = options.followerFor?.(this.context) ?? null;
   }
 
@@ -297,12 +306,14 @@ export class RedisServer {
       this.context.memory.refreshBudget();
       this.context.process.shrinkWhenIdle(this.context.coordinator.memory.ledger.usedBytes);
       this.context.statistics.rates.sample();
+      this.context.pubsub.limitKept(this.context.memory.accounts.published.remaining());
       this.context.pubsub.tick();
       this.#watches?.tick();
       this.context.sessions.tick();
       this.context.extension?.tick();
       this.context.sentinelMaster.lookAtMembers();
       this.context.access.catchUp.begin();
+      void adoptEdits(this.context);
       this.#closeIdle();
       if (isStranded(this.context)) this.#closeSubscribers();
       this.context.downstreamReplicas.tick();

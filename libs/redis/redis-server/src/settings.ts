@@ -1,6 +1,15 @@
-import { parseConfig, runningSettingsOf } from '@kiwi/cluster-config';
+import {
+  configNameOf,
+  declaredSettings,
+  parseConfig,
+  runningSettingsOf,
+} from '@kiwi/cluster-config';
 import type { Configuration, ParameterRules, RunningSettings } from '@kiwi/cluster-config';
-import { initialValues, storedParameters } from './parameters/redis-parameters.ts';
+import {
+  clusterParameterOf,
+  initialValues,
+  storedParameters,
+} from './parameters/redis-parameters.ts';
 import type { ParameterValues } from './parameters/redis-parameters.ts';
 
 /**
@@ -21,6 +30,8 @@ export interface ServerSettings extends Omit<RunningSettings, 'protectedMode'>, 
    * able to carry it.
    */
   readonly commandBytesMax: number;
+  /** The cluster-wide parameters that the configuration states, and where it does so. */
+  readonly statedParameters: ReadonlyMap<string, 'file' | 'process'>;
 }
 
 /** The settings at the start. The caller adds what depends on the machine. */
@@ -36,12 +47,26 @@ export function configuredSettings(configuration: Configuration): ServerSettings
     dataDirectory: '',
     clientsMax: 1_000_000,
     commandBytesMax: 1000 * 1024 * 1024,
+    statedParameters: statedParametersOf(configuration),
   };
   for (const [name, text] of Object.entries(parameters)) {
     const change = changeOf(name, text, settings);
     if (typeof change === 'object') Object.assign(settings, change);
   }
   return settings;
+}
+
+function statedParametersOf({ settings }: Configuration): ServerSettings['statedParameters'] {
+  return new Map(
+    settings.flatMap(({ path, origin: { kind } }) => {
+      const setting = declaredSettings.find((one) => one.path === path);
+      const parameter = clusterParameterOf(
+        setting ? configNameOf(setting) : path.replace('parameters.', ''),
+      );
+      if (parameter === undefined || kind === 'default') return [];
+      return [[parameter.name, kind === 'file' ? 'file' : 'process']] as const;
+    }),
+  );
 }
 
 /** For a server without a configuration, which takes any port and has the limits of Redis. */

@@ -25,6 +25,9 @@ function learnCount(count: number): void {
 
 const guestsOfSecond = () =>
   (shards.server(1).redis.context.shards?.routing as ShardSessions).sessions.length;
+/** As in a real resharding, the shard has no slots while the number changes. */
+const emptySecond = () =>
+  Object.assign(shards.server(1).redis.context.coordinator.stateMachine.slots, { slots: [] });
 const next = async () => plainReply(await listener.receive());
 
 beforeEach(async () => {
@@ -49,6 +52,7 @@ it('a monitor hears a shard that has come into use', async () => {
 });
 
 it('a subscriber is not attached while the new shard does not answer', async () => {
+  emptySecond();
   await listener.command('SUBSCRIBE', 'news');
   shards.unreachable.add(1);
   learnCount(2);
@@ -57,6 +61,17 @@ it('a subscriber is not attached while the new shard does not answer', async () 
   await until(() => routing.areListenersAttached);
   expect(plainReply(await writer.command('PUBLISH', 'news', 'text'))).toBe(1);
   expect(await next()).toEqual(['message', 'news', 'text']);
+});
+
+it.each([
+  ['comes into use', 1, 2],
+  ['leaves', 2, 1],
+])('a subscriber is disconnected if a shard %s with slots', async (_, before, after) => {
+  learnCount(before);
+  await listener.command('SUBSCRIBE', 'news');
+  learnCount(after);
+  await listener.closed;
+  expect(shards.server(0).redis.context.statistics.subscribersDisconnected).toBe(1);
 });
 
 it('a subscriber that has gone holds no change up', async () => {
@@ -71,6 +86,7 @@ it('a subscriber lets go of a shard that is out of use', async () => {
   learnCount(2);
   await listener.command('SUBSCRIBE', 'news');
   expect(guestsOfSecond()).toBe(1);
+  emptySecond();
   learnCount(1);
   await until(() => guestsOfSecond() === 0);
   const { channels } = [...shards.server(0).redis.context.sessions][0]

@@ -1,14 +1,17 @@
 import type { Session } from '@kiwi/redis-server';
-import { typeOf } from '@kiwi/resp-protocol';
+import { textOf, typeOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import { ForwardedCall } from './forwarding/forwarded-call.ts';
 import type { SessionChannels } from './forwarding/session-channels.ts';
-import { encodeRequest, guestRequest } from './guest/guest-protocol.ts';
+import { encodeRequest, guestRequest, withoutSlots } from './guest/guest-protocol.ts';
 
 interface Client {
   readonly session: Session;
   readonly channels: SessionChannels;
 }
+
+/** Other processes may publish in a shard for a moment after it has ceased to be in use. */
+const stragglersMs = 2_000;
 
 /** A guest in a new shard that has not confirmed yet. */
 interface Attachment extends Client {
@@ -19,7 +22,7 @@ interface Attachment extends Client {
 /**
  * Keeps a guest of each subscriber and broadcast tracker of this process in every shard in
  * use, while their number changes. A new shard gets no slots until they have confirmed, unless this
- * process does not answer. Then its clients may miss messages, as after any fault, but no cache
+ * process does not answer. Then its subscribers are disconnected, and no cache
  * stays stale: it is invalidated when the table is known, and again when the guest is there.
  */
 export class Listeners {
@@ -42,9 +45,13 @@ export class Listeners {
       channels.onFeedNews?.(null);
       if (!channels.isListening) continue;
       for (const shard of changed) {
-        // The guest in a shard that was not in use may lack subscriptions.
-        channels.to(shard).replaceGuest();
-        if (shard < count) this.#pending.add({ session, channels, shard, call: null });
+        if (shard >= count) leave({ session, channels }, shard);
+        else {
+          // The guest in a shard that was not in use may lack subscriptions.
+          channels.attaching.add(shard);
+          channels.to(shard).replaceGuest();
+          this.#pending.add({ session, channels, shard, call: null });
+        }
       }
       if (count > former) invalidate({ session, channels });
     }
@@ -59,13 +66,41 @@ export class Listeners {
       const isConfirmed = reply !== null && typeOf(reply) === '+';
       if (isConfirmed || session.closed || !channels.isListening || !channels.needsGuest(shard)) {
         this.#pending.delete(attachment);
+        channels.attaching.delete(shard);
         invalidate(attachment);
       } else if (call === null || reply !== null || channels.to(shard).awaited === undefined) {
-        attachment.call = new ForwardedCall('read', encodeRequest(guestRequest.confirm));
+        attachment.call = confirmation((line) => {
+          if (typeOf(line) !== '+') return;
+          channels.attaching.delete(shard);
+          if (line !== empty) session.subscriptions.missed();
+        });
         channels.send(shard, attachment.call);
       }
     }
   }
+}
+
+const empty = `+${withoutSlots}\r\n`;
+
+function confirmation(onReply: (line: string) => void): ForwardedCall {
+  const call = new ForwardedCall('read', encodeRequest(guestRequest.confirm));
+  call.onReply = (reply) => onReply(textOf(reply));
+  return call;
+}
+
+/** A member that still has slots lags, so it has not delivered the last messages of its log. */
+function leave({ session, channels }: Client, shard: number): void {
+  const channel = channels.to(shard);
+  if (!session.subscriptions.isActive || !channel.isAccepted) return channel.replaceGuest();
+  session.context.clock.schedule(stragglersMs, () => {
+    if (session.closed || shard < channels.network.count) return;
+    if (!channel.isAccepted) return session.subscriptions.missed();
+    const call = confirmation((line) => {
+      if (line !== empty) session.subscriptions.missed();
+      if (shard >= channels.network.count) channel.replaceGuest();
+    });
+    channel.send(call);
+  });
 }
 
 /** A client that tracks the keys that it reads has a guest wherever it has read. */

@@ -4,7 +4,7 @@ import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
 import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
 import { ClusterUpgrade } from '@kiwi/membership';
-import { AdminView, ConsoleView, indexFigures } from '@kiwi/node-status';
+import { AdminView, ConsoleView, indexFigures, settingsRoute } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
 import {
   ClusterPinning,
@@ -85,8 +85,7 @@ export async function assembleAdministration(
     clock: world.clock,
     port: adminView,
     routes: [
-      ...console.routes,
-      ...upgrade.routes,
+      ...[...console.routes, ...upgrade.routes, settingsRoute(redis)],
       ...pinningRoutes(pinning),
       ...reshardingRoutes(shard?.resharding.port ?? withoutShards(components, pinning)),
       ...(shard === null
@@ -144,6 +143,7 @@ function createAdminView(
     }),
     clock: world.clock,
     clocks: coordinator.clocks,
+    memory: coordinator.memory,
     obstacle: () => components.redis.context.extension?.obstacle ?? null,
     areWritesStuck: () => coordinator.areWritesStuck,
     differences: () => coordinator.comparison.differences,

@@ -39,7 +39,7 @@ export async function assembleRedis(
   membership: MembershipComponents,
 ): Promise<RedisComponents> {
   const { configuration, world, logger, shard, audit, memory } = node;
-  const { certificates } = peers;
+  const [{ certificates }, { machineDirectory }] = [peers, configuration];
   const { keyspace, coordinator, persistence } = consensus;
   const failedLogins = new FailedLogins(audit, world.clock.now);
   const shutdown = new ShutdownRequest();
@@ -57,6 +57,7 @@ export async function assembleRedis(
   const mixedCalls = predecessor?.mixedCalls ?? (await openMixedCalls(node));
   const compactor = world.startThread && threadCompactor(world.startThread, world.clock, logger);
   const links = linksOf(peers);
+  const recordOf = (name: string) => aclFile(world.disk, resolve(machineDirectory, name));
   const redis = new RedisServer({
     watches: mixedCalls,
     shards: shard,
@@ -93,10 +94,8 @@ export async function assembleRedis(
     process: world.processView,
     serialsFrom: world.serialsFrom,
     ...(settings.aclFile !== '' && { userFile: aclFile(world.disk, settings.aclFile) }),
-    usersRecord: aclFile(
-      world.disk,
-      resolve(configuration.machineDirectory, dataFiles.configuredUsers),
-    ),
+    usersRecord: recordOf(dataFiles.configuredUsers),
+    parametersRecord: recordOf(dataFiles.configuredParameters),
     extension: searchExtension({ pace: world.searchPace }),
     followerFor: (context) =>
       new UpstreamLink({

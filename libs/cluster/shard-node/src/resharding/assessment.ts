@@ -92,7 +92,7 @@ export async function assess(
 }
 
 /** The number of shards that have slots. */
-export function ownersOf(table: SlotTable): number {
+function ownersOf(table: SlotTable): number {
   return Array.from({ length: table.count }).filter((_, shard) => table.hasSlots(shard)).length;
 }
 

@@ -68,6 +68,16 @@ export function jsonCommand({ access, run, ...info }: JsonCommand): DataCommand 
   };
 }
 
+const pathOnlyAtSource = new CommandError(
+  'ERR the path exists only on the source, as with json-auto-create-deep-paths',
+);
+
+/** Call it when a write finds no place. A server replicates only those that have had an effect. */
+export function failIfRepeated({ context }: JsonCall): void {
+  const isOfSource = context.isRepeating === true && context.isInScript !== true;
+  if (isOfSource && context.keyspace.revision >= revision.seventh) throw pathOnlyAtSource;
+}
+
 function checkOnArrival(args: readonly string[], memory: FreeMemory, runsHere: boolean) {
   return runsHere ? refusalOfParsing(memory, parsedBytesOf(args)) : null;
 }

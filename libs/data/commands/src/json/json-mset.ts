@@ -9,7 +9,7 @@ import {
 import type { JsonArray, JsonNode } from '@kiwi/datatypes';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { allKeys } from '../table/definition.ts';
-import { jsonCommand, missingPath, putRoot, rootForWrite } from './json-command.ts';
+import { failIfRepeated, jsonCommand, missingPath, putRoot, rootForWrite } from './json-command.ts';
 import type { JsonCall } from './json-command.ts';
 import { halfBytes } from './json-memory.ts';
 import { newMemberAt, withValue } from './json-set.ts';
@@ -96,6 +96,7 @@ function setAsRedis(call: JsonCall, triplets: readonly Triplet[]): Outcome {
   const changedKeys: string[] = [];
   const resolved = triplets.map(([key, pathText, json]) => {
     const targets = targetsOf(rootForWrite(call, key), parsePath(pathText, work), work);
+    if (targets.length === 0) failIfRepeated(call);
     return { key, targets, value: work.memory.parse(json) };
   });
   for (const { key, targets, value } of resolved) {

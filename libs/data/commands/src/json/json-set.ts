@@ -3,7 +3,13 @@ import { jsonCopyBytesOf, JsonObject, unshared } from '@kiwi/datatypes';
 import type { FloatType, JsonNode } from '@kiwi/datatypes';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import { indexOutOfBounds, jsonCommand, rootForWrite, storeRoot } from './json-command.ts';
+import {
+  failIfRepeated,
+  indexOutOfBounds,
+  jsonCommand,
+  rootForWrite,
+  storeRoot,
+} from './json-command.ts';
 import { notUtf8 } from './json-memory.ts';
 import { units } from './json-work.ts';
 import type { JsonWork } from './json-work.ts';
@@ -51,6 +57,7 @@ export const jsonSet = jsonCommand({
     const parsed = work.memory.parse(json);
     const value = floatType === null ? parsed : withFloatArrays(parsed, floatType, work);
     const next = withValue(root, parsePath(pathText, work), value, condition, work);
+    if (next === undefined) failIfRepeated(call);
     if (next === undefined) return reply.null();
     storeRoot(call, root, next, 'json.set');
     reply.ok();
@@ -74,6 +81,7 @@ export const jsonMerge = jsonCommand({
       root === undefined || matches.length === 0
         ? withNewValue(root, path, patch, work)
         : changed(root, matches, (value) => merged(value, patch, work), work);
+    if (next === undefined) failIfRepeated(call);
     if (next === undefined) return reply.null();
     storeRoot(call, root, next, 'json.merge');
     reply.ok();

@@ -2,7 +2,7 @@ import { isJsonInteger, isJsonNumber, JsonArray, JsonObject } from '@kiwi/dataty
 import type { JsonNode } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
-import { missingKey, rootAt, rootForWrite, storeRoot } from './json-command.ts';
+import { failIfRepeated, missingKey, rootAt, rootForWrite, storeRoot } from './json-command.ts';
 import type { JsonCall } from './json-command.ts';
 import { bytes } from './json-memory.ts';
 import { changed } from './path/edit.ts';
@@ -53,6 +53,7 @@ export function updateMatches<Target extends JsonNode, Result>(
   const root = rootForWrite(call, key);
   if (root === undefined) throw missingKey;
   const matches = select(root, path.steps, work);
+  if (matches.length === 0) failIfRepeated(call);
   const accepted = matches.filter(({ value }) => update.accepts(value));
   if (path.isLegacy && accepted.length === 0 && update.unmatched !== null) throw update.unmatched;
   work.memory.hold(bytes.reply * matches.length);

@@ -80,6 +80,11 @@ export function isCommandFor(what: string, commandName: string): boolean {
   return prefix !== undefined && commandName.startsWith(prefix);
 }
 
+/** Whether such a value may be of one of Kiwi's types, in an encoding that Kiwi cannot read. */
+export function mayBeOfAnyType(what: string): boolean {
+  return what.startsWith('a value ');
+}
+
 /** Data of another server that Kiwi cannot hold. */
 export interface LackingData {
   /** Names the value in messages: `an array`. */

@@ -1,9 +1,10 @@
-import { databaseCount, keySlot } from '@kiwi/keyspace';
+import { databaseCount, keySlot, revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { del } from '../generic/keys/exists-and-del.ts';
 import { CommandError } from '../table/command-error.ts';
-import { keysOf } from '../table/command-keys.ts';
+import { keyArguments, keysOf } from '../table/command-keys.ts';
 import type { DataCommand } from '../table/command.ts';
-import { isCommandFor } from './lacking-data.ts';
+import { isCommandFor, mayBeOfAnyType } from './lacking-data.ts';
 import { leaveOut, trimmedSlots, trimSlots } from './replicated-commands.ts';
 
 /** The names are part of every checkpoint. */
@@ -59,7 +60,7 @@ export class LeftOutKeys {
    * Null if it has none.
    * @throws CommandError if the effect cannot be known
    */
-  follow(call: ReplicatedCall): ReplicatedCall | null {
+  follow(call: ReplicatedCall, rules: Revision): ReplicatedCall | null {
     const { command, args, db } = call;
     if (command.name === leaveOut.name) {
       const [, what = '', ...keys] = args;
@@ -75,7 +76,7 @@ export class LeftOutKeys {
     else if (command.name === trimSlots.name) {
       const slots = trimmedSlots(args);
       this.#forgetAll((_, key) => slots.has(keySlot(key)));
-    } else return this.#write(call);
+    } else return this.#write(call, rules);
     return call;
   }
 
@@ -97,8 +98,11 @@ export class LeftOutKeys {
     return { command: del, args: ['DEL', key], db };
   }
 
-  /** A command of another type has succeeded, so it has replaced the value or found it gone. */
-  #write(call: ReplicatedCall): ReplicatedCall | null {
+  /**
+   * A command of another type has succeeded, so it has replaced the value or found it gone. If the
+   * type is unknown, only a command that ignores the former value is sure to have replaced it.
+   */
+  #write(call: ReplicatedCall, rules: Revision): ReplicatedCall | null {
     const { command, args, db } = call;
     if (command.runsScript === true) {
       throw new CommandError('ERR the script may depend on a key that was left out');
@@ -107,7 +111,11 @@ export class LeftOutKeys {
     const keys = keysOf(command, args);
     const named = keys.filter((key) => leftOut.has(key));
     if (named.length === 0) return call;
-    const unchanged = named.filter((key) => isCommandFor(leftOut.get(key) ?? '', command.name));
+    const used = rules >= revision.seventh ? usedKeysOf(call) : new Set();
+    const unchanged = named.filter((key) => {
+      const what = leftOut.get(key) ?? '';
+      return isCommandFor(what, command.name) || (mayBeOfAnyType(what) && used.has(key));
+    });
     if (unchanged.length === keys.length) return null;
     if (unchanged.length > 0) throw new CommandError('ERR it also writes a key that was left out');
     const plain = withoutExistence(call);
@@ -142,6 +150,13 @@ export class LeftOutKeys {
   #forgetAll(isMeant: (db: number, key: string) => boolean): void {
     for (const [db, key] of this) if (key !== null && isMeant(db, key)) this.#forget(db, key);
   }
+}
+
+/** The keys on whose former values the result of a call depends. */
+function usedKeysOf({ command, args }: ReplicatedCall): ReadonlySet<string> {
+  const keys = command.setOptionsAt === undefined ? (keyArguments(command, args) ?? []) : [];
+  const used = keys.filter(({ flags }) => !flags.includes('OW') && !flags.includes('RM'));
+  return new Set(used.map(({ key }) => key));
 }
 
 /** SET and MSETEX without XX, which would not find the key in Kiwi. */

@@ -8,7 +8,7 @@ import type { CommandContext } from '../table/command.ts';
 import { idArgument, idArgumentOrNull, intervalStart } from './id-arguments.ts';
 import { readArguments, withIds } from './read-arguments.ts';
 
-export function noSuchFeed(name: string): CommandError {
+function noSuchFeed(name: string): CommandError {
   return new CommandError(`ERR There is no feed ${quoted(name)}`);
 }
 

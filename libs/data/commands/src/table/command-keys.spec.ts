@@ -62,8 +62,8 @@ describe('keysOf', () => {
 describe('keyArguments', () => {
   it('returns how each key is used', () => {
     expect(keyArguments(rename, ['rename', 'a', 'b'])).toEqual([
-      { key: 'a', flags: ['RW', 'delete'] },
-      { key: 'b', flags: ['OW', 'update'] },
+      { key: 'a', at: 1, flags: ['RW', 'delete'] },
+      { key: 'b', at: 2, flags: ['OW', 'update'] },
     ]);
   });
 
@@ -76,8 +76,10 @@ describe('keyArguments', () => {
       flags: ['RW', 'variable_flags'],
       flagsOf: (args) => (args.includes('GET') ? ['RW'] : ['OW']),
     });
-    expect(keyArguments(command, ['set', 'a', 'GET'])).toEqual([{ key: 'a', flags: ['RW'] }]);
-    expect(keyArguments(command, ['set', 'a'])).toEqual([{ key: 'a', flags: ['OW'] }]);
+    expect(keyArguments(command, ['set', 'a', 'GET'])).toEqual([
+      { key: 'a', at: 1, flags: ['RW'] },
+    ]);
+    expect(keyArguments(command, ['set', 'a'])).toEqual([{ key: 'a', at: 1, flags: ['OW'] }]);
   });
 });
 

@@ -6,6 +6,8 @@ import type { CommandInfo, KeyFlag, KeySpec } from './command.ts';
 /** A key among the arguments of a call. */
 export interface KeyArgument {
   readonly key: string;
+  /** Its position among the arguments. */
+  readonly at: number;
   readonly flags: readonly KeyFlag[];
 }
 
@@ -24,7 +26,7 @@ export function keyArguments(command: CommandInfo, args: readonly string[]): Key
     for (let i = positions.first; i <= positions.last; i += step) {
       const key = args[i];
       if (key === undefined) return null;
-      keys.push({ key, flags });
+      keys.push({ key, at: i, flags });
     }
   }
   return keys;

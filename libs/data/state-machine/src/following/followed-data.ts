@@ -143,7 +143,7 @@ export class FollowedData {
 
   #write(command: DataCommand, args: readonly string[], db: number): void {
     try {
-      const call = this.following.leftOut.follow({ command, args, db });
+      const call = this.following.leftOut.follow({ command, args, db }, this.revision);
       if (call !== null) this.#host.executor.write(call.command, call.args, call.db, this.#reply);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;

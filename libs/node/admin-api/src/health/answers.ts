@@ -36,6 +36,7 @@ export interface NodeStatus {
   readonly differences?: readonly Difference[];
   readonly damage?: { readonly error: string; readonly obstacle: string | null };
   readonly disk_shortage?: string;
+  readonly memory_shortage?: string;
   readonly checkpoint_failures?: { readonly count: number; readonly error: string };
   readonly leader_preference?: {
     readonly preferred: readonly number[];

@@ -10,7 +10,7 @@ import { damageFindings, storageFindings } from './storage-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
 import { indexFinding } from './index-rules.ts';
-import { memberFindings } from './member-rules.ts';
+import { fullMemoryFinding, memberFindings } from './member-rules.ts';
 import { rebuildFindings } from './rebuild-rules.ts';
 
 /** What the members of a Raft group say, at a moment in Unix milliseconds. */
@@ -51,6 +51,7 @@ function ofMembers(view: Members, nowMs: number, lag: (one: MemberView) => numbe
     ...differenceFindings(view),
     ...rebuildFindings(view),
     ...damageFindings(view),
+    fullMemoryFinding(view),
     ...view.members.flatMap((one) => memberFindings(one, lag(one))),
     ...view.members.flatMap(storageFindings),
     ...view.members.map(indexFinding),

@@ -18,3 +18,5 @@ export { bySeverity, warning } from './finding.ts';
 export type { Finding } from './finding.ts';
 export { clusterHealth, examineMember, groupHealth } from './group-health.ts';
 export { causeOf } from './rebuild-rules.ts';
+export { settingsFindings } from './settings-rules.ts';
+export type { SettingsReport } from './settings-rules.ts';

@@ -1,5 +1,5 @@
 import { hasAnswered, hasSlowDisk, isAlive } from './cluster-view.ts';
-import type { MemberView } from './cluster-view.ts';
+import type { Members, MemberView } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
 import { nameOf } from './finding.ts';
 
@@ -65,6 +65,20 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
     warn(code, what(Math.round((100 * part) / whole)), why, advice);
   }
   return findings;
+}
+
+/** All members repeat the verdict of the leader. */
+export function fullMemoryFinding({ members }: Members): Finding | null {
+  const shortage = members.find(({ status }) => status?.memory_shortage)?.status?.memory_shortage;
+  if (shortage === undefined) return null;
+  const ofTokens = shortage.includes('tokens') ? ' For tokens, see docs/using/once.md.' : '';
+  return {
+    code: 'memory_full',
+    severity: 'critical',
+    what: shortage,
+    why: 'All members reject commands that add data.',
+    advice: `Delete keys, raise maxmemory or the memory of that member, or set storage.memory_bytes.${ofTokens}`,
+  };
 }
 
 /** Large values and collections fill the heap before the rest of the memory. */

@@ -21,6 +21,7 @@ const ofMachine: readonly string[] = [
   dataFiles.protected,
   dataFiles.extraPorts,
   dataFiles.configuredUsers,
+  dataFiles.configuredParameters,
   dataFiles.mixedCalls,
 ];
 

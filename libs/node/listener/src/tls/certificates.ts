@@ -4,7 +4,7 @@ import { ConfigError, repeat } from '@kiwi/kernel';
 import type { Cancel, Logger } from '@kiwi/kernel';
 import type { CertificateFaults } from '@kiwi/observability';
 import type { NodeWorld } from '../network/network.ts';
-import { checkOptions } from './check-options.ts';
+import { checkOptions, WrongUsage } from './check-options.ts';
 import type { CheckedOptions, Refusal } from './check-options.ts';
 import { pathsOf, readTlsOptions, versionOf } from './tls-options.ts';
 import type { Certificate, TlsOptions } from './tls-options.ts';
@@ -129,7 +129,8 @@ export class Certificates {
       this.#version = version;
       await this.#consider(await readTlsOptions(disk, this.#configuration));
     } catch (error) {
-      this.#keep({ reason: 'unusable', detail: (error as Error).message });
+      const reason = error instanceof WrongUsage ? 'wrong_usage' : 'unusable';
+      this.#keep({ reason, detail: (error as Error).message });
     } finally {
       this.#reportRefusal();
     }

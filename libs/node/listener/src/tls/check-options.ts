@@ -20,6 +20,8 @@ const faultsByCode: readonly (readonly [RegExp, CertificateFault])[] = [
   [/ISSUER|SELF_SIGNED|LEAF_SIGNATURE|CERT_SIGNATURE|UNTRUSTED/, 'unknown_authority'],
 ];
 
+export class WrongUsage extends Error {}
+
 /** Why a peer refuses the node. */
 export interface Refusal {
   readonly reason: CertificateFault;
@@ -55,7 +57,7 @@ export async function checkOptions(
   const served = chainOf(incoming, nowMs);
   const shown = outgoing === incoming ? served : chainOf(outgoing, nowMs);
   if (tls.members && tls.clientCertificates === 'required' && !allows(shown[0], forClients)) {
-    throw new Error(
+    throw new WrongUsage(
       'it is for servers only, so other members would refuse it; set tls.outgoing_certificate',
     );
   }

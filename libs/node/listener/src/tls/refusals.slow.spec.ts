@@ -105,6 +105,15 @@ needs(describe, 'openssl')('certificates that a peer would refuse', () => {
     expect(warnings).toEqual(['certificate_kept']);
   });
 
+  it('one for servers only is not taken where members need it as clients', async () => {
+    const { look } = await open('good', 'ca', [
+      '--tls-members=true',
+      '--tls-client-certificates=required',
+    ]);
+    install('server', 'ca');
+    expect(await look()).toEqual({ shown: 'good', refused: null, kept: 'wrong_usage' });
+  });
+
   it('an early one is taken when its time comes, and new authorities at once', async () => {
     const { certificates, look, clock } = await open('good', 'ca');
     const beforeMs = Date.now();

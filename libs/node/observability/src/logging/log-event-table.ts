@@ -321,6 +321,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   },
   Access: {
     error: {
+      configured_parameters_not_recorded:
+        'The node could not note its configured parameters, so its next start may misjudge which were edited.',
       configured_users_not_recorded:
         'The file `configured-users` could not be written. The next start may misjudge whether the configured users have changed.',
       acl_file_not_written: 'ACL SAVE could not write the file.',

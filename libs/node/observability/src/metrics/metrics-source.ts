@@ -73,6 +73,7 @@ export interface ClientSample {
   readonly clusterDetecting?: number;
   readonly connectionsAccepted: number;
   readonly connectionsRejected: number;
+  readonly subscribersDisconnected?: number;
   /** Logins with a wrong name or password. */
   readonly loginsFailed: number;
   readonly bytesIn: number;
@@ -205,6 +206,9 @@ export interface DataSample {
   /** The part of both that is on the JavaScript heap. */
   readonly heapBytes: number;
   readonly heapBytesMax: number | null;
+  /** Whether the cluster refuses writes for lack of memory. */
+  readonly isFull?: boolean;
+  readonly tokens?: { readonly count: number; readonly memoryBytes: number };
   readonly hits: number;
   readonly misses: number;
   readonly expired: number;

@@ -1,6 +1,7 @@
-import { clusterHealth, examine } from '@kiwi/admin-api/health';
-import type { Finding } from '@kiwi/admin-api/health';
+import { clusterHealth, examine, settingsFindings } from '@kiwi/admin-api/health';
+import type { Finding, SettingsReport } from '@kiwi/admin-api/health';
 import { viewCluster } from '../cluster-view.ts';
+import { AdminClient } from '../node/admin-client.ts';
 import type { Print } from '../output.ts';
 import type { Target } from '../node/target.ts';
 import { askProgress } from '../reshard/reshard-client.ts';
@@ -15,10 +16,15 @@ import { viewShards } from '../shards/shard-views.ts';
 /** Says what is wrong with a cluster. Returns the exit code: 0 when nothing is. */
 export async function runDoctor(target: Target, print: Print): Promise<number> {
   const sharded = await findShards(target);
-  const findings =
+  // A refusal has its own finding, and Kiwi 1.2 lacks the route.
+  const settings = new AdminClient(target, 5_000)
+    .get<SettingsReport>('/cluster/settings')
+    .then(settingsFindings, () => []);
+  const ofMembers =
     sharded === null
       ? examine(clusterHealth(await viewCluster(target), Date.now()))
       : examineShards(await reportOf(sharded), Date.now());
+  const findings = [...ofMembers, ...(await settings)];
   print(findings, () =>
     findings.length === 0 ? 'Nothing is wrong.' : findings.map(describe).join('\n\n'),
   );

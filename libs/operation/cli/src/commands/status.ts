@@ -92,14 +92,14 @@ function memberTables(view: ClusterView): string {
     .join('\n\n');
 }
 
-/** Why a member is being rebuilt, or what it waits for. */
+/** Why a member is being rebuilt, what it waits for, or why it refuses writes. */
 function noteOn(view: ClusterView, one: MemberView): string | null {
   const name = `Member ${one.member.node_id}`;
   const { waiting, other_cluster: strangers } = one.status ?? {};
   const rebuild = rebuildOf(view, one);
   if (strangers) return `${name} finds another cluster at member ${strangers.join(' and ')}.`;
   if (waiting !== undefined) return `${name} has no leader: ${waiting}.`;
-  if (!rebuild) return null;
+  if (!rebuild) return isLeader(view, one) ? (one.status?.memory_shortage ?? null) : null;
   const cause = causeOf(rebuild.reason);
   return rebuild.obstacle === null
     ? `${name} is being rebuilt, because ${cause}.`
@@ -147,6 +147,7 @@ function stateOf(view: ClusterView, one: MemberView): string {
   if (hasAnswered(one) && differencesOf(view, one).length > 0) return 'differs';
   if (one.status?.damage !== undefined) return 'damaged';
   if (one.status?.disk_shortage !== undefined) return 'disk_full';
+  if (one.status?.memory_shortage !== undefined) return 'memory_full';
   if (hasSlowDisk(one)) return 'disk_slow';
   if (one.readiness !== null) return one.readiness.status;
   if (one.status !== null) return 'unknown';

@@ -62,8 +62,6 @@ describe('a clock that was a year ahead and is right again', () => {
   });
 });
 
-describe('a log whose clock is ahead', () => {});
-
 describe('a batch that asks for a timestamp in the year 2100', () => {
   it('is applied by the leader’s clock, so no key expires early', async () => {
     cluster = await MemoryCluster.start(2);

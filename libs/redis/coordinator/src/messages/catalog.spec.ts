@@ -35,6 +35,8 @@ const wire: { [N in Name]: [kind: number, value: Message<N>, payload: string] } 
   publishedBatch: [60, raw, 'raw'],
   counts: [61, raw, 'raw'],
   countsReceipt: [62, raw, 'raw'],
+  publishedEnd: [63, { incarnation: 1, position: 2, floor: 1 }, one + two + one],
+  publishedReceipt: [64, { incarnation: 1, position: 2, isMissing: 1 }, one + two + one],
   checkpointing: [70, true, '\x01'],
   fitToLead: [71, { term: 1, fitForMs: 2 }, one + two],
   leaderChosen: [72, { term: 2 }, two],

@@ -36,6 +36,10 @@ export const peerMessage = {
   /** The sender's subscriber counts that have changed. */
   counts: new PeerMessage(61, bytes),
   countsReceipt: new PeerMessage(62, bytes),
+  /** How far the sender has published, and up to where it can no longer send that again. */
+  publishedEnd: new PeerMessage(63, numbers('incarnation', 'position', 'floor')),
+  /** How far the receiver's messages have arrived. With `isMissing`, it must resend the rest. */
+  publishedReceipt: new PeerMessage(64, numbers('incarnation', 'position', 'isMissing')),
   /** Whether the sender is writing a checkpoint. */
   checkpointing: new PeerMessage(70, flag),
   /** A preferred member offers to lead. */

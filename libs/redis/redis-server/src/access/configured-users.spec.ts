@@ -108,6 +108,8 @@ describe('A server', () => {
       { users },
       async (ask, { redis: { context } }) => {
         expect(await ask('PING')).toEqual(error('NOAUTH'));
+        // The cluster that it is joining may have this user.
+        expect(await ask('AUTH', 'other', 'pw')).toEqual(error('CLUSTERDOWN'));
         expect(await ask('AUTH', 'shop', 'pw')).toBe('OK');
         expect(namesOf(context.coordinator.stateMachine.users)).toBe('default');
       },

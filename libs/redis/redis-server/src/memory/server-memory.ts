@@ -70,6 +70,7 @@ export class ServerMemory {
       () => sources.unread.heapBytes + sessions.relayedBytes,
     );
     accounts.log.measureWith(() => coordinator.logMemoryBytes);
+    accounts.published.measureWith(() => pubsub.keptBytes);
     accounts.backlog.measureWith(() => backlog.end - backlog.start - backlog.unreadBytes);
     accounts.receipts.measureWith(() => state.receipts.heapBytes + state.taken.heapBytes);
     accounts.users.measureWith(() => state.users.memoryBytes);

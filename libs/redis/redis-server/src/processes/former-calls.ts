@@ -30,6 +30,7 @@ export function formerCall(
   if (name === 'ask') return { id, message: clientsQuestion.of({ id, body: request }) };
   if (name !== 'setParameters') return null;
   const [clientAddress, , topic, ...words] = request as string[];
+  if (topic !== 'requirepass' || words.length > 1) return null;
   return formerCall(id, 'ask', { topic, words, clientId: 0, clientAddress });
 }
 

@@ -1,7 +1,8 @@
 import { peerMessage } from '@kiwi/coordinator';
+import { Queue } from '../queue.ts';
 import type { Member } from './member.ts';
-import { memberRoute, routesMax } from './order/stamp.ts';
-import { decodeBatch, encodeBatch } from './published-codec.ts';
+import { memberRoute } from './order/stamp.ts';
+import { encodeBatch } from './published-codec.ts';
 import type { Sent } from './published-codec.ts';
 
 /**
@@ -9,24 +10,39 @@ import type { Sent } from './published-codec.ts';
  * once.
  */
 const unsentBytesMax = 1024 * 1024;
+/** A member that lags by more than this must disconnect its subscribers. */
+export const keptBytesMax = 32 * 1024 * 1024;
+export const keptTicksMax = 60;
+/** The memory of a kept batch besides its bytes. */
+const overheadBytes = 256;
+
+interface Kept {
+  /** The position of its last message. */
+  readonly position: number;
+  readonly payload: Uint8Array;
+  readonly tick: number;
+}
 
 /**
- * Carries the messages of plain PUBLISH between the members. Each incarnation of a member is a
- * route; see `Stamp`. A batch that another one has overtaken is dropped.
+ * Sends the messages of plain PUBLISH to the other members, and keeps them until all have
+ * acknowledged them. Each incarnation of a member is a route; see `Stamp` and `Arrivals`.
  */
 export class Broadcast {
   /** The route of this member. */
   readonly route: string;
   /** The position of its last message. */
   position = 0;
+  keptBytes = 0;
   readonly #member: Member;
   readonly #atEndOfTurn: (task: () => void) => void;
   #unsent: Sent[] = [];
   #unsentBytes = 0;
-  /** How far the routes of the other members are delivered here. */
-  readonly #positions = new Map<string, number>();
-  /** The route of each peer that has been heard since its link last ended. */
-  readonly #routes = new Map<string, string>();
+  readonly #kept = new Queue<Kept>();
+  /** The position of the last message that is no longer kept. */
+  #floor = 0;
+  readonly #acknowledged = new Map<string, number>();
+  #ticks = 0;
+  #bytesMax = keptBytesMax;
 
   constructor(member: Member, atEndOfTurn: (task: () => void) => void) {
     this.#member = member;
@@ -49,38 +65,43 @@ export class Broadcast {
     return this.position;
   }
 
-  /** @throws RangeError when the payload is no batch */
-  receive(
-    from: string,
-    payload: Uint8Array,
-    deliver: (sent: Sent, route: string, position: number) => void,
-  ): void {
-    const { incarnation, position, messages } = decodeBatch(payload);
-    const route = memberRoute(this.#member.shard, from, incarnation);
-    let next = position - messages.length + 1;
-    if (next <= (this.#positions.get(route) ?? 0)) return;
-    for (const sent of messages) deliver(sent, route, next++);
-    this.heard(from, incarnation, position);
+  /** A peer has the messages up to this position. It may ask for the later ones. */
+  acknowledged(peer: string, position: number, isMissing: boolean): void {
+    const { peers } = this.#member;
+    if (!peers.ids.includes(peer)) return;
+    this.#acknowledged.set(peer, position);
+    if (!isMissing) return;
+    if (position < this.#floor) return this.#tellEnd(peer);
+    for (let i = 0; i < this.#kept.length; i++) {
+      const { position: last, payload } = this.#kept.at(i) as Kept;
+      if (last > position && !peers.send(peer, peerMessage.publishedBatch.kind, payload)) return;
+    }
   }
 
-  /** A peer has sent its messages up to this position. Those that have not arrived are lost. */
-  heard(peer: string, incarnation: number, position: number): void {
-    const positions = this.#positions;
-    const route = memberRoute(this.#member.shard, peer, incarnation);
-    positions.set(route, Math.max(position, positions.get(route) ?? 0));
-    if (positions.size > routesMax) positions.delete(positions.keys().next().value as string);
-    if (this.#routes.has(peer) || this.#routes.size < routesMax) this.#routes.set(peer, route);
+  /** Without a later message, a peer would not notice that it lacks the last ones. */
+  tick(): void {
+    const { ids } = this.#member.peers;
+    for (const peer of this.#acknowledged.keys()) {
+      if (!ids.includes(peer)) this.#acknowledged.delete(peer);
+    }
+    const positionAt = (peer: string) => this.#acknowledged.get(peer) ?? 0;
+    const [everywhere, oldest] = [Math.min(...ids.map(positionAt)), ++this.#ticks - keptTicksMax];
+    this.#dropWhile(({ position, tick }) => position <= everywhere || tick < oldest);
+    for (const peer of ids) if (positionAt(peer) < this.sentPosition) this.#tellEnd(peer);
   }
 
-  linkEnded(peer: string): void {
-    this.#routes.delete(peer);
+  /** Kept messages give way to keys. This much more memory is free for them, or less than none. */
+  limit(remainingBytes: number): void {
+    this.#bytesMax = Math.min(keptBytesMax, this.keptBytes + remainingBytes);
+    this.#dropWhile(this.#isTooLarge);
   }
 
-  /** How far a member's route is delivered here. Null if that member is not being heard. */
-  positionOf(route: string): number | null {
-    if (route === this.route) return this.position;
-    const isHeard = [...this.#routes.values()].includes(route);
-    return isHeard ? (this.#positions.get(route) ?? null) : null;
+  readonly #isTooLarge = (): boolean => this.keptBytes > this.#bytesMax;
+
+  #tellEnd(peer: string): void {
+    const { peers, incarnation } = this.#member;
+    const end = { incarnation, position: this.sentPosition, floor: this.#floor };
+    peers.send(peer, ...peerMessage.publishedEnd.of(end));
   }
 
   #flush(): void {
@@ -88,10 +109,26 @@ export class Broadcast {
     if (messages.length === 0) return;
     this.#unsent = [];
     this.#unsentBytes = 0;
+    const { position } = this;
     const { peers, incarnation } = this.#member;
     const { ids } = peers;
-    if (ids.length === 0) return;
-    const batch = encodeBatch({ incarnation, position: this.position, messages });
-    for (const peer of ids) peers.send(peer, peerMessage.publishedBatch.kind, batch);
+    if (ids.length === 0) {
+      this.#dropWhile(() => true);
+      this.#floor = position;
+      return;
+    }
+    const payload = encodeBatch({ incarnation, position, messages });
+    for (const peer of ids) peers.send(peer, peerMessage.publishedBatch.kind, payload);
+    this.#kept.push({ position, payload, tick: this.#ticks });
+    this.keptBytes += payload.length + overheadBytes;
+    this.#dropWhile(this.#isTooLarge);
+  }
+
+  #dropWhile(isDue: (oldest: Kept) => boolean): void {
+    while (this.#kept.length > 0 && isDue(this.#kept.at(0) as Kept)) {
+      const { position, payload } = this.#kept.shift();
+      this.#floor = position;
+      this.keptBytes -= payload.length + overheadBytes;
+    }
   }
 }

@@ -78,7 +78,8 @@ function encodeRecords(messages: readonly Sent[], start: number): Buffer {
     length += headerBytes + channel.length + message.length;
     if (after !== '' || label !== '') length += headerBytes + after.length + label.length;
   }
-  const bytes = Buffer.allocUnsafe(length);
+  // A batch is kept for a while, and one from the pool would keep its whole slab.
+  const bytes = Buffer.allocUnsafeSlow(length);
   let at = start;
   for (const { isSharded, channel, message, after, label } of messages) {
     if (after !== '' || label !== '') at = writeRecord(bytes, at, recordKind.stamp, after, label);

@@ -1,6 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
 import { standInMember } from '../testing/member-view.ts';
+import { gapTicksMax } from './arrivals.ts';
+import { keptBytesMax, keptTicksMax } from './broadcast.ts';
 import { receiptTicksMax } from './counts/count-feed.ts';
 import { silentTicksMax } from './counts/peer-counts.ts';
 import type { PubSubPeers } from './member.ts';
@@ -44,6 +46,7 @@ class Node {
     let isConfirmed = false;
     this.pubsub.subscriptions[kind].add(name, {
       deliver: (message) => void this.heard.push(message.encoded(2).split('\r\n').at(-2) ?? ''),
+      missed: () => void this.heard.push('(missed)'),
     });
     this.pubsub.census.changed(kind, name);
     this.pubsub.census.whenKnown(() => (isConfirmed = true));
@@ -191,14 +194,67 @@ describe('the messages of plain PUBLISH', () => {
     settle();
   });
 
-  it('are dropped if later ones have overtaken them', () => {
+  it('arrive once and in order, although later ones have overtaken them', () => {
     one.publish('first');
     const relayed = takeSent();
     one.publish('second');
     one.publish('third');
     settle();
     deliver(relayed);
-    expect(two.heard).toEqual(['second', 'third']);
+    expect(two.heard).toEqual(['first', 'second', 'third']);
+  });
+
+  it('arrive late if the last ones are lost, and are then no longer kept', () => {
+    one.publish('first');
+    tick(one, keptTicksMax);
+    two.link('1', true);
+    one.link('2', true);
+    settle();
+    expect(two.heard).toEqual(['first']);
+    tick(two, 1, settle);
+    tick(one, 1, settle);
+    tick(two, 1);
+    expect([one.pubsub.keptBytes, two.heard]).toEqual([0, ['first']]);
+  });
+
+  it.each([
+    ['too old', 'first', keptTicksMax + 1],
+    ['too large', 'x'.repeat(keptBytesMax), 0],
+  ])('are missed if they are %s to be kept', (_, message, ticks) => {
+    one.publish(message);
+    takeSent();
+    tick(one, ticks);
+    one.publish('second');
+    settle();
+    expect(two.heard).toEqual(['(missed)']);
+  });
+
+  it('are missed if their sender does not repeat them, as a dead or older one', () => {
+    one.publish('first');
+    takeSent();
+    one.publish('second');
+    deliver(takeSent());
+    tick(two, gapTicksMax);
+    expect(two.heard).toEqual([]);
+    tick(two, 1);
+    expect(two.heard).toEqual(['(missed)']);
+  });
+
+  it('of a restarted member arrive, although its link came late', () => {
+    one = new Node('1', 2);
+    one.publish('first');
+    takeSent();
+    tick(one, 1, settle);
+    expect(two.heard).toEqual(['first']);
+  });
+
+  it('from before the start of a member are not delivered to its subscribers', () => {
+    one.publish('first');
+    takeSent();
+    two = new Node('2', 2);
+    two.subscribe('news');
+    tick(one, 1, settle);
+    expect(two.heard).toEqual(['(missed)']);
   });
 
   it('are awaited while their member is heard, but not for ever', () => {

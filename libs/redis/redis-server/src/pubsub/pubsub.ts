@@ -1,18 +1,21 @@
 import { globMatch } from '@kiwi/commands';
 import type { Logger } from '@kiwi/kernel';
 import { dispatcher, peerMessage } from '@kiwi/coordinator';
+import { Arrivals } from './arrivals.ts';
 import { Broadcast } from './broadcast.ts';
 import { Census } from './counts/census.ts';
 import type { Member } from './member.ts';
 import { RouteWaits } from './order/inbox.ts';
 import type { Stamp } from './order/stamp.ts';
 import type { Published, Sent } from './published-codec.ts';
-import { byKind, PubSubMessage, Subscriptions } from './subscriptions.ts';
+import { byKind, PubSubMessage, subscriptionKinds, Subscriptions } from './subscriptions.ts';
 
 /** A connection that receives messages. */
 export interface Subscriber {
   /** @param stamp null if the message has no place on a route */
   deliver(message: PubSubMessage, stamp: Stamp | null): void;
+  /** A message that it should get may be lost. */
+  missed(): void;
 }
 
 /** A connection that sends messages; see `SessionPublisher`. */
@@ -38,12 +41,13 @@ export class PubSub {
   readonly #atEndOfTurn: (task: () => void) => void;
   #member: Member;
   #broadcast: Broadcast;
+  #arrivals: Arrivals;
   #isCheckDue = false;
 
   constructor(member: Member, atEndOfTurn: (task: () => void) => void, logger: Logger) {
     this.#member = member;
     this.#atEndOfTurn = atEndOfTurn;
-    [this.#broadcast, this.census] = this.#connect(member, logger);
+    [this.#broadcast, this.#arrivals, this.census] = this.#connect(member, logger);
   }
 
   get logRoute(): string {
@@ -56,15 +60,38 @@ export class PubSub {
     return channel.memoryBytes + pattern.memoryBytes + shard.memoryBytes + this.census.memoryBytes;
   }
 
+  /** The memory of the messages that other members have not acknowledged yet. */
+  get keptBytes(): number {
+    return this.#broadcast.keptBytes;
+  }
+
+  /** See `Broadcast.limit`. */
+  limitKept(remainingBytes: number): void {
+    this.#broadcast.limit(remainingBytes);
+  }
+
+  /** This member has skipped messages, as with a full sync. Its subscribers must learn of that. */
+  missed(): void {
+    if (!this.#member.isServing()) return;
+    for (const kind of subscriptionKinds) {
+      for (const [, subscribers] of this.subscriptions[kind]) {
+        for (const subscriber of subscribers) subscriber.missed();
+      }
+    }
+  }
+
   /** Continues with the successor of the member. */
   moveTo(member: Member, logger: Logger): void {
+    this.missed();
     this.census.close();
     this.#member = member;
-    [this.#broadcast, this.census] = this.#connect(member, logger);
+    [this.#broadcast, this.#arrivals, this.census] = this.#connect(member, logger);
   }
 
   /** Call it once a second. */
   tick(): void {
+    this.#broadcast.tick();
+    this.#arrivals.tick();
     this.census.tick();
     this.waits.tick();
   }
@@ -126,14 +153,25 @@ export class PubSub {
   readonly #deliverSent = (sent: Sent, route: string, position: number): number =>
     this.deliver(sent, { route, position, after: sent.after, label: sent.label });
 
-  #connect(member: Member, logger: Logger): [Broadcast, Census] {
-    const atEndOfTurn = this.#atEndOfTurn;
+  #connect(member: Member, logger: Logger): [Broadcast, Arrivals, Census] {
+    const [atEndOfTurn, own] = [this.#atEndOfTurn, this.subscriptions];
     const broadcast = new Broadcast(member, atEndOfTurn);
-    const census = new Census({ member, own: this.subscriptions, broadcast, atEndOfTurn });
+    const arrivals = new Arrivals(member, {
+      hasSubscribers: () =>
+        member.isServing() && subscriptionKinds.some((kind) => own[kind].size > 0),
+      deliver: this.#deliverSent,
+      missed: () => this.missed(),
+    });
+    const census = new Census({ member, own, broadcast, arrivals, atEndOfTurn });
     const receive = dispatcher(
-      peerMessage.publishedBatch.to((from, batch) =>
-        broadcast.receive(from, batch, this.#deliverSent),
+      peerMessage.publishedBatch.to((from, batch) => arrivals.receive(from, batch)),
+      peerMessage.publishedEnd.to((from, { incarnation, position, floor }) =>
+        arrivals.ended(from, incarnation, position, floor),
       ),
+      peerMessage.publishedReceipt.to((from, { incarnation, position, isMissing }) => {
+        if (incarnation === member.incarnation)
+          broadcast.acknowledged(from, position, isMissing === 1);
+      }),
       peerMessage.counts.to((from, update) => census.updateReceived(from, update)),
       peerMessage.countsReceipt.to((from, receipt) => census.receiptReceived(from, receipt)),
     );
@@ -146,11 +184,11 @@ export class PubSub {
     });
     member.peers.onLink((peer, isConnected) => {
       if (member !== this.#member) return;
-      if (!isConnected) broadcast.linkEnded(peer);
+      if (!isConnected) arrivals.linkEnded(peer);
       census.linkChanged(peer, isConnected);
       this.waits.check();
     });
-    return [broadcast, census];
+    return [broadcast, arrivals, census];
   }
 
   /** Further messages may follow in the entry, so its waits end only after it. */
@@ -165,7 +203,8 @@ export class PubSub {
 
   #positionOf(route: string): number | null {
     if (route === this.logRoute) return this.#member.finishedIndex();
-    return this.#broadcast.positionOf(route);
+    if (route === this.#broadcast.route) return this.#broadcast.position;
+    return this.#arrivals.positionOf(route);
   }
 }
 

@@ -11,6 +11,7 @@ import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';
 import { DistantReads } from './distant-reads.ts';
 import { EvictionWait } from './eviction-wait.ts';
+import { catchUpBriefly, mayLag } from './lagging.ts';
 import { changesSomething } from './logged-call.ts';
 import { refusalOfMemory } from './memory-refusal.ts';
 import { refusalOfMember } from './session-transactions.ts';
@@ -28,6 +29,8 @@ export class Admission {
   private evictionWait: EvictionWait | null = null;
   private distantReads: DistantReads | null = null;
   private presentUsers: PresentUsers | null = null;
+  /** Whether the users are as new as the commands that are being read. */
+  private hasCaughtUp = false;
 
   constructor(session: Session) {
     this.session = session;
@@ -38,6 +41,7 @@ export class Admission {
     const { context, destination, publisher } = session;
     if (publisher.isPlainDue && publisher.holds(command)) return later;
     let refusal = this.refusalOfClient(command, args);
+    if (refusal === later) return later;
     const route = refusal === null ? destination.place(command, args) : here;
     if (route === later || route === refused) return route;
     // A retry may have been executed, and an error would deny that.
@@ -70,6 +74,23 @@ export class Admission {
     return context.sessions.pause.isActive && this.isPaused(command, args) ? later : route;
   }
 
+  /**
+   * Another member may have acknowledged a grant, so this one catches up before it denies a call.
+   * With shards, a change of users reaches all processes before its reply.
+   */
+  private awaitsGrant(): boolean {
+    const { session } = this;
+    const { context } = session;
+    if (this.hasCaughtUp || context.shards !== null || !mayLag(context)) return false;
+    session.gate.barrier = 'laterReply';
+    void catchUpBriefly(context).then(() => {
+      this.hasCaughtUp = true;
+      session.resume();
+      context.clock.atEndOfTurn(() => (this.hasCaughtUp = false));
+    });
+    return true;
+  }
+
   private awaitsEviction(command: RegisteredCommand, args: readonly string[]): boolean {
     const { isRetry, once } = this.session;
     if (isRetry || !(command.denyOom || runsScript(command) || once !== null)) return false;
@@ -86,7 +107,10 @@ export class Admission {
   }
 
   /** An error line that says why this client may not run a known command, or null. */
-  private refusalOfClient(command: RegisteredCommand, args: readonly string[]): string | null {
+  private refusalOfClient(
+    command: RegisteredCommand,
+    args: readonly string[],
+  ): string | typeof later | null {
     const session = this.session;
     const { transactions, subscriptions, access } = session;
     if (!fitsArity(command.arity, args.length)) return wrongArity(command.info);
@@ -97,8 +121,8 @@ export class Admission {
     }
     if (!access.isFree) {
       const feeds = session.destination.hasAllFeeds ? access.feedPrefixOf : 'later';
-      const refusal = access.refusalOf(command, args, feeds);
-      if (refusal !== null) return refusal;
+      if (access.refusalOf(command, args, feeds, false) !== null)
+        return this.awaitsGrant() ? later : access.refusalOf(command, args, feeds);
     }
     if (subscriptions.isExclusive && command.session?.inSubscribedMode !== true) {
       return notWhenSubscribed(command);

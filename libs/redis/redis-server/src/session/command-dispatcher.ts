@@ -1,4 +1,6 @@
 import { CommandError, wrongArity } from '@kiwi/commands';
+import type { CommandInfo } from '@kiwi/commands';
+import { isEvalForm, plainFormOf } from '../once/eval-form.ts';
 import { innerCall, parseOnce } from '../once/once-arguments.ts';
 import { Admission } from './admission.ts';
 import type { RegisteredCommand } from './command-registry.ts';
@@ -31,15 +33,17 @@ export class CommandDispatcher {
     const args = resolver.withRealName(received);
     const named = args && resolver.commandOf(args);
     if (args === null || named === null) return true;
-    return named.isOnce
+    return named.isOnce || (named.isEval && isEvalForm(args))
       ? this.dispatchOnce(named, args, received)
       : this.run(named, args, received);
   }
 
-  private dispatchOnce(named: RegisteredCommand, args: string[], received: string[]): boolean {
+  private dispatchOnce(form: RegisteredCommand, given: string[], received: string[]): boolean {
     const { session } = this;
-    const { resolver, transactions, parser } = session;
+    const { resolver, transactions, parser, context } = session;
+    const named = form.isOnce ? form : (context.commands.find('once') as RegisteredCommand);
     try {
+      const args = form.isOnce ? given : plainFormOf(given, (call) => this.infoOf(call));
       if (args.length < 2) throw new CommandError(wrongArity(named.info));
       const once = parseOnce(args);
       const inner = innerCall(args);
@@ -63,6 +67,12 @@ export class CommandDispatcher {
     } finally {
       session.once = null;
     }
+  }
+
+  private infoOf(call: string[]): CommandInfo | undefined {
+    const { access, commands } = this.session.context;
+    const real = access.renamed?.resolve(call) ?? call;
+    return typeof real === 'string' ? undefined : commands.table.resolve(real);
   }
 
   private run(named: RegisteredCommand, args: string[], received: string[]): boolean {

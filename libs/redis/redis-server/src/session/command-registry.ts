@@ -23,6 +23,7 @@ export class RegisteredCommand extends CountedCommand {
   readonly publishes: boolean;
   /** Whether it is ONCE, which stands before other commands. */
   readonly isOnce: boolean;
+  readonly isEval: boolean;
   /** Whether it is OBJECT IDLETIME. */
   readonly needsAllReads: boolean;
   /** Whether it may be refused between MULTI and EXEC. */
@@ -51,6 +52,7 @@ export class RegisteredCommand extends CountedCommand {
     this.blocking = info.flags.includes('blocking');
     this.publishes = info.name === 'publish' || info.name === 'spublish';
     this.isOnce = info.name === 'once';
+    this.isEval = info.name === 'eval';
     this.needsAllReads = info.name === 'object|idletime';
     this.noMulti = info.flags.includes('no_multi') || this.session?.refusalInMulti !== undefined;
     this.denyOom = info.flags.includes('denyoom');

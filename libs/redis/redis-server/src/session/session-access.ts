@@ -116,12 +116,13 @@ export class SessionAccess {
     command: CommandTraits,
     args: readonly string[],
     feeds: FeedPrefixOf | 'later' = this.feedPrefixOf,
+    isRecorded = true,
   ): string | null {
     const { check } = this.#session.context.access;
     const { db } = this.#session.transactions;
     const denial = check.denialOf(this.#user, command.info, args, db, feeds);
     if (denial === null) return check.optionDenialOf(this.#user, command.info, args, db);
-    this.#denied(denial);
+    if (isRecorded) this.#denied(denial);
     return `NOPERM ${denialText(denial, this.#user, command.info)}`;
   }
 

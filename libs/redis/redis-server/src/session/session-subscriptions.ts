@@ -18,7 +18,7 @@ import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
 
 interface SubscribingClient {
-  readonly context: Services<'pubsub' | 'memory'> & {
+  readonly context: Services<'pubsub' | 'memory' | 'statistics' | 'clock'> & {
     readonly shards: {
       readonly isServing: boolean;
       readonly users: { readonly subscribedBytes: number };
@@ -29,6 +29,7 @@ interface SubscribingClient {
   readonly output: Pick<SessionOutput, 'hold' | 'release'>;
   readonly destination: { askToReach(route: string, position: number): boolean };
   push(encoded: string): void;
+  abort(): void;
 }
 
 /** The maximum number of channels and patterns per connection. */
@@ -71,6 +72,7 @@ export class SessionSubscriptions implements Subscriber {
   #inbox: Inbox | null = null;
   /** The `Census.round` for which the output is held back, or 0. */
   #heldRound = 0;
+  #hasMissed = false;
 
   constructor(session: SubscribingClient, pubsub: PubSub) {
     this.session = session;
@@ -153,9 +155,16 @@ export class SessionSubscriptions implements Subscriber {
   readonly reached = (route: string, position: number): void =>
     this.#inbox?.reached(route, position);
 
-  /** See `Inbox.memberChanged`. */
-  memberChanged(shard: number): void {
-    this.#inbox?.memberChanged(shard);
+  /** As in Redis, only a lost connection tells a subscriber that it has to reload its state. */
+  missed(): void {
+    if (!this.isActive) return void (this.#inbox = null);
+    if (this.#hasMissed) return;
+    this.#hasMissed = true;
+    const { session } = this;
+    if (session.closed) return;
+    session.context.statistics.subscribersDisconnected++;
+    // It may be in the middle of a delivery or of `apply`.
+    session.context.clock.atEndOfTurn(() => session.abort());
   }
 
   /** Subscribes without a reply to the client. */
@@ -200,12 +209,13 @@ export class SessionSubscriptions implements Subscriber {
     return new Inbox({
       release: (encoded, hasWaited) => this.#release(encoded, hasWaited),
       ask: (route, position) => session.destination.askToReach(route, position),
+      missed: () => this.missed(),
     });
   }
 
   /** The client may have unsubscribed or changed its protocol since the message was encoded. */
   #release(encoded: string, hasWaited: boolean): void {
-    if (!this.isActive) return;
+    if (!this.isActive || this.#hasMissed) return;
     if (hasWaited) {
       const { kind, name } = subscriptionOf(encoded);
       if (!this.#kinds()[kind].names.has(name)) return;

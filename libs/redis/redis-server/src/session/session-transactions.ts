@@ -16,9 +16,11 @@ import { queuedHeapBytes, selectedDatabase, TransactionQueue } from './transacti
 /** The maximum number of watched keys per connection. */
 const watchedKeysMax = 2 ** 20;
 
+export const notAMember = 'CLUSTERDOWN This node is not a member of a cluster';
+
 /** An error line that says why this node serves no data, or null. */
 export function refusalOfMember({ isMember, isDiverged }: NodeView): string | null {
-  if (!isMember) return 'CLUSTERDOWN This node is not a member of a cluster';
+  if (!isMember) return notAMember;
   return isDiverged === true ? 'CLUSTERDOWN This node has diverged, and must be rebuilt' : null;
 }
 

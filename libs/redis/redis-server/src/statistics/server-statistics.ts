@@ -21,6 +21,8 @@ export class ServerStatistics {
   connectionsReceived = 0;
   connectionsRejected = 0;
   evictedClients = 0;
+  /** Those that may have missed a message. */
+  subscribersDisconnected = 0;
   commandsProcessed = 0;
   bytesIn = 0;
   bytesOut = 0;
@@ -71,6 +73,7 @@ export class ServerStatistics {
     this.connectionsReceived = 0;
     this.connectionsRejected = 0;
     this.evictedClients = 0;
+    this.subscribersDisconnected = 0;
     this.commandsProcessed = 0;
     this.bytesIn = 0;
     this.bytesOut = 0;

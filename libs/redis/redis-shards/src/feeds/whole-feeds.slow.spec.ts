@@ -213,5 +213,7 @@ it('a shard that cannot be reached stops the whole feed', async () => {
   expect(await run('XREAD STREAMS __feed__:f 0', await connect())).toEqual(error(/^CLUSTERDOWN/));
   expect(await run('FEED CREATE g', await connect())).toEqual(error(/^INDETERMINATE/));
   shards.unreachable.clear();
-  expect(await run('FEED CREATE g')).toBe('OK');
+  // Shard 0 has had it since the first attempt, and the retry waits for the copies.
+  expect(await run('FEED CREATE g')).toEqual(error(/already exists/));
+  expect(await run('XLEN __feed__:g')).toBe(0);
 });

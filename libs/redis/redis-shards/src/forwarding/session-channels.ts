@@ -45,6 +45,9 @@ export class SessionChannels implements ChannelOwner {
   watchingShard: number | null = null;
   /** Hears of a new record of a feed, or with null that a shard must be asked again. */
   onFeedNews: ((id: FeedId | null) => void) | null = null;
+  /** The shards without slots whose guests are being replaced, so that no message is lost. */
+  readonly attaching = new Set<number>();
+  private isClosing = false;
   private readonly session: Session;
   private readonly channels: ShardChannel[] = [];
   private readonly paused = new Set<ShardChannel>();
@@ -207,13 +210,15 @@ export class SessionChannels implements ChannelOwner {
     const { node, incarnation } = this.session.context.coordinator;
     this.noteOwnLostWrites();
     this.formerIncarnation = isServing ? null : { node, incarnation };
-    this.session.subscriptions.memberChanged(index);
+    this.memberChanged(index);
     this.channels[index]?.replaceGuest();
     if (this.needsGuest(index)) this.to(index).connect();
   }
 
   close(): void {
+    this.isClosing = true;
     this.channels.forEach((channel) => channel.close());
+    this.isClosing = false;
   }
 
   /** Lets the shards go on whose replies the client can take by now. */
@@ -287,8 +292,13 @@ export class SessionChannels implements ChannelOwner {
 
   guestLost(shard: number): void {
     this.onFeedNews?.(null);
-    if (this.isDistant(shard)) this.session.subscriptions.memberChanged(shard);
+    if (this.isDistant(shard) && !this.attaching.has(shard)) this.memberChanged(shard);
     if (this.session.tracking !== null) this.invalidate(null);
+  }
+
+  /** Nobody delivers the shard's messages between the former member and the next one. */
+  private memberChanged(shard: number): void {
+    if (shard < this.network.count && !this.isClosing) this.session.subscriptions.missed();
   }
 
   /** The member in this process keeps sending a write that has timed out, also as a learner. */

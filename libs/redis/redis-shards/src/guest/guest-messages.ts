@@ -13,8 +13,16 @@ import { encodeNotice, guestNotice } from './guest-protocol.ts';
  */
 export class GuestMessages extends SessionSubscriptions {
   declare readonly session: Session;
+  #hasMissed = false;
+
+  /** The client's process notices that the guest is gone, and disconnects the client. */
+  override missed(): void {
+    this.#hasMissed = true;
+    this.session.context.clock.atEndOfTurn(() => this.session.abort());
+  }
 
   override deliver(message: PubSubMessage, stamp: Stamp | null): void {
+    if (this.#hasMissed) return;
     const encoded = message.encoded(this.session.reply.protocol);
     if (stamp === null) this.session.push(encoded);
     else notify(this.session, guestNotice.stampedMessage, withStamp(stamp, encoded));

@@ -149,3 +149,6 @@ export function stateRequest(session: Session, listens: boolean, keepsOrder = tr
   };
   return encodeRequest(guestRequest.state, JSON.stringify({ ...state, ...abilities }));
 }
+
+/** The reply to `guestRequest.confirm` in place of OK, while the guest's shard owns no slots. */
+export const withoutSlots = 'EMPTY';

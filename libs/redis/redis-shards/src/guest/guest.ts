@@ -10,7 +10,7 @@ import { GuestConnection, GuestForwarder } from './guest-connection.ts';
 import { GuestDestination } from './guest-destination.ts';
 import { GuestFeeds } from './guest-feeds.ts';
 import { GuestMessages, GuestPublisher, GuestTracking, notify } from './guest-messages.ts';
-import { encodeNotice, guestNotice, guestRequest } from './guest-protocol.ts';
+import { encodeNotice, guestNotice, guestRequest, withoutSlots } from './guest-protocol.ts';
 import type { GuestState, ShardedExtension } from './guest-protocol.ts';
 
 /** The session in this shard of a client that is connected to another process. */
@@ -100,7 +100,10 @@ export class GuestSession extends Session {
       case guestRequest.watchLost:
         return this.transactions.breakWatch();
       case guestRequest.confirm:
-        return this.answer(() => this.reply.ok());
+        return this.answer(() => {
+          const { slots } = this.context.coordinator.stateMachine.slots;
+          this.reply.simple(slots.length === 0 ? withoutSlots : 'OK');
+        });
       case guestRequest.info: {
         const sections = sectionsNamed([first, ...rest]);
         return this.answer(() => this.reply.bulk(infoText(this, sections)));

@@ -2,6 +2,7 @@ import { prepareTracking } from '@kiwi/redis-server';
 import type { SubscriptionKind } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { guestRequest } from '../guest/guest-protocol.ts';
+import { isError } from '../replies.ts';
 import { runHere, unlessLate } from '../spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
@@ -39,14 +40,21 @@ export function unsubscribe(kind: SubscriptionKind): SpanningCommand {
   };
 }
 
-/** Resolves when the guest in each shard is up to date. One that is late catches up later. */
+/**
+ * Resolves when the guest in each shard is up to date. One that is late catches up later, but
+ * a subscriber has missed its messages until then.
+ */
 async function tellGuests(
   { session, router: { channels } }: SpanningCall,
   request: readonly string[] | null,
 ): Promise<void> {
-  const confirmations = channels.distantShards.map((shard) => {
+  const confirmations = channels.distantShards.map(async (shard) => {
     if (request !== null) channels.to(shard).tell(encodeCommand(request));
-    return unlessLate(session, channels.ask(shard, 'read', [guestRequest.confirm]));
+    const confirmation = channels.ask(shard, 'read', [guestRequest.confirm]);
+    const reply = await unlessLate(session, confirmation);
+    if (request?.[0] !== guestRequest.subscribe || (reply !== null && !isError(reply))) return;
+    // During an outage, this takes as long as any request, so that the client rarely flaps.
+    void confirmation.then(() => session.subscriptions.missed());
   });
   await Promise.all(confirmations);
 }

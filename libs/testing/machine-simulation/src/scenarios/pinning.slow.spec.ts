@@ -72,6 +72,8 @@ describe('a cluster with two shards', () => {
       expect(await run(stage, fourth, 1, 'RPUSH b x', 'LMOVE b a LEFT LEFT')).toBe('x');
       expect(await waiting).toEqual(['a', 'x']);
       await run(stage, fourth, 1, ...setBoth);
+      // A follower may acknowledge a write before the leader applies it. A read waits for that.
+      expect(await run(stage, stage.cluster.leaderOf(0)?.address ?? '', 1, 'DBSIZE')).toBe(2);
       expect(sizesOf(stage, 1)).toEqual([2, 0]);
       expect(await ask(stage, 'unpin', 1)).toContain('The database has keys');
       await run(stage, fourth, 1, 'FLUSHDB');

@@ -92,6 +92,12 @@ export const serviceMetrics: readonly MetricDefinition[] = [
       'heapBytesMax',
       'Memory that keys and values may take on the heap of this node.',
     ],
+    kiwi_memory_full: [
+      'isFull',
+      '1 while the cluster refuses writes at maxmemory or another limit.',
+    ],
+    kiwi_tokens: [({ tokens }) => tokens?.count, 'Tokens of ONCE that are stored.'],
+    kiwi_tokens_bytes: [({ tokens }) => tokens?.memoryBytes, 'Their part of kiwi_keyspace_bytes.'],
     kiwi_keyspace_hits_total: ['hits', 'Lookups that found a key.'],
     kiwi_keyspace_misses_total: ['misses', 'Lookups that found no key.'],
     kiwi_expired_keys_total: ['expired', 'Keys that expired.'],
@@ -117,6 +123,10 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     kiwi_connections_rejected_total: [
       'connectionsRejected',
       'Client connections refused, for example at the limit of clients.',
+    ],
+    kiwi_pubsub_gap_disconnections_total: [
+      'subscribersDisconnected',
+      'Subscribers that were disconnected because they may have missed a message.',
     ],
     kiwi_logins_failed_total: [
       'loginsFailed',

@@ -229,7 +229,7 @@ export class CommandReplay {
   }
 
   #write(command: DataCommand, args: readonly string[], db: number): void {
-    const call = this.lackingKeys.follow({ command, args, db });
+    const call = this.lackingKeys.follow({ command, args, db }, this.keyspace.revision);
     if (call === null) return;
     const context = this.#context;
     const selected = context.db;

@@ -64,8 +64,11 @@ export class SnapshotSenderIo {
         else this.#paced(loaded.chunk.data.byteLength, () => answer(loaded));
       },
       (error: unknown) => {
+        // The end of a transfer closes the reader, which fails a read that is in progress.
+        const hasEnded = sending.closed;
         this.#close(peer, sending);
-        this.#options.failed(error instanceof Error ? error : new Error(String(error)));
+        if (!hasEnded)
+          this.#options.failed(error instanceof Error ? error : new Error(String(error)));
         answer(null);
       },
     );

@@ -11,9 +11,11 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { readUserFile } from '../../access/configured-users.ts';
 import { withoutOnce } from '../../once/once-arguments.ts';
 import type { Client } from '../../session/client.ts';
-import type { ServerCommand } from '../../session/session-command.ts';
+import { catchUpBriefly, mayLag } from '../../session/lagging.ts';
+import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
 import { administrative, ordinary } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
+import { finishAfter } from '../server/cluster-config.ts';
 
 /** Common properties of the ACL subcommands that every user may run. */
 export const forAll = {
@@ -30,6 +32,21 @@ const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] a
 
 const perUser = 'O(N) where N is the number of users';
 
+/** Another member may have acknowledged a change of users that this one has not applied. */
+function ofPresentUsers(local: ServerCommand): SessionCommand {
+  const command: SessionCommand = {
+    ...local,
+    barrier: true,
+    run(session, args) {
+      const { context, transactions } = session;
+      const write = () => local.run(session, args);
+      if (transactions.isRunning || !mayLag(context)) write();
+      else finishAfter(session, command, args, catchUpBriefly(context), write);
+    },
+  };
+  return command;
+}
+
 export const aclWhoAmI: ServerCommand = {
   ...forAll,
   name: 'acl|whoami',
@@ -38,25 +55,25 @@ export const aclWhoAmI: ServerCommand = {
   run: ({ reply, access }) => reply.bulk(access.user.name),
 };
 
-export const aclUsers: ServerCommand = {
+export const aclUsers = ofPresentUsers({
   ...forAdmins,
   name: 'acl|users',
   arity: 2,
   summary: 'Returns the names of all users.',
   complexity: perUser,
   run: (client) => writeUsers(client, ({ name }) => name),
-};
+});
 
-export const aclList: ServerCommand = {
+export const aclList = ofPresentUsers({
   ...forAdmins,
   name: 'acl|list',
   arity: 2,
   summary: 'Returns all users in the format of an ACL file.',
   complexity: perUser,
   run: (client) => writeUsers(client, (user) => user.describe()),
-};
+});
 
-export const aclGetUser: ServerCommand = {
+export const aclGetUser = ofPresentUsers({
   ...forAdmins,
   name: 'acl|getuser',
   syntax: 'username',
@@ -72,9 +89,9 @@ export const aclGetUser: ServerCommand = {
     if (user === undefined) reply.null();
     else writeUser(user, reply);
   },
-};
+});
 
-export const aclDryRun: ServerCommand = {
+export const aclDryRun = ofPresentUsers({
   ...forAdmins,
   name: 'acl|dryrun',
   syntax: 'username command [arg...]',
@@ -96,7 +113,7 @@ export const aclDryRun: ServerCommand = {
     if (denial === null) reply.ok();
     else reply.bulk(detailedDenialText(denial, user, command));
   },
-};
+});
 
 function writeUsers({ reply, context }: Client, show: (user: User) => string): void {
   writeTexts(reply, context.access.users.map(show));

@@ -2,7 +2,8 @@ import { categories } from '@kiwi/access-control';
 import { CommandError, integerArgument, wrongSubcommandCall } from '@kiwi/commands';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { AccessLogEntry } from '../../access/access-log.ts';
-import type { ServerCommand } from '../../session/session-command.ts';
+import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
+import type { Session } from '../../session/session.ts';
 import { container, helpCommand } from '../definitions.ts';
 import { writeMap, writeTexts } from '../reply-fields.ts';
 import {
@@ -127,7 +128,7 @@ const help = helpCommand(
   },
 );
 
-export const acl: ServerCommand = container({
+export const acl: SessionCommand = container<Session>({
   name: 'acl',
   since: '6.0.0',
   summary: 'Commands about users and their permissions.',

@@ -1,4 +1,5 @@
 import type { SessionCommand } from '../../session/session-command.ts';
+import { notAMember } from '../../session/session-transactions.ts';
 import type { Session } from '../../session/session.ts';
 import { fastConnection } from '../definitions.ts';
 
@@ -77,5 +78,7 @@ function decide(
   if (name === null && context.access.defaultUser.account.needsNoPassword) {
     reply.error(noPasswordNeeded);
   } else if (access.logIn(name ?? 'default', password, command)) onLoggedIn();
+  // A node that is joining has only its configured users, so the password may well be right.
+  else if (context.shards === null && !context.node.isMember) reply.error(notAMember);
   else reply.error(wrongPassword);
 }

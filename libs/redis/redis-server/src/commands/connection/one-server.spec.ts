@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { empty, integer, OlderRelease, rpc } from '@kiwi/rpc';
+import { compareSettings } from '../server/compare-settings.ts';
 import { MemoryNodes } from '../../testing/memory-nodes.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
 import { until } from '../../testing/until.ts';
@@ -299,4 +300,36 @@ describe('CONFIG SET requirepass', () => {
     await (await connect(1)).pipeline('CLIENT SCOPE NODE', 'CONFIG SET requirepass p');
     expect(passwords()).toEqual(['p', '', '']);
   });
+});
+
+describe('a limit for clients', () => {
+  const limits = () => nodes.servers.map(({ settings }) => settings.outputLimits.pubsub.hardBytes);
+  const set = async (bytes: number) => {
+    const client = await serverOf(1).connect();
+    open.push(client);
+    const words = ['CONFIG', 'SET', 'client-output-buffer-limit', `pubsub ${bytes} 0 0`];
+    return plainReply(await client.command(...words));
+  };
+
+  it('applies at every node', async () => {
+    expect([await set(1e9), limits()]).toEqual(['OK', [1e9, 1e9, 1e9]]);
+  });
+
+  it('names a running node that has missed it, and the comparison finds that node', async () => {
+    await set(1e9);
+    nodes.ofEarlierRelease.add('3');
+    expect(await set(2e9)).toEqual(error(/^INDETERMINATE .*node 3/));
+    nodes.ofEarlierRelease.clear();
+    expect((await compareSettings(serverOf(2).redis.context)).differing).toEqual([
+      { parameter: 'client-output-buffer-limit', groups: [[1, 2], [3]] },
+    ]);
+  });
+});
+
+it.each([
+  ['loglevel warning', /reads log.level only when it starts/],
+  ['hz 100', /no effect in Kiwi/],
+  ['repl-timeout 5', /no effect in Kiwi/],
+])('CONFIG SET %s says why it fails', async (words, reason) => {
+  expect(await (await connect(1)).run(`CONFIG SET ${words}`)).toEqual(error(reason));
 });

@@ -76,6 +76,8 @@ export function memoryFields(context: ServerContext): SectionFields {
       kiwi_keyspace_bytes_max: capacityField(capacity.totalBytes),
       kiwi_keyspace_heap_bytes: Math.round(keyspace.heapBytes),
       kiwi_keyspace_heap_bytes_max: capacityField(capacity.heapBytes),
+      kiwi_tokens: keyspace.tokens.count,
+      kiwi_tokens_bytes: Math.round(keyspace.tokens.memoryBytes),
       kiwi_client_state_bytes: memory.clientStateBytes,
       kiwi_heap_limit: heapLimit,
     },

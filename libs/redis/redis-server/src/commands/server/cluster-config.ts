@@ -1,6 +1,5 @@
 /** The part of CONFIG that goes through the log; see `ClusterParameters`. */
 import { CommandError, notEveryMember } from '@kiwi/commands';
-import { withTimeout } from '@kiwi/kernel';
 import { revision } from '@kiwi/keyspace';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { clusterParameterOf } from '../../parameters/redis-parameters.ts';
@@ -10,9 +9,6 @@ import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { administrative } from '../definitions.ts';
 
-/** An operator must be able to look at a node that has lost its cluster. */
-const catchUpMsMax = 1_000;
-
 /** The cluster-wide changes in a call of CONFIG SET. */
 export function clusterChangesIn(args: readonly string[]): ParameterChange[] {
   return args.flatMap((arg, at) => {
@@ -21,33 +17,29 @@ export function clusterChangesIn(args: readonly string[]): ParameterChange[] {
   });
 }
 
-/**
- * Resolves with an error line or null. It logs nothing before the node has joined a cluster, or
- * while a member runs an earlier release.
- */
+/** Resolves with an error line or null. It logs nothing before the node has joined a cluster. */
 export async function logChanges(
-  { parameters: { log }, access, node, persistence, shards }: ServerContext,
+  context: ServerContext,
   changes: readonly ParameterChange[],
 ): Promise<string | null> {
+  const { access, node, persistence, shards } = context;
+  const { log, configured } = context.parameters;
   if (shards === null && persistence.loading !== null) {
     return 'LOADING Redis is loading the dataset in memory';
   }
   if (shards === null && !node.isMember && !log.isEnabled) return null;
   // A node that lags must not take its cluster for one that is still being upgraded.
-  const failure = log.isEnabled ? null : await access.catchUp.run();
+  let failure = log.isEnabled ? null : await access.catchUp.run();
+  // The edits are older than this change, so they must not come after it.
+  if (configured.hasEdits) failure ??= await adoptEdits(context);
   return failure ?? (log.isEnabled ? log.change(changes) : null);
 }
 
-/** Whether another node may have confirmed a change that this one can fetch. */
-export function mayLag({ coordinator, node, persistence, shards }: ServerContext): boolean {
-  if (shards !== null) return true;
-  if (!node.isMember || persistence.loading !== null || coordinator.isStranded) return false;
-  return node.members.length > 1 || node.appliedIndex < node.lastIndex;
-}
-
-export async function catchUpBriefly({ access, clock }: ServerContext): Promise<null> {
-  await withTimeout(clock, catchUpMsMax, access.catchUp.run()).catch(() => null);
-  return null;
+/** See `ConfiguredValues`. Resolves with an error line or null. */
+export async function adoptEdits(context: ServerContext): Promise<string | null> {
+  const { parameters, access, node, persistence, shards } = context;
+  if (shards === null && (persistence.loading !== null || !node.isMember)) return null;
+  return parameters.adoptEdits(() => access.catchUp.run());
 }
 
 /** Runs `finish` as the rest of a command, unless `outcome` resolves with an error line. */

@@ -1,27 +1,26 @@
+import { declaredSettings, findOtherDirective } from '@kiwi/cluster-config';
 import { globMatch } from '@kiwi/commands';
-import { messageOf } from '@kiwi/kernel';
-import { empty, repeated, rpc, text } from '@kiwi/rpc';
+import { empty, KnownAbsence, OlderRelease, repeated, rpc, text } from '@kiwi/rpc';
 import type { ProcessName } from '@kiwi/rpc';
 import { parameterBytesMax, parametersFrame } from '@kiwi/state-machine';
 import { clusterParameterOf, secretParameters } from '../../parameters/redis-parameters.ts';
+import { catchUpBriefly, mayLag } from '../../session/lagging.ts';
 import { replyLate } from '../../session/late-replies.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { parameterRules } from '../../settings.ts';
-import type { ConfigChange } from '../../settings.ts';
 import { checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
 import {
-  catchUpBriefly,
   clusterChangesIn,
   finishAfter,
   logChanges,
-  mayLag,
   settingsChanged,
   unset,
 } from './cluster-config.ts';
 import { immutableInRedis, parametersOf } from './config-parameters.ts';
+import { rewrite } from './config-rewrite.ts';
 
 const perParameter = 'O(N) for N parameters.';
 
@@ -95,16 +94,29 @@ function validClusterChanges(context: ServerContext, args: readonly string[]) {
   return typeof parseChanges(args, context) === 'string' ? [] : clusterChangesIn(args);
 }
 
-/** Whether a call of CONFIG SET changes `requirepass`. */
-function setsPassword(args: readonly string[]): boolean {
-  return namesOf(args).some((name) => name.toLowerCase() === 'requirepass');
+/**
+ * These are not logged, but a client must meet them at every node. A password must stay out of the
+ * log and the backup, and a limit must be changeable without a quorum.
+ */
+const sharedParameters: ReadonlySet<string> = new Set([
+  ...['requirepass', 'maxclients', 'maxmemory-clients', 'client-output-buffer-limit'],
+  ...['client-query-buffer-limit', 'proto-max-bulk-len', 'tracking-table-max-keys'],
+]);
+
+/** The names and values of those in a call of CONFIG SET. */
+function sharedChangesIn(args: readonly string[]): string[] {
+  return namesOf(args).flatMap((given, i) => {
+    const name = given.toLowerCase();
+    return sharedParameters.has(name) ? [name, args[2 * i + 3] ?? ''] : [];
+  });
 }
 
 export function setHere(session: Session, args: readonly string[]): void {
   const { context, reply } = session;
   // With shards, the router sends the whole command to every process.
+  const shared = sharedChangesIn(args);
   const isShared =
-    setsPassword(args) && context.shards === null && othersInScope(session).length > 0;
+    shared.length > 0 && context.shards === null && othersInScope(session).length > 0;
   if (isShared) {
     const hasLogged =
       context.parameters.log.isEnabled && validClusterChanges(context, args).length > 0;
@@ -116,14 +128,12 @@ export function setHere(session: Session, args: readonly string[]): void {
   const refusal = setParameters(context, args);
   if (refusal !== null) return reply.error(refusal);
   logChange(session, args);
-  if (isShared) sharePassword(session);
+  if (isShared) share(session, ['CONFIG', 'SET', ...shared]);
   else reply.ok();
 }
 
-/** A password must stay out of the log and the backup, and yet leave no node open. */
-function sharePassword(session: Session): void {
-  const { context, reply } = session;
-  const args = ['CONFIG', 'SET', 'requirepass', context.settings.requirepass];
+function share(session: Session, args: readonly string[]): void {
+  const { reply } = session;
   const spread = spreadParameters(session, args, othersInScope(session));
   replyLate(
     session,
@@ -144,9 +154,15 @@ export async function spreadParameters(
 ): Promise<string | null> {
   const { processes } = context.sessions;
   const { missing, gap } = await processes.gather(repeatSet, args.with(0, address), to);
+  const shared = namesOf(['', '', ...sharedChangesIn(args)]);
   // A silent machine may still serve clients, and would admit them without the new password.
-  if (gap !== null && setsPassword(args))
+  if (gap !== null && shared.includes('requirepass'))
     return `INDETERMINATE ${gap}. The others have the new password`;
+  // One that is down forgets a limit anyway, as at any restart.
+  const isDown = (error: unknown) =>
+    error instanceof KnownAbsence && !(error instanceof OlderRelease);
+  if (shared.length > 0 && !missing.every(({ error }) => isDown(error)))
+    return `INDETERMINATE ${gap}. The others have the new limit`;
   const local = missing.find(({ process }) => process.machine === processes.self.machine)?.process;
   if (local === undefined) return null;
   return `INDETERMINATE The process of shard ${local.shard} did not confirm the change; repeat it`;
@@ -182,6 +198,15 @@ export function setParameters(context: ServerContext, args: readonly string[]): 
 const ofLargeCalls =
   /^commandlog-(?:(?:request|reply)-larger-than|large-(?:request|reply)-max-len)$/;
 
+/** The end of the error for a name that CONFIG SET lacks. */
+function whyNotSet(name: string): string {
+  if (ofLargeCalls.test(name)) return ': Kiwi logs only slow commands, not large ones';
+  const setting = declaredSettings.find(({ redisName }) => redisName === name);
+  if (setting !== undefined) return `: Kiwi reads ${setting.path} only when it starts`;
+  const { instead } = findOtherDirective(name) ?? {};
+  return instead === undefined ? '' : `: it has no effect in Kiwi${instead && `. ${instead}`}`;
+}
+
 /** Returns all changes or an error line, because nothing may be set unless everything is valid. */
 function parseChanges(args: readonly string[], context: ServerContext): object | string {
   if (args.length % 2 !== 0) return "ERR wrong number of arguments for 'config|set' command";
@@ -192,9 +217,7 @@ function parseChanges(args: readonly string[], context: ServerContext): object |
     const name = (args[i] as string).toLowerCase();
     const parameter = parameters.find((one) => one.name === name);
     if (parameter === undefined) {
-      const reason = ofLargeCalls.test(name)
-        ? ': Kiwi logs only slow commands, not large ones'
-        : '';
+      const reason = whyNotSet(name);
       return `ERR Unknown option or number of arguments for CONFIG SET - '${args[i]}'${reason}`;
     }
     const failed = `ERR CONFIG SET failed (possibly related to argument '${args[i]}')`;
@@ -231,45 +254,6 @@ function logChange({ context, address }: Setter, args: readonly string[]): void 
   }
 }
 
-const rewrite: ServerCommand = {
-  ...administrative,
-  name: 'config|rewrite',
-  arity: 2,
-  since: '2.8.0',
-  summary:
-    'Writes the parameters changed by CONFIG SET to the configuration file and keeps its comments.',
-  tips: ['request_policy:all_nodes', 'response_policy:all_succeeded'],
-  barrier: true,
-  run(session) {
-    const { context, reply } = session;
-    const { settings, configFile, setParameters, logger } = context;
-    if (settings.configFile === '' || configFile === null) {
-      return reply.error('ERR The server is running without a config file');
-    }
-    const names = [...setParameters];
-    session.replyLater(
-      configFile.rewrite(names.map((name) => changeOf(context, name))).then(
-        () => (to) => {
-          for (const name of names) setParameters.delete(name);
-          logger.info('config_rewritten', { file: settings.configFile, parameters: names });
-          to.ok();
-        },
-        (error: unknown) => (to) => {
-          const reason = messageOf(error).replaceAll(/\s*[\r\n]+\s*/g, ' ');
-          to.error(`ERR Rewriting config file: ${reason}`);
-        },
-      ),
-    );
-  },
-};
-
-function changeOf(context: ServerContext, name: string): ConfigChange {
-  const parameter = parametersOf(context).find((one) => one.name === name);
-  // The engine's strings hold bytes; the file contains text.
-  const value = Buffer.from(parameter?.get(context) ?? '', 'latin1').toString('utf8');
-  return { name, value };
-}
-
 export function resetStatistics(context: ServerContext): void {
   const { statistics, commands, keyspace, coordinator } = context;
   statistics.reset();
@@ -298,7 +282,7 @@ const help = helpCommand(
   {
     'GET <pattern> [<pattern> ...]': 'Return the parameters that match.',
     RESETSTAT: 'Set the counters of INFO to zero.',
-    REWRITE: 'Write the changed parameters to the configuration file.',
+    REWRITE: 'Write the changed parameters to the configuration file of each node.',
     'SET <name> <value> [<name> <value> ...]':
       'Set parameters of the cluster or of this node. If one is invalid, none is set.',
     'UNSET <name> [<name> ...]': 'Let each node use its configuration for cluster-wide parameters.',

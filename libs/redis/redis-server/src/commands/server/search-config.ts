@@ -1,8 +1,9 @@
 import { CommandError } from '@kiwi/commands';
+import { catchUpBriefly, mayLag } from '../../session/lagging.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
-import { catchUpBriefly, finishAfter, mayLag, spreadLogged } from './cluster-config.ts';
+import { finishAfter, spreadLogged } from './cluster-config.ts';
 import { parametersOf } from './config-parameters.ts';
 import { logParameters, setHere } from './config.ts';
 

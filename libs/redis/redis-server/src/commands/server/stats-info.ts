@@ -53,6 +53,7 @@ export function statsFields(context: ServerContext): SectionFields {
       slowlog_commands_count: totals.count,
       slowlog_commands_time_ms_max: totals.maxMs.toFixed(2),
       slowlog_commands_time_ms_sum: totals.sumMs.toFixed(2),
+      kiwi_pubsub_gap_disconnections: statistics.subscribersDisconnected,
       kiwi_batches: coordinator.statistics.batches,
       kiwi_batched_operations: coordinator.statistics.batchedOperations,
     },

@@ -193,3 +193,48 @@ it('is refused by a log that has not enabled it yet', async () => {
   server.redis.context.keyspace.revision = revision.fifth;
   expect(await run('ONCE t INCR k')).toBe(notEveryMember);
 });
+
+describe('the form with EVAL', () => {
+  it('shares its tokens with the plain form', async () => {
+    expect(await run('EVAL ONCE 1 k t INCRBY k 30')).toBe(30);
+    expect(await run('ONCE t INCRBY k 30')).toBe(30);
+    expect(await run('eval once 1 k t EX 5 incrby k 30')).toBe(30);
+  });
+
+  it('uses the keys as a library has prefixed them, and leaves values alone', async () => {
+    expect(await run('EVAL ONCE 2 app:a app:b t MSET a b b a')).toBe('OK');
+    expect(await run('MGET app:a app:b a b')).toEqual(['b', 'a', null, null]);
+    expect(await run(`EVAL ONCE 1 app:n u EVAL ${increment} 1 n`, 'GET app:n')).toBe('1');
+    expect(await run('EVAL ONCE 2 app:z app:y v ZUNIONSTORE z 1 y')).toBe(0);
+  });
+
+  it('covers a transaction', async () => {
+    expect(await run('MULTI', 'EVAL ONCE 1 k t', 'INCR k', 'EXEC')).toEqual(['OK', 1]);
+    expect(await transaction('INCR k')).toEqual(['OK', 1]);
+  });
+
+  it.each([
+    ['0 t INCR k', /needs numkeys/],
+    ['1 k', /needs numkeys/],
+    ['x k t INCR k', /needs numkeys/],
+    ['1 other t INCR k', /must be those of its command/],
+    ['1 k t RENAME k l', /must be those of its command/],
+    ['1 k t GET k', /only reads/],
+    ['1 k t NOSUCH k', /unknown command/],
+    ['1 k t INCR', /wrong number/],
+    ['1 k t', /first command in MULTI/],
+  ])('refuses %s', async (rest, error) => {
+    expect(await run(`EVAL ONCE ${rest}`)).toMatch(error);
+    expect(await run('DBSIZE')).toBe(0);
+  });
+});
+
+it('a node that is full of tokens says so', async () => {
+  await run(...Array.from({ length: 2_000 }, (_, i) => `ONCE token${i} INCR k`));
+  expect(await run('INFO memory')).toMatch(/kiwi_tokens:2000\r\nkiwi_tokens_bytes:\d{5}/);
+  await run('CONFIG SET maxmemory 1');
+  await until(() => server.redis.context.coordinator.memory.isFull);
+  expect(await run('SET a b')).toMatch(/^OOM .* 2000 tokens of ONCE/);
+  await run('CONFIG SET maxmemory 0');
+  await until(async () => (await run('SET a b')) === 'OK');
+});

@@ -13,6 +13,7 @@
 import { globMatch } from '@kiwi/commands';
 import { peerMessage } from '@kiwi/coordinator';
 import type { SubscriberCounts } from '@kiwi/state-machine';
+import type { Arrivals } from '../arrivals.ts';
 import type { Broadcast } from '../broadcast.ts';
 import type { Member } from '../member.ts';
 import { subscriptionKinds } from '../subscriptions.ts';
@@ -33,7 +34,8 @@ const strandingTicks = 3;
 export interface CensusHost {
   readonly member: Member;
   readonly own: ByKind<Subscriptions<unknown>>;
-  readonly broadcast: Pick<Broadcast, 'sentPosition' | 'heard'>;
+  readonly broadcast: Pick<Broadcast, 'sentPosition'>;
+  readonly arrivals: Pick<Arrivals, 'heard'>;
   readonly atEndOfTurn: (task: () => void) => void;
 }
 
@@ -135,7 +137,7 @@ export class Census {
     if (!this.#host.member.peers.ids.includes(from)) return;
     const update = decodeUpdate(payload);
     const { incarnation, number, position, counts } = update;
-    this.#host.broadcast.heard(from, incarnation, position);
+    this.#host.arrivals.heard(from, incarnation, position);
     const isApplied = this.#others.apply(from, update);
     const answer = () => this.#answer(from, { incarnation, number, isApplied });
     // The receipt for a probe also confirms the update before it, so it waits too.

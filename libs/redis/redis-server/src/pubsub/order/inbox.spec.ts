@@ -12,6 +12,7 @@ describe('the inbox of a subscriber', () => {
     inbox = new Inbox({
       release: (message) => void released.push(message),
       ask: (route, position) => canAsk && asked.push(`${route}:${position}`) > 0,
+      missed: () => void released.push('(missed)'),
     });
   });
 
@@ -47,25 +48,14 @@ describe('the inbox of a subscriber', () => {
     canAsk = false;
     receive('second', '0:7', '0.1.1:1');
     receive('first', '0.1.1:1');
-    expect(released).toEqual(['second']);
-  });
-
-  it('drops what a new member repeats, and asks it again', () => {
-    receive('first', '0:7');
-    receive('third', '1.1.1:1', '0:8');
-    inbox.memberChanged(0);
-    receive('first', '0:7');
-    receive('second', '0:8');
-    inbox.reached('0', 8);
-    expect(released).toEqual(['first', 'second', 'third']);
-    expect(asked).toEqual(['0:8', '0:8']);
+    expect(released).toEqual(['second', '(missed)']);
   });
 
   it('drops the late message of a command whose outcome was unknown', () => {
     receive('second', '0.2.1:1', '!a:1', '!a:2');
     receive('first', '0.1.1:5', '', '!a:1');
     receive('of another connection', '0.1.1:6', '', '!b:1');
-    expect(released).toEqual(['second', 'of another connection']);
+    expect(released).toEqual(['second', '(missed)', 'of another connection']);
   });
 
   it('gives up waiting before it holds too much', () => {
@@ -74,6 +64,6 @@ describe('the inbox of a subscriber', () => {
     expect(released).toHaveLength(0);
     receive(large, '0.1.1:2', '0:7');
     receive('logged', '0:7');
-    expect(released.map(({ length }) => length)).toEqual([large.length, large.length]);
+    expect(released.map((one) => one === large || one)).toEqual([true, true, '(missed)']);
   });
 });

@@ -3,9 +3,8 @@ import { decodePositions, isLogRoute, routesMax, shardOfRoute } from './stamp.ts
 import type { Stamp } from './stamp.ts';
 
 /**
- * The inbox of a subscriber keeps the order of each publishing connection, and lets no message
- * through twice. It is in the process of the subscriber's connection, so it outlives every member
- * that delivers to it.
+ * The inbox of a subscriber keeps the order of each publishing connection. It is in the process of
+ * the subscriber's connection.
  *
  * Steps:
  *
@@ -16,7 +15,8 @@ import type { Stamp } from './stamp.ts';
  * 3. To raise that floor, the inbox asks the member that delivers the route. It answers once it has
  *    delivered that far, or has given up.
  *
- * Order never depends on time: whoever gives up only raises a floor, so the late message is lost.
+ * Order never depends on time: whoever gives up only raises a floor. If the late message still
+ * comes, the subscriber has missed it.
  * Messages cannot wait in a circle, because each waits only for those that were published earlier.
  */
 
@@ -30,6 +30,8 @@ export interface InboxOwner {
   release(message: string, hasWaited: boolean): void;
   /** Asks for a call of `reached`, which may come at once. Returns false if none will come. */
   ask(route: string, position: number): boolean;
+  /** A message has come after its turn, and is dropped. */
+  missed(): void;
 }
 
 interface Held {
@@ -40,8 +42,6 @@ interface Held {
 
 interface Route {
   floor: number;
-  /** The position of the last message. Further ones may have the same, so the floor is below it. */
-  last: number;
   isAsked: boolean;
   held: Queue<Held> | null;
 }
@@ -61,9 +61,8 @@ export class Inbox {
 
   receive(stamp: Stamp, message: string): void {
     const route = this.#routeOf(stamp.route);
-    if (stamp.position <= route.floor) return;
+    if (stamp.position <= route.floor) return this.#owner.missed();
     route.floor = stamp.position - 1;
-    route.last = stamp.position;
     if (stamp.after === '' && this.#queues.size === 0) return this.#pass(stamp, message, false);
     route.held ??= new Queue();
     route.held.push({ stamp, after: decodePositions(stamp.after), message });
@@ -77,16 +76,6 @@ export class Inbox {
     const route = this.#routeOf(name);
     route.floor = Math.max(route.floor, position);
     route.isAsked = false;
-    this.#release();
-  }
-
-  /** Another member delivers the routes of this shard from now on. It may be behind the old one. */
-  memberChanged(shard: number): void {
-    for (const [name, route] of this.#routes) {
-      if (shardOfRoute(name) !== shard) continue;
-      route.floor = Math.max(route.floor, route.last);
-      route.isAsked = false;
-    }
     this.#release();
   }
 
@@ -126,7 +115,8 @@ export class Inbox {
   }
 
   #pass({ label }: Stamp, message: string, hasWaited: boolean): void {
-    if (!this.#hasLabels || !this.#isGivenUp(label)) this.#owner.release(message, hasWaited);
+    if (this.#hasLabels && this.#isGivenUp(label)) this.#owner.missed();
+    else this.#owner.release(message, hasWaited);
   }
 
   #isGivenUp(label: string): boolean {
@@ -138,7 +128,7 @@ export class Inbox {
     let route = this.#routes.get(name);
     if (route === undefined) {
       if (this.#routes.size >= routesMax) this.#forgetOldest();
-      this.#routes.set(name, (route = { floor: 0, last: 0, isAsked: false, held: null }));
+      this.#routes.set(name, (route = { floor: 0, isAsked: false, held: null }));
     }
     return route;
   }

@@ -40,8 +40,8 @@ export const reshardedReaderMutants: readonly Mutant[] = [
     mistake: 'A subscriber gets no guest in a new shard.',
     scenario: readers.listenersOfChangingShards,
     file: 'libs/redis/redis-shards/src/listeners.ts',
-    find: 'if (shard < count) this.#pending',
-    replace: 'if (false) this.#pending',
+    find: 'this.#pending.add({ session, channels, shard, call: null });',
+    replace: '',
   },
   {
     name: 'listener-confuses-generations',

@@ -3,19 +3,34 @@ import type { Command } from '../../clients/call.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { checkCalmDelivery } from '../../workloads/listening/calm-delivery.ts';
-import { all, clientAt, delay, expectReply, stallDisks } from '../cast.ts';
+import {
+  all,
+  catchUpBySnapshot,
+  clientAt,
+  delay,
+  expectReply,
+  isolate,
+  neighbourOf,
+  reset,
+  shortLog,
+  stallDisks,
+} from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 const plain = (text: string): Command => ['PUBLISH', 'news', text];
 const script = (text: string): Command => ['EVAL', `redis.call('PUBLISH', 'news', '${text}')`, '0'];
+
+const closed = '(closed)';
 
 /** Subscribes at a process. The result checks what has arrived, when nothing more is to come. */
 async function subscribe(stage: Stage, process: SimulatedProcess) {
   const texts: unknown[] = [];
   const client = await clientAt(stage, process, { onPush: (items) => texts.push(items.at(-1)) });
   await client.demand(['SUBSCRIBE', 'news']);
+  const connection = await client.connect();
   return async (...expected: string[]): Promise<void> => {
     await stage.scheduler.sleep(3_000);
+    if (!connection.isOpen) texts.push(closed);
     assert.deepEqual(
       texts,
       expected,
@@ -79,7 +94,7 @@ export const givenUpMessage: Scenario = {
     await publisher.demand(script('second'));
     await stage.scheduler.sleep(8_000);
     heal();
-    await expectTexts('second');
+    await expectTexts('second', closed);
   },
 };
 
@@ -93,6 +108,44 @@ export const messageInDoubt: Scenario = {
     stallDisks(stage, 2_500);
     assert.equal((await publisher.send(script('second'))).outcome.kind, 'unknown');
     await publisher.demand(plain('third'));
-    await expectTexts('first', 'third');
+    await expectTexts('first', 'third', closed);
+  },
+};
+
+/** Messages that a broken link has dropped arrive late, even the last one. */
+export const droppedMessages: Scenario = {
+  async story(stage, { leader, follower }) {
+    const expectTexts = await subscribe(stage, follower);
+    const publisher = await clientAt(stage, leader);
+    const heal = isolate(stage, follower);
+    await publisher.demand(plain('first'));
+    await stage.scheduler.sleep(2_000);
+    reset(stage, follower, all);
+    await publisher.demand(plain('second'));
+    heal();
+    await expectTexts('first', 'second');
+  },
+};
+
+/** A full sync skips the messages in the log, so the subscriber loses its connection. */
+export const skippedMessages: Scenario = {
+  settings: shortLog,
+  async story(stage, cast) {
+    const expectTexts = await subscribe(stage, cast.follower);
+    const publisher = await clientAt(stage, cast.leader);
+    const heal = isolate(stage, cast.follower);
+    await publisher.demand(script('lost'));
+    await catchUpBySnapshot(stage, cast, heal);
+    await expectTexts(closed);
+  },
+};
+
+/** So does one whose messages from another shard stop with that shard's process. */
+export const lostGuest: Scenario = {
+  shards: 2,
+  async story(stage, { follower }) {
+    const expectTexts = await subscribe(stage, follower);
+    neighbourOf(follower).loop.end();
+    await expectTexts(closed);
   },
 };

@@ -70,3 +70,31 @@ export const parameterAtLaggingMember: Scenario = {
     await expectReply(far, 'CONFIG SET slowlog-max-len 7', 'OK');
   },
 };
+
+/** An edited flag beats an older CONFIG SET once, although it equals the default. */
+export const editedParameter: Scenario = {
+  async story(stage, { leader, follower, third }) {
+    const policy = 'maxmemory-policy';
+    const set = async (value: string) =>
+      expectReply(
+        await clientAt(stage, stage.cluster.processes[0] as SimulatedProcess),
+        `CONFIG SET ${policy} ${value}`,
+        'OK',
+      );
+    const restart = async ({ machine }: SimulatedProcess, flag: string | null, inForce: string) => {
+      await machine.stop();
+      if (flag !== null) machine.settings[policy] = flag;
+      machine.start();
+      await untilServing(stage);
+      await stage.scheduler.sleep(2_500);
+      await expectEverywhere(stage, policy, inForce);
+    };
+    await set('allkeys-lru');
+    await restart(third, null, 'allkeys-lru');
+    await restart(third, 'noeviction', 'noeviction');
+    await set('allkeys-lfu');
+    await restart(follower, 'noeviction', 'allkeys-lfu');
+    await restart(third, null, 'allkeys-lfu');
+    await restart(leader, 'volatile-ttl', 'volatile-ttl');
+  },
+};

@@ -13,7 +13,7 @@ const manual = { 'cluster-finalize-upgrades': 'manual' };
 
 let endFounding = (): void => undefined;
 
-/** The simulator runs one release. Its founders leave a log as that of 1.2 if they record nothing. */
+/** The simulator runs one release. Founders that record nothing leave a log like that of 1.2. */
 function foundAsPreviousRelease(): void {
   endFounding();
   const { prototype } = Bootstrap;

@@ -54,13 +54,13 @@ export async function checkCalmDelivery(stage: Stage): Promise<void> {
   await Promise.all(askers.map((asker) => publishAll(stage, publishing, asker)));
   await stage.scheduler.sleep(deliveryMs);
   stopWatching();
-  // With a tiny log, even a healthy member may need a checkpoint, and misses the entries in it.
-  const check = hasSkippedEntries ? checkMessages : checkExactlyOnce;
-  for (const [, texts] of subscribers) check(publishing.calls, texts);
-  for (const call of publishing.calls.values()) {
-    if (hasSkippedEntries && call.outcome.kind !== 'reply') continue;
-    expectCount(call, subscribers.length);
+  // With a tiny log, even a healthy member may need a checkpoint, and disconnects its subscribers.
+  for (const [{ connection }, texts] of subscribers) {
+    const isExcused = hasSkippedEntries && connection?.isOpen !== true;
+    (isExcused ? checkMessages : checkExactlyOnce)(publishing.calls, texts);
   }
+  if (hasSkippedEntries) return clients.forEach((client) => client.close());
+  for (const call of publishing.calls.values()) expectCount(call, subscribers.length);
 
   for (const [i, [subscriber]] of subscribers.entries()) {
     await subscriber.demand(['UNSUBSCRIBE', channel]);

@@ -13,6 +13,7 @@ import { Violation } from '../../violation.ts';
 import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 import { checkCalmDelivery } from './calm-delivery.ts';
+import { LastingSubscribers } from './lasting-subscribers.ts';
 
 const script = "return redis.call('PUBLISH', ARGV[1], ARGV[2])";
 
@@ -41,6 +42,8 @@ export const allForms = Object.keys(forms) as readonly Form[];
 export class Publishing {
   readonly channel: string;
   readonly calls = new Map<string, Call>();
+  /** The texts of plain PUBLISH, which are not logged. */
+  readonly unlogged = new Set<string>();
   readonly #random: SeededRandom;
   #texts = 0;
 
@@ -57,6 +60,9 @@ export class Publishing {
     const key = `${this.channel}:${this.#random.integer(1, 9)}`;
     const texts = chosen.map(() => `m${++this.#texts}`);
     const groups = chosen.map((form, i) => forms[form](this.channel, texts[i] as string, key));
+    for (const [i, form] of chosen.entries()) {
+      if (form === 'plain' || form === 'afterWrite') this.unlogged.add(texts[i] as string);
+    }
     const calls = await client.pipeline(groups.flat());
     for (const [i, group] of groups.entries()) {
       this.calls.set(texts[i] as string, calls.splice(0, group.length).at(-1) as Call);
@@ -69,9 +75,9 @@ const deliveryMs = 200;
 const calmingMs = 10_000;
 
 /**
- * Publishers and subscribers. A message may be lost in a fault. But it arrives at most once, and in
- * the order of the connection that has published it. After the faults, none is lost, and every
- * client counts every subscriber.
+ * Publishers and subscribers. A message arrives at most once, and in the order of the connection
+ * that has published it. A subscriber that keeps its connection gets all of them. After the faults,
+ * every client counts every subscriber.
  */
 export const messages: Workload = {
   name: 'messages',
@@ -80,6 +86,7 @@ export const messages: Workload = {
     const group = new ClientGroup(stage, 'messages');
     const publishing = new Publishing(stage, `channel-${random.integer(1, 99)}`);
     const heard = new Map<Connection, string[]>();
+    const lasting = new LastingSubscribers(stage, publishing);
     const publishers = new WeakSet<Connection>();
 
     const publishIn =
@@ -109,6 +116,7 @@ export const messages: Workload = {
       for (const texts of heard.values()) checkMessages(publishing.calls, texts);
       await untilServing(stage);
       await stage.scheduler.sleep(calmingMs);
+      await lasting.check();
       await checkCalmDelivery(stage);
     };
     return running(stage, group, { probe: (client, key) => probe(stage, client, key), check });

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';
-import { describeReply, violationBy } from '../../clients/call.ts';
+import { ErrorReply } from '@kiwi/resp-protocol/testing';
+import { describeReply, replyOf, violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
@@ -78,7 +79,7 @@ class KeyOwner {
       // Such a write may still take effect at any time.
       if (call.outcome.kind === 'unknown') return this.#takeFreshKeys();
       const due = step.run(this.#values);
-      if (isDeepStrictEqual(call.outcome.value, due)) continue;
+      if (isDeepStrictEqual(call.outcome.value, due) || lacksOnlyRead(call, due)) continue;
       const text = `the last of these must get ${describeReply(due)}`;
       throw violationBy('order of a connection', text, ...this.#calls);
     }
@@ -130,4 +131,11 @@ class KeyOwner {
       ),
     ]);
   }
+}
+
+/** A node whose disk fails gives the read of a transaction an error, and still runs its write. */
+function lacksOnlyRead(call: Call, due: unknown): boolean {
+  const [written, read] = [replyOf(call)].flat() as unknown[];
+  const isUnreadable = read instanceof ErrorReply && read.line.startsWith('IOERR');
+  return call.command[0] === 'EXEC' && isUnreadable && written === [due].flat()[0];
 }

@@ -1,0 +1,108 @@
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterAll, expect, it } from '@jest/globals';
+import { ask, KiwiCluster, runProgram, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
+import { needs } from '@kiwi/test-needs';
+import { Cluster } from 'ioredis';
+import { createCluster } from 'redis';
+import { pathOf, pythonOf } from '../harness/programs.ts';
+import { layoutOf, operate } from './machines.ts';
+
+const programs = fileURLToPath(new URL('../../reshard-programs/', import.meta.url));
+const total = 10_000;
+/** The slot of this tag goes from shard 1 to shard 0. */
+const tag = '{a}';
+let cluster: KiwiCluster;
+
+afterAll(() => cluster?.destroy());
+
+/** Repeats each pipeline of 100 pushes, with the same tokens, until none of them has an error. */
+async function pushAll(send: (numbers: string[]) => Promise<unknown>): Promise<void> {
+  for (let first = 0; first < total; await sleep(100)) {
+    const numbers = Array.from({ length: 100 }, (_, i) => String(first + i));
+    first += await send(numbers).then(
+      () => numbers.length,
+      () => 0,
+    );
+  }
+}
+
+async function withIoredis(ports: readonly number[]): Promise<void> {
+  const nodes = ports.map((port) => ({ host: '127.0.0.1', port }));
+  const client = new Cluster(nodes, { keyPrefix: 'app:' }).on('error', () => undefined);
+  const key = `${tag}ioredis`;
+  await pushAll(async (numbers) => {
+    const pipeline = client.pipeline();
+    for (const number of numbers) pipeline.eval('ONCE', 1, key, `i${number}`, 'RPUSH', key, number);
+    for (const [error] of (await pipeline.exec()) ?? []) if (error) throw error;
+  });
+  for (let attempt = 0; attempt < 2; attempt++)
+    await client.multi().eval('ONCE', 1, key, 'i').rpush(key, total).exec();
+  client.disconnect();
+}
+
+async function withNodeRedis(ports: readonly number[]): Promise<void> {
+  const rootNodes = ports.map((port) => ({ url: `redis://127.0.0.1:${port}` }));
+  const client = createCluster({ rootNodes, keyPrefix: 'app:' }).on('error', () => undefined);
+  await client.connect();
+  const key = `${tag}node-redis`;
+  const once = (...words: string[]) => ({ keys: [key], arguments: words });
+  await pushAll((numbers) => {
+    const pipeline = client.multi();
+    for (const number of numbers) pipeline.eval('ONCE', once(`n${number}`, 'RPUSH', key, number));
+    return pipeline.execAsPipeline();
+  });
+  for (let attempt = 0; attempt < 2; attempt++)
+    await client.multi().eval('ONCE', once('n')).rPush(key, String(total)).exec();
+  client.destroy();
+}
+
+async function run(program: string, args: readonly string[], cwd = programs): Promise<void> {
+  const options = { cwd, timeoutMs: 300_000, env: { CGO_ENABLED: '0' } };
+  const { code, output } = await runProgram(program, args, options);
+  if (code !== 0) throw new Error(output);
+}
+
+needs(it, 'go', 'rq')(
+  'pipelines of four cluster clients keep their order through a killed leader and a resharding',
+  async () => {
+    cluster = await KiwiCluster.start(3, ['--shards=2', secretFlag]);
+    const go = join(cluster.directory, 'once');
+    await run(pathOf('go'), ['build', '-o', go, './once']);
+    const ports = cluster.nodes.map(({ port }) => port);
+    const lists = ['ioredis', 'node-redis', 'redis-py', 'go-redis'].map(
+      (name) => `app:${tag}${name}`,
+    );
+    const pushing = Promise.all([
+      withIoredis(ports),
+      withNodeRedis(ports),
+      run(pythonOf('rq'), ['once.py', lists[2] as string, ...ports.map(String)]),
+      run(go, [lists[3] as string, ...ports.map(String)]),
+    ]);
+    const lengths = () => Promise.all(lists.map((list) => ask(cluster.node(0), 'LLEN', list)));
+    const reach = (length: number) =>
+      waitUntil(
+        `each list has ${length}`,
+        async () => (await lengths()).every((one) => Number(one) >= length),
+        120_000,
+      );
+    await reach(500);
+    const leader = cluster.node(((await layoutOf(cluster.node(0))).shards[1]?.leader ?? 1) - 1);
+    await leader.kill();
+    await leader.start();
+    await reach(1_000);
+    await operate(cluster.node(0), 'reshard', '1', '--force');
+    await pushing;
+    const expected = Array.from({ length: total + 1 }, (_, i) => String(i));
+    for (const list of lists) {
+      const found = (await ask(cluster.node(0), 'LRANGE', list, '0', '-1')) as string[];
+      const at = expected.findIndex((number, i) => found[i] !== number);
+      expect([list, found.length, at < 0 ? [] : found.slice(at, at + 9)]).toEqual([
+        list,
+        total + 1,
+        [],
+      ]);
+    }
+  },
+  400_000,
+);

@@ -24,7 +24,6 @@ function start(settings: Partial<MemorySettings> = {}) {
       leader: () => '1',
       otherVoters: () => world.voters.filter((id) => id !== node),
       isFollowing: () => false,
-      sharesRoom: () => true,
       send(report) {
         for (const [id, other] of guards) if (id !== node) other.received(node, report);
         return true;

@@ -204,13 +204,14 @@ export class MemoryGuard {
     const isComplaint = pressure !== 'none' || fullDisk !== null;
     const { ceiling, commandBytes: freeBytes } = ledger;
     const isOnDisk = ledger.data.disk !== null;
-    const room = this.#host.sharesRoom() ? { ceiling, freeBytes, isOnDisk } : undefined;
+    const room = { ceiling, freeBytes, isOnDisk };
     const ageMs = this.#host.now() - this.#sentMs;
     const isDue =
       pressure !== this.#sent.pressure ||
       fullDisk !== this.#sent.fullDisk ||
       (isComplaint && ageMs >= repeatMs.complaint) ||
-      (room && (ageMs >= repeatMs.room || !isNear(freeBytes, this.#sent.room?.freeBytes ?? 0)));
+      ageMs >= repeatMs.room ||
+      !isNear(freeBytes, this.#sent.room?.freeBytes ?? 0);
     if (!isDue) return;
     // The leader must not evict keys for a member whose memory does not depend on them.
     const own = isOnDisk ? unlimitedCapacity : ledger.dataCapacity;

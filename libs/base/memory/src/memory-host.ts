@@ -10,8 +10,6 @@ export interface MemoryHost {
   readonly otherVoters: () => readonly string[];
   /** Whether the cluster follows a Redis. Like any replica, it then ignores `maxmemory`. */
   readonly isFollowing: () => boolean;
-  /** Whether all members can read a report with a room. */
-  readonly sharesRoom: () => boolean;
   /** Sends a report to the members that it concerns. Returns false if the leader cannot get it. */
   readonly send: (report: Uint8Array) => boolean;
   readonly canTrimFeeds: () => boolean;

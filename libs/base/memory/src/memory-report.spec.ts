@@ -20,7 +20,7 @@ it.each<[string, MemoryReport]>([
   [`02${one}${two}`, full],
   [`02${infinite}${infinite}37`, { ...calm, fullDisk: '7' }],
   [`80${one}${two}${two}${one}00`, { ...calm, room }],
-])('reads and writes %s as release 1.1 does', (hex, report) => {
+])('reads and writes %s as release 1.2 does', (hex, report) => {
   expect(encodeReport(report).toString('hex')).toBe(hex);
   expect(decodeReport(Buffer.from(hex, 'hex'))).toEqual(report);
 });

@@ -14,7 +14,7 @@ export interface MemoryReport {
   readonly fullDisk: string | null;
   /** A full member that is not the leader tells how much data it can hold. */
   readonly capacity: MemoryCapacity | null;
-  /** What commands may take on the sender. It is told from the fifth revision on. */
+  /** What commands may take on the sender. */
   readonly room: { ceiling: MemoryCapacity; freeBytes: number; isOnDisk: boolean } | undefined;
 }
 
@@ -25,7 +25,6 @@ const roomLength = 33;
 const textOffset = 17;
 
 export function encodeReport({ pressure, cause, fullDisk, capacity, room }: MemoryReport): Buffer {
-  // Release 1.1 refuses writes for a full disk only if the pressure says so. It ignores a cause.
   const mark = pressures.indexOf(fullDisk === null ? pressure : 'full');
   const text = Buffer.from(fullDisk ?? cause);
   const isShort = capacity === null && text.length === 0;

@@ -4,7 +4,7 @@ import * as v from 'valibot';
 export type Schema<T> = v.GenericSchema<T>;
 export type ValueOf<S> = S extends Schema<infer T> ? T : never;
 
-function wholeNumber(max: number): Schema<number> {
+export function wholeNumber(max: number): Schema<number> {
   const wanted = `a whole number from 0 to ${max}`;
   return v.pipe(
     v.number(wanted),

@@ -93,7 +93,6 @@ export {
   areaCount,
   areaName,
   digestVersionAt,
-  isDigestCursor,
   isSameCursor,
   startOf,
   digestStep,

@@ -34,6 +34,8 @@ afterEach(async () => {
 class Pair {
   /** The commands of the cases that had an effect on the server. */
   readonly calls: string[][] = [];
+  /** The errors of the server, which explain why a case did not run. */
+  readonly refusals = new Set<unknown>();
   readonly values = new Map([['""', '']]);
   readonly #source: RespClient;
   readonly #copy: RespClient;
@@ -89,7 +91,9 @@ class Pair {
     const replies = await this.#source.pipeline(
       calls.map((call) => call.map((word) => this.values.get(word) ?? word)),
     );
-    return replies.some(({ type }) => type === 'error') ? null : calls;
+    const refusal = replies.find(({ type }) => type === 'error');
+    if (refusal !== undefined) this.refusals.add(JSON.stringify(refusal));
+    return refusal === undefined ? calls : null;
   }
 
   async #isHalted(): Promise<boolean> {
@@ -188,7 +192,8 @@ for (const [server, counts] of [
       const expectedOf = (line: string) => (haltingWrites.includes(line) ? 'fault' : 'equal');
       expect(ran.filter(([line, outcome]) => outcome !== expectedOf(line))).toEqual([]);
       const covered = new Set([...pair.calls, ...node.calls].flatMap(coverageOf));
-      expect((await writesOf(pair)).filter((write) => !covered.has(write))).toEqual([]);
+      const missing = (await writesOf(pair)).filter((write) => !covered.has(write));
+      expect(missing.length === 0 ? [] : [...missing, ...node.refusals]).toEqual([]);
       const countOf = (wanted: string) => ran.filter(([, outcome]) => outcome === wanted).length;
       expect({ equal: countOf('equal'), fault: countOf('fault') }).toEqual(counts);
     }, 120_000);

@@ -41,7 +41,9 @@ async function follow(
   const ask = async (line: string) => plainReply(await client.command(...line.split(' ')));
   await ask(`CONFIG SET kiwi-skip-unsupported ${skips}`);
   await ask(`REPLICAOF 127.0.0.1 ${redis.port}`);
-  const end = new RegExp(`master_repl_offset:${100 + stream.length}\\r|data_missing`);
+  const end = new RegExp(
+    `master_repl_offset:${100 + stream.length}\\r|data_missing|link_fault:it creates`,
+  );
   await until(async () => end.test(String(await ask('INFO replication'))));
   return Object.assign(ask, { catalog: server.redis.context.coordinator.stateMachine.catalog });
 }
@@ -78,6 +80,14 @@ it.each([
   const kiwi = await follow([], ['JSON.SET d $ {"a":{}}', line]);
   expect(await kiwi('INFO replication')).toMatch(/fault:its JSON.*json-auto-create-deep-paths/);
   expect(await kiwi('REPLICAOF NO ONE')).not.toBe('OK');
+});
+
+it('does not follow a Redis that says that it creates paths', async () => {
+  const parameter = 'json-auto-create-deep-paths';
+  const replies = { [`CONFIG GET ${parameter}`]: encodeCommand([parameter, 'yes']).toString() };
+  const kiwi = await follow([], ['JSON.SET d $ {}'], 'no', replies);
+  expect(await kiwi('INFO replication')).toMatch(/link_status:down.*set json-auto-create-deep/s);
+  expect(await kiwi('EXISTS d')).toBe(0);
 });
 
 it.each([

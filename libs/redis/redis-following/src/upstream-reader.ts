@@ -6,6 +6,7 @@ import type { Dial, Endpoint } from '@kiwi/redis-client';
 import type { ServerSettings, Shards } from '@kiwi/redis-server';
 import { mergedStreamId } from '@kiwi/redis-shards';
 import type { Coordinator } from '@kiwi/coordinator';
+import type { Reply } from '@kiwi/resp-protocol';
 import { resyncFrame, syncedFrame } from '@kiwi/state-machine';
 import type { EncodedFrame, StoredFollowing, StreamPosition } from '@kiwi/state-machine';
 import { CommandStream } from './command-stream.ts';
@@ -173,6 +174,8 @@ export class UpstreamReader {
 
 /** The release of Valkey whose RDB files Kiwi reads. */
 const valkeyVersion = '9.0.0';
+const deepPathsParameter = 'json-auto-create-deep-paths';
+const isYes = (reply: Reply) => reply.type === 'bulk' && reply.value === 'yes';
 
 /** How a Redis continues. `isFull`: all its data follow first. */
 export interface Continuation {
@@ -188,6 +191,10 @@ async function startReplication(
   position: StreamPosition | null,
 ): Promise<Continuation> {
   await logInAsReplica(connection, settings);
+  // A write to a wildcard path would not show what it has created there.
+  const deepPaths = await connection.call('CONFIG', 'GET', deepPathsParameter);
+  if (deepPaths.type === 'array' && deepPaths.items.some(isYes))
+    throw new Error(`it creates JSON paths that Kiwi cannot see: set ${deepPathsParameter} no`);
   // Older releases do not know all of these, and can do without.
   await connection.ask('REPLCONF', 'listening-port', String(settings.port));
   await connection.ask('REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', 'all-shards');

@@ -70,3 +70,12 @@ it('a flag that overrides the rewritten file is no edit', () => {
   start(1, 'timeout 9', '--timeout=5');
   expect(logged()).toBe('9');
 });
+
+it('refuses to start with a record that it cannot read, because that may hide an edit', () => {
+  const settings = configuredSettings(parseConfig({ env: {}, argv: [], parameterRules }));
+  const read = () => {
+    throw Object.assign(new Error('i/o error'), { code: 'EIO' });
+  };
+  const record = { read, write: () => undefined };
+  expect(() => new ConfiguredValues(settings, record, silentLogger)).toThrow('i/o error');
+});

@@ -1,6 +1,7 @@
 import type { Logger } from '@kiwi/kernel';
 import { fits, message, repeated, text } from '@kiwi/rpc';
 import type { ParameterChange } from '@kiwi/state-machine';
+import { readRecord } from './access/configured-users.ts';
 import type { UserFile } from './access/configured-users.ts';
 import type { ServerSettings } from './settings.ts';
 import { clusterParameterOf } from './parameters/redis-parameters.ts';
@@ -83,10 +84,11 @@ export class ConfiguredValues {
     this.#write(recorded);
   }
 
-  /** Without a readable record, nothing is known to be edited. */
+  /** Without a valid record, nothing is known to be edited. An I/O error must not hide an edit. */
   #read(): Map<string, string> | null {
+    const record = readRecord(this.#record);
     try {
-      const list: unknown = JSON.parse(this.#record?.read() ?? '');
+      const list: unknown = JSON.parse(record ?? '');
       return fits(recordSchema, list)
         ? new Map(list.map(({ name, value }) => [name, value]))
         : null;

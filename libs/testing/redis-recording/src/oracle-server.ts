@@ -61,8 +61,9 @@ export class OracleServer {
         if (output.includes('Address already in use') && ports < portsMax) continue;
         throw new Error(`redis-server does not start:\n${output}`, { cause });
       }
-      await server.#waitUntilLoaded();
-      return server;
+      if (await server.#waitUntilLoaded()) return server;
+      await server.stop();
+      if (ports === portsMax) throw new Error(`another server answers at port ${port}`);
     }
   }
 
@@ -86,11 +87,17 @@ export class OracleServer {
     await rm(this.#folder, { recursive: true, force: true });
   }
 
-  /** A server accepts connections while it still reads its file. */
-  async #waitUntilLoaded(): Promise<void> {
+  /**
+   * A server accepts connections while it still reads its file. Returns false if the one that
+   * answers is another, which has taken the port first.
+   */
+  async #waitUntilLoaded(): Promise<boolean> {
     const client = this.#clients.at(-1) as RespClient;
-    const info = async () => String(plainReply(await client.command('INFO', 'persistence')));
+    const info = async () => String(plainReply(await client.command('INFO')));
     while (/^loading:1/m.test(await info())) await pause(attemptPauseMs);
+    const [, pid] = /^process_id:(\d+)/m.exec(await info()) ?? [];
+    // A server with a password does not tell.
+    return pid === undefined || Number(pid) === this.#process.pid;
   }
 
   async #waitUntilUp(): Promise<void> {

@@ -1,6 +1,5 @@
 import type { Users } from '@kiwi/access-control';
 import {
-  allDatabasesMax,
   databaseCount,
   heldKeys,
   nextFilledSlot,
@@ -19,7 +18,6 @@ import { Passes } from './passes.ts';
 /**
  * Members compare only steps of one version. Use a new one with every change to what a step over
  * existing data covers, or to how it is computed, unless a revision switches it.
- * Release 0.3 knows version 1.
  */
 export function digestVersionAt({ type, pass }: DigestCursor): number {
   return workFrom(type, pass) === workPerStep ? 1 : 2;
@@ -60,23 +58,6 @@ export function isSameCursor(a: DigestCursor, b: DigestCursor): boolean {
 
 function textOf({ area, db, place, done, type, page, pass }: DigestCursor): string {
   return [area, db, place, done, type, pass, ...page].join();
-}
-
-/** Whether something that a peer has sent is a cursor. */
-export function isDigestCursor(value: unknown): value is DigestCursor {
-  const { area, db, place, done, type, page, pass } = (value ?? {}) as Record<string, unknown>;
-  return (
-    isBelow(area, areaCount + 1) &&
-    isBelow(db, allDatabasesMax) &&
-    [place, done, pass].every((one) => isBelow(one, 2 ** 32)) &&
-    typeof type === 'string' &&
-    Array.isArray(page) &&
-    page.every((one) => typeof one === 'string' && /^\d{1,20}$/.test(one))
-  );
-}
-
-function isBelow(value: unknown, end: number): boolean {
-  return typeof value === 'number' && Number.isInteger(value) && value >= 0 && value < end;
 }
 
 /** A step ends with the page that takes its work beyond this many elements. */

@@ -1,5 +1,7 @@
 import { clusterHealth, examine, settingsFindings } from '@kiwi/admin-api/health';
 import type { Finding, SettingsReport } from '@kiwi/admin-api/health';
+import { messageOf } from '@kiwi/kernel';
+import { RefusalError } from '../cli-error.ts';
 import { viewCluster } from '../cluster-view.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Print } from '../output.ts';
@@ -16,10 +18,9 @@ import { viewShards } from '../shards/shard-views.ts';
 /** Says what is wrong with a cluster. Returns the exit code: 0 when nothing is. */
 export async function runDoctor(target: Target, print: Print): Promise<number> {
   const sharded = await findShards(target);
-  // A refusal has its own finding, and Kiwi 1.2 lacks the route.
   const settings = new AdminClient(target, 5_000)
     .get<SettingsReport>('/cluster/settings')
-    .then(settingsFindings, () => []);
+    .then(settingsFindings, failedComparison);
   const ofMembers =
     sharded === null
       ? examine(clusterHealth(await viewCluster(target), Date.now()))
@@ -29,6 +30,14 @@ export async function runDoctor(target: Target, print: Print): Promise<number> {
     findings.length === 0 ? 'Nothing is wrong.' : findings.map(describe).join('\n\n'),
   );
   return findings.length === 0 ? 0 : 1;
+}
+
+function failedComparison(error: unknown): Finding[] {
+  // Missing permissions have their own finding, and Kiwi 1.2 lacks the route.
+  if (error instanceof RefusalError && [401, 403, 404].includes(error.status)) return [];
+  const what = "The nodes' settings could not be compared.";
+  const advice = 'Run kiwi doctor again, or with the address of another node.';
+  return [{ code: 'settings_unknown', severity: 'warning', what, why: messageOf(error), advice }];
 }
 
 async function reportOf(cluster: ShardedCluster): Promise<ShardsReport> {

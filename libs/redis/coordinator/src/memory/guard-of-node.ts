@@ -19,7 +19,6 @@ export function guardOfNode(host: GuardedNode) {
   const { keyspace, random, clock, consensus, stateMachine, peers } = host;
   const now = () => clock.now();
   const choice = new EvictionChoice(keyspace, now, random);
-  const sharesRoom = () => consensus.leader !== null && stateMachine.features.has('fifthRevision');
   let tracked = accessKindOf('noeviction');
   const memory: MemoryGuard = new MemoryGuard({
     node: consensus.node,
@@ -28,17 +27,14 @@ export function guardOfNode(host: GuardedNode) {
     leader: () => consensus.leader,
     otherVoters: () => consensus.otherVoters,
     isFollowing: () => stateMachine.followed.isFollowing,
-    sharesRoom,
     send(report) {
-      const { leader, isLeader, node } = consensus;
+      const { leader, isLeader, node, raft } = consensus;
+      if (leader === null) return false;
       // Any member may lead next, and must then know the room of those that are down.
-      if (isLeader || sharesRoom()) {
-        const { raft } = consensus;
-        for (const { id } of isLeader ? raft.status.peers : raft.membership.members) {
-          if (id !== node && id !== leader) peers.send(id, peerMessage.memory.kind, report);
-        }
+      for (const { id } of isLeader ? raft.status.peers : raft.membership.members) {
+        if (id !== node && id !== leader) peers.send(id, peerMessage.memory.kind, report);
       }
-      return isLeader || (leader !== null && peers.send(leader, peerMessage.memory.kind, report));
+      return isLeader || peers.send(leader, peerMessage.memory.kind, report);
     },
     canTrimFeeds: () => keyspace.feeds.list.length > 0 && keyspace.revision >= revision.fifth,
     setFeedRoom: (bytes) => roomLogging.setFeedRoom(bytes),

@@ -1,5 +1,9 @@
-import { areaCount, digestVersionAt, isDigestCursor } from '@kiwi/state-machine';
+import { allDatabasesMax } from '@kiwi/keyspace';
+import { fits, integer, message, orNull, repeated, text, wholeNumber } from '@kiwi/rpc';
+import type { Schema } from '@kiwi/rpc';
+import { areaCount, digestVersionAt } from '@kiwi/state-machine';
 import type { DigestCursor, DigestStep } from '@kiwi/state-machine';
+import * as v from 'valibot';
 import { json } from './codecs.ts';
 import type { Codec } from './codecs.ts';
 
@@ -17,37 +21,30 @@ export interface DigestAnswer extends DigestQuestion {
   readonly step: DigestStep | null;
 }
 
-/** A message of another version counts as malformed. */
-export const digestQuestion: Codec<DigestQuestion> = {
-  encode: (message) => json.encode({ version: digestVersionAt(message.from), ...message }),
-  decode: (payload) => questionOf(fieldsOf(payload)),
-};
-
-export const digestAnswer: Codec<DigestAnswer> = {
-  encode: digestQuestion.encode,
-  decode(payload) {
-    const fields = fieldsOf(payload);
-    const question = questionOf(fields);
-    const { step } = fields;
-    return question !== null && (step === null || isStep(step)) ? { ...question, step } : null;
+const uint32 = wholeNumber(2 ** 32 - 1);
+const cursor = message<DigestCursor>({
+  ...{ area: wholeNumber(areaCount), db: wholeNumber(allDatabasesMax - 1), place: uint32 },
+  ...{
+    done: uint32,
+    type: text,
+    page: repeated(v.pipe(text, v.regex(/^\d{1,20}$/))),
+    pass: uint32,
   },
-};
+});
+const digests = repeated(v.tuple([wholeNumber(areaCount - 1), text]));
+const step = orNull(message<DigestStep>({ digests, next: cursor }));
+const question = { id: text, index: integer, from: cursor };
 
-function fieldsOf(payload: Uint8Array): Record<string, unknown> {
-  return (json.decode(payload) ?? {}) as Record<string, unknown>;
-}
+export const digestQuestion = codecOf(message<DigestQuestion>(question));
+export const digestAnswer = codecOf(message<DigestAnswer>({ ...question, step }));
 
-function questionOf({ version, id, index, from }: Record<string, unknown>): DigestQuestion | null {
-  if (typeof id !== 'string' || typeof index !== 'number') return null;
-  return isDigestCursor(from) && version === digestVersionAt(from) ? { id, index, from } : null;
-}
-
-function isStep(value: unknown): value is DigestStep {
-  const { digests, next } = (value ?? {}) as Record<string, unknown>;
-  return isDigestCursor(next) && Array.isArray(digests) && digests.every(isDigest);
-}
-
-function isDigest(value: unknown): boolean {
-  const [area, digest] = Array.isArray(value) ? (value as unknown[]) : [];
-  return typeof area === 'number' && area >= 0 && area < areaCount && typeof digest === 'string';
+/** A message of another version counts as malformed. */
+function codecOf<Message extends DigestQuestion>(schema: Schema<Message>): Codec<Message> {
+  return {
+    encode: (value) => json.encode({ version: digestVersionAt(value.from), ...value }),
+    decode(payload) {
+      const { version, ...value } = (json.decode(payload) ?? {}) as { version?: number };
+      return fits(schema, value) && version === digestVersionAt(value.from) ? value : null;
+    },
+  };
 }

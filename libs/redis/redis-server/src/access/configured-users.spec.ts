@@ -189,6 +189,7 @@ describe('A server', () => {
     ['SET', 'Put'],
     ['CONFIG', 'settings'],
     ['MIGRATE', ''],
+    ['ONCE', ''],
   ] as const;
 
   it('knows renamed commands by their new names only', () =>
@@ -198,6 +199,7 @@ describe('A server', () => {
       for (const call of ['flushall', 'SET a 2', 'CONFIG GET port']) {
         expect(await ask(...call.split(' '))).toEqual(error('ERR unknown command'));
       }
+      expect(await ask(...'EVAL ONCE 1 n t INCR n'.split(' '))).toEqual(error('is disabled'));
       expect(await ask('EVAL', "redis.call('flushall')", '0')).toEqual(error('no permissions'));
       await ask('MULTI');
       await ask('EVAL', "redis.call('set', 'a', '2')", '0');

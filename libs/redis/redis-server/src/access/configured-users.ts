@@ -156,7 +156,8 @@ function digestOf(users: UsersView): string {
   return createHash('sha256').update(formatUserFile(users.all), 'latin1').digest('hex');
 }
 
-function readRecord(record: UserFile | null): string | null {
+/** Null if the node has written no record yet. */
+export function readRecord(record: UserFile | null): string | null {
   try {
     return record?.read().trim() ?? null;
   } catch (error) {

@@ -36,6 +36,11 @@ export class RenamedCommands {
     }
   }
 
+  /** Whether a command has no name any more. */
+  isDisabled(name: string): boolean {
+    return this.#realNames.get(name) === null && ![...this.#realNames.values()].includes(name);
+  }
+
   /** A call with the real name of its command, or the error line for a name that is gone. */
   resolve(args: string[]): string[] | string {
     const real = this.#realNames.get((args[0] as string).toLowerCase());

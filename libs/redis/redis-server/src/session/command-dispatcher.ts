@@ -12,6 +12,7 @@ import type { Session } from './session.ts';
 const misplacedOnce = new CommandError(
   'ERR ONCE stands either before a command outside MULTI, or alone as the first command in MULTI',
 );
+const disabledOnce = new CommandError('ERR ONCE is disabled by rename-command');
 
 /**
  * Takes each command of a connection through four steps. It resolves the name, has the command
@@ -43,6 +44,7 @@ export class CommandDispatcher {
     const { resolver, transactions, parser, context } = session;
     const named = form.isOnce ? form : (context.commands.find('once') as RegisteredCommand);
     try {
+      if (context.access.renamed?.isDisabled('once') === true) throw disabledOnce;
       const args = form.isOnce ? given : plainFormOf(given, (call) => this.infoOf(call));
       if (args.length < 2) throw new CommandError(wrongArity(named.info));
       const once = parseOnce(args);

@@ -128,8 +128,8 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
       await stage.scheduler.sleep(10_000);
       const heal = isolate(stage, process);
       await stage.scheduler.sleep(8_000);
-      // A forwarder gives up a command that writes as soon as it has lost the member.
-      const readers = waits.filter((wait) => /^(XREAD|SUBSCRIBE) /.test(wait));
+      // A forwarder that has lost its member gives up writes, and subscribers would miss messages.
+      const readers = waits.filter((wait) => wait.startsWith('XREAD '));
       expect(open()).toEqual(layout === withForwarder ? readers : waits);
       await expectReply(producer, `LPUSH ${jobs} job`, 1);
       await stage.scheduler.sleep(layout === withForwarder ? 14_000 : 6_000);

@@ -1,4 +1,5 @@
 import * as forwarding from '../../scenarios/stories/forwarding.ts';
+import * as members from '../../scenarios/stories/members.ts';
 import type { Mutant } from '../mutant.ts';
 
 const channel = 'libs/redis/redis-shards/src/forwarding/shard-channel.ts';
@@ -42,6 +43,14 @@ export const forwardingMutants: readonly Mutant[] = [
     file: fences,
     find: "else if (operation.kind === 'write' && this.covers(operation.client)) {",
     replace: 'else if (false) {',
+  },
+  {
+    name: 'own-shard-not-fenced',
+    mistake: 'A process that has got its shard lets a lost write follow the next one.',
+    scenario: members.shardArrivesBehindWrite,
+    file: router,
+    find: 'if (this.channels.mustFenceOwnShard)',
+    replace: 'if (false)',
   },
   {
     name: 'ticket-runs-twice',

@@ -91,6 +91,14 @@ export const messageMutants: readonly Mutant[] = [
     replace: 'true',
   },
   {
+    name: 'guest-not-asked',
+    mistake: 'A subscriber gives up a message of another shard without asking for it.',
+    scenario: messages.slowMessageOfOtherShard,
+    file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
+    find: 'if (channel?.isAccepted !== true) return false;',
+    replace: 'return false;',
+  },
+  {
     name: 'script-passes-due-publish',
     mistake: 'A script does not wait for the plain PUBLISH before it in a pipeline.',
     scenario: messages.plainMessageInPipeline,

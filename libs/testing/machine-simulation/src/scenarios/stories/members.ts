@@ -105,30 +105,72 @@ export const shardReturns: Scenario = {
   },
 };
 
+/** Adds a machine, and returns its first process that is a learner. */
+async function addLearner(stage: Stage): Promise<SimulatedProcess> {
+  const machine = await new Operator(stage).add();
+  const isLearner = ({ server }: SimulatedProcess) =>
+    server?.components.raft.membership.members.some(
+      ({ id, role }) => id === String(machine.id) && role === 'learner',
+    );
+  const admin = new AdminClient(stage);
+  // A further step of the rebalance would make it a voter.
+  while (!machine.processes.some(isLearner)) {
+    await admin.rebalance(machine.address);
+    await stage.scheduler.sleep(1_000);
+  }
+  return machine.processes.find(isLearner) as SimulatedProcess;
+}
+
+/** A write that another member still holds does not follow one that runs in the client's process. */
+export const shardArrivesBehindWrite: Scenario = {
+  shards: 2,
+  settings: { 'server-request-timeout-ms': 1_000 },
+  async story(stage) {
+    const learner = await addLearner(stage);
+    const key = keyOf(learner.shard === 0 ? 0 : 1);
+    const client = await clientAt(stage, learner);
+    await expectReply(client, `SET ${key} first`, 'OK');
+    // A leader accepts the write, but appends it only in the end.
+    let held: (() => unknown)[] | null = [];
+    for (const raft of stage.cluster.processes.flatMap(
+      (one) => one.server?.components.raft ?? [],
+    )) {
+      const offer = raft.offer.bind(raft);
+      raft.offer = (entries) => {
+        if (held === null || !Buffer.concat(entries).includes('held')) return offer(entries);
+        held.push(() => offer(entries));
+        return 'accepted';
+      };
+    }
+    assert.equal((await client.send(['SET', key, 'held'])).outcome.kind, 'unknown');
+    const admin = new AdminClient(stage);
+    while (learner.server?.components.redis.context.shards?.isServing !== true) {
+      await admin.rebalance(learner.machine.address);
+      await stage.scheduler.sleep(1_000);
+    }
+    await expectReply(client, `SET ${key} last`, 'OK');
+    for (const append of held) append();
+    held = null;
+    await stage.scheduler.sleep(5_000);
+    await expectReply(client, `GET ${key}`, 'last');
+  },
+};
+
 /** A subscriber counts once while its process is still a learner. */
 export const subscriberAtLearner: Scenario = {
   shards: 2,
   async story(stage) {
-    const operator = new Operator(stage);
-    const machine = await operator.add();
-    const isLearner = ({ server }: SimulatedProcess) =>
-      server?.components.raft.membership.members.some(
-        ({ id, role }) => id === String(machine.id) && role === 'learner',
-      );
-    const admin = new AdminClient(stage);
-    // A further step of the rebalance would make it a voter.
-    while (!machine.processes.some(isLearner)) {
-      await admin.rebalance(machine.address);
-      await stage.scheduler.sleep(1_000);
-    }
-    const learner = machine.processes.find(isLearner) as SimulatedProcess;
+    const learner = await addLearner(stage);
     const leader = stage.cluster.leaderOf(learner.shard ?? 0) as SimulatedProcess;
     // Each shard counts the channels of its own slots.
     const channel = keyOf(learner.shard === 0 ? 0 : 1);
     await (await clientAt(stage, learner)).demand(['SUBSCRIBE', channel]);
     await stage.scheduler.sleep(500);
     await expectReply(await clientAt(stage, leader), `PUBSUB NUMSUB ${channel}`, [channel, 1]);
-    assert.ok(isLearner(learner), 'the learner has become a voter too soon');
+    assert.ok(
+      learner.server?.components.redis.context.shards?.isServing === false,
+      'the learner has become a voter too soon',
+    );
   },
 };
 

@@ -10,6 +10,7 @@ import {
   delay,
   expectReply,
   isolate,
+  keyOf,
   neighbourOf,
   reset,
   shortLog,
@@ -65,6 +66,19 @@ export const slowPlainMessage: Scenario = {
     delay(stage, follower, third, 300);
     await publisher.demand(plain('first'));
     await publisher.demand(script('second'));
+    await expectTexts('first', 'second');
+  },
+};
+
+/** So it does for a subscriber that gets both from the process of another shard. */
+export const slowMessageOfOtherShard: Scenario = {
+  shards: 2,
+  async story(stage, { follower, third }) {
+    const expectTexts = await subscribe(stage, neighbourOf(third));
+    const publisher = await clientAt(stage, follower);
+    delay(stage, follower, third, 300);
+    await publisher.demand(plain('first'));
+    await publisher.demand(['EVAL', script('second')[1] as string, '1', keyOf(0)]);
     await expectTexts('first', 'second');
   },
 };

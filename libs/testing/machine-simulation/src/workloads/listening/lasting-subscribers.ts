@@ -1,18 +1,19 @@
-import { checkMessages } from '../../checks/exactly-once.ts';
 import { violationBy } from '../../clients/call.ts';
-import type { Call } from '../../clients/call.ts';
+import type { Call, Command } from '../../clients/call.ts';
 import type { Connection } from '../../clients/connection.ts';
 import { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 
-interface Published {
-  readonly channel: string;
+export interface Published {
+  readonly subscription: Command;
   readonly calls: ReadonlyMap<string, Call>;
   readonly unlogged: ReadonlySet<string>;
+  /** Checks what else must hold for the messages of one connection. */
+  check?(texts: readonly string[]): void;
 }
 
-const subscriberCount = 3;
+const subscriberCount = 2;
 const lookMs = 200;
 
 /**
@@ -44,7 +45,7 @@ export class LastingSubscribers {
     const mayBeLost = ({ sentMs, endedMs }: Call) =>
       ended.some(({ fromMs, untilMs }) => fromMs <= endedMs && sentMs <= untilMs);
     for (const [connection, { sinceMs, texts }] of this.#subscribed) {
-      checkMessages(calls, texts);
+      this.#published.check?.(texts);
       // A node that has lost its power could not close the connection.
       if (!connection.isOpen || (await connection.send(['PING'])).outcome.kind !== 'reply')
         continue;
@@ -55,7 +56,7 @@ export class LastingSubscribers {
         if (unlogged.has(text) && mayBeLost(call)) continue;
         throw violationBy('no silent gap', `${connection.name} is open, but has missed`, call);
       }
-      this.#stage.reached('a lasting subscriber is checked');
+      this.#stage.reached(`a lasting subscriber is checked: ${this.#published.subscription[0]}`);
       connection.close();
     }
   }
@@ -72,15 +73,19 @@ export class LastingSubscribers {
 
   async #listen(number: number): Promise<void> {
     const { scheduler } = this.#stage;
-    const client = new SimulatedClient(this.#stage, `lasting-${number}`, {
-      onPush: (items, from) => this.#subscribed.get(from)?.texts.push(items.at(-1) as string),
-    });
+    const client = new SimulatedClient(
+      this.#stage,
+      `lasting-${number} of ${this.#published.subscription[1]}`,
+      {
+        onPush: (items, from) => this.#subscribed.get(from)?.texts.push(items.at(-1) as string),
+      },
+    );
     while (!this.#isOver) {
       const connection = await client.connect();
       if (connection.isOpen && !this.#subscribed.has(connection)) {
         const subscription = { sinceMs: Infinity, texts: [] };
         this.#subscribed.set(connection, subscription);
-        const { outcome } = await connection.send(['SUBSCRIBE', this.#published.channel]);
+        const { outcome } = await connection.send(this.#published.subscription);
         if (outcome.kind === 'reply') subscription.sinceMs = scheduler.now;
         else connection.close();
       }

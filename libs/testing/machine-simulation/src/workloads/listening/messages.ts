@@ -14,6 +14,7 @@ import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 import { checkCalmDelivery } from './calm-delivery.ts';
 import { LastingSubscribers } from './lasting-subscribers.ts';
+import type { Published } from './lasting-subscribers.ts';
 
 const script = "return redis.call('PUBLISH', ARGV[1], ARGV[2])";
 
@@ -70,6 +71,31 @@ export class Publishing {
   }
 }
 
+/** A shard channel and a keyspace notification, each with the command that sends a text. */
+const otherKinds = [
+  {
+    subscription: ['SSUBSCRIBE', 'shard-channel'],
+    command: (text: string): Command => ['SPUBLISH', 'shard-channel', text],
+    isLogged: false,
+  },
+  {
+    subscription: ['SUBSCRIBE', '__keyevent@0__:setrange'],
+    command: (text: string): Command => ['SETRANGE', text, '0', 'x'],
+    isLogged: true,
+  },
+];
+
+function publishOneByOne(group: ClientGroup, kind: (typeof otherKinds)[number]): Published {
+  const [calls, unlogged] = [new Map<string, Call>(), new Set<string>()];
+  let count = 0;
+  group.add(async (client) => {
+    const text = `notified-${++count}`;
+    if (!kind.isLogged) unlogged.add(text);
+    calls.set(text, await client.send(kind.command(text)));
+  });
+  return { subscription: kind.subscription, calls, unlogged };
+}
+
 const deliveryMs = 200;
 /** By then the members have found each other again, and dead ones no longer count. */
 const calmingMs = 10_000;
@@ -81,12 +107,20 @@ const calmingMs = 10_000;
  */
 export const messages: Workload = {
   name: 'messages',
+  settings: { 'notify-keyspace-events': 'E$' },
   start(stage) {
     const { random } = stage;
     const group = new ClientGroup(stage, 'messages');
     const publishing = new Publishing(stage, `channel-${random.integer(1, 99)}`);
     const heard = new Map<Connection, string[]>();
-    const lasting = new LastingSubscribers(stage, publishing);
+    const { calls, unlogged, channel } = publishing;
+    const lasting = [
+      {
+        ...{ subscription: ['SUBSCRIBE', channel], calls, unlogged },
+        check: (texts: readonly string[]) => checkMessages(calls, texts),
+      },
+      ...otherKinds.map((kind) => publishOneByOne(group, kind)),
+    ].map((published) => new LastingSubscribers(stage, published));
     const publishers = new WeakSet<Connection>();
 
     const publishIn =
@@ -116,7 +150,7 @@ export const messages: Workload = {
       for (const texts of heard.values()) checkMessages(publishing.calls, texts);
       await untilServing(stage);
       await stage.scheduler.sleep(calmingMs);
-      await lasting.check();
+      await Promise.all(lasting.map((subscribers) => subscribers.check()));
       await checkCalmDelivery(stage);
     };
     return running(stage, group, { probe: (client, key) => probe(stage, client, key), check });

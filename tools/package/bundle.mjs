@@ -12,6 +12,7 @@ export const otherProjects = Object.keys(rootManifest.dependencies);
 export const threads = {
   'watchdog-thread': join(server, 'watchdog/watchdog-thread.js'),
   'compaction-thread': join(server, 'compaction/compaction-thread.js'),
+  'io-thread': join(root, 'libs/node/listener/dist/io-threads/io-thread.js'),
   'sign-thread': join(root, 'libs/raft/raft-transport/dist/busy/sign-thread.js'),
 };
 

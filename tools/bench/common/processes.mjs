@@ -20,6 +20,11 @@ export function processorSecondsOf(pids) {
   return sum([...pids, ...descendantsOf(pids)].map(ownAndEndedSeconds));
 }
 
+/** @param {number} pid */
+export function mainThreadSeconds(pid) {
+  return Number(read(pid, `task/${pid}/schedstat`).split(' ')[0]) / 1e9;
+}
+
 function ownAndEndedSeconds(pid) {
   const [user = 0, system = 0, ...ofEndedChildren] = statOf(pid).slice(11, 15).map(Number);
   // The ticks are coarse. The times of the threads are exact, but lack the threads that have ended.

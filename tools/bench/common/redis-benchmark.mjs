@@ -4,11 +4,14 @@ import { spawn } from 'node:child_process';
  * Runs redis-benchmark once, with one of its tests by name or with a command given as a list of
  * arguments, in which it replaces `__rand_int__`. Resolves with the figures that a `Recorder`
  * has. Rejects when a request failed, because figures of failed requests are meaningless.
+ *
+ * @param {string[]} [flags] further options
  */
-export async function runBenchmark({ port, command, depth, requests, clients, valueBytes, keys }) {
+export async function runBenchmark(load, flags = []) {
+  const { port, command, depth, requests, clients, valueBytes, keys } = load;
   const output = await outputOf('redis-benchmark', [
     ...['-h', '127.0.0.1', '-p', port, '-n', requests, '-c', clients],
-    ...['-P', depth, '-d', valueBytes, '-r', keys],
+    ...['-P', depth, '-d', valueBytes, '-r', keys, ...flags],
     ...(Array.isArray(command) ? command : ['-t', command]),
   ]);
   return { count: requests, ...parseFigures(output) };

@@ -33,6 +33,7 @@ import { searchLoads } from './search-loads.mjs';
  * @property {number} [warming] the time of its warm-up, divided by that of its turns
  * @property {string} [needs] a command that not every server has
  * @property {number} [roundTripMs] between three nodes; without it, the load runs on one
+ * @property {number} [shards] of one machine; without it, there is one
  * @property {boolean} [atFollower]
  */
 
@@ -180,6 +181,7 @@ export const loads = {
   // Its records outlast a flush, so it is the last load on one node.
   'once-set': { ...on(strings, (key, n) => ['ONCE', `order-${n}`, ...set(key)]), needs: 'ONCE' },
   // Kiwi takes a round trip that grows for load, so the writes get the shortest one last.
+  'forwarded-set': { ...on(fewStrings, set), shards: 2 },
   'three-set-4ms': { ...on(fewStrings, set), roundTripMs: 4 },
   'three-follower-get-60ms': { ...on(fewStrings, get, crowd), roundTripMs: 60, atFollower: true },
   'three-set-no-pipeline-4ms': { ...on(fewStrings, set, crowd), roundTripMs: 4 },

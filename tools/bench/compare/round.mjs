@@ -1,7 +1,7 @@
 // @ts-check
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '@kiwi/test-cluster';
+import { freePorts, shardCountOf } from '@kiwi/test-cluster';
 import { Deployment } from '../common/deployment.mjs';
 import { request } from '../common/request.mjs';
 import { Server } from '../common/server.mjs';
@@ -29,9 +29,11 @@ import { measureLoad } from './measure-load.mjs';
  * @param {Program} program
  */
 export async function runRound(entrants, loads, program) {
-  const alone = loads.filter(([, load]) => load.roundTripMs === undefined);
-  const clustered = loads.filter((load) => !alone.includes(load));
+  const clustered = loads.filter(([, load]) => load.roundTripMs !== undefined);
+  const sharded = loads.filter(([, load]) => load.shards !== undefined);
+  const alone = loads.filter((load) => !clustered.includes(load) && !sharded.includes(load));
   await runOnNewServers(entrants, alone, program);
+  await runOnNewServers(entrants, sharded, program);
   await runOnNewServers(
     entrants.filter(({ build }) => build !== null),
     clustered,
@@ -41,18 +43,19 @@ export async function runRound(entrants, loads, program) {
 
 /**
  * @param {Entrant[]} entrants
- * @param {[string, Load][]} loads all for one node, or all for three
+ * @param {[string, Load][]} loads all for the same kind of deployment
  * @param {Program} program
  */
 async function runOnNewServers(entrants, loads, { options, directory, cleanup }) {
   if (loads[0] === undefined) return;
-  const [, { roundTripMs }] = loads[0];
+  const [, { roundTripMs, shards }] = loads[0];
+  const flags = [...options.nodeFlags, ...(shards === undefined ? [] : [`--shards=${shards}`])];
   const folder = mkdtempSync(join(directory, 'round-'));
   const deploy = roundTripMs === undefined ? oneServer : kiwiCluster;
   const running = await Promise.all(
     entrants.map(async ({ build, samples }, i) => ({
       samples,
-      ...(await deploy(join(folder, `${i}`), build, options.nodeFlags)),
+      ...(await deploy(join(folder, `${i}`), build, flags)),
     })),
   );
   const relay = new Relay();
@@ -79,7 +82,7 @@ async function runOnNewServers(entrants, loads, { options, directory, cleanup })
  * @param {string[]} flags
  */
 async function oneServer(directory, build, flags) {
-  const [port] = await freePorts(1);
+  const [port] = await freePorts(1, shardCountOf(flags));
   const server =
     build === null
       ? Server.durableRedis(port, directory)

@@ -11,7 +11,7 @@ import { CertificateAuthority } from './certificate-authority.ts';
 
 const withPrograms = needs(describe, 'openssl', 'redis-cli', 'curl', 'grpcurl');
 
-withPrograms('a cluster that speaks only TLS', () => {
+withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', (threads) => {
   let directory: string;
   let authority: CertificateAuthority;
   let cluster: KiwiCluster;
@@ -29,6 +29,7 @@ withPrograms('a cluster that speaks only TLS', () => {
       '--tls-clients=required',
       '--tls-client-certificates=allowed',
       '--tls-members=true',
+      `--io-threads=${threads}`,
     ]);
     for (const node of cluster.nodes) node.launch();
     for (const { port } of cluster.nodes) {

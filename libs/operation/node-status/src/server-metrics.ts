@@ -163,6 +163,9 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       bytesIn: statistics.bytesIn,
       bytesOut: statistics.bytesOut,
       commandsPerSecond: statistics.rates.commands,
+      ioThreads: statistics.ioThreads.count,
+      utilization: statistics.rates.utilization,
+      freeCores: context.process.freeCores(),
     };
   }
 

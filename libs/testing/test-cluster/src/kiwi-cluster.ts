@@ -17,6 +17,8 @@ export const testsClusterClient = process.env['TEST_CLIENT'] === 'cluster';
 const testMemoryBytes = process.env['TEST_MEMORY_BYTES'];
 /** One checkpoint follows the other, so that reads come from runs and not from changed records. */
 const diskFlags = [`--storage-memory-bytes=${testMemoryBytes}`, '--checkpoint-log-bytes=1024'];
+/** Runs the suites with I/O threads. */
+const testIoThreads = process.env['TEST_IO_THREADS'];
 export const secretFlag = '--cluster-secret=the-secret-of-the-tests';
 
 /** A cluster whose nodes run in their own processes, with data in a temporary directory. */
@@ -56,6 +58,7 @@ export class KiwiCluster {
       ...(testShards > 1 ? [`--shards=${testShards}`, secretFlag] : []),
       ...(testsClusterClient ? ['--server-mode=redirect'] : []),
       ...(testMemoryBytes === undefined ? [] : diskFlags),
+      ...(testIoThreads === undefined ? [] : [`--io-threads=${testIoThreads}`]),
       ...given,
     ];
     const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));

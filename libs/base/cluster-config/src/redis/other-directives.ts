@@ -201,7 +201,6 @@ export const otherDirectives: readonly OtherDirectives[] = [
       'maxmemory-eviction-tenacity',
       'hz',
       'dynamic-hz',
-      'io-threads',
       'io-threads-do-reads',
       'lookahead',
       'prefetch-batch-max-size',

@@ -16,3 +16,20 @@ export function discoveryFinding({ members }: Members): Finding | null {
       'server.cluster_discovery = false and restart them. See docs/using/clients.md.',
   );
 }
+
+/** I/O threads help only where many small commands, and not a few slow ones, fill the main thread. */
+export function saturationFinding({ members }: Members): Finding | null {
+  const saturated = members.filter(({ metrics }) => {
+    const figure = (name: string) => metrics?.get(`kiwi_${name}`) ?? 0;
+    const isBusy =
+      figure('main_thread_busy_ratio') > 0.9 && figure('recent_commands_per_second') > 10_000;
+    return isBusy && figure('free_cores') >= 2 && figure('io_threads') === 0;
+  });
+  if (saturated.length === 0) return null;
+  return warning(
+    'main_thread_saturated',
+    `The main thread of ${namesOf(saturated)} is saturated, while other cores are free.`,
+    'Clients wait for it, and much of its time may go to their sockets.',
+    'Set server.io_threads = 3, or add shards. See docs/internals/performance.md.',
+  );
+}

@@ -109,6 +109,21 @@ describe('kiwi doctor', () => {
     expect(view.members.map((one) => lagOf(view, one))).toEqual([0, 0, null]);
   });
 
+  it('suggests I/O threads where they would help', () => {
+    const busy = {
+      main_thread_busy_ratio: 0.95,
+      recent_commands_per_second: 30_000,
+      free_cores: 3,
+    };
+    const codesWith = (figures: Readonly<Record<string, number>>) => {
+      const named = Object.entries({ ...busy, ...figures }).map(([name, n]) => [`kiwi_${name}`, n]);
+      return codesOf(cluster(3, { 2: { metrics: Object.fromEntries(named) } }));
+    };
+    expect(codesWith({})).toEqual(['main_thread_saturated']);
+    const others = [{ io_threads: 2 }, { free_cores: 1 }, { recent_commands_per_second: 50 }];
+    expect([...others, { main_thread_busy_ratio: 0.5 }].flatMap(codesWith)).toEqual([]);
+  });
+
   it('finds what is wrong with data on disk', () => {
     const codesWith = (figures: Readonly<Record<string, number>>, uptime_ms = 1e6) => {
       const named = Object.entries({ on_disk: 1, ...figures });

@@ -15,10 +15,12 @@ import type {
   Protocol,
   RedisServer,
 } from '@kiwi/redis-server';
+import { IoThreads } from '../io-threads/io-threads.ts';
+import type { StartThread } from '../io-threads/thread-link.ts';
 import type { NodeWorld } from '../network/network.ts';
 import type { Certificates } from '../tls/certificates.ts';
 import { servesPlainGrpc } from '../tls/tls-options.ts';
-import { tlsHandshakes } from '../tls/tls-handshakes.ts';
+import { offersHttp, tlsHandshakes } from '../tls/tls-handshakes.ts';
 import { listenOnAll, listenUnix, refuseGrpc, refuseHttp, refuseResp } from './listen.ts';
 import type { Listener } from './listen.ts';
 
@@ -38,6 +40,11 @@ export interface ServedComponents {
   } | null;
 }
 
+interface World extends NodeWorld {
+  readonly process: { readonly isOwn: boolean };
+  readonly startThread: StartThread | null;
+}
+
 type Handler = ConnectionHandler<ClientSocket>;
 type Handlers = Readonly<Record<Protocol, Handler>>;
 
@@ -46,7 +53,8 @@ export class NodePorts {
   readonly #configuration: Configuration;
   #components: ServedComponents;
   readonly #logger: Logger;
-  readonly #world: NodeWorld;
+  readonly #world: World;
+  readonly #threads: IoThreads;
   readonly #listeners: Listener[] = [];
   /** It counts the connections of all ports. */
   #connections = 0;
@@ -55,12 +63,15 @@ export class NodePorts {
     configuration: Configuration,
     components: ServedComponents,
     logger: Logger,
-    world: NodeWorld,
+    world: World,
   ) {
     this.#configuration = configuration;
     this.#components = components;
     this.#logger = logger;
     this.#world = world;
+    const { clientCertificates } = configuration.tls;
+    const { certificates } = components;
+    this.#threads = new IoThreads({ certificates, clientCertificates, logger });
   }
 
   /**
@@ -71,6 +82,7 @@ export class NodePorts {
     const { server, tls } = this.#configuration;
     const { raftPort, adminPort, unixSocket, unixSocketPermissions } = server;
     const { network, clock } = this.#world;
+    await this.#startThreads();
     const resp: Handler = (socket) => this.#components.redis.attach(socket);
     const grpc: Handler = (socket) => this.#components.transport.server.attach(socket);
     const http: Handler = (socket) => this.#components.admin.attach(socket);
@@ -88,7 +100,8 @@ export class NodePorts {
     if (tls.port !== 0 && (this.#components.shard?.index ?? 0) === 0)
       await this.#listen('', tls.port, { ...handlers, grpc: refuseGrpc }, 'required');
     if (unixSocket !== '') {
-      const accept = this.#limited((socket) => this.#components.redis.attach(socket, unixSocket));
+      const attach: Handler = (socket) => this.#components.redis.attach(socket, unixSocket);
+      const accept = this.#limited(this.#threaded(attach));
       this.#listeners.push(await listenUnix(network, unixSocket, unixSocketPermissions, accept));
     }
     if (raftPort !== 0) {
@@ -113,7 +126,10 @@ export class NodePorts {
    * Accepts no more connections but keeps the existing ones. Resolves when all of them are closed.
    */
   async close(): Promise<void> {
-    await Promise.all(this.#listeners.map((listener) => listener.close()));
+    await Promise.all([
+      ...this.#listeners.map((listener) => listener.close()),
+      this.#threads.ended,
+    ]);
   }
 
   /** New connections go to these components from now on. */
@@ -124,6 +140,34 @@ export class NodePorts {
   /** Closes the remaining connections. */
   cut(): void {
     for (const listener of this.#listeners) listener.cut();
+    this.#threads.stop();
+  }
+
+  async #startThreads(): Promise<void> {
+    const { ioThreads } = this.#configuration.server;
+    const { process, startThread } = this.#world;
+    if (ioThreads === 1) return;
+    // The end of an embedding thread would close a descriptor twice; see `socketSender`.
+    if (!process.isOwn || startThread === null)
+      return this.#logger.warn('server.io_threads has no effect in an embedded node.');
+    await this.#threads.start(ioThreads - 1, startThread);
+    this.#components.redis.context.statistics.ioThreads = this.#threads;
+  }
+
+  /**
+   * Passes a connection to an I/O thread, if there is one.
+   * @param acceptPlain gets it after that thread's TLS handshake
+   */
+  #threaded(accept: Handler, acceptPlain?: Handler): Handler {
+    const { pendingConnections } = this.#components.redis.context;
+    return (socket) => {
+      if (this.#threads.count === 0) return accept(socket);
+      this.#threads.adopt(socket, acceptPlain !== undefined, (moved) => {
+        pendingConnections.leave(socket);
+        this.#count(moved);
+        (acceptPlain ?? accept)(moved);
+      });
+    };
   }
 
   /** It has none when the others know this node by its main port, to which another is mapped. */
@@ -174,8 +218,9 @@ export class NodePorts {
     clients = this.#configuration.tls.clients,
   ): Promise<number> {
     const { binding, extraBindings } = this.#configuration.server;
+    const resp = this.#threaded(handlers.resp);
     const multiplexer = new PortMultiplexer(
-      this.#withLinks(this.#plain(handlers, clients)),
+      this.#withLinks(this.#plain({ ...handlers, resp }, clients)),
       this.#components.redis.context.pendingConnections,
       this.#tls(handlers, clients),
     );
@@ -222,9 +267,17 @@ export class NodePorts {
           }
         : handlers;
     const inner = new PortMultiplexer(this.#withLinks(served), redis.context.pendingConnections);
-    return tlsHandshakes(certificates, clientCertificates, this.#logger, (socket) =>
-      inner.accept(socket),
-    );
+    const acceptPlain: Handler = (socket) => inner.accept(socket);
+    const failed = (failure: object) => this.#logger.debug('tls_handshake_failed', { ...failure });
+    const here = tlsHandshakes(certificates, clientCertificates, failed, acceptPlain);
+    const elsewhere = this.#threaded(here, acceptPlain);
+    return (socket) => {
+      if (this.#threads.count === 0) return here(socket);
+      const hello = socket.read() as Buffer;
+      socket.unshift(hello);
+      // Raft's messages must not wait behind the clients' bytes.
+      (offersHttp(hello) ? here : elsewhere)(socket);
+    };
   }
 
   /** Closes connections that would use up the file descriptors needed by the node itself. */
@@ -235,9 +288,13 @@ export class NodePorts {
         pendingConnections.cut(socket);
         return;
       }
-      this.#connections++;
-      socket.on('close', () => this.#connections--);
+      this.#count(socket);
       accept(socket);
     };
+  }
+
+  #count(socket: ClientSocket): void {
+    this.#connections++;
+    socket.on('close', () => this.#connections--);
   }
 }

@@ -1,7 +1,6 @@
 import { createServer } from 'node:tls';
 import type { TLSSocket } from 'node:tls';
 import type { TlsConfiguration } from '@kiwi/cluster-config';
-import type { Logger } from '@kiwi/kernel';
 import type { ClientSocket, ConnectionHandler } from '@kiwi/redis-server';
 import type { Certificates } from './certificates.ts';
 
@@ -12,9 +11,9 @@ const handshakeMsMax = 10_000;
  * passes them on as if they were plain.
  */
 export function tlsHandshakes(
-  certificates: Certificates,
+  certificates: Pick<Certificates, 'current' | 'onChanged'>,
   clientCertificates: TlsConfiguration['clientCertificates'],
-  logger: Logger,
+  failed: (failure: { client: string | undefined; reason: string }) => void,
   accept: (socket: TLSSocket) => void,
 ): ConnectionHandler<ClientSocket> {
   const server = createServer({
@@ -32,7 +31,7 @@ export function tlsHandshakes(
     else accept(socket);
   });
   server.on('tlsClientError', (error: Error, socket) => {
-    logger.debug('tls_handshake_failed', { client: socket.remoteAddress, reason: error.message });
+    failed({ client: socket.remoteAddress, reason: error.message });
     socket.destroy();
   });
   return (socket) => {
@@ -47,4 +46,9 @@ export function tlsHandshakes(
  */
 function chooseProtocol(offered: readonly string[]): string | undefined {
   return offered.find((protocol) => protocol === 'http/1.1') ?? offered[0];
+}
+
+/** Whether a ClientHello offers HTTP by ALPN, as members, browsers and curl do. */
+export function offersHttp(hello: Buffer): boolean {
+  return hello.includes('\x02h2') || hello.includes('\x08http/1.1');
 }

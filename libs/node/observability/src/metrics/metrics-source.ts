@@ -80,6 +80,10 @@ export interface ClientSample {
   readonly bytesOut: number;
   /** The recent mean. */
   readonly commandsPerSecond?: number;
+  readonly ioThreads?: number;
+  /** Of the main thread, from 0 to 1. */
+  readonly utilization?: number;
+  readonly freeCores?: number;
 }
 
 /** Commands of clients. */

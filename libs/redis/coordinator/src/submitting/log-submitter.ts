@@ -39,8 +39,16 @@ export class LogSubmitter {
       this.refuse(client, consensus.suspension.writeRefusal);
       return null;
     }
-    const { frames = steps.filter(isLogged), onlyReads = false, ...hooks } = options;
-    const submission = { ...hooks, steps, frames, onlyReads };
+    // A rest pattern and a spread would take a tenth of a transaction's CPU time.
+    const { frames = steps.filter(isLogged), onlyReads, isWaiting, turnedBack, applied } = options;
+    const submission = {
+      steps,
+      frames,
+      onlyReads: onlyReads === true,
+      isWaiting,
+      turnedBack,
+      applied,
+    };
     const operation = new Operation('write', client, null, [], 0, null, submission);
     const builder = openBatches.addLogged(operation);
     for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);

@@ -5,12 +5,16 @@ export interface Connection {
   readonly localAddress: string;
   /** The bytes that were written and that the other side has not taken yet. */
   readonly unsentBytes: number;
+  /** The input that has arrived during a pause. */
+  readonly unreadBytes?: number;
   /** Starts the connection. The session calls it once, before anything else. */
   listen(listener: ConnectionListener): void;
   /** Accepts any amount. A text is a byte string (latin1). */
   write(bytes: string | Buffer): void;
   /** Sends what it can at once, and keeps no reference to the buffer; see `ReplyOutlet`. */
   tryWrite?(bytes: Buffer, length: number): number;
+  /** Calls back when another thread that serves the connection has passed on all its news. */
+  poll?(done: () => void): void;
   /** Slows the client down. A bounded amount may still arrive. */
   pause(): void;
   resume(): void;

@@ -3,6 +3,7 @@ import { endpoint } from './connection.ts';
 import type { Connection, ConnectionListener } from './connection.ts';
 import { DirectWrites } from './direct-writes.ts';
 import { receive } from './shared-reads.ts';
+import type { Receiver } from './shared-reads.ts';
 
 /** The part of `net.Socket` that this library uses. A simulated network needs no more than this. */
 export interface ClientSocket extends Duplex {
@@ -16,6 +17,15 @@ export interface ClientSocket extends Duplex {
   setTimeout(ms: number, callback: () => void): unknown;
   /** Closes both directions after everything that was written. */
   destroySoon(): void;
+
+  // A socket that is not one of the system has the next two if it can bypass its stream.
+
+  /** Passes further input to `received`, and not to `data` listeners, while the stream flows. */
+  lendInput?(received: Receiver): void;
+  /** Copies what it can send at once, and returns how much. It is called only on an idle stream. */
+  tryWrite?(bytes: Buffer, length: number): number;
+  /** See `Connection.poll`. */
+  poll?(done: () => void): void;
 }
 
 /** A connection over TCP, TLS or a Unix socket. Where it can, it bypasses the socket's stream. */
@@ -39,9 +49,14 @@ export class SocketConnection implements Connection {
     return this.#socket.writableLength;
   }
 
+  get unreadBytes(): number {
+    return this.#socket.readableLength;
+  }
+
   listen({ received, drained, ended, closed }: ConnectionListener): void {
     const socket = this.#socket;
     receive(socket, received);
+    socket.lendInput?.(received);
     socket.on('drain', drained);
     this.#closed = closed;
     socket.on('error', () => this.destroy());
@@ -56,6 +71,11 @@ export class SocketConnection implements Connection {
 
   tryWrite(bytes: Buffer, length: number): number {
     return this.#direct.write(bytes, length);
+  }
+
+  poll(done: () => void): void {
+    if (this.#socket.poll === undefined) done();
+    else this.#socket.poll(done);
   }
 
   pause(): void {

@@ -1,4 +1,4 @@
-import { networkInterfaces, totalmem } from 'node:os';
+import { availableParallelism, loadavg, networkInterfaces, totalmem } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import process from 'node:process';
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
@@ -28,6 +28,8 @@ export interface ProcessView {
   shrinkWhenIdle(usedBytes: number): void;
   /** How often the event loop has turned since the start, and how long it was busy. */
   eventLoop(): { readonly cycles: number; readonly busyMs: number };
+  /** The cores that the process may use, minus the machine's load average. */
+  freeCores(): number;
   /** The IP addresses of this machine. Protected mode admits clients from them. */
   ownAddresses(): readonly string[];
 }
@@ -36,6 +38,18 @@ export interface ProcessView {
 let machineMemoryBytes: number | undefined;
 let heapLimitBytes: number | undefined;
 
+/** Reading the RSS takes a sixth of INFO's CPU time. Redis samples it ten times a second too. */
+const rssSample = { bytes: 0, untilMs: 0 };
+
+function memoryUsage(): ReturnType<ProcessView['memoryUsage']> {
+  const nowMs = performance.now();
+  if (nowMs >= rssSample.untilMs)
+    Object.assign(rssSample, { bytes: process.memoryUsage.rss(), untilMs: nowMs + 100 });
+  const heap = getHeapStatistics();
+  const { used_heap_size: heapUsed, total_heap_size: heapTotal, external_memory: external } = heap;
+  return { rss: rssSample.bytes, heapUsed, heapTotal, external };
+}
+
 /** The process that runs this code. It leaves garbage to V8, unless the program steers that. */
 export const realProcess: ProcessView = {
   pid: process.pid,
@@ -43,7 +57,7 @@ export const realProcess: ProcessView = {
   system: `${process.platform} ${process.arch}`,
   nodeVersion: process.version,
   cpuUsage: () => process.cpuUsage(),
-  memoryUsage: () => process.memoryUsage(),
+  memoryUsage,
   heapLimitBytes: () => (heapLimitBytes ??= getHeapStatistics().heap_size_limit),
   machineMemoryBytes: () => (machineMemoryBytes ??= totalmem()),
   replyPoolBytes: () => ReplyEncoder.pooledBytes,
@@ -62,6 +76,7 @@ export const realProcess: ProcessView = {
     cycles: performance.nodeTiming?.uvMetricsInfo?.loopCount ?? 0,
     busyMs: performance.eventLoopUtilization().active,
   }),
+  freeCores: () => Math.max(0, availableParallelism() - (loadavg()[0] ?? 0)),
   ownAddresses: () =>
     Object.values(networkInterfaces()).flatMap((ends) => ends?.map((end) => end.address) ?? []),
 };

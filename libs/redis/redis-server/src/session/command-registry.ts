@@ -24,6 +24,7 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether it is ONCE, which stands before other commands. */
   readonly isOnce: boolean;
   readonly isEval: boolean;
+  readonly isFastRead: boolean;
   /** Whether it is OBJECT IDLETIME. */
   readonly needsAllReads: boolean;
   /** Whether it may be refused between MULTI and EXEC. */
@@ -53,6 +54,7 @@ export class RegisteredCommand extends CountedCommand {
     this.publishes = info.name === 'publish' || info.name === 'spublish';
     this.isOnce = info.name === 'once';
     this.isEval = info.name === 'eval';
+    this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
     this.needsAllReads = info.name === 'object|idletime';
     this.noMulti = info.flags.includes('no_multi') || this.session?.refusalInMulti !== undefined;
     this.denyOom = info.flags.includes('denyoom');

@@ -59,5 +59,8 @@ export function changesSomething(
 /** A copy of the current command's frame, because the socket's memory must not be kept for long. */
 export function ownFrame(args: readonly string[], parser: RequestParser): Buffer {
   const { inline, frame, frameStart, frameEnd } = parser;
-  return inline ? encodeCommand(args) : Buffer.from(frame.subarray(frameStart, frameEnd));
+  if (inline) return encodeCommand(args);
+  const own = Buffer.allocUnsafe(frameEnd - frameStart);
+  frame.copy(own, 0, frameStart, frameEnd);
+  return own;
 }

@@ -3,6 +3,7 @@ import type { Services } from './server-services.ts';
 export interface PopClient {
   readonly context: Services<'clock'>;
   readonly traffic: { readonly bytesOut: number };
+  afterPoll(done: () => void): void;
   settled(): void;
 }
 
@@ -41,7 +42,7 @@ export class PopReply {
     this.#polledMs = clock.now();
     this.#polls++;
     this.#isPolling = true;
-    clock.atEndOfTurn(() => {
+    this.#session.afterPoll(() => {
       this.#isPolling = false;
       this.#session.settled();
     });

@@ -18,6 +18,7 @@ interface InputClient {
   >;
   readonly address: string;
   readonly closed: boolean;
+  readonly pending: number;
   readonly isEnding: boolean;
   readonly isBlocked: boolean;
   readonly waitsForClient: boolean;
@@ -26,7 +27,9 @@ interface InputClient {
   readonly reply: SessionReply;
   readonly output: Pick<SessionOutput, 'flush' | 'flushMessages' | 'stalledSeconds'>;
   readonly transactions: { readonly isOpen: boolean };
-  readonly traffic: Record<'bytesIn' | 'commands' | 'lastInputMs', number>;
+  readonly traffic: Record<'bytesIn' | 'commands' | 'lastInputMs', number> & {
+    readonly lastCommand: string;
+  };
   readonly totals: { bytesIn: number };
   setReplyMode(mode: SessionReply['mode']): void;
   endSkipping(): void;
@@ -137,9 +140,15 @@ export class SessionInput {
       if (this.session.gate.hasClientEnded) this.session.end();
     } else if (this.readsOnWhileWaiting()) this.resume();
     else if (heldBy !== 'closing') this.pause();
-    this.session.output.flush();
+    if (!this.awaitsExec()) this.session.output.flush();
     // The command was held until after the client had left, as on a node that catches up.
     if (this.session.gate.hasClientEnded && this.session.isBlocked) this.session.destroy();
+  }
+
+  /** A client that has sent EXEC needs no QUEUED before its reply, which saves a system call. */
+  private awaitsExec(): boolean {
+    const { pending, traffic, reply } = this.session;
+    return pending > 0 && traffic.lastCommand === 'exec' && reply.length < freeBytes;
   }
 
   /** Returns false when there is no complete command. */

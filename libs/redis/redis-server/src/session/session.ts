@@ -176,7 +176,8 @@ export class Session implements Client, CoordinatorClient {
   /** The memory of its input, its open transaction and its watched keys. */
   get inputBytes(): number {
     const { buffered, unfinishedBytes } = this.parser;
-    return Math.max(buffered, unfinishedBytes) + this.transactions.memoryBytes;
+    const { unreadBytes = 0 } = this.connection;
+    return Math.max(buffered, unfinishedBytes) + unreadBytes + this.transactions.memoryBytes;
   }
 
   get isEvictable(): boolean {
@@ -266,6 +267,13 @@ export class Session implements Client, CoordinatorClient {
   asReplica(): DownstreamReplica {
     const { backlog } = this.context.downstreamReplicas;
     return (this.replica ??= new DownstreamReplica(this, backlog));
+  }
+
+  /** Calls back at the end of a turn, after the node has looked whether the client has left. */
+  afterPoll(done: () => void): void {
+    const atEndOfTurn = () => this.context.clock.atEndOfTurn(done);
+    if (this.connection.poll === undefined) atEndOfTurn();
+    else this.connection.poll(atEndOfTurn);
   }
 
   /** Sends the completed replies and messages now. */

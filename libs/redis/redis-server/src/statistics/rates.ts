@@ -50,6 +50,11 @@ export class Rates {
     return Math.round(this.#rate(({ cycles }) => cycles));
   }
 
+  /** The share of the time in which the event loop was busy. */
+  get utilization(): number {
+    return Math.min(1, this.#rate(({ busyMicroseconds }) => busyMicroseconds) / 1e6);
+  }
+
   /** Busy microseconds per iteration of the event loop. */
   get cycleMicroseconds(): number {
     const busy = this.#rate(({ busyMicroseconds }) => busyMicroseconds);

@@ -36,6 +36,8 @@ export class ServerStatistics {
   /** The number of denied commands, by the kind of missing permission. */
   readonly accessDenials = { command: 0, key: 0, channel: 0, database: 0 };
   readonly eventLoop: EventLoopStatistics;
+  /** The threads beside the main one that serve clients. */
+  ioThreads: { readonly count: number } = { count: 0 };
   /**
    * The command that is currently running for a client of this node. Error replies count as its
    * failures.

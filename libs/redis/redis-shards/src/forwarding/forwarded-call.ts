@@ -53,7 +53,9 @@ export type CallKind = 'read' | 'write' | 'unrepeatable';
 
 /** A command or a transaction on its way to a shard. */
 export class ForwardedCall extends OrderedCall {
-  readonly kind: CallKind;
+  kind: CallKind;
+  /** Whether it is a cheap read that has the same effect as a write with a ticket. */
+  mayBeLogged = false;
   request: string | Buffer;
   /** Whether the request would mean something else if it ran later, like XREAD with `$`. */
   dependsOnStart = false;

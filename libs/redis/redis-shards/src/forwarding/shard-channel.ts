@@ -48,6 +48,8 @@ import { LostWrites } from './lost-writes.ts';
 /** The delay between two attempts grows by this step, up to the maximum. */
 const retryStepMs = 10;
 const retryMsMax = 250;
+/** So many reads before a write may go through the log. More would cost more than they save. */
+const loggedReadsMax = 16;
 /** An older count is asked for again, because it makes the shard refuse more retries. */
 export const serialAgeMsMax = 10_000;
 
@@ -171,6 +173,8 @@ export class ShardChannel {
       // Before its guest is accepted it would count as not begun, and would begin again at a later
       // position.
       if (call.dependsOnStart && !this.isAccepted) return;
+      // As a write, it does not make the next one wait for a round trip.
+      if (this.isRemote && call.mayBeLogged && this.isWriteNear()) call.kind = 'write';
       const hasTicket = call.kind === 'write' && (this.isRemote || call.sequence > 0);
       // A read that is repeated must not see a later write of its own client.
       if (hasTicket && this.sentReads > 0) return;
@@ -243,6 +247,12 @@ export class ShardChannel {
     for (const { popName } of inFlight) {
       if (popName !== '') this.owner.popLost?.(this.shard, null, popName);
     }
+  }
+
+  private isWriteNear(): boolean {
+    const end = Math.min(this.calls.length, this.sent + 1 + loggedReadsMax);
+    for (let i = this.sent + 1; i < end; i++) if (this.calls.at(i)?.kind === 'write') return true;
+    return false;
   }
 
   private hasShorterPath(): boolean {

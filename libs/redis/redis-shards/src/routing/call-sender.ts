@@ -38,7 +38,9 @@ export class CallSender {
 
   command(shard: number, command: RegisteredCommand, frame: string | Buffer): void {
     const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
-    this.channels.forward(shard, new ForwardedCall(kind, frame));
+    const call = new ForwardedCall(kind, frame);
+    call.mayBeLogged = command.isFastRead && this.session.tracking === null;
+    this.channels.forward(shard, call);
   }
 
   divided(division: Division, command: RegisteredCommand): void {

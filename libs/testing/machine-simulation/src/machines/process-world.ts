@@ -89,6 +89,7 @@ function processView({
     keepHeapTight: () => undefined,
     shrinkWhenIdle: () => undefined,
     eventLoop: () => ({ cycles: 0, busyMs: 0 }),
+    freeCores: () => 0,
     ownAddresses: () => ['127.0.0.1', host],
   };
 }

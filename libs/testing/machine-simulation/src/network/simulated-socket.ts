@@ -2,11 +2,14 @@ import { Duplex } from 'node:stream';
 import type { Cancel } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ClientSocket } from '@kiwi/redis-server';
+import type { Receiver } from '@kiwi/redis-server/connection';
 import type { TcpEnd } from './tcp-end.ts';
 
 /** Node.js reads at most this much at a time. */
 const chunkBytesMax = 65_536;
 const splitProbability = 0.1;
+/** All sockets lend their input from here, as those of a real process do. */
+const lentBuffer = Buffer.alloc(chunkBytesMax);
 
 /** What `net.Socket` is to a real connection. */
 export class SimulatedSocket extends Duplex implements ClientSocket {
@@ -18,6 +21,7 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
   readonly #random: SeededRandom;
   #wantsData = true;
   #hasEnded = false;
+  #borrower: Receiver | null = null;
   #isConnected: boolean;
   #activeAt = 0;
   #stopTimeout: Cancel | null = null;
@@ -74,6 +78,18 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
     else this.once('finish', () => this.destroy());
   }
 
+  lendInput(received: Receiver): void {
+    this.#borrower = received;
+  }
+
+  tryWrite(bytes: Buffer, length: number): number {
+    const mostBytes = Math.min(length, this.tcp.freeBytes);
+    const isPartial = this.#random.chance(splitProbability);
+    const size = isPartial ? this.#random.integer(0, mostBytes) : mostBytes;
+    this._writev([{ chunk: bytes.subarray(0, size) }], () => undefined);
+    return size;
+  }
+
   override _read(): void {
     this.#wantsData = true;
     this.tcp.readOn();
@@ -110,6 +126,12 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
     if (this.#hasEnded) return;
     this.#hasEnded = chunk === null;
     this.#activeAt = this.tcp.loop.scheduler.now;
+    const isFlowing = this.readableLength === 0 && !this.isPaused();
+    if (chunk !== null && this.#borrower !== null && isFlowing) {
+      const lent = lentBuffer.subarray(0, chunk.copy(lentBuffer));
+      this.#borrower(lent, true);
+      return void lent.fill('?');
+    }
     this.#wantsData = this.push(chunk);
     // As in `net.Socket`, the end is reported even if nobody reads.
     if (chunk === null) this.read(0);

@@ -82,6 +82,11 @@ export class TcpEnd {
     return this.#isOpen;
   }
 
+  /** How much the kernel accepts at once. */
+  get freeBytes(): number {
+    return this.#blocked.length > 0 ? 0 : Math.max(0, this.#windowBytes - this.#unreadBytes);
+  }
+
   /** Completes the handshake. */
   join(peer: TcpEnd): void {
     this.#peer = peer;

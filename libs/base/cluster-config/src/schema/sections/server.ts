@@ -257,6 +257,16 @@ export const server = {
       "error. The timer pauses while this node's earlier writes are being committed, and while " +
       'a slow command blocks all clients.',
   }),
+  ioThreads: integer({
+    default: 1,
+    range: [1, 128],
+    redisName: 'io-threads',
+    config: 'get',
+    doc:
+      'The number of threads that serve clients, including the main thread. The others read and ' +
+      'write sockets and do TLS, while all commands run on the main thread. More than 1 helps ' +
+      'only if cores are free.',
+  }),
   tcpKeepaliveS: integer({
     default: 300,
     range: [0, 86_400],

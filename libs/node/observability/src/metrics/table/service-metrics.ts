@@ -119,6 +119,12 @@ export const serviceMetrics: readonly MetricDefinition[] = [
       'clusterDetecting',
       'Connections of libraries such as rueidis that take a node without shards for a Redis Cluster.',
     ],
+    kiwi_io_threads: ['ioThreads', 'Running I/O threads, without the main thread.'],
+    kiwi_main_thread_busy_ratio: ['utilization', 'Share of the last two seconds with work to do.'],
+    kiwi_free_cores: [
+      'freeCores',
+      "Cores that the node may use, minus the machine's load average.",
+    ],
     kiwi_connections_accepted_total: ['connectionsAccepted', 'Client connections accepted.'],
     kiwi_connections_rejected_total: [
       'connectionsRejected',

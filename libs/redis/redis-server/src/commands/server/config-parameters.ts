@@ -60,7 +60,6 @@ const constants: readonly (readonly [because: string, values: Readonly<Record<st
 /** Parameters that neither server can change while it runs. */
 const immutable: Readonly<Record<string, string>> = {
   daemonize: 'no',
-  'io-threads': '1',
   logfile: '',
   pidfile: '',
   supervised: 'no',

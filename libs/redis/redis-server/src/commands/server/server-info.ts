@@ -30,7 +30,7 @@ export function serverFields(context: ServerContext, { mode, portKind }: Client)
       uptime_in_days: Math.floor(uptimeS / 86_400),
       executable: process.executable,
       config_file: settings.configFile,
-      io_threads_active: 0,
+      io_threads_active: Number(context.statistics.ioThreads.count > 0),
     },
   ];
 }

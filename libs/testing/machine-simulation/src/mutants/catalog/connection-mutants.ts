@@ -3,8 +3,40 @@ import type { Mutant } from '../mutant.ts';
 
 const server = 'libs/redis/redis-server/src';
 
-/** Mistakes of the commands that reach the clients of other nodes. */
+/** Mistakes in a client's bytes, and of the commands that reach the clients of other nodes. */
 export const connectionMutants: readonly Mutant[] = [
+  {
+    name: 'bytes-lent-input-kept',
+    mistake: 'The parser keeps input that was only lent.',
+    scenario: connections.ownBytes,
+    file: `${server}/session/session-input.ts`,
+    find: 'this.parser.feed(keptCopy(bytes))',
+    replace: 'this.parser.feed(bytes)',
+  },
+  {
+    name: 'bytes-read-ahead-kept',
+    mistake: 'A waiting client keeps input that was only lent.',
+    scenario: connections.ownBytes,
+    file: `${server}/session/session-input.ts`,
+    find: 'isLent ? keptCopy(bytes) : bytes',
+    replace: 'bytes',
+  },
+  {
+    name: 'bytes-partial-write-repeated',
+    mistake: 'What a socket has accepted of a reply is sent again.',
+    scenario: connections.ownBytes,
+    file: 'libs/base/resp-protocol/src/reply-encoder.ts',
+    find: 'byteString(buffer.bytes, sent, used)',
+    replace: 'byteString(buffer.bytes, 0, used)',
+  },
+  {
+    name: 'bytes-partial-write-cut',
+    mistake: 'The rest of a partial write is dropped.',
+    scenario: connections.ownBytes,
+    file: 'libs/base/resp-protocol/src/reply-encoder.ts',
+    find: 'const text = sent === used',
+    replace: 'const text = sent > 0',
+  },
   {
     name: 'minority-lists-clients',
     mistake: 'A node that is cut off takes the others for dead, and lists only its own clients.',

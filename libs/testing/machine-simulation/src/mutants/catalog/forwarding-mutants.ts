@@ -53,6 +53,14 @@ export const forwardingMutants: readonly Mutant[] = [
     replace: 'if (false)',
   },
   {
+    name: 'alternating-round-trips',
+    mistake: 'Each read of a forwarded pipeline makes the next write wait for a round trip.',
+    scenario: forwarding.alternatingPipeline,
+    file: channel,
+    find: 'call.mayBeLogged && this.isWriteNear()',
+    replace: 'false',
+  },
+  {
     name: 'ticket-runs-twice',
     mistake: 'A shard runs the latest write of a sender again when it is repeated.',
     scenario: forwarding.forwardedReplyIsLost,

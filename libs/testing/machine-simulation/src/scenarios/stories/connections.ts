@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { replyOf } from '../../clients/call.ts';
 import { eventually } from '../../stage/waiting.ts';
 import { clientAt, expectReply, isolate, stallDisks } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
@@ -48,5 +49,29 @@ export const pauseBehindWrite: Scenario = {
     await expectReply(operator, 'CLIENT PAUSE 60000 WRITE', 'OK');
     await expectReply(operator, 'GET count', '2');
     await written;
+  },
+};
+
+/** Clients get their own bytes, although buffers are shared and they read late or wait. */
+export const ownBytes: Scenario = {
+  async story(stage, { leader }) {
+    const talk = async (name: string, first: string[]) => {
+      const connection = await (await clientAt(stage, leader)).connect();
+      const texts = Array.from({ length: 60 }, (_, i) =>
+        `${name}${i}.`.repeat(1 + ((i * 131) % 900)),
+      );
+      const calls = [connection.send(first)];
+      connection.stopReading();
+      for (const [i, text] of texts.entries()) {
+        calls.push(connection.send(['SET', name, text]), connection.send(['GET', name]));
+        await stage.scheduler.sleep(i % 4);
+        if (i === 40) connection.resumeReading();
+      }
+      const replies = (await Promise.all(calls)).slice(1).map(replyOf);
+      const isRight = texts.every((text, i) => replies[2 * i + 1] === text);
+      assert.ok(isRight, `${name} gets wrong bytes`);
+    };
+    const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+    await Promise.all(names.map((name, i) => talk(name, i < 2 ? ['BLPOP', 'no', '1'] : ['PING'])));
   },
 };

@@ -221,3 +221,30 @@ export const readerIsNotAnswered: Scenario = {
     assert.ok(!(hasBegun && isFirstSkipped), 'a reader that waited has skipped an entry');
   },
 };
+
+/** Writes and reads in turn need few round trips, and a repeated read sees no later write. */
+export const alternatingPipeline: Scenario = {
+  ...withForwarder,
+  async story(stage, { forwarder }) {
+    const client = await clientAt(stage, forwarder);
+    await expectReply(client, `SET ${key} 0`, 'OK');
+    delay(stage, forwarder, all, 20);
+    const counts = Array.from({ length: 100 }, (_, i) => i + 1);
+    const send = async (from: number) => {
+      const calls = await client.pipeline(
+        counts.slice(50).flatMap(() => [
+          ['INCR', key],
+          ['GET', key],
+        ]),
+      );
+      const expected = counts.slice(from, from + 50).flatMap((count) => [count, String(count)]);
+      assert.deepEqual(calls.map(replyOf), expected, 'a read sees another write than its own');
+    };
+    const startMs = stage.scheduler.now;
+    await send(0);
+    assert.ok(stage.scheduler.now - startMs < 200, 'each pair takes a round trip');
+    // The replies to most of the second pipeline are lost.
+    stage.scheduler.after(25, () => stage.scheduler.after(4_000, cut(stage, all, forwarder)));
+    await send(50);
+  },
+};

@@ -35,6 +35,8 @@ export interface BackupAnswer {
   readonly index: number;
   /** Files that earlier moments need, and that something else has removed or archived. */
   readonly lostFiles?: number;
+  /** With encryption: the keys that its files need, each with its position in the file, or 0. */
+  readonly keys?: readonly { readonly id: string; readonly position: number }[];
 }
 
 /** `reason` is one sentence that says why a condition is not ok, or null. */

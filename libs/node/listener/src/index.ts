@@ -6,7 +6,7 @@ export {
   validMs as memberProofValidMs,
 } from './access/cluster-secrets.ts';
 export { exposureOf } from './access/exposure.ts';
-export { FailedLogins } from './access/failed-logins.ts';
+export { clientAudit } from './access/client-audit.ts';
 export { basicAuthorization, UserAccess } from './access/user-access.ts';
 export { redisDial } from './network/network.ts';
 export type { ListenPlace, Network, NodeWorld, OpenPort } from './network/network.ts';

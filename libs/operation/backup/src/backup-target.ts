@@ -1,6 +1,7 @@
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import type { ZlibOptions } from 'node:zlib';
+import type { BackupKeys } from './backup-keys.ts';
 
 /** `readable` leaves out the files that a store has moved to an archive. */
 export type Listing = 'all' | 'readable';
@@ -36,6 +37,8 @@ export interface BackupTarget {
   readonly gzip?: Gzip | undefined;
   /** Whether a replaced file may go on taking space, as in a bucket with versioning. */
   readonly mayKeepVersions?: boolean | undefined;
+  /** Only a target that encrypts its files has them. */
+  readonly keys?: BackupKeys | undefined;
   /** Null when there is no such file. */
   read(path: string): Promise<Buffer | null>;
   /** Creates or replaces a file, completely or not at all. Resolves when it is durable. */
@@ -54,6 +57,27 @@ export interface BackupTarget {
   remove(path: string): Promise<void>;
   /** Removes what interrupted writes have left in a folder. */
   removeUnfinished(folder: string): Promise<void>;
+}
+
+/** A target that passes everything on to another one, with a prefix before each path. */
+export function derivedTarget(target: BackupTarget, prefix = ''): BackupTarget {
+  const [page, lastPage] = [target.page?.bind(target), target.lastPage?.bind(target)];
+  const [has, reorganize] = [target.has?.bind(target), target.reorganize?.bind(target)];
+  return {
+    name: target.name,
+    gzip: target.gzip,
+    mayKeepVersions: target.mayKeepVersions,
+    keys: target.keys,
+    read: (path) => target.read(prefix + path),
+    write: (path, bytes, mode) => target.write(prefix + path, bytes, mode),
+    list: (path, listing) => target.list(prefix + path, listing),
+    page: page && ((path, range) => page(prefix + path, range)),
+    lastPage: lastPage && ((path, range) => lastPage(prefix + path, range)),
+    has: has && ((path) => has(prefix + path)),
+    reorganize: reorganize && ((path) => reorganize(prefix + path)),
+    remove: (path) => target.remove(prefix + path),
+    removeUnfinished: (path) => target.removeUnfinished(prefix + path),
+  };
 }
 
 type Page = (folder: string, range: NameRange) => Promise<readonly ListedFile[]>;

@@ -29,3 +29,10 @@ export function damagedError(path: string, what: string, cause?: unknown): Stora
 export function incompleteError(message: string): StorageError {
   return new StorageError('KIWI_BACKUP_INCOMPLETE', message);
 }
+
+/** A file does not fit the keys, or the lack of them: `KIWI_BACKUP_KEY`. */
+export function keyError(path: string, what: string): StorageError {
+  return new StorageError('KIWI_BACKUP_KEY', `The backup file ${path} ${what}.`, {
+    details: { path },
+  });
+}

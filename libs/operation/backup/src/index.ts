@@ -1,3 +1,4 @@
+export { withEncryption } from './encryption/encrypted-target.ts';
 export { Backup } from './copy/backup.ts';
 export type { BackupSource, BackupStatus, HeldCheckpoint } from './copy/backup-source.ts';
 export type { StoredCheckpoint, StoredLogPiece } from './format/names.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { GroupBackups, PagedReader, readShardCount } from '@kiwi/backup';
+import { GroupBackups, PagedReader, readShardCount, withEncryption } from '@kiwi/backup';
 import type { GroupName, StoreAccess } from '@kiwi/backup';
 import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
@@ -92,7 +92,8 @@ export async function clusterFiles(
   }
   const machine = await readMachineFile(text, world.disk);
   if (machine !== null) return machineFiles(text, machine, world);
-  const target = world.openBackupTarget(text, access, process.env);
+  const plain = world.openBackupTarget(text, access, process.env);
+  const target = await withEncryption(plain, access.keyFile ?? '', world);
   const foundingCount = (await readShardCount(target)) ?? 1;
   const backups = new GroupBackups(target, foundingCount);
   const open = (group: GroupName) =>

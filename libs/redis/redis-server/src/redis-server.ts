@@ -6,6 +6,7 @@ import { slotCount } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
+import { auditCall, isAudited } from './access/audited-calls.ts';
 import type { UserFile } from './access/configured-users.ts';
 import { ClusterParameters, parameterLogOf } from './cluster-parameters.ts';
 import { serveQuestions } from './commands/connection/answer-question.ts';
@@ -123,7 +124,12 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
 }
 
 const ignore = (): void => undefined;
-const noAudit: Audit = { authenticationFailed: ignore, parameterSet: ignore, clientKilled: ignore };
+const noAudit: Audit = {
+  authenticationFailed: ignore,
+  parameterSet: ignore,
+  clientKilled: ignore,
+  commandSent: ignore,
+};
 
 /** How long a new client waits for the first copy of the users, and how often it looks. */
 const usersWaitMs = 5_000;
@@ -192,7 +198,19 @@ export class RedisServer {
     const observer = new CommandObserver({ commands, settings, statistics, lookups, now });
     stateMachine.executor.observe(observer);
     stateMachine.scripts?.observe(
-      new ScriptCalls({ coordinator, commands, settings, statistics, lookups, watches, now }),
+      new ScriptCalls({
+        coordinator,
+        commands,
+        settings,
+        statistics,
+        lookups,
+        watches,
+        now,
+        audit(name, args) {
+          const { running } = coordinator;
+          if (running instanceof Session && isAudited(name)) auditCall(running, name, args);
+        },
+      }),
     );
     const member = memberOf(coordinator, options.pubSubPeers ?? noPubSubPeers, shards);
     predecessor?.pubsub.moveTo(member, logger);

@@ -91,7 +91,7 @@ export async function assembleConsensus(
   peers.announcements.follow(raft);
   bootstrap.follow(raft);
   coordinator.start(raft);
-  const backup = nodeBackup(
+  const backup = await nodeBackup(
     configuration.backup,
     {
       raft,
@@ -103,7 +103,7 @@ export async function assembleConsensus(
     },
     shard,
     logger.child({ component: 'backup' }),
-    { clock: world.clock, env: world.process.env, openTarget: world.openBackupTarget },
+    world,
   );
   if (backup !== null) firstNeededIndex = () => backup.firstNeededIndex;
   const persistence = new PersistenceReport({

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { BacklogFile, dataFiles, isProtected } from '@kiwi/data-directory';
-import { aclFile, algorithmsOf, FailedLogins, redisDial } from '@kiwi/listener';
+import { aclFile, algorithmsOf, clientAudit, redisDial } from '@kiwi/listener';
 import { clusterControl } from '@kiwi/membership';
 import { FullSyncFiles } from '@kiwi/migration';
 import { raftParameters, RedisNodeView } from '@kiwi/node-status';
@@ -41,7 +41,6 @@ export async function assembleRedis(
   const { configuration, world, logger, shard, audit, memory } = node;
   const [{ certificates }, { machineDirectory }] = [peers, configuration];
   const { keyspace, coordinator, persistence } = consensus;
-  const failedLogins = new FailedLogins(audit, world.clock.now);
   const shutdown = new ShutdownRequest();
   const scratchPath = join(configuration.dataDirectory, dataFiles.scratch);
   const fullSyncs = await FullSyncFiles.open({
@@ -104,12 +103,7 @@ export async function assembleRedis(
         dial: redisDial(world.network),
         tls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
       }),
-    audit: {
-      authenticationFailed: (client, user) => failedLogins.record(client, user),
-      parameterSet: (client, setting, value) =>
-        audit.record('config_changed', { client, setting, value }),
-      clientKilled: (client, by) => audit.record('client_killed', { client, by }),
-    },
+    audit: clientAudit(audit, world.clock.now),
   });
   coordinator.memory.watchHeap(world.process);
   return { redis, shutdown, backlogFile, fullSyncs, mixedCalls, compactor };

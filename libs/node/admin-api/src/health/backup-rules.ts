@@ -29,6 +29,20 @@ export function backupFindings(view: Members): readonly Finding[] {
     const why = 'The leader writes the backup, so it stops while such a member is the leader.';
     findings.push(warning('backup_partial', what, why, 'Set backup.target on all members.'));
   }
+  const byKeys = new Map<number, number[]>();
+  for (const { member, metrics } of view.members) {
+    if (member.role !== 'voter' || !metrics?.has('kiwi_backup_copying')) continue;
+    const checksum = metrics.get('kiwi_backup_keys_checksum') ?? 0;
+    byKeys.set(checksum, [...(byKeys.get(checksum) ?? []), member.node_id]);
+  }
+  if (byKeys.size > 1) {
+    const groups = Array.from(byKeys.values(), (ids) => ids.join(', ')).join(' against ');
+    const why = 'The backup stops while a member that lacks a key is the leader.';
+    const advice = 'Give all members the same backup.key_file.';
+    findings.push(
+      warning('backup_keys_differ', `Members have different keys: ${groups}.`, why, advice),
+    );
+  }
   for (const one of view.members) {
     const lost = one.metrics?.get('kiwi_backup_lost_files') ?? 0;
     if (lost > 0) {

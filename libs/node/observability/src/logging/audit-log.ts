@@ -64,6 +64,7 @@ export interface AuditEvents {
     readonly keys: number;
     readonly durationMs: number;
   };
+  readonly admin_command: Readonly<Record<'client' | 'user' | 'command' | 'subject', string>>;
   readonly client_killed: { readonly client: string; readonly by: string };
 }
 

@@ -27,6 +27,8 @@ export const auditEvents = {
     resharding_stopped: 'A `client` has stopped that change. The slots stay where they are.',
     resharding_finished: 'That change is complete, and the emptied shards are retired.',
     upgrade_finalizing: 'A `client` has asked to finalize the upgrade to a `release`.',
+    admin_command:
+      'A `client` and `user` was allowed to send a `command` that changes users, parameters or functions, or flushes or replaces data. It may still have failed. The `subject` has only names. The node of the client records it, or that of the script.',
     client_killed: 'CLIENT KILL of the client `by` has closed a connection.',
     config_changed: 'A client set a parameter with CONFIG SET. Secrets appear as `***`.',
   },

@@ -1,5 +1,6 @@
 import type { Logger } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
+import { recordKey } from '../encryption/key-history.ts';
 import { damagedError } from '../errors.ts';
 import { answerFiles, pagesBackwards } from '../format/listing.ts';
 import {
@@ -72,6 +73,7 @@ export class BackupSession {
     const { clusterId } = source;
     await claimTarget(target, { clusterId, release });
     const near = source.appliedIndex;
+    await recordKey(target, source.lastIndex + 1);
     const checkpoints = await lastOf(target, checkpointFolder, near, checkpointsIn);
     const stored = await lastOf(target, logFolder, near, logPiecesIn);
     const log = new LogCopier({

@@ -67,4 +67,6 @@ export interface BackupStatus {
   readonly failures: number;
   readonly checkpoints: number;
   readonly copiedBytes: number;
+  /** It is equal on nodes with the same keys in the same order, and 0 without encryption. */
+  readonly keysChecksum?: number;
 }

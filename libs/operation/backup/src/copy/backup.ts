@@ -2,6 +2,9 @@ import { messageOf, realClock, silentLogger, StorageError } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
+import { neededKeys } from '../encryption/key-history.ts';
+import { pageFiles, pageOf } from '../format/listing.ts';
+import { checkpointFolder, checkpointsIn } from '../format/names.ts';
 import { BackupSession } from './backup-session.ts';
 import type { BackupSource, BackupStatus } from './backup-source.ts';
 import { CheckpointCopier } from './checkpoint-copier.ts';
@@ -49,6 +52,8 @@ export interface FinishedBackup {
   readonly index: LogIndex;
   /** See `BackupStatus`. The present moment needs none of them. */
   readonly lostFiles: number;
+  /** With encryption: the keys that its files need, each with its position in the file, or 0. */
+  readonly keys?: readonly { readonly id: string; readonly position: number }[];
 }
 
 /**
@@ -112,6 +117,7 @@ export class Backup {
       failures: this.#failures,
       checkpoints: this.#checkpointCount,
       copiedBytes: this.#copiedBytes,
+      keysChecksum: this.#options.target.keys?.checksum ?? 0,
     };
   }
 
@@ -177,11 +183,25 @@ export class Backup {
       await this.#copyCheckpoint(session, true);
       await session.copyLog();
       this.#succeeded(session);
-      return { target: target.name, index, lostFiles: this.#lostFiles };
+      return {
+        target: target.name,
+        index,
+        lostFiles: this.#lostFiles,
+        ...(await this.#neededKeys()),
+      };
     } catch (error) {
       this.#failed(error);
       throw error;
     }
+  }
+
+  async #neededKeys(): Promise<Pick<FinishedBackup, 'keys'>> {
+    const { target } = this.#options;
+    if (target.keys === undefined) return {};
+    const [oldest] = checkpointsIn(await pageOf(target, checkpointFolder, { limit: pageFiles }));
+    const known = target.keys.all.map(({ id }) => id);
+    const ids = await neededKeys(target, oldest?.index ?? 0);
+    return { keys: ids.map((id) => ({ id, position: known.indexOf(id) + 1 })) };
   }
 
   /** Whether this node makes the backup at present. */
@@ -196,6 +216,9 @@ export class Backup {
       this.#writtenBytes = 0;
       if (!this.#isMine) {
         this.#leaveToOthers();
+        // Its metrics say which keys it has. A bad file is a failure once it leads.
+        const { keys } = this.#options.target;
+        if (keys !== undefined) await keys.refresh().catch(() => undefined);
         await this.#pause(Math.min(intervalMs, standbyMs));
         continue;
       }
@@ -260,6 +283,10 @@ export class Backup {
 
   /** A new session begins when the target was emptied or replaced. */
   async #claimedSession(): Promise<BackupSession> {
+    const { keys } = this.#options.target;
+    const key = keys?.current.id;
+    if (keys !== undefined) await keys.refresh();
+    if (keys?.current.id !== key) this.#endSession();
     const session = await this.#begunSession();
     if (await session.isClaimed()) return session;
     this.#logger.warn('backup_claim_lost');

@@ -21,6 +21,7 @@ export class CheckpointCopier {
   readonly #copied: (bytes: number) => void;
   /** The pieces of the files that were read before. */
   #files = new Map<string, RecordedFile>();
+  #key: string | undefined;
 
   constructor(target: BackupTarget, clock: Clock, copied: (bytes: number) => void) {
     this.#target = target;
@@ -30,6 +31,10 @@ export class CheckpointCopier {
 
   /** @param signal ends the copy between two pieces */
   async copy(clusterId: string, checkpoint: HeldCheckpoint, signal: AbortSignal): Promise<void> {
+    // After a rotation, no new checkpoint may depend on the former key.
+    const key = this.#target.keys?.current.id;
+    if (key !== this.#key) this.#files.clear();
+    this.#key = key;
     const expected = checkpoint.files.flatMap(({ name }) => this.#files.get(name)?.pieces ?? []);
     const stored = await readableOf(this.#target, dataFolder, expected);
     const files = new Map<string, RecordedFile>();
@@ -38,6 +43,8 @@ export class CheckpointCopier {
       const isStored = known !== undefined && known.pieces.every((piece) => stored.has(piece));
       files.set(file.name, isStored ? known : await this.#copyFile(file, stored, signal));
     }
+    // A rotation ends the session.
+    if (key !== this.#target.keys?.current.id) signal.throwIfAborted();
     this.#files = files;
     const record = encodeCheckpointRecord({ clusterId, files: [...files.values()] });
     await this.#target.write(checkpointPath(checkpoint), record);
@@ -57,7 +64,8 @@ export class CheckpointCopier {
         const buffer = Buffer.allocUnsafe(wanted);
         const bytesRead = await file.read(buffer, at);
         if (bytesRead < wanted) throw damagedError(path, `ends after ${at + bytesRead} bytes`);
-        const piece = await sha256(buffer, this.#clock);
+        const digest = await sha256(buffer, this.#clock);
+        const piece = this.#target.keys?.current.nameOf(digest) ?? digest;
         if (
           !stored.has(piece) &&
           (await readableOf(this.#target, dataFolder, [piece])).size === 0

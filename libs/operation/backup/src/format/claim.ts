@@ -1,6 +1,6 @@
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
-import { damagedError, foreignError } from '../errors.ts';
+import { damagedError, foreignError, keyError } from '../errors.ts';
 import { pageFiles, pagesBackwards } from './listing.ts';
 import {
   checkpointFolder,
@@ -12,6 +12,10 @@ import {
 
 /** The version of all files of a backup. */
 const formatVersion = 1;
+/** Each encrypted file begins with it. It is no JSON, so Kiwi 1.2 refuses such a target too. */
+export const encryptionMark = Buffer.from('KIWIENC1');
+
+export const isEncrypted = (bytes: Buffer) => bytes.subarray(0, 8).equals(encryptionMark);
 
 /** Whose backup this is. */
 export interface BackupClaim {
@@ -82,6 +86,7 @@ function checkOwner(target: BackupTarget, owner: string, { clusterId }: BackupCl
 
 /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
 export function parseObject(path: string, bytes: Buffer): Readonly<Record<string, unknown>> {
+  if (isEncrypted(bytes)) throw keyError(path, 'is encrypted: set backup.key_file or --key-file');
   try {
     const value: unknown = JSON.parse(bytes.toString());
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;

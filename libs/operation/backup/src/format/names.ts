@@ -16,6 +16,7 @@ export const progressPath = 'progress.json';
 export const checkpointFolder = 'checkpoints';
 export const dataFolder = 'data';
 export const logFolder = 'log';
+export const keyFolder = 'keys';
 
 /** A checkpoint in the backup. */
 export interface StoredCheckpoint {

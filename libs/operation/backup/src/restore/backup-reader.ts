@@ -187,6 +187,8 @@ export class PagedReader {
   }
 
   async #verified(piece: string, data: Buffer | undefined): Promise<Buffer> {
+    // Decryption has shown that it was written under this name.
+    if (data !== undefined && this.target.keys !== undefined) return data;
     if (data !== undefined && (await sha256(data, this.#world.clock)) === piece) return data;
     throw damagedError(dataPath(piece), 'does not match its checksum');
   }

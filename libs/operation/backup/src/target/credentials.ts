@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 
-interface Credentials {
+export interface Credentials {
   readonly accessKey: string;
   readonly secretKey: string;
   /** Only temporary credentials have a token. Otherwise it is empty. */
@@ -8,7 +8,11 @@ interface Credentials {
 }
 
 /** Gives the credentials for the next request. */
-export type CredentialSource = () => Promise<Credentials>;
+export interface CredentialSource {
+  (): Promise<Credentials>;
+  /** Whether it asks another host. */
+  readonly isRemote?: true;
+}
 
 /** Reads a profile of AWS's credentials file at each call, so that another program can renew it. */
 export function credentialsFile(path: string, profile: string): CredentialSource {

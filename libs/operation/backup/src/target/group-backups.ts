@@ -6,6 +6,7 @@ import {
   checkpointFolder,
   claimPath,
   dataFolder,
+  keyFolder,
   logFolder,
   progressPath,
 } from '../format/names.ts';
@@ -70,7 +71,7 @@ export class GroupBackups {
   async removeSome(group: GroupName): Promise<boolean> {
     const target = this.targetOf(group);
     // Without checkpoints and the beginning of the log, no restore takes the rest for a backup.
-    for (const folder of [checkpointFolder, logFolder, dataFolder]) {
+    for (const folder of [checkpointFolder, logFolder, dataFolder, keyFolder]) {
       const page = await pageOf(target, folder, { limit: removalsMax });
       await removeAll(
         target,

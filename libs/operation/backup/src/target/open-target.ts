@@ -1,9 +1,12 @@
+import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { ConfigError, messageOf } from '@kiwi/kernel';
+import { BackupKeys } from '../backup-keys.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import { credentialsFile } from './credentials.ts';
 import type { CredentialSource } from './credentials.ts';
 import { DirectoryTarget } from './directory-target.ts';
+import { roleCredentials } from './role-credentials.ts';
 import { S3Target } from './s3-target.ts';
 
 /** How to reach an S3-compatible store. Empty values come from the environment. */
@@ -14,6 +17,8 @@ export interface StoreAccess {
   readonly addressing?: string | undefined;
   readonly accessKey: string;
   readonly secretKey: string;
+  /** The file with the keys of an encrypted backup; see `withEncryption`. */
+  readonly keyFile?: string | undefined;
 }
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -40,7 +45,7 @@ export function openTarget(
   if (scheme?.toLowerCase() !== 's3' || bucket === '') {
     throw invalid(`${text}: a backup goes to a directory or to s3://bucket/prefix`);
   }
-  const region = access.region || env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || defaultRegion;
+  const region = regionOf(access, env);
   // An empty endpoint is an error, so that a backup for another store never goes to AWS.
   const endpoint =
     access.endpoint ||
@@ -67,12 +72,18 @@ export async function checkTarget(
   access: StoreAccess,
   env: Environment,
 ): Promise<readonly string[]> {
+  if (access.keyFile) await BackupKeys.open(access.keyFile, { readFile });
   if (openTarget(text, access, env) instanceof DirectoryTarget) return [];
   const readCredentials = credentialSource(text, access, env);
+  if (readCredentials.isRemote) return [];
   return readCredentials().then(
     () => [],
     (error: Error) => [`${error.message}: ${messageOf(error.cause)}`],
   );
+}
+
+function regionOf({ region }: StoreAccess, env: Environment): string {
+  return region || env['AWS_REGION'] || env['AWS_DEFAULT_REGION'] || defaultRegion;
 }
 
 function bucketUrlOf(endpoint: string, bucket: string, addressing = 'path'): string {
@@ -92,10 +103,12 @@ function credentialSource(text: string, access: StoreAccess, env: Environment): 
   if (accessKey === '' && secretKey === '' && file !== '') {
     return credentialsFile(file, env['AWS_PROFILE'] || 'default');
   }
+  const role = accessKey + secretKey === '' ? roleCredentials(env, regionOf(access, env)) : null;
+  if (role !== null) return role;
   if (accessKey === '' || secretKey === '') {
     throw invalid(
       `${text} needs credentials: backup.access_key and backup.secret_key, or the variables ` +
-        'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE',
+        'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE, or a role',
     );
   }
   // The token belongs to the key of the environment, and would spoil any other.

@@ -1,6 +1,7 @@
 import { damagedError, foreignError } from '../errors.ts';
 import { checkFormat, encodeObject, parseObject, readClaim } from '../format/claim.ts';
 import { claimPath } from '../format/names.ts';
+import { derivedTarget } from '../backup-target.ts';
 import type { BackupTarget } from '../backup-target.ts';
 
 const countPath = 'backup-shards.json';
@@ -34,20 +35,9 @@ export function folderTarget(
   onClaim: () => Promise<void>,
 ): BackupTarget {
   const folder = name === '' ? '' : `${name}/`;
-  const [page, lastPage] = [target.page?.bind(target), target.lastPage?.bind(target)];
-  const [has, reorganize] = [target.has?.bind(target), target.reorganize?.bind(target)];
   return {
+    ...derivedTarget(target, folder),
     name: name === '' ? target.name : `${target.name}/${name}`,
-    gzip: target.gzip,
-    mayKeepVersions: target.mayKeepVersions,
-    read: (path) => target.read(folder + path),
-    list: (path, listing) => target.list(folder + path, listing),
-    page: page && ((path, range) => page(folder + path, range)),
-    lastPage: lastPage && ((path, range) => lastPage(folder + path, range)),
-    has: has && ((path) => has(folder + path)),
-    reorganize: reorganize && ((path) => reorganize(folder + path)),
-    remove: (path) => target.remove(folder + path),
-    removeUnfinished: (path) => target.removeUnfinished(folder + path),
     async write(path, bytes, mode) {
       if (path === claimPath) await onClaim();
       await target.write(folder + path, bytes, mode);

@@ -19,7 +19,7 @@ const passingCodes = ['RequestTimeout', 'BadDigest', 'ConditionalRequestConflict
 
 const advice: Readonly<Record<string, string>> = {
   ExpiredToken:
-    'Start Kiwi again with a new AWS_SESSION_TOKEN, or keep the keys fresh in AWS_SHARED_CREDENTIALS_FILE',
+    'Start Kiwi again with a new AWS_SESSION_TOKEN, or use a role or AWS_SHARED_CREDENTIALS_FILE',
   InvalidObjectState: 'The store has archived this file. Bring it back from the archive first',
 };
 

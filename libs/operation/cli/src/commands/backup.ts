@@ -10,6 +10,7 @@ interface MadeBackup {
   readonly target: string;
   readonly index: number;
   readonly lostFiles?: number;
+  readonly keys?: readonly { readonly id: string; readonly position: number }[];
 }
 
 /** Completes the backup of the cluster. The leader of each shard makes it. */
@@ -24,8 +25,12 @@ export async function makeBackup(target: Target, print: Print): Promise<void> {
   print(sharded === null ? made[0] : { shards: made }, () => lines.join('\n'));
 }
 
-function linesOf({ target, index, lostFiles = 0 }: MadeBackup): string[] {
-  const done = `The backup in ${target} contains everything up to log entry ${index}.`;
+function linesOf({ target, index, lostFiles = 0, keys }: MadeBackup): string[] {
+  const named = keys?.map(
+    ({ id, position }) => `${id} (${position ? `key ${position}` : 'missing'})`,
+  );
+  const needs = named === undefined ? '' : ` Its files need these keys: ${named.join(', ')}.`;
+  const done = `The backup in ${target} contains everything up to log entry ${index}.${needs}`;
   const warning =
     `Warning: something else has removed or archived ${lostFiles} of its files, so some earlier ` +
     'moments cannot be restored. See docs/operating/backup.md.';

@@ -25,6 +25,7 @@ export interface RestoreFlags {
   readonly endpoint?: string;
   readonly addressing?: string;
   readonly region?: string;
+  readonly keyFile?: string;
 }
 
 /** Executes `kiwi restore`. */
@@ -34,9 +35,10 @@ export async function runRestore(
   environment: CliEnvironment,
 ): Promise<void> {
   const { dataDir: directory = '', endpoint = '', region = '', orEarlier = false } = flags;
+  const keyFile = flags.keyFile ?? environment.env['KIWI_BACKUP_KEY_FILE'];
   const options = {
     backup,
-    store: { endpoint, region, addressing: flags.addressing },
+    store: { endpoint, region, addressing: flags.addressing, keyFile },
     point: restorePointOf(flags),
     orEarlier,
     directory,

@@ -163,6 +163,7 @@ function restoreOptions(command: Command): Command {
         'KIWI_STORAGE_MEMORY_BYTES, or 128mb for data that was already on disk',
     )
     .option('--dry-run', 'only show the plan, and large deletions that --before could undo')
+    .option('--key-file <file>', 'the keys of an encrypted backup; default: KIWI_BACKUP_KEY_FILE')
     .option('--endpoint <url>', 'the URL of the S3-compatible storage; default: AWS_ENDPOINT_URL')
     .option('--addressing <style>', 'path (host/bucket) or virtual (bucket.host); default: path')
     .option('--region <name>', 'the S3 region; default: AWS_REGION')

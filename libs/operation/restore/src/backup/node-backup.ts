@@ -1,4 +1,4 @@
-import { Backup, GroupBackups } from '@kiwi/backup';
+import { Backup, GroupBackups, withEncryption } from '@kiwi/backup';
 import type { BackupSource, HeldCheckpoint, openTarget, Progress } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
@@ -11,13 +11,12 @@ import { foundingCountOf, generationOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { entryTimeMs } from '@kiwi/state-machine';
 import type { ClusterIdentity } from '@kiwi/state-machine';
+import type { RestoreWorld } from '../restore-world.ts';
 import { removeRetiredBackups } from './retired-backups.ts';
 
 /** The components of the outside world that a backup uses. */
-interface BackupWorld {
-  readonly clock: Clock;
-  readonly env: Parameters<typeof openTarget>[2];
-  readonly openTarget: typeof openTarget;
+interface BackupWorld extends RestoreWorld {
+  readonly process: { readonly env: Parameters<typeof openTarget>[2] };
 }
 
 /** The process of a shard. */
@@ -31,18 +30,19 @@ interface BackedUpShard {
  *
  * @throws ConfigError `KIWI_BACKUP_INVALID`
  */
-export function nodeBackup(
+export async function nodeBackup(
   configuration: BackupConfiguration,
   components: BackedUpComponents,
   shard: BackedUpShard | null,
   logger: Logger,
   world: BackupWorld,
-): Backup | null {
-  const { target, intervalMs, keepDays } = configuration;
+): Promise<Backup | null> {
+  const { target, intervalMs, keepDays, keyFile } = configuration;
   if (target === '') return null;
   const mayUseTrees = () => components.features?.has('seventhRevision') === true;
+  const plain = world.openBackupTarget(target, configuration, world.process.env, mayUseTrees);
   const backups = new GroupBackups(
-    world.openTarget(target, configuration, world.env, mayUseTrees),
+    await withEncryption(plain, keyFile, world),
     shard === null ? 1 : foundingCountOf(shard.map),
   );
   const index = shard?.index ?? 0;

@@ -1,5 +1,6 @@
 import { CommandError, wrongArity } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
+import { auditCall } from '../access/audited-calls.ts';
 import { isEvalForm, plainFormOf } from '../once/eval-form.ts';
 import { innerCall, parseOnce } from '../once/once-arguments.ts';
 import { Admission } from './admission.ts';
@@ -82,6 +83,8 @@ export class CommandDispatcher {
     const route = this.admission.admit(named, args);
     if (route === later || route === refused) return route === refused;
 
+    if (named.isAudited && !this.session.isGuest)
+      auditCall(this.session, named.name, args, this.session.transactions.db);
     const call = destination.portableCall(named, args, route);
     const command = call[0] === args[0] ? named : (context.commands.find(call[0] ?? '') ?? named);
     // As for an inline command, the frame must now be encoded from the arguments.

@@ -1,6 +1,7 @@
 import { CommandTable } from '@kiwi/commands';
 import type { CommandInfo, DataCommand } from '@kiwi/commands';
 import { calledAsUser } from '@kiwi/state-machine';
+import { isAudited } from '../access/audited-calls.ts';
 import { CountedCommand } from '../statistics/command-timing.ts';
 import type { CountedCommands } from '../statistics/command-timing.ts';
 import type { CallWatch } from './call-watches.ts';
@@ -25,6 +26,7 @@ export class RegisteredCommand extends CountedCommand {
   readonly isOnce: boolean;
   readonly isEval: boolean;
   readonly isFastRead: boolean;
+  readonly isAudited: boolean;
   /** Whether it is OBJECT IDLETIME. */
   readonly needsAllReads: boolean;
   /** Whether it may be refused between MULTI and EXEC. */
@@ -55,6 +57,7 @@ export class RegisteredCommand extends CountedCommand {
     this.isOnce = info.name === 'once';
     this.isEval = info.name === 'eval';
     this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
+    this.isAudited = isAudited(info.name);
     this.needsAllReads = info.name === 'object|idletime';
     this.noMulti = info.flags.includes('no_multi') || this.session?.refusalInMulti !== undefined;
     this.denyOom = info.flags.includes('denyoom');

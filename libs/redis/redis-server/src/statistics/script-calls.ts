@@ -48,6 +48,8 @@ export interface ScriptCallsOptions {
   readonly statistics: ServerStatistics;
   readonly lookups: Keyspace['lookups'];
   readonly watches: ScriptWatches | null;
+  /** It hears of the calls that concern whole databases. */
+  readonly audit?: (name: string, args: readonly string[]) => void;
   /** Returns monotonic ms, with fractions. */
   readonly now: () => number;
 }
@@ -80,6 +82,7 @@ export class ScriptCalls implements ScriptCallObserver {
     this.#command = command;
     if (command === null) return false;
     this.#watch?.(info, args);
+    if (info.wholeDatabases !== undefined) this.#options.audit?.(info.name, args);
     this.#touches = lookups.touches;
     lookups.touches ||= info.name === 'touch';
     command.calls++;

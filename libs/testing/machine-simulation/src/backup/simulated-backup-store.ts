@@ -27,6 +27,8 @@ const gzip: Gzip = {
 
 /** An object store that all machines reach. A request takes effect even if its sender has died. */
 export class SimulatedBackupStore {
+  /** Tells whether the key file of a machine has the second key. */
+  hasRotated: (machine: number) => boolean = () => false;
   readonly #scheduler: Scheduler;
   readonly #random: SeededRandom;
   #objects = new Map<string, Buffer>();
@@ -77,6 +79,12 @@ export class SimulatedBackupStore {
         removeUnfinished: () => Promise.resolve(),
       };
     };
+  }
+
+  /** The path of an object that has this text, also compressed. */
+  pathWith(text: string): string | undefined {
+    const plain = (bytes: Buffer) => (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes);
+    return [...this.#objects].find(([, bytes]) => plain(bytes).includes(text))?.[0];
   }
 
   disturb(trouble: Partial<StoreTrouble>): Cancel {

@@ -2,6 +2,7 @@ import type { Randomness } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ProcessWorld } from '@kiwi/kiwi-server/processes';
 import type { ProcessView } from '@kiwi/redis-server';
+import { keys, withKeyFile } from '../backup/key-files.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -19,7 +20,9 @@ export function processWorld(
     clock: machine.clock.attach(loop, uptimeMs),
     serialsFrom: serial,
     random: randomnessOf(random),
-    disk: machine.disk.attach(loop),
+    disk: withKeyFile(machine.disk.attach(loop), () =>
+      backupStore.hasRotated(machine.id) ? keys.rotated : keys.former,
+    ),
     network: network.attach(machine.host, loop),
     openBackupTarget: backupStore.attach(loop),
     process: {

@@ -179,9 +179,12 @@ export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
   const secret = needsSecret && { 'cluster-secret': 'secret-of-the-members' };
   const ages = drawAges(further, quietMs + troubleMs);
   const bootstrap = { 'cluster-bootstrap': further.pick(['majority', 'all']) };
-  const all = { ...settings, ...secret, ...rare, ...bootstrap };
+  const keys = further.chance(0.5) && encryption;
+  const all = { ...settings, ...secret, ...rare, ...bootstrap, ...keys };
   return { ...shape, settings: all, disk, resharding, ages };
 }
+
+export const encryption = { 'backup-key-file': '/secrets/backup.keys' };
 
 function settingsOf(shape: Shape): Settings {
   return {

@@ -18,6 +18,11 @@ export const backup = {
     range: [0, 36_500],
     doc: 'The retention period for point-in-time recovery, in days. With 0, nothing is deleted.',
   }),
+  keyFile: text({
+    doc:
+      'A file with one 256-bit key per line, which turns on encryption. The first key encrypts new ' +
+      'files, and the node reloads the file when it changes. The target must be empty at first.',
+  }),
   endpoint: text({
     doc:
       'The URL of the S3-compatible object storage, without the bucket. If empty, Kiwi uses ' +

@@ -50,6 +50,32 @@ it('shows each setting that the schema offers once, and takes back what it shows
   }
 });
 
+it('tells the audit log who changes users, parameters or functions, or flushes', async () => {
+  const onSent = jest.spyOn(server.redis.context.audit, 'commandSent');
+  const other = await server.connect();
+  const library = "#!lua name=jobs\nredis.register_function('f', function() return 'secret' end)";
+  await other.pipeline([
+    ['ACL', 'SETUSER', 'ann', 'on', '>secret', '~*', '+@all', '-flushall'],
+    ['AUTH', 'ann', 'secret'],
+    ['CONFIG', 'SET', 'masterauth', 'secret', 'timeout', '0'],
+    ['FUNCTION', 'LOAD', library],
+    ['FLUSHALL'],
+    ['SELECT', '3'],
+    ['FLUSHDB'],
+    ['EVAL', "redis.call('flushdb')", '0'],
+    ['ACL', 'LIST'],
+  ]);
+  await other.close();
+  const records = onSent.mock.calls.map(([call]) => Object.values(call).join(' ').trim());
+  expect(records.map((record) => record.replace(/^127.0.0.1:\d+ /, ''))).toEqual([
+    'default acl setuser ann',
+    'ann config set masterauth timeout',
+    'ann function load jobs',
+    'ann flushdb 3',
+    'ann flushdb',
+  ]);
+});
+
 it('tells the audit log of parameters without their secrets, and of killed clients', async () => {
   const onParameterSet = jest.spyOn(server.redis.context.audit, 'parameterSet');
   const onClientKilled = jest.spyOn(server.redis.context.audit, 'clientKilled');

@@ -9,6 +9,22 @@ const batchCommands = 'libs/data/state-machine/src/batches/batch-commands.ts';
 /** Mistakes of backup and restore. */
 export const backupMutants: readonly Mutant[] = [
   {
+    name: 'encryption-ignored',
+    mistake: 'The key file has no effect.',
+    scenario: restores.rotatedKey,
+    file: `${backup}/encryption/encrypted-target.ts`,
+    find: "if (keyFile === '') return target;",
+    replace: 'return target;',
+  },
+  {
+    name: 'encryption-keys-not-reloaded',
+    mistake: 'A leader never gets a key that it has lacked.',
+    scenario: restores.rotatedKey,
+    file: `${backup}/copy/backup.ts`,
+    find: 'if (keys !== undefined) await keys.refresh();',
+    replace: 'if (this.#failures === 0) await keys?.refresh();',
+  },
+  {
     name: 'restore-reports-newest-shard',
     mistake: 'A restore of several shards reports a moment that only the newest one has.',
     scenario: restores.backupOfShards,

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
+import { encryption } from '../../plan/plan.ts';
 import { EventLoop } from '../../time/event-loop.ts';
 import { untilBackupCatchesUp } from '../../workloads/restore/caught-up.ts';
+import { checkEncryption } from '../../workloads/restore/restore.ts';
 import { restoreAndRead } from '../../workloads/restore/restored-node.ts';
 import {
   castOf,
@@ -205,5 +207,26 @@ export const nestedPieces: Scenario = {
     await target.write(latePath, late);
     await expectRestore(stage, stage.backupStore, at(timeMs), 'e1');
     await expectRestore(stage, stage.backupStore, before(push('e3')), 'e1,e2');
+  },
+};
+
+/** A rotation during a failover loses nothing, although the next leader gets the key late. */
+export const rotatedKey: Scenario = {
+  settings: { ...settings, ...encryption },
+  async story(stage, { leader, follower }) {
+    const client = await clientAt(stage, follower);
+    await append(stage, client, 'e1');
+    await completeBackup(stage);
+    stage.backupStore.hasRotated = (id) => id === leader.machine.id;
+    await append(stage, client, 'e2');
+    await completeBackup(stage);
+    leader.machine.kill();
+    await append(stage, client, 'e3');
+    await stage.scheduler.sleep(5_000);
+    stage.backupStore.hasRotated = () => true;
+    const store = await completeBackup(stage);
+    checkEncryption(stage, store, 'journal');
+    await expectRestore(stage, store, before(push('e2')), 'e1');
+    await expectRestore(stage, store, {}, 'e1,e2,e3');
   },
 };

@@ -2,6 +2,7 @@ import { BackupReader, GroupBackups } from '@kiwi/backup';
 import type { GroupName } from '@kiwi/backup';
 import { KiwiError } from '@kiwi/kernel';
 import { allShards, generationOf } from '@kiwi/sharding';
+import { decrypted } from '../../backup/key-files.ts';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
@@ -36,7 +37,7 @@ export async function untilBackupCatchesUp(stage: Stage): Promise<CompleteBackup
   for (; ; await scheduler.sleep(pollMs)) {
     const store = backupStore.copy(random.fork());
     const target = store.attach(new EventLoop(scheduler))(plan.backupTarget);
-    const backups = new GroupBackups(target, plan.shards);
+    const backups = new GroupBackups(await decrypted(target, plan.settings), plan.shards);
     try {
       const times = await Promise.all(
         inUse.map(async (group) => {

@@ -1,6 +1,7 @@
 import { GroupBackups } from '@kiwi/backup';
 import { KiwiError } from '@kiwi/kernel';
 import type { RestoreResult } from '@kiwi/restore';
+import { decrypted } from '../../backup/key-files.ts';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { EventLoop } from '../../time/event-loop.ts';
@@ -21,7 +22,7 @@ async function repeatedElements(
   const target = store.attach(new EventLoop(scheduler))(plan.backupTarget);
   const firstIndexes = new Map<string, number>();
   const repeated = new Set<string>();
-  const backups = new GroupBackups(target, plan.shards);
+  const backups = new GroupBackups(await decrypted(target, plan.settings), plan.shards);
   for (const group of await backups.list()) {
     const reader = await readerOf(backups, group);
     if (reader === null) continue;

@@ -1,9 +1,12 @@
+import { keyFileOf } from '../../backup/key-files.ts';
+import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import type { Call } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { MachineClock } from '../../time/machine-clock.ts';
+import { Violation } from '../../violation.ts';
 import type { RunningWorkload, Workload } from '../workload.ts';
 import { untilBackupCatchesUp } from './caught-up.ts';
 import { Journal, journalKeysOf, readLists } from './journal.ts';
@@ -22,6 +25,14 @@ export const restore: Workload = {
   start: (stage) => new RunningRestore(stage),
 };
 
+/** @throws Violation if an encrypted backup shows a text that clients have written */
+export function checkEncryption(stage: Stage, store: SimulatedBackupStore, marker: string): void {
+  if (keyFileOf(stage.plan.settings) === '') return;
+  const path = store.pathWith(marker);
+  if (path !== undefined) throw new Violation('restore', `${path} is not encrypted`);
+  stage.reached('an encrypted backup');
+}
+
 class RunningRestore implements RunningWorkload {
   readonly #stage: Stage;
   readonly #clients: ClientGroup;
@@ -37,6 +48,10 @@ class RunningRestore implements RunningWorkload {
     this.#clients = new ClientGroup(stage, 'restore');
     for (let i = 0; i < 3; i++) this.#clients.add((client) => this.#append(client));
     stage.onStir(() => this.#noteClocks());
+    // Each machine gets the new key at another time, so a leader may lack it.
+    const rotationsMs = Array.from({ length: 4 }, () => random.between(0, plan.troubleMs));
+    const startMs = scheduler.now;
+    backupStore.hasRotated = (id) => scheduler.now - startMs > (rotationsMs[id % 4] as number);
     for (let i = 0; i < (plan.resharding?.shardsMax ?? plan.shards); i++) {
       scheduler.after(random.between(0.4, 1) * plan.troubleMs, () => {
         this.#earlier.push({ store: backupStore.copy(random.fork()), takenMs: scheduler.now });
@@ -59,7 +74,9 @@ class RunningRestore implements RunningWorkload {
 
   async check(): Promise<void> {
     const stage = this.#stage;
+    stage.backupStore.hasRotated = () => true;
     const backup = await untilBackupCatchesUp(stage);
+    checkEncryption(stage, backup.store, 'journal');
     const final = await withClient(stage, 'restore-reader', {}, (client) =>
       readLists(client, stage.plan),
     );

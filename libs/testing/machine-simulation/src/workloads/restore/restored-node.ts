@@ -1,5 +1,6 @@
 import { restoreBackup } from '@kiwi/restore';
 import type { RestoreOptions, RestoreResult } from '@kiwi/restore';
+import { keyFileOf, keys, withKeyFile } from '../../backup/key-files.ts';
 import type { SimulatedBackupStore } from '../../backup/simulated-backup-store.ts';
 import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
@@ -47,10 +48,11 @@ export async function withRestored<T>(
   const result = await restoreBackup({
     ...wish,
     backup: outer.plan.backupTarget,
+    store: { keyFile: keyFileOf(outer.plan.settings) },
     directory: machine.configuration.dataDirectory,
     shards: stage.plan.shards,
     world: {
-      disk: machine.disk.attach(loop),
+      disk: withKeyFile(machine.disk.attach(loop), () => keys.rotated),
       clock: machine.clock.attach(loop),
       random: randomnessOf(stage.random.fork()),
       openBackupTarget: store.attach(loop),

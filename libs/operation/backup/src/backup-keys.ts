@@ -1,0 +1,90 @@
+import { createHash, createHmac, hkdfSync } from 'node:crypto';
+import { decodeText } from '@kiwi/cluster-config';
+import { ConfigError, messageOf } from '@kiwi/kernel';
+
+const keyBytes = 32;
+/** Every rotation adds one, and those that no file needs any more can go. */
+const keysMax = 1_000;
+
+/** A key of the key file. Nothing uses it directly, so that each purpose has a key of its own. */
+export class BackupKey {
+  /** It has 16 hexadecimal digits, and is no secret. */
+  readonly id: string;
+  readonly #secret: Buffer;
+  readonly #namingKey: Buffer;
+
+  constructor(secret: Buffer) {
+    this.#secret = secret;
+    this.id = this.derive('id').toString('hex', 0, 8);
+    this.#namingKey = this.derive('names');
+  }
+
+  derive(purpose: string, salt: Uint8Array = Buffer.alloc(0)): Buffer {
+    return Buffer.from(hkdfSync('sha256', this.#secret, salt, `kiwi backup ${purpose}`, keyBytes));
+  }
+
+  /** A plain digest as a name would let a reader of the target confirm guessed content. */
+  nameOf(digest: string): string {
+    return createHmac('sha256', this.#namingKey).update(digest).digest('hex');
+  }
+}
+
+/** The keys of a file, which has one per line. The first encrypts, and all of them decrypt. */
+export class BackupKeys {
+  readonly file: string;
+  readonly #readFile: (file: string) => Promise<Uint8Array>;
+  #all: readonly BackupKey[] = [];
+  #text: string | null = null;
+
+  private constructor(file: string, readFile: (file: string) => Promise<Uint8Array>) {
+    this.file = file;
+    this.#readFile = readFile;
+  }
+
+  /** @throws ConfigError `KIWI_BACKUP_INVALID` */
+  static async open(
+    file: string,
+    disk: { readFile(file: string): Promise<Uint8Array> },
+  ): Promise<BackupKeys> {
+    const keys = new BackupKeys(file, () => disk.readFile(file));
+    await keys.refresh();
+    return keys;
+  }
+
+  get all(): readonly BackupKey[] {
+    return this.#all;
+  }
+
+  get current(): BackupKey {
+    return this.#all[0] as BackupKey;
+  }
+
+  get checksum(): number {
+    const ids = this.#all.map(({ id }) => id);
+    return 1 + createHash('sha256').update(ids.join()).digest().readUInt32BE();
+  }
+
+  /** @throws ConfigError `KIWI_BACKUP_INVALID`, after which the keys are as they were */
+  async refresh(): Promise<void> {
+    try {
+      const text = decodeText(await this.#readFile(this.file));
+      if (text !== this.#text) [this.#all, this.#text] = [keysIn(text), text];
+    } catch (cause) {
+      const text = `the backup's key file ${this.file} cannot be used: ${messageOf(cause)}`;
+      throw new ConfigError('KIWI_BACKUP_INVALID', text, { cause });
+    }
+  }
+}
+
+function keysIn(text: string): BackupKey[] {
+  const secrets = text.split(/\r\n?|\n/).flatMap((whole, i) => {
+    const line = whole.replace(/#.*/, '').trim();
+    if (line === '') return [];
+    if (/^[0-9a-f]{64}$/i.test(line)) return [Buffer.from(line, 'hex')];
+    if (/^[\w+/-]{43}=?$/.test(line)) return [Buffer.from(line, 'base64')];
+    throw new Error(`line ${i + 1} is no 256-bit key, as "openssl rand -hex 32" prints one`);
+  });
+  if (secrets.length === 0) throw new Error('it has no key');
+  if (secrets.length > keysMax) throw new Error(`it has more than ${keysMax} keys`);
+  return secrets.map((secret) => new BackupKey(secret));
+}

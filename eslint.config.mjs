@@ -111,6 +111,7 @@ export default [
       '**/src/testing/**',
       // These are the real world.
       '**/{world,process-world,supervisor-world,serve-supervisor,real-disk,real-network}.ts',
+      'libs/node/listener/src/io-threads/**',
       '**/{direct-writes,node-file-system,node-segment-disk,process-view,system-grpc}.ts',
       'libs/raft/raft-transport/src/busy/{sign-thread,thread-sign-sender}.ts',
       // These name the real world as the default of an option.

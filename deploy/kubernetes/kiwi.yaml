@@ -82,6 +82,13 @@ spec:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
+      volumes:
+        - { name: tmp, emptyDir: {} }
+        # Kiwi reloads this file, so the secret can be rotated without a restart.
+        - name: secret
+          secret:
+            secretName: "kiwi"
+            items: [{ key: "secret", path: secret }]
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -92,46 +99,15 @@ spec:
       containers:
         - name: kiwi
           image: registry.example/kiwi:1.2.0
-          # Each volume has its own member id.
-          command: [/bin/sh, -ec]
-          args:
-            - |
-              member() { echo "kiwi-$1.kiwi-members:7379"; }
-              ordinal=${HOSTNAME##*-}
-              if [ ! -s /data/node-id ]; then
-                # Data without this file keep the id that their folder has.
-                set -- /data/node-[0-9]*
-                if [ -d "$1" ]; then
-                  id=${1##*-}
-                elif [ "$FOUNDING" = true ] && [ "$ordinal" -lt 3 ]; then
-                  id=$((ordinal + 1))
-                else
-                  # Shards need ids up to 999, and the cluster may get some later.
-                  id=$((4 + $(od -An -N2 -tu2 /dev/urandom) % 996))
-                fi
-                echo "$id" > /data/node-id.new
-                sync /data/node-id.new
-                mv /data/node-id.new /data/node-id
-                sync /data/
-              fi
-              id=$(cat /data/node-id)
-              if [ "$id" -le 3 ]; then
-                set -- "--cluster-members=1:$(member 0),2:$(member 1),3:$(member 2)" \
-                  --cluster-bootstrap=all
-              else
-                set -- "--cluster-join=$(member 0),$(member 1),$(member 2)" \
-                  "--cluster-announce-host=$HOSTNAME.kiwi-members"
-              fi
-              exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
           env:
-            # The first three nodes bootstrap the cluster. With false, a node that has lost its
-            # volume joins as a new member, instead of being rebuilt under its old id.
-            - name: FOUNDING
-              value: 'true'
             - name: KIWI_BINDING
               value: "0.0.0.0"
+            - name: KIWI_CLUSTER_SECRET_FILE
+              value: "/secret/secret"
             - name: KIWI_DATA_DIR
               value: "/data"
+            - name: KIWI_SERVER_EXTRA_BINDINGS
+              value: "-::"
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             # The names by which browsers and tools reach the nodes.
@@ -139,8 +115,30 @@ spec:
               value: "kiwi,kiwi.$(NAMESPACE),kiwi.$(NAMESPACE).svc,kiwi.$(NAMESPACE).svc.cluster.local"
             - name: KIWI_REQUIREPASS
               valueFrom: { secretKeyRef: { name: "kiwi", key: "password" } }
-            - name: KIWI_CLUSTER_SECRET
-              valueFrom: { secretKeyRef: { name: "kiwi", key: "secret" } }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: tmp, mountPath: /tmp }
+            - { name: secret, mountPath: /secret, readOnly: true }
+            - { name: data, mountPath: /data }
+          command: [/bin/sh, -ec]
+          args:
+            - |
+              founders=kiwi-0.kiwi-members:7379,kiwi-1.kiwi-members:7379,kiwi-2.kiwi-members:7379
+              host=$HOSTNAME.kiwi-members
+              # A pod keeps the id of its data. Without data, it asks the cluster.
+              plan=$(kiwi pod plan "${HOSTNAME##*-}" /data --founders "$founders")
+              id=${plan% *}
+              case $plan in
+                *join) kiwi pod settle "${HOSTNAME##*-}" --founders "$founders" & ;;
+              esac
+              set -- "--cluster-join=$founders" "--cluster-announce-host=$host"
+              if [ "$id" -le 3 ]; then
+                set -- --cluster-bootstrap=all --cluster-members=1:kiwi-0.kiwi-members:7379,2:kiwi-1.kiwi-members:7379,3:kiwi-2.kiwi-members:7379
+              fi
+              exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
           ports:
             - { name: kiwi, containerPort: 7379 }
           # Kiwi closes its port at SIGTERM, so the Service must stop sending clients first.
@@ -170,12 +168,6 @@ spec:
             requests:
               cpu: "1"
               memory: 2Gi
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          volumeMounts:
-            - { name: data, mountPath: /data }
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

@@ -275,3 +275,38 @@ tests:
         exp_samples:
           - { labels: '{alertname="KiwiNoSpareMember",severity="critical"}', value: 1 }
           - { labels: '{alertname="KiwiMemberMissing",severity="warning"}', value: 1 }
+
+  - name: a healthy cluster with the same name in another namespace hides nothing
+    interval: 10s
+    input_series:
+      - series: 'kiwi_raft_has_leader{job="kiwi",namespace="prod",instance="a"}'
+        values: 0x60
+      - series: 'kiwi_raft_is_voter{job="kiwi",namespace="prod",instance="a"}'
+        values: 1x60
+      - series: 'kiwi_raft_voters{job="kiwi",namespace="prod",instance="a"}'
+        values: 3x60
+      - series: 'kiwi_raft_has_leader{job="kiwi",namespace="staging",instance="b"}'
+        values: 1x60
+      - series: 'kiwi_raft_is_voter{job="kiwi",namespace="staging",instance="b"}'
+        values: 1x60
+      - series: 'kiwi_raft_voters{job="kiwi",namespace="staging",instance="b"}'
+        values: 3x60
+      - series: 'kiwi_raft_has_leader{job="kiwi",namespace="staging",instance="c"}'
+        values: 1x60
+      - series: 'kiwi_raft_is_voter{job="kiwi",namespace="staging",instance="c"}'
+        values: 1x60
+      - series: 'kiwi_raft_voters{job="kiwi",namespace="staging",instance="c"}'
+        values: 3x60
+      - series: 'kiwi_raft_has_leader{job="kiwi",namespace="staging",instance="d"}'
+        values: 1x60
+      - series: 'kiwi_raft_is_voter{job="kiwi",namespace="staging",instance="d"}'
+        values: 1x60
+      - series: 'kiwi_raft_voters{job="kiwi",namespace="staging",instance="d"}'
+        values: 3x60
+    promql_expr_test:
+      - expr: count by (alertname, namespace) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="KiwiNoLeader",namespace="prod"}', value: 1 }
+          - { labels: '{alertname="KiwiNoSpareMember",namespace="prod"}', value: 1 }
+          - { labels: '{alertname="KiwiMemberMissing",namespace="prod"}', value: 1 }

@@ -1,5 +1,5 @@
-# Alert rules for a Kiwi cluster. They expect one scrape job per cluster, with one target per
-# process. Only KiwiMemberDown needs the job's name, "kiwi".
+# Alert rules for a Kiwi cluster. They expect one target per process, and tell clusters apart by
+# namespace and job. Only KiwiMemberDown needs the job's name, "kiwi".
 # With shards, all processes of a machine report its disk, clock and certificate. These rules name
 # the machine as their instance, so that they fire once.
 # alerts.test.yml fires each of them: promtool test rules alerts.test.yml
@@ -11,10 +11,10 @@ groups:
       - alert: KiwiClusterDown
         expr: >-
           (
-            max by (job, shard) (max_over_time(kiwi_raft_has_leader[1h]))
-            unless max by (job, shard) (kiwi_raft_has_leader)
-            unless on (job)
-              count by (job) (max by (job, shard) (kiwi_raft_has_leader)) >= max by (job) (kiwi_shards)
+            max by (namespace, job, shard) (max_over_time(kiwi_raft_has_leader[1h]))
+            unless max by (namespace, job, shard) (kiwi_raft_has_leader)
+            unless on (namespace, job)
+              count by (namespace, job) (max by (namespace, job, shard) (kiwi_raft_has_leader)) >= max by (namespace, job) (kiwi_shards)
           )
           or on () absent(kiwi_raft_has_leader)
         for: 30s
@@ -24,7 +24,7 @@ groups:
           description: Start a majority of the members. If they run, Prometheus cannot reach their metrics.
 
       - alert: KiwiNoLeader
-        expr: max by (job, shard) (kiwi_raft_has_leader) == 0
+        expr: max by (namespace, job, shard) (kiwi_raft_has_leader) == 0
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -41,7 +41,7 @@ groups:
 
       # The supervisor of the shards restarts a process too soon for KiwiMemberDown.
       - alert: KiwiProcessRestarts
-        expr: changes(process_start_time_seconds[15m]) > 2 and on (job, instance) kiwi_build_info
+        expr: changes(process_start_time_seconds[15m]) > 2 and on (namespace, job, instance) kiwi_build_info
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} has restarted {{ $value }} times in 15 minutes.'
@@ -57,8 +57,8 @@ groups:
       # A deleted pod leaves no target that could be down.
       - alert: KiwiMemberMissing
         expr: >-
-          sum by (job, shard) (kiwi_raft_is_voter) < max by (job, shard) (kiwi_raft_voters)
-          unless on (job) up{job="kiwi"} == 0
+          sum by (namespace, job, shard) (kiwi_raft_is_voter) < max by (namespace, job, shard) (kiwi_raft_voters)
+          unless on (namespace, job) up{job="kiwi"} == 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -67,9 +67,9 @@ groups:
 
       - alert: KiwiNoSpareMember
         expr: >-
-          sum by (job, shard) (kiwi_raft_is_voter)
-          <= floor(max by (job, shard) (kiwi_raft_voters) / 2) + 1
-          and max by (job, shard) (kiwi_raft_voters) > 2
+          sum by (namespace, job, shard) (kiwi_raft_is_voter)
+          <= floor(max by (namespace, job, shard) (kiwi_raft_voters) / 2) + 1
+          and max by (namespace, job, shard) (kiwi_raft_voters) > 2
         for: 5m
         labels: { severity: critical }
         annotations:
@@ -106,7 +106,7 @@ groups:
           description: At the limit, the cluster evicts keys or refuses writes, depending on maxmemory-policy.
 
       - alert: KiwiMemoryFull
-        expr: max by (job, shard) (kiwi_memory_full) == 1
+        expr: max by (namespace, job, shard) (kiwi_memory_full) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -115,8 +115,8 @@ groups:
 
       - alert: KiwiMemberLags
         expr: >-
-          max by (job, shard, peer) (kiwi_raft_peer_lag_entries) > 10000
-          and max by (job, shard, peer) (deriv(kiwi_raft_peer_lag_entries[5m])) >= 0
+          max by (namespace, job, shard, peer) (kiwi_raft_peer_lag_entries) > 10000
+          and max by (namespace, job, shard, peer) (deriv(kiwi_raft_peer_lag_entries[5m])) >= 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -124,7 +124,7 @@ groups:
           description: Its disk or network is slower than the writes.
 
       - alert: KiwiLeaderChangesOften
-        expr: max by (job, shard) (increase(kiwi_raft_leader_changes_total[15m])) > 4
+        expr: max by (namespace, job, shard) (increase(kiwi_raft_leader_changes_total[15m])) > 4
         labels: { severity: warning }
         annotations:
           summary: The leader changed {{ $value | humanize }} times in 15 minutes.
@@ -155,14 +155,14 @@ groups:
           description: The member avoids leading. If another one fails, writes may wait for this disk.
 
       - alert: KiwiMemberDiffers
-        expr: max by (job, shard, member) (kiwi_member_differs) == 1
+        expr: max by (namespace, job, shard, member) (kiwi_member_differs) == 1
         labels: { severity: critical }
         annotations:
           summary: The data of member {{ $labels.member }} differs from that of the others.
           description: A member that a quorum has outvoted stops serving and rebuilds itself. Otherwise clients may get wrong answers. "kiwi doctor" names the slot.
 
       - alert: KiwiMemberRebuilt
-        expr: sum by (job, shard) (increase(kiwi_member_rebuilds_total[1h])) > 0
+        expr: sum by (namespace, job, shard) (increase(kiwi_member_rebuilds_total[1h])) > 0
         labels: { severity: warning }
         annotations:
           summary: A member has lost or given up its data within the last hour.
@@ -354,7 +354,7 @@ groups:
   - name: kiwi-shards
     rules:
       - alert: KiwiShardNotScraped
-        expr: count by (job) (count by (job, shard) (kiwi_raft_term)) < max by (job) (kiwi_shards)
+        expr: count by (namespace, job) (count by (namespace, job, shard) (kiwi_raft_term)) < max by (namespace, job) (kiwi_shards)
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -364,17 +364,17 @@ groups:
       # A command counts where it runs, and not in the process that forwards it.
       - record: shard:commands:rate5m
         expr: >-
-          sum by (job, shard) (rate(kiwi_command_seconds_count{shard!="", kind=~"read|write"}[5m]))
-          unless max by (job, shard) (kiwi_shard_slots) == 0
+          sum by (namespace, job, shard) (rate(kiwi_command_seconds_count{shard!="", kind=~"read|write"}[5m]))
+          unless max by (namespace, job, shard) (kiwi_shard_slots) == 0
 
       # The right side is three times the mean of the other shards.
       - alert: KiwiShardHot
         expr: >-
           shard:commands:rate5m > 1000
           and shard:commands:rate5m > 3
-          * (sum by (job) (shard:commands:rate5m) - on (job) group_right shard:commands:rate5m)
-          / on (job) group_left () (count by (job) (shard:commands:rate5m) - 1)
-          unless on (job) kiwi_resharding == 1
+          * (sum by (namespace, job) (shard:commands:rate5m) - on (namespace, job) group_right shard:commands:rate5m)
+          / on (namespace, job) group_left () (count by (namespace, job) (shard:commands:rate5m) - 1)
+          unless on (namespace, job) kiwi_resharding == 1
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -384,9 +384,9 @@ groups:
       # Machines that are down or only forward cannot lead, so they do not count.
       - alert: KiwiLeadersUneven
         expr: >-
-          sum by (job, machine) (kiwi_raft_role{role="leader"})
-          > on (job) group_left 1 + ceil(
-            max by (job) (kiwi_shards) / count by (job) (count by (job, machine) (kiwi_raft_is_voter == 1))
+          sum by (namespace, job, machine) (kiwi_raft_role{role="leader"})
+          > on (namespace, job) group_left 1 + ceil(
+            max by (namespace, job) (kiwi_shards) / count by (namespace, job) (count by (namespace, job, machine) (kiwi_raft_is_voter == 1))
           )
         for: 15m
         labels: { severity: warning }
@@ -396,8 +396,8 @@ groups:
 
       - alert: KiwiRebalanceStuck
         expr: >-
-          max by (job) (kiwi_rebalance_pending_moves) > 0
-          unless max by (job) (changes(kiwi_rebalance_pending_moves[2m])) > 0
+          max by (namespace, job) (kiwi_rebalance_pending_moves) > 0
+          unless max by (namespace, job) (changes(kiwi_rebalance_pending_moves[2m])) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -405,7 +405,7 @@ groups:
           description: Run "kiwi rebalance". It continues, or says what it waits for.
 
       - alert: KiwiReshardStuck
-        expr: max by (job) (kiwi_resharding_waiting) == 1
+        expr: max by (namespace, job) (kiwi_resharding_waiting) == 1
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -46,6 +46,11 @@ from_conda_forge valkey-server-9.1 valkey-server 9.1
 from_conda_forge grpcurl grpcurl 1
 from_conda_forge go go 1.26
 from_conda_forge helm helm 4.2 kubernetes-helm
+from_conda_forge etcd etcd 3.4
+if ! has kube-apiserver; then
+  from_conda_forge kube-apiserver kube-apiserver 1.34 kubernetes-server
+  ln -sf "$prefix"/lib/kube-apiserver/bin/{kube-controller-manager,kubectl} "$prefix/bin"
+fi
 
 # Node.js on an emulated arm64 processor, for the determinism test.
 if ! has node-arm64; then

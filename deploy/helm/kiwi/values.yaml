@@ -7,15 +7,20 @@ image:
   tag: ''
 imagePullSecrets: []
 
-# The number of pods, at least 3. Remove their members before you lower it.
+# The number of pods, at least 3. An upgrade that lowers it removes their members first.
 nodes: 3
 # The number of processes in each pod. Run "kiwi reshard" after you raise it, or before you lower it.
 shards: 1
 
-# Whether the first three pods bootstrap a cluster if their volumes are empty. An installation
-# assumes true, and an upgrade needs a value. With true, one of them that has lost its volume is
-# rebuilt under its old id. With false, it joins as a new member.
-bootstrap: null
+# The name of all objects. The default is that of the release, followed by "-kiwi" in a dependency.
+fullnameOverride: ''
+
+# With a backup, such as s3://bucket/prefix, a new cluster begins with its data. A cluster that has
+# data ignores it. It uses the credentials and keys under "backup", which needs another target.
+restore:
+  from: ''
+  # Further options of "kiwi restore", such as --at=2026-12-18T14:03:20Z.
+  options: []
 
 # The resources of a pod. Request a core for each shard. The shards share the memory.
 resources:
@@ -29,7 +34,7 @@ storage:
   className: ''
 
 auth:
-  # The Secret with the password and the cluster secret. The default is the name of the release.
+  # The Secret with the password and the cluster secret. The default is the chart's name, as above.
   existingSecret: ''
   passwordKey: password
   clusterSecretKey: secret
@@ -50,12 +55,14 @@ backup:
   s3:
     # For example, s3://bucket/prefix.
     url: ''
-    # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+    # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A role needs serviceAccountName.
     existingSecret: ''
     # The URL of a store other than Amazon S3.
     endpoint: ''
     region: ''
   keepDays: 7
+  # A Secret whose entry "keys" is a key file turns encryption on.
+  keySecret: ''
 
 # Lets the Prometheus Operator scrape every process. The job has the name of the release.
 serviceMonitor:
@@ -68,12 +75,15 @@ serviceMonitor:
 settings: {}
 # The names by which browsers reach the console, besides those of the Service.
 hostNames: []
+serviceAccountName: ''
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
 # No two pods share a value of this node label. An empty key lets them share a machine, for trials.
 antiAffinityTopologyKey: kubernetes.io/hostname
+# With shards and at least three zones: the pod label with the zone, such as topology.kubernetes.io/zone.
+zoneLabel: ''
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []

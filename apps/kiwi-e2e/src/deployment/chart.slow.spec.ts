@@ -1,4 +1,6 @@
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { runProgram } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
@@ -76,7 +78,11 @@ needs(describe, 'helm')('The Helm chart', () => {
   });
 
   it('passes resources, storage and scheduling on', () => {
-    const pod = { nodeSelector: { disk: 'ssd' }, tolerations: [{ key: 'database' }] };
+    const pod = {
+      serviceAccountName: 'backup',
+      nodeSelector: { disk: 'ssd' },
+      tolerations: [{ key: 'database' }],
+    };
     const { spec } = statefulSetOf(
       renderChart({ ...example, ...pod, antiAffinityTopologyKey: '' }),
     );
@@ -89,9 +95,30 @@ needs(describe, 'helm')('The Helm chart', () => {
     expect(spec.template.spec).not.toHaveProperty('affinity');
   });
 
-  it('refuses an upgrade that does not say whether to bootstrap', () => {
-    expect(() => renderChart({}, 'kiwi', '--is-upgrade')).toThrow('Set bootstrap to false');
-    expect(renderChart({ bootstrap: true }, 'kiwi', '--is-upgrade')).toEqual(renderChart());
+  it('accepts the value bootstrap of Kiwi 1.2, which no longer matters', () => {
+    for (const bootstrap of [true, false])
+      expect(renderChart({ bootstrap })).toEqual(renderChart());
+  });
+
+  it('has names of its own as a dependency, unless it was installed with those of the release', () => {
+    const parent = mkdtempSync(join(tmpdir(), 'kiwi-parent-'));
+    writeFileSync(join(parent, 'Chart.yaml'), 'apiVersion: v2\nname: shop\nversion: 1.0.0\n');
+    cpSync(chart, join(parent, 'charts/kiwi'), { recursive: true });
+    const render = (kiwi: object) => renderChart({ kiwi }, 'shop', parent);
+    expect(render({ enabled: true })).toEqual(renderChart({}, 'shop-kiwi'));
+    for (const values of [{ bootstrap: false }, { fullnameOverride: 'shop' }])
+      expect(render(values)).toEqual(renderChart({}, 'shop'));
+    rmSync(parent, { recursive: true });
+  });
+
+  it('listens on IPv4 and IPv6, unless the values name an address', () => {
+    const bindings = (values: object) =>
+      statefulSetOf(renderChart(values))
+        .spec.template.spec.containers[0].env.filter(({ name }) => name.includes('BINDING'))
+        .map(({ value }) => value);
+    expect(bindings({})).toEqual(['0.0.0.0', '-::']);
+    expect(bindings({ settings: { binding: '::' } })).toEqual(['::']);
+    expect(bindings({ extraEnv: [{ name: 'KIWI_BINDING', value: '::' }] })).toEqual(['::']);
   });
 
   it('refuses a release name that cannot name a Service', () => {

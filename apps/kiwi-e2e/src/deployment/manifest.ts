@@ -10,6 +10,7 @@ interface Resource<Spec = Record<string, unknown>> {
 }
 
 interface Container {
+  readonly image: string;
   readonly command: readonly string[];
   readonly args: readonly string[];
   readonly env: readonly {
@@ -22,7 +23,6 @@ interface Container {
   }[];
   readonly ports: readonly object[];
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
-  readonly readinessProbe: { readonly httpGet: { readonly path: string } };
 }
 
 interface Volume {
@@ -31,16 +31,18 @@ interface Volume {
   readonly persistentVolumeClaim?: { readonly claimName: string };
 }
 
-export type StatefulSet = Resource<{
-  readonly serviceName: string;
-  readonly replicas: number;
-  readonly template: {
-    readonly spec: {
-      readonly containers: readonly [Container];
-      readonly volumes?: readonly Volume[];
-    };
+export interface Pod {
+  readonly metadata: Resource['metadata'] & { uid?: string; deletionTimestamp?: string };
+  readonly spec: {
+    readonly containers: readonly [Container];
+    readonly volumes: readonly Volume[];
+    readonly nodeName?: string;
+    readonly restartPolicy?: string;
   };
-}>;
+  readonly status?: { readonly phase: string; readonly conditions?: { status: string }[] };
+}
+
+type StatefulSet = Resource<{ readonly replicas: number; readonly template: Pod }>;
 
 export type Manifest = readonly Resource[];
 
@@ -54,8 +56,8 @@ export function parseManifest(text: string): Manifest {
 }
 
 /** Renders the chart, which needs no Kubernetes. */
-export function renderChart(values: object = {}, release = 'kiwi', ...flags: string[]): Manifest {
-  const args = ['template', release, chart, '--values=-', ...flags];
+export function renderChart(values: object = {}, release = 'kiwi', folder = chart): Manifest {
+  const args = ['template', release, folder, '--values=-', '--no-hooks'];
   const input = JSON.stringify(values);
   return parseManifest(execFileSync('helm', args, { input, encoding: 'utf8', stdio: 'pipe' }));
 }

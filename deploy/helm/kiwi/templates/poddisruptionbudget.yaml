@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "kiwi.name" $ }}
   labels:
     {{ include "kiwi.selector" $ }}
 spec:

@@ -3,13 +3,13 @@
 {{- if include "kiwi.requiresTls" . }}
   {{- $ca := dict "secret" (dict "name" .Values.tls.existingSecret "key" "ca.crt") }}
   {{- $_ := set $endpoint "scheme" "https" }}
-  {{- $_ := set $endpoint "tlsConfig" (dict "ca" $ca "serverName" .Release.Name) }}
+  {{- $_ := set $endpoint "tlsConfig" (dict "ca" $ca "serverName" (include "kiwi.name" $)) }}
 {{- end }}
 {{- $endpoint = mergeOverwrite $endpoint .Values.serviceMonitor.endpoint }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "kiwi.name" $ }}
   labels:
     {{- merge (include "kiwi.selector" . | fromYaml) .Values.serviceMonitor.labels | toYaml | nindent 4 }}
 spec:

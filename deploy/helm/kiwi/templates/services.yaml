@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "kiwi.name" $ }}
   labels:
     {{ include "kiwi.selector" $ }}
 spec:
@@ -16,7 +16,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-members
+  name: {{ include "kiwi.name" $ }}-members
   labels:
     {{ include "kiwi.selector" $ }}
     app.kubernetes.io/component: members

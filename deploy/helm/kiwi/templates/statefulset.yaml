@@ -1,14 +1,19 @@
-{{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" .Release.Name) }}
+{{- $name := include "kiwi.name" . }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" $name) }}
   {{- fail "The release name must begin with a letter, and have no dot and at most 52 characters." }}
+{{- end }}
+{{- $former := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- if and (ne $name .Release.Name) (eq (dig "spec" "serviceName" "" $former) (print .Release.Name "-members")) }}
+  {{- fail (printf "Set fullnameOverride to %s, or this would start a second, empty cluster." .Release.Name) }}
 {{- end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
+  name: {{ include "kiwi.name" $ }}
   labels:
     {{ include "kiwi.selector" $ }}
 spec:
-  serviceName: {{ .Release.Name }}-members
+  serviceName: {{ include "kiwi.name" $ }}-members
   replicas: {{ .Values.nodes }}
   # A single node is not ready without a majority, so the nodes start together.
   podManagementPolicy: Parallel
@@ -27,23 +32,11 @@ spec:
       annotations:
         {{- toYaml $annotations | nindent 8 }}
     spec:
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      # Kiwi must not be process 1, which cannot end itself while a mount for the backup hangs.
-      shareProcessNamespace: true
-      terminationGracePeriodSeconds: 60
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        fsGroup: 1000
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
-      {{- range $field, $value := pick .Values "imagePullSecrets" "nodeSelector" "tolerations" "topologySpreadConstraints" }}
-      {{- with $value }}
-      {{ $field }}:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- end }}
+      {{- include "kiwi.pod" . | nindent 6 }}
+        {{- with .Values.backup.existingClaim }}
+        - name: backup
+          persistentVolumeClaim: { claimName: {{ quote . }} }
+        {{- end }}
       {{- with .Values.antiAffinityTopologyKey }}
       affinity:
         podAntiAffinity:
@@ -55,64 +48,45 @@ spec:
       {{- end }}
       containers:
         - name: kiwi
-          image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
-          # Each volume has its own member id.
+          {{- include "kiwi.container" . | nindent 10 }}
+            - { name: data, mountPath: /data }
+            {{- if .Values.backup.existingClaim }}
+            - { name: backup, mountPath: /backup }
+            {{- end }}
           command: [/bin/sh, -ec]
           args:
             - |
-              member() { echo "{{ .Release.Name }}-$1.{{ .Release.Name }}-members:7379"; }
-              ordinal=${HOSTNAME##*-}
-              if [ ! -s /data/node-id ]; then
-                # Data without this file keep the id that their folder has.
-                set -- /data/node-[0-9]*
-                if [ -d "$1" ]; then
-                  id=${1##*-}
-                elif [ "$FOUNDING" = true ] && [ "$ordinal" -lt 3 ]; then
-                  id=$((ordinal + 1))
-                else
-                  # Shards need ids up to 999, and the cluster may get some later.
-                  id=$((4 + $(od -An -N2 -tu2 /dev/urandom) % 996))
-                fi
-                echo "$id" > /data/node-id.new
-                sync /data/node-id.new
-                mv /data/node-id.new /data/node-id
-                sync /data/
-              fi
-              id=$(cat /data/node-id)
+              founders={{ include "kiwi.founders" . }}
+              host=$HOSTNAME.{{ $name }}-members
+              # A pod keeps the id of its data. Without data, it asks the cluster.
+              plan=$(kiwi pod plan "${HOSTNAME##*-}" /data --founders "$founders"{{ if (.Values.restore).from }} --restores{{ end }})
+              id=${plan% *}
+              case $plan in
+                {{- if (.Values.restore).from }}
+                *restore)
+                  rm -rf /data/restored
+                  kiwi restore "$@" --data-dir /data/restored --members "1:${founders%%,*}"
+                  mv /data/restored{{ if gt (int .Values.shards) 1 }}/node-1{{ end }} /data/node-1
+                  sync /data ;;
+                {{- end }}
+                *join) kiwi pod settle "${HOSTNAME##*-}" --founders "$founders" & ;;
+              esac
+              set -- "--cluster-join=$founders" "--cluster-announce-host=$host"
+              {{- if not (.Values.restore).from }}
               if [ "$id" -le 3 ]; then
-                set -- "--cluster-members=1:$(member 0),2:$(member 1),3:$(member 2)" \
-                  --cluster-bootstrap=all
-              else
-                set -- "--cluster-join=$(member 0),$(member 1),$(member 2)" \
-                  "--cluster-announce-host=$HOSTNAME.{{ .Release.Name }}-members"
+                set -- --cluster-bootstrap=all --cluster-members=
+                {{- range $i, $address := include "kiwi.founders" . | splitList "," }}{{ if $i }},{{ end }}{{ add1 $i }}:{{ $address }}{{ end }}
               fi
+              {{- end }}
               exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
-          env:
-            # The first three nodes bootstrap the cluster. With false, a node that has lost its
-            # volume joins as a new member, instead of being rebuilt under its old id.
-            - name: FOUNDING
-              value: {{ include "kiwi.bootstrap" . | squote }}
-            {{- include "kiwi.settings" . | trim | nindent 12 }}
-            - name: NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
-            # The names by which browsers and tools reach the nodes.
-            {{- $service := print .Release.Name ".$(NAMESPACE)" }}
-            {{- $names := list .Release.Name $service (print $service ".svc") (print $service ".svc.cluster.local") }}
-            - name: KIWI_SERVER_HOST_NAMES
-              value: {{ concat $names .Values.hostNames | join "," | quote }}
-            {{- $secret := .Values.auth.existingSecret | default .Release.Name | quote }}
-            - name: KIWI_REQUIREPASS
-              valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ quote .Values.auth.passwordKey }} } }
-            - name: KIWI_CLUSTER_SECRET
-              valueFrom: { secretKeyRef: { name: {{ $secret }}, key: {{ quote .Values.auth.clusterSecretKey }} } }
-            {{- with $secret := .Values.backup.s3.existingSecret }}
-            {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" }}
-            - name: {{ . }}
-              valueFrom: { secretKeyRef: { name: {{ quote $secret }}, key: {{ . }} } }
+            {{- if (.Values.restore).from }}
+            {{- $words := list "sh" (.Values.restore).from (print "--shards=" .Values.shards) }}
+            {{- range $flag, $value := pick .Values.backup.s3 "endpoint" "region" }}
+              {{- if $value }}{{ $words = append $words (printf "--%s=%s" $flag $value) }}{{ end }}
             {{- end }}
+            {{- range concat $words ((.Values.restore).options | default list) }}
+            - {{ replace "$" "$$" . | quote }}
             {{- end }}
-            {{- with .Values.extraEnv }}
-            {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             {{- range until (int .Values.shards) }}
@@ -141,35 +115,6 @@ spec:
             timeoutSeconds: 3
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          volumeMounts:
-            - { name: data, mountPath: /data }
-            {{- if .Values.tls.existingSecret }}
-            - { name: tls, mountPath: /tls, readOnly: true }
-            {{- end }}
-            {{- if .Values.backup.existingClaim }}
-            - { name: backup, mountPath: /backup }
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-      {{- if or .Values.tls.existingSecret .Values.backup.existingClaim .Values.extraVolumes }}
-      volumes:
-        {{- with .Values.tls.existingSecret }}
-        - name: tls
-          secret: { secretName: {{ quote . }} }
-        {{- end }}
-        {{- with .Values.backup.existingClaim }}
-        - name: backup
-          persistentVolumeClaim: { claimName: {{ quote . }} }
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      {{- end }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

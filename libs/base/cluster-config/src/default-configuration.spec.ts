@@ -77,6 +77,7 @@ describe('An empty configuration', () => {
       preferredLeaders: [],
       replicas: 3,
       zones: [],
+      zone: '',
     });
     expect(configuration.raft).toEqual({
       entryBytesMax: 1_048_576,

@@ -48,6 +48,7 @@ export function ownMachine(configuration: Configuration): Machine {
   const place = cluster.enabled ? member : { id: member.id, ...localAddress(configuration) };
   return {
     ...machineAt(place, cluster.zones),
+    ...(cluster.zone !== '' && { zone: cluster.zone }),
     clientHost: cluster.announceHost || member.host,
     clientPort: cluster.announcePort || server.port,
     // JSON leaves the field out if there is no such port.

@@ -4,6 +4,7 @@ import { memberOn } from '@kiwi/cluster-config';
 import { messageOf } from '@kiwi/kernel';
 import {
   allShards,
+  isGone,
   machineOf,
   machinesOf,
   nextStep,
@@ -60,6 +61,7 @@ function layoutOf(map: ClusterMap): unknown {
       is_leaving: machine.isLeaving,
       processes: processCountOf(map, machine),
     })),
+    removed_machines: map.machines.filter((one) => isGone(map, one)).map(({ id }) => id),
     shards: map.shards.map(({ term, leader, members }, index) => ({
       shard: index,
       ...slotsJson(table.slotsOf(index)),

@@ -89,6 +89,8 @@ export interface NodeStatus {
     readonly reason: 'empty_directory' | 'old_copy' | 'differs' | 'damaged';
     readonly obstacle: string | null;
   };
+  /** The ids that the cluster refuses for good. */
+  readonly removedIds?: readonly number[];
   /** Why this node has no leader, if that is more than a member that is down. */
   readonly waiting?: string;
   /** The members at whose addresses nodes of another cluster answer. Undefined without any. */

@@ -35,6 +35,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.lastTerm !== undefined && { last_term: status.lastTerm }),
     uptime_ms: Math.round(status.uptimeMs),
     members: members.map(memberJson),
+    ...(status.removedIds?.length && { removed_ids: status.removedIds }),
     ...(status.rebuild !== undefined && { rebuild: status.rebuild }),
     ...(status.waiting !== undefined && { waiting: status.waiting }),
     ...(status.strangers !== undefined && { other_cluster: status.strangers }),

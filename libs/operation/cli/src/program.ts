@@ -6,6 +6,7 @@ import { addClusterCommands } from './tree/cluster-commands.ts';
 import { addCompletionCommand } from './tree/completion-command.ts';
 import { addDataCommands } from './tree/data-commands.ts';
 import { addNodeCommands } from './tree/node-commands.ts';
+import { addPodCommands } from './tree/pod-commands.ts';
 
 /**
  * Runs a command line of `kiwi` and returns the exit code. It prints errors that users can correct,
@@ -30,6 +31,7 @@ export async function runCommand(
   addNodeCommands(program, argv[0] === 'serve' ? argv.slice(1) : argv, environment);
   addClusterCommands(program, environment, (code) => (exitCode = code));
   addDataCommands(program, environment);
+  addPodCommands(program, environment);
   addCompletionCommand(program, environment);
 
   try {

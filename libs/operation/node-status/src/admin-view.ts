@@ -106,6 +106,7 @@ export class AdminView implements AdminPort {
       ...(commitTerm !== null && { commitTerm }),
       lastApplied: raft.appliedIndex,
       lastIndex: raft.lastIndex,
+      removedIds: raft.membership.removed?.map(Number) ?? [],
       lastTerm: this.#options.raft.termAt(raft.lastIndex) ?? 0,
       uptimeMs: clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),

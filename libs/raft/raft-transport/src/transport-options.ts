@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import type { ChannelCredentials } from '@grpc/grpc-js';
+import { ChannelCredentials } from '@grpc/grpc-js';
 import { ConfigError, messageOf, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { systemRandom, unrefClock } from '@kiwi/raft-core';
@@ -213,6 +213,8 @@ function credentialsOf({
   credentials,
   listen,
 }: GrpcTransportOptions): () => ChannelCredentials {
+  if (credentials !== undefined && !(credentials() instanceof ChannelCredentials))
+    throw invalid('credentials', 'come from another copy of grpc-js; use memberCredentials');
   if (tls === undefined) {
     // This is no error, because a proxy in front of the listener may end TLS.
     if (listen !== undefined && credentials?.()._isSecure() === true) {

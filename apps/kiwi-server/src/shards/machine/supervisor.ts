@@ -38,6 +38,8 @@ export class Supervisor {
   #processes: readonly SupervisedProcess[] = [];
   #requestShutdown: (reason: string) => void = () => undefined;
   #requestRejoin: (none: null) => void = () => undefined;
+  /** While it is the present file, each look tries again to save it. */
+  #unsaved: MachineFile | null = null;
   #due: { readonly waitMs: number; readonly cancel: Cancel } | null = null;
   #saved: Promise<void> = Promise.resolve();
 
@@ -139,6 +141,7 @@ export class Supervisor {
   }
 
   #look(): void {
+    if (this.#unsaved === this.#file) this.#passOn();
     for (const one of this.#processes) one.look();
     const hanging = this.#processes.flatMap(({ isHanging }, shard) => (isHanging ? [shard] : []));
     const claims = this.#processes.map(({ claim }) => claim);
@@ -186,8 +189,12 @@ export class Supervisor {
       .then(async () => {
         if (file !== this.#file) return;
         await writeMachineFile(this.#configuration.dataDirectory, file, this.#world.disk);
+        this.#unsaved = null;
       })
-      .catch((error: unknown) => this.#logger.warn('cluster_map_not_saved', { error }));
+      .catch((error: unknown) => {
+        if (this.#unsaved !== file) this.#logger.warn('cluster_map_not_saved', { error });
+        this.#unsaved = file;
+      });
   }
 }
 

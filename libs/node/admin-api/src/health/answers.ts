@@ -28,6 +28,7 @@ export interface NodeStatus {
   readonly last_term?: number;
   readonly uptime_ms: number;
   readonly members: readonly Member[];
+  readonly removed_ids?: readonly number[];
   readonly rebuild?: { readonly reason: string; readonly obstacle: string | null };
   readonly waiting?: string;
   readonly other_cluster?: readonly number[];

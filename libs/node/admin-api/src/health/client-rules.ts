@@ -17,7 +17,7 @@ export function discoveryFinding({ members }: Members): Finding | null {
   );
 }
 
-/** I/O threads help only where many small commands, and not a few slow ones, fill the main thread. */
+/** I/O threads help only if many small commands fill the main thread, and not a few slow ones. */
 export function saturationFinding({ members }: Members): Finding | null {
   const saturated = members.filter(({ metrics }) => {
     const figure = (name: string) => metrics?.get(`kiwi_${name}`) ?? 0;

@@ -62,7 +62,7 @@ export function socketSender(line: Socket) {
   };
 }
 
-/** Connects to a `socketSender`. The socket is null if the process had no descriptor left for it. */
+/** Connects to a `socketSender`. The socket is null if no descriptor was left for it. */
 export function receiveSockets(path: string, accept: (id: number, socket: Socket | null) => void) {
   const { Pipe, PipeConnectWrap, constants } = binding('pipe_wrap');
   const [pipe, request] = [new Pipe(constants.IPC), new PipeConnectWrap()];

@@ -16,6 +16,7 @@ export interface ShardLayout {
     /** It is 0 for a node that still runs without shards. */
     readonly processes: number;
   }[];
+  readonly removed_machines?: readonly number[];
   readonly shards: readonly {
     readonly shard: number;
     readonly ranges: SlotRanges;

@@ -4,6 +4,7 @@ import { createSecureContext, createServer } from 'node:tls';
 import { Client } from '@grpc/grpc-js';
 import { describe, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
+import { GrpcTransport } from '../grpc-transport.ts';
 import { memberCredentials } from './member-credentials.ts';
 import { certificateFor } from '../testing/certificate.ts';
 
@@ -45,4 +46,11 @@ needs(describe, 'openssl')('A member that uses TLS', () => {
   it.each(['IP:127.0.0.2', 'DNS:localhost'])('refuses a certificate for %s', async (name) => {
     expect(await call('127.0.0.1', name)).toMatch(/does not match certificate's altnames/);
   });
+});
+
+it('refuses credentials of another copy of grpc-js before the first dial', () => {
+  const credentials = () => ({ _isSecure: () => false }) as never;
+  expect(() => new GrpcTransport({ id: 'a', address: '127.0.0.1:0', credentials })).toThrow(
+    'another copy of grpc-js',
+  );
 });

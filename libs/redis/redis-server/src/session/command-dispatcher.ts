@@ -1,9 +1,9 @@
 import { CommandError, wrongArity } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
-import { auditCall } from '../access/audited-calls.ts';
 import { isEvalForm, plainFormOf } from '../once/eval-form.ts';
 import { innerCall, parseOnce } from '../once/once-arguments.ts';
 import { Admission } from './admission.ts';
+import { auditCall } from './audited-calls.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';

@@ -1,9 +1,9 @@
 import { CommandTable } from '@kiwi/commands';
 import type { CommandInfo, DataCommand } from '@kiwi/commands';
 import { calledAsUser } from '@kiwi/state-machine';
-import { isAudited } from '../access/audited-calls.ts';
 import { CountedCommand } from '../statistics/command-timing.ts';
 import type { CountedCommands } from '../statistics/command-timing.ts';
+import { isAudited } from './audited-calls.ts';
 import type { CallWatch } from './call-watches.ts';
 import type { SessionCommand } from './session-command.ts';
 

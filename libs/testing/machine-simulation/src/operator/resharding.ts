@@ -1,3 +1,5 @@
+import { readMachineFile } from '@kiwi/data-directory';
+import type { Disk } from '@kiwi/data-directory';
 import type { ReshardAnswer, ReshardPhase, ReshardRequest } from '@kiwi/sharding';
 import { receiptsKeptMs } from '@kiwi/state-machine';
 import { reserving } from '../machines/cluster.ts';
@@ -38,6 +40,7 @@ export class Resharder {
     note('operator', `sets cluster.shards to ${count}`);
     cluster.settings['cluster-shards'] = count;
     for (const machine of random.shuffled(cluster.machines)) {
+      await this.#untilStored(machine, count);
       await this.#operator.untilFree([machine]);
       await reserving([machine], async () => {
         await machine.stop();
@@ -46,6 +49,17 @@ export class Resharder {
       });
       await this.#operator.until(() => unready(machine));
     }
+  }
+
+  /** A machine that was down or had a full disk at the end of a change refuses a lower count. */
+  async #untilStored({ configuration, disk }: Machine, count: number): Promise<void> {
+    let stored = 0;
+    const look = async (): Promise<void> => {
+      const file = await readMachineFile(configuration.dataDirectory, disk.view as Disk);
+      stored = file?.map.shards.length ?? 0;
+    };
+    await look();
+    await this.#operator.until(() => (stored > count ? `a file has ${stored} shards` : null), look);
   }
 
   /** Repeats the request until the change runs, or has turned out to be needless. */

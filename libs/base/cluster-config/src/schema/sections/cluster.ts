@@ -85,6 +85,9 @@ export const cluster = {
       'The failure domains of a sharded cluster\'s machines. Each entry is "id:zone", such as ' +
       '"1:rack-a". A shard has at most one voter per zone.',
   }),
+  zone: text({
+    doc: "This machine's own failure domain. It takes precedence over its entry in cluster.zones.",
+  }),
   preferredLeaders: list({
     hasNumbers: true,
     shortFlag: 'preferred-leaders',

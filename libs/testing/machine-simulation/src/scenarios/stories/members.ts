@@ -121,7 +121,7 @@ async function addLearner(stage: Stage): Promise<SimulatedProcess> {
   return machine.processes.find(isLearner) as SimulatedProcess;
 }
 
-/** A write that another member still holds does not follow one that runs in the client's process. */
+/** A write that another member still holds does not follow one in the client's own process. */
 export const shardArrivesBehindWrite: Scenario = {
   shards: 2,
   settings: { 'server-request-timeout-ms': 1_000 },

@@ -1,4 +1,4 @@
-import type { Audit } from '../session/server-services.ts';
+import type { Audit } from './server-services.ts';
 
 type Args = readonly string[];
 

@@ -1,0 +1,52 @@
+import type { Roster } from './roster.ts';
+
+/** So many pods bootstrap a cluster. */
+const founders = 3;
+
+export interface Pod {
+  readonly ordinal: number;
+  /** The id of the data on its volume, or null. */
+  readonly storedId: number | null;
+  /** Whether a new cluster begins with a backup. */
+  readonly restores: boolean;
+}
+
+/** `restore`: it creates the cluster. `join`: it is new. `start`: anything else. */
+export type Plan = readonly [id: number, action: 'start' | 'join' | 'restore'];
+
+/**
+ * Decides under which id a pod runs. Returns null while that cannot be known.
+ * @param answers those of the other founders, the most trustworthy first
+ */
+export function planOf(
+  { ordinal, storedId, restores }: Pod,
+  answers: readonly Roster[],
+): Plan | null {
+  const [roster] = answers;
+  const isRemoved = (id: number) => roster?.hasLeader === true && roster.removed.includes(id);
+  if (storedId !== null && !isRemoved(storedId)) return [storedId, 'start'];
+  if (roster === undefined || roster.members.length === 0) {
+    if (ordinal >= founders) return null;
+    if (!restores) return [ordinal + 1, 'start'];
+    if (ordinal > 0) return [ordinal + 1, 'join'];
+    // A silent founder may have newer data than the backup.
+    return answers.length === founders - 1 ? [1, 'restore'] : null;
+  }
+  const own = roster.members.find((member) => member.ordinal === ordinal);
+  if (own !== undefined) return [own.id, 'start'];
+  return roster.hasLeader ? [unusedId(ordinal, roster), 'join'] : null;
+}
+
+/**
+ * The nth pod that is no member gets the nth id that was never used. A pod that joins meanwhile
+ * leaves both lists, so pods that start together never choose the same id.
+ */
+function unusedId(ordinal: number, { members, removed }: Roster): number {
+  const used = new Set([...removed, ...members.map(({ id }) => id)]);
+  const present = new Set(members.map((member) => member.ordinal));
+  let id = 0;
+  for (let other = 0; other <= ordinal; other++) {
+    if (!present.has(other)) while (used.has(++id));
+  }
+  return id;
+}

@@ -18,7 +18,8 @@ const withKubernetes =
     : needsThat(describe, false, 'LD_PRELOAD');
 const password = 'a-password';
 const [formerSecret, nextSecret] = ['a-secret-for-the-members', 'the-secret-after-a-rotation'];
-const stepMs = 600_000;
+/** The first step may have to build the previous release. */
+const stepMs = 1_500_000;
 
 withKubernetes('On a control plane, with writes throughout, the Helm chart', () => {
   const acknowledged: string[] = [];

@@ -1,4 +1,4 @@
-import { createHash, createHmac, hkdfSync } from 'node:crypto';
+import { createCipheriv, createHash, createHmac, hkdfSync } from 'node:crypto';
 import { decodeText } from '@kiwi/cluster-config';
 import { ConfigError, messageOf } from '@kiwi/kernel';
 
@@ -11,11 +11,13 @@ export class BackupKey {
   /** It has 16 hexadecimal digits, and is no secret. */
   readonly id: string;
   readonly #secret: Buffer;
+  readonly #digestKey: Buffer;
   readonly #namingKey: Buffer;
 
   constructor(secret: Buffer) {
     this.#secret = secret;
     this.id = this.derive('id').toString('hex', 0, 8);
+    this.#digestKey = this.derive('digests');
     this.#namingKey = this.derive('names');
   }
 
@@ -23,9 +25,15 @@ export class BackupKey {
     return Buffer.from(hkdfSync('sha256', this.#secret, salt, `kiwi backup ${purpose}`, keyBytes));
   }
 
-  /** A plain digest as a name would let a reader of the target confirm guessed content. */
-  nameOf(digest: string): string {
-    return createHmac('sha256', this.#namingKey).update(digest).digest('hex');
+  /**
+   * A plain digest as a name would let a reader of the target confirm guessed content. GMAC is a
+   * keyed digest so much faster than SHA-256 that it pays for the encryption. Its nonce may be
+   * constant, because only the HMAC of its tag is ever seen.
+   */
+  nameOf(bytes: Uint8Array): string {
+    const gmac = createCipheriv('aes-256-gcm', this.#digestKey, Buffer.alloc(12)).setAAD(bytes);
+    gmac.final();
+    return createHmac('sha256', this.#namingKey).update(gmac.getAuthTag()).digest('hex');
   }
 }
 

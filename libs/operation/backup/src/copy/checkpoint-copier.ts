@@ -64,8 +64,8 @@ export class CheckpointCopier {
         const buffer = Buffer.allocUnsafe(wanted);
         const bytesRead = await file.read(buffer, at);
         if (bytesRead < wanted) throw damagedError(path, `ends after ${at + bytesRead} bytes`);
-        const digest = await sha256(buffer, this.#clock);
-        const piece = this.#target.keys?.current.nameOf(digest) ?? digest;
+        const piece =
+          this.#target.keys?.current.nameOf(buffer) ?? (await sha256(buffer, this.#clock));
         if (
           !stored.has(piece) &&
           (await readableOf(this.#target, dataFolder, [piece])).size === 0

@@ -65,6 +65,13 @@ it('restores with the key, and shows neither content nor its digest without', as
   }
 });
 
+it('names pieces by their content and the key', async () => {
+  const [first, second] = (await encrypted(`${oldKey}\n${newKey}`)).keys?.all ?? [];
+  const contents = ['', '\0', '\0\0', 'a', 'a'].map((text) => Buffer.from(text));
+  const names = contents.flatMap((bytes) => [first?.nameOf(bytes), second?.nameOf(bytes)]);
+  expect(new Set(names).size).toBe(8);
+});
+
 it('names each file that was changed, truncated or swapped', async () => {
   const target = await encrypted(oldKey);
   await backupTo(target).now();

@@ -29,16 +29,23 @@ async function pushAll(send: (numbers: string[]) => Promise<unknown>): Promise<v
 
 async function withIoredis(ports: readonly number[]): Promise<void> {
   const nodes = ports.map((port) => ({ host: '127.0.0.1', port }));
-  const client = new Cluster(nodes, { keyPrefix: 'app:' }).on('error', () => undefined);
+  // It would resend the redirected commands of a pipeline one by one, and retry each at any node.
+  const options = { keyPrefix: 'app:', maxRedirections: 0 };
+  const client = new Cluster(nodes, options).on('error', () => undefined);
   const key = `${tag}ioredis`;
   await pushAll(async (numbers) => {
     const pipeline = client.pipeline();
     for (const number of numbers) pipeline.eval('ONCE', 1, key, `i${number}`, 'RPUSH', key, number);
-    for (const [error] of (await pipeline.exec()) ?? []) if (error) throw error;
+    const [error] = (await pipeline.exec())?.find(([failure]) => failure !== null) ?? [];
+    if (error === undefined) return;
+    client.refreshSlotsCache();
+    throw error;
   });
-  for (let attempt = 0; attempt < 2; attempt++)
-    await client.multi().eval('ONCE', 1, key, 'i').rpush(key, total).exec();
   client.disconnect();
+  const usual = new Cluster(nodes, { keyPrefix: 'app:' }).on('error', () => undefined);
+  for (let attempt = 0; attempt < 2; attempt++)
+    await usual.multi().eval('ONCE', 1, key, 'i').rpush(key, total).exec();
+  usual.disconnect();
 }
 
 async function withNodeRedis(ports: readonly number[]): Promise<void> {

@@ -15,6 +15,7 @@ describe('An empty configuration', () => {
       renamedCommands: [],
       raftBinding: '',
       hostNames: [],
+      ioThreads: 1,
       publicMetrics: true,
       grpcReflection: true,
       protectedMode: 'auto',

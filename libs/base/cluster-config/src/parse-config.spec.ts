@@ -107,6 +107,7 @@ describe('The backup', () => {
       target: 's3://bucket/kiwi',
       intervalMs: 10_000,
       keepDays: 30,
+      keyFile: '',
       addressing: 'path',
       endpoint: '',
       region: '',
@@ -152,6 +153,7 @@ describe('The file of a three-node cluster', () => {
       preferredLeaders: [],
       replicas: 3,
       zones: [],
+      zone: '',
     });
     expect(dataDirectory).toBe('raft_data/node-1');
   });

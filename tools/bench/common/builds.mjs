@@ -13,16 +13,17 @@ export const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'
 export const buildHelp =
   'A build is a git revision or a built checkout. With "+tuned" at its end, Node.js gets the flags\n' +
   'that older releases asked their users to set. With "+slow", nodes burn 5 % more CPU time.\n' +
-  'Revisions are built once, in ~/.cache/kiwi-bench.';
+  'With "+threads", they have io-threads 3. Revisions are built once, in ~/.cache/kiwi-bench.';
 
 const slowdownHook = new URL('slowdown-hook.mjs', import.meta.url);
 const variablesOf = {
   slow: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${slowdownHook}` },
+  threads: { KIWI_SERVER_IO_THREADS: '3' },
 };
 
 /** The name of a build, and its `checkout`, `tuned` and `variables` for `Server.node`. */
 export function buildOf(name) {
-  const [, source, variant] = /^(.*?)(?:\+(tuned|slow))?$/.exec(name);
+  const [, source, variant] = /^(.*?)(?:\+(tuned|slow|threads))?$/.exec(name);
   const checkout = existsSync(serverMainOf(source)) ? resolve(source) : checkoutOf(source);
   const variables = variablesOf[variant] ?? {};
   return { name: name === '.' ? 'Kiwi' : name, checkout, tuned: variant === 'tuned', variables };

@@ -164,6 +164,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       bytesOut: statistics.bytesOut,
       commandsPerSecond: statistics.rates.commands,
       ioThreads: statistics.ioThreads.count,
+      ioThreadsMissing: statistics.ioThreads.missing,
       utilization: statistics.rates.utilization,
       freeCores: context.process.freeCores(),
     };

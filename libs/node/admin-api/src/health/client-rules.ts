@@ -33,3 +33,14 @@ export function saturationFinding({ members }: Members): Finding | null {
     'Set server.io_threads = 3, or add shards. See docs/internals/performance.md.',
   );
 }
+
+export function missingThreadsFinding({ members }: Members): Finding | null {
+  const lacking = members.filter(({ metrics }) => metrics?.get('kiwi_io_threads_missing'));
+  if (lacking.length === 0) return null;
+  return warning(
+    'io_threads_missing',
+    `${namesOf(lacking)} cannot use all threads of server.io_threads.`,
+    'The remaining threads serve the clients, so throughput may be lower.',
+    'Look for io_thread_failed in the log, and restart the node.',
+  );
+}

@@ -124,6 +124,11 @@ describe('kiwi doctor', () => {
     expect([...others, { main_thread_busy_ratio: 0.5 }].flatMap(codesWith)).toEqual([]);
   });
 
+  it('says that server.io_threads is not in force', () => {
+    const metrics = { kiwi_io_threads_missing: 1 };
+    expect(codesOf(cluster(3, { 2: { metrics } }))).toEqual(['io_threads_missing']);
+  });
+
   it('finds what is wrong with data on disk', () => {
     const codesWith = (figures: Readonly<Record<string, number>>, uptime_ms = 1e6) => {
       const named = Object.entries({ on_disk: 1, ...figures });

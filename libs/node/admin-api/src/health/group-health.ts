@@ -2,7 +2,7 @@ import { isAlive, lagOf } from './cluster-view.ts';
 import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
-import { discoveryFinding, saturationFinding } from './client-rules.ts';
+import { discoveryFinding, missingThreadsFinding, saturationFinding } from './client-rules.ts';
 import { consensusFindings, differenceFindings, heldUpgradeFinding } from './consensus-rules.ts';
 import type { ClusterHealth, GroupHealth } from './examine.ts';
 import { bySeverity } from './finding.ts';
@@ -60,6 +60,7 @@ function ofMembers(view: Members, nowMs: number, lag: (one: MemberView) => numbe
     ...accessFindings(view, nowMs),
     discoveryFinding(view),
     saturationFinding(view),
+    missingThreadsFinding(view),
     heldUpgradeFinding(view, nowMs),
   ];
 }

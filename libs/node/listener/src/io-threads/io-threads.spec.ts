@@ -97,5 +97,5 @@ it('closes the connections of a thread that dies, at both ends', async () => {
   const [far, near] = await pair();
   await worker.terminate();
   await until(() => far.resume().closed && near.closed);
-  expect(threads.count).toBe(0);
+  expect([threads.count, threads.missing]).toEqual([0, 1]);
 });

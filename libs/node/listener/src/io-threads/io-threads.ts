@@ -15,6 +15,7 @@ export interface IoThreadsOptions {
 export class IoThreads {
   readonly #options: IoThreadsOptions;
   readonly #links = new Set<ThreadLink>();
+  #wanted = 0;
   #isStopped = false;
 
   constructor(options: IoThreadsOptions) {
@@ -29,6 +30,11 @@ export class IoThreads {
     return this.#links.size;
   }
 
+  /** The number of threads that could not start, or have died. */
+  get missing(): number {
+    return this.#wanted - this.count;
+  }
+
   /** Resolves when all threads have ended. */
   get ended(): Promise<unknown> {
     const exit = ({ worker }: ThreadLink) => new Promise((done) => worker.once('exit', done));
@@ -38,6 +44,7 @@ export class IoThreads {
   /** A thread that cannot start is logged, and the others or the main thread do its work. */
   async start(count: number, startThread: StartThread): Promise<void> {
     await Promise.all(Array.from({ length: count }, () => this.#startOne(startThread)));
+    this.#wanted = count;
   }
 
   /**

@@ -81,6 +81,7 @@ export interface ClientSample {
   /** The recent mean. */
   readonly commandsPerSecond?: number;
   readonly ioThreads?: number;
+  readonly ioThreadsMissing?: number;
   /** Of the main thread, from 0 to 1. */
   readonly utilization?: number;
   readonly freeCores?: number;

@@ -37,7 +37,7 @@ export class ServerStatistics {
   readonly accessDenials = { command: 0, key: 0, channel: 0, database: 0 };
   readonly eventLoop: EventLoopStatistics;
   /** The threads beside the main one that serve clients. */
-  ioThreads: { readonly count: number } = { count: 0 };
+  ioThreads: Readonly<Record<'count' | 'missing', number>> = { count: 0, missing: 0 };
   /**
    * The command that is currently running for a client of this node. Error replies count as its
    * failures.

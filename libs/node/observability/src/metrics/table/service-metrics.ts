@@ -120,6 +120,7 @@ export const serviceMetrics: readonly MetricDefinition[] = [
       'Connections of libraries such as rueidis that take a node without shards for a Redis Cluster.',
     ],
     kiwi_io_threads: ['ioThreads', 'Running I/O threads, without the main thread.'],
+    kiwi_io_threads_missing: ['ioThreadsMissing', 'I/O threads that did not start, or have died.'],
     kiwi_main_thread_busy_ratio: ['utilization', 'Share of the last two seconds with work to do.'],
     kiwi_free_cores: [
       'freeCores',

@@ -65,7 +65,7 @@ export async function shrink(founders: readonly Target[], surplus: string, log: 
   const [roster] = await askPods(founders);
   if (roster === undefined || roster.members.length === 0) {
     // An upgrade that repairs a cluster must pass.
-    if ((await lookup(surplus).catch(() => null)) === null) return;
+    if (!(await mayExist(surplus))) return;
     throw new CliError(
       `No member answers, so ${surplus} cannot be removed. Repair the cluster first.`,
     );
@@ -76,4 +76,10 @@ export async function shrink(founders: readonly Target[], surplus: string, log: 
   for (const { id } of leaving)
     await removeMember(roster.target, String(id), (_, text) => log.write(`${text()}\n`), log);
   if (leaving.length > 0 && roster.hasShards) await takeSteps(roster.target, log);
+}
+
+/** A name server that does not answer says nothing about the pod. */
+function mayExist(host: string): Promise<boolean> {
+  const isInDoubt = ({ code }: NodeJS.ErrnoException) => code !== 'ENOTFOUND';
+  return lookup(host).then(() => true, isInDoubt);
 }

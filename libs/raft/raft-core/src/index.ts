@@ -84,3 +84,4 @@ export { MemorySnapshotStore } from './memory/memory-snapshot-store.ts';
 export { MemoryNetwork } from './memory/memory-network.ts';
 export { systemClock, unrefClock } from './system/system-clock.ts';
 export { systemRandom } from './system/system-random.ts';
+export { staysLearner } from './core/membership/planned-change.ts';

@@ -121,11 +121,11 @@ export interface MembershipChange {
   readonly addLearners?: readonly (NewMember & { readonly promoteWhenCaughtUp?: boolean })[];
   /** Learners that become voters. */
   readonly promote?: readonly NodeId[];
-  /** Voters that become learners. */
+  /** Voters that become learners, and learners whose promotion is cancelled. */
   readonly demote?: readonly NodeId[];
   /**
    * Members that lost their data and will start without it. They become learners, their old
-   * acknowledgements no longer count, and they become voters again automatically once they have
+   * acknowledgements no longer count, and those that were voters are promoted once they have
    * caught up. The change must be committed (`done`) before they start, because until then their
    * empty logs would count in elections. Call `prepareRebuild` for each of them in between.
    */

@@ -41,13 +41,18 @@ describe('a change of the voters', () => {
 });
 
 describe('a member that lost its data', () => {
-  it('becomes a learner to be promoted, whatever its role was', () => {
-    const joint = planned({ rebuild: ['b', 'l'] });
+  it('becomes a learner, which is promoted only if it was a voter', () => {
+    const joint = planned({ rebuild: ['b', 'l'] }, planned({ demote: ['l'] }));
     expect(joint.members.slice(1)).toEqual([
       { id: 'b', address: 'b:1', role: 'learner', promote: true },
-      { id: 'l', address: 'l:1', role: 'learner', promote: true },
+      { id: 'l', address: 'l:1', role: 'learner' },
     ]);
     expect(joint.outgoing).toEqual(['a', 'b']);
+  });
+
+  it('stays a learner if it is demoted meanwhile', () => {
+    const change = planChange(leaveJoint(planned({ rebuild: ['b'] })), { demote: ['b'] });
+    expect(change).toHaveProperty('next.members.1', { id: 'b', address: 'b:1', role: 'learner' });
   });
 });
 
@@ -115,7 +120,6 @@ describe('a change is refused', () => {
     ['a member has the address b:1 already', { readdress: [member('a', 'b:1')] }],
     ['it names a twice', { readdress: [member('a', 'a:2')], remove: ['a'] }],
     ['a is a voter already', { promote: ['a'] }],
-    ['l is no voter', { demote: ['l'] }],
     ['it would leave no voter', { remove: ['a', 'b'] }],
     ['it would leave no voter', { remove: ['a'], demote: ['b'] }],
   ];
@@ -124,6 +128,11 @@ describe('a change is refused', () => {
       expect(planChange(current, change)).toEqual({ refused: why });
     });
   }
+
+  it('because a learner that nobody promotes is no voter', () => {
+    const change = { demote: ['l'] };
+    expect(planChange(planned(change), change)).toEqual({ refused: 'l is no voter' });
+  });
 });
 
 describe('a change that names the present address of a member', () => {

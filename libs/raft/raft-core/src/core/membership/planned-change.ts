@@ -28,7 +28,8 @@ export function planChange(current: Membership, change: MembershipChange): Plann
     if (remove.includes(id)) continue;
     if (promote.includes(id)) members.push({ id, address, role: 'voter' });
     else if (demote.includes(id)) members.push({ id, address, role: 'learner' });
-    else if (rebuild.includes(id)) members.push({ id, address, role: 'learner', promote: true });
+    else if (rebuild.includes(id) && known.role === 'voter')
+      members.push({ id, address, role: 'learner', promote: true });
     else members.push(member);
   }
   for (const { id, address } of addVoters) members.push({ id, address, role: 'voter' });
@@ -62,6 +63,11 @@ export function leaveJoint({ members, removed = [], directories }: Membership): 
   if (directories === undefined) return next;
   const records = directories.records.filter(({ member }) => roleOf(next, member) !== null);
   return { ...next, directories: { ...directories, records } };
+}
+
+/** Whether a member is a learner that no leader promotes by itself, as at a standby site. */
+export function staysLearner({ role, promote }: Pick<Member, 'role' | 'promote'>): boolean {
+  return role === 'learner' && promote !== true;
 }
 
 function changedDirectories(directories: Directories, change: MembershipChange): Directories {
@@ -112,8 +118,8 @@ function reasonAgainst(current: Membership, change: MembershipChange): string | 
     addresses.push(address);
   }
   for (const id of promote) if (roleOf(current, id) === 'voter') return `${id} is a voter already`;
-  for (const id of demote) if (roleOf(current, id) === 'learner') return `${id} is no voter`;
-  return null;
+  const learner = current.members.find((one) => demote.includes(one.id) && staysLearner(one));
+  return learner === undefined ? null : `${learner.id} is no voter`;
 }
 
 function roleOf(membership: Membership, id: NodeId): Member['role'] | null {

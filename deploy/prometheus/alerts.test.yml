@@ -49,6 +49,7 @@ tests:
       - { series: 'kiwi_storage_runs_per_stack{job="kiwi",instance="a"}', values: '3x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '0x50 1x10 0x140' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '4x200' }
+      - { series: 'kiwi_standby_lag_seconds{job="kiwi",instance="a",peer="4"}', values: '0.1x200' }
       - {
           series: 'kiwi_certificate_expiry_timestamp_seconds{job="kiwi",instance="a"}',
           values: '9000000x200',
@@ -119,6 +120,7 @@ tests:
       - { series: 'kiwi_storage_runs_per_stack{job="kiwi",instance="a"}', values: '11x200' }
       - { series: 'kiwi_backup_failing{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_backup_lag_seconds{job="kiwi",instance="a"}', values: '900x200' }
+      - { series: 'kiwi_standby_lag_seconds{job="kiwi",instance="a",peer="4"}', values: '40x200' }
       - { series: 'kiwi_backup_lost_files{job="kiwi",instance="a"}', values: '3x200' }
       - { series: 'kiwi_following_data_missing{job="kiwi",instance="a"}', values: '1x200' }
       - { series: 'kiwi_index_failed{job="kiwi",instance="a",index="i"}', values: '1x200' }
@@ -167,6 +169,7 @@ tests:
           - { labels: '{alertname="KiwiBudgetWaits"}', value: 1 }
           - { labels: '{alertname="KiwiHitRateLow"}', value: 1 }
           - { labels: '{alertname="KiwiMergesLag"}', value: 1 }
+          - { labels: '{alertname="KiwiStandbyLags"}', value: 1 }
           - { labels: '{alertname="KiwiBackupFails"}', value: 1 }
           - { labels: '{alertname="KiwiBackupLostFiles"}', value: 1 }
           - { labels: '{alertname="KiwiFollowingLacksData"}', value: 1 }

@@ -123,6 +123,14 @@ groups:
           summary: Node {{ $labels.peer }} is {{ $value | humanize }} entries behind and does not catch up.
           description: Its disk or network is slower than the writes.
 
+      - alert: KiwiStandbyLags
+        expr: kiwi_standby_lag_seconds > 10
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Standby {{ $labels.peer }} is {{ $value | humanizeDuration }} behind.'
+          description: A failover to it would lose those writes. Check it, and the link between the sites.
+
       - alert: KiwiLeaderChangesOften
         expr: max by (namespace, job, shard) (increase(kiwi_raft_leader_changes_total[15m])) > 4
         labels: { severity: warning }

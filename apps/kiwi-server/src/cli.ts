@@ -29,6 +29,8 @@ export async function runCli(
     parameterRules: async () => (await import('./assembly/server-settings.ts')).parameterRules,
     checkFiles: async (configuration) =>
       (await import('./check-files.ts')).checkFiles(configuration, env),
+    remoteNodes: async (configuration) =>
+      (await import('./remote-nodes.ts')).remoteNodes(configuration),
     async serve(request) {
       isNode = true;
       await (await import('./serve.ts')).serve(request, onServing);

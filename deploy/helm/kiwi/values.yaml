@@ -22,6 +22,10 @@ restore:
   # Further options of "kiwi restore", such as --at=2026-12-18T14:03:20Z.
   options: []
 
+# The addresses of pods at the main site, such as kiwi-0.kiwi-members:7379, make this release its
+# standby site. It needs another name and the same Secret, and each site must resolve the other's pods.
+standbyOf: []
+
 # The resources of a pod. Request a core for each shard. The shards share the memory.
 resources:
   requests: { cpu: '1', memory: 2Gi }

@@ -49,8 +49,8 @@ function ownWorld(outside: World, logger: Logger): OwnWorld {
 /** A running node. */
 export class KiwiServer {
   /**
-   * Resolves when the node cannot continue, because the disk failed or the log contains an entry
-   * that this release cannot decode.
+   * Resolves when the node cannot continue, because the disk failed, the log contains an entry
+   * that this release cannot decode, or another site has taken over.
    */
   readonly failed: Promise<Error>;
   /**
@@ -95,6 +95,7 @@ export class KiwiServer {
     this.shutdown = components.shutdown.requested;
     this.failed = new Promise((resolve) => {
       components.raft.on('failed', ({ error }) => components.rebuild.isDue || resolve(error));
+      void components.successor.superseded.then(resolve);
     });
   }
 
@@ -326,6 +327,7 @@ export class KiwiServer {
     this.#components.diskWatch.start();
     this.#components.preference.start();
     this.#components.upgrade.start();
+    this.#components.successor.start();
     backup?.start();
     this.loaded = persistence.started();
     this.#footprint = new FootprintFile(this.#configuration.dataDirectory, this.#world, () =>

@@ -20,7 +20,7 @@ const order = {
   redis: 'clients',
   ...{ coordinator: 'services', console: 'services', admin: 'services', upgrade: 'services' },
   ...{ peerWatch: 'services', joiner: 'services', returning: 'services', rebuild: 'services' },
-  ...{ diskWatch: 'services', backup: 'services', footprint: 'services' },
+  ...{ diskWatch: 'services', backup: 'services', footprint: 'services', successor: 'services' },
   ...{ fullSyncs: 'checkpoints', persistence: 'checkpoints' },
   raft: 'raft',
   ...{ watchdog: 'peers', compactor: 'peers', transport: 'peers', secrets: 'peers' },

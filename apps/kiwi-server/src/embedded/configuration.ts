@@ -27,6 +27,7 @@ const refused: Readonly<Record<string, string>> = {
   'cluster.node_id': byOptions,
   'cluster.members': byOptions,
   'cluster.join': byOptions,
+  'cluster.standby': byOptions,
   'cluster.shards': 'each shard needs a process of its own; use "kiwi serve"',
 };
 const sharedAddress = 'all nodes would listen on the same address';

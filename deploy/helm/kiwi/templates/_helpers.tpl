@@ -58,7 +58,7 @@ app.kubernetes.io/name: {{ include "kiwi.name" $ | quote }}
   {{- end }}
 {{- end }}
 {{- /* The Services, the probes and the start script rely on these settings. */}}
-{{- $reserved := "^(server-|cluster-)?(port|raft-port|admin-port|dir|data-dir|shards|enabled|node-id|members|join|announce-(host|ip|port)|host-names|requirepass|secret|secret-file)$" }}
+{{- $reserved := "^(server-|cluster-)?(port|raft-port|admin-port|dir|data-dir|shards|enabled|node-id|members|join|standby|announce-(host|ip|port)|host-names|requirepass|secret|secret-file)$" }}
 {{- range $given, $value := .Values.settings }}
   {{- /* CONFIG SET calls some settings kiwi-*, and their variables have no second prefix. */}}
   {{- $flag := trimPrefix "kiwi-" $given }}

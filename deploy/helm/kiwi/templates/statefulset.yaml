@@ -2,6 +2,10 @@
 {{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" $name) }}
   {{- fail "The release name must begin with a letter, and have no dot and at most 52 characters." }}
 {{- end }}
+{{- $main := join "," (.Values.standbyOf | default list) }}
+{{- if and $main (.Values.restore).from }}
+  {{- fail "Set only one of standbyOf and restore.from." }}
+{{- end }}
 {{- $former := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
 {{- if and (ne $name .Release.Name) (eq (dig "spec" "serviceName" "" $former) (print .Release.Name "-members")) }}
   {{- fail (printf "Set fullnameOverride to %s, or this would start a second, empty cluster." .Release.Name) }}
@@ -59,7 +63,7 @@ spec:
               founders={{ include "kiwi.founders" . }}
               host=$HOSTNAME.{{ $name }}-members
               # A pod keeps the id of its data. Without data, it asks the cluster.
-              plan=$(kiwi pod plan "${HOSTNAME##*-}" /data --founders "$founders"{{ if (.Values.restore).from }} --restores{{ end }})
+              plan=$(kiwi pod plan "${HOSTNAME##*-}" /data --founders "$founders"{{ if (.Values.restore).from }} --restores{{ end }}{{ with $main }} --standby-of {{ . }}{{ end }})
               id=${plan% *}
               case $plan in
                 {{- if (.Values.restore).from }}
@@ -71,8 +75,8 @@ spec:
                 {{- end }}
                 *join) kiwi pod settle "${HOSTNAME##*-}" --founders "$founders" & ;;
               esac
-              set -- "--cluster-join=$founders" "--cluster-announce-host=$host"
-              {{- if not (.Values.restore).from }}
+              set -- "--cluster-join=$founders{{ with $main }},{{ . }}" "--cluster-standby=true{{ end }}" "--cluster-announce-host=$host"
+              {{- if not (or $main (.Values.restore).from) }}
               if [ "$id" -le 3 ]; then
                 set -- --cluster-bootstrap=all --cluster-members=
                 {{- range $i, $address := include "kiwi.founders" . | splitList "," }}{{ if $i }},{{ end }}{{ add1 $i }}:{{ $address }}{{ end }}

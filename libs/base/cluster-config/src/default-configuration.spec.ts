@@ -68,6 +68,7 @@ describe('An empty configuration', () => {
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,
+      standby: false,
       skipCommands: [],
       logEngine: 'segments',
       secret: '',

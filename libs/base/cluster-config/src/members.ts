@@ -53,6 +53,7 @@ export function ownMachine(configuration: Configuration): Machine {
     clientPort: cluster.announcePort || server.port,
     // JSON leaves the field out if there is no such port.
     clusterPort: server.clusterPort.port || undefined,
+    joinedAsStandby: cluster.standby || undefined,
   };
 }
 

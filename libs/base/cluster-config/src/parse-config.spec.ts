@@ -143,6 +143,7 @@ describe('The file of a three-node cluster', () => {
       announceHost: '',
       announcePort: 0,
       recoverFromPeers: false,
+      standby: false,
       skipCommands: [],
       logEngine: 'segments',
       secret: '',

@@ -21,6 +21,19 @@ export interface Machine {
   readonly clusterPort?: number | undefined;
   /** See {@link processCountOf}. It is missing while that is the founding count. */
   readonly processes?: number | undefined;
+  /** It never changes. {@link isStandby} tells the present role. */
+  readonly joinedAsStandby?: boolean | undefined;
+}
+
+/**
+ * The roles that the last switchover has given to the machines. They spread as one record, so that
+ * no map has half of them, and no change of a machine's address can undo one.
+ */
+export interface Switchover {
+  /** Increases with each switchover. */
+  readonly version: number;
+  readonly voters: readonly number[];
+  readonly standbys: readonly number[];
 }
 
 export interface ShardMember {
@@ -67,6 +80,7 @@ export interface ClusterMap {
   readonly foundingCount?: number | undefined;
   /** How often shard 0 has founded or retired groups. It is missing until it does. */
   readonly generation?: number | undefined;
+  readonly switchover?: Switchover | undefined;
 }
 
 /** The number of shards with which the cluster was founded. It is 1 if it began without any. */
@@ -94,7 +108,7 @@ export function mergeMaps(own: ClusterMap, other: ClusterMap): ClusterMap {
     : [named, shards];
   return records.reduce(
     (map, record, shard) => withShard(map, shard, record),
-    other.machines.reduce(withMachine, base),
+    other.machines.reduce(withMachine, withSwitchover(base, other.switchover)),
   );
 }
 
@@ -115,8 +129,14 @@ export function withMachine(map: ClusterMap, machine: Machine): ClusterMap {
   return { ...map, machines: machines.sort((a, b) => a.id - b.id) };
 }
 
+/** Returns `map` itself unless the record is newer. */
+export function withSwitchover(map: ClusterMap, switchover: Switchover | undefined): ClusterMap {
+  const isNewer = switchover && (!map.switchover || supersedes(switchover, map.switchover));
+  return isNewer ? { ...map, switchover } : map;
+}
+
 /** Of two concurrent changes, every machine keeps the same one. */
-function supersedes(one: Machine, other: Machine): boolean {
+function supersedes<T extends { readonly version: number }>(one: T, other: T): boolean {
   if (one.version !== other.version) return one.version > other.version;
   return JSON.stringify(one) > JSON.stringify(other);
 }
@@ -124,6 +144,23 @@ function supersedes(one: Machine, other: Machine): boolean {
 /** The machines on which a shard has its voters. */
 export function votersOf({ members }: ShardRecord): number[] {
   return members.filter(({ isVoter }) => isVoter).map(({ id }) => machineOf(id));
+}
+
+/** Whether the members on a machine are meant to be learners for good. */
+export function isStandby({ machines, switchover }: ClusterMap, machine: number): boolean {
+  if (switchover?.voters.includes(machine) === true) return false;
+  if (switchover?.standbys.includes(machine) === true) return true;
+  return machines.some(({ id, joinedAsStandby }) => id === machine && joinedAsStandby === true);
+}
+
+export function hasStandbys(map: ClusterMap): boolean {
+  return machinesOf(map).some(({ id }) => isStandby(map, id));
+}
+
+/** The machines on which a shard has its standbys. */
+export function standbysOf(map: ClusterMap, { members }: ShardRecord): number[] {
+  const learners = members.filter(({ isVoter }) => !isVoter).map(({ id }) => machineOf(id));
+  return learners.filter((machine) => isStandby(map, machine));
 }
 
 /** Whether a machine was to be removed and has no members left. */
@@ -163,7 +200,7 @@ export function hasSameLayout(one: ClusterMap, other: ClusterMap): boolean {
   return one === other || layoutOf(one) === layoutOf(other);
 }
 
-function layoutOf({ clusterId, generation, machines, shards }: ClusterMap): string {
+function layoutOf({ clusterId, generation, machines, shards, switchover }: ClusterMap): string {
   const groups = shards.map(({ term, leader, members, removed }) => [
     term,
     leader,
@@ -171,5 +208,5 @@ function layoutOf({ clusterId, generation, machines, shards }: ClusterMap): stri
     removed,
   ]);
   const { count, pinned } = shards[0]?.ownership ?? {};
-  return JSON.stringify([clusterId, generation, machines, groups, count, pinned]);
+  return JSON.stringify([clusterId, generation, machines, groups, count, pinned, switchover]);
 }

@@ -2,21 +2,32 @@ export {
   foundingCountOf,
   hasClusterPorts,
   hasSameLayout,
+  hasStandbys,
   isAsFounded,
   isGone,
+  isStandby,
   machinesOf,
   machinesWithoutShards,
   mergeMaps,
   processCountOf,
+  standbysOf,
   votersOf,
   withMachine,
   withShard,
+  withSwitchover,
 } from './cluster-map.ts';
-export type { ClusterMap, Machine, ShardMember, ShardRecord } from './cluster-map.ts';
+export type { ClusterMap, Machine, ShardMember, ShardRecord, Switchover } from './cluster-map.ts';
 export { dueMemberOf, foundingRecord, withGroups } from './groups.ts';
 export type { FoundedGroup, Groups } from './groups.ts';
 export { hotShards, outliers } from './hot-shards.ts';
-export { nextHandOver, nextStep, obstacleOf } from './rebalancing.ts';
+export {
+  nextHandOver,
+  nextStandbyStep,
+  nextStep,
+  obstacleOf,
+  siteObstacleOf,
+  switchStep,
+} from './rebalancing.ts';
 export {
   generationMax,
   generationOf,

@@ -1,9 +1,9 @@
-import { processCountOf, votersOf } from './cluster-map.ts';
+import { isStandby, processCountOf, standbysOf, votersOf } from './cluster-map.ts';
 import type { ClusterMap, Machine } from './cluster-map.ts';
 import { foundingRecord } from './groups.ts';
 import { allShards } from './slots.ts';
 
-/** A voter of a shard goes to another machine. */
+/** A member of a shard goes to another machine of its site. */
 export interface Move {
   readonly shard: number;
   /** Null: the shard has too few voters and gains one. */
@@ -11,7 +11,10 @@ export interface Move {
   readonly to: number;
 }
 
-/** Which machines have the voters of each shard, and which moves would improve that. */
+/**
+ * Which machines have the voters of each shard, and which moves would improve that. The standby
+ * site places its standbys by the same rules, so they count as its voters here.
+ */
 export class Placement {
   /** For each shard. */
   readonly voters: (readonly number[])[];
@@ -19,11 +22,12 @@ export class Placement {
   readonly #machines: ReadonlyMap<number, Machine>;
   readonly #loads = new Map<number, number>();
 
-  constructor(map: ClusterMap) {
-    const { machines, shards } = map;
+  constructor(map: ClusterMap, site: 'main' | 'standby' = 'main') {
+    const ofStandbys = site === 'standby';
+    const machines = map.machines.filter(({ id }) => isStandby(map, id) === ofStandbys);
     this.#map = map;
     this.#machines = new Map(machines.map((machine) => [machine.id, machine]));
-    this.voters = shards.map(votersOf);
+    this.voters = map.shards.map((one) => (ofStandbys ? standbysOf(map, one) : votersOf(one)));
     for (const machine of this.voters.flat()) this.#count(machine, 1);
   }
 
@@ -58,6 +62,17 @@ export class Placement {
     const voters = this.voters[shard] ?? [];
     const leaving = voters.filter((id) => this.#machines.get(id)?.isLeaving === true);
     return voters.length - leaving.length >= this.#map.replicas ? leaving[0] : undefined;
+  }
+
+  /** The standby that a shard can do without, once a move has given it the successor. */
+  surplusOf(shard: number): number | undefined {
+    const all = this.voters[shard] ?? [];
+    const without = (id: number) => all.filter((one) => one !== id);
+    const misplaced = all.find((id) => !this.#fits(id, without(id)));
+    if (all.length > this.#map.replicas)
+      return misplaced ?? all.toSorted((a, b) => this.#loadOf(b) - this.#loadOf(a))[0];
+    // A standby may leave without a successor, because no quorum needs it.
+    return this.bestMove([shard]) === null ? misplaced : undefined;
   }
 
   /** Gives voters to shards that have none, and moves no other shard. */
@@ -139,7 +154,7 @@ export function foundersFor(map: ClusterMap, count: number): number[][] {
 
 /** Everything that rebalancing would do. */
 export function plannedMoves(map: ClusterMap): Move[] {
-  return new Placement(map).improve();
+  return [...new Placement(map).improve(), ...new Placement(map, 'standby').improve()];
 }
 
 /** The shards that would stay on a leaving machine, because no other machine may take them. */

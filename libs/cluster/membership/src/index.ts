@@ -1,6 +1,6 @@
 export { clusterControl } from './cluster-control.ts';
 export { ClusterView } from './cluster-view.ts';
-export { adminDefinition, remoteNodes } from './joining/remote-nodes.ts';
+export { adminDefinition, remoteNodes, remoteNodesBeforeStart } from './joining/remote-nodes.ts';
 export { Bootstrap } from './joining/bootstrap.ts';
 export type { ShardBootstrap } from './joining/bootstrap.ts';
 export { findCluster } from './joining/find-cluster.ts';
@@ -19,3 +19,4 @@ export { rejoinWithShards, startDespiteDamage } from './repair/damaged-start.ts'
 export { fetchBeforeStart } from './repair/fetch-checkpoint.ts';
 export { SelfRepair } from './repair/self-repair.ts';
 export { ClusterUpgrade } from './upgrades/cluster-upgrade.ts';
+export { SuccessorWatch } from './sites/successor-watch.ts';

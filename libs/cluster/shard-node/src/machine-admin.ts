@@ -1,10 +1,12 @@
 import { ClusterError } from '@kiwi/admin-api';
 import type { AdminPort, ClusterAnswer, ClusterRequest, NewMember } from '@kiwi/admin-api';
 import { memberOn, parseMember } from '@kiwi/cluster-config';
+import type { Clock } from '@kiwi/kernel';
 import { integer, message, rpc, text } from '@kiwi/rpc';
 import type { LinkAddress } from '@kiwi/shard-transport';
 import {
   isGone,
+  isStandby,
   machineOf,
   machinesOf,
   machinesWithoutShards,
@@ -12,11 +14,11 @@ import {
   strandedShards,
   withMachine,
 } from '@kiwi/sharding';
-import type { ClusterMap, Machine } from '@kiwi/sharding';
+import type { ClusterMap } from '@kiwi/sharding';
 import { describe } from './describe.ts';
 import { rebalancingMisfit } from './room/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
-import { exchangeMaps } from './shard-peers.ts';
+import { checkStandbysAccepted, switchOver } from './sites/switchover.ts';
 
 /** A new machine asks to be added. The request is its address, as host:port. */
 export const addMachine = rpc('addMachine', text, message({ nodeId: integer, address: text }));
@@ -25,8 +27,10 @@ export const addMachine = rpc('addMachine', text, message({ nodeId: integer, add
 export class MachineAdmin {
   readonly #shard: number;
   readonly #peers: ShardPeers;
+  readonly #clock: Clock;
 
-  constructor(shard: number, peers: ShardPeers) {
+  constructor(shard: number, peers: ShardPeers, clock: Clock) {
+    this.#clock = clock;
     this.#shard = shard;
     this.#peers = peers;
     peers.serve(addMachine, (address) => this.add(address));
@@ -48,6 +52,11 @@ export class MachineAdmin {
       }
       case 'rebuildMember':
         return group.execute(request);
+      case 'switchover': {
+        const unfinished = unfinishedAdoption(this.#peers.map);
+        if (unfinished !== null) throw new ClusterError('refused', unfinished);
+        return switchOver(this.#peers, request, this.#clock);
+      }
       default:
         throw new ClusterError(
           'refused',
@@ -76,6 +85,7 @@ export class MachineAdmin {
       const reason = `the machine at ${address} needs cluster.shards = ${groups} or more`;
       throw new ClusterError('refused', reason);
     }
+    if (isNew && machine.joinedAsStandby === true) await checkStandbysAccepted(peers);
     // This waits for other machines, so it comes before the check against a second addition.
     const planned = withMachine(peers.map, { ...machine, version: Infinity });
     const misfit = isNew ? await rebalancingMisfit(peers, planned, machine.id, size) : null;
@@ -85,7 +95,15 @@ export class MachineAdmin {
       throw new ClusterError('already_member', reason);
     }
     if (misfit !== null) throw new ClusterError('refused', misfit);
-    await this.#announce({ ...machine, version: (known?.version ?? 0) + 1 });
+    const joinedAsStandby = isNew ? machine.joinedAsStandby : known?.joinedAsStandby;
+    const version = (known?.version ?? 0) + 1;
+    const added = withMachine(peers.map, { ...machine, joinedAsStandby, version });
+    const isAtStandby = isStandby(added, machine.id);
+    if (isNew && isAtStandby !== (joinedAsStandby === true)) {
+      const reason = `machine ${machine.id} has had another role; give it a new cluster.node_id`;
+      throw new ClusterError('refused', reason);
+    }
+    await peers.announce(added);
     return { nodeId: machine.id, address };
   }
 
@@ -105,19 +123,8 @@ export class MachineAdmin {
       const reason = `no other machine can take shard ${stranded} from machine ${id}; add one first`;
       throw new ClusterError('refused', reason);
     }
-    await this.#announce(leaving);
+    await this.#peers.announce(withMachine(map, leaving));
     return null;
-  }
-
-  /** Tells the machines at once, so that the operator's next command may go to any of them. */
-  async #announce(machine: Machine): Promise<void> {
-    const peers = this.#peers;
-    const map = peers.merge(withMachine(peers.map, machine));
-    await peers.gather(
-      exchangeMaps,
-      map,
-      peers.all.filter(({ shard }) => shard === 0),
-    );
   }
 }
 

@@ -8,6 +8,7 @@ import type {
   ShardMember,
   ShardRecord,
   SlotRange,
+  Switchover,
 } from '@kiwi/sharding';
 
 export const machine = message<Machine>({
@@ -21,6 +22,7 @@ export const machine = message<Machine>({
   version: integer,
   clusterPort: orMissing(port),
   processes: orMissing(integer),
+  joinedAsStandby: orMissing(flag),
 });
 
 export const shardMember = message<ShardMember>({
@@ -61,6 +63,12 @@ const shardRecord = message<ShardRecord>({
   founders: orMissing(repeated(integer)),
 });
 
+const switchover = message<Switchover>({
+  version: integer,
+  voters: repeated(integer),
+  standbys: repeated(integer),
+});
+
 export const clusterMap = message<ClusterMap>({
   clusterId: text,
   replicas: integer,
@@ -68,4 +76,5 @@ export const clusterMap = message<ClusterMap>({
   shards: repeated(shardRecord),
   foundingCount: orMissing(integer),
   generation: orMissing(integer),
+  switchover: orMissing(switchover),
 });

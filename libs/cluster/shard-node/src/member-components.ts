@@ -22,7 +22,7 @@ export interface MemberComponents {
   readonly latencySeconds: Readonly<Record<'read' | 'write', { readonly sum: number }>>;
   readonly peerWatch: PeerWatch;
   readonly announcements: Pick<Announcements, 'hasShards'>;
-  readonly rebuild: { readonly isDiverged: boolean };
+  readonly rebuild: { readonly isDiverged: boolean; isReplaced(member: string): boolean };
   readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;
   readonly adminView: { ready(): Promise<Condition> };

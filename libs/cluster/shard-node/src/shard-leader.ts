@@ -1,14 +1,23 @@
 import { memberOn } from '@kiwi/cluster-config';
 import { pause } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
-import { integer, message, oneOf, orNull, repeated, rpc } from '@kiwi/rpc';
-import { generationOf, machineOf, nextHandOver, obstacleOf, withShard } from '@kiwi/sharding';
+import { staysLearner } from '@kiwi/raft-core';
+import type { Member } from '@kiwi/raft-core';
+import {
+  generationOf,
+  machineOf,
+  nextHandOver,
+  obstacleOf,
+  siteObstacleOf,
+  switchStep,
+  withShard,
+} from '@kiwi/sharding';
 import type { ClusterMap, Machine, Ownership, RebalancingStep, ShardMember } from '@kiwi/sharding';
 import { describe } from './describe.ts';
 import { removedOf } from './groups/removed-members.ts';
-import { clusterMap, shardMember } from './map-messages.ts';
 import type { MemberComponents } from './member-components.ts';
 import type { ShardPeers } from './shard-peers.ts';
+import { takeStep } from './take-step.ts';
 
 /** How long a voter must be healthy to be steady, and how far a member may lag. */
 export const steadyMs = 2_000;
@@ -19,19 +28,6 @@ const stableMs = 1_000;
 const ownershipMs = 500;
 /** Writes pause during a hand-over, so one that failed is not repeated soon. */
 export const handOverRetryMs = 30_000;
-
-/** The leader of a shard changes its members. It fails with the reason if the step has to wait. */
-export const takeStep = rpc(
-  'takeStep',
-  message<RebalancingStep>({
-    shard: integer,
-    type: oneOf('add', 'promote', 'demote', 'remove'),
-    member: integer,
-    replaced: orNull(integer),
-    basis: repeated(shardMember),
-  }),
-  clusterMap,
-);
 
 export type LeaderComponents = Pick<
   MemberComponents,
@@ -52,6 +48,7 @@ export class ShardLeader {
   #leaders = '';
   #stableFromMs = 0;
   #ownershipDueMs = 0;
+  #isSwitching = false;
 
   constructor(
     shard: number,
@@ -70,18 +67,24 @@ export class ShardLeader {
 
   /** Call it ten times a second. */
   tick(): void {
-    if (this.#publish()) this.#spreadLeaders();
+    if (!this.#publish()) return;
+    const step = switchStep(this.#peers.map, this.#shard);
+    if (step === null) this.#spreadLeaders();
+    // The operator sees why it waits, and the next tick tries again.
+    else if (!this.#isSwitching) this.take(step).catch(() => undefined);
   }
 
   /** @throws Error that says why the step has to wait */
   async take(step: RebalancingStep): Promise<void> {
+    if (step.type === 'switch') {
+      if (this.#isSwitching) throw new Error('it is switching over');
+      this.#isSwitching = true;
+      return this.#switchOver(step).finally(() => (this.#isSwitching = false));
+    }
     const { raft } = this.#components;
     const id = String(step.member);
     await this.#checkProcess(step);
-    if (!this.#publish()) throw new Error('its leader or its members are changing');
-    const { members } = this.#peers.recordOf(this.#shard);
-    const obstacle = obstacleOf(step, members);
-    if (obstacle !== null) throw new Error(obstacle);
+    const members = this.#checkMembers(step);
     if (step.type === 'add') await this.#freeAddress(machineOf(step.member));
     const demote = step.replaced === null ? [] : [String(step.replaced)];
     if (demote.includes(raft.status.id) && members.filter(({ isVoter }) => isVoter).length > 1) {
@@ -95,6 +98,37 @@ export class ShardLeader {
     else await raft.remove(id);
     this.#logger.info('shard_rebalanced', { step: step.type, member: step.member });
     while (raft.role === 'leader' && !this.#publish()) await pause(this.#clock, 10);
+  }
+
+  /** Returns the present members. @throws Error if they do not allow the step */
+  #checkMembers(step: RebalancingStep): readonly ShardMember[] {
+    if (!this.#publish()) throw new Error('its leader or its members are changing');
+    const { members: basis } = this.#peers.recordOf(this.#shard);
+    const obstacle = obstacleOf(step, basis) ?? siteObstacleOf(this.#peers.map, { ...step, basis });
+    if (obstacle !== null) throw new Error(obstacle);
+    return basis;
+  }
+
+  /**
+   * The new voters must know the switchover before one of them leads. A leader whose own map is old
+   * learns so from them, and does not switch back.
+   */
+  async #switchOver(step: RebalancingStep): Promise<void> {
+    const [{ raft }, peers] = [this.#components, this.#peers];
+    const { switchover } = peers.map;
+    const staying = this.#checkMembers(step).filter(({ id }) => !peers.isAtStandby(id));
+    const machines = staying.map(({ id }) => machineOf(id));
+    const told = await peers.announce(peers.map, machines);
+    if (2 * told <= machines.length) throw new Error('too few of its new voters answer');
+    if (peers.map.switchover !== switchover || switchStep(peers.map, this.#shard) === null) return;
+    this.#checkMembers(step);
+    const idsOf = (isWanted: (member: Member) => boolean) =>
+      raft.membership.members.filter(isWanted).map(({ id }) => id);
+    await raft.changeMembership({
+      promote: idsOf((one) => !peers.isAtStandby(Number(one.id)) && staysLearner(one)),
+      demote: idsOf((one) => peers.isAtStandby(Number(one.id)) && !staysLearner(one)),
+    });
+    this.#logger.info('shard_rebalanced', { step: step.type, member: step.member });
   }
 
   /**
@@ -126,8 +160,10 @@ export class ShardLeader {
     if (type === 'add' && !enabled.every((feature) => answer?.logFeatures.includes(feature))) {
       throw new Error(`machine ${machine} runs an earlier release`);
     }
+    // A standby serves until it is removed. Its clients then move on like those of a lost member.
+    const mustBeIdle = type === 'remove' && !this.#peers.isAtStandby(member);
     // Another machine may have taken over the address of a lost one.
-    if (type === 'remove' && answer?.memberId === member && !answer.isIdle) {
+    if (mustBeIdle && answer?.memberId === member && !answer.isIdle) {
       throw new Error(`machine ${machine} finishes the commands of its clients`);
     }
   }

@@ -11,6 +11,7 @@ import {
   isGone,
   isPinnedBySetting,
   machineOf,
+  switchStep,
   tableOf,
   votersOf,
 } from '@kiwi/sharding';
@@ -166,7 +167,7 @@ export class ShardNode implements ShardNetwork {
     const kinds = [this.catalogCopies, new LibraryCopies(this), new FeedCopies(this, logger)];
     this.copies = new ShardCopies(this, clock, kinds);
     this.slots.onChanged(() => this.routing.tableChanged());
-    this.admin = new MachineAdmin(shard, this.peers);
+    this.admin = new MachineAdmin(shard, this.peers, clock);
     this.resharding = new ClusterResharding(this, clock, moveLimits.heavyBytes);
     this.machineReadiness = new MachineReadiness(this.peers, () =>
       this.#components.adminView.ready(),
@@ -270,7 +271,8 @@ export class ShardNode implements ShardNetwork {
     const wasServing = this.isServing;
     const isSound = raft.status.lastIndex > 0 && !rebuild.isDiverged;
     const isCounted = own?.role === 'voter' && raft.role !== 'learner';
-    const mayServe = own !== undefined && isSound && (isCounted || this.peers.doLearnersServe);
+    const hasRole = isCounted || this.#servesAsStandby || this.peers.doLearnersServe;
+    const mayServe = own !== undefined && isSound && hasRole;
     this.#followBacklog();
     const isVoter = mayServe && this.#backlogIndex === null && !this.member.isOutdated;
     this.#isCatchingUp = !mayServe || (this.#isCatchingUp && !this.#hasCaughtUp);
@@ -285,6 +287,16 @@ export class ShardNode implements ShardNetwork {
     this.resharding.tick();
     this.#member?.leader.tick();
     this.#components.pinning.changer.tick();
+  }
+
+  /** A new standby waits until its leader finds it caught up, as a new voter does. */
+  get #servesAsStandby(): boolean {
+    const { peers, index, isServing } = this;
+    // One that is about to vote has served until now, and its clients should notice nothing.
+    if (!peers.isAtStandby(this.machine)) return isServing && switchStep(this.map, index) !== null;
+    if (this.isLeaving || this.#components.rebuild.isReplaced(String(this.member.id))) return false;
+    const own = peers.recordOf(index).members.find(({ id }) => id === this.member.id);
+    return isServing || own?.health === 'steady';
   }
 
   /**

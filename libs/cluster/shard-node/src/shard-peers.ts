@@ -6,6 +6,7 @@ import type { LinkAddress, ShardTransport } from '@kiwi/shard-transport';
 import {
   allShards,
   foundingRecord,
+  isStandby,
   machineOf,
   machinesOf,
   machinesWithoutShards,
@@ -109,29 +110,54 @@ export class ShardPeers extends Processes<LinkAddress> {
     return machinesWithoutShards(this.#map).some(({ isLeaving }) => !isLeaving);
   }
 
-  /** The voters of a shard, the best first: that on this machine, the leader, then the others. */
+  /** Whether a member, or a machine, belongs to the standby site. */
+  isAtStandby(member: number): boolean {
+    return isStandby(this.#map, machineOf(member));
+  }
+
+  /**
+   * The voters of a shard, the best first: that on this machine, the leader, then the others. On a
+   * standby machine, the standbys that keep up come before the leader.
+   */
   votersOf(shard: number): LinkAddress[] {
     const { leader, members } = this.recordOf(shard);
-    const ranked = ({ id, health }: ShardMember) => {
+    const ranked = ({ id, isVoter, health }: ShardMember) => {
       const address = this.addressOf(machineOf(id), shard);
       const isDoubtful = health === 'down' || this.#transport.hasFailed(address);
-      return { address, rank: isDoubtful ? 3 : address.isLocal ? 0 : id === leader ? 1 : 2 };
+      const remote = !isVoter && this.isAtStandby(id) ? 1 : id === leader ? 2 : 3;
+      return { address, rank: isDoubtful ? 4 : address.isLocal ? 0 : remote };
     };
     return members
-      .filter(
-        ({ id, isVoter }) =>
-          (isVoter || this.doLearnersServe) && shard < this.processCountOf(machineOf(id)),
-      )
+      .filter((one) => this.#servesThisSite(one) || this.doLearnersServe)
+      .filter(({ id }) => shard < this.processCountOf(machineOf(id)))
       .map(ranked)
       .sort((a, b) => a.rank - b.rank)
       .map(({ address }) => address);
   }
 
-  /** Whether a healthy voter of a shard runs on this machine. */
+  #servesThisSite({ id, isVoter, health }: ShardMember): boolean {
+    return (
+      isVoter || (health === 'steady' && this.isAtStandby(id) && this.isAtStandby(this.own.id))
+    );
+  }
+
+  /** Whether a healthy voter or standby of a shard runs on this machine. */
   isNear(shard: number): boolean {
     const own = this.recordOf(shard).members.find(({ id }) => machineOf(id) === this.own.id);
-    if (own?.isVoter !== true || own.health !== 'steady') return false;
+    if (own?.health !== 'steady' || !this.#servesThisSite(own)) return false;
     return !this.hasFailed(this.own.id, shard);
+  }
+
+  /**
+   * Tells the machines at once, so that the operator's next command may go to any of them.
+   * It takes over their news too, and resolves with the number of those that have answered.
+   */
+  async announce(news: ClusterMap, machines?: readonly number[]): Promise<number> {
+    const isTold = ({ machine, shard }: ProcessName) =>
+      shard === 0 && (machines?.includes(machine) ?? true);
+    const { answers } = await this.gather(exchangeMaps, this.merge(news), this.all.filter(isTold));
+    for (const { response } of answers) this.merge(response);
+    return answers.length;
   }
 
   /** Whether the link to a process has failed a short while ago. */

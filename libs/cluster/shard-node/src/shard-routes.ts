@@ -5,6 +5,7 @@ import { messageOf } from '@kiwi/kernel';
 import {
   allShards,
   isGone,
+  isStandby,
   machineOf,
   machinesOf,
   nextStep,
@@ -15,7 +16,7 @@ import {
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import { unfinishedAdoption } from './machine-admin.ts';
 import { rebalancingMisfit } from './room/machine-fit.ts';
-import { takeStep } from './shard-leader.ts';
+import { takeStep } from './take-step.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
 const stepTimeoutMs = 15_000;
@@ -59,6 +60,7 @@ function layoutOf(map: ClusterMap): unknown {
       address: memberOn(machine, 0).address,
       zone: machine.zone,
       is_leaving: machine.isLeaving,
+      ...(isStandby(map, machine.id) && { is_standby: true }),
       processes: processCountOf(map, machine),
     })),
     removed_machines: map.machines.filter((one) => isGone(map, one)).map(({ id }) => id),
@@ -71,6 +73,7 @@ function layoutOf(map: ClusterMap): unknown {
         machine: machineOf(id),
         role: isVoter ? 'voter' : 'learner',
         health,
+        ...(!isVoter && isStandby(map, machineOf(id)) && { is_standby: true }),
       })),
     })),
     moves: plannedMoves(map),

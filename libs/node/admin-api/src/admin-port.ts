@@ -148,6 +148,8 @@ export interface MemberStatus {
   readonly isSelf: boolean;
   /** It is true if the member has another data directory than it had, and does not vote yet. */
   readonly isRebuilding?: boolean;
+  /** Only a standby has it. The lag is the age of the oldest write that it lacks. */
+  readonly standby?: { readonly lagMs: number | null };
 }
 
 /** What the status says of one search index. */

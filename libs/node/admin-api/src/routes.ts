@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { AccessPurpose, AdminAccess, AdminCaller } from './access/admin-access.ts';
 import type { AdminPort, Condition } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
-import { readJoin, readLeave, readTransfer } from './cluster/request-checks.ts';
+import { readJoin, readLeave, readSwitchover, readTransfer } from './cluster/request-checks.ts';
 import { memberJson, statusJson } from './status-json.ts';
 
 interface Route {
@@ -59,7 +59,7 @@ const ownRoutes: readonly Route[] = [
       const added = await port.cluster.execute(readJoin(body));
       const node = { node_id: added?.nodeId, address: added?.address };
       if (port.status().shard !== undefined) return { ...node, next: 'rebalance' };
-      return { ...node, role: 'learner', becomes: 'voter' };
+      return { ...node, role: 'learner', becomes: added?.isStandby ? 'standby' : 'voter' };
     },
   },
   {
@@ -82,6 +82,18 @@ const ownRoutes: readonly Route[] = [
     handle: async (port, _reply, body) => {
       await port.cluster.execute(readTransfer(body));
       return { transferred: true };
+    },
+  },
+  {
+    method: 'POST',
+    path: '/cluster/switchover',
+    purpose: 'change',
+    summary:
+      'Makes these members the voters, and all others standbys: {"voters": [ids], "dry_run": optional}.',
+    handle: async (port, _reply, body) => {
+      const request = readSwitchover(body);
+      await port.cluster.execute(request);
+      return { voters: request.voters, dry_run: request.dryRun };
     },
   },
   {

@@ -13,6 +13,7 @@ export function memberJson(member: MemberStatus) {
     is_leader: member.isLeader,
     is_self: member.isSelf,
     ...(member.isRebuilding === true && { is_rebuilding: true }),
+    ...(member.standby && { is_standby: true, lag_seconds: seconds(member.standby.lagMs) }),
   };
 }
 
@@ -73,4 +74,8 @@ function snakeCase(word: string): string {
 /** Rounds to microseconds, because round trips cannot be measured more precisely. */
 function rounded(ms: number | null): number | null {
   return ms === null ? null : Math.round(ms * 1000) / 1000;
+}
+
+function seconds(ms: number | null): number | null {
+  return ms === null ? null : Math.round(ms) / 1000;
 }

@@ -41,3 +41,4 @@ export type { MachineFile } from './shards/machine-file.ts';
 export { FootprintFile } from './shards/footprint-file.ts';
 export { checkMoreProcesses } from './shards/more-processes.ts';
 export { deleteFormerMembers } from './shards/former-members.ts';
+export { isSuccessor, markSuperseded, successorId } from './files/superseded.ts';

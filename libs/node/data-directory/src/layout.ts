@@ -25,6 +25,8 @@ export const dataFiles = {
   rebuilt: 'rebuilt',
   /** The release whose upgrade the node has held, and since when. */
   heldUpgrade: 'held-upgrade',
+  /** It names the cluster that has taken over from this one after the loss of a site. */
+  superseded: 'superseded',
   /** The end of the stream to Redis replicas. */
   backlog: 'replication-backlog',
   /** The users that the configuration named at the last start. */

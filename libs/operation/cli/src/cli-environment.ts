@@ -1,3 +1,4 @@
+import type { GrpcRemoteNodes } from '@kiwi/admin-api';
 import type { Configuration, ParameterRules } from '@kiwi/cluster-config';
 import type { Output } from './output.ts';
 
@@ -16,6 +17,8 @@ export interface CliEnvironment {
   parameterRules(): Promise<ParameterRules>;
   /** Rejects as a start would for the files that a configuration names. Returns warnings. */
   checkFiles(configuration: Configuration): Promise<readonly string[]>;
+  /** Connects to other nodes as a member with this configuration would. */
+  remoteNodes(configuration: Configuration): Promise<Pick<GrpcRemoteNodes, 'identify'>>;
   /** Runs a node until it stops. */
   serve(request: ServeRequest): Promise<void>;
   /** Runs one shard of a machine until it stops. */

@@ -18,7 +18,7 @@ import type {
 } from '@kiwi/membership';
 import type { IndexSample, KiwiMetrics } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
-import type { Clocks, Difference } from '@kiwi/coordinator';
+import type { Clocks, Coordinator, Difference } from '@kiwi/coordinator';
 import type { ShardNode } from '@kiwi/shard-node';
 import type { DiskWatch } from './disk-watch.ts';
 import type { PersistenceReport } from './persistence-report.ts';
@@ -47,6 +47,7 @@ interface AdminViewOptions {
   readonly metrics: KiwiMetrics;
   readonly clock: Clock;
   readonly clocks: Clocks;
+  readonly standbys: Coordinator['standbys'];
   readonly memory: { readonly shortage: string | null };
   /** Says what else keeps a node that has caught up from being ready. */
   readonly obstacle?: () => string | null;
@@ -122,7 +123,7 @@ export class AdminView implements AdminPort {
   }
 
   members(): readonly MemberStatus[] {
-    const { view, nodeId, clock } = this.#options;
+    const { view, nodeId, clock, standbys } = this.#options;
     const raft = this.#options.raft.status;
     return view.members.map((member) => {
       const id = String(member.id);
@@ -140,6 +141,7 @@ export class AdminView implements AdminPort {
         isLeader: raft.leader === id,
         isSelf,
         ...(this.#options.rebuild.isReplaced(id) && { isRebuilding: true }),
+        ...(standbys.has(id) && { standby: { lagMs: standbys.lagMsOf(id) } }),
       };
     });
   }

@@ -85,6 +85,9 @@ export class ConsoleView implements ConsolePort {
       hits: data.hits,
       misses: data.misses,
       evicted: data.evicted,
+      standbyLagMs: Object.fromEntries(
+        peers.flatMap(({ id, standbyLagMs: ms = null }) => (ms === null ? [] : [[id, ms]])),
+      ),
       slowCallId: redis.context.statistics.slowLog.newest(1)[0]?.id ?? -1,
       lagEntries: Object.fromEntries(known),
     };
@@ -95,7 +98,8 @@ export class ConsoleView implements ConsolePort {
     const { term, leaderId, mode } = admin.status();
     const members = admin
       .members()
-      .map(({ nodeId: id, address, role, health, isLeader, isSelf, roundTripMs }) => {
+      .map(({ nodeId: id, address, health, isLeader, isSelf, roundTripMs, ...member }) => {
+        const role = member.standby ? ('standby' as const) : member.role;
         return { id, address, role, health, isLeader, isSelf, roundTripMs };
       });
     return { term, leaderId, mode, members };

@@ -15,6 +15,7 @@ interface RedisNodeViewOptions {
   readonly raft: RaftNode;
   readonly view: ClusterView;
   readonly rebuild: Pick<OwnRebuild, 'isDiverged'>;
+  readonly standbys: { has(member: string): boolean };
   readonly cluster: ClusterControl;
   readonly raftParameters: Readonly<Record<string, string>>;
   readonly health: PeerHealthMonitor;
@@ -94,6 +95,7 @@ export class RedisNodeView implements NodeView {
         port,
         replicaPort: isSelf ? announcements.replicaPort : announcements.replicaPortOf(id),
         role: member.role,
+        isStandby: this.#options.standbys.has(id),
         reachable: isSelf || health?.state !== 'failed',
         contactMs: silence === null ? null : wallMs - silence,
         ...(health && { reachableSinceMs: wallMs - (nowMs - health.sinceMs) }),

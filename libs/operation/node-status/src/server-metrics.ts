@@ -32,7 +32,7 @@ import type {
 import type { RaftNode } from '@kiwi/raft-core';
 import { clusterDetectingClients, storageFigures } from '@kiwi/redis-server';
 import type { RedisServer } from '@kiwi/redis-server';
-import type { Clocks, CoordinatorObserver } from '@kiwi/coordinator';
+import type { Clocks, Coordinator, CoordinatorObserver } from '@kiwi/coordinator';
 import { pendingMoves } from '@kiwi/shard-node';
 import type { ShardNode } from '@kiwi/shard-node';
 import { slotCountOf } from '@kiwi/sharding';
@@ -52,6 +52,7 @@ export interface MeasuredComponents {
   readonly bootstrap?: Pick<Bootstrap, 'strangers'>;
   readonly rebuild?: Pick<OwnRebuild, 'status' | 'replacements'>;
   readonly clocks: Clocks;
+  readonly standbys?: Coordinator['standbys'];
   readonly exposure: () => AccessSample;
   readonly clock: Clock;
   readonly diskSpace: () => DiskSpace | null;
@@ -102,7 +103,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
   }
 
   raft(): RaftSample {
-    const { raft, health, shard, bootstrap, rebuild } = this.#attached();
+    const { raft, health, shard, bootstrap, rebuild, standbys } = this.#attached();
     const status = raft.status;
     const voters = status.membership.members.filter(({ role }) => role === 'voter');
     const hasLog = status.lastIndex > 0;
@@ -137,6 +138,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
             id: member.id,
             matchIndex,
             lagEntries: peerLag(status.lastIndex, matchIndex, isHealthy),
+            standbyLagMs: standbys?.lagMsOf(member.id) ?? null,
             lastContactMs: silenceMs(health, member.id, this.#attached().clock.now()),
             roundTripMs: health.health(member.id)?.roundTripMs ?? null,
           };

@@ -5,3 +5,4 @@ export type { ShardPlan } from './plan-restore.ts';
 export { restoreBackup } from './restore-backup.ts';
 export type { RestoreOptions, RestoreResult } from './restore-backup.ts';
 export { formatTime, restorePointOf } from './restore-point.ts';
+export type { Takeover } from './takeover.ts';

@@ -10,12 +10,19 @@ import { realRestoreWorld } from './restore-world.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import type { ReplayOptions, ShardLog } from './shard-log.ts';
 import { clusterFiles, StoredCluster } from './stored-cluster.ts';
+import { newestCopies } from './newest-copies.ts';
+import { checkNothingIsDropped, checkSiteIsLost } from './takeover.ts';
+import type { Takeover } from './takeover.ts';
 import { piecesAround } from './timeline.ts';
 
 /** A moment in a backup. */
 export interface BackupMoment {
   /** A directory, `s3://bucket/prefix`, or the data directory of a stopped node. */
   readonly backup: string;
+  /** The data directories of further stopped nodes. Each shard comes from the newest copy. */
+  readonly otherDirectories?: readonly string[];
+  /** The default is a cluster of its own, which leaves the old one alone. */
+  readonly takeover?: Takeover | undefined;
   /** How to reach an S3-compatible store. The variables `AWS_…` supply what is missing. */
   readonly store?: Partial<StoreAccess>;
   /** The default is the end of the backup. */
@@ -45,13 +52,31 @@ export async function withMoment<T>(
   const { backup, store, point = { type: 'end' }, orEarlier, world = realRestoreWorld } = moment;
   const { memoryBytes = null, onProgress = () => undefined } = moment;
   const access = { endpoint: '', region: '', accessKey: '', secretKey: '', ...store };
-  const files = await clusterFiles(backup, access, world);
+  const { otherDirectories = [], takeover } = moment;
+  const open = (text: string) => clusterFiles(text, access, world);
+  const files =
+    otherDirectories.length === 0 && takeover === undefined
+      ? await open(backup)
+      : newestCopies(await Promise.all([backup, ...otherDirectories].map(open)));
   const cluster = new StoredCluster(files, { world, memoryBytes, directory, onProgress });
   try {
-    return await use(await locateShards(cluster, point, orEarlier));
+    const isOfNodes = takeover && (await cluster.firstLog()).source.node !== undefined;
+    const shards = await locateShards(cluster, point, orEarlier).catch((error: unknown) => {
+      throw isOfNodes && error instanceof KiwiError ? pointingToBackup(error) : error;
+    });
+    if (takeover) await checkSiteIsLost(shards, takeover);
+    if (isOfNodes && point.type === 'end' && !orEarlier)
+      await checkNothingIsDropped(cluster, shards);
+    return await use(shards);
   } finally {
     await cluster.close();
   }
+}
+
+function pointingToBackup(cause: KiwiError): KiwiError {
+  if (/Restore a backup/i.test(cause.message)) return cause;
+  const text = `${cause.message} If no directory has more, restore the backup instead.`;
+  return new KiwiError(cause.kind, cause.code, text, { cause });
 }
 
 /** Each shard logs these commands by itself, at most this far apart. */

@@ -6,6 +6,7 @@ import {
   ensurePrivate,
   markExtraPorts,
   markProtected,
+  successorId,
 } from '@kiwi/data-directory';
 import { KiwiError, messageOf, operationError, randomUuid, silentLogger } from '@kiwi/kernel';
 import { foundFromSnapshot } from '@kiwi/raft-core';
@@ -31,16 +32,20 @@ export class NewDataDirectory {
   readonly unfinished: string;
   readonly #world: RestoreWorld;
 
-  private constructor(path: string, world: RestoreWorld) {
+  private constructor(path: string, world: RestoreWorld, superseded: string | undefined) {
     this.#world = world;
-    this.clusterId = randomUuid(world.random);
+    const id = randomUuid(world.random);
+    this.clusterId = superseded === undefined ? id : successorId(superseded, id);
     this.path = path;
     this.unfinished = join(path, unfinished);
   }
 
-  /** @throws KiwiError when there is something already */
-  static async create(directory: string, world: RestoreWorld): Promise<NewDataDirectory> {
-    const created = new NewDataDirectory(resolve(directory), world);
+  /**
+   * @param superseded the id of the Raft group from which the new one takes over
+   * @throws KiwiError when there is something already
+   */
+  static async create(directory: string, world: RestoreWorld, superseded?: string) {
+    const created = new NewDataDirectory(resolve(directory), world, superseded);
     const { disk } = world;
     const { path } = created;
     try {

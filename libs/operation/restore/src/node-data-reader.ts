@@ -3,7 +3,7 @@ import { listedLog } from '@kiwi/backup';
 import type { StoredCheckpoint, StoredLog, StoredLogPiece } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
-import { dataFiles } from '@kiwi/data-directory';
+import { ClusterIdFile, DamageNote, dataFiles } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import { operationError, release, silentLogger } from '@kiwi/kernel';
 import { describeCheckpoint } from '@kiwi/keyspace';
@@ -14,6 +14,7 @@ import type { RestoreSource } from './restore-source.ts';
 import type { RestoreWorld } from './restore-world.ts';
 
 const pieceBytes = 8 * 1024 * 1024;
+export const unknownCluster = '(unknown)';
 
 /**
  * Reads the data of a stopped node like a backup: its newest checkpoint and its log. The last
@@ -28,6 +29,7 @@ export class NodeDataReader implements RestoreSource {
   readonly clusterId: string;
   readonly checkpoints: readonly StoredCheckpoint[];
   readonly log: StoredLog;
+  readonly node: NonNullable<RestoreSource['node']>;
   readonly #checkpoints: CheckpointStorage;
   readonly #log: LogStorage;
   readonly #disk: Disk;
@@ -37,8 +39,9 @@ export class NodeDataReader implements RestoreSource {
     checkpoints: CheckpointStorage,
     log: LogStorage,
     clusterId: string,
-    stored: Pick<RestoreSource, 'checkpoints' | 'log'>,
+    stored: Required<Pick<RestoreSource, 'checkpoints' | 'log' | 'node'>>,
   ) {
+    this.node = stored.node;
     this.#checkpoints = checkpoints;
     this.#log = log;
     this.#disk = disk;
@@ -55,7 +58,7 @@ export class NodeDataReader implements RestoreSource {
       logger: silentLogger,
       wallClock: clock.wallClock,
     });
-    const { firstIndex, lastIndex } = await log.open();
+    const { firstIndex, lastIndex, memberships } = await log.open();
     try {
       const checkpoints = await CheckpointStorage.open({
         directory: join(directory, dataFiles.checkpoint),
@@ -74,9 +77,21 @@ export class NodeDataReader implements RestoreSource {
             'shards, start and stop it once. Otherwise restore a backup.',
         );
       }
-      return new NodeDataReader(disk, checkpoints, log, meta?.clusterId || '(unknown)', {
+      // A node that stops within a full sync may still have the log that the checkpoint replaces.
+      const isOverlap = index >= firstIndex && index <= lastIndex;
+      const [seam] = isOverlap ? await log.read(index, index, Infinity) : [];
+      const end = (seam?.term ?? term) === term ? lastIndex : index;
+      const pieces = await piecesOf(log, Math.max(firstIndex, index + 1), end, timeMs);
+      const { lastIndex: last = index, term: lastTerm = term } = pieces.at(-1) ?? {};
+      const { rebuild } = (await DamageNote.open(directory, disk)).facts;
+      const clusterId = meta?.clusterId || (await ClusterIdFile.open(directory, disk)).id;
+      return new NodeDataReader(disk, checkpoints, log, clusterId || unknownCluster, {
         checkpoints: [{ index, term, timeMs }],
-        log: listedLog(await piecesOf(log, Math.max(firstIndex, index + 1), lastIndex, timeMs)),
+        log: listedLog(pieces),
+        node: {
+          ...{ directory, last: { term: lastTerm, index: last }, membership: memberships.at(-1) },
+          isDiverged: rebuild?.reason === 'differs' && rebuild.stage !== 'begun',
+        },
       });
     } catch (error) {
       await log.close();

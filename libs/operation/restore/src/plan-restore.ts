@@ -14,6 +14,8 @@ export interface ShardPlan {
   readonly clusterId: string;
   /** What precedes the positions of its commands, such as `2`. Null if there is only one log. */
   readonly shard: string | null;
+  /** The data directory that has it. It is missing for a backup. */
+  readonly directory?: string;
   /** The earliest moment that the backup has. */
   readonly beginMs: number;
   readonly checkpointMs: number;
@@ -56,6 +58,7 @@ async function planOf({ log: shard, route }: LocatedShard): Promise<ShardPlan> {
   return {
     clusterId: source.clusterId,
     shard: shard.name,
+    ...(source.node && { directory: source.node.directory }),
     beginMs: source.checkpoints[0]?.timeMs || foundedMs,
     checkpointMs: checkpoint.timeMs || foundedMs,
     logEndMs: log.at(-1)?.timeMs ?? null,

@@ -8,7 +8,7 @@ import type { BackupMoment } from './locate-shards.ts';
 import { restoreGroup, restoreMachines } from './restore-group.ts';
 import type { Restored } from './restore-group.ts';
 import { realRestoreWorld } from './restore-world.ts';
-import { restoredMoment } from './restored-moment.ts';
+import { reachOf, restoredMoment } from './restored-moment.ts';
 
 const replicasMax = 9;
 /** The node corrects this address when it starts. */
@@ -25,6 +25,8 @@ export interface RestoreOptions extends BackupMoment {
   readonly pinnedDatabases?: readonly number[] | undefined;
   /** On how many members each of several shards is. The default is 3. */
   readonly replicas?: number | undefined;
+  /** Called before the data are rewritten, with a sentence for each directory that is used. */
+  readonly onLocated?: (sentences: readonly string[]) => void;
 }
 
 export interface RestoreResult extends Restored {
@@ -50,7 +52,9 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
     const { shards = first.state.count } = options;
     const world = options.world ?? realRestoreWorld;
     const memoryBytes = options.memoryBytes ?? null;
-    const job = { shards: located, world, memoryBytes, pinnedDatabases };
+    const supersedes = options.takeover !== undefined;
+    const job = { shards: located, world, memoryBytes, pinnedDatabases, supersedes };
+    options.onLocated?.(located.flatMap(reachOf));
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
     const restored = await (shards === 1

@@ -39,6 +39,8 @@ export interface RestoreJob {
   readonly memoryBytes: number | null;
   /** The databases that the new cluster pins. Null: those of the backup. */
   readonly pinnedDatabases: PinnedList | null;
+  /** Whether each new shard takes over from the old one with its number. */
+  readonly supersedes?: boolean;
   /** The mark of the new cluster's feeds. The new shard 0 sets it for all shards. */
   feedMark?: number;
   /** The functions of shard 0, which it sets likewise. */
@@ -61,7 +63,9 @@ export async function restoreGroup(
   // Two states are open while slots are copied.
   const memoryBytes =
     job.memoryBytes === null ? null : job.memoryBytes / (others.length === 0 ? 1 : 2);
-  const directory = await NewDataDirectory.create(path, job.world);
+  const old = job.supersedes && job.shards.find(({ log }) => log.group.index === target.index);
+  const superseded = old ? old.log.source.clusterId : undefined;
+  const directory = await NewDataDirectory.create(path, job.world, superseded);
   try {
     // Functions are the same in all shards, and users and indexes stay in shard 0.
     const { state, files, owned } = await load(first, directory.checkpointDirectory, memoryBytes);

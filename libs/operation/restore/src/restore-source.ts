@@ -3,8 +3,19 @@ import type { PagedReader, RestorePlan, StoredCheckpoint } from '@kiwi/backup';
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { MetaRecord } from '@kiwi/checkpoint';
 import { isManifestName, metaOfManifest } from '@kiwi/checkpoint-storage';
-import type { LogIndex } from '@kiwi/raft-core';
+import type { LogIndex, StoredMembership } from '@kiwi/raft-core';
 import { emptyState } from '@kiwi/state-machine';
+
+/** What the data directory of a member says about itself. */
+interface StoredNode {
+  readonly directory: string;
+  /** Its last entry. */
+  readonly last: { readonly term: number; readonly index: LogIndex };
+  /** Its newest membership, if its log has one. */
+  readonly membership: StoredMembership | undefined;
+  /** Whether it has found its data to differ from those of a quorum. */
+  readonly isDiverged: boolean;
+}
 
 /** Where the data of one Raft group come from. */
 export type RestoreSource = Pick<
@@ -20,6 +31,8 @@ export type RestoreSource = Pick<
 > & {
   /** What the result may lack, for the user. */
   readonly remark?: string;
+  /** Only a data directory has it. */
+  readonly node?: StoredNode;
   close?(): Promise<void>;
 };
 
@@ -47,7 +60,10 @@ export async function planTo(
 export async function stateBefore(
   source: Pick<RestoreSource, 'checkpointFile'>,
   checkpoint: StoredCheckpoint,
-): Promise<Pick<MetaRecord, 'origins' | 'receipts' | 'slots' | 'groups' | 'paged'>> {
+): Promise<
+  Pick<MetaRecord, 'origins' | 'receipts' | 'slots' | 'groups' | 'paged'> &
+    Partial<Pick<MetaRecord, 'snapshot'>>
+> {
   const manifest = await source.checkpointFile(checkpoint, isManifestName);
   if (manifest === null) return { ...emptyState, paged: [] };
   return decodeCheckpointMeta(metaOfManifest(manifest));

@@ -32,3 +32,12 @@ export function restoredMoment(shards: readonly LocatedShard[], newestMs: number
   }
   return { timeMs, remarks };
 }
+
+/** Says up to which time the copy of a shard reaches, if that is a data directory. */
+export function reachOf({ log: { name, source }, route }: LocatedShard): string[] {
+  if (source.node === undefined || route.completeMs === Infinity) return [];
+  const owner = name === null ? 'The data reach' : `Shard ${name} reaches`;
+  return [
+    `${owner} up to the write of ${formatTime(route.completeMs)}, in ${source.node.directory}.`,
+  ];
+}

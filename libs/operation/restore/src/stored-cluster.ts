@@ -4,7 +4,7 @@ import type { GroupName, StoreAccess } from '@kiwi/backup';
 import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
 import { KiwiError, operationError } from '@kiwi/kernel';
-import { foundingCountOf, generationOf, votersOf } from '@kiwi/sharding';
+import { foundingCountOf, generationOf, hasStandbys, votersOf } from '@kiwi/sharding';
 import { NodeDataReader } from './node-data-reader.ts';
 import type { RestoreSource } from './restore-source.ts';
 import type { RestoreWorld } from './restore-world.ts';
@@ -118,8 +118,9 @@ function machineFiles(
       const record = map.shards[index];
       const ids = await storedMemberIds(directory, index, world.disk);
       const own = ids.filter((id) => generationOf(id) === generation);
+      // Without standbys, a learner is the beginning of a copy, and may lack almost everything.
       const isVoter = record !== undefined && votersOf(record).includes(machine);
-      if (!isVoter || own.length === 0) return noCopy(directory, index);
+      if (!(isVoter || hasStandbys(map)) || own.length === 0) return noCopy(directory, index);
       return NodeDataReader.open(memberDirectory(directory, index, Math.max(...own)), world);
     },
   };

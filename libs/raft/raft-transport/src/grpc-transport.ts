@@ -27,6 +27,8 @@ export interface PeerStatus {
   readonly pendingBytes: number;
   /** It is true if the node at its address belongs to another cluster. */
   readonly isOtherCluster?: boolean;
+  /** It is true if a node answers at its address, and refuses the connection for any reason. */
+  readonly isRefused?: boolean;
 }
 
 export interface TransportStatus {
@@ -125,7 +127,8 @@ export class GrpcTransport implements Transport {
       const { peer: id, dialedAddress: address, roundTripMs, pendingBytes, isConnected } = link;
       const state = isConnected ? 'connected' : 'disconnected';
       const other = link.isOtherCluster && { isOtherCluster: true };
-      return { id, address, state, roundTripMs, pendingBytes, ...other };
+      const refused = link.isRefused && { isRefused: true };
+      return { id, address, state, roundTripMs, pendingBytes, ...other, ...refused };
     });
     return { state: this.#state, port: this.server.port, peers };
   }

@@ -10,6 +10,7 @@ import { Consensus } from './cluster/consensus.ts';
 import { Distance } from './cluster/distance.ts';
 import { LogFeatures } from './cluster/log-features.ts';
 import { ReplicationProgress } from './cluster/replication-progress.ts';
+import { Standbys } from './cluster/standbys.ts';
 import { StateComparison } from './comparison/state-comparison.ts';
 import { ColdReads } from './disk/cold-reads.ts';
 import { FlowControl } from './disk/flow-control.ts';
@@ -116,7 +117,7 @@ function foundationOf(
   });
   const stateMachine: StateView = machine;
   const applier: Applier = machine;
-  const consensus = new Consensus(String(options.node));
+  const consensus = new Consensus(String(options.node), options.isAtStandby);
   const logFeatures = new LogFeatures({
     node: consensus.node,
     membership: () => consensus.raft.membership,
@@ -137,7 +138,8 @@ function foundationOf(
     clocks,
     cutPressure: () => cutPressure(keyspace.disk),
   });
-  return { ...shared, applier, progress, clocks, flow, distance: new Distance(shared) };
+  const [distance, standbys] = [new Distance(shared), new Standbys(shared)];
+  return { ...shared, applier, progress, clocks, flow, distance, standbys };
 }
 
 /** The timers of the components end when the coordinator stops. */

@@ -27,6 +27,8 @@ export interface CoordinatorOptions {
   readonly logFeaturesOf?: (member: NodeId) => readonly string[];
   /** Whether a member has announced its features since this node started. Default: all have. */
   readonly hasAnnounced?: (member: NodeId) => boolean;
+  /** With shards, the map has the sites. Otherwise every learner that stays one is a standby. */
+  readonly isAtStandby?: (member: NodeId) => boolean;
   /** Default: no member holds any feature. */
   readonly hold?: FeatureHold;
   /** The ids of the commands that the operator wants to be skipped; see `CommandSkipping`. */

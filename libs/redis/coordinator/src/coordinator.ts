@@ -14,6 +14,7 @@ import type { Clocks } from './clock/clocks.ts';
 import type { Suspension } from './cluster/consensus.ts';
 import type { LogFeatures } from './cluster/log-features.ts';
 import type { ReplicationProgress } from './cluster/replication-progress.ts';
+import type { Standbys } from './cluster/standbys.ts';
 import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
 import { Housekeeping } from './housekeeping.ts';
@@ -53,6 +54,7 @@ export class Coordinator implements LocalBatches {
   readonly statistics: CoordinatorStatistics;
   /** Tells on how many other nodes the log is durable. */
   readonly progress: ReplicationProgress;
+  readonly standbys: Standbys;
   /** The features that log entries may use, because all members support them. */
   readonly logFeatures: LogFeatures;
   /** Compares the clocks of this node, of the other members and of the log. */
@@ -93,6 +95,7 @@ export class Coordinator implements LocalBatches {
     this.applier = components.applier;
     this.statistics = components.statistics;
     this.progress = components.progress;
+    this.standbys = components.standbys;
     this.logFeatures = components.logFeatures;
     this.clocks = components.clocks;
     this.comparison = components.comparison;
@@ -176,9 +179,14 @@ export class Coordinator implements LocalBatches {
     return this.#components.runner.running;
   }
 
+  /** The last entry that has run here. A pipelined command may ask from within that entry. */
+  get executedIndex(): number {
+    return Math.max(this.stateMachine.appliedIndex, this.stateMachine.executor.position.index);
+  }
+
   /** Whether everything applied here is also durable on this node's own disk. */
   get isAppliedDurable(): boolean {
-    return this.#components.consensus.raft.status.persistedIndex >= this.stateMachine.appliedIndex;
+    return this.#components.consensus.raft.status.persistedIndex >= this.executedIndex;
   }
 
   /** The clock for read points that this node confirms as leader, in Unix ms. */

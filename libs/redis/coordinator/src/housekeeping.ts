@@ -34,6 +34,7 @@ export class Housekeeping {
     this.#host.skipping.refresh();
     this.#host.comparison.refresh();
     this.#host.flow.refresh();
+    this.#host.standbys.refresh();
     writes.refresh();
     // The leader, or the queue to it, may have room again for rejected batches.
     if (!writes.idle) turn.schedule();

@@ -8,6 +8,7 @@ export interface MemberView {
   /** Where it acts as a replica. It is 0 without such a port, and null or missing while unknown. */
   readonly replicaPort?: number | null;
   readonly role: 'voter' | 'learner';
+  readonly isStandby?: boolean;
   /** It is false after a long time without messages from it. */
   readonly reachable: boolean;
   /**
@@ -79,4 +80,10 @@ export interface NodeView {
    * runs.
    */
   readonly raftParameters: Readonly<Record<string, string>>;
+}
+
+/** The members to which this node may send its clients. Only a standby names standbys. */
+export function listedMembers({ members, nodeId }: Pick<NodeView, 'members' | 'nodeId'>) {
+  const isAtStandby = members.some(({ id, isStandby }) => id === nodeId && isStandby);
+  return members.filter(({ isStandby }) => isAtStandby || !isStandby);
 }

@@ -1,4 +1,4 @@
-import { adminService, deferredAdminApi } from '@kiwi/admin-api';
+import { acceptsStandbys, adminService, deferredAdminApi } from '@kiwi/admin-api';
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
@@ -63,6 +63,11 @@ export async function assembleAdministration(
       clusterId: () => transport.clusterId,
       lacksSpace: () => components.diskWatch.lacksSpace,
       size: node.size,
+      site: () => ({
+        joinsAsStandby: cluster.standby,
+        acceptsStandbys: acceptsStandbys(components.coordinator.stateMachine.features.list()),
+        clusterIdProofs: components.successor.proofs,
+      }),
       executeHere: (request) => clusterAdmin.executeHere(request),
     }),
   );
@@ -109,6 +114,7 @@ function attachMetrics(
     server: redis,
     health: peerWatch.monitor,
     clocks: coordinator.clocks,
+    standbys: coordinator.standbys,
     exposure: () => exposureOf(configuration, redis.context, secrets, certificates),
     clock: world.clock,
     diskSpace: () => world.disk.space(configuration.dataDirectory),
@@ -144,6 +150,7 @@ function createAdminView(
     clock: world.clock,
     clocks: coordinator.clocks,
     memory: coordinator.memory,
+    standbys: coordinator.standbys,
     obstacle: () => components.redis.context.extension?.obstacle ?? null,
     areWritesStuck: () => coordinator.areWritesStuck,
     differences: () => coordinator.comparison.differences,

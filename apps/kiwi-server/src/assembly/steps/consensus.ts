@@ -149,6 +149,7 @@ function createReplica(
       heldBy: (member) => announcements.of(member)?.heldFeatures ?? [],
       isLifted: () => shard?.users.isFinalized === true,
     },
+    ...(shard && { isAtStandby: (member: string) => shard.peers.isAtStandby(Number(member)) }),
     hasAnnounced: (member) => announcements.of(member) !== null,
     skipCommands: cluster.skipCommands,
     digestIntervalMs: cluster.digestIntervalMs,
@@ -190,7 +191,7 @@ function createCheckpoints(
     members: () => raft().membership.members,
     transport,
     clock: world.clock,
-    isOnDisk: () => keyspace.disk !== null,
+    isExempt: () => keyspace.disk !== null || coordinator.standbys.has(nodeId),
   });
   const checkpoints = new CheckpointStore({
     files: data.checkpoints,

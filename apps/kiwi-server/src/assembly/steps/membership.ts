@@ -11,6 +11,7 @@ import {
   OwnRebuild,
   remoteNodes,
   ReturningMember,
+  SuccessorWatch,
 } from '@kiwi/membership';
 import { machineOf } from '@kiwi/sharding';
 import type { NodeContext } from '../node-context.ts';
@@ -29,6 +30,7 @@ export interface MembershipComponents extends DiskCareComponents {
   readonly returning: ReturningMember;
   readonly preference: LeaderPreference;
   readonly rebuild: OwnRebuild;
+  readonly successor: SuccessorWatch;
 }
 
 /** Creates what joins a cluster, returns to it, and changes its members. */
@@ -53,6 +55,7 @@ export async function assembleMembership(
     enabledFeatures: () => coordinator.stateMachine.features.list(),
     misfitOf: (id, size) => comparison.objectionToNewMembers ?? consensus.sizes.misfitOf(id, size),
     isHealthy: (id) => peers.peerWatch.monitor.health(id)?.state === 'healthy',
+    lagMsOf: (id) => coordinator.standbys.lagMsOf(id),
     clusterId: () => transport.clusterId,
     firstMembers: consensus.firstMembers,
   });
@@ -65,6 +68,7 @@ export async function assembleMembership(
     raft,
     remote,
     self,
+    asStandby: configuration.cluster.standby,
     discover: (seeds) => discover(seeds, world),
     logger: logger.child({ component: 'join' }),
     clock: world.clock,
@@ -86,7 +90,8 @@ export async function assembleMembership(
   if (shard === null) peers.announcements.onShardsExpected = () => rebuild.expectShards();
   const diskCare = assembleDiskCare(node, peers, consensus, { view, remote });
   const preference = createPreference(node, peers, consensus, diskCare);
-  const own = { joiner, returning, preference, rebuild, ...diskCare };
+  const successor = new SuccessorWatch(node, { raft, transport, secrets, remote });
+  const own = { joiner, returning, preference, rebuild, successor, ...diskCare };
   return { adminMethods, clusterAdmin, control, view, ...own };
 }
 

@@ -130,7 +130,7 @@ async function settingsOf(
 function nodeView(
   { configuration, world, nodeId, self }: NodeContext,
   { transport, peerWatch, announced, announcements }: TransportComponents,
-  { raft }: ConsensusComponents,
+  { raft, coordinator }: ConsensusComponents,
   { view, control, joiner, rebuild }: MembershipComponents,
 ): RedisNodeView {
   return new RedisNodeView({
@@ -140,6 +140,7 @@ function nodeView(
     raft,
     view,
     rebuild,
+    standbys: coordinator.standbys,
     health: peerWatch.monitor,
     cluster: clusterControl(control, joiner),
     raftParameters: raftParameters(configuration, self.address),

@@ -76,7 +76,8 @@ async function serve(
       world.disk,
       logger,
     );
-    void server.shutdown.then(() => supervisor.tell({ type: 'shutdown' }));
+    const endOfMachine = Promise.race([server.shutdown, server.components.successor.superseded]);
+    void endOfMachine.then(() => supervisor.tell({ type: 'shutdown' }));
     // The supervisor starts the process again, which completes a repair.
     const repaired = server.repaired.then(() => 'repair');
     const reason = await Promise.race([

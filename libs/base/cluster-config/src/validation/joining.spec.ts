@@ -12,6 +12,12 @@ describe('cluster.join', () => {
     expect(parseConfig({ env: {}, argv }).cluster.join).toEqual(['_kiwi._tcp.example.com']);
   });
 
+  it('is what a standby needs, because it can never bootstrap a cluster', () => {
+    expect(parse('node_id = 4\njoin = []\nstandby = true\n').cluster.standby).toBe(true);
+    const founder = 'node_id = 1\nmembers = ["1:127.0.0.1:7379"]\nstandby = true\n';
+    expect(() => parse(founder)).toThrow('a standby joins a cluster');
+  });
+
   it('makes a node ask members of a cluster to add it', () => {
     const { cluster } = parse('node_id = 4\njoin = ["10.0.0.1:7379", "[::1]:7379"]\n');
     expect(cluster.members).toEqual([]);

@@ -61,7 +61,13 @@ export function checkJoin(
   members: readonly MemberAddress[],
 ): MemberAddress | null {
   const isSet = merged.origin(join).kind !== 'default';
-  if (!merged.boolean('cluster.enabled') || !isSet || !merged.sound(join)) return null;
+  const joins = merged.boolean('cluster.enabled') && isSet;
+  if (merged.boolean('cluster.standby') && (!joins || members.length > 0)) {
+    const text =
+      'false, unless cluster.enabled and cluster.join are set; a standby joins a cluster';
+    merged.refuse('cluster.standby', text);
+  }
+  if (!joins || !merged.sound(join)) return null;
   const seeds = merged.list(join);
   for (const seed of seeds.filter((one) => !isServiceName(one))) {
     const parsed = parseMember(`1:${seed}`);

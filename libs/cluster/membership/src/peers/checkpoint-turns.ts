@@ -14,8 +14,11 @@ export interface CheckpointTurnsOptions {
   readonly members: () => readonly { readonly id: string }[];
   readonly transport: Omit<PeerMessages, 'onPeerState'>;
   readonly clock: Pick<Clock, 'now' | 'schedule'>;
-  /** Such a member writes small checkpoints all the time. It neither waits nor is waited for. */
-  readonly isOnDisk: () => boolean;
+  /**
+   * Whether this member neither waits nor is waited for. A standby is part of no quorum, and a
+   * member with data on disk writes small checkpoints all the time.
+   */
+  readonly isExempt: () => boolean;
 }
 
 /**
@@ -43,15 +46,15 @@ export class CheckpointTurns {
 
   /** Whether it is the turn of this member, whose checkpoint has been due for this time. */
   mayBegin(dueForMs: number): boolean {
-    const { id, members, clock, isOnDisk } = this.#options;
+    const { id, members, clock, isExempt } = this.#options;
     const freeForMs = clock.now() - Math.max(...this.#busyUntilMs.values());
     const place = members().findIndex((member) => member.id === id);
-    return isOnDisk() || Math.min(dueForMs, freeForMs) >= place * headStartMs;
+    return isExempt() || Math.min(dueForMs, freeForMs) >= place * headStartMs;
   }
 
   /** Asks the others to wait until this promise resolves. */
   async take(ended: Promise<unknown>): Promise<void> {
-    if (this.#options.isOnDisk()) return;
+    if (this.#options.isExempt()) return;
     this.#running++;
     this.#tell();
     await ended;

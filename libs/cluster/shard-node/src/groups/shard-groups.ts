@@ -2,9 +2,17 @@ import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf, pause, withTimeout } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
-import { allShards, foundersFor, generationMax, withGroups } from '@kiwi/sharding';
+import {
+  allShards,
+  foundersFor,
+  generationMax,
+  nextStandbyStep,
+  tableOf,
+  withGroups,
+} from '@kiwi/sharding';
 import { foundFrame, logFeatures, retireFrame } from '@kiwi/state-machine';
 import type { EncodedFrame, LogFeature } from '@kiwi/state-machine';
+import { takeStep } from '../take-step.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import { enabledFeaturesOf, obstaclesOf } from './obstacles.ts';
 
@@ -76,6 +84,7 @@ export class LoggedGroups implements ShardGroups {
       if (this.#peers.map.shards.length < count) throw new Error('the groups have just changed');
     }
     await Promise.all(allShards(count).map((shard) => this.#untilUsable(shard)));
+    await this.#giveStandbys(allShards(count));
   }
 
   async retire(count: number): Promise<void> {
@@ -100,6 +109,20 @@ export class LoggedGroups implements ShardGroups {
     const { generation, shards } = this.#peers.map;
     if (generation !== before)
       this.#logger.info('shard_groups_changed', { count: shards.length, generation });
+  }
+
+  /** No slot may move to a shard that the loss of the main site would take along. */
+  async #giveStandbys(shards: readonly number[]): Promise<void> {
+    const peers = this.#peers;
+    const added = shards.slice(tableOf(peers.map).count);
+    for (let step; (step = nextStandbyStep(peers.map, added)) !== null;)
+      peers.merge(await peers.callLeader(step.shard, takeStep, step));
+    const isEmpty = (shard: number) => {
+      const standbys = peers.recordOf(shard).members.filter(({ id }) => peers.isAtStandby(id));
+      return standbys.length > 0 && standbys.every(({ health }) => health !== 'steady');
+    };
+    const empty = added.find(isEmpty);
+    if (empty !== undefined) throw new Error(`the standbys of shard ${empty} are catching up`);
   }
 
   async #untilUsable(shard: number): Promise<void> {

@@ -1,6 +1,13 @@
 import { capacityOf, misfitOf, restartMisfitOf } from '@kiwi/memory';
 import type { Footprint, Layout, MachineSize } from '@kiwi/memory';
-import { isAsFounded, machinesOf, plannedMoves, processCountOf, votersOf } from '@kiwi/sharding';
+import {
+  isAsFounded,
+  machinesOf,
+  plannedMoves,
+  processCountOf,
+  standbysOf,
+  votersOf,
+} from '@kiwi/sharding';
 import type { ClusterMap, Machine } from '@kiwi/sharding';
 import { describe } from '../describe.ts';
 import type { ShardPeers } from '../shard-peers.ts';
@@ -26,7 +33,7 @@ export async function rebalancingMisfit(
   const machine = machines.find((one) => one.id === id);
   const [footprints, own] = await Promise.all([footprintsOf(peers), size ?? sizeOf(peers, id)]);
   if (machine === undefined || own === undefined) return null;
-  const voters = map.shards.map(votersOf);
+  const voters = holdersOf(map);
   for (const { shard, from, to } of plannedMoves(map))
     voters[shard] = [...(voters[shard] ?? []).filter((one) => one !== from), to];
   const planned = layoutOf(map, machine, own, footprints, voters);
@@ -63,7 +70,7 @@ function layoutOf(
   machine: Machine,
   size: MachineSize,
   footprints: readonly (Footprint | undefined)[],
-  voters = map.shards.map(votersOf),
+  voters = holdersOf(map),
 ): Layout {
   const members = footprints.flatMap((one, i) =>
     one && voters[i]?.includes(machine.id) ? [one] : [],
@@ -74,6 +81,11 @@ function layoutOf(
     processes: processCountOf(map, machine),
     hasEqualShares: isAsFounded(map),
   };
+}
+
+/** The machines that keep a copy of each shard. */
+function holdersOf(map: ClusterMap): number[][] {
+  return map.shards.map((record) => [...votersOf(record), ...standbysOf(map, record)]);
 }
 
 function footprintsOf(peers: ShardPeers): Promise<(Footprint | undefined)[]> {

@@ -2,7 +2,7 @@ import { pause, realClock } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { ClusterError, clusterErrorOf } from './cluster-error.ts';
 import type { ConsensusNode, NodeIdentity, RemoteNodes } from './cluster-ports.ts';
-import type { ClusterAnswer, ClusterRequest, NewMember } from './cluster-request.ts';
+import type { ClusterAnswer, ClusterRequest, NewMember, Switchover } from './cluster-request.ts';
 import {
   checkChange,
   checkHasMoved,
@@ -15,7 +15,8 @@ import {
   findMember,
 } from './membership-checks.ts';
 import type { Cluster } from './membership-checks.ts';
-import { checkNodeId, checkPeerAddress } from './request-checks.ts';
+import { checkNodeId, checkPeerAddress, checkVoters } from './request-checks.ts';
+import { checkAcceptsStandbys, planSwitchover } from './switchover.ts';
 
 export interface ClusterAdminOptions {
   readonly consensus: ConsensusNode;
@@ -30,6 +31,8 @@ export interface ClusterAdminOptions {
   readonly misfitOf?: (id: string, size: NodeIdentity['size']) => string | null;
   /** Whether another member answers on time. Default: it does. */
   readonly isHealthy?: (id: string) => boolean;
+  /** The lag of a standby. Default: none. */
+  readonly lagMsOf?: (id: string) => number | null;
   /** Returns the id of the cluster, or an empty text. Default: none. */
   readonly clusterId?: () => string;
   /** The members with which the cluster began. Default: none. */
@@ -179,6 +182,9 @@ export class ClusterAdmin {
       case 'changeMembership':
         await this.#change(request);
         return null;
+      case 'switchover':
+        await this.#switchOver(request);
+        return null;
     }
   }
 
@@ -212,8 +218,11 @@ export class ClusterAdmin {
     const nodeId = checkIdentity(identity, request.nodeId, address, this.#cluster);
     checkIsNew(this.#consensus.status.membership.members, nodeId, address);
     this.#checkSize(identity);
-    await this.#consensus.addLearner(memberOf(identity, address), { promoteWhenCaughtUp: promote });
-    return { nodeId, address };
+    const isStandby = identity.joinsAsStandby === true;
+    if (isStandby) checkAcceptsStandbys(this.#options.enabledFeatures?.() ?? []);
+    const promoteWhenCaughtUp = promote && !isStandby;
+    await this.#consensus.addLearner(memberOf(identity, address), { promoteWhenCaughtUp });
+    return { nodeId, address, ...(isStandby && { isStandby }) };
   }
 
   async #identify(address: string): Promise<NodeIdentity> {
@@ -256,6 +265,8 @@ export class ClusterAdmin {
       const identity = await this.#identify(address);
       checkIdentity(identity, nodeId, address, this.#cluster);
       this.#checkSize(identity);
+      if (identity.joinsAsStandby === true && request.addVoters.some((it) => it.nodeId === nodeId))
+        throw new ClusterError('wrong_node', `node ${nodeId} is configured as a standby`);
       return memberOf(identity, address);
     };
     const [addVoters, addLearners] = await Promise.all([
@@ -273,6 +284,15 @@ export class ClusterAdmin {
     });
   }
 
+  async #switchOver({ voters, dryRun }: Switchover): Promise<void> {
+    const { status } = this.#consensus;
+    checkAcceptsStandbys(this.#options.enabledFeatures?.() ?? []);
+    const { promote, demote } = planSwitchover(status, voters, this.#options);
+    for (const id of promote) this.#checkSize({ nodeId: Number(id) });
+    if (dryRun || promote.length + demote.length === 0) return;
+    await this.#consensus.changeMembership({ ...nothing, promote, demote });
+  }
+
   /** Whether the error of a repeated attempt shows that an earlier one succeeded. */
   #isDone(request: ClusterRequest, error: ClusterError): boolean {
     if (request.type === 'removeMember') return error.reason === 'unknown_member';
@@ -287,8 +307,9 @@ export class ClusterAdmin {
     if (request.type !== 'addMember') return null;
     const { address } = request;
     const { members } = this.#consensus.status.membership;
-    const id = members.find((member) => member.address === address)?.id;
-    return { nodeId: Number(id), address };
+    const added = members.find((member) => member.address === address);
+    const isStandby = request.promote && added?.role === 'learner' && added.promote !== true;
+    return { nodeId: Number(added?.id), address, ...(isStandby && { isStandby }) };
   }
 }
 
@@ -309,6 +330,7 @@ function checkShape(request: ClusterRequest): void {
     checkNodeId(request.nodeId);
   }
   if (request.type === 'transferLeader' && request.target !== null) checkNodeId(request.target);
+  if (request.type === 'switchover') checkVoters(request.voters);
 }
 
 /** With its directory, a new member counts at once, and not only when the leader has met it. */

@@ -82,6 +82,12 @@ export interface NodeIdentity {
   readonly directoryId?: number;
   /** Whether its cluster rebuilds a member that starts with an empty directory. */
   readonly recordsDirectories?: boolean;
+  /** Whether it has `cluster.standby`. */
+  readonly joinsAsStandby?: boolean;
+  /** Whether all members of its cluster keep a standby from becoming a voter. */
+  readonly acceptsStandbys?: boolean;
+  /** Shows that its `clusterId` comes from a node that knows the cluster's secret. */
+  readonly clusterIdProofs?: readonly Uint8Array[];
 }
 
 /** Asks for the next piece of a node's checkpoint; see `ReadCheckpoint` in `admin.proto`. */

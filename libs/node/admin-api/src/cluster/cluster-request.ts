@@ -2,6 +2,8 @@
 export interface NewMember {
   readonly nodeId: number;
   readonly address: string;
+  /** Only an answer has it. It is true if the node has been added as a standby. */
+  readonly isStandby?: boolean;
 }
 
 /**
@@ -15,7 +17,7 @@ export type ClusterRequest =
   | { readonly type: 'transferLeader'; readonly target: number | null }
   /**
    * With `nodeId` null, uses the id of the node at this address. With `promote`, the node becomes a
-   * voter once it has caught up.
+   * voter once it has caught up, unless it is configured as a standby.
    */
   | {
       readonly type: 'addMember';
@@ -29,6 +31,8 @@ export type ClusterRequest =
    * of raft-core. With `onlyIfSpare`, the member still works, and goes only if it is not needed.
    */
   | { readonly type: 'rebuildMember'; readonly nodeId: number; readonly onlyIfSpare?: boolean }
+  /** Makes these members the voters, and all others standbys. It can be repeated. */
+  | { readonly type: 'switchover'; readonly voters: readonly number[]; readonly dryRun: boolean }
   | {
       readonly type: 'changeMembership';
       readonly addVoters: readonly NewMember[];
@@ -40,3 +44,5 @@ export type ClusterRequest =
 
 /** The new member for `addMember`, otherwise null. */
 export type ClusterAnswer = NewMember | null;
+
+export type Switchover = Extract<ClusterRequest, { type: 'switchover' }>;

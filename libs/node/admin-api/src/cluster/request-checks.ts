@@ -1,5 +1,5 @@
 import { ClusterError } from './cluster-error.ts';
-import type { ClusterRequest } from './cluster-request.ts';
+import type { ClusterRequest, Switchover } from './cluster-request.ts';
 
 /** The largest node id: an unsigned 32-bit integer. */
 const nodeIdMax = 0xffff_ffff;
@@ -39,6 +39,13 @@ export function checkNodeId(nodeId: unknown): number {
   return nodeId;
 }
 
+/** @throws ClusterError `invalid_request` unless the value is a list of different node ids */
+export function checkVoters(voters: unknown): number[] {
+  const ids = Array.isArray(voters) ? voters.map(checkNodeId) : [];
+  if (ids.length > 0 && new Set(ids).size === ids.length) return ids;
+  throw invalid(`voters must be a list of different ids; found ${JSON.stringify(voters)}`);
+}
+
 function invalid(message: string): ClusterError {
   return new ClusterError('invalid_request', message);
 }
@@ -69,6 +76,13 @@ export function readTransfer(body: unknown): TransferLeader {
   const nodeId = fieldsOf(body, ['node_id'])['node_id'];
   const isOpen = nodeId === undefined || nodeId === null;
   return { type: 'transferLeader', target: isOpen ? null : checkNodeId(nodeId) };
+}
+
+/** Parses the body of `POST /cluster/switchover`. @throws ClusterError `invalid_request` */
+export function readSwitchover(body: unknown): Switchover {
+  const { voters, dry_run: dryRun = false } = fieldsOf(body, ['voters', 'dry_run']);
+  if (typeof dryRun !== 'boolean') throw invalid('dry_run must be true or false');
+  return { type: 'switchover', voters: checkVoters(voters), dryRun };
 }
 
 function fieldsOf(body: unknown, known: readonly string[]): Record<string, unknown> {

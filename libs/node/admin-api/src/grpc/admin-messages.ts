@@ -51,6 +51,7 @@ const methods: Readonly<Record<ClusterRequest['type'], string>> = {
   removeMember: 'RemoveNode',
   rebuildMember: 'RebuildNode',
   changeMembership: 'ChangeMembership',
+  switchover: 'Switchover',
 };
 
 /** The method and the message for a request. */
@@ -64,6 +65,6 @@ export function messageOfRequest(request: ClusterRequest): { method: string; mes
 /** The answer contained in the response to a request. */
 export function answerOfResponse(request: ClusterRequest, response: unknown): ClusterAnswer {
   if (request.type !== 'addMember') return null;
-  const { nodeId, address } = response as NewMember;
-  return { nodeId, address };
+  const { nodeId, address, isStandby } = response as NewMember;
+  return { nodeId, address, ...(isStandby && { isStandby }) };
 }

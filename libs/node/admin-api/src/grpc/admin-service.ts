@@ -6,8 +6,8 @@ import { openAccess } from '../access/admin-access.ts';
 import type { AccessPurpose, AdminAccess, AdminCaller } from '../access/admin-access.ts';
 import type { AdminPort } from '../admin-port.ts';
 import { ClusterError, codesOfReason } from '../cluster/cluster-error.ts';
-import type { CheckpointOffer, PieceRequest } from '../cluster/cluster-ports.ts';
-import type { ClusterAnswer, ClusterRequest } from '../cluster/cluster-request.ts';
+import type { CheckpointOffer, NodeIdentity, PieceRequest } from '../cluster/cluster-ports.ts';
+import type { ClusterAnswer, ClusterRequest, Switchover } from '../cluster/cluster-request.ts';
 import { memberMessage } from './admin-messages.ts';
 import type {
   AddLearnerMessage,
@@ -49,6 +49,11 @@ export interface AdminServiceOptions {
   /** Whether this node's disk is nearly full or fails. */
   readonly lacksSpace?: () => boolean;
   readonly size?: MachineSize;
+  /** What this node tells about standbys and the takeover by their site. */
+  readonly site?: () => Pick<
+    NodeIdentity,
+    'joinsAsStandby' | 'acceptsStandbys' | 'clusterIdProofs'
+  >;
   /** Default: the node sends its checkpoint to nobody. */
   readonly checkpoint?: CheckpointOffer;
   /** Who may call the methods. Default: everybody. */
@@ -94,6 +99,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       offersCheckpoint: checkpoint?.isOpen ?? false,
       lacksSpace: options.lacksSpace?.() ?? false,
       size: options.size,
+      ...options.site?.(),
     })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),
@@ -119,6 +125,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       ...message,
       type: 'changeMembership',
     })),
+    Switchover: change<Omit<Switchover, 'type'>>((message) => ({ ...message, type: 'switchover' })),
   };
 }
 

@@ -10,6 +10,9 @@ export interface Member {
   readonly match_index: number | null;
   readonly is_leader: boolean;
   readonly is_rebuilding?: boolean;
+  readonly is_standby?: boolean;
+  /** The leader tells it for a standby. */
+  readonly lag_seconds?: number | null;
 }
 
 export interface NodeStatus {

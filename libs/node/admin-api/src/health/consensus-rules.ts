@@ -13,7 +13,7 @@ function votersFinding(view: ClusterView): Finding | null {
   const { status, members } = view;
   // A member that is being rebuilt becomes a voter again by itself.
   const voters = members.filter(
-    (one) => one.member.role === 'voter' || rebuildOf(view, one),
+    (one) => one.member.role === 'voter' || (rebuildOf(view, one) && !one.member.is_standby),
   ).length;
   if (status.mode === 'standalone') return null;
   if (voters === 1) {

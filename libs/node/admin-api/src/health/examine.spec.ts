@@ -124,6 +124,14 @@ describe('kiwi doctor', () => {
     expect([...others, { main_thread_busy_ratio: 0.5 }].flatMap(codesWith)).toEqual([]);
   });
 
+  it('finds a standby that is more than ten seconds behind', () => {
+    const codesAt = (lag_seconds: number) => {
+      const members = cluster(3, { 3: { member: { lag_seconds } } }).members.map((it) => it.member);
+      return codesOf(cluster(3, {}, { members }));
+    };
+    expect([codesAt(9), codesAt(11)]).toEqual([[], ['standby_lags']]);
+  });
+
   it('says that server.io_threads is not in force', () => {
     const metrics = { kiwi_io_threads_missing: 1 };
     expect(codesOf(cluster(3, { 2: { metrics } }))).toEqual(['io_threads_missing']);

@@ -11,7 +11,7 @@ export interface GroupHealth {
   readonly hasLeader: boolean;
   readonly processes: readonly {
     readonly machine: number;
-    /** `voter`, `learner` or `forwarder`. */
+    /** `voter`, `learner`, `standby` or `forwarder`. */
     readonly role: string;
     readonly isAlive: boolean;
   }[];
@@ -121,6 +121,9 @@ function silenceFinding(
   const silent = all.filter(({ isAlive }) => !isAlive);
   if (silent.length === 0) return null;
   const hasMember = silent.some(({ role }) => role !== 'forwarder');
+  const ofMember = silent.some(({ role }) => role === 'standby')
+    ? 'This standby falls behind, and upgrades wait for it.'
+    : 'The cluster tolerates fewer failures.';
   const isWhole = silent.length === all.length;
   const which = isWhole ? '' : ` for shard ${silent.map(({ shard }) => shard).join(', ')}`;
   const removal = hasShards
@@ -129,7 +132,7 @@ function silenceFinding(
   return warning(
     hasMember ? 'member_silent' : 'process_silent',
     `${hasShards ? 'Machine' : 'Member'} ${id} (${address}) is unreachable${which}.`,
-    hasMember ? 'The cluster tolerates fewer failures.' : 'Clients may be unable to reach it.',
+    hasMember ? ofMember : 'Clients may be unable to reach it.',
     isWhole
       ? `Start it, also if its disk is new. If its host is lost, ${removal}.`
       : '"kiwi serve" restarts a process that exits or hangs, and logs why. Check the ports too.',

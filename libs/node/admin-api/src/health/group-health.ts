@@ -12,6 +12,7 @@ import { followingFindings } from './following-rules.ts';
 import { indexFinding } from './index-rules.ts';
 import { fullMemoryFinding, memberFindings } from './member-rules.ts';
 import { rebuildFindings } from './rebuild-rules.ts';
+import { standbyFindings } from './standby-rules.ts';
 
 /** What the members of a Raft group say, at a moment in Unix milliseconds. */
 export function groupHealth(view: ClusterView, nowMs: number): GroupHealth {
@@ -20,12 +21,13 @@ export function groupHealth(view: ClusterView, nowMs: number): GroupHealth {
     ...{ shard: 0, isInUse: true, hasLeader: status.leader_id !== null },
     processes: members.map((one) => ({
       machine: one.member.node_id,
-      role: one.member.role,
+      role: one.member.is_standby ? 'standby' : one.member.role,
       isAlive: isAlive(one),
     })),
     findings: bySeverity([
       ...consensusFindings(view),
-      ...ofMembers(view, nowMs, (one) => lagOf(view, one)),
+      ...standbyFindings(status.members),
+      ...ofMembers(view, nowMs, (one) => (one.member.is_standby ? null : lagOf(view, one))),
     ]),
   };
 }
@@ -41,7 +43,10 @@ export function clusterHealth(view: ClusterView, nowMs: number): ClusterHealth {
 
 /** Checks what a member can tell without asking the others. */
 export function examineMember(one: MemberView, nowMs: number): readonly Finding[] {
-  const findings = bySeverity(ofMembers({ members: [one] }, nowMs, () => null));
+  const findings = bySeverity([
+    ...standbyFindings(one.status?.members ?? []),
+    ...ofMembers({ members: [one] }, nowMs, () => null),
+  ]);
   // The leader makes the backup, so only it knows that there is none.
   return findings.filter(({ code }) => code !== 'no_backup' || one.member.is_leader);
 }

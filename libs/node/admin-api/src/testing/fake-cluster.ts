@@ -104,7 +104,7 @@ export class FakeCluster implements RemoteNodes {
       termAt: (index) => (index > 200 ? null : Math.ceil(index / 100)),
       addLearner: (member, { promoteWhenCaughtUp }) =>
         act(`add ${member.id}${promoteWhenCaughtUp ? ' for promotion' : ''}`, () =>
-          this.members.push({ ...member, role: 'learner' }),
+          this.members.push({ ...member, role: 'learner', promote: promoteWhenCaughtUp === true }),
         ),
       changeMembership: (change) => act(`change ${JSON.stringify(change)}`, () => undefined),
       promote: (target) => act(`promote ${target}`, () => undefined),

@@ -2,8 +2,9 @@ import { join } from 'node:path';
 import { ownMachine } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
-import { decodeMembership } from '@kiwi/raft-core';
+import { decodeMembership, staysLearner } from '@kiwi/raft-core';
 import { foundingRecord, machineIdMax } from '@kiwi/sharding';
+import type { Switchover } from '@kiwi/sharding';
 import { createPrivate, exists } from '../disk/disk.ts';
 import type { DataWorld, Disk } from '../disk/disk.ts';
 import { ClusterIdFile } from '../files/node-files.ts';
@@ -45,9 +46,8 @@ export async function adoptedFile(
         'data that do not belong to this machine.',
     );
   }
-  const tooHigh = (await loggedMembers(configuration, world, logger)).find(
-    (id) => id > machineIdMax,
-  );
+  const { voters, standbys, version } = await loggedRoles(configuration, world, logger);
+  const tooHigh = [...voters, ...standbys].find((id) => id > machineIdMax);
   if (tooHigh !== undefined) {
     throw mismatch(
       `The cluster of ${dataDirectory} has the member ${tooHigh}, but shards need ids up to ` +
@@ -61,25 +61,31 @@ export async function adoptedFile(
     machines: [{ ...ownMachine(configuration), processes: 0 }],
     shards: [foundingRecord([cluster.nodeId])],
     foundingCount: 1,
+    ...(version > 0 && { switchover: { version, voters, standbys } }),
   };
   return { machine: cluster.nodeId, founders: [[]], map, isAdopted: true };
 }
 
-/** The configuration names only the first members, and has checked those. */
-async function loggedMembers(
+/**
+ * The configuration names only the first members, and has checked those. The version is the index
+ * of the membership, so the machine with the newest log decides. It is 0 while 1.2 may still run.
+ */
+async function loggedRoles(
   { dataDirectory, cluster }: Configuration,
   { disk, clock }: DataWorld,
   logger: Logger,
-): Promise<number[]> {
+): Promise<Switchover> {
   const directory = join(dataDirectory, dataFiles.log);
   const { wallClock } = clock;
   const log = await disk.logStorage({ directory, engine: cluster.logEngine, logger, wallClock });
   const last = (await log.open()).memberships.at(-1);
   try {
     log.identity.check({ nodeId: String(cluster.nodeId) });
-    return last === undefined
-      ? []
-      : decodeMembership(last.data).members.map(({ id }) => Number(id));
+    const { members = [], directories } = last ? decodeMembership(last.data) : {};
+    const idsOf = (areStandbys: boolean) =>
+      members.filter((one) => staysLearner(one) === areStandbys).map(({ id }) => Number(id));
+    const version = (directories && last?.index) ?? 0;
+    return { version, voters: idsOf(false), standbys: idsOf(true) };
   } finally {
     await log.close();
   }

@@ -18,6 +18,7 @@ import type { ClusterMap } from '@kiwi/sharding';
 import { exists } from '../disk/disk.ts';
 import type { DataWorld, Disk } from '../disk/disk.ts';
 import { withExtraPorts } from '../files/defaults-by-release.ts';
+import { checkNotSuperseded } from '../files/superseded.ts';
 import { dataFiles } from '../layout.ts';
 import { adoptedFile, moveIntoFirstShard } from './adoption.ts';
 import {
@@ -49,6 +50,7 @@ export async function openWithoutShards(configuration: Configuration, disk: Disk
   const { dataDirectory } = configuration;
   if (await hasShards(configuration, disk))
     throw mismatch(`${dataDirectory} holds shards. Start it with "kiwi serve".`);
+  await checkNotSuperseded(dataDirectory, disk);
   const unfinished = join(dataDirectory, dataFiles.machine);
   if (await exists(disk, unfinished)) await disk.remove(unfinished);
 }
@@ -68,6 +70,7 @@ export async function openMachine(
 ): Promise<{ configuration: Configuration; file: MachineFile }> {
   const { disk } = world;
   const { cluster, dataDirectory } = configured;
+  await checkNotSuperseded(dataDirectory, disk);
   const found = await readMachineFile(dataDirectory, disk);
   const hasLog = await exists(disk, join(dataDirectory, dataFiles.log));
   const configuration = await withExtraPorts(configured, found === null && !hasLog, disk);
@@ -139,6 +142,7 @@ function withOwnMachine(map: ClusterMap, configuration: Configuration): ClusterM
   const present = {
     ...ownMachine(configuration),
     ...{ isLeaving: known.isLeaving, version: known.version },
+    joinedAsStandby: known.joinedAsStandby,
     processes: shards === foundingCountOf(map) ? undefined : shards,
   };
   if (JSON.stringify(present) === JSON.stringify(known)) return map;

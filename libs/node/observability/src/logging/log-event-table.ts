@@ -92,6 +92,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   },
   Members: {
     error: {
+      cluster_superseded: 'The standby site has taken over, so this node stops for good.',
       member_removed: 'This node was removed from its cluster. `reason` says what to do.',
       cluster_id_not_saved: 'The id of the cluster could not be written to the data directory.',
     },

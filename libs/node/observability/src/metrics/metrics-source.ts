@@ -57,6 +57,7 @@ export interface RaftSample {
 export interface PeerSample {
   readonly id: string;
   readonly matchIndex: number | null;
+  readonly standbyLagMs?: number | null;
   /** Entries in the leader's log that the peer is not known to hold. */
   readonly lagEntries: number | null;
   /** Time since the last contact. */

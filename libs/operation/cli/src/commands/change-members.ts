@@ -12,16 +12,18 @@ interface Change {
   readonly node_id: number;
   /** With shards, the change takes effect by rebalancing. */
   readonly next?: 'rebalance';
+  readonly becomes?: 'voter' | 'standby';
 }
 
 /** Adds the node at an address. It votes once it has the log. */
 export async function addMember(target: Target, address: string, print: Print): Promise<void> {
   const client = new AdminClient(target, changeTimeoutMs);
   const added = await client.post<Change>('/cluster/join', { address });
+  const role = added.becomes === 'standby' ? ' as a standby.' : '. It votes once it has the log.';
   const text =
     added.next === 'rebalance'
       ? `Machine ${added.node_id} (${address}) was added. "kiwi rebalance" moves shards to it.`
-      : `Member ${added.node_id} (${address}) was added. It votes once it has the log.`;
+      : `Member ${added.node_id} (${address}) was added${role}`;
   print(added, () => text);
 }
 
@@ -77,7 +79,7 @@ async function nextLeader(client: AdminClient): Promise<number | null> {
   return null;
 }
 
-function nodeIdOf(text: string): number {
+export function nodeIdOf(text: string): number {
   if (!/^\d{1,10}$/.test(text)) {
     throw new CliError(`"${text}" is not the id of a member. "kiwi status" lists them.`);
   }

@@ -35,7 +35,7 @@ function listed(view: ClusterView, one: MemberView): ListedMember {
   return {
     node_id: member.node_id,
     address: member.address,
-    role: isLeader(view, one) ? 'leader' : (status?.role ?? null),
+    role: isLeader(view, one) ? 'leader' : member.is_standby ? 'standby' : (status?.role ?? null),
     voter: member.role === 'voter',
     version: status?.version ?? null,
   };

@@ -14,17 +14,23 @@ import { takeSteps } from './rebalance.ts';
 
 const retryMs = 1_000;
 
-/** Waits until the pod knows its id. The data of a member that was removed are deleted. */
+/**
+ * Waits until the pod knows its id. The data of a member that was removed are deleted.
+ * @param main the pods of the main site, if this one belongs to a standby site
+ */
 export async function planPod(
   founders: readonly Target[],
-  pod: Omit<Pod, 'storedId'>,
+  main: readonly Target[],
+  pod: Pick<Pod, 'ordinal' | 'restores'>,
   volume: string,
   log: Output,
 ): Promise<Plan> {
   const storedId = await storedIdOf(volume);
   const others = founders.filter((_, ordinal) => ordinal !== pod.ordinal);
+  const awaited = main.length > 0 ? 'the main site' : 'the first three';
   for (let attempt = 0; ; attempt++) {
-    const plan = planOf({ ...pod, storedId }, await askPods(others));
+    const answers = await askPods([...others, ...main], founders[0]);
+    const plan = planOf({ ...pod, storedId, isStandby: main.length > 0 }, answers);
     if (plan !== null) {
       if (storedId === null || storedId === plan[0]) return plan;
       log.write(`Member ${storedId} was removed, so this pod joins again with an empty volume.\n`);
@@ -32,7 +38,7 @@ export async function planPod(
         await rm(join(volume, name), { recursive: true, force: true });
       return plan;
     }
-    if (attempt % 30 === 0) log.write('This pod has no data, and waits for the first three.\n');
+    if (attempt % 30 === 0) log.write(`This pod has no data, and waits for ${awaited}.\n`);
     await pause(retryMs);
   }
 }

@@ -7,6 +7,7 @@ import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { CliEnvironment } from '../cli-environment.ts';
 import { CliError } from '../cli-error.ts';
+import { takeoverOf } from '../node/old-leaders.ts';
 
 const progressMs = 1000;
 
@@ -26,11 +27,13 @@ export interface RestoreFlags {
   readonly addressing?: string;
   readonly region?: string;
   readonly keyFile?: string;
+  readonly supersede?: boolean;
+  readonly config?: string;
 }
 
 /** Executes `kiwi restore`. */
 export async function runRestore(
-  backup: string,
+  [backup = '', ...otherDirectories]: readonly string[],
   flags: RestoreFlags,
   environment: CliEnvironment,
 ): Promise<void> {
@@ -38,6 +41,8 @@ export async function runRestore(
   const keyFile = flags.keyFile ?? environment.env['KIWI_BACKUP_KEY_FILE'];
   const options = {
     backup,
+    otherDirectories,
+    takeover: flags.supersede === true ? await takeoverOf(flags.config, environment) : undefined,
     store: { endpoint, region, addressing: flags.addressing, keyFile },
     point: restorePointOf(flags),
     orEarlier,
@@ -60,7 +65,11 @@ async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironme
   const startMs = performance.now();
   let progress = 'checkpoint: 0 MiB';
   const timer = setInterval(() => stderr.write(`${progress}\n`), progressMs);
-  const restoring = restoreBackup({ ...options, onProgress: (text) => (progress = text) });
+  const restoring = restoreBackup({
+    ...options,
+    onLocated: (sentences) => stdout.write(sentences.map((one) => `${one}\n`).join('')),
+    onProgress: (text) => (progress = text),
+  });
   const restored = await restoring.finally(() => clearInterval(timer));
   const { keys, timeMs, index, clusterId, shards, loss, remarks, sourceRemark } = restored;
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
@@ -87,6 +96,7 @@ function planText(plan: ShardPlan): string {
   const since = formatTime(plan.deletionsSinceMs);
   const lines = [
     `Data of ${owner}, from ${formatTime(plan.beginMs)}`,
+    ...(plan.directory === undefined ? [] : [`Directory: ${plan.directory}`]),
     `Checkpoint: ${formatTime(plan.checkpointMs)}`,
     `Log after it: ${logEndMs === null ? 'none' : `up to ${formatTime(logEndMs)}`}`,
     ...(completeMs === Infinity

@@ -45,3 +45,10 @@ it('takes no member outside the StatefulSet for one of its pods', () => {
   const ordinals = [...addresses, '10.0.0.4:7379'].map((address) => ordinalOf(address, sibling));
   expect(ordinals).toEqual([4, NaN, NaN, NaN]);
 });
+
+it('lets the pods of a standby site wait for the main site, and gives them ids of their own', () => {
+  const isStandby = true;
+  const main = { ...roster([]), members: [1, 2, 3].map((id) => ({ id, ordinal: NaN })) };
+  expect(plan(0, [none, none], { isStandby })).toBeUndefined();
+  expect([0, 2].map((one) => plan(one, [main], { isStandby }))).toEqual(['101 join', '103 join']);
+});

@@ -2,6 +2,8 @@ import type { Roster } from './roster.ts';
 
 /** So many pods bootstrap a cluster. */
 const founders = 3;
+/** The ids of a standby site lie above this, so that both sites can add pods at the same time. */
+const standbyIdBase = 100;
 
 export interface Pod {
   readonly ordinal: number;
@@ -9,6 +11,8 @@ export interface Pod {
   readonly storedId: number | null;
   /** Whether a new cluster begins with a backup. */
   readonly restores: boolean;
+  /** Whether it belongs to a standby site, which never creates a cluster. */
+  readonly isStandby?: boolean;
 }
 
 /** `restore`: it creates the cluster. `join`: it is new. `start`: anything else. */
@@ -19,14 +23,14 @@ export type Plan = readonly [id: number, action: 'start' | 'join' | 'restore'];
  * @param answers those of the other founders, the most trustworthy first
  */
 export function planOf(
-  { ordinal, storedId, restores }: Pod,
+  { ordinal, storedId, restores, isStandby = false }: Pod,
   answers: readonly Roster[],
 ): Plan | null {
   const [roster] = answers;
   const isRemoved = (id: number) => roster?.hasLeader === true && roster.removed.includes(id);
   if (storedId !== null && !isRemoved(storedId)) return [storedId, 'start'];
   if (roster === undefined || roster.members.length === 0) {
-    if (ordinal >= founders) return null;
+    if (ordinal >= founders || isStandby) return null;
     if (!restores) return [ordinal + 1, 'start'];
     if (ordinal > 0) return [ordinal + 1, 'join'];
     // A silent founder may have newer data than the backup.
@@ -34,17 +38,18 @@ export function planOf(
   }
   const own = roster.members.find((member) => member.ordinal === ordinal);
   if (own !== undefined) return [own.id, 'start'];
-  return roster.hasLeader ? [unusedId(ordinal, roster), 'join'] : null;
+  if (!roster.hasLeader) return null;
+  return [unusedId(ordinal, roster, isStandby ? standbyIdBase : 0), 'join'];
 }
 
 /**
  * The nth pod that is no member gets the nth id that was never used. A pod that joins meanwhile
  * leaves both lists, so pods that start together never choose the same id.
  */
-function unusedId(ordinal: number, { members, removed }: Roster): number {
+function unusedId(ordinal: number, { members, removed }: Roster, base: number): number {
   const used = new Set([...removed, ...members.map(({ id }) => id)]);
   const present = new Set(members.map((member) => member.ordinal));
-  let id = 0;
+  let id = base;
   for (let other = 0; other <= ordinal; other++) {
     if (!present.has(other)) while (used.has(++id));
   }

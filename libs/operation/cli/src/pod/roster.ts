@@ -17,19 +17,22 @@ export interface Answer extends Roster {
   readonly hasShards: boolean;
 }
 
-/** The answers of the pods that give one. Those with a leader come first. */
-export async function askPods(pods: readonly Target[]): Promise<Answer[]> {
-  const answers = await Promise.all(pods.map((target) => unlessFailed(ask(target))));
+/**
+ * The answers of the pods that give one. Those with a leader come first.
+ * @param sibling a pod of the StatefulSet whose ordinals count
+ */
+export async function askPods(pods: readonly Target[], sibling = pods[0]): Promise<Answer[]> {
+  const answers = await Promise.all(pods.map((one) => unlessFailed(ask(one, sibling ?? one))));
   const rank = ({ hasLeader, members }: Answer) =>
     2 * Number(hasLeader) + Math.sign(members.length);
   return answers.filter((one) => one !== null).sort((a, b) => rank(b) - rank(a));
 }
 
-async function ask(target: Target): Promise<Answer> {
+async function ask(target: Target, sibling: Target): Promise<Answer> {
   const sharded = await findShards(target);
   const status = sharded?.asked ?? (await new AdminClient(target, 5_000).status());
   const { removed_ids: removed = [] } = status;
-  const member = (id: number, address: string) => ({ id, ordinal: ordinalOf(address, target) });
+  const member = (id: number, address: string) => ({ id, ordinal: ordinalOf(address, sibling) });
   if (sharded === null) {
     const members = status.members.map(({ node_id, address }) => member(node_id, address));
     return { target, hasShards: false, members, removed, hasLeader: status.leader_id !== null };

@@ -13,6 +13,7 @@ export interface ShardLayout {
     readonly address: string;
     readonly zone: string;
     readonly is_leaving: boolean;
+    readonly is_standby?: boolean;
     /** It is 0 for a node that still runs without shards. */
     readonly processes: number;
   }[];
@@ -21,7 +22,11 @@ export interface ShardLayout {
     readonly shard: number;
     readonly ranges: SlotRanges;
     readonly leader: number | null;
-    readonly members: readonly { readonly machine: number; readonly role: string }[];
+    readonly members: readonly {
+      readonly machine: number;
+      readonly role: string;
+      readonly is_standby?: boolean;
+    }[];
   }[];
   readonly moves: readonly ShardMove[];
 }
@@ -99,8 +104,8 @@ export function machineTable(layout: ShardLayout): string {
   const counts = processCounts(layout);
   const ifOther = (cell: string) => (counts.every((n) => n === shards.length) ? [] : [cell]);
   const numbers = (some: typeof shards) => some.map(({ shard }) => shard).join(',') || '-';
-  const rows = machines.map(({ id, address, zone, is_leaving }, i) => [
-    is_leaving ? `${id} (leaving)` : String(id),
+  const rows = machines.map(({ id, address, zone, is_leaving, is_standby }, i) => [
+    `${id}${is_leaving ? ' (leaving)' : is_standby ? ' (standby)' : ''}`,
     address,
     zone || '-',
     numbers(shards.filter(({ members }) => members.some(({ machine }) => machine === id))),

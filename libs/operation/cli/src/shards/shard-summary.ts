@@ -79,7 +79,7 @@ export function summarize(
   const copies = layout.shards.flatMap(({ shard, members }) => {
     const { group, processes } = views[shard] as ShardView;
     return members
-      .filter(({ role }) => role !== 'voter')
+      .filter(({ role, is_standby }) => role !== 'voter' && !is_standby)
       .map(({ machine }) => {
         const member = processes.find((one) => one.machine === machine)?.member;
         return { shard, machine, lag_entries: group && member ? lagOf(group, member) : null };

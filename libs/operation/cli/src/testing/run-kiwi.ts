@@ -27,6 +27,7 @@ export async function runKiwi(
     stdin: () => new PassThrough(),
     stopSignal: () => new Promise(() => undefined),
     enlargeHeap: () => undefined,
+    remoteNodes: () => Promise.reject(new Error('The specs of the commands run no node.')),
     parameterRules: () => Promise.resolve({ names: [], check: () => null }),
     checkFiles: () => Promise.resolve([]),
     serve: refuse,

@@ -104,6 +104,14 @@ export function addClusterCommands(
       const { transferLeadership } = await import('../commands/change-members.ts');
       await transferLeadership(await target(options), id, printer(stdout, options));
     });
+  command('switchover', 'Moves the voters to the standby site, or back, without losing a write.')
+    .argument('<ids...>', 'the new voters, such as 4,5,6; all other members become standbys')
+    .option('--dry-run', 'only check that it is possible')
+    .action(async (ids: string[], options: Options) => {
+      const { switchOver } = await import('../commands/switchover.ts');
+      const [print, isDryRun] = [printer(stdout, options), options.dryRun === true];
+      await switchOver(await target(options), ids, isDryRun, print, environment.stderr);
+    });
   command('upgrade', 'Shows the releases of the nodes, and whether you can roll back.')
     .option('--finalize', 'enable the features of this release, which ends the way back')
     .action(async (options: Options) => {

@@ -30,8 +30,9 @@ Exit codes: 0 = success, 1 = no file was written, for example because no node is
 
 const restoreHelp = `
 Give the value of backup.target: a directory or s3://bucket/prefix. You can also restore from the
-data directory of a stopped node, such as a survivor after quorum loss. Neither the backup nor a
-running cluster is changed.
+data directory of a stopped node, such as a survivor after quorum loss. Of several directories,
+such as those of a standby site, the newest copy of each shard is used. The source is not changed,
+and without --supersede, neither is the old cluster.
 
 S3 credentials come from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN, or
 from the file named by AWS_SHARED_CREDENTIALS_FILE.
@@ -76,8 +77,8 @@ export function addDataCommands(program: Command, environment: CliEnvironment): 
   );
   restoreOptions(
     command('restore', 'Creates a new cluster from a backup (point-in-time recovery).'),
-  ).action(async (backup: string, flags: RestoreFlags) =>
-    (await import('../commands/restore.ts')).runRestore(backup, flags, environment),
+  ).action(async (sources: string[], flags: RestoreFlags) =>
+    (await import('../commands/restore.ts')).runRestore(sources, flags, environment),
   );
   watchOptions(
     program.command('watch').description('Prints changes to keys as they happen.'),
@@ -124,7 +125,7 @@ function exportOptions(command: Command): Command {
 
 function restoreOptions(command: Command): Command {
   return command
-    .argument('<backup>', 'the backup, or the data directory of a stopped node')
+    .argument('<backup...>', 'the backup, or the data directories of stopped nodes')
     .option('--data-dir <directory>', 'the new data directory; required except with --dry-run')
     .option(
       '--at <time>',
@@ -162,6 +163,8 @@ function restoreOptions(command: Command): Command {
       'the memory budget, such as 512mb; the new cluster then keeps its data on disk. Default: ' +
         'KIWI_STORAGE_MEMORY_BYTES, or 128mb for data that was already on disk',
     )
+    .option('--supersede', 'take over after the loss of a site; its members stop if they return')
+    .option('-c, --config <file>', "a node's configuration, whose certificates --supersede uses")
     .option('--dry-run', 'only show the plan, and large deletions that --before could undo')
     .option('--key-file <file>', 'the keys of an encrypted backup; default: KIWI_BACKUP_KEY_FILE')
     .option('--endpoint <url>', 'the URL of the S3-compatible storage; default: AWS_ENDPOINT_URL')

@@ -54,6 +54,8 @@ export interface NodeState {
   readonly slowCallId: number;
   /** Entries that each other member lacks. Only a leader knows. */
   readonly lagEntries: Readonly<Record<string, number>>;
+  /** The same in time, for standbys. Kiwi 1.2 does not tell it. */
+  readonly standbyLagMs?: Readonly<Record<string, number>>;
 }
 
 /** A finding of the rules of health, which `kiwi doctor` applies too. */
@@ -90,7 +92,7 @@ export interface FeedState {
 export interface ConsoleMember {
   readonly id: number;
   readonly address: string;
-  readonly role: 'voter' | 'learner';
+  readonly role: 'voter' | 'learner' | 'standby';
   /** As the node that serves the page sees it. */
   readonly health: 'healthy' | 'suspected' | 'failed' | 'unknown';
   readonly isLeader: boolean;

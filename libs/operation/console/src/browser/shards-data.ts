@@ -49,7 +49,7 @@ export interface ConsoleShard {
 /** The process of one shard on one machine. */
 export interface ShardProcess {
   readonly machine: number;
-  readonly role: 'leader' | 'voter' | 'learner' | 'forwarder';
+  readonly role: 'leader' | 'voter' | 'learner' | 'standby' | 'forwarder';
   /**
    * - `answers`: it tells its state.
    * - `unsharded`: it still runs without shards.
@@ -59,6 +59,8 @@ export interface ShardProcess {
   readonly contact: 'answers' | 'unsharded' | 'cutOff' | 'silent';
   /** Entries that it lacks. Null if no leader says. */
   readonly lagEntries: number | null;
+  /** Only a standby has it. */
+  readonly lagMs?: number | undefined;
   readonly state: NodeState | null;
 }
 

@@ -56,6 +56,7 @@ export function assessShard(
       role: isLed && member.id === named ? 'leader' : member.role,
       contact: isFailed && answer !== null ? 'cutOff' : contact,
       lagEntries: ofLeader?.state.lagEntries[member.id] ?? null,
+      lagMs: ofLeader?.state.standbyLagMs?.[member.id],
       state,
     };
   });

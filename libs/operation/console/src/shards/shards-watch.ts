@@ -179,6 +179,7 @@ function movesOf(map: ClusterMap): readonly ConsoleMove[] {
   const planned = (after: ClusterMap) =>
     plannedMoves(after).map((move): ConsoleMove => ({ ...move, stage: 'planned' }));
   const { shard, type, member, replaced, basis } = step;
+  if (type === 'switch') return [];
   if (type === 'add') return planned(map);
   if (type === 'remove') {
     return [{ shard, from: machineOf(member), to: null, stage: 'finishing' }, ...planned(map)];

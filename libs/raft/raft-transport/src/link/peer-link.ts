@@ -42,6 +42,7 @@ export class PeerLink {
   #isClosed = false;
   #roundTripMs: number | null = null;
   #lastProblem = '';
+  #isRefused = false;
   /** Another address of the peer. Dials take turns between the two. */
   #alternative: string | null = null;
   #dialedAddress = '';
@@ -72,6 +73,11 @@ export class PeerLink {
   /** Whether the last attempt to connect has met a node of another cluster. */
   get isOtherCluster(): boolean {
     return this.#lastProblem.startsWith(otherCluster);
+  }
+
+  /** Whether a node has answered the last attempt to connect, and has refused it. */
+  get isRefused(): boolean {
+    return this.#isRefused && !this.isConnected;
   }
 
   get pendingBytes(): number {
@@ -162,6 +168,7 @@ export class PeerLink {
 
   #ended(end: ConnectionEnd, details: string): void {
     this.#connection = null;
+    this.#isRefused = end === 'refused';
     this.#unreachable.notify();
     const delayMs = this.#backoff.nextDelayMs();
     this.#cancelRedial = this.#settings.clock.schedule(delayMs, () => this.#dial());

@@ -112,8 +112,10 @@ export class MemberClocks {
   #judge(own: number): void {
     // The clocks of the others may have been stepped too.
     if (this.#isStepped(own)) this.#isAskingDue = true;
-    const { node, raft } = this.#host.consensus;
-    const { members } = raft.membership;
+    const { consensus } = this.#host;
+    const { node, raft } = consensus;
+    // With three standbys, neither site would have a majority while the link between them is down.
+    const members = raft.membership.members.filter(({ id }) => !consensus.isStandby(id));
     const offsets = members.map(({ id }) => (id === node ? own : (this.#offsets.get(id) ?? null)));
     this.#ownAtJudgement = own;
     // Keep the last agreement until a majority agrees on another time, because the loss of a peer

@@ -1,3 +1,4 @@
+import { staysLearner } from '@kiwi/raft-core';
 import type { Membership, NodeId, RaftNode } from '@kiwi/raft-core';
 
 /**
@@ -44,9 +45,12 @@ export class Consensus {
   #voters: { of?: Membership; ids: readonly NodeId[] } = { ids: [] };
   #unwritable: Suspension | null = null;
   #damaged: Suspension | null = null;
+  readonly #isAtStandby: ((member: NodeId) => boolean) | undefined;
 
-  constructor(node: NodeId) {
+  /** @param isAtStandby see `CoordinatorOptions` */
+  constructor(node: NodeId, isAtStandby?: (member: NodeId) => boolean) {
     this.node = node;
+    this.#isAtStandby = isAtStandby;
   }
 
   /** Connects the Raft node, before it starts. */
@@ -84,6 +88,17 @@ export class Consensus {
   hasMember(node: NodeId): boolean {
     const { members, outgoing } = this.raft.membership;
     return members.some(({ id }) => id === node) || outgoing.includes(node);
+  }
+
+  /** Whether a member belongs to the standby site. During a switchover, it may still vote. */
+  isAtStandby(node: NodeId): boolean {
+    return this.#isAtStandby?.(node) ?? this.isStandby(node);
+  }
+
+  /** Whether a member is a learner for good. The voters never wait for it. */
+  isStandby(node: NodeId): boolean {
+    const member = this.#raft?.membership.members.find(({ id }) => id === node);
+    return member !== undefined && staysLearner(member) && this.#isAtStandby?.(node) !== false;
   }
 
   /** The voters besides this node, of both halves of a joint consensus. Each batch asks. */

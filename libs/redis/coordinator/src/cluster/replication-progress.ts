@@ -28,7 +28,7 @@ export class ReplicationProgress {
   known(index: LogIndex): number {
     const { node, raft } = this.#host.consensus;
     const { status } = raft;
-    return status.role === 'leader' ? othersThrough(status, node, index) : othersByCommit(status);
+    return status.role === 'leader' ? this.#othersThrough(node, index) : othersByCommit(status);
   }
 
   /**
@@ -50,7 +50,7 @@ export class ReplicationProgress {
   questioned(from: NodeId, { id, index }: Message<'progressQuestion'>): void {
     const { status } = this.#host.consensus.raft;
     if (status.role !== 'leader') return;
-    const count = othersThrough(status, from, index);
+    const count = this.#othersThrough(from, index);
     this.#host.peers.send(from, ...peerMessage.progressAnswer.of({ id, count }));
   }
 
@@ -59,16 +59,22 @@ export class ReplicationProgress {
     this.#asked.delete(id);
     answer?.(count);
   }
-}
 
-/**
- * The number of nodes other than `asking` that have the log up to `index` on disk, as known by the
- * leader.
- */
-function othersThrough(status: RaftStatus, asking: NodeId, index: LogIndex): number {
-  const { id, persistedIndex, peers } = status;
-  const others = peers.filter((peer) => peer.id !== asking && peer.matchIndex >= index).length;
-  return others + (id !== asking && persistedIndex >= index ? 1 : 0);
+  /**
+   * The number of nodes other than `asking` that have the log up to `index` on disk, as known by
+   * the leader. It reaches the number of voters only if both sites have the entry. A member that
+   * joins or moves, or a client of a standby, would otherwise get that number from one site.
+   */
+  #othersThrough(asking: NodeId, index: LogIndex): number {
+    const { consensus } = this.#host;
+    const { id, persistedIndex, peers, membership } = consensus.raft.status;
+    const all = [{ id, matchIndex: persistedIndex }, ...peers];
+    const holders = all.filter(({ matchIndex }) => matchIndex >= index);
+    const count = holders.filter((one) => one.id !== asking).length;
+    const sitesOf = (some: typeof all) => new Set(some.map((it) => consensus.isAtStandby(it.id)));
+    if (sitesOf(holders).size === sitesOf(all).size) return count;
+    return Math.min(count, membership.members.filter(({ role }) => role === 'voter').length - 1);
+  }
 }
 
 /** A majority of the voters without this node. */

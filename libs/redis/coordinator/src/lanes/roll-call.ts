@@ -102,7 +102,9 @@ export class RollCall {
   #ask(batch: WriteBatch | null, present: string[], homes: readonly string[]): void {
     const { run, clock, clocks, consensus, peers } = this.#host;
     const id = ++this.#lastCall;
-    const open = new Map(homes.map((home) => [home, !this.#lateUntilMs.has(home)]));
+    const isAwaitedHome = (home: string) =>
+      !this.#lateUntilMs.has(home) && !consensus.isStandby(String(readHomeName(home).node));
+    const open = new Map(homes.map((home) => [home, isAwaitedHome(home)]));
     // After a pause of this process, the timer comes before the answers that have arrived.
     const cancelTimer = clock.schedule(answerMsMax, () =>
       clock.schedule(1, () => this.#expire(id)),

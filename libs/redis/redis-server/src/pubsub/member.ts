@@ -38,6 +38,7 @@ export interface Member {
   /** A member that has had no leader for this long disconnects its subscribers. */
   readonly strandedAfterMs: number;
   leader(): string | null;
+  isStandby(peer: string): boolean;
   /** Whether it delivers to the subscribers of its process. Otherwise another member does. */
   isServing(): boolean;
   /** The index up to which all entries have run to their end. */
@@ -60,6 +61,7 @@ export function memberOf(
     ...{ shard, node, incarnation, peers, logRoute: route, subscribers, scriptsInFlight },
     strandedAfterMs: coordinator.requestTimeoutMs,
     leader: () => coordinator.leader,
+    isStandby: (peer) => coordinator.standbys.has(peer),
     isServing: () => shards?.isServing !== false,
     finishedIndex() {
       const isWithinEntry = position.progress !== null || stateMachine.isPaused;

@@ -7,6 +7,7 @@ import { SentinelMaster } from './sentinel-master.ts';
 
 describe('The master of Sentinel clients', () => {
   const node = {
+    nodeId: '1',
     leader: null as string | null,
     members: [] as MemberView[],
     get leaderAddress() {

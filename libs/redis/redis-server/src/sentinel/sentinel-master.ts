@@ -1,3 +1,4 @@
+import { listedMembers } from '../node-view.ts';
 import type { MemberView, NodeView } from '../node-view.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { ServerSettings } from '../settings.ts';
@@ -12,7 +13,7 @@ const reachability = (members: readonly MemberView[]): ReadonlyMap<string, boole
   new Map(members.map(({ id, reachable }) => [id, reachable]));
 
 export interface SentinelMasterOptions {
-  readonly node: Pick<NodeView, 'leader' | 'leaderAddress' | 'members'>;
+  readonly node: Pick<NodeView, 'leader' | 'leaderAddress' | 'members' | 'nodeId'>;
   readonly pubsub: Pick<PubSub, 'deliver' | 'subscribersOf'>;
   readonly settings: Pick<ServerSettings, 'sentinelName'>;
   /** Runs a task after seconds, when clients that lost the old leader are connected again. */
@@ -38,7 +39,7 @@ export class SentinelMaster {
   /** A client asks for a master with this name. Returns whether that can be a name. */
   isCalled(name: string): boolean {
     if (!namePattern.test(name)) return false;
-    if (this.#wasReachable === null) this.#wasReachable = reachability(this.#options.node.members);
+    this.#wasReachable ??= reachability(listedMembers(this.#options.node));
     this.#names.delete(name);
     this.#names.add(name);
     const [oldest] = this.#names;
@@ -62,7 +63,8 @@ export class SentinelMaster {
   lookAtMembers(): void {
     const before = this.#wasReachable;
     if (before === null) return;
-    const { members, leader, leaderAddress } = this.#options.node;
+    const { leader, leaderAddress } = this.#options.node;
+    const members = listedMembers(this.#options.node);
     // Without a master, clients could not use the news yet.
     if (leaderAddress === null) return;
     this.#wasReachable = reachability(members);

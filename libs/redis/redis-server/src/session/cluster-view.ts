@@ -1,8 +1,9 @@
 import { firstKeyOf } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { keySlot, slotCount } from '@kiwi/keyspace';
-import { hasClusterPorts, machineOf, slotsOf } from '@kiwi/sharding';
+import { hasClusterPorts, isStandby, machineOf, slotsOf } from '@kiwi/sharding';
 import type { ClusterMap, SlotRange, SlotTable } from '@kiwi/sharding';
+import { listedMembers } from '../node-view.ts';
 import type { MemberView, NodeView } from '../node-view.ts';
 import type { Client } from './client.ts';
 import type { RegisteredCommand } from './command-registry.ts';
@@ -29,7 +30,7 @@ export function groupsOf(client: Client): readonly GroupView[] {
       .filter(({ slots }, index) => index < table.count || slots.length > 0);
   }
   const { term, leader } = node;
-  const members = node.members
+  const members = listedMembers(node)
     .map((member) => reachableBy(client, member))
     .sort((a, b) => Number(b.id === leader) - Number(a.id === leader));
   return [{ slots: [slotsOf({ index: 0, count: 1 })], term, leader, members }];
@@ -58,11 +59,12 @@ export function ownIdOf({ node, shards }: ServerContext): string {
 /** Names the process of a shard on a machine. */
 export const processId = (shard: number, machine: number): string => `${shard}/${machine}`;
 
-/** A shard as cluster clients see it: its voters, the leader first. */
+/** A shard as cluster clients see it: its voters, the leader first. A standby adds standbys. */
 function groupOf(client: Client, map: ClusterMap, index: number): Omit<GroupView, 'slots'> {
   const { term = 0, leader = null, members = [] } = map.shards[index] ?? {};
+  const isAtStandby = isStandby(map, client.context.shards?.machine ?? 0);
   const voters = members
-    .filter(({ isVoter }) => isVoter)
+    .filter(({ id, isVoter }) => isVoter || (isAtStandby && isStandby(map, machineOf(id))))
     .sort((a, b) => Number(b.id === leader) - Number(a.id === leader));
   return {
     term,

@@ -1,6 +1,7 @@
 // Whom a node names as its master and as its replicas. Clients connect to these addresses and ask
 // again, so each address must report the role for which it was named.
 import { machineOf } from '@kiwi/sharding';
+import { listedMembers } from '../node-view.ts';
 import type { MemberView } from '../node-view.ts';
 import { hasReplicaPorts } from '../sentinel/sentinel-master.ts';
 import type { Client } from './client.ts';
@@ -39,7 +40,7 @@ export function followersOf(client: Client): readonly MemberView[] {
   const { node, coordinator } = client.context;
   // The client of a guest is connected to another process, which is not the master of these.
   if (!coordinator.isLeader || client.portKind === 'replica' || client.isGuest) return [];
-  const { members } = node;
+  const members = listedMembers(node);
   const followers = members.filter(({ id, reachable }) => id !== node.nodeId && reachable);
   if (client.mode === 'redirect') return followers.map((member) => atPortOf(client, member));
   if (!hasReplicaPorts(members)) return [];

@@ -23,6 +23,7 @@ export function standInMember(node: number, changes: Partial<Member> = {}): Memb
     scriptsInFlight: { hasAny: false, after: (done) => done() },
     strandedAfterMs: 10_000,
     leader: () => String(node),
+    isStandby: () => false,
     isServing: () => true,
     logRoute: '0',
     finishedIndex: () => 0,

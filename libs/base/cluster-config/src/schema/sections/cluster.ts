@@ -53,6 +53,13 @@ export const cluster = {
       'members reach it at cluster.announce_host (default: server.binding), on the first of ' +
       'server.raft_port, cluster.announce_port and server.port that is set.',
   }),
+  standby: boolean({
+    default: false,
+    shortFlag: 'standby',
+    doc:
+      'Whether this node joins as a standby, which receives all data but does not vote. It needs ' +
+      'cluster.join. After the join, only "kiwi switchover" changes its role.',
+  }),
   shards: integer({
     default: 1,
     range: [1, shardsMax],

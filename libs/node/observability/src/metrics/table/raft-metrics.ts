@@ -100,6 +100,11 @@ export const raftMetrics: readonly MetricDefinition[] = [
     (peer) => peer.lagEntries,
   ),
   perPeer(
+    'kiwi_standby_lag_seconds',
+    'Age of the oldest committed write that a standby lacks (on the leader).',
+    (peer) => seconds(peer.standbyLagMs ?? null),
+  ),
+  perPeer(
     'kiwi_raft_peer_last_contact_seconds',
     'Time since the last message from a peer.',
     (peer) => seconds(peer.lastContactMs),

@@ -98,15 +98,14 @@ function fill(
   const release = state === null ? '' : ` · ${state.version}`;
   setText(address, `${member.address}${release}${isSelf ? ' · this node' : ''}`);
   if (!isSelf) setAttributes(address, { href: consoleOf(member, self) });
-  setText(role, isLeader ? 'Leader' : member.role === 'voter' ? 'Voter' : 'Learner');
+  setText(role, isLeader ? 'Leader' : capital(member.role));
   setAttributes(role, { 'data-role': isLeader ? 'leader' : member.role });
   const trouble = isUp(member) ? capital(problem?.brief ?? 'healthy') : 'Unreachable';
-  const behind = leader?.state?.lagEntries[id];
   show({
     state: trouble,
     load: point === null ? unknown : shortCount(point.reads + point.writes + point.others),
     latency: milliseconds(point?.writeMs?.p99 ?? null),
-    lag: isLeader || behind === undefined ? unknown : lag(behind),
+    lag: isLeader ? unknown : lagOf(id, leader?.state ?? null),
     trip: isSelf || !isUp(member) ? unknown : milliseconds(member.roundTripMs),
     memory: state === null ? unknown : bytes(state.memoryBytes),
     disk:
@@ -134,5 +133,9 @@ function consoleOf({ address }: ConsoleMember, self: ConsoleMember | undefined):
 const clients = ({ clients: all, blockedClients }: NodeState): string =>
   blockedClients === 0 ? count(all) : `${count(all)} (${count(blockedClients)} blocked)`;
 
-const lag = (entries: number): string =>
-  entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;
+function lagOf(id: number, leader: NodeState | null): string {
+  const [entries, ms] = [leader?.lagEntries[id], leader?.standbyLagMs?.[id]];
+  if (ms !== undefined) return `${(ms / 1000).toFixed(1)} s`;
+  if (entries === undefined) return unknown;
+  return entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;
+}

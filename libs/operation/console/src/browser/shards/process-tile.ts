@@ -19,6 +19,7 @@ const roles: Readonly<Record<ShardProcess['role'], string>> = {
   leader: 'Leader',
   voter: 'Voter',
   learner: 'Learner',
+  standby: 'Standby',
   forwarder: 'Forwards',
 };
 
@@ -52,13 +53,14 @@ export class ProcessTile {
 }
 
 function noteOf({ term, process, moves }: TileContent): readonly [Tone, string] {
-  const { machine, role, contact, lagEntries } = process;
+  const { machine, role, contact, lagEntries, lagMs } = process;
   if (contact === 'silent') return ['trouble', 'unreachable'];
   if (contact === 'cutOff') return ['trouble', 'cut off from leader'];
   const [problem] = problemsOf(process.state);
   if (problem !== undefined) return ['attention', problem.brief];
   if (contact === 'unsharded') return ['attention', 'without shards'];
-  const lag = lagEntries === null ? [] : [`lag ${shortCount(lagEntries)}`];
+  const entries = lagEntries === null ? [] : [`lag ${shortCount(lagEntries)}`];
+  const lag = lagMs === undefined ? entries : [`lag ${(lagMs / 1000).toFixed(1)} s`];
   const position = role === 'leader' ? [`term ${term}`] : lag;
   const move = moves.find(({ from, to }) => from === machine || to === machine);
   if (move === undefined) return ['plain', position.join()];

@@ -33,7 +33,7 @@ function waitFor(
 ): void {
   const { coordinator, clock } = session.context;
   const { progress } = coordinator;
-  const index = coordinator.stateMachine.appliedIndex;
+  const index = coordinator.executedIndex;
   let count = progress.known(index);
   if (count >= wanted || session.transactions.isRunning) return write(session.reply, count);
   const end = new AbortController();

@@ -1,3 +1,4 @@
+import { listedMembers } from '../../node-view.ts';
 import type { MemberView } from '../../node-view.ts';
 import { asReplica } from '../../sentinel/sentinel-master.ts';
 import type { Client } from '../../session/client.ts';
@@ -18,7 +19,7 @@ function votersOf({ context }: Client): { voters: MemberView[]; majority: number
 /** The leader as the master with this name. */
 function masterFields(client: Client, leader: MemberView, name: string): InfoFields {
   const { node } = client.context;
-  const others = node.members.length - 1;
+  const others = listedMembers(node).length - 1;
   return [
     ...instanceFields(client, leader, name, 'master'),
     ...roleFields(client, leader, 'master'),
@@ -37,7 +38,7 @@ function replicaFields(
   member: MemberView,
   leader: MemberView | undefined,
 ): InfoFields {
-  const replica = asReplica(member, client.context.node.members);
+  const replica = asReplica(member, listedMembers(client.context.node));
   const { host, port } = reachableBy(client, replica);
   const master = leader && reachableBy(client, leader);
   const isLinked = master !== undefined && member.reachable;
@@ -198,7 +199,7 @@ function replicasCommand(
   const complexity = 'O(N) where N is the number of replicas';
   return masterCommand({ ...info, summary, complexity }, (client) => {
     const leader = leaderOf(client);
-    const followers = client.context.node.members.filter(({ id }) => id !== leader?.id);
+    const followers = listedMembers(client.context.node).filter(({ id }) => id !== leader?.id);
     client.reply.array(followers.length);
     for (const follower of followers) {
       writeFields(client, replicaFields(client, follower, leader));
@@ -214,7 +215,7 @@ const sentinels = masterCommand(
   },
   (client) => {
     const { node } = client.context;
-    const others = node.members.filter(({ id }) => id !== node.nodeId);
+    const others = listedMembers(node).filter(({ id }) => id !== node.nodeId);
     client.reply.array(others.length);
     for (const other of others) writeFields(client, sentinelFields(client, other));
   },

@@ -221,7 +221,9 @@ export class Census {
 
   #confirm(): void {
     if (this.#lacksLeader && this.#ticksWithoutLeader < receiptTicksMax) return;
-    const rounds = Array.from(this.#feeds.values(), ({ knownRound }) => knownRound);
+    // A standby gets every message anyway. Only the count that its PUBLISH returns may be late.
+    const awaited = [...this.#feeds].filter(([peer]) => !this.#host.member.isStandby(peer));
+    const rounds = awaited.map(([, feed]) => feed.knownRound);
     const knownRound = Math.min(this.round - 1, ...rounds);
     for (const [round, waiting] of this.#waiting) {
       if (round > knownRound) return;

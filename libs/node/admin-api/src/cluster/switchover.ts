@@ -1,0 +1,61 @@
+import { ClusterError } from './cluster-error.ts';
+import type { ConsensusNode } from './cluster-ports.ts';
+import { findMember } from './membership-checks.ts';
+
+/** Writes pause until the new voters have what they lack. */
+const lagMsMax = 1_000;
+
+/** Whether these log features rule out a member of 1.2, which would promote a standby. */
+export function acceptsStandbys(enabledFeatures: readonly string[]): boolean {
+  return enabledFeatures.includes('seventhRevision');
+}
+
+/** @throws ClusterError */
+export function checkAcceptsStandbys(enabledFeatures: readonly string[]): void {
+  if (!acceptsStandbys(enabledFeatures)) throw standbysRefusal();
+}
+
+export function standbysRefusal(): ClusterError {
+  const text =
+    'standbys need Kiwi 1.3 on every member, and a finalized upgrade; see "kiwi upgrade"';
+  return new ClusterError('refused', text);
+}
+
+interface Observations {
+  readonly isHealthy?: (id: string) => boolean;
+  readonly lagMsOf?: (id: string) => number | null;
+}
+
+/**
+ * The change of roles that leaves exactly these voters. Its joint phase needs a quorum of the old
+ * and of the new ones, so every new voter must be ready just before.
+ *
+ * @param status that of the leader
+ * @throws ClusterError `change_in_progress` if it may become possible soon
+ */
+export function planSwitchover(
+  { id: own, membership, isMembershipPending, peers = [], uncounted = [] }: ConsensusNode['status'],
+  voters: readonly number[],
+  { isHealthy, lagMsOf }: Observations,
+): { readonly promote: string[]; readonly demote: string[] } {
+  const wanted = voters.map((nodeId) => findMember(membership.members, nodeId));
+  const waiting = (text: string) => new ClusterError('change_in_progress', text);
+  if (isMembershipPending === true || membership.outgoing.length > 0)
+    throw waiting('another change of the members is in progress');
+  const promote = wanted.filter(({ role }) => role === 'learner');
+  // A member that is being rebuilt or added would become a voter at the old site later.
+  const demote = membership.members.filter(
+    (one) => !wanted.includes(one) && (one.role === 'voter' || one.promote === true),
+  );
+  for (const member of promote.length + demote.length > 0 ? wanted : []) {
+    const { id } = member;
+    if (id === own) continue;
+    if (isHealthy?.(id) === false) throw waiting(`member ${id} does not answer`);
+    const isEmpty = (peers.find((peer) => peer.id === id)?.matchIndex ?? 0) === 0;
+    if (isEmpty || member.promote === true || uncounted.includes(id))
+      throw waiting(`member ${id} is catching up`);
+    const lagMs = lagMsOf?.(id) ?? 0;
+    if (lagMs > lagMsMax) throw waiting(`member ${id} is ${Math.round(lagMs / 1000)} s behind`);
+  }
+  return { promote: promote.map(({ id }) => id), demote: demote.map(({ id }) => id) };
+}

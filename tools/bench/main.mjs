@@ -11,6 +11,10 @@ const benchmarks = {
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   checkpoints: ['latency/checkpoints.mjs', 'what checkpoints add to that latency'],
   shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
+  standby: [
+    'standby/main.mjs',
+    'what standbys cost, and how long a switchover and a failover take',
+  ],
   threads: ['threads/main.mjs', 'CPU time per command with I/O threads, and of an idle node'],
   reshard: ['reshard/main.mjs', 'from two shards to four under load, beside Redis and Valkey'],
   feeds: ['feeds/main.mjs', 'what a change feed costs its writers and readers'],

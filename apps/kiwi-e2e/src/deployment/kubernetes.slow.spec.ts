@@ -93,7 +93,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
 
   beforeAll(async () => {
     [plane, pods] = [new ControlPlane(), new LocalPods()];
-    await Promise.all([plane.start(), pods.prepare({ kiwi: 5, restored: 4 })]);
+    await Promise.all([plane.start(), pods.prepare({ kiwi: 5, restored: 4, second: 3 })]);
     pods.addImage('registry.example/kiwi:present', serverProgram);
     kubelet = new StandInKubelet(plane, pods);
     await setSecret(formerSecret);
@@ -218,6 +218,21 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       await untilReady('restored');
       await untilMembers('1,2,3', 'restored-1');
       expect(await ask('restored-0', 'DBSIZE')).toBe(0);
+    },
+    stepMs,
+  );
+
+  it(
+    'installs a standby site, to which the voters can move',
+    async () => {
+      const standbyOf = ['restored-0.restored-members:7379', 'restored-1.restored-members:7379'];
+      await ask('restored-0', 'SET', 'site', 'site');
+      await deploy({ auth: { existingSecret: 'kiwi' }, backup: {}, standbyOf }, 'second');
+      await untilReady('second');
+      await untilMembers('1,2,3', 'second-1');
+      await kubelet.kiwi('second-0', 'switchover', '101,102,103');
+      await untilMembers('101,102,103', 'restored-1');
+      await expectKeys('second-2', ['site']);
     },
     stepMs,
   );

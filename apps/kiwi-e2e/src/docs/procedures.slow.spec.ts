@@ -105,6 +105,48 @@ needs(it, 'redis-cli', 'openssl')(
 );
 
 needs(it, 'redis-cli')(
+  'a standby site is set up, takes over twice, and is failed back',
+  async () => {
+    const section = (heading: string) => follow('operating/standby', heading);
+    const threeStandbys = /(standby +ready +0\.0 s[^]*){3}/;
+    follow('getting-started', 'Three nodes');
+    await step();
+    await serving([7379, 7380, 7381]);
+    await step();
+    section('Set it up');
+    await step();
+    await terminal.until('kiwi status', threeStandbys);
+    section('Wait for the second site');
+    expect(await step()).toMatch(/^OK\n[345]$/);
+    section('Switch over');
+    expect(await step()).toMatch(
+      /Nothing has changed[^]*is complete.*\n.*4, 5, 6\nStandbys: 1, 2, 3/,
+    );
+    expect(await step()).toContain('Standbys: 4, 5, 6');
+    section('Run a drill');
+    await step();
+    await terminal.until('redis-cli -p 7390 GET balance', /100/);
+    await terminal.until('kiwi status', threeStandbys);
+
+    section('Fail over');
+    const [stop = '', restore = ''] = next().split('\n');
+    await run(stop);
+    await expect(run(restore)).rejects.toThrow('The old cluster still has a leader');
+    await run('kill -9 %1 %2 %3');
+    expect(await run(restore)).toMatch(/^The data reach up to the write of .*\nRestored 2 keys/m);
+    await step();
+    await terminal.until('kiwi status --address 127.0.0.1:7382', threeReady);
+    expect(await run('redis-cli -p 7384 GET balance')).toBe('100');
+    const old = 'kiwi serve --cluster-enabled --cluster-members=$members --node-id=1';
+    await expect(run(old)).rejects.toThrow('has taken over');
+    section('Fail back');
+    await step();
+    await terminal.until('kiwi switchover 1 --address 127.0.0.1:7382', /Standbys: 4, 5, 6/);
+  },
+  timeoutMs,
+);
+
+needs(it, 'redis-cli')(
   'a node is sized, diagnosed, and restored to a point in time',
   async () => {
     follow('operating/backup', 'Enable backups');

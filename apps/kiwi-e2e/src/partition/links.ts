@@ -18,6 +18,8 @@ interface Link {
 export class Links {
   /** Sees each connection that a node dials. */
   onDial: (from: number, socket: Socket) => void = () => undefined;
+  /** How long the bytes of a link travel in each direction. */
+  delayMsOf: (from: number, to: number) => number = () => 0;
   readonly #links: Link[] = [];
   readonly #servers: { close(): unknown }[] = [];
 
@@ -29,8 +31,10 @@ export class Links {
       this.onDial(from, dialer);
       pair(link, dialer, target);
       pair(link, target, dialer);
-      dialer.on('data', (bytes) => link.state === 'dropping' || target.write(bytes));
-      target.on('data', (bytes) => dialer.write(bytes));
+      const delayMs = this.delayMsOf(from, to);
+      const later = (pass: () => unknown) => (delayMs === 0 ? pass() : setTimeout(pass, delayMs));
+      dialer.on('data', (bytes) => later(() => link.state === 'dropping' || target.write(bytes)));
+      target.on('data', (bytes) => later(() => dialer.write(bytes)));
     });
     this.#links.push(link);
     this.#servers.push(server);
@@ -41,12 +45,16 @@ export class Links {
   /**
    * Puts proxies between all processes of machines that have not started yet. Shards spread their
    * addresses by gossip, so no setting could give each machine its own address for a peer.
+   * @param isWanted tells by their ids whether two machines need a proxy
    */
-  async reroute(machines: readonly KiwiProcess[]): Promise<void> {
+  async reroute(
+    machines: readonly KiwiProcess[],
+    isWanted = (from: number, to: number) => from !== to,
+  ): Promise<void> {
     for (const [from, machine] of machines.entries()) {
       const routes: Record<number, number> = {};
       for (const [to, { ports }] of machines.entries()) {
-        if (to !== from)
+        if (isWanted(from + 1, to + 1))
           for (const port of ports) routes[port] = await this.add(from + 1, to + 1, port);
       }
       machine.variables = {

@@ -37,6 +37,16 @@ describe('whole machines', () => {
   );
 
   it(
+    'switch over to a second site, and survive the loss of a site',
+    async () => {
+      const output = await machines('--workloads=sites', '--first=1', '--seeds=6');
+      expect(output).toMatch(/^seeds=6 operations=\d+ violations=0$/m);
+      expect(output).toContain('a switchover is complete');
+    },
+    timeoutMs,
+  );
+
+  it(
     'give the same trace for the same seed, also after another seed in the process',
     async () => {
       // Seed 7 begins at an age.

@@ -28,6 +28,7 @@ import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
 import { parameterMutants } from './catalog/parameter-mutants.ts';
 import { tokenMutants } from './catalog/token-mutants.ts';
+import { siteMutants } from './catalog/site-mutants.ts';
 import { upgradeMutants } from './catalog/upgrade-mutants.ts';
 import { userMutants } from './catalog/user-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
@@ -54,6 +55,7 @@ export const allMutants: readonly Mutant[] = [
   memberMutants,
   directoryMutants,
   upgradeMutants,
+  siteMutants,
   cachingMutants,
   expiryMutants,
   userMutants,

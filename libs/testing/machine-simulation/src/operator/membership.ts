@@ -16,7 +16,7 @@ export function isMember({ cluster }: Stage, { id }: Machine): boolean | null {
 
 /**
  * Says why the cluster does not consist of exactly these machines yet. With null, all members are
- * voters at their present addresses, and every process knows that.
+ * voters or standbys at their present addresses, and every process knows that.
  */
 export function unsettled(stage: Stage, machines: readonly Machine[]): string | null {
   for (let shard = 0; shard < stage.cluster.groups; shard++) {
@@ -27,7 +27,7 @@ export function unsettled(stage: Stage, machines: readonly Machine[]): string | 
 }
 
 function unsettledShard(stage: Stage, machines: readonly Machine[], shard: number): string | null {
-  const leader = stage.cluster.leaderOf(shard)?.server?.components.raft;
+  const { raft: leader, coordinator } = stage.cluster.leaderOf(shard)?.server?.components ?? {};
   if (leader === undefined) return `shard ${shard} has no leader`;
   const { members, outgoing } = leader.membership;
   if (outgoing.length > 0) return `the members of shard ${shard} are changing`;
@@ -35,7 +35,7 @@ function unsettledShard(stage: Stage, machines: readonly Machine[], shard: numbe
     const machine = machines.find((one) => one.id === machineOf(Number(id)));
     const member = `member ${id} of shard ${shard}`;
     if (machine === undefined) return `${member} has not left`;
-    if (role !== 'voter') return `${member} is a ${role}`;
+    if (role !== 'voter' && !coordinator?.standbys.has(id)) return `${member} is a ${role}`;
     if (address !== machine.addresses[shard]) return `${member} has the address ${address}`;
     if (leader.status.peers.some((peer) => peer.id === id && peer.matchIndex === 0))
       return `${member} has stored nothing`;

@@ -18,7 +18,9 @@ import { checkLiveness } from './liveness.ts';
 import { checkMembersAgree } from './members-agree.ts';
 import { checkMovesHaveEnded } from './moves-are-sound.ts';
 import { countMovesUnder } from './moves-under-workloads.ts';
+import { runNemesis } from './nemesis.ts';
 import { runReplicaSeed } from './run-replica.ts';
+import { runSitesSeed } from './run-sites.ts';
 import { runUnderPressure } from './run-under-pressure.ts';
 import { violationIn } from './violation-in.ts';
 
@@ -43,6 +45,7 @@ export interface SeedReport {
 /** Short runs with their own cluster and generator. As the only workload, a name selects one. */
 const furtherRuns = [
   { name: 'memory-pressure', run: runUnderPressure, suits: (seed: number) => seed % 5 === 4 },
+  { name: 'sites', run: runSitesSeed, suits: (seed: number) => seed % 5 === 2 },
   { name: 'replica', run: runReplicaSeed, suits: () => true },
 ];
 
@@ -142,37 +145,4 @@ async function prepare(stage: Stage, faults: readonly Fault[]): Promise<void> {
     preparing.then(() => stage.faults.underWay--),
     isTroubled && runNemesis(forkStage(stage), others),
   ]);
-}
-
-/**
- * Inflicts the faults at random times, so that they overlap. Each kind is under way at most twice
- * at once. It resolves when the last one is over.
- */
-export async function runNemesis(stage: Stage, faults: readonly Fault[]): Promise<void> {
-  const { random, scheduler, plan } = stage;
-  const end = scheduler.now + plan.troubleMs;
-  const gapMs = (plan.troubleMs * Math.max(1, faults.length)) / random.pick([3, 6, 12]);
-  const lanes = faults.flatMap((fault) => (random.chance(0.3) ? [fault, fault] : [fault]));
-  await Promise.all([
-    scheduler.sleep(plan.troubleMs),
-    ...lanes.map((fault) => repeat(forkStage(stage), fault, gapMs, end)),
-  ]);
-}
-
-async function repeat(stage: Stage, fault: Fault, gapMs: number, end: number): Promise<void> {
-  const { random, scheduler, plan } = stage;
-  // A fault may wait for the end of several others, and for the cluster after each.
-  const boundMs = 10 * (plan.longestMs + recoveryMsOf(stage));
-  let waitMs = random.between(0, Math.min(gapMs, end - scheduler.now));
-  for (; scheduler.now + waitMs < end; waitMs = random.exponential(gapMs)) {
-    await scheduler.sleep(waitMs);
-    stage.reached(`fault ${fault.name}`);
-    stage.stir();
-    await scheduler.sleep(random.exponential(random.pick([1, 3, 10])));
-    stage.faults.underWay++;
-    stage.faults.begun++;
-    await within(stage, boundMs, `the fault "${fault.name}"`, fault.inflict(stage));
-    stage.faults.underWay--;
-    stage.stir();
-  }
 }

@@ -7,7 +7,7 @@ import { partition } from '../../faults/network/link-faults.ts';
 import { kill } from '../../faults/processes/crashes-and-pauses.ts';
 import { Operator } from '../../operator/operator.ts';
 import { checkMembersAgree } from '../../run/members-agree.ts';
-import { runNemesis } from '../../run/run-seed.ts';
+import { runNemesis } from '../../run/nemesis.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { eventually } from '../../stage/waiting.ts';
 import type { Scenario } from '../run-scenario.ts';

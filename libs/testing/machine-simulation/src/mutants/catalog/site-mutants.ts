@@ -1,0 +1,112 @@
+import * as stories from '../../scenarios/stories/sites.ts';
+import type { Mutant } from '../mutant.ts';
+
+const restore = 'libs/operation/restore/src';
+
+/** Mistakes about standbys, switchovers and failovers. */
+export const siteMutants: readonly Mutant[] = [
+  {
+    name: 'site-join-promotes',
+    mistake: 'A standby is promoted once it has caught up.',
+    scenario: stories.standbysStayLearners,
+    file: 'libs/node/admin-api/src/cluster/cluster-admin.ts',
+    find: 'promote && !isStandby',
+    replace: 'promote',
+  },
+  {
+    name: 'site-rebuild-promotes',
+    mistake: 'A standby is promoted once it is rebuilt.',
+    scenario: stories.standbysStayLearners,
+    file: 'libs/raft/raft-core/src/core/membership/planned-change.ts',
+    find: "rebuild.includes(id) && known.role === 'voter'",
+    replace: 'rebuild.includes(id)',
+  },
+  {
+    name: 'site-is-listed',
+    mistake: 'Clients of the main site are told about standbys.',
+    scenario: stories.standbysStayLearners,
+    file: 'libs/redis/redis-server/src/node-view.ts',
+    find: 'isAtStandby || !isStandby',
+    replace: 'true',
+  },
+  {
+    name: 'site-is-rebalanced',
+    mistake: 'Rebalancing takes a standby machine for any other.',
+    scenario: stories.shardsSwitchOver,
+    file: 'libs/base/sharding/src/cluster-map.ts',
+    find: 'id === machine && joinedAsStandby === true',
+    replace: 'false',
+  },
+  {
+    name: 'site-switches-blindly',
+    mistake: 'A switchover begins although the new voters do not answer.',
+    scenario: stories.switchoverWaitsForStandby,
+    file: 'libs/node/admin-api/src/cluster/switchover.ts',
+    find: 'promote.length + demote.length > 0 ? wanted : []',
+    replace: '[]',
+  },
+  {
+    name: 'site-wait-for-earlier-entry',
+    mistake: 'WAIT behind a pipelined write looks at the entry before that write.',
+    scenario: stories.waitNeedsBothSites,
+    file: 'libs/redis/redis-server/src/commands/replication/wait.ts',
+    find: 'coordinator.executedIndex',
+    replace: 'coordinator.stateMachine.appliedIndex',
+  },
+  {
+    name: 'site-wait-counts-one-site',
+    mistake: 'WAIT at a standby is content with the three voters.',
+    scenario: stories.waitNeedsBothSites,
+    file: 'libs/redis/coordinator/src/cluster/replication-progress.ts',
+    find: 'sitesOf(holders).size === sitesOf(all).size',
+    replace: 'true',
+  },
+  {
+    name: 'site-oldest-copy',
+    mistake: 'A failover takes a standby that is behind the others.',
+    scenario: stories.failoverTakesNewestCopy,
+    file: `${restore}/newest-copies.ts`,
+    find: 'lastOf(b).index - lastOf(a).index',
+    replace: 'lastOf(a).index - lastOf(b).index',
+  },
+  {
+    name: 'site-serves-after-restart',
+    mistake: 'A superseded member forgets that at its next start.',
+    scenario: stories.failoverTakesNewestCopy,
+    file: 'libs/node/data-directory/src/files/superseded.ts',
+    find: 'if (successor !== null) throw',
+    replace: 'if (false) throw',
+  },
+  {
+    name: 'site-drill-supersedes',
+    mistake: 'A drill stops the production cluster.',
+    scenario: stories.strangersStopNothing,
+    file: `${restore}/restore-backup.ts`,
+    find: 'options.takeover !== undefined',
+    replace: 'true',
+  },
+  {
+    name: 'site-successor-unproven',
+    mistake: 'Anybody who listens at the address of a standby can stop the cluster.',
+    scenario: stories.strangersStopNothing,
+    file: 'libs/cluster/membership/src/sites/successor-watch.ts',
+    find: 'accepted.length > 0 &&',
+    replace: 'false &&',
+  },
+  {
+    name: 'site-new-shard-lacks-standby',
+    mistake: 'Slots move to a shard that has no standby.',
+    scenario: stories.newShardHasStandby,
+    file: 'libs/cluster/shard-node/src/groups/shard-groups.ts',
+    find: 'await this.#giveStandbys(allShards(count));',
+    replace: '',
+  },
+  {
+    name: 'site-failover-drops-writes',
+    mistake: 'A failover silently leaves out a shard that shard 0 does not know yet.',
+    scenario: stories.failoverDuringMove,
+    file: `${restore}/takeover.ts`,
+    find: 'logs.length > 1 ? logs : []',
+    replace: '[]',
+  },
+];

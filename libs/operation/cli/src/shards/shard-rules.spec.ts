@@ -33,7 +33,8 @@ function membersOf(shard: number, { isMoving }: State) {
 
 /** Machine 1 leads. Each member has 10 keys and one client. */
 function viewOf(shard: number, state: State): ShardView {
-  const status = { mode: 'cluster', version: '1', leader_id: 1, last_index: 500 } as NodeStatus;
+  const known = { mode: 'cluster', version: '1', leader_id: 1, last_index: 500, members: [] };
+  const status = known as Partial<NodeStatus> as NodeStatus;
   const processes = machines.map((machine) => {
     const role = membersOf(shard, state)[machine - 1]?.role;
     const hasAnswered = state.silent?.test(`${machine}/${shard}`) !== true;

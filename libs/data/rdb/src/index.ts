@@ -16,6 +16,7 @@ export { piecesOf } from './file/value-pieces.ts';
 export {
   portableFunctionPayload,
   readFunctionPayload,
+  withChecksum,
   writeFunctionPayload,
 } from './payload/payload.ts';
 export { jsonBytesInPayload, portablePayload } from './payload/portable-payload.ts';

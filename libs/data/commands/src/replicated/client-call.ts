@@ -1,4 +1,4 @@
-import { portableFunctionPayload } from '@kiwi/rdb';
+import { portableFunctionPayload, withChecksum } from '@kiwi/rdb';
 import { withFieldsLast } from '../hash/field-expiry/field-arguments.ts';
 import { isComparison } from '../string/comparison.ts';
 import { isExpiryUnit } from '../string/extended-options.ts';
@@ -48,8 +48,9 @@ const translations: ReadonlyMap<string, (args: Call) => Call | null> = new Map(
     xadd: withPlainStreamOptions,
     xtrim: withPlainStreamOptions,
     xgroup: withValidEntriesRead,
+    restore: withSealedPayload,
     // The target of a slot migration replicates RESTORE under this name.
-    'restore-asking': (args: Call) => args.with(0, 'RESTORE'),
+    'restore-asking': (args: Call) => withSealedPayload(args.with(0, 'RESTORE')),
     function: withPortableLibraries,
     cluster: asTrimSlots,
   }),
@@ -78,6 +79,13 @@ function withLastExpiryOnly(args: Call): Call {
   const at = options.findLastIndex(isExpiryUnit);
   const expiry = at < 0 ? options.filter((word) => word === 'KEEPTTL') : options.slice(at, at + 2);
   return [...args.slice(0, end), ...expiry];
+}
+
+/** Redis replicates HIMPORT SET as a RESTORE without a checksum, which no client may send. */
+function withSealedPayload(args: Call): Call {
+  const [, , , payload = ''] = args;
+  const sealed = withChecksum(payload);
+  return sealed === payload ? args : args.with(3, sealed);
 }
 
 function withPortableLibraries(args: Call): Call {

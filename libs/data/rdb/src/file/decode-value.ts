@@ -14,6 +14,7 @@ import {
 import { readOldStream } from '../values/stream-serializer.ts';
 import { readValue } from '../values/value-types.ts';
 import { fileHeaderFor, malformedFile, opcodes, readFileHeader } from './file-header.ts';
+import { newerRecordOf } from './newer-records.ts';
 import { isKnownRecord, RdbParser } from './rdb-parser.ts';
 import { moduleMetadata } from './rdb-record.ts';
 import type { RdbKey, RdbModuleData, RdbUnsupported } from './rdb-record.ts';
@@ -89,11 +90,13 @@ export function recordOfPayload(database: number, key: string, payload: Buffer):
   if (payload.length <= footerBytes) throw incomplete();
   const type = payload.readUInt8(0);
   const header = fileHeaderFor(payload.readUInt16LE(payload.length - footerBytes));
-  if (type !== opcodes.moduleValue && !isKnownRecord(type, readFileHeader(header))) {
+  const version = readFileHeader(header);
+  if (type !== opcodes.moduleValue && !isKnownRecord(type, version)) {
+    const newer = newerRecordOf(type, version);
     const what =
       type === opcodes.keyMetadata
         ? `a value with ${moduleMetadata}`
-        : `a value of the unknown type ${type}`;
+        : `a value of the unknown type ${type}${newer ? ` (${newer.what})` : ''}`;
     return { kind: 'unsupported', what, database, key };
   }
   const start = Buffer.from([type, 0x80, 0, 0, 0, 0]);

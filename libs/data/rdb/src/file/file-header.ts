@@ -4,6 +4,8 @@ import { StorageError } from '@kiwi/kernel';
 export const opcodes = {
   /** A key with data of a module. */
   moduleValue: 7,
+  /** The field names that compact hashes share. Valkey uses the number otherwise. */
+  hashTemplate: 242,
   /** Redis uses this opcode for what modules have attached to the next key. */
   keyMetadata: 243,
   /** Valkey uses this opcode for the slots that a node of a cluster is receiving. */
@@ -34,12 +36,17 @@ const otherFiles: readonly (readonly [start: string, what: string])[] = [
   ['\x1f\x8b', 'it is compressed by gzip. Decompress it first'],
   ['\x28\xb5\x2f\xfd', 'it is compressed by zstd. Decompress it first'],
   ['PK\x03\x04', 'it is a ZIP archive. Unpack it first'],
+  [
+    'VCS',
+    'Valkey has compressed all of it with LZ4 or zstd. Run CONFIG SET rdbcompression yes there, ' +
+      'and save it again',
+  ],
   ['*', 'it is an append-only file'],
   ['file ', 'it is the manifest of an append-only file'],
 ];
 
-/** The versions of Redis 8.8 and Valkey 9.1. */
-const newestVersions = { redis: 14, valkey: 80 } as const;
+/** The versions of Redis 8.10 and Valkey 9.1. */
+const newestVersions = { redis: 15, valkey: 80 } as const;
 
 export interface FileHeader {
   readonly version: number;

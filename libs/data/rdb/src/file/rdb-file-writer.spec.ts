@@ -37,3 +37,17 @@ it('keeps streams whole on request, with the type of Redis 8.8 where they need i
   ]);
   expect(writer.incompleteStreams).toEqual([]);
 });
+
+it('never says that a group has read more than was added, because Redis 8.10 would refuse the file', async () => {
+  const stream = new StreamValue();
+  stream.createGroup('g', { ms: 3, seq: 0 }, 3);
+  stream.setCounts({ ms: 3, seq: 0 }, 1, null);
+  const writer = new RdbFileWriter();
+  writer.key(0, 's', stream, null);
+  const counts: unknown[] = [];
+  for await (const record of readRdb([writer.take(), writer.end()])) {
+    if (record.kind !== 'key') continue;
+    counts.push((decodeValue(record) as StreamValue).group('g')?.entriesRead);
+  }
+  expect(counts).toEqual([1]);
+});

@@ -182,9 +182,9 @@ describe('What Kiwi lacks', () => {
   });
 
   it.each([
-    ['REDIS0015', '1d 0161', 'the key "a" of the unknown type 29', 'A newer server'],
-    ['VALKEY081', '17 0161', 'the key "a" of the unknown type 23', 'A newer server'],
-    ['REDIS0015', 'f2', 'a record of the unknown type 242', 'A newer server'],
+    ['REDIS0018', '28 0161', 'the key "a" of the unknown type 40', 'A newer server'],
+    ['VALKEY081', '28 0161', 'the key "a" of the unknown type 40', 'A newer server'],
+    ['REDIS0018', 'f0', 'a record of the unknown type 240', 'A newer server'],
     ['REDIS0011', '63', 'a record of the unknown type 99', 'A server other than Redis and Valkey'],
   ])('ends a file of %s if its length is unknown: %s', (header, bytes, record, cause) => {
     expect(errorOf(fileWith(bytes, header))).toContain(
@@ -194,8 +194,20 @@ describe('What Kiwi lacks', () => {
   });
 
   it.each([
+    ['REDIS0017', '21 0161', /type 33 .* a Roaring bitmap\. Store/],
+    ['REDIS0017', '23 0161', /type 35 .* members have TTLs\. Remove/],
+    ['REDIS0017', 'f1', /type 241 .* BLESS CLEAR/],
+    ['VALKEY081', '17 0161', /"a" of the unknown type 23 .* a path hash\. Copy/],
+    ['VALKEY081', 'f2', /type 242 .* running server/],
+    ['VCS\x01\x00\x00\x00\x00\x00', '00', /rdbcompression/],
+  ])('is named with a remedy in a file of %j: %s', (header, bytes, message) => {
+    expect(errorOf(fileWith(bytes, header))).toMatch(message);
+  });
+
+  it.each([
     ['1c 01 00 00 03 0178 0e00', 'an array'],
-    ['1d 0102 0f00', 'a value of the unknown type 29'],
+    ['28 0102 1200', 'a value of the unknown type 40'],
+    ['22 0102 1100', 'a value of the unknown type 34 (a set whose members have TTLs)'],
     ['f3 01 01020304 00 00 0176 0e00', 'a value with metadata of a module'],
   ])('concerns one key only in a payload of DUMP: %s', (bytes, what) => {
     const payload = Buffer.from(hex(`${bytes} 0000000000000000`), 'latin1');

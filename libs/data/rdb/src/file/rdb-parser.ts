@@ -1,10 +1,15 @@
-import type { StorageError } from '@kiwi/kernel';
+import type { HashValue } from '@kiwi/datatypes';
+import { StorageError } from '@kiwi/kernel';
 import { MalformedPayload } from '../primitives/rdb-reader.ts';
+import { RdbWriter } from '../primitives/rdb-writer.ts';
+import { CompactHashReader, isCompactHash } from '../values/compact-hashes.ts';
+import { writeHash } from '../values/hash-serializer.ts';
 import { moduleName } from '../values/module-fields.ts';
 import { isKnownModuleValue } from '../values/module-serializer.ts';
 import { arrayType, earlyHashTypes, rdbTypes } from '../values/rdb-types.ts';
 import { headerBytes, malformedFile, opcodes, readFileHeader } from './file-header.ts';
 import type { FileHeader } from './file-header.ts';
+import { newerRecordOf } from './newer-records.ts';
 import { RdbInput } from './rdb-input.ts';
 import { moduleMetadata } from './rdb-record.ts';
 import type { RdbRecord } from './rdb-record.ts';
@@ -113,6 +118,7 @@ export class RdbParser {
     while (input.rest().length < headerBytes) yield null;
     const header = readFileHeader(input.rest());
     input.skip(headerBytes);
+    const compactHashes = new CompactHashReader(input);
     let database = 0;
     let attributes = noAttributes();
     for (;;) {
@@ -143,6 +149,10 @@ export class RdbParser {
             yield* skipKeyMetadata(input);
             attributes.hasMetadata = true;
           }
+          break;
+        case opcodes.hashTemplate:
+          if (header.isValkey) throw yield* this.#unknown(type, header);
+          yield* compactHashes.template();
           break;
         case opcodes.aux:
           yield { kind: 'aux', name: yield* text(input), value: yield* text(input) };
@@ -196,7 +206,11 @@ export class RdbParser {
           }
           const { offset } = input;
           const laterType = header.isValkey ? undefined : earlyHashTypes.get(type);
-          if (this.#splitsValues && laterType === undefined && isSplittable(type)) {
+          if (isCompactHash(type)) {
+            const use = { deadlineMs, idleSeconds, frequency };
+            const ordinary = encoded(yield* compactHashes.hash(type));
+            yield { kind: 'key', database, key, ...use, ...ordinary, offset };
+          } else if (this.#splitsValues && laterType === undefined && isSplittable(type)) {
             const use = { deadlineMs, idleSeconds, frequency };
             yield* readInPieces(input, { kind: 'key', database, key, ...use, type });
           } else {
@@ -222,18 +236,21 @@ export class RdbParser {
   }
 
   /** A record does not state its length, so nothing after one of an unknown type can be read. */
-  *#unknown(type: number, { isNewer }: FileHeader): Waiting<StorageError> {
+  *#unknown(type: number, header: FileHeader): Waiting<StorageError> {
     const offset = this.#input.recordOffset;
     // In a file of a known version, the bytes after the type may be anything.
-    const key = isNewer && type <= valueTypeMax ? yield* text(this.#input) : null;
+    const key = header.isNewer && type <= valueTypeMax ? yield* text(this.#input) : null;
     const record = key === null ? 'a record' : `the key ${JSON.stringify(key)}`;
-    const cause = isNewer
+    const newer = newerRecordOf(type, header);
+    const cause = header.isNewer
       ? 'A newer server has written the file'
       : 'A server other than Redis and Valkey has written the file, or its bytes have changed';
-    return malformedFile(
+    return new StorageError(
+      'KIWI_RDB_MALFORMED',
       `The RDB file has ${record} of the unknown type ${type} at byte ${offset}. Kiwi cannot ` +
-        `find the end of this record, so it cannot read what follows. ${cause}.`,
-      offset,
+        'find the end of this record, so it cannot read what follows. ' +
+        (newer === undefined ? `${cause}.` : `It is ${newer.what}. ${newer.remedy}.`),
+      { details: { offset, unknownType: type } },
     );
   }
 
@@ -248,7 +265,16 @@ export class RdbParser {
 /** Whether the parser finds the end of a value of this type. */
 export function isKnownRecord(type: number, { isValkey }: FileHeader): boolean {
   if (isValkey) return valueTypes.has(type) && type <= rdbTypes.hashWithAbsoluteDeadlines;
-  return valueTypes.has(type) || earlyHashTypes.has(type) || type === arrayType;
+  return (
+    valueTypes.has(type) || earlyHashTypes.has(type) || type === arrayType || isCompactHash(type)
+  );
+}
+
+function encoded(hash: HashValue): { type: number; value: Buffer } {
+  const writer = new RdbWriter();
+  writeHash(writer, hash);
+  const bytes = writer.take();
+  return { type: bytes.readUInt8(0), value: bytes.subarray(1) };
 }
 
 /**

@@ -40,6 +40,12 @@ export function isSealed(payload: Buffer): boolean {
   return payload.readBigUInt64LE(end) === crc64(payload, end);
 }
 
+/** A checksum of 0 means that the server computed none. Returns such a payload with a real one. */
+export function withChecksum(payload: string): string {
+  if (payload.length <= footerBytes || !payload.endsWith('\0'.repeat(8))) return payload;
+  return addFooter(Buffer.from(payload, 'latin1'), versionOf(payload)).toString('latin1');
+}
+
 /** The RDB version of a payload in latin1. NaN if it is too short. */
 export function versionOf(payload: string): number {
   const at = payload.length - footerBytes;

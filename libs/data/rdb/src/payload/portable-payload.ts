@@ -2,6 +2,7 @@ import { estimateJson, jsonBytesMax } from '@kiwi/datatypes';
 import type { StreamValue } from '@kiwi/datatypes';
 import { RdbReader, unlessMalformed } from '../primitives/rdb-reader.ts';
 import { RdbWriter } from '../primitives/rdb-writer.ts';
+import { CompactHashReader, isCompactHash } from '../values/compact-hashes.ts';
 import { isCborJson, readModuleJson, writeModuleJson } from '../values/module-serializer.ts';
 import { baseVersion, moduleType, rdbTypes } from '../values/rdb-types.ts';
 import { countEntriesRead } from '../values/stream-serializer.ts';
@@ -32,11 +33,12 @@ export function jsonBytesInPayload(payload: string, isLogged: boolean): number {
 
 /**
  * The same value in a payload that all releases of Kiwi restore alike, or null if this one is. The
- * node that receives RESTORE translates four kinds of payloads:
+ * node that receives RESTORE translates five kinds of payloads:
  *
  * - A newer RDB version with a type that Kiwi knows. The types themselves never change.
  * - JSON of Redis 8.8, which is in CBOR.
  * - A hash of Valkey 9 with field deadlines.
+ * - A compact hash of Redis 8.10.
  * - A stream of Redis 5 or 6. It lacks the number of entries that each group has read, which
  *   follows from the stream for some positions.
  */
@@ -45,10 +47,11 @@ export function portablePayload(payload: string): string | null {
   const isNewer = versionOf(payload) > versionMax;
   const isCbor = type === moduleType && isCborJson(Buffer.from(payload.slice(1, 16), 'latin1'));
   if (!isNewer && !isCbor && type !== rdbTypes.streamListpacks) return null;
-  if (!isKnownType(type)) return null;
+  if (!isKnownType(type) && !isCompactHash(type)) return null;
   const bytes = Buffer.from(payload, 'latin1');
   if (!isSealed(bytes)) return null;
   const value = bytes.subarray(0, -footerBytes);
+  if (isCompactHash(type)) return asOrdinaryHash(value);
   if (type === rdbTypes.hashWithAbsoluteDeadlines) return rewritten(value);
   const known = isNewer ? sealPayload(value, versionMax) : payload;
   if (isCbor)
@@ -60,6 +63,15 @@ function rewritten(value: Buffer): string | null {
   return unlessMalformed(() => {
     const reader = new RdbReader(value);
     return serialize(readValue(reader, reader.byte()));
+  });
+}
+
+function asOrdinaryHash(value: Buffer): string | null {
+  return unlessMalformed(() => {
+    const reader = new RdbReader(value);
+    // This reader has all its bytes, so the generator ends at its first step.
+    const hash = new CompactHashReader(reader).hash(reader.byte()).next().value;
+    return hash === null ? null : serialize(hash);
   });
 }
 

@@ -113,7 +113,7 @@ export function readHashListpackWithDeadlines(reader: RdbReader): HashValue {
   return notEmpty(hash);
 }
 
-function addField(hash: HashValue, field: string | undefined, value: string | undefined): void {
+export function addField(hash: HashValue, field?: string, value?: string): void {
   if (field === undefined || value === undefined) throw new MalformedPayload('a value is missing');
   if (!hash.set(field, value)) throw new MalformedPayload('a field comes twice');
 }
@@ -125,7 +125,7 @@ function setDeadline(hash: HashValue, field: string, deadlineMs: bigint): void {
   hash.setDeadline(field, Number(deadlineMs));
 }
 
-function notEmpty(hash: HashValue): HashValue {
+export function notEmpty(hash: HashValue): HashValue {
   if (hash.size === 0) throw new MalformedPayload('an empty hash');
   return hash;
 }

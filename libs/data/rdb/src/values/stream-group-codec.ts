@@ -142,15 +142,21 @@ interface WrittenConsumer extends Pick<Consumer, 'name' | 'seenMs' | 'activeMs'>
   readonly ids: readonly StreamId[];
 }
 
-/** @param isLater whether the stream has the type of Redis 8.8, and not that of Redis 7.0 */
+/**
+ * @param isLater whether the stream has the type of Redis 8.8, and not that of Redis 7.0
+ * @param entriesAdded Redis 8.10 refuses a whole file in which a group has read more than this
+ */
 export function writeStreamGroup(
   writer: RdbWriter,
   group: ReadonlyConsumerGroup,
   isLater: boolean,
+  entriesAdded: Uint64,
 ): void {
+  const { entriesRead } = group;
+  const isLowered = writer.key !== null && entriesRead !== null && entriesRead > entriesAdded;
   writer.string(group.name);
   writeId(writer, group.lastId);
-  writer.size(group.entriesRead ?? unknownCount);
+  writer.size(isLowered ? entriesAdded : (entriesRead ?? unknownCount));
   writer.size(group.pendingCount);
   let place = group.pendingFrom(streamIdMin);
   while (place !== null) {

@@ -144,7 +144,7 @@ export function writeStreamTail(
   writeId(writer, stream.maxDeletedId);
   writer.size(stream.entriesAdded);
   writer.size(stream.groups.length);
-  for (const group of stream.groups) writeStreamGroup(writer, group, isLater);
+  for (const group of stream.groups) writeStreamGroup(writer, group, isLater, stream.entriesAdded);
   if (isLater) writeProducers(writer, stream.producers);
 }
 

@@ -1,4 +1,4 @@
-import { counted } from '@kiwi/kernel';
+import { counted, StorageError } from '@kiwi/kernel';
 import { importData, IncompleteImportError } from '@kiwi/migration';
 import type { ImportProgress } from '@kiwi/migration';
 import { isServerUrl, parseServerAddress } from '@kiwi/redis-client';
@@ -49,7 +49,7 @@ export async function runImport(
     stdout.write(error.summary.text());
     // A resumed import that has loaded nothing leaves the earlier advice valid.
     if (flags.resume === undefined || error.position !== null) {
-      stderr.write(`The import is incomplete. ${adviceFor(isFollowing, error.position)}\n`);
+      stderr.write(`The import is incomplete. ${adviceFor(isFollowing, error)}\n`);
     }
     throw error.cause;
   });
@@ -64,8 +64,11 @@ function progressText({ source, keys, seconds, position }: ImportProgress): stri
   return `${source}, ${counted(keys, 'key')}, ${Math.round(keys / seconds)}/s${place}\n`;
 }
 
-function adviceFor(isFollowing: boolean, position: number | null): string {
+function adviceFor(isFollowing: boolean, { position, cause }: IncompleteImportError): string {
   // A new import would not learn which keys were deleted in between.
   if (isFollowing) return 'Delete the imported keys, and repeat it.';
+  if (cause instanceof StorageError && cause.details['unknownType'] !== undefined) {
+    return 'It cannot get further in this file. Import a new one with --replace, or the running server.';
+  }
   return position === null ? 'Repeat it with --replace.' : `Continue it with --resume ${position}.`;
 }

@@ -1,34 +1,29 @@
-import { randomUUID } from 'node:crypto';
-import { Redis } from 'ioredis';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isFenced, Locks } from './locks.mjs';
 
-const { KIWI_URL = 'redis://127.0.0.1:7379' } = process.env;
-const [, , name = 'report', rounds = '20'] = process.argv;
-const client = new Redis(KIWI_URL, { maxRetriesPerRequest: null });
-
-/** Deletes the lock only if it is still this holder's. */
-client.defineCommand('unlock', {
-  numberOfKeys: 1,
-  lua: `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0`,
-});
-
-async function withLock(action) {
-  const holder = randomUUID();
-  while ((await client.set(`lock:${name}`, holder, 'PX', 10_000, 'NX')) === null) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  try {
-    return await action();
-  } finally {
-    await client.unlock(`lock:${name}`, holder);
-  }
-}
+const [, , name = 'report', rounds = '20', pauseMs = '0'] = process.argv;
+const ttlMs = 2_000;
+const key = `count:${name}`;
+const locks = await Locks.connect();
 
 // Separate reads and writes lose updates unless only one process at a time does them.
-for (let i = 0; i < Number(rounds); i++) {
-  await withLock(async () => {
-    const count = Number((await client.get(`count:${name}`)) ?? 0);
-    await client.set(`count:${name}`, count + 1);
-  });
+for (let done = 0, pause = Number(pauseMs); done < Number(rounds); pause = 0) {
+  const lock = await locks.acquire(name, ttlMs);
+  try {
+    const count = Number((await locks.fenced(lock.token, 'GET', key)) ?? 0);
+    if (pause > 0) {
+      // This stands for a long garbage collection, or for a suspended machine.
+      console.log(`pausing with the token ${lock.token}`);
+      await sleep(pause);
+    }
+    await locks.fenced(lock.token, 'SET', key, count + 1);
+    done++;
+  } catch (error) {
+    if (!isFenced(error)) throw error;
+    console.log(`the token ${lock.token} was refused, so this round begins again`);
+  } finally {
+    await lock.release();
+  }
 }
 console.log('done');
-client.disconnect();
+locks.close();

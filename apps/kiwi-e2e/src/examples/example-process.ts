@@ -49,6 +49,10 @@ export class ExampleProcess {
     return this.#exit;
   }
 
+  signal(signal: NodeJS.Signals): void {
+    this.#child.kill(signal);
+  }
+
   /** Ends it if it is running. */
   async end(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     this.#child.kill(signal);

@@ -51,4 +51,35 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
     expect(await ask('GET', 'count:report')).toBe(String(2 * rounds));
     await client.close();
   }, 180_000);
+
+  async function example(script: string, ...args: string[]): Promise<ExampleProcess> {
+    const started = new ExampleProcess(`lock/${script}`, (await cluster.leader()).port, { args });
+    running.push(started);
+    return started;
+  }
+
+  it('refuse the late write of a holder that has paused', async () => {
+    const paused = await example('lock.mjs', 'late', '1', '1000');
+    await paused.printed(/(pausing)/);
+    paused.signal('SIGSTOP');
+    expect(await (await example('lock.mjs', 'late', '3')).exited()).toBe(0);
+    paused.signal('SIGCONT');
+    await paused.printed(/(refused)/);
+    expect(await paused.exited()).toBe(0);
+    const client = await RespClient.connect({ port: (await cluster.leader()).port });
+    expect(plainReply(await client.command('GET', 'count:late'))).toBe('4');
+    await client.close();
+  }, 60_000);
+
+  it('elect the next leader with a greater token, after a crash and after a resignation', async () => {
+    let leader = await example('leader.mjs', 'first');
+    for (const signal of ['SIGKILL', 'SIGINT'] as const) {
+      const token = Number(await leader.printed(/leads with the token (\d+)/));
+      const next = await example('leader.mjs', signal);
+      await next.printed(/(candidate)/);
+      await leader.end(signal);
+      expect(Number(await next.printed(/leads with the token (\d+)/))).toBeGreaterThan(token);
+      leader = next;
+    }
+  }, 60_000);
 });

@@ -9,7 +9,7 @@ export {
   StorageError,
 } from './errors.ts';
 export type { KiwiErrorKind } from './errors.ts';
-export { evictionPolicies } from './eviction-policies.ts';
+export { evictionPolicies, maxmemoryPolicies } from './eviction-policies.ts';
 export { boundedJson, surelyFitsJson } from './large-values/bounded-json.ts';
 export { valuePages, ValueReader } from './large-values/value-pages.ts';
 export { silentLogger } from './logger.ts';

@@ -1,4 +1,4 @@
-import type { evictionPolicies } from '@kiwi/kernel';
+import type { maxmemoryPolicies } from '@kiwi/kernel';
 
 export const mebibyte = 1024 * 1024;
 
@@ -9,7 +9,7 @@ export type MemoryLimit = 'maxmemory' | 'heap' | 'memory';
 export interface MemorySettings {
   /** With 0, only the node's capacity is a limit. */
   readonly maxmemoryBytes: number;
-  readonly maxmemoryPolicy: (typeof evictionPolicies)[number];
+  readonly maxmemoryPolicy: (typeof maxmemoryPolicies)[number];
   readonly maxmemorySamples: number;
   readonly lfuLogFactor: number;
   readonly lfuDecayTimeMinutes: number;

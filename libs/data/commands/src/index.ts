@@ -19,7 +19,14 @@ export { writeCommandDocs } from './table/command-docs-reply.ts';
 export { writeCommandInfo } from './table/command-info-reply.ts';
 export { firstKeyOf, keyArguments, keyedIn, keysOf } from './table/command-keys.ts';
 export { writeCommandCount, writeCommandKeys, writeCommandList } from './table/command-reply.ts';
-export { checkArity, fitsArity, CommandTable, wrongArity } from './table/command-table.ts';
+export {
+  checkArity,
+  fitsArity,
+  fitsCall,
+  hasExtraWord,
+  CommandTable,
+  wrongArity,
+} from './table/command-table.ts';
 export { notEveryMember, revisionOfCall } from './table/later-commands.ts';
 export { parseSyntax } from './table/syntax/parse-syntax.ts';
 export type { Effects } from './table/effects.ts';
@@ -48,6 +55,7 @@ export {
   lackingTypeOf,
   storedIndexes,
 } from './replicated/lacking-data.ts';
+export { adviceOnCommand, lackingCommands } from './replicated/lacking-commands.ts';
 export type { LackingData } from './replicated/lacking-data.ts';
 export {
   definitionsAux,
@@ -91,3 +99,6 @@ export {
 } from './replicated/synonyms.ts';
 export type { Synonyms } from './replicated/synonyms.ts';
 export { dialectParameter } from './replicated/index-definitions.ts';
+export { fieldsetAt, fieldsetHandlers } from './hash/himport.ts';
+export { Fieldsets } from './table/fieldsets.ts';
+export { conditionsHold, execGuard, guardOf, isExecCondition } from './string/exec-guard.ts';

@@ -224,7 +224,7 @@ export class DatabaseReader {
     const { access, counts, accessedMs } = this.table;
     const { nowMs } = this.clock;
     const slotIndex = this.expected.slotOf(key);
-    if (access?.kind === 'recency') access.setIdleMs(key, idleMs, nowMs);
+    if (access !== null && access.kind !== 'frequency') access.setIdleMs(key, idleMs, nowMs);
     else if (counts.inSlot(slotIndex) === 1 && this.table.hasSlots)
       accessedMs[slotIndex] = nowMs - idleMs;
   }
@@ -232,7 +232,7 @@ export class DatabaseReader {
   /** The time from which {@link idleMs} counts, in Unix ms. */
   accessedMs(key: string): number {
     const { access, accessedMs } = this.table;
-    if (access?.kind === 'recency') return access.accessedMs(key);
+    if (access !== null && access.kind !== 'frequency') return access.accessedMs(key);
     return accessedMs[this.expected.slotOf(key)] ?? 0;
   }
 

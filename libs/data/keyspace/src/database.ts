@@ -358,11 +358,13 @@ export class Database extends DatabaseReader {
     if (!isOfType && otherTypes === 'untouched') return value;
     this.table.lent.open(slotIndex, key, this.expected.hashOf(key), value);
     if (isOfType) this.changeCounter.willChange(value);
+    if (isOfType) this.table.access?.modified(key, this.clock.nowMs);
     if (this.observers !== null) this.tell(key, isOfType ? 'opened' : 'signalled');
     return value;
   }
 
   private changed(key: string): void {
+    this.table.access?.modified(key, this.clock.nowMs);
     this.changeCounter.add(1);
     if (this.observers !== null) this.tell(key, 'written');
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { evictionPolicies } from '@kiwi/kernel';
+import { maxmemoryPolicies } from '@kiwi/kernel';
 import { accessKindOf, EvictionCandidates, isVolatile } from './eviction.ts';
 import type { EvictionPolicy } from './eviction.ts';
 import { Keyspace } from './keyspace.ts';
@@ -41,6 +41,18 @@ describe('the choice of keys to evict', () => {
     expect(old.length).toBeGreaterThan(480);
   });
 
+  it('nearly always selects the keys that were modified least recently, however often they are read', () => {
+    const keyspace = filled('allkeys-lrm', 2000);
+    const [db] = keyspace.databases;
+    keyspace.clock.nowMs += 60_000;
+    for (let i = 1000; i < 2000; i++) db?.put(`key:${i}`, 'new');
+    keyspace.clock.nowMs += 60_000;
+    for (let i = 0; i < 1000; i++) db?.lookup(`key:${i}`);
+    for (let i = 0; i < 1000; i++) db?.noteAccess(`key:${i}`, keyspace.clock.nowMs);
+    const old = evicted(keyspace, 'allkeys-lrm', 500).filter((i) => i < 1000);
+    expect(old.length).toBeGreaterThan(480);
+  });
+
   it('nearly always selects the keys that were accessed least often', () => {
     const keyspace = filled('allkeys-lfu', 2000);
     for (let times = 0; times < 10; times++) {
@@ -61,7 +73,7 @@ describe('the choice of keys to evict', () => {
     expect(db?.size).toBe(1000);
   });
 
-  it.each(evictionPolicies.filter((policy) => policy !== 'noeviction'))(
+  it.each(maxmemoryPolicies.filter((policy) => policy !== 'noeviction'))(
     '%s finds every key that may go, whatever database it is in',
     (policy) => {
       const keyspace = new Keyspace();

@@ -1,4 +1,4 @@
-import type { evictionPolicies } from '@kiwi/kernel';
+import type { maxmemoryPolicies } from '@kiwi/kernel';
 import type { AccessKind } from './access/access-table.ts';
 import type { Database } from './database.ts';
 import { slotCount } from './key-slot.ts';
@@ -8,7 +8,7 @@ import type { WantedKeys } from './table/key-sweep.ts';
 import type { Table } from './table/table.ts';
 
 /** Which keys may be evicted at the memory limit: all, or only those with a deadline. */
-export type EvictionPolicy = (typeof evictionPolicies)[number];
+export type EvictionPolicy = (typeof maxmemoryPolicies)[number];
 
 /** Whether only keys with a deadline may be evicted. */
 export function isVolatile(policy: EvictionPolicy): boolean {
@@ -18,6 +18,7 @@ export function isVolatile(policy: EvictionPolicy): boolean {
 /** Which access data the policy needs. */
 export function accessKindOf(policy: EvictionPolicy): AccessKind | null {
   if (policy.endsWith('-lru')) return 'recency';
+  if (policy.endsWith('-lrm')) return 'modification';
   return policy.endsWith('-lfu') ? 'frequency' : null;
 }
 

@@ -1,5 +1,5 @@
 import { Users } from '@kiwi/access-control';
-import { CommandTable, feedPage, replicatedCommands } from '@kiwi/commands';
+import { CommandTable, execGuard, feedPage, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
@@ -250,6 +250,7 @@ export class KiwiStateMachine implements StateMachine {
       this.fence,
       defineIndexes(this),
       feedPage,
+      execGuard,
       ...replicatedCommands,
     ]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);

@@ -35,7 +35,10 @@ async function afterMove() {
 describe('--before', () => {
   it.each([
     ['a command', [['SET c 2', 'DEL b', 'SET c 3']]],
-    ['a transaction', [['SET c 2', execFrame.of({ watcher: null, count: 2 }), 'DEL b', 'SET b 3']]],
+    [
+      'a transaction',
+      [['SET c 2', execFrame.of({ watcher: null, count: 2, guard: [] }), 'DEL b', 'SET b 3']],
+    ],
     ['a forwarded write and its retry', [[forwarded(false, 'DEL b')], [forwarded(true, 'DEL b')]]],
   ])('passes over %s that was turned back', async (_, entries) => {
     const { one, two, before } = await afterMove();

@@ -2,6 +2,7 @@ import { afterEach, expect, it } from '@jest/globals';
 import { newestRedis, OracleServer } from '@kiwi/redis-oracle';
 import type { RedisProgram } from '@kiwi/redis-oracle';
 import { until } from '@kiwi/redis-server/testing';
+import { encodeCommand } from '@kiwi/resp-protocol';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
 import { needs } from '@kiwi/test-needs';
 import { startFollower } from './testing/follower.ts';
@@ -30,12 +31,12 @@ async function startSource(program: RedisProgram) {
 }
 
 /** Resolves when INFO of a new Kiwi that follows this port matches. */
-async function follow(port: number, state: RegExp) {
+async function follow(port: number, state: RegExp, section = 'replication') {
   const server = await startFollower();
   cleanups.push(() => server.stop());
   const kiwi = await connect(server);
   await kiwi(`REPLICAOF 127.0.0.1 ${port}`);
-  await until(async () => state.test(String(await kiwi('INFO replication'))));
+  await until(async () => state.test(String(await kiwi(`INFO ${section}`))));
   return kiwi;
 }
 
@@ -97,9 +98,41 @@ itWithRedis(
 );
 
 it('a type of a newer server halts the link', async () => {
-  const kiwi = await followFile('REDIS0015', '1d 0161', /kiwi_master_data_missing:1/);
+  const kiwi = await followFile('REDIS0018', '28 0161', /kiwi_master_data_missing:1/);
   expect(await kiwi('INFO')).toMatch(
-    /fault:its data cannot be read: .* "a" of the unknown type 29/,
+    /fault:its data cannot be read: .* "a" of the unknown type 40/,
+  );
+});
+
+it('the compact hashes and new writes of Redis 8.10 are no fault', async () => {
+  const bytesOf = (hex: string) => Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('latin1');
+  // A template with the field n, and the key h with its value 1.
+  const file = `REDIS0015${bytesOf('f2 00 01 016e  20 0168 00 0131  ff 0000000000000000')}`;
+  const withoutChecksum = bytesOf('1f 01 01 016e 0135 0f00 0000000000000000');
+  const stream = [
+    ['RESTORE', 'i', '0', withoutChecksum, 'REPLACE'],
+    ...['HINCRBY h n 1', 'HINCRBY i n 1', 'RPUSH l 1 2 3', 'LMOVEM l m LEFT LEFT COUNT 2 OBO'],
+    ...['ZADD z 1 a', 'ZMOVE z y MIN', 'MOVE l 1 REPLACE'],
+  ].map((call) => encodeCommand(typeof call === 'string' ? call.split(' ') : call));
+  const replicated = Buffer.concat(stream).toString('latin1');
+  const redis = await PartialRedis.start(Buffer.from(file, 'latin1'), file.length, replicated);
+  cleanups.push(() => redis.stop());
+  const kiwi = await follow(redis.port, /db1:keys=1/, 'keyspace');
+  await kiwi('REPLICAOF none force');
+  const reads = ['HGET h n', 'HGET i n', 'LRANGE m 0 -1', 'ZSCORE y a', 'SELECT 1', 'LPOP l'];
+  expect(await Promise.all(reads.map(kiwi))).toEqual(['2', '6', ['2', '1'], '1', 'OK', '3']);
+  const call = ['RESTORE', 'j', '0', withoutChecksum].join(' ');
+  expect(await kiwi(call)).toEqual({ line: expect.stringContaining('checksum') });
+});
+
+it('a newer command that Kiwi lacks halts the link, with advice', async () => {
+  const file = Buffer.from(`REDIS0017\xff${'\0'.repeat(8)}`, 'latin1');
+  const call = encodeCommand('SADDEX s EX 9 MEMBERS 1 a'.split(' ')).toString();
+  const redis = await PartialRedis.start(file, file.length, call);
+  cleanups.push(() => redis.stop());
+  const kiwi = await follow(redis.port, /fault:/);
+  expect(await kiwi('INFO')).toMatch(
+    /fault:it sent the command "SADDEX", .*use a hash with HEXPIRE/,
   );
 });
 

@@ -1,5 +1,6 @@
 import {
-  checkArity,
+  adviceOnCommand,
+  fitsCall,
   clientCallOf,
   CommandTable,
   describeLacking,
@@ -96,9 +97,11 @@ export class SourceCommands {
     const command =
       (this.#replicated.resolve(args) as DataCommand | undefined) ??
       this.#machine.commands.clientCommandOf(args);
-    if (command !== undefined && checkArity(command, args.length)) return command;
+    if (command !== undefined && fitsCall(command, args)) return command;
     const name = JSON.stringify(args[0] ?? '');
-    throw new PermanentError(`it sent the command ${name}, which Kiwi does not have`);
+    throw new PermanentError(
+      `it sent the command ${name}, which Kiwi does not have${adviceOnCommand(args[0] ?? '')}`,
+    );
   }
 }
 

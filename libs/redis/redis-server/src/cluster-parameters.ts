@@ -1,3 +1,4 @@
+import { notEveryMember } from '@kiwi/commands';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { Logger } from '@kiwi/kernel';
 import { parametersFrame } from '@kiwi/state-machine';
@@ -27,6 +28,9 @@ export function parameterLogOf(coordinator: Coordinator): ParameterLog {
     },
     change: (changes) =>
       new Promise((resolve) => {
+        // A member of the previous release would ignore this value, and evict by another policy.
+        const isNew = changes.some(({ value }) => /^(?:allkeys|volatile)-lrm$/.test(value ?? ''));
+        if (isNew && !features.has('seventhRevision')) return resolve(notEveryMember);
         const frame = parametersFrame.of({ changes });
         coordinator.changeFor(new OwnRequest(resolve), frame, () => undefined);
       }),

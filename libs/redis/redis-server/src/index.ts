@@ -76,6 +76,7 @@ export { replyAfterWork } from './session/later-work.ts';
 export { LocalDestination } from './session/local-destination.ts';
 export { changesSomething, loggedCallOf, ownFrame } from './session/logged-call.ts';
 export type { UnencodedCall } from './session/logged-call.ts';
+export { queuedGuardOf } from './session/exec-conditions.ts';
 export { onceTransaction } from './session/once-calls.ts';
 export type { ServerContext } from './session/server-context.ts';
 export { executeSessionCommand } from './session/session-command.ts';

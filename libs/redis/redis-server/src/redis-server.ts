@@ -12,6 +12,7 @@ import { serveQuestions } from './commands/connection/answer-question.ts';
 import { adoptEdits } from './commands/server/cluster-config.ts';
 import { serveRewrite } from './commands/server/config-rewrite.ts';
 import { serveParameters } from './commands/server/config.ts';
+import { withSessionFieldsets } from './commands/connection/fieldset-commands.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import type { Connection } from './connection/connection.ts';
 import { InProcessConnection } from './connection/in-process-connection.ts';
@@ -185,7 +186,7 @@ export class RedisServer {
     const persistence = options.persistence ?? withoutCheckpoints(startedMs);
     coordinator.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
     const commands = new CommandRegistry(
-      [...dataCommands, ...(stateMachine.scripts?.commands ?? [])],
+      [...dataCommands.map(withSessionFieldsets), ...(stateMachine.scripts?.commands ?? [])],
       [...sessionCommands, ...(options.extension?.commands ?? [])],
     );
     const watches = (this.#watches = options.watches ?? null);

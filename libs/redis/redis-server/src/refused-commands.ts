@@ -1,4 +1,4 @@
-import { lackingTypeOf } from '@kiwi/commands';
+import { lackingCommands, lackingTypeOf } from '@kiwi/commands';
 import { lookUp } from '@kiwi/datatypes';
 
 const modules = 'Kiwi loads no modules';
@@ -22,6 +22,7 @@ const storage = 'Raft stores the members in its log';
  * `container|sub`.
  */
 export const refusedCommands: Readonly<Record<string, string>> = {
+  ...lackingCommands,
   'module|load': modules,
   'module|loadex': modules,
   'module|unload': modules,
@@ -95,7 +96,7 @@ export function refusalOf(args: readonly string[]): string | null {
 const others = `
   hotkeys|get hotkeys|help hotkeys|reset hotkeys|start hotkeys|stop
   json.debug|help json.debug|memory
-  @array @cms @cuckoo @tdigest @timeseries @topk @vectorset
+  @array @cms @cuckoo @pathhash @tdigest @timeseries @topk @vectorset
 `;
 
 /** The commands by which the modules for search and time series talk within a cluster. */

@@ -11,6 +11,8 @@ export const references: readonly RedisProgram[] = [followedRedis, newestRedis, 
 /** The server that a command is compared with. Null if none has it. */
 export function referenceOfCommand(command: CommandInfo): RedisProgram | null {
   if (command.group in groupsWithoutServer || isKiwisOwn(command.name)) return null;
+  // No package has Redis 8.10 or 8.12. The specs of their commands follow the documentation.
+  if (/^8\.1\d\./.test(command.since)) return null;
   return references.find(({ release }) => isKnownTo(release, command)) ?? newestValkey;
 }
 

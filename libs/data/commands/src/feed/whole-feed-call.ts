@@ -3,6 +3,7 @@ import type { StreamId } from '@kiwi/datatypes';
 import { idBeforeRange, isWholeId } from '../stream/feed-positions.ts';
 import { idArgument, intervalEnd } from '../stream/id-arguments.ts';
 import { readArguments } from '../stream/read-arguments.ts';
+import { ReadLimit } from '../stream/read-limit.ts';
 import { countOption, newOnlyInGroups } from '../stream/xrange-and-xread.ts';
 import { CommandError } from '../table/command-error.ts';
 import { feedsMax } from './feed-command.ts';
@@ -32,7 +33,8 @@ export function feedRangeOf(args: readonly string[], isReverse: boolean): FeedRa
 
 /** Reads a call of XREAD. It throws the errors of that command. */
 export function feedReadOf(args: readonly string[]) {
-  const { keys, ids, count, blockMs } = readArguments(args, 'xread');
+  const request = readArguments(args, 'xread');
+  const { keys, ids, count, blockMs } = request;
   if (keys.length > feedsMax) throw tooManyKeys;
   const ranges = ids.map((text, i): FeedRange => {
     if (text === '>') throw newOnlyInGroups;
@@ -40,5 +42,5 @@ export function feedReadOf(args: readonly string[]) {
     const [key, needsMark] = [keys[i] as string, isWholeId(text)];
     return { key, after, needsMark, upTo: streamIdMax, count, isReverse: false };
   });
-  return { ranges, blockMs };
+  return { ranges, blockMs, limit: new ReadLimit(request) };
 }

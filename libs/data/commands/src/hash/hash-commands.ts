@@ -17,6 +17,7 @@ import {
   hvals,
 } from './hash-reads.ts';
 import { hdel, hincrby, hincrbyfloat, hmset, hset, hsetnx } from './hash-writes.ts';
+import { himport } from './himport.ts';
 
 /** The commands of Redis's group "hash". */
 export const hashCommands: readonly DataCommand[] = [
@@ -29,6 +30,7 @@ export const hashCommands: readonly DataCommand[] = [
   hgetall,
   hgetdel,
   withOptionsAnywhere(hgetex, 2, 1),
+  himport,
   hincrby,
   hincrbyfloat,
   hkeys,

@@ -50,6 +50,7 @@ describe('every hash command on a key of another type', () => {
     ['HMGET', 's', 'a'],
     ['HDEL', 's', 'a'],
     ['HLEN', 's'],
+    ['HIMPORT', 'SET', 's', 'fieldset', '1'],
     ['HEXISTS', 's', 'a'],
     ['HSTRLEN', 's', 'a'],
     ['HINCRBY', 's', 'a', '1'],

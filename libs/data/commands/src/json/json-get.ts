@@ -11,8 +11,10 @@ import {
   TextBuilder,
 } from '@kiwi/datatypes';
 import type { JsonLayout, JsonNode } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
+import type { CommandContext } from '../table/command.ts';
 import { jsonCommand, missingPath, rootAt } from './json-command.ts';
 import { bytes, bytesOfAll, checkReplyValues } from './json-memory.ts';
 import type { JsonWork } from './json-work.ts';
@@ -29,7 +31,7 @@ export const jsonGet = jsonCommand({
   access: 'reads',
   summary: 'Returns the values at one or more paths as JSON.',
   run(call, reply) {
-    const { args, work } = call;
+    const { args, work, context } = call;
     const { texts, layout } = optionsOf(args);
     const paths = texts.map((text) => {
       const path = parsePath(text, work);
@@ -39,8 +41,9 @@ export const jsonGet = jsonCommand({
     const root = rootAt(call, args[1] as string);
     if (root === undefined) return reply.null();
     const isLegacy = paths.every((path) => path.isLegacy);
-    const results = paths.map((path) => {
+    const results = paths.map((path, i) => {
       const result = resultOf(root, path, isLegacy, work);
+      checkNamesOperator(context, texts[i] as string, result);
       if (result === undefined) throw missingPath;
       return result;
     });
@@ -58,7 +61,7 @@ export const jsonMget = jsonCommand({
   keys: [{ type: 'range', first: 1, last: -2, step: 1, flags: ['RO', 'access'] }],
   summary: 'Returns the values at one path of several documents as JSON.',
   division: { width: 1, trailing: 1, reply: 'values' },
-  run({ db, args, work }, reply) {
+  run({ db, args, work, context }, reply) {
     const path = parsePath(args.at(-1) as string, work);
     const { memory } = work;
     let valueBytes = 0;
@@ -71,6 +74,7 @@ export const jsonMget = jsonCommand({
       memory.use(root);
       const result = resultOf(root, path, path.isLegacy, work);
       memory.heldBytes = 0;
+      checkNamesOperator(context, args.at(-1) as string, result);
       if (result === undefined || (valueBytes += jsonBytesOf(result)) > jsonBytesMax) return null;
       const start = texts.length;
       memory.writing(() => appendJson(texts, result));
@@ -85,6 +89,16 @@ export const jsonMget = jsonCommand({
     }
   },
 });
+
+const namesOperator = new CommandError(
+  "ERR Kiwi lacks the operator ~ of JSONPath. Use JSON.OBJKEYS, or ['name~'] for such a member",
+);
+
+/** In Redis 8.10, a path that ends with `~` lists member names. An empty result would mislead. */
+function checkNamesOperator({ keyspace }: CommandContext, path: string, result?: JsonNode): void {
+  const isEmpty = path.startsWith('$') && result instanceof JsonArray && result.length === 0;
+  if (isEmpty && path.endsWith('~') && keyspace.revision >= revision.seventh) throw namesOperator;
+}
 
 /** An array of all matches, or the first match for the older syntax. */
 function resultOf(root: JsonNode, { steps }: JsonPath, isLegacy: boolean, work: JsonWork) {

@@ -1,6 +1,7 @@
 import type { DataCommand } from '../table/command.ts';
 import { lindex, linsert, llen, lpos, lrange, lrem, lset, ltrim } from './list-elements.ts';
 import { blmove, brpoplpush, lmove, rpoplpush } from './lmove.ts';
+import { blmovem, lmovem } from './lmovem.ts';
 import {
   blmpop,
   blpop,
@@ -17,6 +18,7 @@ import {
 /** The commands of Redis's group "list". */
 export const listCommands: readonly DataCommand[] = [
   blmove,
+  blmovem,
   blmpop,
   blpop,
   brpop,
@@ -25,6 +27,7 @@ export const listCommands: readonly DataCommand[] = [
   linsert,
   llen,
   lmove,
+  lmovem,
   lmpop,
   lpop,
   lpos,

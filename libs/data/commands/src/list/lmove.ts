@@ -8,9 +8,12 @@ import { timeoutArgument } from '../table/arguments.ts';
 import { deleteEmptyList, isList, listAt, listEnd, listForWrite, pop, pushAt } from './list-at.ts';
 import type { ListEnd } from './list-at.ts';
 
-const keys: readonly KeySpec[] = [keyAt(1, 'RW', 'access', 'delete'), keyAt(2, 'RW', 'insert')];
+export const keys: readonly KeySpec[] = [
+  keyAt(1, 'RW', 'access', 'delete'),
+  keyAt(2, 'RW', 'insert'),
+];
 
-interface Move {
+export interface Move {
   readonly source: string;
   readonly target: string;
   readonly from: ListEnd;

@@ -67,7 +67,7 @@ function listPop(
 }
 
 /** Throws if the elements that a pop would take from its first list would not fit. */
-function checkPop(context: CommandContext, { keys, count }: PopRequest, end: ListEnd): void {
+export function checkPop(context: CommandContext, { keys, count }: PopRequest, end: ListEnd): void {
   if (count < 2) return;
   for (const key of keys) {
     const list = context.db.peek(key);
@@ -172,6 +172,7 @@ export const blmpop = listCommand({
   name: 'blmpop',
   syntax: 'timeout:double numkeys:integer key... where(LEFT | RIGHT) [COUNT count:integer]',
   arity: -5,
+  timeoutAt: 1,
   flags: ['write', 'blocking', 'movablekeys'],
   keys: [{ type: 'keynum', count: 2, first: 3, step: 1, flags: ['RW', 'access', 'delete'] }],
   since: '7.0.0',

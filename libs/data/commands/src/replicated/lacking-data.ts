@@ -37,6 +37,12 @@ const lackingTypes: readonly LackingType[] = [
     commands:
       /^ar(?:count|del|delrange|get|getrange|grep|info|insert|lastitems|len|mget|mset|next|op|ring|scan|seek|set)$/,
   },
+  {
+    what: 'a path hash',
+    plural: 'path hashes',
+    modules: [],
+    commands: /^ph(?:card|del|exists|get|len|longest|m[gs]et|prefix|scan|set)[a-z]*$/,
+  },
   ofModule(
     'a vector set',
     'vector sets',
@@ -128,7 +134,7 @@ export function lackingDataOfCall(args: readonly string[]): LackingData | null {
     return { what: valueOfModule('bloomfltr'), keys: args.slice(1, 2) };
   }
   // Most calls need no search.
-  const type = /^(?:ar|v)|\./.test(name) ? lackingTypeOf(name) : undefined;
+  const type = /^(?:ar|ph|v)|\./.test(name) ? lackingTypeOf(name) : undefined;
   if (type === undefined) return null;
   if (type === searchIndexes) {
     const what = `the effect of ${name.toUpperCase().slice(0, shownKeyBytesMax)}`;

@@ -11,10 +11,9 @@ import { resultTooLarge, SizeBudget } from '../limits/size-budget.ts';
 import { batchBytes, heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
 import { perElement, perElementOfSmallest } from '../limits/work.ts';
-import { integerArgument } from '../table/arguments.ts';
-import { CommandError, syntaxError, wrongType } from '../table/command-error.ts';
+import { wrongType } from '../table/command-error.ts';
 import type { CommandContext, DataCommand, KeyFlag } from '../table/command.ts';
-import { allKeys, keyAt, keysFrom, setCommand } from '../table/definition.ts';
+import { allKeys, keyAt, keysFrom } from '../table/definition.ts';
 import { ElementReply } from '../table/element-reply.ts';
 import { isSet } from './set-at.ts';
 
@@ -29,7 +28,7 @@ const setKind: SourceKind<ReadonlySetValue | undefined> = {
   sizeOf: (set) => set?.size ?? 0,
 };
 
-function operandsAt(context: CommandContext, keys: readonly string[]): Operand[] {
+export function operandsAt(context: CommandContext, keys: readonly string[]): Operand[] {
   return sourcesAt(context, keys, setKind);
 }
 
@@ -98,6 +97,34 @@ export function union(
     });
   }
   return result;
+}
+
+/** The size of the union, up to a positive limit. */
+export function unionSize(
+  sets: readonly Operand[],
+  context: CommandContext,
+  limit: number,
+): number {
+  const budget = resultBudget(sets, context);
+  const seen = SetValue.temporary();
+  for (const operand of sets) {
+    for (const member of operand.value()?.members() ?? []) {
+      if (seen.add(copied(member))) budget.spend(member);
+      if (seen.size >= limit) return limit;
+    }
+  }
+  return seen.size;
+}
+
+/** The size of the difference, up to a positive limit. It needs no memory for the members. */
+export function differenceSize(sets: readonly Operand[], limit: number): number {
+  const [first, ...others] = sets as [Operand, ...Operand[]];
+  const largestFirst = heldValues(others.sort((a, b) => b.size - a.size));
+  let count = 0;
+  for (const member of sifted(first, others, false)) {
+    if (!largestFirst.some((set) => set?.has(member) === true) && ++count >= limit) break;
+  }
+  return count;
 }
 
 /**
@@ -258,44 +285,4 @@ export const sunionstore = storing(union, 'OW', {
   summary: 'Stores the union of several sets.',
   complexity: perMember,
   work: perElement(50),
-});
-
-const noKeys = new CommandError('ERR numkeys should be greater than 0');
-const tooManyKeys = new CommandError("ERR Number of keys can't be greater than number of args");
-const negativeLimit = new CommandError("ERR LIMIT can't be negative");
-
-/**
- * Reads the options from argument `first` on. The last of repeated limits wins; 0 means no limit.
- */
-function limitOf(args: readonly string[], first: number): number {
-  let limit = Infinity;
-  for (let i = first; i < args.length; i += 2) {
-    const value = args[i + 1];
-    if ((args[i] as string).toLowerCase() !== 'limit' || value === undefined) throw syntaxError;
-    const count = integerArgument(value, negativeLimit);
-    if (count < 0) throw negativeLimit;
-    limit = count === 0 ? Infinity : Number(count);
-  }
-  return limit;
-}
-
-export const sintercard = setCommand({
-  name: 'sintercard',
-  syntax: 'numkeys:integer key... [LIMIT limit:integer]',
-  arity: -3,
-  flags: ['readonly', 'movablekeys'],
-  keys: [{ type: 'keynum', count: 1, first: 2, step: 1, flags: ['RO', 'access'] }],
-  since: '7.0.0',
-  summary: 'Returns the size of the intersection of several sets, up to a limit.',
-  complexity:
-    'O(N*M) where N is the number of members of the smallest set and M the number of sets.',
-  work: perElementOfSmallest(60),
-  handler: (context, args, reply) => {
-    const keyCount = Number(integerArgument(args[1] as string, noKeys));
-    if (keyCount < 1) throw noKeys;
-    if (keyCount > args.length - 2) throw tooManyKeys;
-    const limit = limitOf(args, 2 + keyCount);
-    const sets = operandsAt(context, args.slice(2, 2 + keyCount));
-    reply.integer(intersectionSize(sets, limit));
-  },
 });

@@ -1,14 +1,7 @@
 import type { DataCommand } from '../table/command.ts';
 import { sadd, smove, spop, srandmember, srem } from './set-writes.ts';
-import {
-  sdiff,
-  sdiffstore,
-  sinter,
-  sintercard,
-  sinterstore,
-  sunion,
-  sunionstore,
-} from './set-algebra.ts';
+import { sdiff, sdiffstore, sinter, sinterstore, sunion, sunionstore } from './set-algebra.ts';
+import { sdiffcard, sintercard, sunioncard } from './set-cardinalities.ts';
 import { scard, sismember, smembers, smismember, sscan } from './set-reads.ts';
 
 /** The commands of Redis's group "set". */
@@ -16,6 +9,7 @@ export const setCommands: readonly DataCommand[] = [
   sadd,
   scard,
   sdiff,
+  sdiffcard,
   sdiffstore,
   sinter,
   sintercard,
@@ -29,5 +23,6 @@ export const setCommands: readonly DataCommand[] = [
   srem,
   sscan,
   sunion,
+  sunioncard,
   sunionstore,
 ];

@@ -7,8 +7,10 @@ import {
   scanOptions,
 } from '../generic/iteration/scan-arguments.ts';
 import { perPage } from '../limits/work.ts';
+import type { DataCommand } from '../table/command.ts';
 import { oneKey, setCommand } from '../table/definition.ts';
 import { ElementReply } from '../table/element-reply.ts';
+import { usesExtraWord } from '../table/later-commands.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { setAt } from './set-at.ts';
 
@@ -50,16 +52,19 @@ const common = {
   work: 'constant',
 } as const;
 
-export const sismember = setCommand({
+export const sismember: DataCommand = setCommand({
   ...common,
   name: 'sismember',
-  syntax: 'key member',
+  syntax: 'key member [XX@9.2.0]',
   arity: 3,
+  extraWord: 'XX',
   keys: oneKey('RO'),
   summary: 'Returns whether a set has a member.',
   complexity: 'O(1)',
-  handler: ({ db }, args, reply) => {
-    reply.integer(setAt(db, args[1] as string)?.has(args[2] as string) === true ? 1 : 0);
+  handler: ({ db, keyspace }, args, reply) => {
+    const ofMissingKey = usesExtraWord(keyspace, sismember, args) ? -1 : 0;
+    const set = setAt(db, args[1] as string);
+    reply.integer(set === undefined ? ofMissingKey : Number(set.has(args[2] as string)));
   },
 });
 

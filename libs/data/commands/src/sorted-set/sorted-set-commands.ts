@@ -27,6 +27,7 @@ import {
   zscan,
   zscore,
 } from './sorted-set-reads.ts';
+import { bzmove, zmove, zmovemember } from './zmove.ts';
 import { bzmpop, bzpopmax, bzpopmin, zmpop, zpopmax, zpopmin } from './zpopmin.ts';
 import {
   zrange,
@@ -40,6 +41,7 @@ import {
 
 /** The commands of Redis's group "sorted-set". */
 export const sortedSetCommands: readonly DataCommand[] = [
+  bzmove,
   bzmpop,
   bzpopmax,
   bzpopmin,
@@ -53,6 +55,8 @@ export const sortedSetCommands: readonly DataCommand[] = [
   zintercard,
   zinterstore,
   zlexcount,
+  zmove,
+  zmovemember,
   zmpop,
   zmscore,
   zpopmax,

@@ -1,4 +1,5 @@
 import { SortedSetValue, storedScore } from '@kiwi/datatypes';
+import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { doubleArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
@@ -162,22 +163,24 @@ export const zrem = sortedSetCommand({
   summary: 'Removes members from a sorted set. Deletes the key if none is left.',
   complexity: 'O(M*log N) where N is the number of elements and M that of those to remove.',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    const key = args[1] as string;
-    const members = args.slice(2);
-    const found = sortedSetAt(db, key);
-    const isChange = members.some((member) => found?.scoreOf(member) !== undefined);
-    const set = isChange ? sortedSetForWrite(db, key) : undefined;
-    let removed = 0;
-    if (set !== undefined) for (const member of members) if (set.delete(member)) removed++;
-    if (removed > 0) db.notify('z', 'zrem', key);
-    if (set?.size === 0) {
-      db.delete(key);
-      db.notify('g', 'del', key);
-    }
-    reply.integer(removed);
-  },
+  handler: ({ db }, args, reply) =>
+    reply.integer(removeElements(db, args[1] as string, args.slice(2))),
 });
+
+/** Returns how many of the members were in the set. Deletes the key if none is left. */
+export function removeElements(db: Database, key: string, members: readonly string[]): number {
+  const found = sortedSetAt(db, key);
+  const isChange = members.some((member) => found?.scoreOf(member) !== undefined);
+  const set = isChange ? sortedSetForWrite(db, key) : undefined;
+  let removed = 0;
+  if (set !== undefined) for (const member of members) if (set.delete(member)) removed++;
+  if (removed > 0) db.notify('z', 'zrem', key);
+  if (set?.size === 0) {
+    db.delete(key);
+    db.notify('g', 'del', key);
+  }
+  return removed;
+}
 
 function removing(name: string, kind: RangeKind, since: string, what: string): DataCommand {
   const types = { rank: ':integer', score: ':double', lex: '' };

@@ -161,6 +161,7 @@ export const bzmpop = sortedSetCommand({
   name: 'bzmpop',
   syntax: `timeout:double ${arguments_}`,
   arity: -5,
+  timeoutAt: 1,
   flags: ['write', 'blocking', 'movablekeys'],
   keys: [{ type: 'keynum', count: 2, first: 3, step: 1, flags: ['RW', 'access', 'delete'] }],
   since: '7.0.0',

@@ -1,5 +1,6 @@
 import type { ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { gatheringBudget } from '../limits/gathering.ts';
 import { perElement } from '../limits/work.ts';
@@ -24,6 +25,8 @@ export interface RangeRequest {
   readonly range: Range;
   readonly isReverse: boolean;
   readonly withScores: boolean;
+  /** XX: a missing key gives null instead of an empty array. */
+  readonly needsKey: boolean;
   /** Elements of the range to skip and to return. Negative: skip none, return all. */
   readonly offset: number;
   readonly limit: number;
@@ -46,6 +49,7 @@ function rangeRequest(
 ): RangeRequest {
   let { kind, isReverse } = form;
   let withScores = false;
+  let needsKey = false;
   let offset = 0;
   let limit = -1;
   for (let i = first + 2; i < args.length; i++) {
@@ -57,6 +61,8 @@ function rangeRequest(
     } else if (option === 'rev' && isReverse === undefined) isReverse = true;
     else if (option === 'bylex' && kind === undefined) kind = 'lex';
     else if (option === 'byscore' && kind === undefined) kind = 'score';
+    else if (option === 'xx' && form.isStored !== true && rules >= revision.seventh)
+      needsKey = true;
     else throw syntaxError;
   }
   kind ??= 'rank';
@@ -69,7 +75,7 @@ function rangeRequest(
   const range = swapped
     ? rangeArgument(kind, high, low, rules)
     : rangeArgument(kind, low, high, rules);
-  return { range, isReverse, withScores, offset, limit };
+  return { range, isReverse, withScores, needsKey, offset, limit };
 }
 
 /** The positions of the requested elements in a set. */
@@ -93,8 +99,9 @@ function rangeHandler(form: RangeForm): CommandHandler {
   return ({ db, keyspace }, args, reply) => {
     const request = rangeRequest(keyspace.revision, args, 2, form);
     const set = sortedSetAt(db, args[1] as string);
-    if (set === undefined) reply.array(0);
-    else writeRange(reply, set, request);
+    if (set !== undefined) writeRange(reply, set, request);
+    else if (request.needsKey) reply.nullArray();
+    else reply.array(0);
   };
 }
 
@@ -104,6 +111,8 @@ const common = {
   keys: oneKey('RO', 'access'),
   complexity: 'O(log N + M) where N is the number of elements and M that of those returned.',
   work: 'constant',
+  revisionOf: (args: readonly string[]) =>
+    args.slice(4).some((word) => /^xx$/i.test(word)) ? revision.seventh : revision.first,
 } as const;
 
 export const zrange = sortedSetCommand({
@@ -111,7 +120,7 @@ export const zrange = sortedSetCommand({
   name: 'zrange',
   syntax:
     'key start stop [sortby(BYSCORE | BYLEX)@6.2.0] [REV@6.2.0] [LIMIT limit{offset:integer ' +
-    'count:integer}@6.2.0] [WITHSCORES]',
+    'count:integer}@6.2.0] [WITHSCORES] [XX@9.2.0]',
   history: [['6.2.0', 'Accepts REV, BYSCORE, BYLEX and LIMIT.']],
   since: '1.2.0',
   summary: 'Returns the elements of a sorted set within a range of positions, scores or members.',
@@ -159,7 +168,7 @@ export const zrevrange = sortedSetCommand({
   ...common,
   ...replaced('REV'),
   name: 'zrevrange',
-  syntax: 'key start:integer stop:integer [WITHSCORES]',
+  syntax: 'key start:integer stop:integer [WITHSCORES] [XX@9.2.0]',
   since: '1.2.0',
   summary: 'Returns the elements at positions of a sorted set, the highest score first.',
   handler: rangeHandler({ kind: 'rank', isReverse: true }),
@@ -169,7 +178,7 @@ export const zrangebyscore = sortedSetCommand({
   ...common,
   ...replaced('BYSCORE'),
   name: 'zrangebyscore',
-  syntax: `key min:double max:double [WITHSCORES@2.0.0] ${limit}`,
+  syntax: `key min:double max:double [WITHSCORES@2.0.0] ${limit} [XX@9.2.0]`,
   history: [['2.0.0', 'Accepts WITHSCORES.']],
   since: '1.0.5',
   summary: 'Returns the elements of a sorted set within a range of scores.',
@@ -180,7 +189,7 @@ export const zrevrangebyscore = sortedSetCommand({
   ...common,
   ...replaced('REV and BYSCORE'),
   name: 'zrevrangebyscore',
-  syntax: `key max:double min:double [WITHSCORES] ${limit}`,
+  syntax: `key max:double min:double [WITHSCORES] ${limit} [XX@9.2.0]`,
   history: [['2.1.6', 'Accepts ends that do not belong to the range.']],
   since: '2.2.0',
   summary: 'Returns the elements of a sorted set within a range of scores, the highest first.',
@@ -191,7 +200,7 @@ export const zrangebylex = sortedSetCommand({
   ...common,
   ...replaced('BYLEX'),
   name: 'zrangebylex',
-  syntax: `key min max ${limit}`,
+  syntax: `key min max ${limit} [XX@9.2.0]`,
   since: '2.8.9',
   summary: 'Returns the elements of a sorted set of equal scores within a range of members.',
   handler: rangeHandler({ kind: 'lex', isReverse: false }),
@@ -201,7 +210,7 @@ export const zrevrangebylex = sortedSetCommand({
   ...common,
   ...replaced('REV and BYLEX'),
   name: 'zrevrangebylex',
-  syntax: `key max min ${limit}`,
+  syntax: `key max min ${limit} [XX@9.2.0]`,
   since: '2.8.9',
   summary:
     'Returns the elements of a sorted set of equal scores within a range of members, the last first.',

@@ -95,7 +95,7 @@ export function rangeOnFeed(startAt: number) {
 
 /** Resolves the ids of XREAD, so that a waiting call notices what is trimmed meanwhile. */
 export function readOnFeeds(context: CommandContext, args: readonly string[]): readonly string[] {
-  const { keys, ids } = readArguments(args, 'xread');
+  const { keys, ids } = readArguments(args, 'xread', context.keyspace.revision);
   const resolved = ids.map((text, i) => {
     const feed = feedAt(context, keys[i] as string);
     if (text === '+') return feed.hasRecordsAfter(floorOf(feed)) ? text : '$';
@@ -126,7 +126,7 @@ export function findsRecords({ feeds }: Keyspace, args: readonly string[]): bool
 
 /** Refuses new records to a group that has missed some. */
 export function groupReadOnFeeds(context: CommandContext, args: readonly string[]) {
-  const { keys, ids, group } = readArguments(args, 'xreadgroup');
+  const { keys, ids, group } = readArguments(args, 'xreadgroup', context.keyspace.revision);
   for (const [i, key] of keys.entries()) {
     const { stream, floor } = feedAt(context, key);
     const lastId = ids[i] === '>' ? stream.group(group?.name ?? '')?.lastId : undefined;

@@ -12,12 +12,14 @@ import { followsRedis8 } from '../table/later-commands.ts';
 import { countAfterDelivery } from './deliveries.ts';
 import { claimableEntries } from './delivery-limit.ts';
 import type { ReadArguments } from './read-arguments.ts';
+import type { ReadLimit } from './read-limit.ts';
 
 /** A consumer that reads a stream. */
 export interface Reader {
   readonly stream: StreamValue;
   readonly group: ConsumerGroup;
   readonly consumer: Consumer;
+  readonly limit: ReadLimit | null;
 }
 
 /** An entry that XREADGROUP returns. Its fields stay in the stream until the reply needs them. */
@@ -35,7 +37,7 @@ export function readNew(
   request: ReadArguments,
   context: CommandContext,
 ): ReadEntry[] {
-  const { stream, group, consumer } = reader;
+  const { stream, group, consumer, limit } = reader;
   const { count, noAck } = request;
   const { nowMs } = context;
   const entries = claimIdle(reader, request, context);
@@ -44,7 +46,7 @@ export function readNew(
   if (start !== null) {
     const cursor = stream.entries(start, streamIdMax);
     const countsGaps = followsRedis8(context.keyspace);
-    while (entries.length < count && cursor.next()) {
+    while (entries.length < count && cursor.next() && limit?.admitsAt(cursor) !== false) {
       const { id } = cursor;
       stream.deliver(group, noAck ? null : consumer, id, nowMs, countsGaps);
       entries.push({ id, exists: true });
@@ -78,11 +80,12 @@ export function readHistory(
   countMax: number,
   context: CommandContext,
 ): ReadEntry[] {
-  const { stream, group, consumer } = reader;
+  const { stream, group, consumer, limit } = reader;
   const entries: ReadEntry[] = [];
   let own = consumer.pendingFrom(streamIdAfter(after) ?? streamIdMax);
   while (own !== null && entries.length < countMax) {
     const id = own.leaf.idAt(own.offset);
+    if (limit?.admitsId(stream, id) === false) break;
     const exists = stream.has(id);
     if (exists) deliverAgain(reader, group.findPending(id) as PendingPlace, context);
     entries.push({ id, exists });
@@ -97,8 +100,10 @@ function claimIdle(
   context: CommandContext,
 ): ReadEntry[] {
   if (claimAfterMs === null) return [];
-  const { stream, group } = reader;
-  return claimableEntries(stream, group, claimAfterMs, context.nowMs, countMax).map((id) => {
+  const { stream, group, limit } = reader;
+  const idle = claimableEntries(stream, group, claimAfterMs, context.nowMs, countMax);
+  const fitting = limit === null ? idle : idle.filter((id) => limit.admitsId(stream, id));
+  return fitting.map((id) => {
     const place = group.findPending(id) as PendingPlace;
     const { timeMs, count } = group.pendingAt(place);
     deliverAgain(reader, place, context);

@@ -1,3 +1,4 @@
+import { parseInt64 } from '@kiwi/datatypes';
 import { newestRevision, revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { integerArgument } from '../table/arguments.ts';
@@ -8,6 +9,9 @@ import type { KeySpec } from '../table/command.ts';
 export interface ReadArguments {
   /** Maximum number of entries per stream; Infinity means all. */
   readonly count: number;
+  /** The limits for all streams together; see `ReadLimit`. */
+  readonly maxCount: number;
+  readonly maxBytes: number;
   readonly group: { readonly name: string; readonly consumer: string } | null;
   readonly noAck: boolean;
   /** The idle time from which pending entries are claimed. Null: none are. */
@@ -28,6 +32,7 @@ const noAckInXread = onlyForGroups('NOACK');
 const claimInXread = onlyForGroups('CLAIM');
 const idleNotAnInteger = new CommandError('ERR min-idle-time is not an integer or out of range');
 const idleNegative = new CommandError('ERR min-idle-time must be a positive integer');
+const maxCountBelowCount = new CommandError('ERR MAXCOUNT must be greater than or equal to COUNT');
 const groupMissing = new CommandError('ERR Missing GROUP option for XREADGROUP');
 const unbalanced = (command: string, choices: string) =>
   new CommandError(
@@ -63,6 +68,7 @@ export function readArguments(
 ): ReadArguments {
   const knowsClaim = rules >= revision.second;
   const isGroupRead = command === 'xreadgroup';
+  const limits = { maxcount: Infinity, maxsize: Infinity };
   let count = Infinity;
   let group: ReadArguments['group'] = null;
   let noAck = false;
@@ -80,9 +86,12 @@ export function readArguments(
       if (more % 2 === 1 && isGroupRead) throw unbalancedGroupRead;
       if (more % 2 === 1) throw rules >= revision.fourth ? unbalancedRead : formerUnbalancedRead;
       if (isGroupRead && group === null) throw groupMissing;
+      if (count !== Infinity && limits.maxcount < count) throw maxCountBelowCount;
       const keys = args.slice(i + 1, i + 1 + more / 2);
       return {
-        count,
+        count: Math.min(count, limits.maxcount),
+        maxCount: limits.maxcount,
+        maxBytes: limits.maxsize,
         group,
         noAck,
         claimAfterMs,
@@ -101,9 +110,19 @@ export function readArguments(
       if (!isGroupRead) throw claimInXread;
       claimAfterMs = Number(integerArgument(args[++i] as string, idleNotAnInteger));
       if (claimAfterMs < 0) throw idleNegative;
+    } else if (isLimit(option) && more >= 1 && rules >= revision.seventh) {
+      limits[option] = limitArgument(option, args[++i] as string);
     } else throw syntaxError;
   }
   throw syntaxError;
+}
+
+const isLimit = (option: string) => option === 'maxcount' || option === 'maxsize';
+
+function limitArgument(option: string, text: string): number {
+  const value = parseInt64(text) ?? 0;
+  if (value > 0) return Number(value);
+  throw new CommandError(`ERR ${option.toUpperCase()} must be a positive integer`);
 }
 
 function blockArgument(text: string): number {
@@ -114,9 +133,19 @@ function blockArgument(text: string): number {
 
 /** Whether a call of XREADGROUP has the option CLAIM. */
 export function namesClaim(args: readonly string[]): boolean {
+  return namesOption(args, (word) => word === 'claim');
+}
+
+/** The revision that brings the options of a call. */
+export function revisionOfRead(args: readonly string[]): Revision {
+  if (namesOption(args, isLimit)) return revision.seventh;
+  return namesClaim(args) ? revision.second : revision.first;
+}
+
+function namesOption(args: readonly string[], isWanted: (word: string) => boolean): boolean {
   for (let i = 1; i < args.length; i++) {
     const word = (args[i] as string).toLowerCase();
-    if (word === 'claim') return true;
+    if (isWanted(word)) return true;
     if (word === 'streams') return false;
     if (word === 'group') i += 2;
   }

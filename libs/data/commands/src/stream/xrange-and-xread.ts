@@ -15,8 +15,15 @@ import { oneKey } from '../table/definition.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { findsRecords, rangeOnFeed, readOnFeeds } from './feed-positions.ts';
 import { idArgument, intervalEnd, intervalStart } from './id-arguments.ts';
-import { namesBlock, readArguments, streamKeys, withIds } from './read-arguments.ts';
+import {
+  namesBlock,
+  readArguments,
+  revisionOfRead,
+  streamKeys,
+  withIds,
+} from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
+import { ReadLimit } from './read-limit.ts';
 import { streamAt } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
 import { beginStream, beginStreams, entriesBudget, writeEntries } from './write-entries.ts';
@@ -118,7 +125,9 @@ function waitOrNull(
 
 export const xread = streamCommand({
   name: 'xread',
-  syntax: '[COUNT count:integer] [BLOCK milliseconds:integer] STREAMS streams{key... id...}',
+  syntax:
+    '[COUNT count:integer] [MAXCOUNT maxcount:integer@8.10.0] [MAXSIZE maxsize:integer@8.10.0] ' +
+    '[BLOCK milliseconds:integer] STREAMS streams{key... id...}',
   arity: -4,
   flags: ['readonly', 'blocking', 'movablekeys'],
   keys: streamKeys(1),
@@ -128,6 +137,7 @@ export const xread = streamCommand({
   complexity:
     'For each stream mentioned: O(N) with N being the number of elements being returned, it means that XREAD-ing with a fixed COUNT is O(1). Note that when the BLOCK option is used, XADD will pay O(M) time in order to serve the M clients blocked on the stream getting new data.',
   mayBlock: namesBlock,
+  revisionOf: revisionOfRead,
   needsNoWait: findsRecords,
   waitsFor: { type: 'stream' },
   work: 'constant',
@@ -137,15 +147,18 @@ export const xread = streamCommand({
     const { keys, ids, count, blockMs } = request;
     if (blockMs !== null && blockMs > int64Max - context.nowMs) throw timeoutOutOfRange;
     const starts: StreamId[] = [];
-    const found: { key: string; cursor: EntryCursor }[] = [];
+    const found: { key: string; cursor: EntryCursor; countMax: number }[] = [];
+    const limit = ReadLimit.of(request);
     for (const [i, key] of keys.entries()) {
       const stream = streamAt(db, key);
       const after = readAfter(ids[i] as string, stream);
       starts.push(after);
       // A reader that has everything costs no search.
       if (stream === undefined || compareStreamIds(stream.lastId, after) <= 0) continue;
-      const cursor = stream.entries(streamIdAfter(after) ?? streamIdMax, streamIdMax);
-      if (cursor.countUpTo(1) > 0) found.push({ key, cursor });
+      const first = streamIdAfter(after) ?? streamIdMax;
+      const cursor = stream.entries(first, streamIdMax);
+      const countMax = limit?.countFitting(stream.entries(first, streamIdMax), count) ?? count;
+      if (countMax > 0 && cursor.countUpTo(1) > 0) found.push({ key, cursor, countMax });
     }
     if (found.length === 0) {
       waitOrNull(context, args, request, starts, reply);
@@ -153,9 +166,9 @@ export const xread = streamCommand({
     }
     const budget = entriesBudget(context);
     beginStreams(found.length, reply);
-    for (const { key, cursor } of found) {
+    for (const { key, cursor, countMax } of found) {
       beginStream(key, reply);
-      writeEntries(cursor, count, budget, reply);
+      writeEntries(cursor, countMax, budget, reply);
     }
   },
 });

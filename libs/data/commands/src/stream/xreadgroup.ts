@@ -1,6 +1,5 @@
 import { compareStreamIds, streamIdMax, writeEntryId } from '@kiwi/datatypes';
 import type { EntryCursor, StreamId } from '@kiwi/datatypes';
-import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
@@ -13,8 +12,9 @@ import type { GroupBefore } from './group-effects.ts';
 import { countNew, readHistory, readNew } from './group-reading.ts';
 import type { ReadEntry, Reader } from './group-reading.ts';
 import { idArgument } from './id-arguments.ts';
-import { namesBlock, namesClaim, readArguments, streamKeys } from './read-arguments.ts';
+import { namesBlock, readArguments, revisionOfRead, streamKeys } from './read-arguments.ts';
 import type { ReadArguments } from './read-arguments.ts';
+import { ReadLimit } from './read-limit.ts';
 import { consumerOf, cString, streamAt, streamForWrite } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
 import { claimingWork } from './stream-work.ts';
@@ -39,6 +39,7 @@ interface Result {
   readonly entries: readonly ReadEntry[];
   /** Whether the entries are shown with their idle times and delivery counts. */
   readonly isClaiming: boolean;
+  readonly isShown: boolean;
 }
 
 /** Pending entries after this id are read. Null means new entries. */
@@ -70,6 +71,7 @@ function sourcesOf(context: CommandContext, request: ReadArguments): Source[] {
   const after = afterIds(db, request);
   checkGroupRead(context, request, after);
   const sources: Source[] = [];
+  const limit = ReadLimit.of(request);
   for (const [i, key] of keys.entries()) {
     const stream = streamForWrite(db, key);
     const group = stream?.group(wanted?.name ?? '');
@@ -78,7 +80,15 @@ function sourcesOf(context: CommandContext, request: ReadArguments): Source[] {
     const consumer = consumerOf(db, key, group, wanted.consumer, nowMs);
     group.seen(consumer, nowMs, false);
     beginDeliveries(keyspace, group);
-    sources.push({ key, stream, group, consumer, after: after[i] as StreamId | null, before });
+    sources.push({
+      key,
+      stream,
+      group,
+      consumer,
+      limit,
+      after: after[i] as StreamId | null,
+      before,
+    });
   }
   return sources;
 }
@@ -86,8 +96,10 @@ function sourcesOf(context: CommandContext, request: ReadArguments): Source[] {
 /** Reads new entries. A call that may wait gets only those that are granted to it. */
 function readGranted(source: Source, request: ReadArguments, context: CommandContext): ReadEntry[] {
   const { blocking, nowMs } = context;
+  const wanted = Math.min(request.count, source.limit?.countLeft ?? Infinity);
+  if (wanted === 0) return [];
   if (blocking === null) return readNew(source, request, context);
-  const count = blocking.grant(source.key, request.group?.name ?? '', request.count, (countMax) =>
+  const count = blocking.grant(source.key, request.group?.name ?? '', wanted, (countMax) =>
     countNew(source, { ...request, count: countMax }, nowMs),
   );
   return count === 0 ? [] : readNew(source, { ...request, count }, context);
@@ -102,12 +114,15 @@ function readAll(
   return sources.map((source) => {
     if (source.after === null) {
       const isClaiming = rest.claimAfterMs !== null;
-      return { source, entries: readGranted(source, rest, context), isClaiming };
+      const entries = readGranted(source, rest, context);
+      return { source, entries, isClaiming, isShown: entries.length > 0 };
     }
     // As in Redis, an id other than `>` turns CLAIM off for the following streams too.
     rest = { ...request, claimAfterMs: null };
     const entries = readHistory(source, source.after, request.count, context);
-    return { source, entries, isClaiming: false };
+    // An empty list says that nothing is pending, so a stream beyond the limit is left out.
+    const isShown = entries.length > 0 || source.limit?.countLeft !== 0;
+    return { source, entries, isClaiming: false, isShown };
   });
 }
 
@@ -153,8 +168,9 @@ function effectsOf(
 export const xreadgroup = streamCommand({
   name: 'xreadgroup',
   syntax:
-    'GROUP group-block{group consumer} [COUNT count:integer] [BLOCK milliseconds:integer] ' +
-    '[CLAIM min-idle-time:integer] [NOACK] STREAMS streams{key... id...}',
+    'GROUP group-block{group consumer} [COUNT count:integer] ' +
+    '[MAXCOUNT maxcount:integer@8.10.0] [MAXSIZE maxsize:integer@8.10.0] ' +
+    '[BLOCK milliseconds:integer] [CLAIM min-idle-time:integer] [NOACK] STREAMS streams{key... id...}',
   arity: -7,
   flags: ['write', 'blocking', 'movablekeys'],
   keys: streamKeys(4),
@@ -164,16 +180,14 @@ export const xreadgroup = streamCommand({
   complexity: 'O(N) for N returned entries.',
   mayBlock: namesBlock,
   waitsFor: { type: 'stream', orNothing: true, dueTimeOf: claimTimeOf },
-  revisionOf: (args) => (namesClaim(args) ? revision.second : revision.first),
+  revisionOf: revisionOfRead,
   work: claimingWork,
   handler: (context, args, reply) => {
     const { keyspace, blocking, effects } = context;
     const request = readArguments(args, 'xreadgroup', keyspace.revision);
     const results = readAll(sourcesOf(context, request), request, context);
     effects?.replaceAll(results.flatMap((result) => effectsOf(result, request, context)));
-    const shown = results.filter(
-      ({ source, entries }) => source.after !== null || entries.length > 0,
-    );
+    const shown = results.filter(({ isShown }) => isShown);
     if (shown.length > 0) {
       beginStreams(shown.length, reply);
       for (const result of shown) writeResult(result, reply);

@@ -11,6 +11,7 @@ import {
 } from '@kiwi/datatypes';
 import type { ExtendedFloat } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
@@ -94,10 +95,12 @@ export interface IncrexOptions {
   persists?: boolean;
   /** ENX: the deadline is only for a key that has none. */
   keepsDeadline?: boolean;
+  /** The key must be missing, or must exist. */
+  condition?: 'NX' | 'XX';
 }
 
 /** No option may be repeated. */
-function increxOptions(args: readonly string[]): IncrexOptions {
+function increxOptions(args: readonly string[], rules: Revision): IncrexOptions {
   const options: IncrexOptions = {};
   let at = 2;
   const next = () => {
@@ -122,11 +125,14 @@ function increxOptions(args: readonly string[]): IncrexOptions {
     else if (option === 'PERSIST') take('persists', true);
     else if (option === 'ENX') take('keepsDeadline', true);
     else if (isExpiryUnit(option)) take('expiry', { unit: option, text: next() });
+    else if (isCondition(option) && rules >= revision.seventh) take('condition', option);
     else throw syntaxError;
     if (options.persists && (options.expiry ?? options.keepsDeadline)) throw syntaxError;
   }
   return options;
 }
+
+const isCondition = (option: string) => option === 'NX' || option === 'XX';
 
 const crossedBounds = new CommandError("ERR LBOUND can't be greater than UBOUND");
 const noExpiration = new CommandError('ERR ENX flag requires an expiration');
@@ -134,7 +140,7 @@ const noExpiration = new CommandError('ERR ENX flag requires an expiration');
 export const increx = stringCommand({
   name: 'increx',
   syntax:
-    'key [increment(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] ' +
+    'key [condition(NX | XX)@9.2.0] [increment(BYFLOAT float:double | BYINT integer:integer)] [SATURATE] ' +
     '[LBOUND lowerbound] [UBOUND upperbound] [expiration(EX seconds:integer ' +
     '| PX milliseconds:integer | EXAT unix-time-seconds:unix-time ' +
     '| PXAT unix-time-milliseconds:unix-time | PERSIST)] [ENX]',
@@ -143,11 +149,15 @@ export const increx = stringCommand({
   keys: oneKey('RW', 'access', 'update'),
   since: '8.8.0',
   revision: revision.second,
+  revisionOf: (args) =>
+    args.slice(2).some((word) => isCondition(word.toUpperCase()))
+      ? revision.seventh
+      : revision.second,
   summary: 'Adds to the number at a key within bounds, and sets its time to live.',
   complexity: 'O(1)',
   work: 'constant',
   handler: (context, args, reply) => {
-    const options = increxOptions(args);
+    const options = increxOptions(args, context.keyspace.revision);
     if (options.isFloat) count(floats, context, args[1] as string, options, reply);
     else count(integers, context, args[1] as string, options, reply);
   },
@@ -168,7 +178,8 @@ function count<T>(
   if (numbers.compare(lowest, highest) > 0) throw crossedBounds;
   if (options.keepsDeadline && expiry === undefined) throw noExpiration;
   const deadlineMs = expiry && deadlineArgument(expiry.text, expiry.unit, context.nowMs, 'increx');
-  const stored = storedStringAt(context.db, key) ?? 0;
+  const found = storedStringAt(context.db, key);
+  const stored = found ?? 0;
   // A string in chunks is too long to be a number.
   const old = numbers.parse(typeof stored === 'object' ? '' : textOf(stored), 'value');
 
@@ -177,7 +188,8 @@ function count<T>(
   if (sum === null) bound = numbers.compare(increment, numbers.zero) > 0 ? highest : lowest;
   else if (numbers.compare(sum, highest) > 0) bound = highest;
   else if (numbers.compare(sum, lowest) < 0) bound = lowest;
-  const isRefused = bound !== null && !options.saturates;
+  const isSkipped = options.condition === (found === undefined ? 'XX' : 'NX');
+  const isRefused = isSkipped || (bound !== null && !options.saturates);
   const result = isRefused ? old : ((bound ?? sum) as T);
   const change = numbers.subtract(result, old);
   if (change === null) throw numbers.overflow;

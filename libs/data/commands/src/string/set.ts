@@ -1,7 +1,7 @@
 import { encodeString } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import { wrongType } from '../table/command-error.ts';
+import { syntaxError, wrongType } from '../table/command-error.ts';
 import type { CommandContext, CommandHandler, KeyFlag } from '../table/command.ts';
 import { deadlineArgument } from '../table/arguments.ts';
 import { keyAt, oneKey, stringCommand } from '../table/definition.ts';
@@ -69,6 +69,8 @@ const setWithOptions: CommandHandler = (context, args, reply) => {
     'SET',
     context.keyspace.revision >= revision.second,
   );
+  const hasBoth = options.condition !== null && options.comparison !== null;
+  if (hasBoth && context.keyspace.revision >= revision.seventh) throw syntaxError;
   const deadlineMs = deadlineOf(options, context);
   const old = options.get ? db.lookup(key) : undefined;
   const exists = options.get ? old !== undefined : db.touch(key);

@@ -140,10 +140,10 @@ function timeoutOf(command: DataCommand, args: readonly string[]): number {
   return place === 0 ? 0 : Number(integerArgument(args[place] ?? ''));
 }
 
-/** The time-out follows BLOCK, or is the first or the last argument. 0: there is none. */
-function placeOfTimeout({ group, syntax }: DataCommand, args: readonly string[]): number {
+/** For a stream, the time-out follows BLOCK. 0: there is none. */
+function placeOfTimeout({ group, timeoutAt }: DataCommand, args: readonly string[]): number {
   if (group === 'stream') return args.findIndex((arg) => arg.toLowerCase() === 'block') + 1;
-  return syntax?.startsWith('timeout') === true ? 1 : args.length - 1;
+  return timeoutAt ?? args.length - 1;
 }
 
 const memoryUnits = new Map(

@@ -1,7 +1,7 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError, syntaxError } from './command-error.ts';
 import { keyArguments } from './command-keys.ts';
-import { checkArity } from './command-table.ts';
+import { fitsCall } from './command-table.ts';
 import type { CommandTable } from './command-table.ts';
 import type { CommandInfo } from './command.ts';
 import { globMatch } from './glob-match.ts';
@@ -75,7 +75,7 @@ export function writeCommandKeys(
   const command = table.resolve(call);
   if (command === undefined) throw invalidCommand;
   if (command.keys.length === 0) throw noKeyArguments;
-  if (!checkArity(command, call.length)) throw invalidNumberOfArguments;
+  if (!fitsCall(command, call)) throw invalidNumberOfArguments;
   const keys = keyArguments(command, call);
   const isAllowedEmpty = command.flags.includes('no_mandatory_keys');
   if (!isAllowedEmpty && (keys === null || keys.length === 0)) throw invalidArguments;

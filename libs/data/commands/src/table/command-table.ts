@@ -59,6 +59,16 @@ export function checkArity(command: CommandInfo, argumentCount: number): boolean
   return fitsArity(command.arity, argumentCount);
 }
 
+/** Works like {@link checkArity}, but also accepts the `extraWord` of the command. */
+export function fitsCall(command: CommandInfo, args: readonly string[]): boolean {
+  return checkArity(command, args.length) || hasExtraWord(command, args);
+}
+
+export function hasExtraWord({ arity, extraWord }: CommandInfo, args: readonly string[]): boolean {
+  if (extraWord === undefined || args.length !== arity + 1) return false;
+  return args[arity]?.toUpperCase() === extraWord;
+}
+
 export function fitsArity(arity: number, argumentCount: number): boolean {
   return arity >= 0 ? argumentCount === arity : argumentCount >= -arity;
 }

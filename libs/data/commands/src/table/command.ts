@@ -2,6 +2,7 @@ import type { Database, HugeValue, Keyspace, Prefetch, Revision, ValueType } fro
 import type { ReplySink } from '@kiwi/resp-protocol';
 import type { Effects } from './effects.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
+import type { Fieldsets } from './fieldsets.ts';
 import type { LogFeature } from './log-features.ts';
 import type { Room } from './room.ts';
 
@@ -147,6 +148,11 @@ export interface CommandInfo {
   readonly name: string;
   /** Number of arguments including the name. A negative arity is a minimum. */
   readonly arity: number;
+  /**
+   * An option of Valkey that may follow the arguments, from the seventh revision on. The arity
+   * stays that of Redis, so any other word gets the same error as there.
+   */
+  readonly extraWord?: string;
   readonly flags: readonly CommandFlag[];
   readonly group: CommandGroup;
   /** ACL categories without `@`, in the order Redis reports them. */
@@ -222,6 +228,8 @@ export interface CommandContext {
   effects?: Effects | null;
   /** Whether a script has called the command. */
   readonly isInScript?: boolean;
+  /** What HIMPORT PREPARE has defined in the running script. */
+  fieldsets?: Fieldsets;
   /** Whether every member stores the reply, so that no limit of this node may change it. */
   isReplyKept?: boolean;
   /** Whether the command has already run on another server, which Kiwi follows or imports. */
@@ -241,6 +249,8 @@ interface WaitsFor {
    * fail.
    */
   readonly orNothing?: boolean;
+  /** Whether a call may go on waiting although the key has elements for later calls. */
+  readonly needsSeveral?: (args: readonly string[]) => boolean;
   /** For a call that time alone can serve, it returns what says when. Null for any other call. */
   readonly dueTimeOf?: (args: readonly string[]) => DueTime | null;
 }
@@ -403,6 +413,8 @@ export interface DataCommand extends CommandInfo {
     memory: FreeMemory,
     runsHere: boolean,
   ) => string | null;
+  /** The position of the time-out of a blocking command. Default: it is the last argument. */
+  readonly timeoutAt?: number;
   /** States what wakes the command when it waits. Default: any change of one of its keys. */
   readonly waitsFor?: WaitsFor;
   /** Only a container has subcommands; `containerOf` creates one. */

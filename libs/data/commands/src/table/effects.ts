@@ -36,3 +36,13 @@ export function fieldEffects(
     return [['HPEXPIREAT', key, String(deadlineMs), 'FIELDS', '1', field]];
   });
 }
+
+const wordsPerCommand = 1000;
+
+/** Commands that begin with `head`, and together have all these words. No pair is divided. */
+export function inCommands(head: readonly string[], words: readonly string[]): string[][] {
+  return Array.from({ length: Math.ceil(words.length / wordsPerCommand) }, (_, i) => [
+    ...head,
+    ...words.slice(i * wordsPerCommand, (i + 1) * wordsPerCommand),
+  ]);
+}

@@ -1,6 +1,7 @@
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace, Revision } from '@kiwi/keyspace';
-import { CommandError } from './command-error.ts';
+import { CommandError, syntaxError } from './command-error.ts';
+import { hasExtraWord } from './command-table.ts';
 import type { DataCommand } from './command.ts';
 
 /** The error line for what must wait until a rolling upgrade has ended. */
@@ -14,6 +15,7 @@ export function followsRedis8(keyspace: Keyspace): boolean {
 
 /** The revision that a call needs, for its command and for its options. */
 export function revisionOfCall(command: DataCommand, args: readonly string[]): Revision {
+  if (hasExtraWord(command, args)) return revision.seventh;
   return command.revisionOf?.(args) ?? command.revision ?? revision.first;
 }
 
@@ -34,4 +36,12 @@ export function heldUntilItsRevision(command: DataCommand): DataCommand {
       handler(context, args, reply);
     },
   };
+}
+
+/** Whether a call ends with the `extraWord` of its command. Throws before the seventh revision. */
+export function usesExtraWord(keyspace: Keyspace, command: DataCommand, args: readonly string[]) {
+  if (args.length === command.arity) return false;
+  if (!hasExtraWord(command, args)) throw syntaxError;
+  if (keyspace.revision < revision.seventh) throw new CommandError(notEveryMember);
+  return true;
 }

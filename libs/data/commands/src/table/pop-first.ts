@@ -99,9 +99,13 @@ export function multiPopArguments<End extends string>(
     if ((args[i] as string).toLowerCase() !== 'count' || value === undefined || count !== null) {
       throw syntaxError;
     }
-    count = positive(value, noCount);
+    count = positiveCount(value);
   }
   return { keys: args.slice(first + 1, end), where, count: count ?? 1 };
+}
+
+export function positiveCount(text: string): number {
+  return positive(text, noCount);
 }
 
 function positive(text: string, error: CommandError): number {

@@ -17,6 +17,8 @@ describe('the time-out of a blocking command', () => {
     ['BRPOP a 2', 2_000],
     ['BLMPOP 1.5 1 a LEFT', 1_500],
     ['BLMOVE a b LEFT RIGHT 3', 3_000],
+    ['BLMOVEM a b LEFT RIGHT 3 COUNT 9 BULK', 3_000],
+    ['BZMOVE a b MIN 3 COUNT 9', 3_000],
     ['BRPOPLPUSH a b 4', 4_000],
     ['BZPOPMIN a 5', 5_000],
     ['BZPOPMAX a 5', 5_000],
@@ -41,7 +43,8 @@ describe('the time-out of a blocking command', () => {
   it('is known for every blocking command', () => {
     const blocking = dataCommands.filter(({ flags }) => flags.includes('blocking'));
     const known = blocking.filter(
-      ({ group, syntax = '' }) => group === 'stream' || /^timeout|timeout:double$/.test(syntax),
+      ({ group, syntax = '', timeoutAt }) =>
+        group === 'stream' || timeoutAt !== undefined || syntax.endsWith('timeout:double'),
     );
     expect(known).toEqual(blocking);
   });

@@ -4,7 +4,7 @@ import type { Database } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
-import { checkArity, CommandTable, wrongArity } from '../table/command-table.ts';
+import { fitsCall, CommandTable, wrongArity } from '../table/command-table.ts';
 import type { CommandContext, DataCommand } from '../table/command.ts';
 import { defaultEncodingLimits } from '../table/encoding-limits.ts';
 import type { EncodingLimits } from '../table/encoding-limits.ts';
@@ -97,7 +97,7 @@ export class CommandRunner {
   #execute(args: readonly string[], reply: ReplySink): string | null {
     const command = this.table.resolve(args) as DataCommand | undefined;
     if (command === undefined) return this.table.unknownCommand(args);
-    if (!checkArity(command, args.length)) return wrongArity(command);
+    if (!fitsCall(command, args)) return wrongArity(command);
     try {
       this.#isWaiting = false;
       command.handler(this.#context, command.portableArgs?.(args) ?? args, reply);

@@ -1,10 +1,10 @@
 import { hash32 } from '@kiwi/datatypes';
 
 /**
- * What is recorded about accesses to a key: the time of the last one, or roughly how many there
- * were.
+ * What is recorded about accesses to a key: the time of the last one or of the last write, or
+ * roughly how many there were.
  */
-export type AccessKind = 'recency' | 'frequency';
+export type AccessKind = 'recency' | 'modification' | 'frequency';
 
 /** How frequency is counted. Both settings may change at any time. The names are those of Redis. */
 export interface FrequencySettings {
@@ -56,12 +56,12 @@ export class AccessTable {
     this.kind = kind;
     this.settings = settings;
     this.random = random;
-    this.epochMs = kind === 'recency' ? nowMs - earlierUnits * recencyUnitMs : nowMs;
+    this.epochMs = kind !== 'frequency' ? nowMs - earlierUnits * recencyUnitMs : nowMs;
     let cells = cellsMin;
     while (keyCount > cells * keysPerCellMax) cells *= 2;
     this.cells = new Uint32Array(cells);
     // Treats existing keys as just accessed, since nothing else is known.
-    this.cells.fill(kind === 'recency' ? earlierUnits : newKeyFrequency);
+    this.cells.fill(kind !== 'frequency' ? earlierUnits : newKeyFrequency);
   }
 
   /** An empty table with the same settings. */
@@ -79,21 +79,26 @@ export class AccessTable {
     if (keyCount > this.cells.length * keysPerCellMax) this.grow();
     const { cells } = this;
     const cell = hash32(key) & (cells.length - 1);
-    if (this.kind === 'recency') cells[cell] = this.since(nowMs, recencyUnitMs);
+    if (this.kind !== 'frequency') cells[cell] = this.since(nowMs, recencyUnitMs);
     else cells[cell] = (this.since(nowMs, minuteMs) << 8) | newKeyFrequency;
   }
 
+  modified(key: string, nowMs: number): void {
+    if (this.kind === 'modification') this.setIdleMs(key, 0, nowMs);
+  }
+
   accessed(key: string, nowMs: number): void {
+    if (this.kind === 'modification') return;
     const { cells } = this;
     const cell = hash32(key) & (cells.length - 1);
-    if (this.kind === 'recency') cells[cell] = this.since(nowMs, recencyUnitMs);
+    if (this.kind !== 'frequency') cells[cell] = this.since(nowMs, recencyUnitMs);
     else {
       const frequency = this.raised(this.decayed(cells[cell] as number, nowMs));
       cells[cell] = (this.since(nowMs, minuteMs) << 8) | frequency;
     }
   }
 
-  /** Replaces the time of the last access. The table must track recency. */
+  /** Replaces the time of the last access. The table must track times. */
   setIdleMs(key: string, idleMs: number, nowMs: number): void {
     this.cells[hash32(key) & (this.cells.length - 1)] = this.since(nowMs - idleMs, recencyUnitMs);
   }
@@ -104,7 +109,7 @@ export class AccessTable {
     this.cells[cell] = (this.since(nowMs, minuteMs) << 8) | frequency;
   }
 
-  /** The time of the last access, in steps of 100 ms. The table must track recency. */
+  /** The time of the last access, in steps of 100 ms. The table must track times. */
   accessedMs(key: string): number {
     const units = this.cells[hash32(key) & (this.cells.length - 1)] as number;
     return this.epochMs + units * recencyUnitMs;

@@ -5,6 +5,7 @@ import type { Group, RunningBatch } from '../frames/frame-kind.ts';
 import type { FrameSource } from '../frames/frame-source.ts';
 import { kindOf } from '../frames/frame-table.ts';
 import type { WritableState } from '../frames/writable-state.ts';
+import type { GatedCall } from '../moves/slot-gate.ts';
 
 /** Applies one batch. Every member does it here, and differs only in the source of the frames. */
 export class BatchRun implements RunningBatch {
@@ -56,10 +57,11 @@ export class BatchRun implements RunningBatch {
     this.state.executor.runFor(command, args, db, this.source.reply, true);
   }
 
-  admits(count: number): boolean {
+  admits(count: number, guards: readonly GatedCall[] = []): boolean {
     const { source } = this;
     const { gate } = this.state;
-    if (gate.isOpenAt(source.epoch) || gate.admits(source.peek(count), true)) return true;
+    if (gate.isOpenAt(source.epoch)) return true;
+    if (gate.admits([...guards, ...source.peek(count)], true)) return true;
     source.skip(count);
     source.turnBack?.();
     return false;

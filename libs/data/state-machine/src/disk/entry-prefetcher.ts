@@ -1,4 +1,4 @@
-import { checkArity, keysOf } from '@kiwi/commands';
+import { fitsCall, keysOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { allOf, prefetchWithValue } from '@kiwi/keyspace';
 import type { Database, DiskStore, Keyspace, Prefetch } from '@kiwi/keyspace';
@@ -194,7 +194,7 @@ export class EntryPrefetcher {
         ? this.#keyspace.existingTokensOf(db)
         : this.#keyspace.databases[db];
       if (command === undefined || database === undefined) continue;
-      if (!checkArity(command, args.length)) continue;
+      if (!fitsCall(command, args)) continue;
       const before = reads.length;
       const isSampled = this.#earnedCalls === 0 && args.length > sampledArguments;
       if (isSampled) {

@@ -49,7 +49,8 @@ export class LoggedCommands {
         `log entry holds the command '${args[0]}', which this release does not know`,
       );
     }
-    if (!checkArity(command, argumentCount)) {
+    const mayHaveExtra = command.extraWord !== undefined && argumentCount === command.arity + 1;
+    if (!checkArity(command, argumentCount) && !mayHaveExtra) {
       throw new EntryFormatError(`log entry holds a malformed command: ${wrongArity(command)}`);
     }
     return command as DataCommand;

@@ -18,8 +18,8 @@ const run = { node: 1, incarnation: 2 };
 it.each([
   sample('WATCH 1 a b', all.watchFrame, { watcher: 1, keys: ['a', 'b'] }),
   sample('UNWATCH 1', all.unwatchFrame, { watcher: 1 }),
-  sample('EXEC 1 2', all.execFrame, { watcher: 1, count: 2 }),
-  sample('EXEC - 0', all.execFrame, { watcher: null, count: 0 }),
+  sample('EXEC 1 2', all.execFrame, { watcher: 1, count: 2, guard: [] }),
+  sample('EXEC - 0', all.execFrame, { watcher: null, count: 0, guard: [] }),
   sample('PUBLISH 1 c m', all.publishFrame, { isSharded: true, channel: 'c', message: 'm' }),
   sample('AFTER p', all.afterFrame, { positions: 'p' }),
   sample('BLOCK 7', all.blockFrame, { id, pop: null }),

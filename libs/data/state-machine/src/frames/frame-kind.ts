@@ -2,6 +2,7 @@ import type { DataCommand } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { BatchOrigin } from '../entry/batch-header.ts';
 import type { RewindableReply } from '../executor.ts';
+import type { GatedCall } from '../moves/slot-gate.ts';
 import type { Field } from './fields.ts';
 import type { EncodedFrame, Frame, FrameSource } from './frame-source.ts';
 import type { WritableState } from './writable-state.ts';
@@ -21,7 +22,7 @@ export interface RunningBatch {
   readonly origin: BatchOrigin;
   readonly source: Pick<FrameSource, 'reply' | 'skip' | 'insert'>;
   /** Asks the `SlotGate` about the next frames as a transaction. With false, they are left out. */
-  admits(count: number): boolean;
+  admits(count: number, guards?: readonly GatedCall[]): boolean;
   /** Makes the next frames a group. */
   group(group: Group): void;
   /** Runs a command in the ordinary way. */

@@ -1,4 +1,6 @@
+import { conditionsHold, execGuard, keysOf } from '@kiwi/commands';
 import { isFeedKey, keySlot } from '@kiwi/keyspace';
+import type { Database } from '@kiwi/keyspace';
 import { flag, listOf, text, wholeNumber } from './fields.ts';
 import type { Field } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';
@@ -28,16 +30,23 @@ const optionalWatcher: Field<number | null> = {
   write: (watcher) => String(watcher ?? '-'),
 };
 
-/** The next frames are a transaction. It tells whether they run: no watched key has changed. */
+/**
+ * The next frames are a transaction. It tells whether they run, which they do if no watched key has
+ * changed and the conditions hold, or it tells an error line. A guard needs the seventh revision.
+ */
 export const execFrame = new FrameKind({
   name: 'KIWI.EXEC',
-  fields: { watcher: optionalWatcher, count: wholeNumber },
+  fields: { watcher: optionalWatcher, count: wholeNumber, guard: listOf(text, 0) },
   binds: ({ count }) => count,
-  apply({ watches, executor }, { watcher, count }, { batch, tell }: Place<boolean>) {
-    const isRun = watcher === null || watches.release(batch.origin, watcher);
-    if (isRun && !batch.admits(count)) return;
-    tell(isRun);
-    if (!isRun) return batch.source.skip(count);
+  keys: ({ guard }) => keysOf(execGuard, guard),
+  apply(state, { watcher, count, guard }, { batch, frame: { db }, tell }: Place<boolean | string>) {
+    const { watches, executor, keyspace } = state;
+    const guards = guard.length === 0 ? undefined : [{ command: execGuard, args: guard, db }];
+    const isUnchanged = watcher === null || watches.release(batch.origin, watcher);
+    if (isUnchanged && !batch.admits(count, guards)) return;
+    const outcome = isUnchanged && conditionsHold(keyspace.databases[db] as Database, guard);
+    tell(outcome);
+    if (outcome !== true) return batch.source.skip(count);
     batch.group({ count, isAdmitted: true, end: () => executor.endTransaction() });
     executor.beginTransaction();
   },

@@ -8,7 +8,7 @@
  * too, even if it is open again by then. That keeps the order of a pipeline for each key, without
  * any replicated state for connections.
  */
-import { feedKeysOf, keyedIn } from '@kiwi/commands';
+import { execGuard, feedKeysOf, keyedIn } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
@@ -128,7 +128,8 @@ export class SlotGate {
   #withCovered(call: GatedCall): GatedCall[] {
     if (call.args[0] !== tokenFrame) return [call];
     const covered = callsWithoutToken(call.args).map((args) => {
-      return { command: this.#commands.clientCommandOf(args) ?? null, args, db: call.db };
+      const command = args[0] === execGuard.name ? execGuard : this.#commands.clientCommandOf(args);
+      return { command: command ?? null, args, db: call.db };
     });
     return [call, ...covered];
   }

@@ -176,7 +176,7 @@ describe('the gate', () => {
   it('turns back a transaction as a whole', () => {
     const { epoch } = source.slots;
     upTo('FREEZE');
-    const exec = frames.execFrame.of({ watcher: null, count: 2 });
+    const exec = frames.execFrame.of({ watcher: null, count: 2, guard: [] });
     source.logAt(epoch, exec, `SET ${neighbour} m`, `SET ${key} 2`);
     expect([turnedBack, source.read(`GET ${neighbour}`)]).toEqual([1, bulk('n')]);
   });

@@ -34,6 +34,8 @@ describe('the work of a command in a script', () => {
 
   it('grows with the values that it reads, though its reply is short', () => {
     expect(unitsOf(`'sunionstore', 'new', 'large', 'small'`)).toBeGreaterThan(20_000);
+    expect(unitsOf(`'sunioncard', 2, 'large', 'small', 'approx'`)).toBeGreaterThan(20_000);
+    expect(unitsOf(`'sdiffcard', 2, 'large', 'small'`)).toBeGreaterThan(20_000);
     expect(unitsOf(`'sintercard', 2, 'large', 'small'`)).toBeLessThan(1000);
     expect(unitsOf(`'sort', 'large', 'by', 'nosort', 'limit', 0, 1`)).toBeGreaterThan(20_000);
   });

@@ -6,6 +6,7 @@ import {
   feedKeysIn,
   keyedIn,
   fitsArity,
+  hasExtraWord,
   refusalOfSize,
   runWithRoom,
 } from '@kiwi/commands';
@@ -130,7 +131,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   fitsArity(args: readonly string[]): boolean {
     const command = this.#resolve(args);
-    return command !== undefined && fitsArity(command.arity, args.length);
+    return command !== undefined && this.#fits(command, args);
   }
 
   log(level: number, text: string): void {
@@ -144,6 +145,11 @@ export class ScriptCommandsHost implements ScriptHost {
       keyspace.revision < revision.fourth ? null : (key) => keyspace.feeds.prefixOf(key);
     const readersChangeFeeds = keyspace.revision < revision.sixth;
     return this.#options.access.denialOf(user, command, args, db.index, feeds, readersChangeFeeds);
+  }
+
+  #fits({ arity, info }: CallableCommand, args: readonly string[]): boolean {
+    if (fitsArity(arity, args.length)) return true;
+    return this.#context.keyspace.revision >= revision.seventh && hasExtraWord(info, args);
   }
 
   get #isFirstRevision(): boolean {
@@ -166,7 +172,7 @@ export class ScriptCommandsHost implements ScriptHost {
     const { db, keyspace } = this.#context;
     const { data } = command;
     const info = keyedIn(keyspace.revision, command.info);
-    if (!fitsArity(command.arity, args.length)) {
+    if (!this.#fits(command, args)) {
       return 'ERR Wrong number of args calling Redis command from script';
     }
     // Later releases of Redis allow WAITAOF, but COMMAND has the flags of 7.2.

@@ -161,7 +161,8 @@ export class WaiterService {
         if (waitsFor !== undefined && !isThere && waitsFor.orNothing !== true) continue;
         const hasFound = this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
         // All elements are reserved. Only the readers of a stream do not compete for the same.
-        if (!hasFound && type !== 'stream' && waitsFor?.type === type && !isFeed) break;
+        const isUsedUp = !hasFound && waitsFor?.needsSeveral?.(waiter.args) !== true;
+        if (isUsedUp && type !== 'stream' && waitsFor?.type === type && !isFeed) break;
         type = this.#typeAt(ready);
         // Nothing is left for the other waiting commands. If the deletion ends their wait, it has
         // marked the key as ready again.

@@ -1,4 +1,10 @@
-import { noRoomMidway, obeysSizeLimits, replyTooLarge } from '@kiwi/commands';
+import {
+  conditionsHold,
+  execGuard,
+  noRoomMidway,
+  obeysSizeLimits,
+  replyTooLarge,
+} from '@kiwi/commands';
 import type { CommandContext, DataCommand } from '@kiwi/commands';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
@@ -79,4 +85,20 @@ export function runInner(
   const limit = new InnerLimit(context, reply, command);
   executor.runWithin(command, args, db, reply, limit);
   limit.end();
+}
+
+/** The steps of a transaction after its conditions. If those fail, it replies and returns null. */
+export function unlessGuarded<Call>(
+  { db }: CommandContext,
+  calls: readonly Call[],
+  argsOf: (call: Call) => readonly string[],
+  reply: InnerReply,
+): readonly Call[] | null {
+  const guard = calls[0] === undefined ? [] : argsOf(calls[0]);
+  if (guard[0] !== execGuard.name) return calls;
+  const outcome = conditionsHold(db, guard);
+  if (outcome === true) return calls.slice(1);
+  if (outcome === false) reply.nullArray();
+  else reply.error(outcome);
+  return null;
 }

@@ -3,7 +3,7 @@ import type { CommandContext, DataCommand } from '@kiwi/commands';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import type { Executor } from '../executor.ts';
 import type { Watches } from '../sessions/watches.ts';
-import { InnerReply, runInner } from './inner-reply.ts';
+import { InnerReply, runInner, unlessGuarded } from './inner-reply.ts';
 import type { Step } from './inner-reply.ts';
 import { readOnce } from './once-frame.ts';
 import type { Receipts } from './receipts.ts';
@@ -63,7 +63,8 @@ export function onceCommand(machine: OnceHost): DataCommand {
       const steps = request.calls.map((args) => ({ command: commands.commandOf(args), args, db }));
       if (!isUnchanged) inner.nullArray();
       else if (gate.isOpenAt(gate.routedAt) || gate.admits(steps, transaction !== null)) {
-        run(machine.executor, steps, transaction !== null, context, inner);
+        const allowed = unlessGuarded(context, steps, (step) => step.args, inner);
+        if (allowed !== null) run(machine.executor, allowed, transaction !== null, context, inner);
       }
       const output = inner.take();
       const text = typeof output === 'string' ? output : output.join('');

@@ -7,5 +7,5 @@ export function transactionFrames(
   watcher: number | null,
   logged: readonly FrameBytes[],
 ): FrameBytes[] {
-  return [execFrame.of({ watcher, count: logged.length }, logged[0]?.db), ...logged];
+  return [execFrame.of({ watcher, count: logged.length, guard: [] }, logged[0]?.db), ...logged];
 }

@@ -8,7 +8,7 @@ import { callsWithoutToken, detailsIn, protocolIn, tokenCallsAt } from '../entry
 import type { Executor } from '../executor.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import type { Watches } from '../sessions/watches.ts';
-import { InnerReply, runInner } from '../shards/inner-reply.ts';
+import { InnerReply, runInner, unlessGuarded } from '../shards/inner-reply.ts';
 import { recordedReply, recordReply } from './token-records.ts';
 
 interface TokenHost {
@@ -85,8 +85,10 @@ class TokenRunner {
     }
   }
 
-  #runTransaction(context: CommandContext, calls: readonly (readonly string[])[]): boolean {
+  #runTransaction(context: CommandContext, queued: readonly (readonly string[])[]): boolean {
     const { executor } = this.#host;
+    const calls = unlessGuarded(context, queued, (args) => args, this.#inner);
+    if (calls === null) return false;
     // The first reply is that of ONCE itself.
     this.#inner.array(1 + calls.length);
     this.#inner.ok();

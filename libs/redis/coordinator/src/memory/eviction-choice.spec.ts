@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { evictionPolicies } from '@kiwi/kernel';
+import { maxmemoryPolicies } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { accessKindOf, keySlot, Keyspace } from '@kiwi/keyspace';
 import type { Database, EvictionPolicy } from '@kiwi/keyspace';
@@ -49,7 +49,7 @@ describe('the choice of keys for an entry', () => {
     expect(ages.filter((age) => age > 400).length).toBeGreaterThan(570);
   });
 
-  it.each(evictionPolicies.filter((policy) => policy !== 'noeviction'))(
+  it.each(maxmemoryPolicies.filter((policy) => policy !== 'noeviction'))(
     'with %s gives up only after the last value on the heap that may go, in any database',
     (policy) => {
       const { keyspace, evictAll } = cache(policy, 3000);

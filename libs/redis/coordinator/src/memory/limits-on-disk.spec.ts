@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { evictionPolicies } from '@kiwi/kernel';
+import { maxmemoryPolicies } from '@kiwi/kernel';
 import { inMemory } from '@kiwi/keyspace';
 import { MemoryRuns } from '@kiwi/keyspace/testing';
 import { emptyBytes, noSettings, unlimitedCapacity } from '@kiwi/memory';
@@ -46,7 +46,7 @@ describe('a node with its data on disk', () => {
     expect(leader.coordinator.memory.refusalOf(900_000)).toBeNull();
   });
 
-  it.each(evictionPolicies.filter((policy) => policy !== 'noeviction'))(
+  it.each(maxmemoryPolicies.filter((policy) => policy !== 'noeviction'))(
     'evicts by %s down to `maxmemory`, without reading the values',
     async (maxmemoryPolicy) => {
       const leader = await filled(1);

@@ -13,6 +13,8 @@ export interface Transaction {
   readonly steps: readonly Step[];
   /** The transaction runs only if this watcher's keys are unchanged. Null: always. */
   readonly watcher: number | null;
+  /** The conditions of EXEC as a call of `execGuard`, and their database. */
+  readonly guard?: { readonly args: readonly string[]; readonly db: number } | undefined;
   /** Whether its only step checks and ends the watch itself. */
   readonly checksWatch?: boolean;
   /** Whether the client has sent its only step without MULTI, and gets just that reply. */
@@ -40,13 +42,14 @@ export class Transactions {
     this.#lastWatcher = host.serialsFrom ?? 0;
   }
 
-  /** Submits a transaction. It is logged unless it only reads and has no watched keys. */
+  /** Submits a transaction. It is logged unless it only reads and has no watch or condition. */
   submit(client: CoordinatorClient, transaction: Transaction): void {
-    const { steps, watcher, isImplicit = false, turnedBack } = transaction;
+    const { steps, watcher, guard, isImplicit = false, turnedBack } = transaction;
     const { largeCommands, log, openBatches } = this.#host;
     const logged = steps.filter(isLogged);
     const header = isImplicit ? [] : [{ action: () => client.reply.array(steps.length) }];
-    if (logged.length === 0 && watcher === null && !steps.some((step) => 'action' in step)) {
+    const isUnconditional = watcher === null && guard === undefined;
+    if (logged.length === 0 && isUnconditional && !steps.some((step) => 'action' in step)) {
       const reads = { steps: [...header, ...steps], frames: [], turnedBack };
       openBatches.addUnlogged(new Operation('read', client, null, [], 0, null, reads));
       return;
@@ -54,9 +57,11 @@ export class Transactions {
     let isOver = false;
     const db = logged[0]?.db ?? 0;
     const checked = transaction.checksWatch === true ? null : watcher;
-    const exec = execFrame.of({ watcher: checked, count: logged.length }, db, (isRun, reply) => {
+    const values = { watcher: checked, count: logged.length, guard: guard?.args ?? [] };
+    const exec = execFrame.of(values, guard?.db ?? db, (outcome, reply) => {
       isOver = true;
-      if (!isRun) reply?.nullArray();
+      if (outcome === false) reply?.nullArray();
+      else if (outcome !== true) reply?.error(outcome);
     });
     const mayPublish = logged.some(({ command }) => command === null || command.runsScript);
     const order = mayPublish ? this.orderOfMessages(client, db) : [];

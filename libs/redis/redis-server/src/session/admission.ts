@@ -1,4 +1,11 @@
-import { feedKeysOf, fitsArity, notEveryMember, revisionOfCall, wrongArity } from '@kiwi/commands';
+import {
+  feedKeysOf,
+  fitsArity,
+  hasExtraWord,
+  notEveryMember,
+  revisionOfCall,
+  wrongArity,
+} from '@kiwi/commands';
 import { pause } from '@kiwi/kernel';
 import { newestRevision } from '@kiwi/keyspace';
 import { featureOfRevision } from '@kiwi/state-machine';
@@ -113,7 +120,9 @@ export class Admission {
   ): string | typeof later | null {
     const session = this.session;
     const { transactions, subscriptions, access } = session;
-    if (!fitsArity(command.arity, args.length)) return wrongArity(command.info);
+    if (!fitsArity(command.arity, args.length) && !hasExtraWord(command.info, args)) {
+      return wrongArity(command.info);
+    }
     if (!access.isFree && !command.noAuth && !access.isAuthenticated) return notAuthenticated;
     if (command.noMulti && transactions.isOpen) {
       const refusal = (command.session?.refusalInMulti ?? (() => notInTransaction))(session);

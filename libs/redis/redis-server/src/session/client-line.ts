@@ -37,7 +37,11 @@ export function clientLine(session: Session): string {
     ['lib-name', session.attributes.libraryName],
     ['lib-ver', session.attributes.libraryVersion],
     ['tot-net-in', session.traffic.bytesIn],
-    ['tot-net-out', session.traffic.bytesOut],
+    // The reply to a pop may be held for a turn, but its command has ended.
+    [
+      'tot-net-out',
+      session.traffic.bytesOut + (session.wait.hasPopReply ? session.reply.length : 0),
+    ],
     ['tot-cmds', finishedCommands(session)],
     ['capa', session.attributes.followsRedirects ? 'r' : ''],
   ];

@@ -1,4 +1,4 @@
-import { CommandError, wrongArity } from '@kiwi/commands';
+import { CommandError, isExecCondition, wrongArity } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { isEvalForm, plainFormOf } from '../once/eval-form.ts';
 import { innerCall, parseOnce } from '../once/once-arguments.ts';
@@ -7,6 +7,7 @@ import { auditCall } from './audited-calls.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';
+import { queueConditions } from './exec-conditions.ts';
 import { refusalUnderOnce } from './once-calls.ts';
 import type { Session } from './session.ts';
 
@@ -35,9 +36,25 @@ export class CommandDispatcher {
     const args = resolver.withRealName(received);
     const named = args && resolver.commandOf(args);
     if (args === null || named === null) return true;
+    if (named.isExec && args.length > 1) return this.dispatchConditional(named, args, received);
     return named.isOnce || (named.isEval && isEvalForm(args))
       ? this.dispatchOnce(named, args, received)
       : this.run(named, args, received);
+  }
+
+  private dispatchConditional(
+    exec: RegisteredCommand,
+    args: string[],
+    received: string[],
+  ): boolean {
+    const { session } = this;
+    // Any other word gets the same error as in Redis, whose EXEC has no arguments.
+    if (!isExecCondition(args[1] as string)) return this.run(exec, args, received);
+    const queue = session.transactions.queued;
+    const refusal = queue === null ? null : queueConditions(session, queue, exec, args);
+    if (refusal === null) return this.run(exec, args.slice(0, 1), received);
+    session.destination.reject(exec, refusal);
+    return true;
   }
 
   private dispatchOnce(form: RegisteredCommand, given: string[], received: string[]): boolean {

@@ -25,6 +25,9 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether it is ONCE, which stands before other commands. */
   readonly isOnce: boolean;
   readonly isEval: boolean;
+  readonly isExec: boolean;
+  /** Whether it is a subcommand of HIMPORT. */
+  readonly usesFieldsets: boolean;
   readonly isFastRead: boolean;
   readonly isAudited: boolean;
   /** Whether it is OBJECT IDLETIME. */
@@ -56,6 +59,8 @@ export class RegisteredCommand extends CountedCommand {
     this.publishes = info.name === 'publish' || info.name === 'spublish';
     this.isOnce = info.name === 'once';
     this.isEval = info.name === 'eval';
+    this.isExec = info.name === 'exec';
+    this.usesFieldsets = info.name.startsWith('himport|');
     this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
     this.isAudited = isAudited(info.name);
     this.needsAllReads = info.name === 'object|idletime';

@@ -47,7 +47,8 @@ export class LocalDestination implements Destination {
     return here;
   }
 
-  portableCall({ info, portableArgs }: RegisteredCommand, args: string[]): string[] {
+  portableCall({ info, portableArgs, usesFieldsets }: RegisteredCommand, args: string[]): string[] {
+    if (usesFieldsets) return this.session.fieldsets.portableCall(info.name, args);
     const reading = this.session.portKind === 'replica' ? readingCall(info, args) : null;
     return reading ?? portableArgs?.(args) ?? args;
   }
@@ -84,7 +85,8 @@ export class LocalDestination implements Destination {
       return session.context.coordinator.transaction(session, transaction);
     }
     const steps = session.transactions.stepsOf(queue);
-    session.context.coordinator.transaction(session, { steps, watcher, turnedBack });
+    const guard = queue.guard === null ? undefined : { args: queue.guard.args, db: session.db };
+    session.context.coordinator.transaction(session, { steps, watcher, guard, turnedBack });
     if (queue.hasBarrier) session.waitForReplies();
   }
 

@@ -3,7 +3,7 @@
  * `Session.once` holds the token. Only its logged form differs. In a transaction, ONCE is queued by
  * itself, and the whole queue becomes one logged command, because every member keeps its reply.
  */
-import { feedKeysOf, firstKeyOf, fitsArity } from '@kiwi/commands';
+import { feedKeysOf, firstKeyOf, fitsCall } from '@kiwi/commands';
 import { keySlot } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { readOnlyReplica, tokenArguments, tokenCallsAt } from '@kiwi/state-machine';
@@ -26,7 +26,7 @@ export function refusalUnderOnce(
   args: readonly string[],
 ): string | null {
   // Admission has the error for these.
-  if (!fitsArity(command.arity, args.length)) return null;
+  if (!fitsCall(command.info, args)) return null;
   if (session.portKind === 'replica') return readOnlyReplica;
   const reason = obstacleOf(session, command, args);
   return reason === null ? null : `ERR ONCE cannot cover '${command.name}', because ${reason}`;

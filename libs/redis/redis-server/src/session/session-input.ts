@@ -111,6 +111,7 @@ export class SessionInput {
       session.context.clientEviction.grew(bytes.length);
     }
     if (buffered > settings.queryBufferBytesMax) {
+      session.context.statistics.queryBufferDisconnections++;
       logger.warn('query_buffer_limit', { client: session.address });
       session.destroy();
     }

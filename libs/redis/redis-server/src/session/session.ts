@@ -18,6 +18,7 @@ import { LocalDestination } from './local-destination.ts';
 import { PendingLimit } from './pending-limit.ts';
 import type { ServerContext } from './server-context.ts';
 import { SessionAccess } from './session-access.ts';
+import { SessionFieldsets } from './session-fieldsets.ts';
 import { SessionInput } from './session-input.ts';
 import { SessionOutput } from './session-output.ts';
 import { SessionPublisher } from './session-publisher.ts';
@@ -104,6 +105,7 @@ export class Session implements Client, CoordinatorClient {
   private closing = false;
   private isSendingLastReplies = false;
   private isClosed = false;
+  private ownFieldsets: SessionFieldsets | null = null;
 
   constructor(
     context: ServerContext,
@@ -173,11 +175,16 @@ export class Session implements Client, CoordinatorClient {
     return this.output.bytes;
   }
 
-  /** The memory of its input, its open transaction and its watched keys. */
+  get fieldsets(): SessionFieldsets {
+    return (this.ownFieldsets ??= new SessionFieldsets(this));
+  }
+
+  /** The memory of its input, its open transaction, its watched keys and its fieldsets. */
   get inputBytes(): number {
     const { buffered, unfinishedBytes } = this.parser;
     const { unreadBytes = 0 } = this.connection;
-    return Math.max(buffered, unfinishedBytes) + unreadBytes + this.transactions.memoryBytes;
+    const heldBytes = this.transactions.memoryBytes + (this.ownFieldsets?.bytes ?? 0);
+    return Math.max(buffered, unfinishedBytes) + unreadBytes + heldBytes;
   }
 
   get isEvictable(): boolean {
@@ -241,6 +248,7 @@ export class Session implements Client, CoordinatorClient {
     this.access.reset();
     this.endMonitor();
     this.transactions.reset();
+    this.ownFieldsets?.clear();
     this.subscriptions.clear();
     this.track(null);
     this.destination.close?.();
@@ -515,6 +523,7 @@ export class Session implements Client, CoordinatorClient {
     this.output.discard();
     if (this.postponed !== null) this.context.coordinator.takePostponed(this);
     this.transactions.reset();
+    this.ownFieldsets?.clear();
     this.subscriptions.clear();
     this.endMonitor();
     this.context.sessions.pause.forget(this);

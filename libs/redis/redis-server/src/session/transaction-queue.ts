@@ -44,6 +44,8 @@ export class TransactionQueue {
   rejection: string | null = null;
   /** The token, if the first command is ONCE. */
   once: Once | null = null;
+  /** The conditions of EXEC. They are among the commands, but are no step and have no reply. */
+  guard: QueuedCommand | null = null;
   readonly #bytesMax: number;
   #bytes = 0;
   #memoryBytes = 0;
@@ -84,6 +86,17 @@ export class TransactionQueue {
     this.#memoryBytes += queuedHeapBytes(queued);
   }
 
+  /** An EXEC that has had to wait comes again, and replaces its guard. */
+  guardWith(guard: QueuedCommand): void {
+    this.commands.splice(this.once === null ? 0 : 1, this.guard === null ? 0 : 1, guard);
+    this.guard = guard;
+  }
+
+  /** The commands that the client has queued. */
+  get sent(): readonly QueuedCommand[] {
+    return this.guard === null ? this.commands : this.commands.filter((one) => one !== this.guard);
+  }
+
   /** Whether it contains a command with `barrier`. */
   get hasBarrier(): boolean {
     return this.commands.some(({ command }) => command.session?.barrier === true);
@@ -99,7 +112,7 @@ export class TransactionQueue {
    */
   steps(db: number, { refuse, logged, own, run }: QueuedCommandRunner): Step[] {
     let current = db;
-    return this.commands.map((queued) => {
+    return this.sent.map((queued) => {
       const { command, args, frame } = queued;
       const refusal = refuse(queued, current);
       if (refusal !== null) return { action: refusal };

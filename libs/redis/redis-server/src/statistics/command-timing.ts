@@ -100,7 +100,7 @@ export class CountedCommand {
 
   constructor(info: CommandInfo | DataCommand) {
     this.info = info;
-    this.data = 'handler' in info ? info : null;
+    this.data = 'handler' in info && !('run' in info) ? info : null;
     this.isQuick = info.complexity.startsWith('O(1)');
   }
 }

@@ -21,6 +21,7 @@ export class ServerStatistics {
   connectionsReceived = 0;
   connectionsRejected = 0;
   evictedClients = 0;
+  queryBufferDisconnections = 0;
   /** Those that may have missed a message. */
   subscribersDisconnected = 0;
   commandsProcessed = 0;
@@ -75,6 +76,7 @@ export class ServerStatistics {
     this.connectionsReceived = 0;
     this.connectionsRejected = 0;
     this.evictedClients = 0;
+    this.queryBufferDisconnections = 0;
     this.subscribersDisconnected = 0;
     this.commandsProcessed = 0;
     this.bytesIn = 0;

@@ -101,8 +101,9 @@ function noRecords({ session }: SpanningCall): string {
 const xread = replying(async (call) => {
   const { session, ending } = call;
   const { clock } = session.context;
-  const { ranges, blockMs } = feedReadOf(call.args);
+  const { ranges, blockMs, limit } = feedReadOf(call.args);
   const endMs = blockMs === 0 ? Infinity : clock.now() + (blockMs ?? -Infinity);
+  const fits = ({ encoded }: PageRecord) => limit.admits(() => encoded.length);
   const bytesWanted = readBytes / ranges.length;
   const readings = await Promise.all(
     ranges.map((range) => beginReading(call, { ...range, bytesWanted })),
@@ -110,7 +111,7 @@ const xread = replying(async (call) => {
   for (let attempts = firstAttempts; ; attempts = 1) {
     const found = await Promise.all(readings.map((one) => recordsOf(call, one, attempts)));
     const streams = readings
-      .map(({ key }, i) => ({ key, records: found[i] ?? [] }))
+      .map(({ key }, i) => ({ key, records: (found[i] ?? []).filter(fits) }))
       .filter(({ records }) => records.length > 0);
     if (streams.length > 0) {
       return encodedReply(session.reply.protocol, (reply) => {

@@ -75,10 +75,11 @@ export class CallSender {
   /** @param watchEpoch see `ForwardedCall.watchEpoch` */
   transaction(shard: number, commands: readonly QueuedCommand[], watchEpoch: number | null): void {
     const session = this.session;
-    const frames = commands.map(({ frame, args }) =>
-      frame.length > 0 ? frame : encodeCommand(args),
-    );
-    const call = transactionCall(this.kindOf(commands), frames);
+    const frames = commands
+      .filter(({ command }) => !command.isExec)
+      .map(({ frame, args }) => (frame.length > 0 ? frame : encodeCommand(args)));
+    const guard = commands.find(({ command }) => command.isExec);
+    const call = transactionCall(this.kindOf(commands), frames, guard?.frame);
     call.watchEpoch = watchEpoch;
     if (commands.some(({ command }) => command.session?.barrier === true)) {
       session.gate.barrier = 'shards';
@@ -116,8 +117,12 @@ export class CallSender {
   }
 }
 
-function transactionCall(kind: CallKind, frames: readonly Buffer[]): ForwardedCall {
-  const request = [encodeCommand([guestRequest.begin]), ...frames, encodeCommand(['EXEC'])];
+function transactionCall(
+  kind: CallKind,
+  frames: readonly Buffer[],
+  exec = encodeCommand(['EXEC']),
+): ForwardedCall {
+  const request = [encodeCommand([guestRequest.begin]), ...frames, exec];
   const call = new ForwardedCall(kind, Buffer.concat(request));
   call.leadingReplies = 1 + frames.length;
   return call;

@@ -16,7 +16,7 @@
  */
 import { withRestOfWait } from '@kiwi/commands';
 import type { TurnBacks } from '@kiwi/coordinator';
-import { encodedReply, innerCall, parseOnce, withOnce } from '@kiwi/redis-server';
+import { encodedReply, innerCall, parseOnce, queuedGuardOf, withOnce } from '@kiwi/redis-server';
 import type { QueuedCommand, RegisteredCommand, Session } from '@kiwi/redis-server';
 import { encodeCommand, replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import { calledAsUser, noSlot, tokenCallsAt, tokenIn } from '@kiwi/state-machine';
@@ -102,6 +102,11 @@ export class Retries implements TurnBacks {
     const isTransaction = call.leadingReplies > 0;
     const calls = callsIn(call.request);
     const commands = (isTransaction ? calls.slice(1, -1) : calls).map((args) => this.queued(args));
+    const exec = calls.at(-1) as string[];
+    if (isTransaction && exec.length > 1) {
+      const guard = queuedGuardOf(this.queued(exec).command, exec);
+      commands.splice(commands[0]?.command.isOnce === true ? 1 : 0, 0, guard);
+    }
     this.add({ commands, isTransaction, isWatched: call.watchEpoch !== null }, call, shard);
   }
 

@@ -25,7 +25,7 @@ const names = (text: string): readonly string[] => text.trim().split(/\s+/);
 const summedOverProcesses = names(`
   connected_clients maxclients blocked_clients tracking_clients pubsub_clients monitor_clients
   clients_in_timeout_table total_blocking_keys total_blocking_keys_on_nokey
-  mem_clients_normal evicted_clients
+  watching_clients mem_clients_normal evicted_clients client_query_buffer_limit_disconnections
   total_connections_received total_commands_processed instantaneous_ops_per_sec
   total_net_input_bytes total_net_output_bytes instantaneous_input_kbps instantaneous_output_kbps
   rejected_connections keyspace_hits keyspace_misses tracking_total_keys tracking_total_items

@@ -1,4 +1,4 @@
-import { evictionPolicies } from '@kiwi/kernel';
+import { maxmemoryPolicies } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { EvictionPolicy } from '@kiwi/keyspace';
 import type { Fault } from '../faults/fault.ts';
@@ -54,7 +54,7 @@ export function drawPressurePlan(random: SeededRandom, plan: Plan): PressurePlan
     // Data on disk fill no memory, and shards divide `maxmemory` by their needs.
     limit: plan.disk ? 'maxmemory' : random.pick(plan.shards > 1 ? limits.slice(0, -1) : limits),
     roomsBytes: [roomBytes, Math.round(roomBytes * random.between(0.4, 0.9))],
-    policy: random.pick(evictionPolicies),
+    policy: random.pick(maxmemoryPolicies),
     databases: random.pick([[0], [0], [0, 7, 15]]),
     smallKeys: random.pick([0, 200, 2_000]),
     valueBytes: random.pick([[60_000], [50, 2_000, 20_000, 60_000], [8_000, 20_000]]),

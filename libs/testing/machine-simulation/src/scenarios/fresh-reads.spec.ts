@@ -11,7 +11,7 @@ import type { Stage } from '../stage/stage.ts';
 
 /** These change something, or are about their own connection. */
 const noReads =
-  /^(?:acl\|(?:setuser|deluser|load|save|genpass)|auth|bg.*|config\|(?:set|unset|re.*)|debug|discard|exec|failover|hello|monitor|multi|once|p?sync|s?publish|[ps]?(?:un)?subscribe|quit|read(?:only|write)|replconf|replicaof|reset|save|select|shutdown|slaveof|(?:un)?watch|wait.*|asking|script\|(?:load|flush|kill|debug)|function\|kill|.*\|help|echo|ping|lolwut|raft\..*|ft\.config\|set|memory\|(?:purge|malloc-stats))$/;
+  /^(?:acl\|(?:setuser|deluser|load|save|genpass)|auth|bg.*|config\|(?:set|unset|re.*)|debug|discard|exec|failover|hello|himport\|.*|monitor|multi|once|p?sync|s?publish|[ps]?(?:un)?subscribe|quit|read(?:only|write)|replconf|replicaof|reset|save|select|shutdown|slaveof|(?:un)?watch|wait.*|asking|script\|(?:load|flush|kill|debug)|function\|kill|.*\|help|echo|ping|lolwut|raft\..*|ft\.config\|set|memory\|(?:purge|malloc-stats))$/;
 
 const examples: Readonly<Record<string, string>> = {
   'config|get': 'maxmemory',

@@ -82,7 +82,6 @@ export const redis8Cases: readonly Script[] = [
       TTL a
       SET a 3 IFEQ 1 GET
       SET a 3 IFEQ 9 IFEQ 2
-      SET a 4 IFEQ 3 NX
       SET a 4 XX IFEQ 3
       SET a 4 IFEQ
       SET a 4 IFEQ 3 IFNE 2

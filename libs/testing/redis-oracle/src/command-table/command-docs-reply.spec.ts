@@ -109,17 +109,15 @@ describe('the syntax of every command', () => {
     expect(without.map(({ name }) => name)).toEqual([]);
   });
 
-  it.each(withSyntax.map(({ name, syntax = '', arity }) => [name, syntax, arity] as const))(
-    '%s agrees with the arity',
-    (name, syntax, arity) => {
-      const { least, most } = wordCounts(parseSyntax(syntax));
-      const ownWords = name.includes('|') ? 2 : 1;
-      // The syntax cannot say that only a polygon goes without the two words of a centre.
-      const centerWords = syntax.includes('BYPOLYGON') ? 2 : 0;
-      expect(ownWords + least + centerWords).toBe(Math.abs(arity));
-      expect(ownWords + most === Math.abs(arity)).toBe(arity > 0);
-    },
-  );
+  it.each(withSyntax)('$name agrees with the arity', ({ name, syntax = '', arity, extraWord }) => {
+    const { least, most } = wordCounts(parseSyntax(syntax));
+    const ownWords = name.includes('|') ? 2 : 1;
+    // The syntax cannot say that only a polygon goes without the two words of a centre.
+    const centerWords = syntax.includes('BYPOLYGON') ? 2 : 0;
+    expect(ownWords + least + centerWords).toBe(Math.abs(arity));
+    const extraWords = extraWord === undefined ? 0 : 1;
+    expect(ownWords + most - extraWords === Math.abs(arity)).toBe(arity > 0);
+  });
 });
 
 /** Later servers changed the arguments of these commands without marking each change. */

@@ -1,4 +1,4 @@
-import { evictionPolicies } from '@kiwi/kernel';
+import { maxmemoryPolicies } from '@kiwi/kernel';
 import { hostForm, optionalHostPattern } from '../../member-address.ts';
 import {
   boolean,
@@ -310,13 +310,14 @@ export const server = {
   }),
   maxmemoryPolicy: choice({
     default: 'noeviction',
-    choices: evictionPolicies,
+    choices: maxmemoryPolicies,
     redisName: 'maxmemory-policy',
     config: 'cluster',
     doc:
       "Which keys to evict when maxmemory_bytes or a node's own memory limit is reached. " +
       '"volatile" policies consider only keys with a TTL, and "allkeys" policies all keys. ' +
-      '"lru" evicts the least recently used, "lfu" the least frequently used, "random" any key, ' +
+      '"lru" evicts the least recently used, "lrm" the least recently modified, ' +
+      '"lfu" the least frequently used, "random" any key, ' +
       'and "ttl" the next to expire. The leader chooses the keys, based on all writes and its ' +
       "own clients' reads, and all nodes delete the same ones.",
   }),

@@ -3,8 +3,9 @@ import { holdingAll } from '../../limits/huge-value-checks.ts';
 import { reservedBytesOf } from '../../limits/reserving.ts';
 import { perElement } from '../../limits/work.ts';
 import { noSuchKey, syntaxError } from '../../table/command-error.ts';
-import type { CommandContext, KeyFlag, KeySpec } from '../../table/command.ts';
+import type { CommandContext, DataCommand, KeyFlag, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt, oneKey } from '../../table/definition.ts';
+import { usesExtraWord } from '../../table/later-commands.ts';
 import { databaseArgument, sameObject } from '../databases.ts';
 
 /** Moves a visible key and its deadline to another name or database, and replaces the target. */
@@ -82,24 +83,33 @@ export const renamenx = genericCommand({
   },
 });
 
-export const move = genericCommand({
+export const move: DataCommand = genericCommand({
   ...moving,
   name: 'move',
-  syntax: 'key db:integer',
+  syntax: 'key db:integer [REPLACE@9.2.0]',
+  extraWord: 'REPLACE',
   flags: ['write', 'fast'],
   keys: oneKey('RW', 'access', 'update'),
-  summary: 'Moves a key to another database unless a key of that name exists there.',
-  databasesOf: (args) => args.slice(2),
+  summary: 'Moves a key to another database. Only with REPLACE may a key of that name exist there.',
+  databasesOf: (args) => args.slice(2, 3),
   sizeCheck: holdingAll,
-  handler: ({ db, keyspace, room }, args, reply) => {
+  handler: ({ db, keyspace, room, effects }, args, reply) => {
     const key = args[1] as string;
+    const mayReplace = usesExtraWord(keyspace, move, args);
     const target = databaseArgument(keyspace, args[2] as string);
     if (target === db) throw sameObject;
-    if (!db.has(key) || target.has(key)) return reply.integer(0);
+    if (!db.has(key) || (!mayReplace && target.has(key))) return reply.integer(0);
     room?.move(db, key, target, key);
+    const former = mayReplace ? target.typeForEvents(key) : undefined;
+    if (mayReplace) target.delete(key);
     moveKey(db, key, target, key);
     db.notify('g', 'move_from', key);
     target.notify('g', 'move_to', key);
+    if (mayReplace) {
+      target.notifyOverwritten(key, former);
+      const [here, there] = [String(db.index), String(target.index)];
+      effects?.replace(['SELECT', there], ['DEL', key], ['SELECT', here], ['MOVE', key, there]);
+    }
     reply.integer(1);
   },
 });

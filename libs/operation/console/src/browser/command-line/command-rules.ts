@@ -69,6 +69,8 @@ function wordsOf(command: Command): Command {
 /** The timeout of a blocking command, or NaN. */
 function blockingMs([name = '', ...args]: Command): number {
   if (/^b([lr]pop|lmove|rpoplpush|zpopm(in|ax))$/.test(name)) return 1000 * Number(args.at(-1));
+  if (name === 'blmovem' || name === 'bzmove')
+    return 1000 * Number(args[name === 'bzmove' ? 3 : 4]);
   if (/^b[lz]mpop$/.test(name)) return 1000 * Number(args[0]);
   if (!/^xread(group)?$/.test(name)) return NaN;
   for (let i = 0; i < args.length && args[i] !== 'streams'; i++) {

@@ -1,5 +1,6 @@
 import {
-  checkArity,
+  adviceOnCommand,
+  fitsCall,
   clientCallOf,
   CommandTable,
   dataCommands,
@@ -199,8 +200,8 @@ export class CommandReplay {
     const call = `the command ${args.slice(0, 2).join(' ').slice(0, 60)}`;
     const command = this.#table.resolve(args) as DataCommand | undefined;
     const isScript = name === 'script' || name === 'eval' || name === 'evalsha';
-    if (command === undefined ? !isScript : !checkArity(command, args.length)) {
-      throw new Error(`${call} is unknown here. ${useRdbFile}`);
+    if (command === undefined ? !isScript : !fitsCall(command, args)) {
+      throw new Error(`${call} is unknown here${adviceOnCommand(name)}. ${useRdbFile}`);
     }
     try {
       if (command !== undefined) this.#write(command, command.portableArgs?.(args) ?? args, db);

@@ -1,4 +1,4 @@
-import { checkArity, CommandError } from '@kiwi/commands';
+import { fitsCall, CommandError } from '@kiwi/commands';
 import type { CommandContext, DataCommand } from '@kiwi/commands';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -120,7 +120,7 @@ export class ScriptReplay {
     const command = this.#resolve(args);
     if (command === undefined) return callWithoutData(context, name, args[1] ?? '', reply);
     try {
-      if (!checkArity(command, args.length)) reply.error('ERR wrong number of arguments');
+      if (!fitsCall(command, args)) reply.error('ERR wrong number of arguments');
       else if (unordered.test(name)) callSorted(context, command, args, reply);
       else command.handler(context, command.portableArgs?.(args) ?? args, reply);
     } catch (error) {

@@ -5,7 +5,7 @@ import {
   withAllChannels,
 } from '@kiwi/access-control';
 import type { Selector, User } from '@kiwi/access-control';
-import { checkArity, CommandError, wrongArity } from '@kiwi/commands';
+import { fitsCall, CommandError, wrongArity } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { readUserFile } from '../../access/configured-users.ts';
@@ -106,7 +106,7 @@ export const aclDryRun = ofPresentUsers({
     if (user === undefined) throw new CommandError(`ERR User '${name}' not found`);
     const command = commands.table.resolve(call);
     if (command === undefined) throw new CommandError(`ERR Command '${call[0]}' not found`);
-    if (!checkArity(command, call.length)) throw new CommandError(wrongArity(command));
+    if (!fitsCall(command, call)) throw new CommandError(wrongArity(command));
     const denial = access.check.denialOf(user, command, call, db, (key) =>
       keyspace.feeds.prefixOf(key),
     );

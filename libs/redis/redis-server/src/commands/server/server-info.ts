@@ -74,12 +74,14 @@ export function clientFields(context: ServerContext): SectionFields {
   // The tables of tracking and of monitors also have the clients of other processes.
   let trackers = 0;
   let monitors = 0;
+  let watchers = 0;
   for (const client of sessions) {
     longestInput = Math.max(longestInput, client.queryBufferBytes);
     longestOutput = Math.max(longestOutput, client.outputBufferBytes);
     if (client.subscriptions.isActive) subscribers++;
     if (client.tracking !== null) trackers++;
     if (client.isMonitor) monitors++;
+    if (client.transactions.watchedKeys > 0) watchers++;
     // A client counts together with its keys.
     const isOnItsWay = client.blocked?.hasBegun === false;
     if (client.waitsForClient && !isOnItsWay) blocked++;
@@ -96,6 +98,7 @@ export function clientFields(context: ServerContext): SectionFields {
       tracking_clients: trackers,
       pubsub_clients: subscribers,
       monitor_clients: monitors,
+      watching_clients: watchers,
       clients_in_timeout_table: coordinator.waiting.size,
       total_blocking_keys: blockingKeys.all,
       total_blocking_keys_on_nokey: blockingKeys.onNoKey,

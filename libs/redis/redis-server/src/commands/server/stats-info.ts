@@ -28,6 +28,7 @@ export function statsFields(context: ServerContext): SectionFields {
       expired_keys_active: sumOf(expired, ({ keysInBackground }) => keysInBackground),
       evicted_keys: coordinator.statistics.evictedKeys,
       evicted_clients: statistics.evictedClients,
+      client_query_buffer_limit_disconnections: statistics.queryBufferDisconnections,
       total_eviction_exceeded_time: Math.round(coordinator.memory.exceededMs.total),
       current_eviction_exceeded_time: Math.round(coordinator.memory.exceededMs.current),
       keyspace_hits: keyspace.lookups.hits,

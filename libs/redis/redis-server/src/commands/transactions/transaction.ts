@@ -30,7 +30,8 @@ const exec: SessionCommand = {
   flags: ['noscript', 'loading', 'stale', 'skip_slowlog'],
   categories: ['slow', 'transaction'],
   since: '1.2.0',
-  summary: 'Runs the queued commands atomically, unless a watched key has changed.',
+  summary:
+    'Runs the queued commands atomically, unless a watched key has changed or a condition fails.',
   complexity: 'Depends on the commands that were queued.',
   runsInTransaction: true,
   run: (session) => session.transactions.execute(),

@@ -20,7 +20,7 @@ export const gateMutants: readonly Mutant[] = [
     mistake: 'A transaction runs in the shard that its slot has left.',
     scenario: turnedBack.commandsAtFormerOwner,
     file: batchFile,
-    find: 'gate.admits(source.peek(count), true)',
+    find: 'gate.admits([...guards, ...source.peek(count)], true)',
     replace: 'true',
   },
   {

@@ -29,11 +29,11 @@ class QueueHistory {
 
   /**
    * @param left the elements that are still in the queue
-   * @param moved those that BLMOVE has put into another list
+   * @param moved those that a pop has put into another key
    */
   check(left: readonly string[], moved: readonly string[]): void {
     const takers = this.#takers();
-    const received = [...takers].filter(([, { command }]) => command[0] !== 'BLMOVE');
+    const received = [...takers].filter(([, { command }]) => !isMove(command));
     const found = [...received.map(([element]) => element), ...moved, ...left];
     for (const [i, element] of found.entries()) {
       const push = this.pushes.get(element);
@@ -102,6 +102,8 @@ class QueueHistory {
   }
 }
 
+const isMove = ([name = '']: Command): boolean => name.includes('MOVE');
+
 function elementOf(call: Call): string | undefined {
   return textsOf(replyOf(call)).find((text) => /^e\d+$/.test(text));
 }
@@ -121,6 +123,7 @@ const list: Kind = {
     ['BLPOP', `${key}:empty`, key, seconds],
     ['BLMPOP', seconds, '1', key, 'LEFT'],
     ['BLMOVE', key, `${key}:moved`, 'LEFT', 'RIGHT', seconds],
+    ['BLMOVEM', key, `${key}:moved`, 'LEFT', 'RIGHT', seconds, 'EXACTLY', '1', 'BULK'],
   ],
   readAll: "return {redis.call('LRANGE', KEYS[1], 0, -1), redis.call('LRANGE', KEYS[2], 0, -1)}",
 };
@@ -130,8 +133,9 @@ const sortedSet: Kind = {
   pops: (key, seconds) => [
     ['BZPOPMIN', key, seconds],
     ['BZMPOP', seconds, '1', key, 'MIN'],
+    ['BZMOVE', key, `${key}:moved`, 'MIN', seconds],
   ],
-  readAll: "return {redis.call('ZRANGE', KEYS[1], 0, -1), {}}",
+  readAll: "return {redis.call('ZRANGE', KEYS[1], 0, -1), redis.call('ZRANGE', KEYS[2], 0, -1)}",
 };
 
 /** The time in which a healed cluster puts back the elements of clients that it has answered. */
@@ -187,8 +191,9 @@ class Queue {
     const emptyAtMs = isInterrupted ? call.sentMs : earliestTimeOutMs(stage, call, timeoutMs);
     if (replyOf(call) === null && call.endedMs < emptyAtMs)
       throw violationBy('time-outs', 'a wait ended early', call);
-    const lossUntilMs =
-      command[0] === 'BLMOVE' ? () => -Infinity : this.#lostReplies.lossUntilMs(call, connection);
+    const lossUntilMs = isMove(command)
+      ? () => -Infinity
+      : this.#lostReplies.lossUntilMs(call, connection);
     const hadFaults = stage.faults.begun > 0;
     this.#history.pops.push({ call, emptyAtMs, hadFaults, lossUntilMs });
   }

@@ -50,11 +50,15 @@ function counting(pick: Choice): string[] {
 export const redis8Grammar: Grammar = {
   group: 'later',
   commands: {
-    set: (pick) => [
-      ...[pick.key(), value(pick), ...(pick.chance(0.6) ? comparison(pick) : [])],
-      ...(pick.chance(0.1) ? [pick.of('NX', 'XX')] : pick.maybe(pick.of('GET', 'KEEPTTL'))),
-      ...pick.maybe(...expiry(pick)),
-    ],
+    set: (pick) => {
+      const pair = [pick.key(), value(pick)];
+      const compared = pick.chance(0.6) ? comparison(pick) : [];
+      // Redis 8.8 accepts NX and XX after a comparison. Like 8.10, Kiwi refuses them anywhere.
+      const options = pick.chance(0.1)
+        ? [pick.of('NX', 'XX'), ...compared]
+        : [...compared, ...pick.maybe(pick.of('GET', 'KEEPTTL'))];
+      return [...pair, ...options, ...pick.maybe(...expiry(pick))];
+    },
     delex: (pick) => [pick.key(), ...(pick.chance(0.5) ? comparison(pick) : [])],
     digest: (pick) => [pick.key()],
     msetex: (pick) => [

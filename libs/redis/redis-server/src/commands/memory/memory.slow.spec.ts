@@ -177,7 +177,8 @@ describe('maxmemory', () => {
     const failed = "ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy')";
     expect(await run('CONFIG', 'SET', 'maxmemory-policy', 'lru')).toBe(
       `${failed} - argument(s) must be one of the following: volatile-lru, volatile-lfu, ` +
-        'volatile-random, volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random, noeviction',
+        'volatile-random, volatile-ttl, volatile-lrm, allkeys-lru, allkeys-lfu, allkeys-random, ' +
+        'allkeys-lrm, noeviction',
     );
     await run('CONFIG', 'SET', 'maxmemory', '100mb', 'maxmemory-samples', '10');
     await run('CONFIG', 'SET', 'lfu-log-factor', '7', 'lfu-decay-time', '3');

@@ -62,6 +62,22 @@ describe('the choice of keys to evict', () => {
     expect(rare.length).toBeGreaterThan(480);
   });
 
+  it.each(['allkeys-lru', 'allkeys-lrm', 'allkeys-lfu'] as const)(
+    '%s counts rightly on a node that has had the policy before its first entry',
+    (policy) => {
+      const keyspace = new Keyspace();
+      const [db] = keyspace.databases;
+      keyspace.trackAccess(accessKindOf(policy), frequency, draws());
+      keyspace.clock.nowMs = Date.UTC(2027, 0);
+      db?.put('key', 'x');
+      keyspace.clock.nowMs += 3_000;
+      expect([db?.idleMs('key'), db?.frequency('key')]).toEqual([
+        3_000,
+        /lfu/.test(policy) ? 5 : null,
+      ]);
+    },
+  );
+
   it('selects the keys that expire next, and none without a deadline', () => {
     const keyspace = filled('volatile-ttl', 2000);
     const [db] = keyspace.databases;

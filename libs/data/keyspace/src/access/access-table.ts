@@ -42,7 +42,9 @@ export class AccessTable {
   private readonly settings: FrequencySettings;
   private readonly random: () => number;
   /** Cells store their times relative to this Unix time. */
-  private readonly epochMs: number;
+  private epochMs: number;
+  /** The clock of a new node is 0 until its first entry. Cells cannot count from so long ago. */
+  private hasTime: boolean;
   private cells: Uint32Array;
 
   /** @param random uniform in [0, 1) */
@@ -57,6 +59,7 @@ export class AccessTable {
     this.settings = settings;
     this.random = random;
     this.epochMs = kind !== 'frequency' ? nowMs - earlierUnits * recencyUnitMs : nowMs;
+    this.hasTime = nowMs > 0;
     let cells = cellsMin;
     while (keyCount > cells * keysPerCellMax) cells *= 2;
     this.cells = new Uint32Array(cells);
@@ -76,6 +79,7 @@ export class AccessTable {
 
   /** Records a new key; `keyCount` includes it. */
   added(key: string, nowMs: number, keyCount: number): void {
+    if (!this.hasTime) [this.epochMs, this.hasTime] = [this.epochMs + nowMs, nowMs > 0];
     if (keyCount > this.cells.length * keysPerCellMax) this.grow();
     const { cells } = this;
     const cell = hash32(key) & (cells.length - 1);

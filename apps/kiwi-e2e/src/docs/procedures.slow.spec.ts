@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { needs } from '@kiwi/test-needs';
 import { commandBlocksOf, readPage, sectionOf } from './manual-text.ts';
-import { repositoryFiles } from './repository-files.ts';
+import { repositoryFiles, root } from './repository-files.ts';
 import { redisPort, Terminal } from './terminal.ts';
 
 const timeoutMs = 300_000;
@@ -53,6 +53,7 @@ const promised: Readonly<Record<string, RegExp>> = {
   'docs/using/consistency.md': /green/,
   'docs/using/feeds.md': /"order:1"[^]*"paid"/,
   'docs/using/json.md': /"\[2\.0,3\]"/,
+  'docs/using/locks.md': /locks\n\d{16}\n0/,
   'docs/using/once.md': /30\n30/,
   'docs/using/search.md': /"book:1"[^]*"fable"[^]*"item:1"/,
   'docs/using/streams.md': /"resize"/,
@@ -73,6 +74,8 @@ needs(it, 'redis-cli')(
     await step();
     await terminal.until('redis-cli -p 7379 GET visits', /^101$/m);
 
+    // Some pages load a file of the examples.
+    await run(`ln -s '${root}/examples' examples`);
     for (const page of new Set([...Object.keys(promised), ...repositoryFiles('docs/using')])) {
       const output = `${page}\n${await runExamplesOf(page)}`;
       expect(output).not.toMatch(/\(error\)|Invalid argument/);

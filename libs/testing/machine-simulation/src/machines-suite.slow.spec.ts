@@ -52,10 +52,13 @@ describe('whole machines', () => {
       // Seed 7 begins at an age.
       const output = await machines('--seed=391,7,391,7', '--trace');
       const [trace = ''] = output.split(/^ +times +seeds/m);
-      const [first = '', other = '', again, otherAgain] = trace.split(/^(?= +0\.0000 plan )/m);
+      // A seed may have further runs after its first, each with a plan of its own.
+      const runs = trace.split(/^(?= +0\.0000 plan )/m).map((run) => run.trimEnd());
+      const [first = '', other = ''] = runs;
+      const linesOf = (some: string[]) => some.flatMap((run) => run.split('\n'));
+      const half = runs.length / 2;
       expect(first).toContain('leader_changed');
-      expect(again?.split('\n')).toEqual(first.split('\n'));
-      expect(otherAgain?.trimEnd().split('\n')).toEqual(other.trimEnd().split('\n'));
+      expect(linesOf(runs.slice(half))).toEqual(linesOf(runs.slice(0, half)));
       expect(other).not.toBe(first);
     },
     timeoutMs,

@@ -45,9 +45,10 @@ export const waitsFollowTheirKeys: Scenario = {
     await expectReply(writer, 'XADD {a}s 1-1 f v', '1-1');
     await expectReply(writer, 'LPUSH a job job', 2);
     await expectReply(writer, 'SET {a}cached new', 'OK');
+    // Later, the end of the emptied shard invalidates everything anyway.
+    assert.ok(!isCached, 'the client keeps an outdated value');
     const served = [['a', 'job'], [['{a}s', [['1-1', ['f', 'v']]]]]];
     await expectReplies(calls, [...served, ...served]);
-    assert.ok(!isCached, 'the client keeps an outdated value');
   },
 };
 

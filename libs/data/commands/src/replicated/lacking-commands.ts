@@ -3,7 +3,7 @@ import { lookUp } from '@kiwi/datatypes';
 /** Each key of the table names one or more commands. */
 const byNames = {
   'saddex sexpire sexpireat sexpiretime spersist spexpire spexpireat spexpiretime spttl sttl':
-    'set members have no TTLs in Kiwi; use a hash with HEXPIRE, or a sorted set of deadlines',
+    'set members have no TTLs in Kiwi; use a hash with HEXPIRE, or a sorted set of expiration times',
   bless: 'no key is exempt from eviction; use a volatile policy, and give such keys no TTL',
   bitrangeintarray: 'use BITPOS to find set bits, or GETRANGE to read the bytes',
   'bitconvert bitroarop': 'Kiwi holds bitmaps as strings; turn Roaring bitmaps off in Redis',

@@ -50,9 +50,14 @@ function onFieldsets(described: Pick<DataCommand, 'name' | 'syntax' | 'arity' | 
 function fieldsOf(context: CommandContext, fieldset: string): readonly string[] {
   const encoded =
     context.isInScript === true ? (context.fieldsets?.find(fieldset) ?? '') : fieldset;
-  if (!encoded.startsWith('["')) throw noSuchFieldset;
   if (context.unpaidWork !== undefined) context.unpaidWork += encoded.length;
-  return JSON.parse(encoded) as string[];
+  try {
+    const fields: unknown = JSON.parse(encoded);
+    if (Array.isArray(fields) && fields.every((field) => typeof field === 'string')) return fields;
+  } catch {
+    // A followed server has no session, so its call can have any text here.
+  }
+  throw noSuchFieldset;
 }
 
 const set = hashCommand({

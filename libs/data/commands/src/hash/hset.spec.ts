@@ -65,3 +65,12 @@ describe('HSETNX', () => {
     expect(commands.keyspace.changes).toBe(changes);
   });
 });
+
+describe('HIMPORT SET without a session', () => {
+  it.each(['name', '["a', '["a",1]', '{"length":2}'])('knows no fieldset %s', (fieldset) => {
+    expect(run('HIMPORT', 'SET', 'h', fieldset, '1', '2')).toMatchObject({
+      error: 'ERR no such fieldset',
+    });
+    expect(run('EXISTS', 'h')).toBe(0);
+  });
+});

@@ -64,6 +64,7 @@ describe('a member that no leader contacts', () => {
     [announced, dialed, seeds] = [new Map(), [], ['seed:1']];
     const link = { roundTripMs: null, pendingBytes: 0 };
     const transport = {
+      clusterId: 'own',
       status: {
         peers: [
           { id: '1', address: 'one:2', state: 'connected' as const, ...link },
@@ -105,6 +106,14 @@ describe('a member that no leader contacts', () => {
     expect(asked).toEqual([
       ['one:1', { type: 'addMember', nodeId: 3, address: 'new:1', promote: true }],
     ]);
+  });
+
+  it('neither believes nor changes another cluster at the address of a peer', async () => {
+    for (const other of [leading(), leading([2, 'two:1'], [3, 'theirs:1'])]) {
+      answers.set('one:1', { ...other, clusterId: 'other' });
+      await member.check();
+      expect([asked, view.isMember]).toEqual([[], true]);
+    }
   });
 
   it('records its new address by itself if it is the only member', async () => {

@@ -23,7 +23,7 @@ export interface ReturningMemberOptions {
     identify(address: string): Promise<NodeIdentity>;
     ask(address: string, request: ClusterRequest): Promise<unknown>;
   };
-  readonly transport: Pick<GrpcTransport, 'announcedAddressOf' | 'alsoDial'> & {
+  readonly transport: Pick<GrpcTransport, 'announcedAddressOf' | 'alsoDial' | 'clusterId'> & {
     readonly status: Pick<GrpcTransport['status'], 'peers'>;
   };
   readonly view: ClusterView;
@@ -210,8 +210,12 @@ export class ReturningMember {
     logger.info('address_changed', { nodeId, address });
   }
 
-  #tryIdentify(address: string): Promise<NodeIdentity | null> {
-    return this.#options.remote.identify(address).catch(() => null);
+  /** Another cluster may use the address by now. Its members say nothing about this one. */
+  async #tryIdentify(address: string): Promise<NodeIdentity | null> {
+    const { remote, transport } = this.#options;
+    const identity = await remote.identify(address).catch(() => null);
+    const [own, other] = [transport.clusterId, identity?.clusterId];
+    return own && other && own !== other ? null : identity;
   }
 
   /** Logs the same reason only once. */

@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { StorageError } from '@kiwi/kernel';
 import { runKiwi } from './testing/run-kiwi.ts';
 
 interface Received {
@@ -215,5 +216,13 @@ describe('kiwi', () => {
     expect((await kiwi('completion', 'tcsh')).stderr).toMatch(
       /Allowed choices are bash, zsh, fish/,
     );
+  });
+});
+
+it('a node that cannot use its data prints the code that the manual names', async () => {
+  const serve = () => Promise.reject(new StorageError('KIWI_LOG_CORRUPT', 'The log is corrupt.'));
+  expect(await runKiwi(['serve'], { serve })).toMatchObject({
+    exitCode: 1,
+    stderr: 'kiwi: The log is corrupt. (KIWI_LOG_CORRUPT)\n',
   });
 });

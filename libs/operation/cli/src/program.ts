@@ -1,4 +1,4 @@
-import { KiwiError } from '@kiwi/kernel';
+import { KiwiError, StorageError } from '@kiwi/kernel';
 import { Command, CommanderError } from 'commander';
 import type { CliEnvironment } from './cli-environment.ts';
 import { CliError, UnreachableError } from './cli-error.ts';
@@ -43,7 +43,9 @@ export async function runCommand(
     // Commander has printed the message of its own errors.
     if (error instanceof CommanderError) return error.exitCode;
     if (!(error instanceof CliError || error instanceof KiwiError)) throw error;
-    stderr.write(`kiwi: ${error.message}\n`);
+    // The manual's procedures for stored data begin with the code.
+    const code = error instanceof StorageError ? ` (${error.code})` : '';
+    stderr.write(`kiwi: ${error.message}${code}\n`);
     return error instanceof UnreachableError ? 2 : 1;
   }
 }

@@ -77,13 +77,13 @@ export interface Readiness {
 /** The values of `GET /metrics` by name. */
 export type Metrics = ReadonlyMap<string, number>;
 
-/** Sums the values of each metric over its labels. Those of feeds and certificates keep them. */
+/** Sums the values of each metric over its labels. Feeds and certificate faults keep them. */
 export function metricsOf(
   series: Iterable<readonly [name: string, labels: string, value: number]>,
 ): Metrics {
   const sums = new Map<string, number>();
   for (const [name, labels, value] of series) {
-    const key = /^kiwi_(feed|certificate)_/.test(name) ? name + labels : name;
+    const key = /^kiwi_(feed_|certificate_(refused|kept))/.test(name) ? name + labels : name;
     sums.set(key, (sums.get(key) ?? 0) + value);
   }
   return sums;

@@ -20,18 +20,17 @@ export function backupFindings(view: Members): readonly Finding[] {
     ];
   }
   const findings: Finding[] = [];
-  const without = view.members.filter(
-    ({ member, metrics }) =>
-      member.role === 'voter' && metrics !== null && !metrics.has('kiwi_backup_copying'),
-  );
+  // A standby writes the backup after a switchover.
+  const writers = view.members.filter(({ member }) => member.role === 'voter' || member.is_standby);
+  const without = writers.filter(({ metrics }) => metrics?.has('kiwi_backup_copying') === false);
   if (without.length > 0) {
     const what = `${namesOf(without)} cannot write backups, because backup.target is not set.`;
     const why = 'The leader writes the backup, so it stops while such a member is the leader.';
     findings.push(warning('backup_partial', what, why, 'Set backup.target on all members.'));
   }
   const byKeys = new Map<number, number[]>();
-  for (const { member, metrics } of view.members) {
-    if (member.role !== 'voter' || !metrics?.has('kiwi_backup_copying')) continue;
+  for (const { member, metrics } of writers) {
+    if (!metrics?.has('kiwi_backup_copying')) continue;
     const checksum = metrics.get('kiwi_backup_keys_checksum') ?? 0;
     byKeys.set(checksum, [...(byKeys.get(checksum) ?? []), member.node_id]);
   }
@@ -42,6 +41,16 @@ export function backupFindings(view: Members): readonly Finding[] {
     findings.push(
       warning('backup_keys_differ', `Members have different keys: ${groups}.`, why, advice),
     );
+  }
+  const early = writers.filter(
+    ({ status, metrics }) =>
+      status?.upgrade_held_since_ms && metrics?.get('kiwi_backup_keys_checksum'),
+  );
+  if (early.length > 0) {
+    const what = `The upgrade is not finalized, but ${namesOf(early).toLowerCase()} would encrypt the backup.`;
+    const why = 'After a rollback, Kiwi 1.2 could neither continue nor restore it.';
+    const advice = 'Run "kiwi upgrade --finalize". To roll back, use a new, empty backup target.';
+    findings.push(warning('backup_encrypted_early', what, why, advice));
   }
   for (const one of view.members) {
     const lost = one.metrics?.get('kiwi_backup_lost_files') ?? 0;

@@ -16,6 +16,15 @@ function votersFinding(view: ClusterView): Finding | null {
     (one) => one.member.role === 'voter' || (rebuildOf(view, one) && !one.member.is_standby),
   ).length;
   if (status.mode === 'standalone') return null;
+  if (members.length === 0) {
+    return {
+      code: 'not_a_member',
+      severity: 'critical',
+      what: `Node ${status.node_id} is not a member of a cluster.`,
+      why: 'It serves no data.',
+      advice: 'Its route /readyz gives the reason. To check the cluster, ask one of its members.',
+    };
+  }
   if (voters === 1) {
     return {
       code: 'single_voter',

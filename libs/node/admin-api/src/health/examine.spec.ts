@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { metricsOf } from './answers.ts';
 import type { Member, NodeStatus } from './answers.ts';
 import { lagOf } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
@@ -179,6 +180,7 @@ describe('kiwi doctor', () => {
     ['no_leader', cluster(3, {}, { leader_id: null })],
     ['single_voter', cluster(1)],
     ['even_voters', cluster(4)],
+    ['not_a_member', cluster(0, {}, { leader_id: null })],
     ['different_releases', cluster(3, { 2: { status: { version: '0.9.0' } } })],
     ['member_not_ready', cluster(3, { 2: { readiness: { status: 'not_ready', reason: 'x' } } })],
     ['member_warning', cluster(3, { 2: { readiness: { status: 'ready', warnings: ['x'] } } })],
@@ -311,4 +313,31 @@ it('warns of an upgrade that has not been finalized for a week', () => {
     );
   expect(heldFor(6)).toEqual([]);
   expect(heldFor(8)).toMatchObject([{ code: 'upgrade_not_finalized' }]);
+});
+
+it('warns of a backup that the previous release could not read after a rollback', () => {
+  const codesWith = (status: Partial<NodeStatus>, checksum: number) =>
+    codesOf(cluster(1, { 1: { status, metrics: { kiwi_backup_keys_checksum: checksum } } }));
+  const held = { upgrade_held_since_ms: nowMs };
+  expect(codesWith(held, 7)).toContain('backup_encrypted_early');
+  expect([...codesWith(held, 0), ...codesWith({}, 7)]).not.toContain('backup_encrypted_early');
+});
+
+it('warns before a switchover of a standby that could not continue the backup', () => {
+  const member = { role: 'learner', is_standby: true } as const;
+  const view = cluster(4, { 4: { member, metrics: { kiwi_backup_keys_checksum: 7 } } });
+  expect(codesOf(view)).toEqual(['backup_keys_differ']);
+  const members = view.members.map((one, i) => (i === 3 ? { ...one, metrics: new Map() } : one));
+  expect(codesOf({ ...view, members })).toEqual(['backup_partial']);
+});
+
+it('finds the faults of certificates with shards, where every metric has labels', () => {
+  const metrics = metricsOf([
+    ['kiwi_certificate_expiry_timestamp_seconds', '{shard="0",machine="1"}', nowMs / 1000 + 60],
+    ['kiwi_certificate_kept', '{reason="expired",shard="0",machine="1"}', 1],
+  ]);
+  expect(codesOf(cluster(3, { 1: { metrics: Object.fromEntries(metrics) } }))).toEqual([
+    'certificate_expires',
+    'certificate_kept',
+  ]);
 });

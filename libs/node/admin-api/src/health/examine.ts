@@ -76,9 +76,9 @@ function groupFindings({ groups, hasShards }: ClusterHealth): Finding[] {
 }
 
 function quorumFinding(group: GroupHealth, hasShards: boolean): Finding | null {
-  // The rule about lost data directories knows more.
-  if (group.findings.some(({ code }) => code === 'no_majority' || code === 'quorum_lost'))
-    return null;
+  // The rules about lost data directories, and about a node that has not joined, know more.
+  const explanations = ['no_majority', 'quorum_lost', 'not_a_member'];
+  if (group.findings.some(({ code }) => explanations.includes(code))) return null;
   const { state, total, alive, spare } = quorumOf(group);
   const stopped = {
     code: state,

@@ -1,6 +1,4 @@
-import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { decodeCheckpointMeta, encodeCheckpointMeta } from '@kiwi/checkpoint';
 import {
   dataFiles,
   memberDirectory,
@@ -8,7 +6,6 @@ import {
   writeMachineFile,
 } from '@kiwi/data-directory';
 import { silentLogger } from '@kiwi/kernel';
-import { agedHeader } from '@kiwi/keyspace/testing';
 import type { KiwiServer, NodeComponents } from '@kiwi/kiwi-server/processes';
 import { allShards } from '@kiwi/sharding';
 import type { ProcessDisk } from '../disk/process-disk.ts';
@@ -17,7 +14,7 @@ import type { Ages } from '../plan/ages.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually, untilServing } from '../stage/waiting.ts';
 import { EventLoop } from '../time/event-loop.ts';
-import { ageCheckpoint, agedSnapshot, ageLog } from './aged-files.ts';
+import { ageDirectory } from './aged-directory.ts';
 import { agedMeta } from './aged-state.ts';
 import type { AgedGroup } from './aged-state.ts';
 
@@ -126,24 +123,15 @@ async function ageMember(
   const directory = machine.hasSupervisor
     ? memberDirectory(dataDirectory, group.shard, components.coordinator.node)
     : dataDirectory;
-  const logDirectory = join(directory, dataFiles.log);
   const log = disk.segmentLog({
-    directory: logDirectory,
+    directory: join(directory, dataFiles.log),
     wallClock: () => 0,
     logger: silentLogger,
   });
   await log.open();
   await log.identity.bumpIncarnation(group.incarnation - 2);
   await log.close();
-  const checkpoints = join(directory, dataFiles.checkpoint);
-  await ageCheckpoint({ disk, clock }, checkpoints, ages, async ({ meta, header }) => {
-    const stored = decodeCheckpointMeta(meta);
-    const young = stored.withLists(new Map());
-    const { record, lists } = encodeCheckpointMeta(agedMeta(young, group, plan, ages));
-    assert(stored.paged.length + lists.size === 0, 'the aging cannot rewrite lists in pages');
-    await ageLog(disk, logDirectory, agedSnapshot(young.snapshot, ages), ages);
-    return { meta: record, header: await agedHeader(header, ages) };
-  });
+  await ageDirectory({ disk, clock }, directory, ages, (meta) => agedMeta(meta, group, plan, ages));
 }
 
 async function ageMap(machine: Machine, disk: ProcessDisk, ages: Ages): Promise<void> {

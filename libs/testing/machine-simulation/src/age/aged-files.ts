@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import type { CurrentCheckpoint } from '@kiwi/checkpoint-storage';
+import type { Disk } from '@kiwi/data-directory';
 import { release } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { segmentAfter } from '@kiwi/log-storage/testing';
-import type { ProcessDisk } from '../disk/process-disk.ts';
 import type { Ages } from '../plan/ages.ts';
 
 type Snapshot = Parameters<typeof segmentAfter>[0];
@@ -24,7 +24,7 @@ export function agedSnapshot(snapshot: Snapshot, ages: Ages): Snapshot {
 
 /** Replaces the segments of a log by one that begins behind the snapshot. */
 export async function ageLog(
-  disk: ProcessDisk,
+  disk: Disk,
   directory: string,
   snapshot: Snapshot,
   ages: Ages,
@@ -33,7 +33,7 @@ export async function ageLog(
   const names = await disk.list(folder);
   for (const name of names) await disk.remove(join(folder, name));
   // It would refuse a log that differs from the one that was closed.
-  await disk.remove(join(directory, 'log.mark'));
+  await disk.removeAll(join(directory, 'log.mark'));
   const number = Math.max(ages.logSegment, ...names.map((name) => parseInt(name) || 0));
   const firstSequence = Math.max(ages.logFrame, 1);
   const { name, bytes } = segmentAfter(snapshot, { number, firstSequence, freeBytes });
@@ -42,7 +42,7 @@ export async function ageLog(
 
 /** Commits the checkpoint again with other content, and raises the numbers of its files. */
 export async function ageCheckpoint(
-  { disk, clock }: { readonly disk: ProcessDisk; readonly clock: Clock },
+  { disk, clock }: { readonly disk: Disk; readonly clock: Clock },
   directory: string,
   ages: Ages,
   change: (content: Content) => Promise<Content>,

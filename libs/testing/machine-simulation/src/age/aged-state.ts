@@ -2,7 +2,6 @@ import type { CheckpointMeta } from '@kiwi/checkpoint';
 import { foundingOwnership } from '@kiwi/sharding';
 import type { Ages } from '../plan/ages.ts';
 import type { Plan } from '../plan/plan.ts';
-import { agedSnapshot } from './aged-files.ts';
 
 /** What the members of a Raft group must agree on, beside their checkpoint. */
 export interface AgedGroup {
@@ -23,7 +22,6 @@ export function agedMeta(
   const { batchSequence: sequence, loggedSerial: serial, definitionVersion: version } = ages;
   return {
     ...meta,
-    snapshot: agedSnapshot(meta.snapshot, ages),
     ...(sequence > 0 && { origins: members.map((node) => ({ node, incarnation, sequence })) }),
     ...(serial > 0 && {
       taken: { serial, pops: [] },

@@ -58,6 +58,8 @@ export const noAges: Ages = {
   wallClockMs: defaultStartOfRun,
 };
 
+export const agesAfterTenYears: Ages = { ...noAges, ...eachCounter(({ tenYears }) => tenYears) };
+
 /**
  * Returns null for a run that stays young, so that its faults meet the end of the bootstrap.
  * @param busyMs for how long the clients work at least

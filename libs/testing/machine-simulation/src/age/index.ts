@@ -1,0 +1,2 @@
+export { agesAfterTenYears } from '../plan/ages.ts';
+export { ageDirectory } from './aged-directory.ts';

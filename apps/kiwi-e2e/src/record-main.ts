@@ -22,8 +22,12 @@ rmSync(record, { recursive: true, force: true });
 mkdirSync(record);
 await recordSurface(record);
 recordPrograms(record);
-const kinds = ['three', 'leveldb', 'disk', 'pinned', 'resharded', 'resharding'] as const;
-for (const kind of [...kinds, 'backup', 'disk-backup'] as const) {
+const kinds = [
+  ...(['three', 'standby', 'aged', 'leveldb', 'disk'] as const),
+  ...(['pinned', 'resharded', 'resharding'] as const),
+  ...(['backup', 'disk-backup', 'encrypted-backup'] as const),
+];
+for (const kind of kinds) {
   await recordData(record, kind);
   await checkData(record, kind);
   console.log(`Recorded and opened again: ${kind}`);

@@ -23,9 +23,21 @@ const flagsOfKinds = {
   pinned: ['--shards=2', '--pinned-databases=5'],
   resharded: ['--shards=3'],
   resharding: ['--shards=3'],
+  aged: [],
+  standby: [],
   backup: [],
   'disk-backup': onDisk,
+  'encrypted-backup': [],
 } satisfies Record<string, readonly string[]>;
+
+/** The further flags of each node, for the kinds that are clusters. */
+const flagsOfMembers: Partial<Record<Kind, readonly (readonly string[])[]>> = {
+  three: [[], [], []],
+  standby: [
+    [`--cluster-members=1:127.0.0.1:${ports[0]}`],
+    ['--standby', `--cluster-join=127.0.0.1:${ports[0]}`],
+  ],
+};
 
 export type Kind = keyof typeof flagsOfKinds;
 
@@ -36,6 +48,8 @@ export function kindNamed(name: string): Kind {
 
 /** The archive of such a kind holds a backup instead of a data directory. */
 export const isBackup = (kind: Kind): boolean => kind.endsWith('backup');
+
+export const isCluster = (kind: Kind): boolean => kind in flagsOfMembers;
 
 /** Such a cluster was founded without shards, and has got them later. */
 export const isResharded = (kind: Kind): boolean => kind.startsWith('reshard');
@@ -49,18 +63,20 @@ export async function storedCluster(
 ): Promise<KiwiCluster> {
   const areFree = async () => (await Promise.all(ports.map(isFree))).every(Boolean);
   await waitUntil(`the ports ${ports.join(', ')} are free`, areFree, 60_000);
+  const members = flagsOfMembers[kind];
   const nodes = ports
-    .slice(0, kind === 'three' ? 3 : 1)
+    .slice(0, members?.length ?? 1)
     .map(
       (port, i) =>
         new KiwiProcess(port, [
           `--port=${port}`,
           '--binding=127.0.0.1',
           '--enable-debug-command=local',
-          `--cluster-enabled=${kind === 'three'}`,
+          `--cluster-enabled=${members !== undefined}`,
           `--cluster-node-id=${i + 1}`,
           `--cluster-data-dir=${directory}`,
           ...flagsOfKinds[kind],
+          ...(members?.[i] ?? []),
           ...flags,
         ]),
     );

@@ -5,7 +5,7 @@ import { expect, it } from '@jest/globals';
 import { inSoak } from '@kiwi/test-needs';
 import { recordOf, releases } from './release-list.ts';
 import { checkReplicas, hasReplicas } from './stored-replicas.ts';
-import { isBackup, isResharded } from './stored-cluster.ts';
+import { isBackup, isCluster, isResharded } from './stored-cluster.ts';
 import { checkData, kindsIn } from './stored-data.ts';
 
 /** The oldest data need the most conversion, so they also start from a checkpoint of this build. */
@@ -26,8 +26,8 @@ it.each(inSoak(cases, sample))(
   180_000,
 );
 
-/** The ports of the recorded cluster are too close to each other for shards. */
-const alone = cases.filter(({ kind }) => kind !== 'three' && !isBackup(kind) && !isResharded(kind));
+/** The ports of a recorded cluster are too close to each other for shards. */
+const alone = cases.filter(({ kind }) => !isCluster(kind) && !isBackup(kind) && !isResharded(kind));
 
 it.each(inSoak(alone, alone.slice(-2)))(
   'what release $number wrote is complete after a change to four shards: $kind',

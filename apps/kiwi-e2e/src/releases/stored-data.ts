@@ -1,9 +1,12 @@
-import { deepStrictEqual } from 'node:assert';
+import { deepStrictEqual, doesNotMatch } from 'node:assert';
 import { readdirSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { realDisk } from '@kiwi/data-directory';
+import { realClock } from '@kiwi/kernel';
+import { ageDirectory, agesAfterTenYears } from '@kiwi/machine-simulation/age';
 import { runKiwi, runProgram, serverProgram, withClient } from '@kiwi/test-cluster';
-import type { KiwiProcess } from '@kiwi/test-cluster';
+import type { KiwiCluster, KiwiProcess } from '@kiwi/test-cluster';
 import { operate } from '../shards/machines.ts';
 import { archiveSuffix, inTemporaryFolder, pack, succeeds, unpack } from './archives.ts';
 import { clockForChecking, clockForRecording } from './record-clock.ts';
@@ -36,7 +39,7 @@ export function recordData(record: string, kind: Kind): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     const kept = join(folder, kind);
     await mkdir(kept, { mode: 0o700 });
-    const clock = clockForRecording();
+    const clock = { ...clockForRecording(), ...(await keyFor(kind, folder)) };
     const cluster = await (isBackup(kind)
       ? storedCluster(kind, join(folder, 'source'), clock, [`--backup-target=${kept}`])
       : storedCluster(kind, kept, clock));
@@ -48,8 +51,9 @@ export function recordData(record: string, kind: Kind): Promise<void> {
     };
     try {
       if (isResharded(kind)) await foundWithoutShards(kept, clock);
+      if (kind === 'aged') await foundAndAge(cluster);
       await cluster.launch();
-      await (isResharded(kind) ? grow(node) : write(node, beforeCheckpoint));
+      await (isResharded(kind) ? grow(node) : write(node, contentFor(kind)));
       await save(cluster.nodes);
       if (isBackup(kind)) await backUp();
       await write(node, afterCheckpoint);
@@ -85,6 +89,27 @@ async function foundWithoutShards(directory: string, clock: Variables): Promise<
   }
 }
 
+async function foundAndAge(cluster: KiwiCluster): Promise<void> {
+  await cluster.launch();
+  await save(cluster.nodes);
+  await cluster.kill();
+  await ageDirectory({ disk: realDisk, clock: realClock }, cluster.directory, agesAfterTenYears);
+}
+
+/** Writes the key of an encrypted backup into the folder, and returns its variable. */
+async function keyFor(kind: Kind, folder: string): Promise<Variables> {
+  if (kind !== 'encrypted-backup') return {};
+  const file = join(folder, 'backup.keys');
+  await writeFile(file, '0123456789abcdef'.repeat(4), { mode: 0o600 });
+  return { KIWI_BACKUP_KEY_FILE: file };
+}
+
+/** Encrypted files cannot be compressed, so their record does without the longest commands. */
+function contentFor(kind: Kind): readonly Command[] {
+  if (kind !== 'encrypted-backup') return beforeCheckpoint;
+  return beforeCheckpoint.filter((command) => command.join().length < 100_000);
+}
+
 /** The later starts read what this build has written: first its log, then its checkpoint. */
 const starts = ['as recorded', 'after writes', 'after a checkpoint'] as const;
 
@@ -107,7 +132,8 @@ export function checkData(
     const directory = join(folder, isBackup(kind) ? 'restored' : kind);
     if (isBackup(kind)) {
       const args = [serverProgram, 'restore', join(folder, kind), `--data-dir=${directory}`];
-      await succeeds(runProgram(process.execPath, args, { env: clock }));
+      const env = { ...clock, ...(await keyFor(kind, folder)) };
+      await succeeds(runProgram(process.execPath, args, { env }));
     }
     const flags = shards === undefined ? [] : [`--shards=${shards}`];
     const cluster = await storedCluster(kind, directory, clock, flags);
@@ -120,6 +146,7 @@ export function checkData(
           const where = { start, port: node.port };
           deepStrictEqual({ ...where, state }, { ...where, state: expected });
         }
+        await expectSameMembers(cluster, kind);
         if (i === startCount - 1) break;
         if (shards !== undefined) {
           // The records of the kind `shards` have no feed, and cannot pin a database with keys.
@@ -139,6 +166,17 @@ export function checkData(
       await cluster.kill();
     }
   });
+}
+
+/** A member whose directory id were misread would be rebuilt, and then give the right answers. */
+async function expectSameMembers({ nodes }: KiwiCluster, kind: Kind): Promise<void> {
+  for (const { output } of nodes) doesNotMatch(output, /member_rebuilding/);
+  if (kind !== 'standby') return;
+  const statuses = await Promise.all(nodes.map((node) => node.status()));
+  deepStrictEqual(
+    statuses.map(({ role }) => role),
+    ['leader', 'learner'],
+  );
 }
 
 async function write(node: { readonly port: number }, commands: readonly Command[]): Promise<void> {

@@ -185,6 +185,30 @@ describe('A backup', () => {
     expect(earlier?.log.at(-1)?.lastIndex).toBeUndefined();
   });
 
+  it('succeeds on request although the node has dropped log since the last copy', async () => {
+    const source = node('a');
+    source.write('a');
+    const backup = backupOf(source);
+    await backup.now();
+    source.write('b', 'c');
+    await source.save();
+    source.compact(2);
+    expect(await backup.now()).toMatchObject({ index: 3 });
+    expect((await restored()).files).toContain('manifest-3');
+    expect(backup.status.lastError).toBeNull();
+  });
+
+  it('gives up a request, with the reason, if the log always outruns it', async () => {
+    const source = node('a');
+    source.write('a');
+    const read = source.read.bind(source);
+    source.read = (_, to) => read(0, to);
+    await expect(backupOf(source).now()).rejects.toMatchObject({
+      code: 'KIWI_BACKUP_TARGET',
+      message: expect.stringContaining('last because entry 0 is compacted'),
+    });
+  });
+
   it('never mixes two clusters, or two histories of one', async () => {
     const source = node('a');
     source.write('a', 'b', 'c');

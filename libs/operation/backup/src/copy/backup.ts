@@ -1,8 +1,10 @@
 import { messageOf, realClock, silentLogger, StorageError } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
+import { RaftError } from '@kiwi/raft-core';
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
 import { neededKeys } from '../encryption/key-history.ts';
+import { targetError } from '../errors.ts';
 import { pageFiles, pageOf } from '../format/listing.ts';
 import { checkpointFolder, checkpointsIn } from '../format/names.ts';
 import { BackupSession } from './backup-session.ts';
@@ -21,6 +23,8 @@ const dayMs = 86_400_000;
 const urgentBytes = 4 * 1024 * 1024;
 /** The backup asks the node to keep this much log for it, at most. */
 const heldBytesMax = 256 * 1024 * 1024;
+/** A backup on request gives up after this many sessions. */
+const attemptsMax = 5;
 
 export interface BackupOptions {
   readonly source: BackupSource;
@@ -169,13 +173,24 @@ export class Backup {
    *   the target
    */
   async now(): Promise<FinishedBackup> {
+    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      const finished = await this.#copyAll();
+      if (finished !== null) return finished;
+    }
+    const what = `was interrupted ${attemptsMax} times, last because ${this.#lastError}`;
+    throw targetError(this.#options.target.name, what);
+  }
+
+  /** Resolves with null if a new session must continue, as behind a gap in the log. */
+  async #copyAll(): Promise<FinishedBackup | null> {
     const { source, target } = this.#options;
     if (!this.#isMine) {
       const text = 'The leader makes the backup, and this node is not the leader.';
       throw new StorageError('KIWI_BACKUP_NOT_LEADER', text);
     }
+    let session: BackupSession | undefined;
     try {
-      const session = await this.#claimedSession();
+      session = await this.#claimedSession();
       // First the log, because a checkpoint may shorten it.
       await session.copyLog();
       await source.save();
@@ -190,7 +205,10 @@ export class Backup {
         ...(await this.#neededKeys()),
       };
     } catch (error) {
+      // The continuous copy has ended the session, and has reported the reason.
+      if (session?.isEnded === true && !this.#isStopped) return null;
       this.#failed(error);
+      if (error instanceof RaftError && error.code === 'RAFT_COMPACTED') return null;
       throw error;
     }
   }

@@ -1,5 +1,6 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { RaftError } from '@kiwi/raft-core';
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { BackupSource, CheckpointFile, HeldCheckpoint } from '../copy/backup-source.ts';
 import type { Progress } from '../format/claim.ts';
@@ -50,7 +51,8 @@ export class TestNode implements BackupSource {
   }
 
   read(from: LogIndex, to: LogIndex): Promise<readonly Entry[]> {
-    if (from < this.firstIndex) return Promise.reject(new Error(`entry ${from} is compacted`));
+    if (from < this.firstIndex)
+      return Promise.reject(new RaftError('RAFT_COMPACTED', `entry ${from} is compacted`));
     return Promise.resolve(this.entries.filter(({ index }) => index >= from && index <= to));
   }
 

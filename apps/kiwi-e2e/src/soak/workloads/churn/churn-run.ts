@@ -1,3 +1,4 @@
+import { messageOf } from '@kiwi/kernel';
 import { RespClient } from '@kiwi/resp-protocol/testing';
 import { waitUntil, withClient } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
@@ -68,7 +69,12 @@ export class ChurnRun implements Clients {
       visits.flatMap((visit) =>
         Array.from({ length: visitsOfEachKind }, (_, i) => {
           const port = ports[i % ports.length] as number;
-          return withClient({ port }, (client) => visit(client, this.#name()));
+          const name = this.#name();
+          return withClient({ port }, (client) => visit(client, name)).catch((cause: unknown) => {
+            throw new Error(`${visit.name} ${name} at port ${port}: ${messageOf(cause)}`, {
+              cause,
+            });
+          });
         }),
       ),
     );

@@ -101,7 +101,12 @@ export class QueueRun implements Clients {
         ),
       ),
       ...this.#workers.map(({ node, tap }) =>
-        waitUntil(`${name} asks node ${node} for a job`, () => tap.unanswered > 0, patienceMs),
+        waitUntil(
+          () =>
+            `${name} asks node ${node} for a job; it awaits ${JSON.stringify(tap.overdue(1000))}`,
+          () => tap.unanswered > 0,
+          patienceMs,
+        ),
       ),
     ]);
     this.#workedAt = performance.now();

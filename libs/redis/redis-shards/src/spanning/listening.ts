@@ -41,8 +41,8 @@ export function unsubscribe(kind: SubscriptionKind): SpanningCommand {
 }
 
 /**
- * Resolves when the guest in each shard is up to date. One that is late catches up later, but
- * a subscriber has missed its messages until then.
+ * Resolves when the guest in each shard is up to date. One that is late catches up later. A new
+ * subscriber would miss its messages until then, so it waits as long as any request.
  */
 async function tellGuests(
   { session, router: { channels } }: SpanningCall,
@@ -51,10 +51,8 @@ async function tellGuests(
   const confirmations = channels.distantShards.map(async (shard) => {
     if (request !== null) channels.to(shard).tell(encodeCommand(request));
     const confirmation = channels.ask(shard, 'read', [guestRequest.confirm]);
-    const reply = await unlessLate(session, confirmation);
-    if (request?.[0] !== guestRequest.subscribe || (reply !== null && !isError(reply))) return;
-    // During an outage, this takes as long as any request, so that the client rarely flaps.
-    void confirmation.then(() => session.subscriptions.missed());
+    if (request?.[0] !== guestRequest.subscribe) await unlessLate(session, confirmation);
+    else if (isError(await confirmation)) session.subscriptions.missed();
   });
   await Promise.all(confirmations);
 }

@@ -1,0 +1,39 @@
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { pause, realClock } from '@kiwi/kernel';
+import { plainReply } from '@kiwi/resp-protocol/testing';
+import type { RespClient } from '@kiwi/resp-protocol/testing';
+import { MemoryShards } from '../testing/memory-shards.ts';
+
+let shards: MemoryShards;
+let listener: RespClient;
+let writer: RespClient;
+
+beforeEach(async () => {
+  shards = await MemoryShards.start(2);
+  [listener, writer] = [await shards.server(0).connect(), await shards.server(1).connect()];
+  shards.unreachable.add(1);
+});
+
+afterEach(async () => {
+  await Promise.all([listener.close(), writer.close()]);
+  await shards.stop();
+});
+
+const disconnections = () => shards.server(0).redis.context.statistics.subscribersDisconnected;
+
+it('SUBSCRIBE waits for a shard that stalls for seconds, and stays connected', async () => {
+  shards.requestTimeoutMs = 20_000;
+  const confirmation = listener.command('SUBSCRIBE', 'news');
+  await pause(realClock, 2_300);
+  shards.unreachable.clear();
+  expect(plainReply(await confirmation)).toEqual(['subscribe', 'news', 1]);
+  expect(plainReply(await writer.command('PUBLISH', 'news', 'text'))).toBe(1);
+  expect(plainReply(await listener.receive())).toEqual(['message', 'news', 'text']);
+  expect(disconnections()).toBe(0);
+}, 30_000);
+
+it('a subscriber is disconnected if a shard does not answer within a request', async () => {
+  listener.send('SUBSCRIBE', 'news');
+  await listener.closed;
+  expect(disconnections()).toBe(1);
+}, 30_000);

@@ -71,12 +71,13 @@ export class KiwiProcess extends ServerProcess {
 
   /** Waits until the node answers reads: it has a leader and has caught up. */
   async ready(timeoutMs?: number): Promise<void> {
-    const what = (): string => `node on port ${this.port} is ready\n${this.output}`;
+    let answer = '';
+    const what = (): string => `node on port ${this.port} is ready\n${this.output}\n${answer}`;
     const isReady = async (): Promise<boolean> => {
       if (!this.running) throw new Error(`the process ended:\n${this.output}`);
       for (const port of this.ports) {
         const response = await fetch(`http://127.0.0.1:${port}/readyz`);
-        await response.arrayBuffer();
+        answer = `The last answer, at port ${port}: ${await response.text()}`;
         if (response.status !== 200) return false;
       }
       return true;

@@ -38,8 +38,6 @@ const sharedLengthMin = 1024;
 export class SessionOutput {
   /** Whether no more commands may run until the client has read more. */
   isDraining = false;
-  /** While it is not null, it takes the messages that must wait for a reply that comes later. */
-  heldMessages: string[] | null = null;
   /** The parts of a transaction's reply that are still missing; see `replyLate`. */
   placeholders: Map<string, Promise<() => void>> | null = null;
   /** For how many whole seconds the client has had a backlog and has read nothing. */
@@ -54,6 +52,8 @@ export class SessionOutput {
   private readonly limitWatch = new OutputLimitWatch();
   /** Messages that wait until the current reply is complete. */
   private pushes: string[] = [];
+  /** While it is not null, it takes the messages that must wait for a reply that comes later. */
+  private held: { readonly messages: string[]; bytes: number } | null = null;
 
   /** @param drained is called when output that was held back has gone to the connection */
   constructor(
@@ -111,9 +111,24 @@ export class SessionOutput {
   /** Sends a message that is not a reply, after the completed replies. */
   push(encoded: string): void {
     if (this.session.closed) return;
-    if (this.heldMessages !== null) return void this.heldMessages.push(encoded);
+    if (this.held !== null) {
+      this.held.messages.push(encoded);
+      this.held.bytes += encoded.length;
+      return this.checkLimit();
+    }
     this.pushes.push(encoded);
     if (this.pushes.length === 1) this.session.context.clock.atEndOfTurn(() => this.flush());
+  }
+
+  /**
+   * Keeps messages back until the work is done. They count as unread output, and leave after the
+   * replies of the turn in which it ends.
+   */
+  async holdMessagesDuring(work: Promise<void>): Promise<void> {
+    const { messages } = (this.held = { messages: [] as string[], bytes: 0 });
+    await work;
+    this.held = null;
+    for (const message of messages) this.push(message);
   }
 
   /**
@@ -241,7 +256,7 @@ export class SessionOutput {
     const isListening = session.subscriptions.isActive || session.isMonitor;
     const ofClass = downstream !== null ? slave : isListening ? pubsub : normal;
     const limit = session.access.isAuthenticated ? ofClass : limitBeforeLogin;
-    const bytes = downstream?.unsentBytes ?? this.queue.bytes;
+    const bytes = downstream?.unsentBytes ?? this.queue.bytes + (this.held?.bytes ?? 0);
     if (!this.limitWatch.isExceeded(limit, bytes, clock.wallClock())) return;
     logger.warn('output_buffer_limit', { client: session.address, bytes });
     session.destroy();

@@ -37,3 +37,21 @@ it('a subscriber is disconnected if a shard does not answer within a request', a
   await listener.closed;
   expect(disconnections()).toBe(1);
 }, 30_000);
+
+it('messages that wait for the confirmation count against the output limit', async () => {
+  shards.requestTimeoutMs = 60_000;
+  const { settings } = shards.server(0);
+  const pubsub = { hardBytes: 10_000, softBytes: 0, softS: 0 };
+  settings.outputLimits = { ...settings.outputLimits, pubsub };
+  const channel = shards.keyOf(0);
+  const publisher = await shards.server(0).connect();
+  const publish = async (bytes: number) =>
+    plainReply(await publisher.command('PUBLISH', channel, 'x'.repeat(bytes)));
+  listener.send('SUBSCRIBE', channel);
+  while ((await publish(6000)) === 0) await pause(realClock, 1);
+  await publish(6000);
+  await listener.closed;
+  await publisher.close();
+  // The limit has closed it, not the end of the wait.
+  expect(disconnections()).toBe(0);
+}, 30_000);

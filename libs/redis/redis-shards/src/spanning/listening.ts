@@ -11,7 +11,7 @@ export const listen: SpanningCommand = async (call) => {
   const reply = runHere(call, await prepareTracking(call.session, call.args));
   if (call.session.closed) return reply;
   call.router.channels.stateChanged();
-  await holdingMessages(call, tellGuests(call, null));
+  await call.session.output.holdMessagesDuring(tellGuests(call, null));
   return reply;
 };
 
@@ -20,7 +20,9 @@ export function subscribe(kind: SubscriptionKind): SpanningCommand {
     const reply = runHere(call);
     const accepted = call.session.subscriptions.namesOf(kind);
     const names = call.args.slice(1).filter((name) => accepted.has(name));
-    await holdingMessages(call, tellGuests(call, [guestRequest.subscribe, kind, ...names]));
+    const told = tellGuests(call, [guestRequest.subscribe, kind, ...names]);
+    // No message may come before the confirmation.
+    await call.session.output.holdMessagesDuring(told);
     return reply;
   };
 }
@@ -55,12 +57,4 @@ async function tellGuests(
     else if (isError(await confirmation)) session.subscriptions.missed();
   });
   await Promise.all(confirmations);
-}
-
-/** No message may come before the confirmation. Released ones leave after this turn's replies. */
-async function holdingMessages({ session }: SpanningCall, work: Promise<void>): Promise<void> {
-  const held: string[] = (session.output.heldMessages = []);
-  await work;
-  session.output.heldMessages = null;
-  for (const message of held) session.push(message);
 }

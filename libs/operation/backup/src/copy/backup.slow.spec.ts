@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { silentLogger } from '@kiwi/kernel';
+import { pause, realClock, silentLogger } from '@kiwi/kernel';
 import { BackupReader } from '../restore/backup-reader.ts';
 import { DirectoryTarget } from '../target/directory-target.ts';
 import { TestNode, timeOfIndex } from '../testing/test-node.ts';
@@ -196,6 +196,24 @@ describe('A backup', () => {
     expect(await backup.now()).toMatchObject({ index: 3 });
     expect((await restored()).files).toContain('manifest-3');
     expect(backup.status.lastError).toBeNull();
+  });
+
+  it('succeeds on request although the continuous copy fails meanwhile', async () => {
+    const source = node('a');
+    source.write('a');
+    const backup = backupOf(source);
+    const save = source.save.bind(source);
+    jest.spyOn(source, 'save').mockImplementationOnce(async () => {
+      source.write('b');
+      jest.spyOn(source, 'read').mockRejectedValueOnce(new Error('the disk hiccups'));
+      backup.start();
+      while (backup.status.failures === 0) await pause(realClock, 1);
+      await save();
+    });
+    expect(await backup.now()).toMatchObject({ index: 2 });
+    expect(backup.status.failures).toBe(1);
+    await backup.stop();
+    expect((await restored()).files).toContain('manifest-2');
   });
 
   it('gives up a request, with the reason, if the log always outruns it', async () => {

@@ -173,16 +173,17 @@ export class Backup {
    *   the target
    */
   async now(): Promise<FinishedBackup> {
-    for (let attempt = 0; attempt < attemptsMax; attempt++) {
-      const finished = await this.#copyAll();
-      if (finished !== null) return finished;
+    for (let attempt = 1; ; attempt++) {
+      const outcome = await this.#copyAll();
+      if (typeof outcome !== 'string') return outcome;
+      if (attempt < attemptsMax) continue;
+      const what = `was interrupted ${attemptsMax} times, last because ${outcome}`;
+      throw targetError(this.#options.target.name, what);
     }
-    const what = `was interrupted ${attemptsMax} times, last because ${this.#lastError}`;
-    throw targetError(this.#options.target.name, what);
   }
 
-  /** Resolves with null if a new session must continue, as behind a gap in the log. */
-  async #copyAll(): Promise<FinishedBackup | null> {
+  /** Resolves with the reason if a new session must continue, as behind a gap in the log. */
+  async #copyAll(): Promise<FinishedBackup | string> {
     const { source, target } = this.#options;
     if (!this.#isMine) {
       const text = 'The leader makes the backup, and this node is not the leader.';
@@ -206,9 +207,9 @@ export class Backup {
       };
     } catch (error) {
       // The continuous copy has ended the session, and has reported the reason.
-      if (session?.isEnded === true && !this.#isStopped) return null;
+      if (session?.isEnded === true && !this.#isStopped) return this.#lastError ?? messageOf(error);
       this.#failed(error);
-      if (error instanceof RaftError && error.code === 'RAFT_COMPACTED') return null;
+      if (error instanceof RaftError && error.code === 'RAFT_COMPACTED') return error.message;
       throw error;
     }
   }

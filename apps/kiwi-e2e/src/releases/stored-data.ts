@@ -39,10 +39,10 @@ export function recordData(record: string, kind: Kind): Promise<void> {
   return inTemporaryFolder(async (folder) => {
     const kept = join(folder, kind);
     await mkdir(kept, { mode: 0o700 });
-    const clock = { ...clockForRecording(), ...(await keyFor(kind, folder)) };
+    const env = { ...clockForRecording(), ...(await keyFor(kind, folder)) };
     const cluster = await (isBackup(kind)
-      ? storedCluster(kind, join(folder, 'source'), clock, [`--backup-target=${kept}`])
-      : storedCluster(kind, kept, clock));
+      ? storedCluster(kind, join(folder, 'source'), env, [`--backup-target=${kept}`])
+      : storedCluster(kind, kept, env));
     const node = cluster.node(0);
     const backUp = () => succeeds(runKiwi('backup', `--address=127.0.0.1:${node.port}`));
     const archive = async () => {
@@ -50,7 +50,7 @@ export function recordData(record: string, kind: Kind): Promise<void> {
       await pack(join(record, kind), folder, kind);
     };
     try {
-      if (isResharded(kind)) await foundWithoutShards(kept, clock);
+      if (isResharded(kind)) await foundWithoutShards(kept, env);
       if (kind === 'aged') await foundAndAge(cluster);
       await cluster.launch();
       await (isResharded(kind) ? grow(node) : write(node, contentFor(kind)));
@@ -79,8 +79,8 @@ export function recordData(record: string, kind: Kind): Promise<void> {
   });
 }
 
-async function foundWithoutShards(directory: string, clock: Variables): Promise<void> {
-  const cluster = await storedCluster('one', directory, clock);
+async function foundWithoutShards(directory: string, env: Variables): Promise<void> {
+  const cluster = await storedCluster('one', directory, env);
   try {
     await cluster.launch();
     await write(cluster.node(0), beforeCheckpoint);

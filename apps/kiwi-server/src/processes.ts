@@ -5,8 +5,6 @@ export { parameterRules } from './assembly/server-settings.ts';
 export type { World } from './assembly/world.ts';
 export type { ProcessWorld } from './node-process/process-world.ts';
 export { runNode, stopTimeoutMs } from './node-process/run-node.ts';
-export { computingMinMs, hangMs } from './shards/machine/hang-watch.ts';
 export { Supervisor } from './shards/machine/supervisor.ts';
 export type { ShardProcess, SupervisorWorld } from './shards/machine/supervisor-world.ts';
 export { runShard } from './shards/process/run-shard.ts';
-export type { SupervisorLink } from './shards/process/run-shard.ts';

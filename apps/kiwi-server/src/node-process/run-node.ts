@@ -15,9 +15,10 @@ export async function stopServer(
   server: KiwiServer,
   reason: string | Error,
   world: ProcessWorld,
+  areOthersDone?: () => boolean,
 ): Promise<void> {
   world.clock.schedule(stopTimeoutMs, () => world.exit(1));
-  if (typeof reason === 'string') await server.components.redis.finishJobs(jobMs);
+  if (typeof reason === 'string') await server.components.redis.finishJobs(jobMs, areOthersDone);
   await server.stop(typeof reason === 'string' ? reason : reason.message);
   if (typeof reason !== 'string') throw reason;
 }

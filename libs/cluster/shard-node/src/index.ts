@@ -2,7 +2,13 @@ export { Gossip } from './gossip.ts';
 export { pendingMoves, targetsRoute, shardRoutes } from './shard-routes.ts';
 export { reshardingRoutes } from './resharding/resharding-routes.ts';
 export { withoutShards } from './resharding/without-shards.ts';
-export type { ProcessMessage, StartMessage, SupervisorMessage } from './process-messages.ts';
+export { JobBarrier } from './job-barrier.ts';
+export type {
+  ProcessMessage,
+  StartMessage,
+  SupervisorLink,
+  SupervisorMessage,
+} from './process-messages.ts';
 export { ShardNode } from './shard-node.ts';
 export { steadyMs, handOverRetryMs } from './shard-leader.ts';
 export { callTimeoutMs as shardCallTimeoutMs } from './shard-peers.ts';

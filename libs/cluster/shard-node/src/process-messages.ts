@@ -28,6 +28,8 @@ export type SupervisorMessage =
   /** The process answers with `pong`. */
   | { readonly type: 'ping'; readonly hangs: Hangs; readonly claims: MemoryClaims }
   | { readonly type: 'map'; readonly map: ClusterMap }
+  /** The answer to `jobsFinished`. */
+  | { readonly type: 'release' }
   | { readonly type: 'log'; readonly log: LogConfiguration };
 
 export type ProcessMessage =
@@ -39,7 +41,15 @@ export type ProcessMessage =
   | { readonly type: 'pong'; readonly claim: MemoryClaims[number] }
   /** The machine has no data, and has guessed the layout of its cluster wrongly. */
   | { readonly type: 'rejoin' }
+  /** The process is about to stop, and waits for the others; see `JobBarrier`. */
+  | { readonly type: 'jobsFinished' }
   /** A client has sent SHUTDOWN. */
   | { readonly type: 'shutdown' }
   | { readonly type: 'map'; readonly map: ClusterMap }
   | { readonly type: 'parameters'; readonly parameters: readonly string[] };
+
+/** The channel between the process of a shard and its supervisor. */
+export interface SupervisorLink {
+  readonly tell: (message: ProcessMessage) => void;
+  readonly onMessage: (listener: (message: SupervisorMessage) => void) => void;
+}

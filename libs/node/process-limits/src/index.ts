@@ -1,6 +1,7 @@
 export { budgetShare, diskSettings } from './disk-settings.ts';
-export { engineOptions } from './engine-flags.ts';
+export { engineOptions, setSafetyFlags } from './engine-flags.ts';
 export { garbageCollector, processCollector } from './garbage-collector.ts';
+export { computingMinMs, HangWatch, lookMs } from './hang-watch.ts';
 export { LoadingWatch } from './loading-watch.ts';
 export {
   machineSize,

@@ -440,14 +440,21 @@ export class RedisServer {
    * Prepares for `stop`: hands out no more jobs, and serves everything else until each worker has
    * asked for its next job, or has had `jobMs` for its last one. Some workers survive a lost
    * connection only while they wait. A job may open new connections, so keep the ports open.
+   *
+   * @param areOthersDone is asked while no job is left here, about the machine's other processes
    */
-  async finishJobs(jobMs: number): Promise<void> {
+  async finishJobs(jobMs: number, areOthersDone = () => true): Promise<void> {
     const { sessions, shards } = this.context;
     const isAtWork = ({ waitsForClient, wait }: Session) =>
       this.#clock.now() < wait.servedMs + (waitsForClient ? prefetchMs : jobMs);
-    const isBusy = () =>
-      [...sessions].some((session) => session.wait.isForJob || isAtWork(session)) ||
-      shards?.routing.sessions.some((one) => !one.isBlocked && isAtWork(one)) === true;
+    const isBusy = (): boolean => {
+      if ([...sessions].some((one) => one.wait.isForJob || isAtWork(one))) return true;
+      const guests =
+        shards?.routing.sessions.filter((one) => !one.isBlocked && isAtWork(one)) ?? [];
+      if (guests.some((one) => shards?.routing.isRemote(one))) return true;
+      // A stopping process keeps a worker's next request, so its guest is at work until it ends.
+      return !areOthersDone() || guests.length > 0;
+    };
     await this.#withdrawWaits(jobMs, isBusy);
   }
 

@@ -39,6 +39,11 @@ export class ShardSessions implements Routing {
     return [...this.#guests];
   }
 
+  isRemote({ clientId }: GuestSession): boolean {
+    const { peers, machine } = this.#network;
+    return ownersOf([clientId], peers.others).some((owner) => owner.machine !== machine);
+  }
+
   readonly destinationOf = (session: Session): SessionRouter => {
     this.#figures ??= new ClusterFigures(this.#network, session.context.clock);
     return new SessionRouter(session, this.#network, this.#figures);

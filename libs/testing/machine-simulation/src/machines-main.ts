@@ -1,8 +1,10 @@
 // The command `nx run machine-simulation:soak`. The README describes its flags.
 import { availableParallelism } from 'node:os';
+import { setSafetyFlags } from '@kiwi/process-limits';
 import { parseOptions } from './soak/options.ts';
 import { runSoak, Totals } from './soak/run-soak.ts';
 
+setSafetyFlags();
 const options = parseOptions(process.argv.slice(2), new Date(), availableParallelism());
 const only = process.argv.filter((argument) => /^--(faults|workloads)=/.test(argument));
 const totals = new Totals();

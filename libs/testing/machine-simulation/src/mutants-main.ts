@@ -1,5 +1,6 @@
 // The command `nx run machine-simulation:mutants`. The README describes its flags.
 import { availableParallelism } from 'node:os';
+import { setSafetyFlags } from '@kiwi/process-limits';
 import { bundle } from './mutants/hunt/bundle.ts';
 import { hunt } from './mutants/hunt/hunt.ts';
 import { parseHuntOptions } from './mutants/hunt/options.ts';
@@ -7,6 +8,7 @@ import { withSwitches } from './mutants/hunt/switches.ts';
 import { TrialThread } from './mutants/hunt/trial-thread.ts';
 import type { Mutant } from './mutants/mutant.ts';
 
+setSafetyFlags();
 const options = parseHuntOptions(process.argv.slice(2), availableParallelism());
 const { mutants, only, isTracing, seeds } = options;
 const switched = withSwitches(mutants);

@@ -1,6 +1,6 @@
 import type { Logger } from '@kiwi/kernel';
+import type { HangWatch } from '@kiwi/process-limits';
 import type { MemoryClaims, ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
-import type { HangWatch } from './hang-watch.ts';
 import type { ShardProcess, SupervisorWorld } from './supervisor-world.ts';
 
 /** The delay before a restart doubles while the process keeps ending early. */
@@ -26,6 +26,7 @@ export class SupervisedProcess {
   #state: 'works' | 'hangs' | 'killed' = 'works';
   #replacements = 0;
   #isStopping = false;
+  #hasFinishedJobs = false;
   #restartMs = restartMinMs;
   #ended: Promise<void> = Promise.resolve();
 
@@ -48,6 +49,10 @@ export class SupervisedProcess {
   /** A process in the middle of a call to a dead disk may outlast even SIGKILL. */
   get isHanging(): boolean {
     return this.#state !== 'works';
+  }
+
+  get isFinishingJobs(): boolean {
+    return this.#isStopping && this.#child !== null && !this.#hasFinishedJobs;
   }
 
   /** Call it once per `lookMs`. It kills a process that has hung for too long. */
@@ -77,6 +82,10 @@ export class SupervisedProcess {
     if (this.#isGreeted) this.#child?.send(message, () => undefined);
   }
 
+  release(): void {
+    if (this.#hasFinishedJobs) this.send({ type: 'release' });
+  }
+
   stop(): Promise<void> {
     this.#isStopping = true;
     this.#child?.kill('SIGTERM');
@@ -94,6 +103,7 @@ export class SupervisedProcess {
       this.#isPinged = false;
       this.#watch.answered();
       if (message.type === 'pong') this.claim = message.claim ?? this.claim;
+      this.#hasFinishedJobs ||= message.type === 'jobsFinished';
       this.#hasListened ||= message.type === 'listening';
       if (this.#hasListened) this.#settleStart(true);
       this.#onMessage(message);
@@ -106,7 +116,7 @@ export class SupervisedProcess {
 
   #restart(reason: string, ranMs: number): void {
     this.#child = null;
-    this.#isGreeted = false;
+    this.#isGreeted = this.#hasFinishedJobs = false;
     this.#state = 'works';
     this.#settleStart(false);
     if (this.#isStopping || !this.#hasListened) return;

@@ -10,11 +10,10 @@ import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError, onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Logger, Randomness } from '@kiwi/kernel';
 import { reportClusterPorts, startupLines } from '@kiwi/node-status';
-import { machineSize } from '@kiwi/process-limits';
+import { HangWatch, lookMs, machineSize } from '@kiwi/process-limits';
 import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, hasSameLayout, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
-import { HangWatch, lookMs } from './hang-watch.ts';
 import { SupervisedProcess } from './supervised-process.ts';
 import { realSupervisorWorld } from './supervisor-world.ts';
 import type { SupervisorWorld } from './supervisor-world.ts';
@@ -146,6 +145,13 @@ export class Supervisor {
     const hanging = this.#processes.flatMap(({ isHanging }, shard) => (isHanging ? [shard] : []));
     const claims = this.#processes.map(({ claim }) => claim);
     for (const one of this.#processes) one.ping(hanging, claims);
+    this.#release();
+  }
+
+  /** Answers the processes that wait at their `JobBarrier`, unless another still has workers. */
+  #release(): void {
+    if (this.#processes.some(({ isFinishingJobs }) => isFinishingJobs)) return;
+    for (const one of this.#processes) one.release();
   }
 
   #received(shard: number, message: ProcessMessage): void {
@@ -160,6 +166,7 @@ export class Supervisor {
       });
     } else if (message.type === 'map') this.#learn(message.map);
     else if (message.type === 'loaded') this.#loaded(shard);
+    else if (message.type === 'jobsFinished') this.#release();
     else if (message.type === 'rejoin') this.#requestRejoin(null);
     else if (message.type === 'shutdown') this.#requestShutdown('SHUTDOWN');
     else if (message.type === 'parameters') {

@@ -2,17 +2,18 @@ import { otherAddresses } from '@kiwi/cluster-config';
 import { deleteFormerMembers, storedMemberIds } from '@kiwi/data-directory';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
-import { Gossip, ShardNode, tickMs, untilOutdated, watchForLostData } from '@kiwi/shard-node';
-import type { ProcessMessage, StartMessage, SupervisorMessage } from '@kiwi/shard-node';
+import {
+  Gossip,
+  JobBarrier,
+  ShardNode,
+  tickMs,
+  untilOutdated,
+  watchForLostData,
+} from '@kiwi/shard-node';
+import type { StartMessage, SupervisorLink } from '@kiwi/shard-node';
 import { KiwiServer } from '../../assembly/kiwi-server.ts';
 import type { ProcessWorld } from '../../node-process/process-world.ts';
 import { stopServer } from '../../node-process/run-node.ts';
-
-/** The channel between the process of a shard and its supervisor. */
-export interface SupervisorLink {
-  readonly tell: (message: ProcessMessage) => void;
-  readonly onMessage: (listener: (message: SupervisorMessage) => void) => void;
-}
 
 /** The process of one shard, which a `Supervisor` has started. */
 export function runShard(
@@ -87,6 +88,6 @@ async function serve(
       repaired,
       untilOutdated(node, world),
     ]);
-    if (reason !== null) return stopServer(server, reason, world);
+    if (reason !== null) return stopServer(server, reason, world, new JobBarrier(supervisor).pass);
   }
 }

@@ -1,9 +1,8 @@
 import { createLogger } from '@kiwi/observability';
-import type { StartMessage } from '@kiwi/shard-node';
+import type { StartMessage, SupervisorLink } from '@kiwi/shard-node';
 import { realProcessWorld } from '../../node-process/process-world.ts';
 import { onHangUp, stopSignal } from '../../signals.ts';
 import { runShard } from './run-shard.ts';
-import type { SupervisorLink } from './run-shard.ts';
 
 const parent: SupervisorLink = {
   tell: (message) => void process.send?.(message, undefined, {}, () => undefined),

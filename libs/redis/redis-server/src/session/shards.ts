@@ -42,6 +42,8 @@ export interface SharedUsers extends ClusterUsers {
 export interface Routing {
   /** The sessions that it runs itself. A server that stops waits for them too. */
   readonly sessions: readonly Session[];
+  /** Whether the client of one of these is connected to another machine. */
+  isRemote(session: Session): boolean;
   readonly destinationOf: (session: Session) => Destination;
   /** The process stops, so its sessions must go on elsewhere. */
   close(): void;

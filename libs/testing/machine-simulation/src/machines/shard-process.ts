@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events';
-import { computingMinMs, runShard } from '@kiwi/kiwi-server/processes';
-import type { ProcessWorld, ShardProcess, SupervisorLink } from '@kiwi/kiwi-server/processes';
-import type { SupervisorMessage } from '@kiwi/shard-node';
+import { runShard } from '@kiwi/kiwi-server/processes';
+import type { ProcessWorld, ShardProcess } from '@kiwi/kiwi-server/processes';
+import { computingMinMs } from '@kiwi/process-limits';
+import type { SupervisorLink, SupervisorMessage } from '@kiwi/shard-node';
 import { Violation } from '../violation.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 

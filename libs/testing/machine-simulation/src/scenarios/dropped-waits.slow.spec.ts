@@ -113,6 +113,22 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
       expect(replyOf(await other.send(['SET', `{${jobs}}done`, '1']))).toBe('OK');
     }));
 
+  it('a shutdown keeps the subscriptions of a worker, and all shards, until its job ends', () =>
+    runScenario(layout, async (stage) => {
+      const { process, producer, connect } = await prepare(stage);
+      await expectReply(producer, `RPUSH ${jobs} job`, 1);
+      const [worker, subscriber] = [await connect(), await connect()];
+      await subscriber.send(['SUBSCRIBE', 'control']);
+      await worker.send(['BLPOP', jobs, '0']);
+      const stopped = process.machine.stop();
+      await stage.scheduler.sleep(5_000);
+      expect(subscriber.isOpen).toBe(true);
+      expect(replyOf(await worker.send(['SET', keyOf(1), '1']))).toBe('OK');
+      const { sentMs } = await worker.send(['BLPOP', jobs, '0']);
+      await stopped;
+      expect(stage.scheduler.now - sentMs).toBeLessThan(1_000);
+    }));
+
   it('a pop with a short time-out of its own gets no error that would end its worker', () =>
     runScenario(layout, async (stage) => {
       const worker = await (await prepare(stage)).connect();

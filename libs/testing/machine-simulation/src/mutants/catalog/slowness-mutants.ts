@@ -1,7 +1,7 @@
 import * as slowness from '../../scenarios/stories/slowness.ts';
 import type { Mutant } from '../mutant.ts';
 
-const hangWatch = 'apps/kiwi-server/src/shards/machine/hang-watch.ts';
+const hangWatch = 'libs/node/process-limits/src/hang-watch.ts';
 const diskPace = 'libs/raft/raft-core/src/core/disk-pace.ts';
 
 /** Mistakes about processes that hang and disks that are slow. */

@@ -3,7 +3,7 @@ export const lookMs = 1_000;
 /** A process that neither answers nor computes for this long is reported as hanging… */
 const reportMs = 5_000;
 /** …and after this long it is replaced. */
-export const hangMs = 15_000;
+const hangMs = 15_000;
 /** One that computes without answering gets at least this long, since a command may be slow. */
 export const computingMinMs = 120_000;
 

@@ -23,7 +23,10 @@ export const revision = {
   fifth: 5,
   /** ONCE keeps replies, and scripts and transactions count the subscribers of all members. */
   sixth: 6,
-  /** The keys of SORT and JSON.DEBUG are found even if they are named like an option. */
+  /**
+   * The keys of SORT and JSON.DEBUG are found even if they are named like an option. Long replies
+   * of JSON.GET and JSON.MGET need free memory.
+   */
   seventh: 7,
 } as const;
 

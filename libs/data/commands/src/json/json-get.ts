@@ -12,6 +12,7 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonLayout, JsonNode } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
+import { harmlessBytes } from '../limits/reserving.ts';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
@@ -47,7 +48,9 @@ export const jsonGet = jsonCommand({
       if (result === undefined) throw missingPath;
       return result;
     });
-    checkReplyValues(bytesOfAll(results));
+    const valueBytes = bytesOfAll(results);
+    checkReplyValues(valueBytes);
+    if (layout !== null || valueBytes > harmlessBytes) work.memory.limitToRoom();
     const result = results.length === 1 ? (results[0] as JsonNode) : byPath(texts, results);
     reply.bulk(work.memory.writing((bytesMax) => formatJson(result, layout, bytesMax)));
   },
@@ -66,7 +69,7 @@ export const jsonMget = jsonCommand({
     const { memory } = work;
     let valueBytes = 0;
     // A result becomes text at once, so that its document can leave memory before the next loads.
-    const texts = new TextBuilder(memory.replyBytesMax);
+    const texts = new TextBuilder(memory.limitToRoom());
     const lengths = args.slice(1, -1).map((key) => {
       const value = db.lookup(key);
       if (!(value instanceof JsonValue)) return null;

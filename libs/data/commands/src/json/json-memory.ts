@@ -11,7 +11,7 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
-import { harmlessBytes, noRoomMidway } from '../limits/reserving.ts';
+import { harmlessBytes, noRoom, noRoomMidway } from '../limits/reserving.ts';
 import { mebibytes } from '../limits/size-budget.ts';
 import { valueTooLarge } from '../limits/growth-checks.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -68,6 +68,8 @@ export class JsonMemory {
   private readonly isLimited: boolean;
   private readonly context: CommandContext;
   private freeBytes = harmlessBytes;
+  /** The longest text for which there is memory; see {@link limitToRoom}. */
+  private roomBytes = Infinity;
   private parsedBytes = 0;
   private documentBytes = 0;
   private hasMadeRoom = false;
@@ -131,12 +133,22 @@ export class JsonMemory {
     if (count > this.replyBytesMax) throw replyTooLong;
   }
 
+  /** Call it before a reply that can be much longer than the document. Returns its limit. */
+  limitToRoom(): number {
+    const { keyspace, room } = this.context;
+    if (this.isLimited && keyspace.revision >= revision.seventh) {
+      this.roomBytes = Math.max(harmlessBytes, this.documentBytes, room?.freeBytes ?? Infinity);
+    }
+    return Math.min(this.replyBytesMax, this.roomBytes);
+  }
+
   /** Runs what writes a reply as a text of up to {@link replyBytesMax}. */
   writing<Text>(write: (bytesMax: number) => Text): Text {
     try {
-      return write(this.replyBytesMax);
+      return write(Math.min(this.replyBytesMax, this.roomBytes));
     } catch (error) {
-      throw this.isLimited && error instanceof JsonSizeError ? replyTooLong : error;
+      if (!this.isLimited || !(error instanceof JsonSizeError)) throw error;
+      throw this.roomBytes < wholeValueBytesMax ? noRoom : replyTooLong;
     }
   }
 

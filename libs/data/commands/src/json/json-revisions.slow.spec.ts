@@ -5,6 +5,7 @@ import type { Revision } from '@kiwi/keyspace';
 import { dataCommands } from '../data-commands.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext, DataCommand } from '../table/command.ts';
+import type { Room } from '../table/room.ts';
 import { RecordingReply } from '../testing/recording-reply.ts';
 import { CommandRunner } from '../testing/run.ts';
 
@@ -231,5 +232,24 @@ describe('the memory of a command', () => {
     expect(checkOnArrival?.(args, memory, true)).toBe('OOM');
     expect(checkOnArrival?.(args, memory, false)).toBeNull();
     expect(runner.run(...args)).toBe('OK');
+  });
+});
+
+describe('on a full node', () => {
+  const room = { freeBytes: 2e6, fits: (bytes: number) => bytes <= 2e6 } as Room;
+  const document = arrayOf(3, megabyte);
+
+  it.each<[string, string[]]>([
+    ['a layout', ['JSON.GET', 'k', 'INDENT', ' '.repeat(1e6), '$']],
+    ['overlapping paths', ['JSON.GET', 'k', '$', '$[*]', '$..*']],
+    ['many keys', ['JSON.MGET', 'k', 'k', 'k', '$']],
+  ])('a reply that grows through %s needs free memory, from the seventh revision', (_, args) => {
+    const replyIn = (rules: Revision) => serverWith(document, rules, { room }).run(...args);
+    expect(replyIn(revision.seventh)).toEqual(error('OOM the command needs more memory'));
+    expect(String(replyIn(revision.sixth)).length).toBeGreaterThan(5e6);
+  });
+
+  it('a stored document can still be read', () => {
+    expect(serverWith(document, revision.seventh, { room }).call('GET')).toBe(document);
   });
 });

@@ -1,5 +1,5 @@
 import { bytesOf, isJsonContainer } from './item-tree.ts';
-import { jsonBytesMax } from './json-limits.ts';
+import { jsonBytesMax, jsonDepthMax, jsonTooLarge } from './json-limits.ts';
 import { JsonObject } from './json-node.ts';
 import type { JsonNode } from './json-node.ts';
 import { formatJsonNumber } from './json-number.ts';
@@ -31,6 +31,8 @@ export function formatJson(
 ): string {
   if (layout === null && bytesOf(node) <= Math.min(smallBytesMax, bytesMax))
     return formatSmall(node);
+  // Refused texts would leave their buffers as garbage, faster than a full node can bear.
+  if (lengthBound(node, layout) > bytesMax) write(counter(bytesMax), node, layout, 0);
   const text = new TextBuilder(bytesMax);
   write(text, node, layout, 0);
   return text.text();
@@ -39,6 +41,21 @@ export function formatJson(
 /** Adds the compact JSON of a value to a text. */
 export function appendJson(text: TextBuilder, node: JsonNode): void {
   write(text, node, null, 0);
+}
+
+type Text = Pick<TextBuilder, 'add' | 'addRepeated'>;
+
+function lengthBound(node: JsonNode, layout: JsonLayout | null): number {
+  const { indent = '', newline = '', space = '' } = layout ?? {};
+  return bytesOf(node) * (1 + jsonDepthMax * indent.length + newline.length + space.length);
+}
+
+/** Keeps nothing, and throws where a `TextBuilder` would. */
+function counter(bytesLeft: number): Text {
+  const addRepeated = (piece: string, times: number): void => {
+    if ((bytesLeft -= piece.length * times) < 0) throw jsonTooLarge();
+  };
+  return { add: (piece) => addRepeated(piece, 1), addRepeated };
 }
 
 function formatSmall(node: JsonNode): string {
@@ -74,7 +91,7 @@ function formatScalar(node: JsonScalar): string {
   return node === null || typeof node === 'boolean' ? String(node) : formatJsonNumber(node);
 }
 
-function write(text: TextBuilder, node: JsonNode, layout: JsonLayout | null, level: number): void {
+function write(text: Text, node: JsonNode, layout: JsonLayout | null, level: number): void {
   if (layout === null && bytesOf(node) <= smallBytesMax) return text.add(formatSmall(node));
   if (typeof node === 'string') return writeString(text, node, '"');
   if (!isJsonContainer(node)) return text.add(formatScalar(node));
@@ -96,13 +113,13 @@ function write(text: TextBuilder, node: JsonNode, layout: JsonLayout | null, lev
   text.add(isObject ? '}' : ']');
 }
 
-function writeString(text: TextBuilder, escaped: string, end: string): void {
+function writeString(text: Text, escaped: string, end: string): void {
   if (escaped.length <= smallBytesMax) return text.add(`"${escaped}${end}`);
   // With its quotes, a long string would be copied on the heap.
   for (const piece of ['"', escaped, end]) text.add(piece);
 }
 
-function breakLine(text: TextBuilder, { newline, indent }: JsonLayout, level: number): void {
+function breakLine(text: Text, { newline, indent }: JsonLayout, level: number): void {
   text.add(newline);
   text.addRepeated(indent, level);
 }

@@ -23,10 +23,18 @@ export interface Hangs {
   readonly replacements: number;
 }
 
+/** The process answers with `pong`. */
+export interface Ping {
+  readonly type: 'ping';
+  readonly hangs: Hangs;
+  readonly claims: MemoryClaims;
+  /** Whether a process of the machine has yet to load its data for the first time. */
+  readonly isStarting: boolean;
+}
+
 export type SupervisorMessage =
   | StartMessage
-  /** The process answers with `pong`. */
-  | { readonly type: 'ping'; readonly hangs: Hangs; readonly claims: MemoryClaims }
+  | Ping
   | { readonly type: 'map'; readonly map: ClusterMap }
   /** The answer to `jobsFinished`. */
   | { readonly type: 'release' }

@@ -45,13 +45,16 @@ import type { MoveLimits } from './moving/slot-mover.ts';
 import { SlotService } from './moving/slot-service.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
-import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
+import type { Hangs, Ping, ProcessMessage, StartMessage } from './process-messages.ts';
 import { MachineMemory } from './room/machine-memory.ts';
 import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
 import { ClusterResharding } from './resharding/cluster-resharding.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { UsersCopy } from './users-copy.ts';
 import { serveUsers } from './users-source.ts';
+
+/** After a start, the map and the links take a few seconds to show the own members as healthy. */
+const settlingMs = 10_000;
 
 type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits };
 
@@ -89,6 +92,8 @@ export class ShardNode implements ShardNetwork {
   isServing = false;
   /** As of the supervisor's last ping. */
   hangs: Hangs = { hanging: [], replacements: 0 };
+  /** When the machine was last known to be starting. */
+  #startingMs: number;
   /** Whether the present member is no voter, or has not caught up since it became one. */
   #isCatchingUp = false;
   /** The commit index at the last tick while the member has a backlog from loading, or null. */
@@ -121,6 +126,7 @@ export class ShardNode implements ShardNetwork {
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
     this.#logger = logger;
     this.#clock = clock;
+    this.#startingMs = clock.now();
     this.#tellSupervisor = tellSupervisor;
     this.#firstParameters = start.parameters;
     this.transport = new ShardTransport({
@@ -322,9 +328,25 @@ export class ShardNode implements ShardNetwork {
     return appliedIndex >= commitIndex && !coordinator.stateMachine.isPaused;
   }
 
-  open(shard: number, attempt: number): { stream: ShardStream; isRemote: boolean } | null {
+  pinged({ hangs, claims, isStarting }: Ping): ProcessMessage {
+    this.hangs = hangs;
+    if (isStarting) this.#startingMs = this.#clock.now();
+    return { type: 'pong', claim: this.memory.exchange(claims) };
+  }
+
+  /**
+   * A subscriber cannot change its member without a gap. If it took another machine's while this
+   * one starts, the next step of a rolling restart would disconnect it.
+   */
+  open(
+    shard: number,
+    attempt: number,
+    isSubscriber = false,
+  ): { stream: ShardStream; isRemote: boolean } | null {
     const voters = this.peers.votersOf(shard);
-    const voter = voters[attempt % voters.length];
+    const staysHere = isSubscriber && this.#clock.now() < this.#startingMs + settlingMs;
+    const own = staysHere ? voters.find(({ isLocal }) => isLocal) : undefined;
+    const voter = own ?? voters[attempt % voters.length];
     return voter === undefined
       ? null
       : { stream: this.transport.open(voter), isRemote: !voter.isLocal };

@@ -7,9 +7,13 @@ export interface ShardNetwork extends Shards {
   readonly requestTimeoutMs: number;
   /**
    * Opens a stream to the nearest voter of a shard. Later attempts try the other voters in turn.
-   * Null when none is known.
+   * Null when none is known. A subscriber waits for the voter on a machine that is starting.
    */
-  open(shard: number, attempt: number): { stream: ShardStream; isRemote: boolean } | null;
+  open(
+    shard: number,
+    attempt: number,
+    isSubscriber?: boolean,
+  ): { stream: ShardStream; isRemote: boolean } | null;
   /**
    * Asks the shards what they own. Resolves as soon as `table` is another than `known`, and
    * otherwise after a moment.

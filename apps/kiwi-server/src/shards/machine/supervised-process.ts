@@ -71,10 +71,11 @@ export class SupervisedProcess {
   }
 
   /** Asks for a sign of life, unless the process still owes one. */
-  ping(hanging: readonly number[], claims: MemoryClaims): void {
+  ping(hanging: readonly number[], claims: MemoryClaims, isStarting: boolean): void {
     if (this.#isPinged) return;
     this.#isPinged = true;
-    this.send({ type: 'ping', hangs: { hanging, replacements: this.#replacements }, claims });
+    const hangs = { hanging, replacements: this.#replacements };
+    this.send({ type: 'ping', hangs, claims, isStarting });
   }
 
   /** A message to a process that is not running is dropped. Its next start tells it everything. */

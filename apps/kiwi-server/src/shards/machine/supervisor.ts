@@ -144,7 +144,8 @@ export class Supervisor {
     for (const one of this.#processes) one.look();
     const hanging = this.#processes.flatMap(({ isHanging }, shard) => (isHanging ? [shard] : []));
     const claims = this.#processes.map(({ claim }) => claim);
-    for (const one of this.#processes) one.ping(hanging, claims);
+    const isStarting = this.#loadedShards.size < this.#processes.length;
+    for (const one of this.#processes) one.ping(hanging, claims, isStarting);
     this.#release();
   }
 

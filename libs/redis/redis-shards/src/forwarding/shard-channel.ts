@@ -261,7 +261,8 @@ export class ShardChannel {
   }
 
   private open(): void {
-    const opened = this.network.open(this.shard, this.attempt++);
+    const subscriptions = this.owner.subscriptionsFor(this.shard);
+    const opened = this.network.open(this.shard, this.attempt++, subscriptions.length > 0);
     if (opened === null) {
       this.later(() => this.closed(true));
       return;
@@ -279,7 +280,7 @@ export class ShardChannel {
       closed: (isOrderly) => this.closed(isOrderly),
     });
     this.sendState(stream);
-    for (const request of this.owner.subscriptionsFor(this.shard)) stream.write(request);
+    for (const request of subscriptions) stream.write(request);
   }
 
   private isPreparedFor({ kind }: ForwardedCall, hasTicket: boolean): boolean {

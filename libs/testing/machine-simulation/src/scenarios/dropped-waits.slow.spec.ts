@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { replyOf } from '../clients/call.ts';
 import type { SimulatedProcess } from '../machines/simulated-process.ts';
 import type { Stage } from '../stage/stage.ts';
+import { untilServing } from '../stage/waiting.ts';
 import {
   castOf,
   clientAt,
@@ -157,3 +158,26 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
       await expectReply(returned, `BLPOP {${jobs}}empty 12`, null);
     }));
 });
+
+it('a subscriber that comes while its machine starts survives the restarts of the others', () =>
+  runScenario({ shards: 2 }, async (stage) => {
+    const { leader, follower, third } = await castOf(stage);
+    const { machine } = follower;
+    await machine.stop();
+    machine.start();
+    while (machine.processes.length < 2) await stage.scheduler.sleep(1);
+    const slow = machine.processes.find(({ shard }) => shard === 0) as SimulatedProcess;
+    slow.loop.pause();
+    await stage.scheduler.sleep(2_000);
+    const subscriber = await (await clientAt(stage, neighbourOf(slow))).connect();
+    const confirmation = subscriber.send(['SUBSCRIBE', 'news']);
+    await stage.scheduler.sleep(3_000);
+    slow.loop.resume();
+    expect(replyOf(await confirmation)).toEqual(['subscribe', 'news', 1]);
+    for (const { machine: other } of [leader, third]) {
+      await untilServing(stage);
+      await other.stop();
+      other.start();
+    }
+    expect(subscriber.isOpen).toBe(true);
+  }));

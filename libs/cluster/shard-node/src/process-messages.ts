@@ -23,19 +23,13 @@ export interface Hangs {
   readonly replacements: number;
 }
 
-/** The process answers with `pong`. */
-export interface Ping {
-  readonly type: 'ping';
-  readonly hangs: Hangs;
-  readonly claims: MemoryClaims;
-  /** Whether a process of the machine has yet to load its data for the first time. */
-  readonly isStarting: boolean;
-}
-
 export type SupervisorMessage =
   | StartMessage
-  | Ping
+  /** The process answers with `pong`. */
+  | { readonly type: 'ping'; readonly hangs: Hangs; readonly claims: MemoryClaims }
   | { readonly type: 'map'; readonly map: ClusterMap }
+  /** All processes of the machine have sent `caughtUp`. */
+  | { readonly type: 'started' }
   /** The answer to `jobsFinished`. */
   | { readonly type: 'release' }
   | { readonly type: 'log'; readonly log: LogConfiguration };
@@ -46,6 +40,8 @@ export type ProcessMessage =
   | { readonly type: 'listening' }
   /** The process has replayed its log. */
   | { readonly type: 'loaded' }
+  /** It has also applied the entries that arrived meanwhile. */
+  | { readonly type: 'caughtUp' }
   | { readonly type: 'pong'; readonly claim: MemoryClaims[number] }
   /** The machine has no data, and has guessed the layout of its cluster wrongly. */
   | { readonly type: 'rejoin' }

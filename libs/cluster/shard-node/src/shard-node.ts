@@ -38,6 +38,7 @@ import { OwnMember } from './groups/own-member.ts';
 import { LoggedGroups } from './groups/shard-groups.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
+import { MachineStart } from './machine-start.ts';
 import type { MemberComponents } from './member-components.ts';
 import { KnownSlots } from './moving/known-slots.ts';
 import { defaultMoveLimits } from './moving/slot-mover.ts';
@@ -45,16 +46,13 @@ import type { MoveLimits } from './moving/slot-mover.ts';
 import { SlotService } from './moving/slot-service.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
-import type { Hangs, Ping, ProcessMessage, StartMessage } from './process-messages.ts';
+import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
 import { MachineMemory } from './room/machine-memory.ts';
 import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
 import { ClusterResharding } from './resharding/cluster-resharding.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { UsersCopy } from './users-copy.ts';
 import { serveUsers } from './users-source.ts';
-
-/** After a start, the map and the links take a few seconds to show the own members as healthy. */
-const settlingMs = 10_000;
 
 type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits };
 
@@ -87,13 +85,12 @@ export class ShardNode implements ShardNetwork {
   readonly admin: MachineAdmin;
   readonly resharding: ClusterResharding;
   readonly machineReadiness: MachineReadiness;
+  readonly start: MachineStart;
   /** Resolves when the member must stop, because its log has other pinned databases. */
   readonly failed: Promise<Error>;
   isServing = false;
   /** As of the supervisor's last ping. */
   hangs: Hangs = { hanging: [], replacements: 0 };
-  /** When the machine was last known to be starting. */
-  #startingMs: number;
   /** Whether the present member is no voter, or has not caught up since it became one. */
   #isCatchingUp = false;
   /** The commit index at the last tick while the member has a backlog from loading, or null. */
@@ -126,7 +123,7 @@ export class ShardNode implements ShardNetwork {
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
     this.#logger = logger;
     this.#clock = clock;
-    this.#startingMs = clock.now();
+    this.start = new MachineStart(tellSupervisor, clock);
     this.#tellSupervisor = tellSupervisor;
     this.#firstParameters = start.parameters;
     this.transport = new ShardTransport({
@@ -287,6 +284,7 @@ export class ShardNode implements ShardNetwork {
     const fault = this.#agreement.faultOf(stateMachine);
     if (fault !== null) this.#fail(fault);
     if (this.isServing !== wasServing) this.routing.servingChanged();
+    if (this.#backlogIndex === null) this.start.caughtUp();
     this.routing.tick();
     this.#moves.tick();
     this.copies.tick();
@@ -328,24 +326,18 @@ export class ShardNode implements ShardNetwork {
     return appliedIndex >= commitIndex && !coordinator.stateMachine.isPaused;
   }
 
-  pinged({ hangs, claims, isStarting }: Ping): ProcessMessage {
-    this.hangs = hangs;
-    if (isStarting) this.#startingMs = this.#clock.now();
-    return { type: 'pong', claim: this.memory.exchange(claims) };
+  get isStarting(): boolean {
+    return this.start.isUnderWay;
   }
 
-  /**
-   * A subscriber cannot change its member without a gap. If it took another machine's while this
-   * one starts, the next step of a rolling restart would disconnect it.
-   */
   open(
     shard: number,
     attempt: number,
     isSubscriber = false,
   ): { stream: ShardStream; isRemote: boolean } | null {
     const voters = this.peers.votersOf(shard);
-    const staysHere = isSubscriber && this.#clock.now() < this.#startingMs + settlingMs;
-    const own = staysHere ? voters.find(({ isLocal }) => isLocal) : undefined;
+    const triesOwn = isSubscriber && attempt === 0 && this.start.isRecent;
+    const own = triesOwn ? voters.find(({ isLocal }) => isLocal) : undefined;
     const voter = own ?? voters[attempt % voters.length];
     return voter === undefined
       ? null

@@ -5,9 +5,11 @@ import type { Ownership, ShardStream, SlotTable } from '@kiwi/sharding';
 export interface ShardNetwork extends Shards {
   /** How long a command waits for a shard that cannot be reached. */
   readonly requestTimeoutMs: number;
+  /** Whether a member on this machine still loads its data. */
+  readonly isStarting: boolean;
   /**
    * Opens a stream to the nearest voter of a shard. Later attempts try the other voters in turn.
-   * Null when none is known. A subscriber waits for the voter on a machine that is starting.
+   * Null when none is known. Just after a start, a subscriber tries this machine first.
    */
   open(
     shard: number,

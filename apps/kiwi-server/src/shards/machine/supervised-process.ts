@@ -71,11 +71,10 @@ export class SupervisedProcess {
   }
 
   /** Asks for a sign of life, unless the process still owes one. */
-  ping(hanging: readonly number[], claims: MemoryClaims, isStarting: boolean): void {
+  ping(hanging: readonly number[], claims: MemoryClaims): void {
     if (this.#isPinged) return;
     this.#isPinged = true;
-    const hangs = { hanging, replacements: this.#replacements };
-    this.send({ type: 'ping', hangs, claims, isStarting });
+    this.send({ type: 'ping', hangs: { hanging, replacements: this.#replacements }, claims });
   }
 
   /** A message to a process that is not running is dropped. Its next start tells it everything. */

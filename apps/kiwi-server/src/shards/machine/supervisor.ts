@@ -32,6 +32,7 @@ export class Supervisor {
   readonly #logger: Logger;
   readonly #parameters = new Map<string, string>();
   readonly #loadedShards = new Set<number>();
+  readonly #caughtUpShards = new Set<number>();
   #configuration: Configuration;
   #file: MachineFile;
   #processes: readonly SupervisedProcess[] = [];
@@ -139,13 +140,17 @@ export class Supervisor {
     this.#world.reportReady(this.#logger);
   }
 
+  #caughtUp(shard: number): void {
+    if (this.#caughtUpShards.add(shard).size < this.#processes.length) return;
+    for (const one of this.#processes) one.send({ type: 'started' });
+  }
+
   #look(): void {
     if (this.#unsaved === this.#file) this.#passOn();
     for (const one of this.#processes) one.look();
     const hanging = this.#processes.flatMap(({ isHanging }, shard) => (isHanging ? [shard] : []));
     const claims = this.#processes.map(({ claim }) => claim);
-    const isStarting = this.#loadedShards.size < this.#processes.length;
-    for (const one of this.#processes) one.ping(hanging, claims, isStarting);
+    for (const one of this.#processes) one.ping(hanging, claims);
     this.#release();
   }
 
@@ -167,6 +172,7 @@ export class Supervisor {
       });
     } else if (message.type === 'map') this.#learn(message.map);
     else if (message.type === 'loaded') this.#loaded(shard);
+    else if (message.type === 'caughtUp') this.#caughtUp(shard);
     else if (message.type === 'jobsFinished') this.#release();
     else if (message.type === 'rejoin') this.#requestRejoin(null);
     else if (message.type === 'shutdown') this.#requestShutdown('SHUTDOWN');

@@ -32,7 +32,10 @@ export function runShard(
     isFromSupervisor = true;
     if (message.type === 'map') node.peers.merge(message.map);
     isFromSupervisor = false;
-    if (message.type === 'ping') supervisor.tell(node.pinged(message));
+    if (message.type === 'started') node.start.ended();
+    if (message.type !== 'ping') return;
+    node.hangs = message.hangs;
+    supervisor.tell({ type: 'pong', claim: node.memory.exchange(message.claims) });
   });
   return serve(start, node, supervisor, logger, world);
 }

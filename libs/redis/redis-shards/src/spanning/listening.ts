@@ -1,3 +1,4 @@
+import { pause } from '@kiwi/kernel';
 import { prepareTracking } from '@kiwi/redis-server';
 import type { SubscriptionKind } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
@@ -5,6 +6,10 @@ import { guestRequest } from '../guest/guest-protocol.ts';
 import { isError } from '../replies.ts';
 import { runHere, unlessLate } from '../spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
+
+/** A first subscription waits this long for its machine to start. */
+const startMsMax = 60_000;
+const startLookMs = 20;
 
 /** CLIENT TRACKING. */
 export const listen: SpanningCommand = async (call) => {
@@ -17,6 +22,8 @@ export const listen: SpanningCommand = async (call) => {
 
 export function subscribe(kind: SubscriptionKind): SpanningCommand {
   return async (call) => {
+    if (call.router.channels.network.isStarting) await untilStarted(call);
+    if (call.session.closed) return '';
     const reply = runHere(call);
     const accepted = call.session.subscriptions.namesOf(kind);
     const names = call.args.slice(1).filter((name) => accepted.has(name));
@@ -25,6 +32,19 @@ export function subscribe(kind: SubscriptionKind): SpanningCommand {
     await call.session.output.holdMessagesDuring(told);
     return reply;
   };
+}
+
+/**
+ * A subscriber cannot change its member without a gap. If it began with another machine's, it would
+ * be disconnected when its own serves, or at the next step of a rolling restart.
+ */
+async function untilStarted({ session, router }: SpanningCall): Promise<void> {
+  const { clock, sessions } = session.context;
+  const endMs = clock.now() + startMsMax;
+  while (router.channels.network.isStarting && clock.now() < endMs) {
+    if (session.subscriptions.isActive || session.closed || sessions.isStopping) return;
+    await pause(clock, startLookMs);
+  }
 }
 
 /** The guests stop first, so that no message follows the confirmation. */

@@ -128,7 +128,7 @@ export class MemoryShards {
     const timeoutMs = () => this.requestTimeoutMs;
     let table = SlotTable.founding(this.count, this.#pinned);
     const network: ShardNetwork = {
-      ...{ index, machine, isServing: machine === 1, users },
+      ...{ index, machine, isServing: machine === 1, isStarting: false, users },
       pinnedDatabases: this.#pinned,
       get table() {
         return table;

@@ -159,19 +159,22 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
     }));
 });
 
-it('a subscriber that comes while its machine starts survives the restarts of the others', () =>
+it.each([0, 1])('a subscriber at shard %d of a starting machine stays connected', (shard) =>
   runScenario({ shards: 2 }, async (stage) => {
     const { leader, follower, third } = await castOf(stage);
     const { machine } = follower;
+    const processOf = (index: number) =>
+      machine.processes.find((one) => one.shard === index) as SimulatedProcess;
     await machine.stop();
     machine.start();
     while (machine.processes.length < 2) await stage.scheduler.sleep(1);
-    const slow = machine.processes.find(({ shard }) => shard === 0) as SimulatedProcess;
+    const slow = processOf(1 - shard);
     slow.loop.pause();
-    await stage.scheduler.sleep(2_000);
-    const subscriber = await (await clientAt(stage, neighbourOf(slow))).connect();
-    const confirmation = subscriber.send(['SUBSCRIBE', 'news']);
-    await stage.scheduler.sleep(3_000);
+    await stage.scheduler.sleep(1_000);
+    const subscriber = await (await clientAt(stage, processOf(shard))).connect();
+    const confirmation = subscriber.send(['SUBSCRIBE', 'news'], { patienceMs: 20_000 });
+    // This is longer than a request may take.
+    await stage.scheduler.sleep(12_000);
     slow.loop.resume();
     expect(replyOf(await confirmation)).toEqual(['subscribe', 'news', 1]);
     for (const { machine: other } of [leader, third]) {
@@ -180,4 +183,5 @@ it('a subscriber that comes while its machine starts survives the restarts of th
       other.start();
     }
     expect(subscriber.isOpen).toBe(true);
-  }));
+  }),
+);

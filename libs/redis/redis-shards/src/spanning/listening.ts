@@ -1,4 +1,4 @@
-import { pause } from '@kiwi/kernel';
+import { nextSharedTimer } from '@kiwi/kernel';
 import { prepareTracking } from '@kiwi/redis-server';
 import type { SubscriptionKind } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
@@ -9,7 +9,8 @@ import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 /** A first subscription waits this long for its machine to start. */
 const startMsMax = 60_000;
-const startLookMs = 20;
+/** Thousands may wait after a restart, and must leave the CPU time to the members that load. */
+const startPollMs = 250;
 
 /** CLIENT TRACKING. */
 export const listen: SpanningCommand = async (call) => {
@@ -43,7 +44,7 @@ async function untilStarted({ session, router }: SpanningCall): Promise<void> {
   const endMs = clock.now() + startMsMax;
   while (router.channels.network.isStarting && clock.now() < endMs) {
     if (session.subscriptions.isActive || session.closed || sessions.isStopping) return;
-    await pause(clock, startLookMs);
+    await nextSharedTimer(clock, startPollMs);
   }
 }
 

@@ -67,9 +67,10 @@ export const jsonMget = jsonCommand({
   run({ db, args, work, context }, reply) {
     const path = parsePath(args.at(-1) as string, work);
     const { memory } = work;
+    const { replyBytesMax } = memory;
     let valueBytes = 0;
     // A result becomes text at once, so that its document can leave memory before the next loads.
-    const texts = new TextBuilder(memory.limitToRoom());
+    const texts = new TextBuilder();
     const lengths = args.slice(1, -1).map((key) => {
       const value = db.lookup(key);
       if (!(value instanceof JsonValue)) return null;
@@ -80,6 +81,7 @@ export const jsonMget = jsonCommand({
       checkNamesOperator(context, args.at(-1) as string, result);
       if (result === undefined || (valueBytes += jsonBytesOf(result)) > jsonBytesMax) return null;
       const start = texts.length;
+      texts.bytesMax = Math.min(replyBytesMax, memory.limitToRoom());
       memory.writing(() => appendJson(texts, result));
       return texts.length - start;
     });

@@ -68,8 +68,8 @@ export class JsonMemory {
   private readonly isLimited: boolean;
   private readonly context: CommandContext;
   private freeBytes = harmlessBytes;
-  /** The longest text for which there is memory; see {@link limitToRoom}. */
-  private roomBytes = Infinity;
+  /** The longest text for which there is memory, once {@link limitToRoom} has been called. */
+  private textBytesMax: number | null = null;
   private parsedBytes = 0;
   private documentBytes = 0;
   private hasMadeRoom = false;
@@ -133,22 +133,25 @@ export class JsonMemory {
     if (count > this.replyBytesMax) throw replyTooLong;
   }
 
-  /** Call it before a reply that can be much longer than the document. Returns its limit. */
+  /**
+   * Call it for each document of a reply that can be much longer than they are. Returns the limit
+   * of the reply, which leaves room for the largest of them.
+   */
   limitToRoom(): number {
     const { keyspace, room } = this.context;
-    if (this.isLimited && keyspace.revision >= revision.seventh) {
-      this.roomBytes = Math.max(harmlessBytes, this.documentBytes, room?.freeBytes ?? Infinity);
-    }
-    return Math.min(this.replyBytesMax, this.roomBytes);
+    if (!this.isLimited || keyspace.revision < revision.seventh) return Infinity;
+    this.textBytesMax ??= Math.max(harmlessBytes, room?.freeBytes ?? Infinity);
+    return (this.textBytesMax = Math.max(this.textBytesMax, this.documentBytes));
   }
 
   /** Runs what writes a reply as a text of up to {@link replyBytesMax}. */
   writing<Text>(write: (bytesMax: number) => Text): Text {
+    const textBytesMax = this.textBytesMax ?? Infinity;
     try {
-      return write(Math.min(this.replyBytesMax, this.roomBytes));
+      return write(Math.min(this.replyBytesMax, textBytesMax));
     } catch (error) {
       if (!this.isLimited || !(error instanceof JsonSizeError)) throw error;
-      throw this.roomBytes < wholeValueBytesMax ? noRoom : replyTooLong;
+      throw textBytesMax < wholeValueBytesMax ? noRoom : replyTooLong;
     }
   }
 

@@ -250,6 +250,8 @@ describe('on a full node', () => {
   });
 
   it('a stored document can still be read', () => {
-    expect(serverWith(document, revision.seventh, { room }).call('GET')).toBe(document);
+    const server = serverWith(document, revision.seventh, { room });
+    expect(server.call('GET')).toBe(document);
+    expect(server.run('JSON.MGET', 'missing', 'k', '.')).toEqual([null, document]);
   });
 });

@@ -11,7 +11,8 @@ const noBytes = Buffer.alloc(0);
  * A long text takes no room on V8's heap, which may be full of the document that it describes.
  */
 export class TextBuilder {
-  readonly #bytesMax: number;
+  /** The limit may be raised while the text grows. */
+  bytesMax: number;
   /** The text consists of these three in this order. */
   #stored = noBytes;
   #joined = '';
@@ -20,7 +21,7 @@ export class TextBuilder {
   #length = 0;
 
   constructor(bytesMax = jsonBytesMax) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   get length(): number {
@@ -29,7 +30,7 @@ export class TextBuilder {
 
   /** Throws a `JsonSizeError` when the text gets too long. */
   add(piece: string): void {
-    if (this.#length + piece.length > this.#bytesMax) throw jsonTooLarge();
+    if (this.#length + piece.length > this.bytesMax) throw jsonTooLarge();
     if (piece.length >= heapBytesMax) this.#store();
     this.#length += piece.length;
     if (piece !== '') this.#pieces.push(piece);
@@ -39,7 +40,7 @@ export class TextBuilder {
   }
 
   addRepeated(piece: string, times: number): void {
-    if (this.#length + piece.length * times > this.#bytesMax) throw jsonTooLarge();
+    if (this.#length + piece.length * times > this.bytesMax) throw jsonTooLarge();
     if (piece.length * times < heapBytesMax) this.add(piece.repeat(times));
     else for (let i = 0; i < times; i++) this.add(piece);
   }
@@ -59,7 +60,7 @@ export class TextBuilder {
   #store(): void {
     if (this.#length > this.#stored.length) {
       // Pages that are never written take no memory, so generous steps only save copies.
-      const larger = Buffer.allocUnsafe(Math.min(4 * this.#length, this.#bytesMax));
+      const larger = Buffer.allocUnsafe(Math.min(4 * this.#length, this.bytesMax));
       this.#stored.copy(larger, 0, 0, this.#storedBytes);
       this.#stored = larger;
     }

@@ -49,8 +49,9 @@ from_conda_forge helm helm 4.2 kubernetes-helm
 from_conda_forge etcd etcd 3.4
 if ! has kube-apiserver; then
   from_conda_forge kube-apiserver kube-apiserver 1.34 kubernetes-server
-  ln -sf "$prefix"/lib/kube-apiserver/bin/{kube-controller-manager,kubectl} "$prefix/bin"
+  ln -sf "$prefix"/lib/kube-apiserver/bin/kube-controller-manager "$prefix/bin"
 fi
+from_conda_forge kubectl kubectl 1.34 kubernetes-client
 
 # Node.js on an emulated arm64 processor, for the determinism test.
 if ! has node-arm64; then

@@ -55,6 +55,19 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       return isSeen && counts.every((count) => count === spec.replicas);
     });
 
+  /** kubectl can wait forever for a pod that is replaced under the same name (kubernetes#135562). */
+  async function remove(what: string): Promise<void> {
+    const uids = async () => {
+      const listed = await kubectl(
+        `get ${what} --ignore-not-found -o jsonpath={.items[*].metadata.uid}`,
+      );
+      return listed.match(/\S+/g) ?? [];
+    };
+    const former = new Set(await uids());
+    await kubectl(`delete ${what} --wait=false`);
+    await until(`the end of ${what}`, async () => !(await uids()).some((uid) => former.has(uid)));
+  }
+
   async function deploy(values: object, name = 'kiwi', folder = chart): Promise<void> {
     const all = { image: { tag: 'present' }, backup: { existingClaim: 'backup' }, ...values };
     const set = `--set-json=${JSON.stringify(all)}`;
@@ -133,7 +146,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
   it(
     'rebuilds a member whose volume is deleted',
     async () => {
-      await kubectl('delete pvc/data-kiwi-0 pod/kiwi-0');
+      await remove('pvc/data-kiwi-0 pod/kiwi-0');
       await until('a rebuild', async () => /kiwi-0: .*recovery_finished/.test(kubelet.output));
       await untilMembers('1,2,3');
       await expectAllWrites();
@@ -192,7 +205,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       await deploy({ ...values, image: { tag: 'missing' } }, 'restored');
       await until('its pods', () => kubectl('get pod restored-0 restored-1 restored-2'));
       await deploy(values, 'restored');
-      await kubectl('delete pod --selector app.kubernetes.io/name=restored');
+      await remove('pod --selector app.kubernetes.io/name=restored');
       for (const nodes of [3, 4, 3]) {
         await deploy({ ...values, nodes }, 'restored');
         await untilReady('restored');
@@ -213,7 +226,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
     'installs a new cluster in one step',
     async () => {
       await plane.run('helm', 'uninstall', 'restored');
-      await kubectl('delete pod,pvc --selector app.kubernetes.io/name=restored');
+      await remove('pod,pvc --selector app.kubernetes.io/name=restored');
       await deploy({ auth: { existingSecret: 'kiwi' }, backup: {} }, 'restored');
       await untilReady('restored');
       await untilMembers('1,2,3', 'restored-1');

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { release as version } from '@kiwi/kernel';
+import { previousRelease as previousNumber } from '@kiwi/rpc';
 
 export interface Release {
   /** The version without a last `.0`, as the manual names it. */
@@ -21,12 +22,11 @@ export const presentNumber = version.replace(/\.0$/, '');
 /** The folder with the surface of a release, and with the data that it wrote. */
 export const recordOf = (number: string): string => join(records, number);
 
-/** The newest release that is complete. */
+/** The release that this code can upgrade from and roll back to. */
 export function previousRelease(): { readonly number: string; readonly commit: string } {
-  for (const { number, commit } of releases.toReversed()) {
-    if (commit !== null) return { number, commit };
-  }
-  throw new Error(`No release in ${listFile} has a commit.`);
+  const commit = releases.find(({ number }) => number === previousNumber)?.commit;
+  if (!commit) throw new Error(`Release ${previousNumber} has no commit in ${listFile}.`);
+  return { number: previousNumber, commit };
 }
 
 export function listPresentRelease(): void {

@@ -2,8 +2,8 @@ import { expect, it } from '@jest/globals';
 import { DetachedServer } from './detached-server.ts';
 
 it('kills a server that ignores SIGTERM', async () => {
-  const args = ['-c', 'trap "" TERM; echo ready; sleep 600'];
-  const server = new DetachedServer(0, { program: 'sh', args });
+  const code = "process.on('SIGTERM', () => {}); console.log('ready'); setTimeout(() => {}, 6e5)";
+  const server = new DetachedServer(0, { program: process.execPath, args: ['-e', code] });
   server.launch();
   expect(await new Promise((resolve) => (server.onLine = resolve))).toBe('ready');
   await server.stop(10);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
+import { needs } from '@kiwi/test-needs';
 import { exists, readText } from './disk.ts';
 import type { Disk } from './disk.ts';
 import { memoryDisk } from './memory-disk.ts';
@@ -110,7 +111,7 @@ describe('the real disk', () => {
   });
 
   // On APFS, df counts as used only what one volume of the container holds.
-  it('reports the same free space as df', () => {
+  needs(it, 'df')('reports the same free space as df', () => {
     const output = execFileSync('df', ['-Pk', '/'], { encoding: 'utf8' });
     const freeBytes = 1024 * Number(/(\d+) +\d+%/.exec(output)?.[1]);
     const { bytes, usedBytes } = realDisk.space('/') ?? { bytes: 0, usedBytes: 0 };

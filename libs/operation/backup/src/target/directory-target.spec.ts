@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, open, readdir, rm, utimes, writeFile } from 'node:fs/pr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { needs } from '@kiwi/test-needs';
 import { DirectoryTarget } from './directory-target.ts';
 
 let place: string;
@@ -11,23 +12,26 @@ beforeEach(async () => {
 });
 afterEach(() => rm(place, { recursive: true }));
 
-it('a file system that hangs is a failure, and holds only one thread', async () => {
-  // Opening a named pipe waits for its other end.
-  execFileSync('mkfifo', [join(place, 'hangs')]);
-  const target = new DirectoryTarget(place, 1000);
-  const reads = Array.from({ length: 8 }, () => target.read('hangs').catch(String));
-  for (const outcome of await Promise.all(reads)) {
-    expect(outcome).toContain('cannot be read (hangs): the file system has not answered for 1 s');
-  }
-  await expect(target.write('x', Buffer.from('x'))).rejects.toThrow('has not answered');
+needs(it, 'mkfifo')(
+  'a file system that hangs is a failure, and holds only one thread',
+  async () => {
+    // Opening a named pipe waits for its other end.
+    execFileSync('mkfifo', [join(place, 'hangs')]);
+    const target = new DirectoryTarget(place, 1000);
+    const reads = Array.from({ length: 8 }, () => target.read('hangs').catch(String));
+    for (const outcome of await Promise.all(reads)) {
+      expect(outcome).toContain('cannot be read (hangs): the file system has not answered for 1 s');
+    }
+    await expect(target.write('x', Buffer.from('x'))).rejects.toThrow('has not answered');
 
-  await (await open(join(place, 'hangs'), 'w')).close();
-  while (await target.list('').then(() => false, Boolean)) {
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  await target.write('x', Buffer.from('x'));
-  expect(await target.read('x')).toEqual(Buffer.from('x'));
-});
+    await (await open(join(place, 'hangs'), 'w')).close();
+    while (await target.list('').then(() => false, Boolean)) {
+      await new Promise((resolve) => setTimeout(resolve, 5));
+    }
+    await target.write('x', Buffer.from('x'));
+    expect(await target.read('x')).toEqual(Buffer.from('x'));
+  },
+);
 
 it('two members with the same process id can write one file at once', async () => {
   const contents = [1, 2].map((byte) => Buffer.alloc(byte << 20, byte));

@@ -147,6 +147,10 @@ export class RaftCore {
   get appliedIndex(): LogIndex {
     return this.#state.log.appliedIndex;
   }
+  /** False for a learner, and for a voter that is being rebuilt. */
+  get mayCampaign(): boolean {
+    return this.#state.mayCampaign;
+  }
   get isDiskSlow(): boolean {
     return this.#state.isDiskSlow;
   }

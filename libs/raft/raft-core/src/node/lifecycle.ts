@@ -6,6 +6,7 @@ import { checkComplete, findStateOnDisk } from './found-state.ts';
 import type { FoundState } from './found-state.ts';
 import type { NodeSettings } from './raft-node-options.ts';
 import { RecoveryPause, StorageRecovery, isPermanent } from './storage-recovery.ts';
+import { SuspendedReads } from './suspended-reads.ts';
 import { TransportPeers } from './transport-peers.ts';
 
 type Phase = 'new' | 'starting' | 'running' | 'suspended' | 'stopped';
@@ -25,6 +26,7 @@ export class Lifecycle {
   readonly #pause: RecoveryPause;
   #recovery: StorageRecovery | null = null;
   #suspension: Error | null = null;
+  #suspendedReads: SuspendedReads | null = null;
   #failure: Error | null = null;
   #starting: Promise<void> | null = null;
   #stopping: Promise<void> | null = null;
@@ -58,6 +60,11 @@ export class Lifecycle {
   get failure(): Error | null {
     return this.#failure;
   }
+  /** Whether this node is suspended with a state that is current, if it is the only voter. */
+  get isSuspendedWithCurrentState(): boolean {
+    if (this.#phase !== 'suspended' || this.#driver === null) return false;
+    return this.#suspendedReads?.areCurrent(this.#driver.core, this.#driver.stateIndex) === true;
+  }
 
   start(): Promise<void> {
     if (this.#phase !== 'new') {
@@ -80,6 +87,7 @@ export class Lifecycle {
         : { stored, snapshot: (await snapshots?.store.open()) ?? null, state: null };
       checkComplete(options, found);
       driver = this.#newDriver(found);
+      this.#suspendedReads = new SuspendedReads(driver.core);
       await transport.start({
         message: (from, message) => this.#driver?.receive(from, message),
         peerUnreachable: (peer) => this.#driver?.step({ type: 'peerUnreachable', peer }),
@@ -114,7 +122,10 @@ export class Lifecycle {
     const driver = new CoreDriver(this.#settings, found, {
       ...this.#host,
       notify: (notification) => {
-        if (notification.type === 'membership') this.#peers.follow(notification.membership);
+        if (notification.type === 'membership') {
+          this.#peers.follow(notification.membership);
+          this.#suspendedReads?.follow(notification.membership);
+        }
         this.#host.notify(notification);
         if (notification.type !== 'oldCopy') return;
         const text = `${notification.peer} knows that it has held entry ${notification.heldIndex}`;

@@ -153,7 +153,7 @@ export class RaftNode<Result = unknown> {
   /**
    * Resolves with a point at which a read of this node's state machine is linearizable, once this
    * point is applied here. A suspended node that is the only voter answers with the stamp 0,
-   * because no other node can have committed anything.
+   * provided that it has applied all entries that may have been acknowledged.
    *
    * @throws RaftError `RAFT_NOT_LEADER`, `RAFT_OVERLOADED`, `RAFT_STOPPED` or `RAFT_FAILED`; the
    *   reason of `signal` when that aborts first
@@ -165,7 +165,7 @@ export class RaftNode<Result = unknown> {
   #readIndex(): Promise<ReadPoint> {
     const driver = this.#life.activeDriver;
     if (driver !== null) return driver.requests.readIndex();
-    if (this.#life.phase !== 'suspended' || !this.#isOnlyVoter)
+    if (!this.#life.isSuspendedWithCurrentState || !this.#isOnlyVoter)
       return Promise.reject(this.#life.notRunning());
     return Promise.resolve({ index: this.#life.driver?.stateIndex ?? 0, stamp: 0 });
   }

@@ -1,6 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { bytes } from '../core/testing/test-core.ts';
-import type { NodeId } from '../core/types.ts';
+import type { Entry, NodeId } from '../core/types.ts';
+import type { RaftError } from '../errors.ts';
+import { prepareRebuild } from './prepare-rebuild.ts';
 import { FailingStorage } from './testing/test-storages.ts';
 import type { RaftNodeOptions } from './raft-node-options.ts';
 import type { SnapshotOptions } from './snapshots/snapshot-options.ts';
@@ -217,6 +219,59 @@ describe('a single node whose disk refuses a write', () => {
     await c.leader();
     expect(await c.wait(node.propose(bytes('z')))).toMatchObject({ type: 'committed' });
     expect(applied).toEqual(['x', 'z']);
+  });
+
+  it('serves no reads after a restart until it has applied what it acknowledged before', async () => {
+    const { c, diskOf, isSuspended } = await startCluster(1);
+    const before = await c.leader();
+    await c.wait(before.node.propose(bytes('x')));
+    const storage = diskOf(before);
+    await c.stopNode('a');
+    storage.fault = full;
+    const again = await c.startNode('a', { storage });
+    await c.clock.until(() => isSuspended(again));
+    const read = () => again.node.read(() => again.applied);
+    await expect(read()).rejects.toMatchObject({ code: 'RAFT_FAILED' });
+    storage.fault = null;
+    await c.leader();
+    expect(await c.wait(read())).toEqual(['x']);
+  });
+
+  it.each([
+    ['serves reads that lack an entry which nobody has applied', [], { index: 1, stamp: 0 }],
+    ['serves no reads that lack an entry which a learner may have applied', ['b'], 'RAFT_FAILED'],
+  ])('%s', async (_, learners, expected) => {
+    const members = [
+      { id: 'a', address: 'a', role: 'voter' as const },
+      ...learners.map((id) => ({ id, address: id, role: 'learner' as const })),
+    ];
+    const readyFor = (entries: readonly Entry[]) =>
+      entries.some(({ kind }) => kind === 'command') ? new Promise(() => undefined) : 1;
+    const stateMachine = { apply: () => undefined, readyFor };
+    const { c, diskOf, isSuspended } = await startCluster(1, { members, stateMachine });
+    const leader = await c.leader();
+    await c.clock.advance(100);
+    leader.node.offer([bytes('committed')]);
+    await c.clock.until(() => leader.node.status.commitIndex === 2);
+    diskOf(leader).fault = full;
+    leader.node.offer([bytes('refused')]);
+    await c.clock.until(() => isSuspended(leader));
+    expect(await leader.node.readIndex().catch(({ code }: RaftError) => code)).toEqual(expected);
+  });
+
+  it('serves no reads while it is being rebuilt, because it may see only its own past', async () => {
+    const c = (cluster = new TestCluster(1));
+    const storage = new FailingStorage(c.clock);
+    await prepareRebuild(storage, { term: 3, commitIndex: 9 });
+    storage.fault = full;
+    const { node } = await c.startNode('a', { storage });
+    const leader = c.network.transport('b');
+    const ignore = () => undefined;
+    await leader.start({ message: ignore, peerUnreachable: ignore, peerClosed: ignore });
+    leader.setPeers([{ id: 'a', address: 'a' }]);
+    leader.send('a', { type: 'heartbeat', term: 4, commitIndex: 0, round: 1 });
+    await c.clock.until(() => node.status.suspended !== null);
+    await expect(node.readIndex()).rejects.toMatchObject({ code: 'RAFT_FAILED' });
   });
 
   it('tries again at the given interval', async () => {

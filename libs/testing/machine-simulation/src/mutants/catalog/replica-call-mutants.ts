@@ -107,4 +107,12 @@ export const replicaCallMutants: readonly Mutant[] = [
     find: 'void this.#run(job, true);',
     replace: '',
   },
+  {
+    name: 'suspended-voter-reads-before-replay',
+    mistake: 'The only voter serves reads although a failing disk has cut its replay short.',
+    scenario: stories.restartOnFailingDisk,
+    file: 'libs/raft/raft-core/src/node/suspended-reads.ts',
+    find: 'this.#lastIndexAtStart = core.lastIndex;',
+    replace: 'this.#lastIndexAtStart = 0;',
+  },
 ];

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { eventually, within } from '../../stage/waiting.ts';
+import { insist } from '../changes.ts';
 import { lastLine } from '../service/journal.ts';
 import type { ReplicaStory } from '../service/service.ts';
 
@@ -20,6 +21,26 @@ export const repeatedWrites: ReplicaStory = {
     const requestId = history.newMark();
     for (const { replica } of [slow, other]) await history.submit(replica, { requestId });
     await service.check();
+  },
+};
+
+/** The only member restarts, and its disk begins to fail at each of the first writes in turn. */
+export const restartOnFailingDisk: ReplicaStory = {
+  members: 1,
+  async play(service) {
+    const { history, scheduler } = service;
+    const [member] = service.cast;
+    for (let goodWrites = 0; goodWrites < 10; goodWrites++) {
+      await insist(service, member, (replica) => history.submit(replica));
+      member.kill();
+      let writes = 0;
+      const repair = member.disk.intercept(
+        ({ kind, path }) => kind === 'write' && path.includes('/log/') && ++writes > goodWrites,
+      );
+      scheduler.after(1000, repair);
+      member.start();
+      await insist(service, member, (replica) => history.read(replica));
+    }
   },
 };
 

@@ -55,7 +55,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       return isSeen && counts.every((count) => count === spec.replicas);
     });
 
-  /** kubectl can wait forever for a pod that is replaced under the same name (kubernetes#135562). */
+  /** kubectl can wait forever for a pod that comes back with the same name (kubernetes#135562). */
   async function remove(what: string): Promise<void> {
     const uids = async () => {
       const listed = await kubectl(

@@ -336,8 +336,10 @@ export class CoreState {
 
   send(to: NodeId, message: RaftMessage, after: WriteTicket | null): void {
     const directory = this.config.ownDirectory?.id;
+    // A new field goes before the spread. After it, V8 would make a hidden class for each message,
+    // which takes ten times as long and slows down all code that reads messages.
     const named =
-      directory !== undefined && isSupport(message) ? { ...message, directory } : message;
+      directory !== undefined && isSupport(message) ? { directory, ...message } : message;
     this.#effects.push({ type: 'send', to, message: named, after });
   }
 

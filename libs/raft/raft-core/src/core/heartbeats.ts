@@ -133,16 +133,16 @@ export class Heartbeats {
     this.#lease.roundSent(this.#round);
   }
 
-  /** @param expects false saves the frequent rounds for reads a few bytes */
-  #send(progress: Progress, expects = true): void {
+  /** @param isChecked false saves the frequent rounds for reads a few bytes */
+  #send(progress: Progress, isChecked = true): void {
     const { log, term } = this.#state;
     const round = this.#round;
     const commitIndex = Math.min(log.commitIndex, progress.matchIndex);
     const { parting } = progress;
     if (parting !== null && commitIndex >= parting.index) parting.toldRound ??= round;
     const heartbeat = { type: 'heartbeat', term, commitIndex, round } as const;
-    const expectation = expects ? this.#replication.expectationOf(progress.id) : null;
-    this.#state.send(progress.id, expectation ? { ...heartbeat, ...expectation } : heartbeat, null);
+    const expects = isChecked ? this.#replication.expectationOf(progress.id) : undefined;
+    this.#state.send(progress.id, expects ? { expects, ...heartbeat } : heartbeat, null);
   }
 
   #noteOrder(from: NodeId, round: number): void {

@@ -195,7 +195,7 @@ export class LeaderReads {
     }
     for (const id of local) {
       const ready = { type: 'readReady', index, stamp: null } as const;
-      this.#state.respond(id, leased ? { ...ready, leased: true } : ready);
+      this.#state.respond(id, leased ? { leased: true, ...ready } : ready);
     }
     for (const read of remote) this.#answerRemote(read, index);
   }

@@ -66,7 +66,7 @@ export class LogReceiver {
       config.followerCommit === true && !isDiskSlow
         ? { type: 'heartbeatResponse', term, round, followerCommit: true }
         : { type: 'heartbeatResponse', term, round };
-    this.#state.send(from, priority === 1 ? answer : { ...answer, priority }, termWrite);
+    this.#state.send(from, priority === 1 ? answer : { priority, ...answer }, termWrite);
   }
 
   /** Acknowledges that the log matches the leader's up to `index`, once it is durable. */

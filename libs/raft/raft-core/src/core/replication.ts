@@ -129,12 +129,12 @@ export class Replication {
     return { heldIndex: index, heldTerm: log.termAt(index) ?? 0 };
   }
 
-  /** The field that tells a peer what this leader knows of its directory. */
-  expectationOf(peer: NodeId): { expects?: Expectation } {
+  /** What this leader knows of a peer's directory. */
+  expectationOf(peer: NodeId): Expectation | undefined {
     const { membership } = this.#state;
     const { expects } = expectationOf(membership, peer);
     const record = recordOf(membership, peer);
-    return expects ? { expects: { ...expects, ...(record && this.heldBy(record)) } } : {};
+    return expects && record ? { ...expects, ...this.heldBy(record) } : expects;
   }
 
   pauseOffers(): void {
@@ -418,8 +418,8 @@ export class Replication {
         ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex }
         : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex };
     // A peer that has accepted a probe has passed the check.
-    const expectation = progress.mode === 'probe' ? this.expectationOf(progress.id) : null;
-    this.#state.send(progress.id, expectation ? { ...append, ...expectation } : append, null);
+    const expects = progress.mode === 'probe' ? this.expectationOf(progress.id) : undefined;
+    this.#state.send(progress.id, expects ? { expects, ...append } : append, null);
     if (syncedIndex > commitIndex) progress.sentOfferedIndex = syncedIndex;
     progress.sentCommitIndex = commitIndex;
     if (progress.sendsLeft > 0) progress.sendsLeft--;

@@ -111,7 +111,7 @@ export function readAppend(reader: ProtoReader): Append {
     syncedIndex === undefined
       ? { term, prevLogIndex, prevLogTerm, commitIndex, entries }
       : { term, prevLogIndex, prevLogTerm, commitIndex, entries, syncedIndex };
-  return expects === undefined ? append : { ...append, expects };
+  return expects === undefined ? append : { expects, ...append };
 }
 
 function readEntry(reader: ProtoReader): WireEntry {

@@ -76,7 +76,7 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
       syncedIndex === undefined
         ? { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex }
         : { type: 'append', term, prevLogIndex, prevLogTerm, entries, commitIndex, syncedIndex };
-    return expects === undefined ? append : { ...append, expects };
+    return expects === undefined ? append : { expects, ...append };
   }
   if (frame.appendResponse !== undefined) {
     const { term, success, index, hintIndex, hintTerm, directory } = frame.appendResponse;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { digestVersionAt, startOf } from '@kiwi/state-machine';
+import { areaCount, digestVersionAt, startOf } from '@kiwi/state-machine';
 import { peerMessage } from './catalog.ts';
 import type { Message } from './catalog.ts';
 import { dispatcher } from './peer-message.ts';
@@ -75,5 +75,17 @@ describe('peer messages', () => {
     expect(received('announced', '{')).toEqual([]);
     expect(received('mixingReport', '[3]')).toEqual([]);
     expect(received('killScript', one, 255)).toEqual([]);
+  });
+
+  it('are dropped unless each digest is a string with a known area', () => {
+    const isTaken = (digests: unknown): boolean => {
+      const step = JSON.stringify({ digests, next: from });
+      return received('digestAnswer', `${digest},"step":${step}}`).length > 0;
+    };
+    const first = [0, 'a'];
+    expect(isTaken([first, [areaCount - 1, 'b']])).toBe(true);
+    const pairs = [[areaCount, 'b'], [-1, 'b'], [0.5, 'b'], ['1', 'b'], [1, 2], [1], null];
+    expect(pairs.filter((pair) => isTaken([first, pair]))).toEqual([]);
+    expect(isTaken({})).toBe(false);
   });
 });

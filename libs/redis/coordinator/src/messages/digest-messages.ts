@@ -31,12 +31,21 @@ const cursor = message<DigestCursor>({
     pass: uint32,
   },
 });
-const digests = repeated(v.tuple([wholeNumber(areaCount - 1), text]));
+// Each peer sends up to a hundred digests a second, and a function is cheaper than their schemas.
+const digests = v.custom<DigestStep['digests']>(
+  (list) => Array.isArray(list) && list.every(isDigest),
+);
 const step = orNull(message<DigestStep>({ digests, next: cursor }));
 const question = { id: text, index: integer, from: cursor };
 
 export const digestQuestion = codecOf(message<DigestQuestion>(question));
 export const digestAnswer = codecOf(message<DigestAnswer>({ ...question, step }));
+
+function isDigest(pair: unknown): boolean {
+  const [area, digest] = Array.isArray(pair) ? (pair as unknown[]) : [];
+  const isArea = typeof area === 'number' && Number.isInteger(area) && area >= 0;
+  return isArea && area < areaCount && typeof digest === 'string';
+}
 
 /** A message of another version counts as malformed. */
 function codecOf<Message extends DigestQuestion>(schema: Schema<Message>): Codec<Message> {

@@ -28,8 +28,10 @@ export const revision = {
    * of JSON.GET and JSON.MGET need free memory.
    */
   seventh: 7,
+  /** Time advances between the commands of an entry, and expiry keeps up with its writes. */
+  eighth: 8,
 } as const;
 
 export type Revision = (typeof revision)[keyof typeof revision];
 
-export const newestRevision: Revision = revision.seventh;
+export const newestRevision: Revision = revision.eighth;

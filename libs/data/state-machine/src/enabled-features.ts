@@ -10,6 +10,7 @@ const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
   ['fifthRevision', revision.fifth],
   ['sixthRevision', revision.sixth],
   ['seventhRevision', revision.seventh],
+  ['eighthRevision', revision.eighth],
 ];
 
 /** The feature that begins a revision. The first revision needs none. */

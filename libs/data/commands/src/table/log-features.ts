@@ -26,6 +26,8 @@
  * - `sixthRevision`: the rules of `revision.sixth`, and the frames that came with Kiwi 1.2.
  * - `seventhRevision`: the rules of `revision.seventh`, and the frames and stored formats that came
  *   with Kiwi 1.3.
+ * - `eighthRevision`: the rules of `revision.eighth`, and the frames and stored formats that came
+ *   with Kiwi 1.4.
  */
 export const logFeatures = [
   'clock',
@@ -47,6 +49,7 @@ export const logFeatures = [
   'indexes',
   'sixthRevision',
   'seventhRevision',
+  'eighthRevision',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];
@@ -59,4 +62,4 @@ export function isLogFeature(name: unknown): name is LogFeature {
  * The features of this release, which a manual upgrade holds. Every peer supports the others,
  * because older ones are refused. Each release begins this list anew.
  */
-export const newLogFeatures: readonly LogFeature[] = ['seventhRevision'];
+export const newLogFeatures: readonly LogFeature[] = ['eighthRevision'];

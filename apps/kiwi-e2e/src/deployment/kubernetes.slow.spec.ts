@@ -136,7 +136,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       await deploy({ image: { tag: 'previous' } }, 'kiwi', archive);
       await untilReady();
       await expectAllWrites();
-      await deploy({ bootstrap: false });
+      await deploy({});
       await untilReady();
       await expectAllWrites();
     },

@@ -53,8 +53,8 @@ it('gathering names those that are missing, and tells an older release from a fa
 it.each([
   [{ release: '1.3' }, false],
   [{ release: '1.10' }, false],
-  [{ logFeatures: ['movingSlots', 'sixthRevision'] }, false],
-  [{ logFeatures: ['movingSlots'] }, true],
+  [{ logFeatures: ['sixthRevision', 'seventhRevision'] }, false],
+  [{ logFeatures: ['sixthRevision'] }, true],
   [{}, true],
 ])('a peer that announces %j is refused: %s', (peer, isRefused) => {
   expect(objectionToRelease(peer) !== null).toBe(isRefused);

@@ -8,9 +8,9 @@ interface Peer {
   readonly logFeatures?: readonly string[] | undefined;
 }
 
-/** Release 1.2 announces no number, so its newest log feature identifies it. */
-export function releaseOf({ release, logFeatures = [] }: Peer): string {
-  return release ?? (logFeatures.includes('sixthRevision') ? '1.2' : '1.1 or older');
+/** A greeting before 1.3 has no number. Neither has a node's identity, so a log feature tells. */
+function releaseOf({ release, logFeatures = [] }: Peer): string {
+  return release ?? (logFeatures.includes('seventhRevision') ? '1.3' : '1.2 or older');
 }
 
 /** Why this process does not work with a peer, or null. A newer peer decides for itself. */

@@ -4,7 +4,7 @@ import { pause, untilSharedTimerMs } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { SharedUsers } from '@kiwi/redis-server';
 import { empty, orNull, rpc, text } from '@kiwi/rpc';
-import { LoggedParameters } from '@kiwi/state-machine';
+import { LoggedParameters, newLogFeatures } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { callTimeoutMs } from './shard-peers.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -89,7 +89,7 @@ export class UsersCopy implements SharedUsers {
       [this.#index, this.#digest] = [index, digest];
       this.isFollowing = answer.isFollowing;
       this.subscribedBytes = answer.subscribedBytes;
-      this.isFinalized = answer.isFinalized === true;
+      this.isFinalized = newLogFeatures.every((one) => answer.enabledFeatures?.includes(one));
       this.parameters.isEnabled = parameters !== undefined;
       this.parameters.copy.replaceWith(parameters ?? []);
       if (users !== null) this.copy.replaceWith(users);

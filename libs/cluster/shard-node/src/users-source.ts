@@ -26,7 +26,10 @@ export const readUsers = rpc(
     parameters: orMissing(changes),
     isFollowing: flag,
     subscribedBytes: integer,
+    /** Only Kiwi 1.3 reads it, as whether the log has enabled the features of that release. */
     isFinalized: orMissing(flag),
+    /** Those of shard 0. Kiwi 1.3 names none. */
+    enabledFeatures: orMissing(repeated(text)),
   }),
 );
 /** A voter of shard 0 logs configured users. The response is an error line or null. */
@@ -47,7 +50,7 @@ export function serveUsers(
     // The member may have applied the list of its cluster during this read.
     const fault = agreement.faultOf(coordinator.stateMachine);
     if (fault !== null) throw fault;
-    const { users, followed, appliedIndex: index } = coordinator.stateMachine;
+    const { users, followed, features, appliedIndex: index } = coordinator.stateMachine;
     const digest = digests.get(users) ?? digestOf(users.list());
     digests.set(users, digest);
     users.onChanged = () => digests.delete(users);
@@ -57,7 +60,8 @@ export function serveUsers(
       parameters: isEnabled ? copy.list : undefined,
       isFollowing: followed.isFollowing,
       subscribedBytes: redis.context.pubsub.census.loggedBytes,
-      isFinalized: coordinator.logFeatures.isFinalized,
+      isFinalized: features.has('seventhRevision'),
+      enabledFeatures: features.list(),
     };
   });
   peers.serve(logUsers, (offer) => adoptUsers(serving().coordinator, offer.users, offer.replaces));

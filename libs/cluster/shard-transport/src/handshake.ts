@@ -12,11 +12,8 @@ export const otherPinned = 'it has cluster.pinned_databases = ';
 /** Ends the reason why a process without a cluster refuses one that began with other shards. */
 export const runsAlready = ', and its cluster runs already';
 
-/**
- * The words of a greeting are fixed, so further facts follow its nonce, each behind a plus sign.
- * Kiwi 1.2 expects the first one.
- */
-const marks = { reshards: 'reshards', joins: 'joins', logsPins: 'logs-pins', release: 'release=' };
+/** The words of a greeting are fixed, so further facts follow its nonce, each behind a plus sign. */
+const marks = { joins: 'joins', logsPins: 'logs-pins', release: 'release=' };
 const lineBytesMax = 1024;
 export const nonceBytes = 16;
 
@@ -44,7 +41,6 @@ export interface LinkIdentity {
  * secrets. So the secret never crosses the network, and a recorded handshake is useless.
  *
  * @param dialedShard the shard that this side wants to reach; null on the side that was dialed
- * @returns the release that the other side has announced
  * @throws Error that says why the other side is not a process of this cluster
  */
 export async function shakeHands(
@@ -52,10 +48,9 @@ export async function shakeHands(
   own: LinkIdentity,
   dialedShard: number | null,
   randomNonce: Buffer,
-): Promise<string | undefined> {
+): Promise<void> {
   const nonce = [
     randomNonce.toString('hex'),
-    marks.reshards,
     ...(own.release === undefined ? [] : [marks.release + own.release]),
     ...(own.isJoining === true ? [marks.joins] : []),
     ...(own.hasLoggedPins === true ? [marks.logsPins] : []),
@@ -78,13 +73,7 @@ export async function shakeHands(
   }
   if (!isDialing) prove();
   const release = new RegExp(`\\+${marks.release}([\\d.]+)`).exec(answer)?.[1];
-  if (release !== undefined) checkRelease({ release });
-  return release;
-}
-
-/** @throws Error if the other side is too old */
-export function checkRelease(peer: Parameters<typeof objectionToRelease>[0]): void {
-  const objection = objectionToRelease(peer);
+  const objection = objectionToRelease({ release });
   if (objection !== null) throw new Error(`it ${objection}`);
 }
 

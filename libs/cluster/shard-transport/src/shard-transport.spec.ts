@@ -5,13 +5,13 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { realClock, realRandomness } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
+import { previousRelease } from '@kiwi/rpc';
 import type { ShardStream } from '@kiwi/sharding';
 import type { LinkIdentity } from './handshake.ts';
 import { ShardTransport, unusedMs } from './shard-transport.ts';
 import type { LinkAddress } from './shard-transport.ts';
 
 const transports: ShardTransport[] = [];
-let description: object;
 let server: Server;
 let address: LinkAddress;
 let onSession: (stream: ShardStream) => void;
@@ -26,17 +26,13 @@ function transportOf(identity: Partial<LinkIdentity> = {}, clock = realClock): S
       shardCount: 2,
       shard: 0,
       secrets: ['s'],
-      release: '1.3',
+      release: previousRelease,
       ...identity,
     }),
     secureContext: () => null,
     onSession: (stream) => onSession(stream),
     onCall: (method, argument) =>
-      method === 'echo'
-        ? argument
-        : method === 'describe'
-          ? description
-          : Promise.reject(new Error(method)),
+      method === 'echo' ? argument : Promise.reject(new Error(method)),
     onFailure: () => undefined,
   });
   transports.push(transport);
@@ -132,27 +128,16 @@ it.each([
   expect(await echo(transportOf(identity), 1)).toBe(1);
 });
 
-/** The dialed process announces no release, and has these log features. */
-function listenAsOlder(...logFeatures: string[]): void {
+it('a process of Kiwi 1.2 gets no stream, and the caller learns why', async () => {
   const older = transportOf({ shard: 1, release: undefined });
-  description = { logFeatures };
   server
     .removeAllListeners('connection')
     .on('connection', (socket: Socket) => older.attach(socket));
-}
-
-it('a process of Kiwi 1.2 gets a link', async () => {
-  listenAsOlder('sixthRevision');
-  expect(await echo(transportOf(), 1)).toBe(1);
-});
-
-it('a process of Kiwi 1.1 gets no stream, and the caller learns why', async () => {
-  listenAsOlder('movingSlots');
   let streams = 0;
   onSession = () => void streams++;
   const transport = transportOf();
   const outcome = outcomeOf(transport.open(address));
-  await expect(echo(transport, 1)).rejects.toThrow('it runs Kiwi 1.1 or older, but 1.3 needs 1.2');
+  await expect(echo(transport, 1)).rejects.toThrow('it runs Kiwi 1.2 or older, but 1.4 needs 1.3');
   expect([streams, (await outcome).isOrderly]).toEqual([0, true]);
 });
 

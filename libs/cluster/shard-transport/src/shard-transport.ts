@@ -5,7 +5,7 @@ import type { Clock, Randomness } from '@kiwi/kernel';
 import type { ShardStream } from '@kiwi/sharding';
 import { answerCall, makeCall } from './calls.ts';
 import type { CallHandler } from './calls.ts';
-import { checkRelease, nonceBytes, shakeHands } from './handshake.ts';
+import { nonceBytes, shakeHands } from './handshake.ts';
 import type { LinkIdentity } from './handshake.ts';
 import { Link } from './link.ts';
 
@@ -141,14 +141,6 @@ export class ShardTransport {
     return this.#options.connect({ host, port, tls: secureContext && { secureContext } });
   }
 
-  /** Kiwi 1.2 greets as 1.1 does. So a second link asks it, before the first carries anything. */
-  async #askRelease(address: LinkAddress): Promise<void> {
-    const [link, socket] = [this.#newLink(), this.#connect(address)];
-    void this.#run(link, socket, address, true).then(() => link.lost());
-    const asked = makeCall(this.#options.clock, link.open('call'), ['describe', null], failureMs);
-    checkRelease((await asked.finally(() => socket.destroySoon())) ?? {});
-  }
-
   async #dial(link: Link, address: LinkAddress): Promise<void> {
     const socket = this.#connect(address);
     const key = keyOf(address);
@@ -176,12 +168,7 @@ export class ShardTransport {
   }
 
   /** Carries a link until the connection ends. Resolves with the reason. */
-  async #run(
-    link: Link,
-    socket: LinkSocket,
-    dialed: LinkAddress | null,
-    onlyAsks = false,
-  ): Promise<string> {
+  async #run(link: Link, socket: LinkSocket, dialed: LinkAddress | null): Promise<string> {
     const { clock, random, identity } = this.#options;
     this.#sockets.add(socket);
     const closed = new Promise((resolve) => socket.once('close', resolve));
@@ -201,11 +188,8 @@ export class ShardTransport {
     });
     try {
       const nonce = random.bytes(nonceBytes);
-      const release = await shakeHands(socket, identity(), dialed?.shard ?? null, nonce);
-      if (dialed !== null && !onlyAsks) {
-        if (release === undefined) await this.#askRelease(dialed);
-        this.#failures.delete(keyOf(dialed));
-      }
+      await shakeHands(socket, identity(), dialed?.shard ?? null, nonce);
+      if (dialed !== null) this.#failures.delete(keyOf(dialed));
       link.connected((frames) => socket.write(frames, 'latin1'));
       socket.on('data', (chunk: Buffer) => {
         silentPings = 0;

@@ -93,23 +93,15 @@ export interface MetaRecord extends Omit<CheckpointMeta, LargeList | 'feeds'> {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Returns the meta record, and the lists that must go into pages. Until the seventh revision, a
- * node may return to a release that knows no such pages, so the record has all that fits.
- * @param isHolding whether the operator relies on that return, so that pages are no way out
+ * Returns the meta record, and the lists that must go into pages. Before the seventh revision, the
+ * record has all that fits.
  */
-export function encodeCheckpointMeta(
-  meta: CheckpointMeta,
-  isHolding = false,
-): { record: Uint8Array; lists: Lists } {
+export function encodeCheckpointMeta(meta: CheckpointMeta): { record: Uint8Array; lists: Lists } {
   let fields = fieldsOf(meta);
   const lists = new Map<LargeList, unknown>();
   const prefersPages = meta.features.includes('seventhRevision');
   const whole = prefersPages ? null : boundedJson(fields, recordBytesMax);
   if (whole !== null) return { record: whole, lists };
-  if (isHolding && !prefersPages) {
-    const fault = 'Scripts, users and watched keys are too large for a checkpoint of Kiwi 1.2';
-    throw new StorageError('KIWI_CHECKPOINT_LIMIT', `${fault}. Run "kiwi upgrade --finalize".`);
-  }
   for (const list of largeLists) {
     const items = list.split('.').reduce<unknown>((at, name) => isObject(at) && at[name], fields);
     if (!Array.isArray(items) || items.length === 0) continue;

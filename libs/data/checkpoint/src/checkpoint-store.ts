@@ -61,8 +61,6 @@ export interface CheckpointStoreOptions {
   readonly pacing?: Pacing;
   /** Receives each checkpoint as it begins. The promise resolves when it ends or fails. */
   readonly onSaving?: (ended: Promise<unknown>) => void;
-  /** Whether an upgrade is held, so that the previous release must be able to read all files. */
-  readonly isHolding?: () => boolean;
   readonly logger?: Logger;
 }
 
@@ -161,7 +159,7 @@ export class CheckpointStore implements SnapshotStore {
       // Nothing has been awaited since the cut, so this is the state at the same index.
       const { uploads, ...state } = stateMachine.save();
       const meta = { ...state, release, snapshot, uploads: uploads.map(headOf) };
-      const { record, lists } = encodeCheckpointMeta(meta, this.#options.isHolding?.());
+      const { record, lists } = encodeCheckpointMeta(meta);
       writer = await this.#files.begin();
       output = new RecordingOutput(writer);
       const header = await cut.write(output, slices);

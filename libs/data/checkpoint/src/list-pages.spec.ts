@@ -146,12 +146,4 @@ describe('The pages of lists', () => {
     await save(node, 3);
     expect([formatIn(files), listPagesIn(files), node.warnings]).toEqual(['6', [], []]);
   });
-
-  it('never exist while an upgrade is held', async () => {
-    const { files, node } = await saved(null, formerFeatures);
-    node.isHolding = true;
-    watch(node, 4, '\0'.repeat(11 * 2 ** 20));
-    await expect(save(node, 2)).rejects.toThrow('kiwi upgrade --finalize');
-    expect([formatIn(files), listPagesIn(files)]).toEqual(['6', []]);
-  });
 });

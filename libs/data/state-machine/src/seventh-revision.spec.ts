@@ -4,7 +4,7 @@ import { loadLua } from '@kiwi/scripting/node';
 import { batchOf, FaultyMember, framesOf } from './testing/faulty-member.ts';
 
 it.each([
-  ['before', logFeatures.filter((one) => one !== 'seventhRevision'), ['sorted', 'measured']],
+  ['before', logFeatures.slice(0, logFeatures.indexOf('seventhRevision')), ['sorted', 'measured']],
   ['from', logFeatures, []],
 ])(
   '%s the seventh revision, scripts keep its rules for keys named like options',

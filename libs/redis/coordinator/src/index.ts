@@ -2,6 +2,7 @@ export type { Clocks } from './clock/clocks.ts';
 export { clockToleranceMs } from './clock/member-clocks.ts';
 export { noPeers } from './cluster/peer-channel.ts';
 export type { PeerChannel } from './cluster/peer-channel.ts';
+export { LogFeatures } from './cluster/log-features.ts';
 export type { Difference } from './comparison/differences.ts';
 export { resendAfterMs } from './lanes/write-lane.ts';
 export { peerMessage } from './messages/catalog.ts';

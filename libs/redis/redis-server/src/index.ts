@@ -49,7 +49,6 @@ export type { ClusterControl, MemberView, NodeView } from './node-view.ts';
 export { innerCall, parseOnce, withOnce } from './once/once-arguments.ts';
 export type { LoadingProgress, PersistenceView } from './persistence-view.ts';
 export { clusterWideId, ownersOf, serialsMax } from './processes/client-ids.ts';
-export type { MemberLinks } from './processes/member-processes.ts';
 export { ask, askProcesses, countRows, noClient, totalOf } from './processes/question.ts';
 export type { Answers } from './processes/question.ts';
 export type { PubSubPeers } from './pubsub/member.ts';

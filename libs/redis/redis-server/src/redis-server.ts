@@ -176,7 +176,7 @@ export class RedisServer {
       this.context.notifications.refresh();
     };
     stateMachine.executor.useEncodingLimits(settings);
-    const links = options.memberLinks ?? { ...noPeers, releaseOf: () => null };
+    const links = options.memberLinks ?? noPeers;
     const members = new MemberProcesses(links, options.node, clock, shards?.peers.handlers);
     const processes = shards?.peers ?? members;
     const ids =

@@ -79,7 +79,7 @@ export async function assembleConsensus(
   );
   const firstMembers = await firstMembersOf(node);
   const sizes = createSizes(node, peers, coordinator, () => raft);
-  const bootstrap = new Bootstrap(node, peers.transport, coordinator);
+  const bootstrap = new Bootstrap(node, peers.transport);
   const start = { members: firstMembers, snapshots, sizes, bootstrap };
   const raft: RaftNode = createRaft(node, peers, coordinator, start, (ms, entries, bytes) => {
     metrics.logWrite(ms, entries, bytes);
@@ -148,6 +148,7 @@ function createReplica(
       isManual: cluster.finalizeUpgrades === 'manual',
       heldBy: (member) => announcements.of(member)?.heldFeatures ?? [],
       isLifted: () => shard?.users.isFinalized === true,
+      isFirstGroup: () => shard?.bootstrap.isFirstGroup ?? true,
     },
     ...(shard && { isAtStandby: (member: string) => shard.peers.isAtStandby(Number(member)) }),
     hasAnnounced: (member) => announcements.of(member) !== null,
@@ -204,7 +205,6 @@ function createCheckpoints(
     onReplaced: () => coordinator.stateReplaced(),
     memory: stateMemory(keyspace, memory, world.process.crash),
     pacing: { clock: world.clock, capacity: memory },
-    isHolding: () => coordinator.logFeatures.isHolding,
     onSaving: (ended) => void turns.take(ended),
     // Errors are reported by the event `snapshotFailed`.
     requestSave: () =>

@@ -8,7 +8,7 @@ import { diskSettings } from '@kiwi/process-limits';
 import { UpstreamLink } from '@kiwi/redis-following';
 import { searchExtension } from '@kiwi/redis-search';
 import { RedisServer } from '@kiwi/redis-server';
-import type { MemberLinks, PubSubPeers, ServerSettings } from '@kiwi/redis-server';
+import type { PubSubPeers, ServerSettings } from '@kiwi/redis-server';
 import type { Compactor } from '@kiwi/runs';
 import { openMixedCalls } from '@kiwi/shard-node';
 import type { MixedCalls } from '@kiwi/shard-node';
@@ -151,7 +151,7 @@ function nodeView(
 }
 
 /** Adapts the transport's application messages. */
-function linksOf({ transport, announcements }: TransportComponents): PubSubPeers & MemberLinks {
+function linksOf({ transport }: TransportComponents): PubSubPeers {
   return {
     get ids() {
       return transport.status.peers.map(({ id }) => id);
@@ -160,7 +160,6 @@ function linksOf({ transport, announcements }: TransportComponents): PubSubPeers
     onMessage: (handler) => void transport.onPeerMessage(handler),
     onLink: (handler) =>
       void transport.onPeerState((peer, state) => handler(peer, state === 'connected')),
-    releaseOf: (peer) => announcements.releaseOf(peer),
   };
 }
 

@@ -1,6 +1,5 @@
 import type { NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
-import type { Coordinator } from '@kiwi/coordinator';
 import type { NodeData } from '@kiwi/data-directory';
 import type { Clock } from '@kiwi/kernel';
 import type { NodeId, RaftNode, RaftNodeOptions } from '@kiwi/raft-core';
@@ -26,8 +25,6 @@ interface BootstrappingNode {
   readonly world: { readonly clock: Pick<Clock, 'now'> };
 }
 
-type Features = Pick<Coordinator, 'stateMachine' | 'logFeatures'>;
-
 /** A member of another cluster repeats its messages within this time. */
 const strangerMs = 10_000;
 
@@ -38,32 +35,22 @@ const strangerMs = 10_000;
 export class Bootstrap {
   readonly #node: BootstrappingNode;
   readonly #transport: Pick<GrpcTransport, 'status'>;
-  readonly #coordinator: Features;
   readonly #startedMs: number;
   /** When each member last sent a message from another history than this node's. */
   readonly #strangers = new Map<NodeId, number>();
   #raft: Pick<RaftNode, 'status'> | null = null;
   #hasSeenLeader = false;
 
-  constructor(
-    node: BootstrappingNode,
-    transport: Pick<GrpcTransport, 'status'>,
-    coordinator: Features,
-  ) {
+  constructor(node: BootstrappingNode, transport: Pick<GrpcTransport, 'status'>) {
     this.#node = node;
     this.#transport = transport;
-    this.#coordinator = coordinator;
     this.#startedMs = node.world.clock.now();
   }
 
-  get raftOptions(): Pick<
-    RaftNodeOptions,
-    'ownDirectory' | 'mayRecordDirectories' | 'mayBootstrap'
-  > {
+  get raftOptions(): Pick<RaftNodeOptions, 'ownDirectory' | 'mayBootstrap'> {
     const { configuration, data } = this.#node;
     return {
       ownDirectory: { id: data.directoryId, bootstrap: configuration.cluster.bootstrap },
-      mayRecordDirectories: () => this.#mayRecord,
       mayBootstrap: () => !this.#exists && !this.#isListening && this.#unheard.length === 0,
     };
   }
@@ -101,19 +88,6 @@ export class Bootstrap {
           isOtherCluster ?? (this.#strangers.get(id) ?? -Infinity) > sinceMs,
       )
       .map(({ id }) => id);
-  }
-
-  /**
-   * The first entry of a new cluster is the record, so that no member has a log without it. But a
-   * resharding may create a group before an upgrade is final, and 1.2 could not read that entry.
-   */
-  get #mayRecord(): boolean {
-    const { stateMachine, logFeatures } = this.#coordinator;
-    if (stateMachine.features.has('seventhRevision')) return true;
-    if (this.#raft?.status.lastIndex !== 0) return false;
-    const { configuration, shard } = this.#node;
-    if (configuration.cluster.bootstrap === 'all' && !logFeatures.isHolding) return true;
-    return shard?.bootstrap.isFirstGroup !== false || logFeatures.isSupported('seventhRevision');
   }
 
   get #isOnlyFounder(): boolean {

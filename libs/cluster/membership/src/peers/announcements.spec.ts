@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import { peerMessage } from '@kiwi/coordinator';
 import { silentLogger } from '@kiwi/kernel';
-import { logFeatures } from '@kiwi/state-machine';
+import { ownRelease, previousRelease } from '@kiwi/rpc';
+import { logFeatures, newLogFeatures } from '@kiwi/state-machine';
 import { Announcements } from './announcements.ts';
 
 type Transport = ConstructorParameters<typeof Announcements>[0];
@@ -42,7 +43,7 @@ describe('Announcements', () => {
     announcements.replicaPort = 27_379;
     connected();
     expect(sent).toMatchObject([
-      { host: 'one', port: 7379, release: '1.3', logFeatures, replicaPort: 27_379 },
+      { host: 'one', port: 7379, release: ownRelease, logFeatures, replicaPort: 27_379 },
     ]);
   });
 
@@ -61,16 +62,16 @@ describe('Announcements', () => {
   it('list held features apart, where the previous release does not look', () => {
     const { connected, sent } = node(true);
     connected();
-    const offered = logFeatures.filter((one) => one !== 'seventhRevision');
-    expect(sent).toMatchObject([{ logFeatures: offered, heldFeatures: ['seventhRevision'] }]);
+    const offered = logFeatures.filter((one) => !newLogFeatures.includes(one));
+    expect(sent).toMatchObject([{ logFeatures: offered, heldFeatures: newLogFeatures }]);
   });
 
-  it('object to a peer before 1.2 until it is upgraded', () => {
+  it('object to a peer before the previous release until it is upgraded', () => {
     const { announcements, announce } = node();
-    announce({ host: 'two', port: 1, logFeatures: ['movingSlots'] });
-    expect(announcements.objections.get('2')).toMatch(/runs Kiwi 1.1 or older, but 1.3 needs 1.2/);
     announce({ host: 'two', port: 1, logFeatures: ['sixthRevision'] });
-    expect([announcements.objections.size, announcements.releaseOf('2')]).toEqual([0, '1.2']);
+    expect(announcements.objections.get('2')).toMatch(/runs Kiwi 1.2 or older, but 1.4 needs 1.3/);
+    announce({ host: 'two', port: 1, release: previousRelease });
+    expect(announcements.objections.size).toBe(0);
   });
 
   it('tell a node without a replica port from one that has not connected', () => {

@@ -12,7 +12,6 @@ import {
   orMissing,
   ownRelease,
   port,
-  releaseOf,
   repeated,
   text,
 } from '@kiwi/rpc';
@@ -130,10 +129,5 @@ export class Announcements {
 
   sizeOf(id: string): MachineSize | null {
     return this.#others.get(id)?.size ?? null;
-  }
-
-  releaseOf(id: string): string | null {
-    const known = this.of(id);
-    return known && releaseOf(known);
   }
 }

@@ -7,16 +7,7 @@ import { pause, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
 import { reachReadPoint } from '@kiwi/redis-server';
-import {
-  flag,
-  message,
-  OlderRelease,
-  orNull,
-  ownRelease,
-  previousRelease,
-  rpc,
-  text,
-} from '@kiwi/rpc';
+import { flag, message, orNull, ownRelease, previousRelease, rpc, text } from '@kiwi/rpc';
 import type { Processes } from '@kiwi/rpc';
 import { newLogFeatures } from '@kiwi/state-machine';
 
@@ -127,15 +118,19 @@ export class ClusterUpgrade {
 
   async #ask(finalize: boolean) {
     const { answers, missing } = await this.#processes.gather(upgrade, { finalize });
-    const older = missing.filter(({ error }) => error instanceof OlderRelease);
     const shards = Array.from(this.#host.shard?.map.shards ?? [null], (_, shard) => {
       const isHere = ({ process }: (typeof answers | typeof missing)[number]) =>
         process.shard === shard;
-      const said = answers.filter(isHere).map(({ response }) => response.isFinalized);
+      const responses = answers.filter(isHere).map(({ response }) => response);
+      // Each process speaks of the features of its own release.
+      const own = responses.filter(({ release }) => release === ownRelease);
+      const said = own.map(({ isFinalized }) => isFinalized);
       if (said.includes(true)) return true;
       // All members of a shard may still run the previous release.
       const isOlder =
-        older.some(isHere) && missing.filter(isHere).every((one) => older.includes(one));
+        responses.length > 0 &&
+        responses.every(({ release }) => release === previousRelease) &&
+        !missing.some(isHere);
       return said.includes(false) || isOlder ? false : null;
     });
     const nodes = [...new Set(this.#processes.all.map(({ machine }) => machine))].map((id) => {
@@ -143,11 +138,7 @@ export class ClusterUpgrade {
       const { release = null, isManual } =
         (lacking ? null : answers.find(({ process }) => process.machine === id)?.response) ?? {};
       const mode = isManual === undefined ? null : isManual ? 'manual' : 'auto';
-      return {
-        id,
-        release: lacking && older.includes(lacking) ? previousRelease : release,
-        finalize_upgrades: mode,
-      };
+      return { id, release, finalize_upgrades: mode };
     });
     const isFinalized = shards.length > 0 && shards.every((one) => one === true);
     return {

@@ -23,8 +23,3 @@ it('one voter is enough while the others run without shards', async () => {
   const silent = () => new Promise(() => undefined);
   expect(await spreadThrough(silent, () => Promise.resolve({ unsupported: [] }))).toBeUndefined();
 });
-
-it('a change is not confirmed while Kiwi 1.2 names a shard that takes no copy', async () => {
-  const naming = () => Promise.resolve({ unsupported: [1] });
-  await expect(spreadThrough(naming)).rejects.toThrow('shard 1 takes no copies');
-});

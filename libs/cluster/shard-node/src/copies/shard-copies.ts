@@ -19,7 +19,7 @@ const retryMs = 100;
 const spreadCopies = rpc(
   'spreadCopies',
   text,
-  // Only Kiwi 1.2 names shards here, if they have not enabled its features.
+  // The list is always empty, but Kiwi 1.3 requires it.
   message({ unsupported: repeated(integer) }),
 );
 
@@ -90,9 +90,8 @@ export class ShardCopies {
     const { requestTimeoutMs } = this.#node;
     for (const endMs = this.#clock.now() + requestTimeoutMs; ; await pause(this.#clock, retryMs)) {
       try {
-        const [shard] = (await this.#askFirstShard(name)).unsupported;
-        if (shard === undefined) return;
-        throw new Error(`shard ${shard} takes no copies before the upgrade is complete`);
+        await this.#askFirstShard(name);
+        return;
       } catch (error) {
         if (this.#clock.now() >= endMs) throw error;
       }
@@ -113,7 +112,7 @@ export class ShardCopies {
    * This process may not have heard of new shards yet, so it asks even if it knows only one. The
    * leader of that one may still run without shards and take no calls, so any voter will do.
    */
-  #askFirstShard(name: string): Promise<{ readonly unsupported: readonly number[] }> {
+  #askFirstShard(name: string): Promise<unknown> {
     const { peers, count } = this.#node;
     if (count > 1) return peers.callLeader(0, spreadCopies, name);
     const answers = peers.votersOf(0).map((voter) => peers.call(voter, spreadCopies, name));

@@ -10,7 +10,6 @@ import { CheckpointStore } from '../checkpoint-store.ts';
  * files.
  */
 export class CheckpointedNode {
-  isHolding = false;
   readonly keyspace = new Keyspace();
   readonly stateMachine: KiwiStateMachine;
   readonly store: CheckpointStore;
@@ -38,7 +37,6 @@ export class CheckpointedNode {
       // This node forms no batches.
     });
     this.store = new CheckpointStore({
-      isHolding: () => this.isHolding,
       files,
       release: '1.0.0',
       keyspace,

@@ -146,6 +146,7 @@ describe('questions about a large value on disk', () => {
       'fifthRevision',
       'sixthRevision',
       'seventhRevision',
+      'eighthRevision',
     );
     await member.write(...filling);
     expect(await member.ask('TYPE set')).toEqual(['+set', false]);

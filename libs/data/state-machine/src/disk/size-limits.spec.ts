@@ -128,6 +128,7 @@ describe('the limits of size in apply', () => {
       'fifthRevision',
       'sixthRevision',
       'seventhRevision',
+      'eighthRevision',
     );
     expect(former.call('EVAL', callArguments, '0', 'ZADD', 'zset', '1', 'new')).toBe(':1');
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'list', 'copy')).toMatch(/^-ERR COPY/);

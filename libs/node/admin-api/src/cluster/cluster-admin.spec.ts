@@ -48,10 +48,17 @@ describe('ClusterAdmin', () => {
     cluster.identities.set(address, {
       nodeId: 2,
       members: [],
-      logFeatures: ['later', 'sixthRevision', 'clock'],
+      logFeatures: ['later', 'seventhRevision', 'clock'],
     });
     await cluster.node('1').execute(add(2, address));
     expect(cluster.calls).toEqual(['1: add 2 for promotion']);
+  });
+
+  test('adds no node that is older than the previous release', async () => {
+    const cluster = new FakeCluster(1);
+    const address = cluster.launch(2);
+    cluster.identities.set(address, { nodeId: 2, members: [], logFeatures: ['sixthRevision'] });
+    await expect(cluster.node('1').execute(add(2, address))).rejects.toThrow('runs Kiwi 1.2');
   });
 
   test('waits for a leader to be elected', async () => {

@@ -42,16 +42,6 @@ export function backupFindings(view: Members): readonly Finding[] {
       warning('backup_keys_differ', `Members have different keys: ${groups}.`, why, advice),
     );
   }
-  const early = writers.filter(
-    ({ status, metrics }) =>
-      status?.upgrade_held_since_ms && metrics?.get('kiwi_backup_keys_checksum'),
-  );
-  if (early.length > 0) {
-    const what = `The upgrade is not finalized, but ${namesOf(early).toLowerCase()} would encrypt the backup.`;
-    const why = 'After a rollback, Kiwi 1.2 could neither continue nor restore it.';
-    const advice = 'Run "kiwi upgrade --finalize". To roll back, use a new, empty backup target.';
-    findings.push(warning('backup_encrypted_early', what, why, advice));
-  }
   for (const one of view.members) {
     const lost = one.metrics?.get('kiwi_backup_lost_files') ?? 0;
     if (lost > 0) {

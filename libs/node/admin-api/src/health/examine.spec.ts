@@ -315,14 +315,6 @@ it('warns of an upgrade that has not been finalized for a week', () => {
   expect(heldFor(8)).toMatchObject([{ code: 'upgrade_not_finalized' }]);
 });
 
-it('warns of a backup that the previous release could not read after a rollback', () => {
-  const codesWith = (status: Partial<NodeStatus>, checksum: number) =>
-    codesOf(cluster(1, { 1: { status, metrics: { kiwi_backup_keys_checksum: checksum } } }));
-  const held = { upgrade_held_since_ms: nowMs };
-  expect(codesWith(held, 7)).toContain('backup_encrypted_early');
-  expect([...codesWith(held, 0), ...codesWith({}, 7)]).not.toContain('backup_encrypted_early');
-});
-
 it('warns before a switchover of a standby that could not continue the backup', () => {
   const member = { role: 'learner', is_standby: true } as const;
   const view = cluster(4, { 4: { member, metrics: { kiwi_backup_keys_checksum: 7 } } });

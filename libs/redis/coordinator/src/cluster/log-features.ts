@@ -20,6 +20,8 @@ export interface FeatureHold {
   heldBy(member: NodeId): readonly string[];
   /** Whether shard 0 has finalized the upgrade, so that this shard must follow. */
   isLifted(): boolean;
+  /** Whether the cluster began with this Raft group. Resharding creates later ones. */
+  isFirstGroup(): boolean;
 }
 
 /**
@@ -45,7 +47,7 @@ export class LogFeatures {
 
   /** Whether this node keeps the way back to the previous release open. */
   get isHolding(): boolean {
-    return this.#host.hold?.isManual === true && !this.isFinalized && !this.#isHoldOver;
+    return this.#host.hold?.isManual === true && !this.isFinalized && !this.#isLifted;
   }
 
   /** Whether every member supports a feature, including learners and voters about to leave. */
@@ -55,7 +57,7 @@ export class LogFeatures {
   }
 
   /** The members that are not known to support a new feature, or that hold it. */
-  unsupportedBy(feature: LogFeature, isFinalizing = this.#isHoldOver): readonly NodeId[] {
+  unsupportedBy(feature: LogFeature, isFinalizing = this.#isLifted): readonly NodeId[] {
     const { node, featuresOf, hold } = this.#host;
     const { members, outgoing } = this.#host.membership();
     const supports = (id: NodeId) =>
@@ -67,11 +69,20 @@ export class LogFeatures {
     );
   }
 
-  /** A log with directory ids began with Kiwi 1.3, so it has no release to go back to. */
-  get #isHoldOver(): boolean {
-    const isNew =
-      newLogFeatures.includes('seventhRevision') &&
-      this.#host.membership().directories !== undefined;
-    return isNew || this.#host.hold?.isLifted() === true;
+  /**
+   * Whether the leader of a log that is still empty may enable a feature. A new cluster has no
+   * release to go back to, so nobody holds it. It has the release of the majority that founds it,
+   * and does not wait for members that start later.
+   */
+  isSupportedByFounders(feature: LogFeature, hasAnnounced: (member: NodeId) => boolean): boolean {
+    const isNewCluster = this.#host.hold?.isFirstGroup() === true;
+    if (this.isHolding && !isNewCluster) return false;
+    const lacking = this.unsupportedBy(feature, isNewCluster || this.#isLifted);
+    const isMinority = 2 * lacking.length < this.#host.membership().members.length;
+    return isMinority && !lacking.some(hasAnnounced);
+  }
+
+  get #isLifted(): boolean {
+    return this.#host.hold?.isLifted() === true;
   }
 }

@@ -66,7 +66,7 @@ describe('a cluster with a member of an earlier release', () => {
     cluster.earlierReleases.add(leader.id === '1' ? '2' : '1');
     await cluster.sleep(1_000);
     expect(await enablingEntries(leader)).toEqual([true, false]);
-    expect(revisions()).toEqual(Array(3).fill(revision.sixth));
+    expect(revisions()).toEqual(Array(3).fill(revision.seventh));
     cluster.earlierReleases.clear();
     await allNewest();
     expect(await enablingEntries(leader)).toEqual([true, false, true]);
@@ -96,9 +96,9 @@ describe('a manual upgrade', () => {
     const leader = await cluster.leader();
     cluster.holding.delete(leader.id);
     await cluster.sleep(1_000);
-    expect(revisions()).toEqual(Array(3).fill(revision.sixth));
+    expect(revisions()).toEqual(Array(3).fill(revision.seventh));
     const supported = cluster.nodes.map(({ coordinator }) =>
-      coordinator.logFeatures.isSupported('seventhRevision'),
+      coordinator.logFeatures.isSupported('eighthRevision'),
     );
     expect(supported).toEqual([false, false, false]);
     leader.coordinator.finalizeUpgrade();
@@ -108,7 +108,7 @@ describe('a manual upgrade', () => {
   it('holds them in a standalone node', async () => {
     cluster = await MemoryCluster.start(1, {}, { holding: ['1'] });
     await cluster.client(await cluster.leader()).run('SET', 'a', '1');
-    expect(revisions()).toEqual([revision.sixth]);
+    expect(revisions()).toEqual([revision.seventh]);
   });
 
   it('is not finalized beside a member of the previous release, not even later', async () => {
@@ -118,7 +118,7 @@ describe('a manual upgrade', () => {
     leader.coordinator.finalizeUpgrade();
     cluster.earlierReleases.clear();
     await cluster.sleep(1_000);
-    expect(revisions()).toEqual(Array(3).fill(revision.sixth));
+    expect(revisions()).toEqual(Array(3).fill(revision.seventh));
   });
 });
 
@@ -131,7 +131,7 @@ describe('an enabled feature', () => {
     cluster.unheard.add(dead.id);
     await cluster.leader();
     const supported = cluster.nodes.map(({ coordinator }) =>
-      coordinator.logFeatures.isSupported('seventhRevision'),
+      coordinator.logFeatures.isSupported('eighthRevision'),
     );
     expect(supported).toEqual([true, true]);
   });

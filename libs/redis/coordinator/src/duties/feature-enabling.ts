@@ -90,11 +90,8 @@ export class FeatureEnabling {
     const { consensus, logFeatures: support, hasAnnounced = () => true } = this.#host;
     if (support.isSupported(feature)) return true;
     if (isFinalizing) return support.unsupportedBy(feature, true).length === 0;
-    // A new cluster has the release of the majority that founds it, and does not wait for members
-    // that start later. Its log holds only the entry with which a leader begins.
-    const { lastIndex, membership } = consensus.raft.status;
-    const lacking = support.unsupportedBy(feature);
-    const isMinority = 2 * lacking.length < membership.members.length;
-    return lastIndex === 1 && isMinority && !support.isHolding && !lacking.some(hasAnnounced);
+    // A new log holds only the entry with which a leader begins.
+    const isNewLog = consensus.raft.status.lastIndex === 1;
+    return isNewLog && support.isSupportedByFounders(feature, hasAnnounced);
   }
 }

@@ -9,8 +9,8 @@ import type { MemoryNode } from '../testing/memory-cluster.ts';
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
 
-async function start(earlierReleases: string[] = []) {
-  cluster = await MemoryCluster.start(3, {}, { earlierReleases });
+async function start() {
+  cluster = await MemoryCluster.start(3);
   const [leader, gone] = [await cluster.leader(), await cluster.follower()];
   const remove = async () => {
     await cluster.crash(gone);
@@ -43,16 +43,6 @@ describe('a removed member', () => {
     await remove();
     expect(cluster.nodes.map((node) => stateOf(gone, node))).toEqual([[], []]);
     expect(await other.exec(1, ['INCR', 'a'])).toBe('*1\r\n:1\r\n');
-  });
-
-  it('is forgotten only after the upgrade, if an earlier release has removed it', async () => {
-    const { leader, gone, remove } = await start(['1', '2', '3']);
-    await cluster.client(gone).watch(1, 'a');
-    await remove();
-    expect(stateOf(gone, leader)).toEqual(['origins', 'watches']);
-    cluster.earlierReleases.clear();
-    await cluster.sleep(3_000);
-    expect(stateOf(gone, leader)).toEqual([]);
   });
 
   it('runs no write twice, even under a new leader and after a late fence', async () => {

@@ -26,7 +26,7 @@ export class MemberForgetting {
   /** Call it on the leader, ten times a second. */
   refresh(): void {
     const { clock, consensus, stateMachine, log } = this.#host;
-    if (this.#isUnderWay || !stateMachine.features.has('seventhRevision')) return;
+    if (this.#isUnderWay) return;
     const gone = stateMachine.origins.list().filter((run) => !consensus.hasMember(`${run.node}`));
     if (gone.length === 0) return void (this.#dueMs = Infinity);
     const { isMembershipPending, hasPartingPeers } = consensus.raft.status;

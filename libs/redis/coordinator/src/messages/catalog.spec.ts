@@ -22,8 +22,6 @@ const wire: { [N in Name]: [kind: number, value: Message<N>, payload: string] } 
   progressAnswer: [7, { id: 1, count: 2 }, one + two],
   clockQuestion: [8, { askedMs: 1 }, one],
   clockAnswer: [9, { askedMs: 1, unixMs: 2 }, one + two],
-  consoleQuestion: [10, {}, '{}'],
-  consoleReport: [11, {}, '{}'],
   killScript: [12, { script: 2 }, two],
   onDisk: [13, undefined, ''],
   skipped: [20, ['1.2', '3.4'], '1.2 3.4'],
@@ -42,10 +40,6 @@ const wire: { [N in Name]: [kind: number, value: Message<N>, payload: string] } 
   leaderChosen: [72, { term: 2 }, two],
   call: [100, { id: 1, body: ['a', 2] }, `${one}["a",2]`],
   reply: [101, { id: 1, body: { result: 2 } }, `${one}{"result":2}`],
-  mixingQuestion: [80, { id: 1 }, one],
-  mixingReport: [81, { id: 1, body: [3] }, `${one}[3]`],
-  clientsQuestion: [90, { id: 1, body: {} }, `${one}{}`],
-  clientsAnswer: [91, { id: 1, body: 'no' }, `${one}"no"`],
 };
 
 const messageOf = (name: Name) => peerMessage[name] as PeerMessage<unknown>;
@@ -73,7 +67,7 @@ describe('peer messages', () => {
   it('are dropped if they are malformed or of another kind', () => {
     expect(received('progressAnswer', one)).toEqual([]);
     expect(received('announced', '{')).toEqual([]);
-    expect(received('mixingReport', '[3]')).toEqual([]);
+    expect(received('reply', '[3]')).toEqual([]);
     expect(received('killScript', one, 255)).toEqual([]);
   });
 

@@ -3,7 +3,10 @@ import { digestAnswer, digestQuestion } from './digest-messages.ts';
 import { PeerMessage } from './peer-message.ts';
 import type { ValueOf } from './peer-message.ts';
 
-/** All messages between members, apart from Raft's own. A number, such as 3, is never reused. */
+/**
+ * All messages between members, apart from Raft's own. A number is never reused. Earlier releases
+ * had 3, 10, 11, 80, 81, 90 and 91.
+ */
 export const peerMessage = {
   /** A log entry without a stamp, for the leader to append. */
   batch: new PeerMessage(1, bytes),
@@ -49,13 +52,6 @@ export const peerMessage = {
   /** A call of `@kiwi/rpc`, as its name and request. The reply has a `result` or an `error`. */
   call: new PeerMessage(100, withId(json)),
   reply: new PeerMessage(101, withId(json)),
-  /** Kiwi 1.2 has these pairs instead; see `former-calls.ts` in `@kiwi/redis-server`. */
-  consoleQuestion: new PeerMessage(10, json),
-  consoleReport: new PeerMessage(11, json),
-  mixingQuestion: new PeerMessage(80, numbers('id')),
-  mixingReport: new PeerMessage(81, withId(json)),
-  clientsQuestion: new PeerMessage(90, withId(json)),
-  clientsAnswer: new PeerMessage(91, withId(json)),
 } as const;
 
 /** What the message of this name carries. */

@@ -163,6 +163,8 @@ export class MemoryCluster {
           heldBy: (member) =>
             cluster.holding.has(member) && !cluster.earlierReleases.has(member) ? logFeatures : [],
           isLifted: () => false,
+          // Those that hold from the start stand for the members of an upgraded cluster.
+          isFirstGroup: () => holding.length === 0,
         },
         hasAnnounced: (member) => !cluster.unheard.has(member),
         clock,

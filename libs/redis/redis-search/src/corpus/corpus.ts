@@ -38,8 +38,6 @@ export interface QueryRequest {
   readonly args: readonly string[];
   /** Whether the result is for a cursor, which loads the documents later. */
   readonly takesLeases?: boolean;
-  /** It is always set, because Kiwi 1.2 refuses some queries without it. */
-  readonly isRevised?: boolean;
 }
 
 export function requestedQuery(

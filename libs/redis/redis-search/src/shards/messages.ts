@@ -37,14 +37,8 @@ export type Message =
   | { readonly type: 'catalog'; readonly version: number }
   /** For shard 0. The answer is a `CatalogOutcome`. */
   | { readonly type: 'change'; readonly frame: readonly string[] }
-  /** Only Kiwi 1.2 asks whether the shard supports its features. The answer is null. */
-  | { readonly type: 'support' | 'sixthSupport' }
-  /** The answer is a `Part`. Only Kiwi 1.2 sends the second type, which means the same. */
-  | (AboutIndex & {
-      readonly type: 'job' | 'revisedJob';
-      readonly job: Job;
-      readonly wanted: SlotRanges;
-    })
+  /** The answer is a `Part`. */
+  | (AboutIndex & { readonly type: 'job'; readonly job: Job; readonly wanted: SlotRanges })
   /** The answer is a `DocumentPage`, or null if the shard lacks the slot of this cursor of SCAN. */
   | (AboutIndex & { readonly type: 'documents'; readonly cursor: number });
 

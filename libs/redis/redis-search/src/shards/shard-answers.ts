@@ -94,15 +94,11 @@ export class ShardAnswers {
 
   *#read(call: Call, message: Message): Task<unknown> {
     switch (message.type) {
-      case 'support':
-      case 'sixthSupport':
-        return null;
       case 'catalog': {
         const { current } = yield* this.#local.catalog(call);
         return current.version === message.version ? null : current;
       }
       case 'job':
-      case 'revisedJob':
         return yield* this.#partOf(call, message, message.job, message.wanted);
       case 'documents':
         return yield* this.#documentsAt(yield* this.#targetOf(call, message), message.cursor);

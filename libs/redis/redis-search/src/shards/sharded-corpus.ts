@@ -93,7 +93,7 @@ export class ShardedCorpus implements Corpus {
 
   *results(call: Call, target: Target, query: Query, asked: QueryRequest): Task<ShardResult[]> {
     if (call.isImmediate) return yield* this.#local.results(call, target, query);
-    const request = { ...asked, takesLeases: query.cursor !== null, isRevised: true };
+    const request = { ...asked, takesLeases: query.cursor !== null };
     const reach = reachFor(call);
     if (reach.sharesOf(allSlots).length === 1) {
       const job = { type: 'onlyResult', query: request } as const;

@@ -2,15 +2,15 @@ import { dispatcher, peerMessage } from '@kiwi/coordinator';
 import type { PeerChannel } from '@kiwi/coordinator';
 import { messageOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
-import { KnownAbsence, Processes, unknownCall } from '@kiwi/rpc';
+import { KnownAbsence, Processes } from '@kiwi/rpc';
 import type { Handlers, ProcessName } from '@kiwi/rpc';
 import type { NodeView } from '../node-view.ts';
-import { formerCall, formerReceivers } from './former-calls.ts';
-import type { CallEnds, Reply } from './former-calls.ts';
 
-export interface MemberLinks extends Pick<PeerChannel, 'send' | 'onMessage'> {
-  /** It is null until the member has announced it. */
-  releaseOf(member: string): string | null;
+export type MemberLinks = Pick<PeerChannel, 'send' | 'onMessage'>;
+
+interface Reply {
+  readonly result?: unknown;
+  readonly error?: string | undefined;
 }
 
 type Node = Pick<NodeView, 'nodeId' | 'isMember' | 'members'>;
@@ -37,21 +37,15 @@ export class MemberProcesses extends Processes {
     this.self = nameOf(node.nodeId);
     // A late reply to a call from before a restart must not match a new one.
     this.#lastId = Math.floor(clock.wallClock()) * 1_000;
-    const ends: CallEnds = {
-      called: (from, call, encode) =>
-        void this.#answer(from, call).then((reply) => links.send(from, ...encode(reply))),
-      replied: (from, id, reply) => this.#waiting.get(`${from} ${id}`)?.(reply),
-    };
-    const { call, reply } = peerMessage;
-    links.onMessage(
-      dispatcher(
-        call.to((from, { id, body }) =>
-          ends.called(from, body, (it) => reply.of({ id, body: it })),
-        ),
-        reply.to((from, { id, body }) => ends.replied(from, id, body as Reply)),
-        ...formerReceivers(ends),
-      ),
+    const called = peerMessage.call.to((from, { id, body: call }) => {
+      void this.#answer(from, call).then((body) =>
+        links.send(from, ...peerMessage.reply.of({ id, body })),
+      );
+    });
+    const replied = peerMessage.reply.to((from, { id, body }) =>
+      this.#waiting.get(`${from} ${id}`)?.(body as Reply),
     );
+    links.onMessage(dispatcher(called, replied));
   }
 
   get all(): ProcessName[] {
@@ -66,13 +60,9 @@ export class MemberProcesses extends Processes {
     timeoutMs = callTimeoutMs,
   ) {
     if (machine === this.self.machine) return this.handlers.answer(name, request);
-    const [member, nextId] = [String(machine), ++this.#lastId];
-    const release = this.#links.releaseOf(member);
-    const former = (release ?? '1.2') === '1.2' ? formerCall(nextId, name, request) : null;
-    if (release === '1.2' && former === null) throw new Error(`${unknownCall} ${name}`);
-    const id = former?.id ?? nextId;
-    const message = former?.message ?? peerMessage.call.of({ id, body: [name, request] });
-    const { result, error } = await this.#exchange(member, id, message, timeoutMs);
+    const id = ++this.#lastId;
+    const message = peerMessage.call.of({ id, body: [name, request] });
+    const { result, error } = await this.#exchange(String(machine), id, message, timeoutMs);
     if (error !== undefined) throw new Error(error);
     return result;
   }

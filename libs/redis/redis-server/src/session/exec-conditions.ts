@@ -1,4 +1,4 @@
-import { CommandError, execGuard, guardOf, notEveryMember } from '@kiwi/commands';
+import { CommandError, execGuard, guardOf } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { RegisteredCommand } from './command-registry.ts';
 import type { Session } from './session.ts';
@@ -34,11 +34,4 @@ export function queueConditions(
     if (error instanceof CommandError) return error.message;
     throw error;
   }
-}
-
-/** An error line if a member could not apply the conditions of a transaction. */
-export function refusalOfConditions({ context }: Session, queue: TransactionQueue): string | null {
-  const isKnown =
-    queue.guard === null || context.coordinator.logFeatures.isSupported('seventhRevision');
-  return isKnown ? null : notEveryMember;
 }

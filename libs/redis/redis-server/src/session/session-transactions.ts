@@ -6,7 +6,6 @@ import type { NodeView } from '../node-view.ts';
 import type { Once } from '../once/once-arguments.ts';
 import { redirectionOf } from './cluster-view.ts';
 import type { RegisteredCommand } from './command-registry.ts';
-import { refusalOfConditions } from './exec-conditions.ts';
 import { changesSomething, loggedCallOf, ownFrame } from './logged-call.ts';
 import { refusalOfOnceExec, refusalUnderOnce } from './once-calls.ts';
 import { executeSessionCommand } from './session-command.ts';
@@ -296,8 +295,6 @@ export class SessionTransactions {
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
     const ofMember = refusalOfMember(context.node);
     if (ofMember !== null) return ofMember;
-    const ofConditions = refusalOfConditions(this.session, queue);
-    if (ofConditions !== null) return abortedBecause(ofConditions);
     if (this.session.mode === 'redirect') {
       let { db } = this.session;
       for (const { command, args } of queue.commands) {

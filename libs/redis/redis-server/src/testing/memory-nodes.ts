@@ -2,7 +2,6 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { ManualClock } from '@kiwi/kernel/testing';
 import { newestRevision } from '@kiwi/keyspace';
 import { MemoryNetwork } from '@kiwi/raft-core';
-import { ownRelease, previousRelease } from '@kiwi/rpc';
 import type { PubSubPeers } from '../pubsub/member.ts';
 import { memberView } from './member-view.ts';
 import { MemoryServer } from './memory-server.ts';
@@ -20,8 +19,6 @@ export class MemoryNodes {
   readonly servers: MemoryServer[] = [];
   /** The nodes that count as failed, and that questions about clients do not reach. */
   readonly down = new Set<string>();
-  /** The nodes that say that they run the previous release. */
-  readonly ofEarlierRelease = new Set<string>();
   readonly #handlers: (readonly [node: string, handler: Handler])[] = [];
   readonly #onLink: (() => void)[] = [];
   readonly #raftClock = new ManualClock();
@@ -84,7 +81,6 @@ export class MemoryNodes {
       memberLinks: {
         ...peers,
         send: (to, kind, payload) => reaches(to) && peers.send(to, kind, payload),
-        releaseOf: (peer) => (this.ofEarlierRelease.has(peer) ? previousRelease : ownRelease),
       },
     });
   }

@@ -409,7 +409,6 @@ export class ShardChannel {
 
   private noticed(notice: string): void {
     if (notice[0] === guestNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
-    if (notice === guestNotice.keepsOrder) return;
     if (notice !== guestNotice.accepted) return this.owner.notice(this.shard, notice);
     this.isAccepted = true;
     this.attempt = 0;

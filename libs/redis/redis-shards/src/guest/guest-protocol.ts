@@ -83,8 +83,6 @@ export interface GuestState {
   readonly readOnly: boolean;
   readonly noTouch: boolean;
   readonly tracking: TrackingOptions | null;
-  /** Whether the caller reads the notice of that name. A Redis replica's stream does not. */
-  readonly keepsOrder: boolean;
   readonly countedShare: CountedShare;
   readonly clientId: number;
   readonly noEvict: boolean;
@@ -103,8 +101,6 @@ export const guestNotice = {
   invalidation: 'i',
   /** The next call waits. Its request follows, in a form that means the same at any later time. */
   waiting: 'b',
-  /** It follows `accepted`. Only Kiwi 1.2 waits for it. */
-  keepsOrder: 'o',
   /** A message for a subscriber, in the form of `withStamp`. */
   stampedMessage: 's',
   /** The route and position of a message that the client has published. */
@@ -127,27 +123,23 @@ export function encodeRequest(...args: readonly string[]): string {
   return encodeCommand(args).toString('latin1');
 }
 
-/** A guest of Kiwi 1.2 uses only what its client's process says that it knows. */
-const abilities = { reportsWaits: true, answersProbes: true };
-
 /**
  * The request that gives a guest the state of its client's connection.
  * @param listens whether the guest reports changed keys
  */
-export function stateRequest(session: Session, listens: boolean, keepsOrder = true): string {
+export function stateRequest(session: Session, listens: boolean): string {
   const { address, tracking } = session;
   const { name, db, readOnly, noTouch } = session.attributes;
   const state: GuestState = {
     ...{ address, name, db, readOnly, noTouch },
     user: describedUser(session.access.user),
     protocol: session.reply.protocol,
-    keepsOrder,
     countedShare: countedShareOf(session),
     clientId: session.id,
     noEvict: !session.isEvictable,
     tracking: listens && tracking !== null ? tracking.options : null,
   };
-  return encodeRequest(guestRequest.state, JSON.stringify({ ...state, ...abilities }));
+  return encodeRequest(guestRequest.state, JSON.stringify(state));
 }
 
 /** The reply to `guestRequest.confirm` in place of OK, while the guest's shard owns no slots. */

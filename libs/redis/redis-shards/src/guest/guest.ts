@@ -171,8 +171,7 @@ export class GuestSession extends Session {
   #introduce(): void {
     const { fences, stateMachine } = this.context.coordinator;
     const { node, incarnation, guest } = fences.fenceOf(this);
-    // Kiwi 1.2 expects two more fields, which say that the guest knows `pop` and ONCE.
-    const line = [node, incarnation, guest, stateMachine.receipts.serial, 1, 1].join(' ');
+    const line = [node, incarnation, guest, stateMachine.receipts.serial].join(' ');
     this.answer(() => this.reply.simple(line));
   }
 
@@ -184,10 +183,7 @@ export class GuestSession extends Session {
   }
 
   #assume({ user, protocol, tracking, address, clientId, ...state }: GuestState): void {
-    // A process that names no client is older than Kiwi 1.2, and is sent away.
-    if (!clientId) return this.end();
-    const notices = [guestNotice.accepted, ...(state.keepsOrder ? [guestNotice.keepsOrder] : [])];
-    if (this.clientId === 0) this.#stream.write(notices.map((one) => encodeNotice(one)).join(''));
+    if (this.clientId === 0) this.#stream.write(encodeNotice(guestNotice.accepted));
     const { name, db, readOnly, noTouch, noEvict, countedShare } = state;
     this.#connection.address = address;
     Object.assign(this.attributes, { name, db, readOnly, noTouch, noEvict, countedShare });

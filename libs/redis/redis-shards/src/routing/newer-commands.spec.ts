@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { notEveryMember } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
 import { until } from '@kiwi/redis-server/testing';
 import { plainReply } from '@kiwi/resp-protocol/testing';
@@ -87,12 +86,6 @@ describe.each([
       while ((await move.next()).value !== 'DROP');
       expect(await exec('NX @s')).toBeNull();
       expect(await exec('IFEQ @s 5')).toEqual(ran);
-    });
-
-    it('waits for the end of an upgrade', async () => {
-      const { logFeatures } = shards.coordinator(shard);
-      logFeatures.isSupported = (feature) => feature !== 'seventhRevision';
-      expect(await exec('NX @n')).toContain(notEveryMember.slice(4));
     });
   });
 

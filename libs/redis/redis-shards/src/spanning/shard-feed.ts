@@ -39,7 +39,7 @@ export class ShardFeed {
       const stream = network.open(shard, attempt)?.stream;
       if (stream === undefined) break;
       const connection = new SourceConnection(duplexOf(stream, signal));
-      stream.write(stateRequest(session, false, false));
+      stream.write(stateRequest(session, false));
       // The notice that accepts the guest has two lines.
       if ((await connection.line().catch(() => null)) === null) continue;
       await connection.line();

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { empty, integer, OlderRelease, rpc } from '@kiwi/rpc';
@@ -48,7 +48,6 @@ beforeAll(async () => void (nodes = await MemoryNodes.start()));
 afterAll(() => nodes.stop());
 afterEach(async () => {
   nodes.down.clear();
-  nodes.ofEarlierRelease.clear();
   for (const { settings } of nodes.servers)
     Object.assign(settings, { mode: 'proxy', readonlyMaxAgeMs: 0 });
   await Promise.all(open.splice(0).map((client) => client.close()));
@@ -149,21 +148,9 @@ it('a change that has missed a node is no success', async () => {
   expect(await a.run('CLIENT GETREDIR')).toBe(-1);
 });
 
-it('a node that runs the previous release takes part through its own messages', async () => {
-  const [a, , c] = await connectAll();
-  nodes.ofEarlierRelease.add('3');
-  expect(await a.names()).toEqual(['at1', 'at2', 'at3']);
-  expect(await a.run(`CLIENT KILL ID ${c.id}`)).toBe(1);
-  for (const password of ['p', '']) {
-    expect(await a.run(`CONFIG SET requirepass ${password}`)).toBe('OK');
-    expect(serverOf(3).settings.requirepass).toBe(password);
-  }
-});
-
-it('a call that the previous release lacks is not sent to it', async () => {
-  nodes.ofEarlierRelease.add('3');
+it('a node that lacks a call counts as one of the previous release', async () => {
   const call = rpc('countApples', empty, integer);
-  for (const { redis } of nodes.servers) redis.context.sessions.processes.serve(call, () => 7);
+  for (const node of [1, 2]) sessionsOf(node).processes.serve(call, () => 7);
   const { answers, missing } = await serverOf(1).redis.context.sessions.processes.gather(
     call,
     null,
@@ -317,9 +304,10 @@ describe('a limit for clients', () => {
 
   it('names a running node that has missed it, and the comparison finds that node', async () => {
     await set(1e9);
-    nodes.ofEarlierRelease.add('3');
+    const { handlers } = sessionsOf(3).processes;
+    const failing = jest.spyOn(handlers, 'answer').mockRejectedValue(new Error('it is busy'));
     expect(await set(2e9)).toEqual(error(/^INDETERMINATE .*node 3/));
-    nodes.ofEarlierRelease.clear();
+    failing.mockRestore();
     expect((await compareSettings(serverOf(2).redis.context)).differing).toEqual([
       { parameter: 'client-output-buffer-limit', groups: [[1, 2], [3]] },
     ]);

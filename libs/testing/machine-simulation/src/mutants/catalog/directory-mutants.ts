@@ -11,8 +11,8 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'An empty directory votes for its member.',
     scenario: stories.onlyCopyIsDown,
     file: bootstrap,
-    find: '() => this.#mayRecord',
-    replace: '() => false',
+    find: 'mayBootstrap: () => !this.#exists',
+    replace: 'mayRecordDirectories: () => false, mayBootstrap: () => !this.#exists',
   },
   {
     name: 'directories-of-two-bootstrap',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { Bootstrap } from '@kiwi/membership';
+import { LogFeatures } from '@kiwi/coordinator';
 import type { Machine } from '../../machines/machine.ts';
 import { AdminClient } from '../../operator/admin-client.ts';
 import { unrecorded } from '../../operator/directories.ts';
@@ -13,31 +13,19 @@ const manual = { 'cluster-finalize-upgrades': 'manual' };
 
 let endFounding = (): void => undefined;
 
-/** The simulator runs one release. Founders that record nothing leave a log like that of 1.2. */
+/** The simulator runs one release. Founders without its features leave a log like the last one's. */
 function foundAsPreviousRelease(): void {
   endFounding();
-  const { prototype } = Bootstrap;
-  const original = Object.getOwnPropertyDescriptor(prototype, 'raftOptions') as PropertyDescriptor;
-  let isOver = false;
-  Object.defineProperty(prototype, 'raftOptions', {
-    get(this: Bootstrap) {
-      const options = original.get?.call(this) as Bootstrap['raftOptions'];
-      return { ...options, mayRecordDirectories: () => isOver && options.mayRecordDirectories?.() };
-    },
-  });
-  endFounding = () => {
-    isOver = true;
-    Object.defineProperty(prototype, 'raftOptions', original);
-  };
+  const { prototype } = LogFeatures;
+  const original = Object.getOwnPropertyDescriptors(prototype).isSupportedByFounders;
+  prototype.isSupportedByFounders = () => false;
+  endFounding = () => void Object.defineProperty(prototype, 'isSupportedByFounders', original);
 }
 
 /** Whether each member has anything in its log that the previous release cannot read. */
 const switches = ({ cluster }: Stage) =>
   cluster.processes.flatMap(({ server }) =>
-    server?.status.lastIndex
-      ? server.components.coordinator.logFeatures.isFinalized ||
-        server.status.directory?.isRecorded === true
-      : [],
+    server?.status.lastIndex ? server.components.coordinator.logFeatures.isFinalized : [],
   );
 
 async function expectHeld(stage: Stage): Promise<void> {
@@ -53,6 +41,13 @@ async function expectFinal(stage: Stage): Promise<void> {
 
 const finalize = (stage: Stage, { address }: Machine) =>
   new AdminClient(stage).request(address, 'POST', '/cluster/upgrade/finalize', {});
+
+/** A new cluster has no release to go back to. */
+export const newClusterIsNotHeld: Scenario = {
+  shards: 2,
+  settings: { ...manual, 'cluster-bootstrap': 'all' },
+  story: expectFinal,
+};
 
 /** One machine with the setting holds the cluster, through failovers and beside new members. */
 export const oneMachineHolds: Scenario = {

@@ -173,6 +173,7 @@ function fieldsOf(meta: CheckpointMeta): Fields {
     feeds: meta.feeds,
     catalog: meta.catalog,
     features: unlessEmpty(meta.features),
+    microsecond: meta.microsecond > 0 ? meta.microsecond : null,
     skipped: unlessEmpty(meta.skipped),
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
@@ -255,6 +256,7 @@ function decodeFields(value: Fields): CheckpointMeta {
     pinnedDatabases: decodePinned(value['pinnedDatabases']),
     pinChange: decodePinChange(value['pinChange']),
     slots: decodeSlots(value['slots']),
+    microsecond: decodeMicrosecond(value['microsecond']),
     skipped,
     groups: decodeGroups(value['groups']),
     room: decodeRoom(value['room']),
@@ -284,6 +286,11 @@ function decodeFeatures(value: unknown, release: string): LogFeature[] {
       `The checkpoint needs the log feature '${name}', which this release lacks. ${runAnother(release)}`,
     );
   });
+}
+
+function decodeMicrosecond(value: unknown = 0): number {
+  if (isIndex(value) && value <= 1000) return value;
+  throw corrupt("has no valid microsecond of the log's clock");
 }
 
 function decodePinned(value: unknown = []): readonly number[] {

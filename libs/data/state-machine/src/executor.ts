@@ -5,6 +5,7 @@ import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplyEncoder, ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
 import type { CommandChecks } from './command-checks.ts';
+import { CommandTime } from './command-time.ts';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
 import { tokenCallsAt, tokenFrame } from './entry/token-frame.ts';
@@ -92,6 +93,8 @@ export class Executor {
   private effects: EffectRecorder | null = null;
   private feedRecorder: FeedRecorder | null = null;
   private isInTransaction = false;
+  /** As in Redis, all scripts of a transaction see the time at which it began. */
+  private transactionUs = 0;
   private readonly checks: Checks;
   private readonly scriptWork: ScriptWork | null;
   /** The memory that logged commands may take. */
@@ -99,6 +102,7 @@ export class Executor {
   readonly replyRoom: ReplyRoom;
   private readonly ownRoom: Room;
   readonly position = new ApplyPosition();
+  readonly time: CommandTime;
   // Only the executor changes these three. Each command reads some, so they have no getters.
   /** Whether the last command has paused, so that it must run again; see {@link commandPaused}. */
   isPaused = false;
@@ -123,6 +127,7 @@ export class Executor {
   constructor(keyspace: Keyspace, options: ExecutorOptions = {}) {
     const { memory = unlimitedMemory } = options;
     this.keyspace = keyspace;
+    this.time = new CommandTime(keyspace);
     this.checks = options.checks ?? noChecks;
     this.scriptWork = options.scriptWork ?? null;
     this.onFault = options.onFault ?? (() => undefined);
@@ -178,6 +183,7 @@ export class Executor {
    * share one limit of work.
    */
   beginTransaction(): void {
+    this.transactionUs = this.nextLoggedTime();
     this.scriptWork?.transactionBegins();
     this.effects?.beginTransaction();
     this.isInTransaction = true;
@@ -204,9 +210,9 @@ export class Executor {
    * Sets clock and randomness for the commands of one log entry. A timestamp before the last one
    * leaves the clock unchanged.
    */
-  beginEntry(timestampMs: number, seed: number): void {
+  beginEntry(timestampMs: number, seed: number, microsecond = 0): void {
     const clock = this.keyspace.clock;
-    if (timestampMs > clock.appliedMs) clock.appliedMs = timestampMs;
+    this.time.advanceTo(timestampMs, microsecond);
     clock.nowMs = clock.appliedMs;
     clock.tickWanted = false;
     this.context.nowMs = clock.nowMs;
@@ -233,9 +239,29 @@ export class Executor {
     clock.nowMs = this.context.nowMs = clock.appliedMs;
   }
 
+  /** The rest of the current entry runs at this time, or later. */
+  advanceEntry(timestampMs: number): void {
+    if (this.keyspace.revision < revision.eighth) return;
+    this.time.advanceTo(timestampMs, 0);
+    this.continueEntry();
+  }
+
+  /** What TIME returns within the script that begins now, in Unix microseconds. */
+  timeOfScript(): number {
+    if (!this.isLogged) return this.time.nextLocal(this.context.nowMs * 1000);
+    return this.isInTransaction ? this.transactionUs : this.nextLoggedTime();
+  }
+
+  private nextLoggedTime(): number {
+    const timeUs = this.time.nextLogged();
+    this.context.nowMs = this.keyspace.clock.nowMs;
+    return timeUs;
+  }
+
   /** Sets the log's clock, possibly back; see `Keyspace.setClock`. */
   setClock(timestampMs: number): void {
     this.keyspace.setClock(timestampMs);
+    this.time.microsecond = 0;
     this.context.nowMs = timestampMs;
   }
 

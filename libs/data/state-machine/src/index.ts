@@ -1,4 +1,5 @@
 export { BatchCheck } from './batches/batch-check.ts';
+export { timeReply } from './command-time.ts';
 export { BatchBuilder } from './entry/batch-builder.ts';
 export {
   batchHeaderBytes,

@@ -16,6 +16,7 @@ import {
   batchHeaderBytes,
   EntryFormatError,
   entrySeed,
+  entryTimeMs,
   readBatchHeader,
 } from './entry/batch-header.ts';
 import {
@@ -224,7 +225,10 @@ export class KiwiStateMachine implements StateMachine {
     const scriptWork = this.scripts?.work;
     const executor = new Executor(this.keyspace, { ...options, checks: this.checks, scriptWork });
     this.executor = executor;
-    if (options.scripts !== undefined) options.scripts.isLogged = () => executor.isLogged;
+    if (options.scripts !== undefined) {
+      options.scripts.isLogged = () => executor.isLogged;
+      options.scripts.timeOfScript = () => executor.timeOfScript();
+    }
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
     this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.room, this.slots);
@@ -284,6 +288,7 @@ export class KiwiStateMachine implements StateMachine {
   save(): StoredState {
     return {
       features: this.features.list(),
+      microsecond: this.executor.time.microsecond,
       skipped: this.skips.list(),
       users: this.users.list(),
       parameters: this.parameters.list,
@@ -324,6 +329,7 @@ export class KiwiStateMachine implements StateMachine {
     // The features come first, because they decide the rules by which the other parts load.
     const loaders: Record<keyof StoredState, () => void> = {
       features: () => this.features.replaceWith(state.features),
+      microsecond: () => (this.executor.time.microsecond = state.microsecond),
       skipped: () => this.skips.replaceWith(state.skipped),
       users: () => this.users.replaceWith(state.users),
       parameters: () => this.parameters.replaceWith(state.parameters),
@@ -376,7 +382,7 @@ export class KiwiStateMachine implements StateMachine {
         position.stepBegins();
         this.scripts?.entryBegins(entry.index);
         this.executor.room.entryBegins();
-        if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data));
+        if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data), entryTimeMs(data));
         else this.#entries.add(entry);
         this.#appliedIndex = Math.max(this.#appliedIndex, entry.index);
       }
@@ -395,7 +401,7 @@ export class KiwiStateMachine implements StateMachine {
   }
 
   /** Lets a paused entry go on, perhaps to the end of its script. */
-  #steerScript(order: ScriptOrder): void {
+  #steerScript(order: ScriptOrder, timestampMs: number): void {
     if (order === 'stop') this.scripts?.control.stop();
     else if (order !== 'continue') {
       const outcome = this.scripts?.control.kill(order) ?? 'notRunning';
@@ -405,7 +411,7 @@ export class KiwiStateMachine implements StateMachine {
     // Anybody may have died during the pause.
     this.waits.presence.forget();
     this.executor.continueEntry();
-    this.#entries.resume();
+    this.#entries.resume(timestampMs);
   }
 
   #execute({ index, term, data: bytes }: Entry): Continuation {
@@ -437,7 +443,7 @@ export class KiwiStateMachine implements StateMachine {
       return null;
     }
     const header = readBatchHeader(data);
-    this.executor.beginEntry(header.timestampMs, header.seed);
+    this.executor.beginEntry(header.timestampMs, header.seed, header.microsecond);
     this.#recording.beginEntry();
     const local = this.#local;
     const own =

@@ -20,6 +20,7 @@ export type Reader = View<Executor, 'read' | 'readTogether' | 'takeBack' | 'forg
   View<Executor, 'beginReads' | 'nowMs' | 'tickWanted' | 'isPaused' | 'expect' | 'warm'> &
   View<Executor, 'position' | 'messagesAfter'> &
   View<Executor, 'observe' | 'useEncodingLimits' | 'replyRoom'> & {
+    readonly time: View<Executor['time'], 'nextLocal'>;
     readonly room: Figures<Executor['room'], 'left' | 'reservedSince'>;
   };
 

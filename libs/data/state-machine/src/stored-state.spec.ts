@@ -13,6 +13,7 @@ const run = { node: 1, incarnation: 2 };
 /** No part is empty. */
 const state: StoredState = {
   features: ['secondRevision', 'pinnedDatabases', 'indexes'],
+  microsecond: 7,
   skipped: ['7-0-00c0ffee'],
   users: [{ name: 'ann', rules: ['on'], selectors: [] }],
   uploads: [{ ...run, upload: 3, bytes: Buffer.from('abcd'), receivedBytes: 2 }],

@@ -27,6 +27,8 @@ import type { StoredReceipts } from './shards/receipts.ts';
  */
 export interface StoredState {
   readonly features: readonly LogFeature[];
+  /** The part of the log's clock that the keyspace does not store; see `CommandTime`. */
+  readonly microsecond: number;
   /** The ids of the commands that the log has skipped. */
   readonly skipped: readonly string[];
   readonly users: readonly StoredUser[];
@@ -70,6 +72,7 @@ export interface StoredState {
 /** The state before the first entry. */
 export const emptyState = {
   features: [],
+  microsecond: 0,
   skipped: [],
   users: [],
   parameters: [],

@@ -14,6 +14,8 @@ export class BatchRun implements RunningBatch {
   private readonly state: WritableState;
   private openGroup: Group | null = null;
   private leftInGroup = 0;
+  /** When the last pause ended, until the command that it interrupted has ended too. Else 0. */
+  private resumedMs = 0;
 
   constructor(state: WritableState, origin: BatchOrigin, source: FrameSource) {
     this.state = state;
@@ -46,6 +48,7 @@ export class BatchRun implements RunningBatch {
         this.endGroup();
       }
       if (waiters.hasReady) waits.serveReady();
+      if (this.resumedMs !== 0) this.advanceTime();
       if (scripts?.work.isOverBudget === true) return this.pause();
     }
     // A restore may have cut the batch within what a followed Redis has sent.
@@ -80,6 +83,16 @@ export class BatchRun implements RunningBatch {
 
   private pause(): Continuation {
     this.source.pause?.();
-    return () => this.run();
+    return (timestampMs) => {
+      this.resumedMs = timestampMs;
+      if (!this.state.executor.isPaused) this.advanceTime();
+      return this.run();
+    };
+  }
+
+  /** As in Redis, a TTL that is set behind a long script counts from the end of that script. */
+  private advanceTime(): void {
+    this.state.executor.advanceEntry(this.resumedMs);
+    this.resumedMs = 0;
   }
 }

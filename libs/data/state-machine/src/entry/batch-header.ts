@@ -6,7 +6,7 @@
  *     offset  bytes  field
  *          0      1  format version (1)
  *          1      1  kind (1 = batch of commands)
- *          2      2  zero
+ *          2      2  microseconds after the timestamp        set by the leader when it appends
  *          4      4  seed of the entry's random numbers      set by the leader when it appends
  *          8      8  timestamp, Unix ms, float64             set by the leader when it appends
  *         16      8  lowest useful timestamp, float64        requested by the origin, 0 = any
@@ -47,6 +47,8 @@ export interface BatchOrigin {
 
 export interface BatchHeader extends BatchOrigin {
   readonly timestampMs: number;
+  /** From 0 to 999. It counts from the eighth revision on. */
+  readonly microsecond: number;
   readonly seed: number;
   readonly commandCount: number;
 }
@@ -93,16 +95,17 @@ export function setCommandCount(entry: Buffer, commandCount: number): void {
  * So the leader may ignore the request of a faulty node, or of one that knew a leader with a wrong
  * clock.
  */
-export function stampBatch(entry: Buffer, nowMs: number, seed: number): void {
+export function stampBatch(entry: Buffer, nowMs: number, seed: number, microsecond = 0): void {
   const wantedMs = entry.readDoubleLE(16);
   const isGranted = wantedMs > nowMs && wantedMs <= nowMs + clockLeadMaxMs;
+  entry.writeUInt16LE(isGranted ? 0 : microsecond, 2);
   entry.writeUInt32LE(seed >>> 0, 4);
   entry.writeDoubleLE(isGranted ? wantedMs : nowMs, 8);
 }
 
 /** Clears the stamp of an entry that did not get into the log. */
 export function eraseStamp(entry: Buffer): void {
-  entry.fill(0, 4, 16);
+  entry.fill(0, 2, 16);
 }
 
 /** Whether a leader has already stamped this entry. */
@@ -142,6 +145,7 @@ export function readBatchHeader(entry: Buffer): BatchHeader {
   return {
     seed: fields.getUint32(4, true),
     timestampMs: fields.getFloat64(8, true),
+    microsecond: fields.getUint16(2, true),
     node: fields.getUint32(24, true),
     commandCount: fields.getUint32(commandCountAt, true),
     incarnation: fields.getFloat64(32, true),

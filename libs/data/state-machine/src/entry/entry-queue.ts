@@ -1,11 +1,14 @@
 import type { Entry } from '@kiwi/raft-core';
 
-/** Continues an entry that has paused, up to the next pause. Null means that it has ended. */
-export type Continuation = (() => Continuation) | null;
+/**
+ * Continues an entry that has paused, up to the next pause. Null means that it has ended. It gets
+ * the timestamp of the entry that ends the pause.
+ */
+export type Continuation = ((timestampMs: number) => Continuation) | null;
 
 /** Runs `next` when nothing is left. */
 export function whenDone(rest: Continuation, next: () => Continuation): Continuation {
-  return rest === null ? next() : () => whenDone(rest(), next);
+  return rest === null ? next() : (timestampMs) => whenDone(rest(timestampMs), next);
 }
 
 /**
@@ -32,9 +35,9 @@ export class EntryQueue {
   }
 
   /** Continues the paused entry, and then the waiting ones up to the next pause. */
-  resume(): void {
+  resume(timestampMs: number): void {
     if (this.#rest === null) return;
-    this.#rest = this.#rest();
+    this.#rest = this.#rest(timestampMs);
     while (this.#rest === null) {
       const next = this.#waiting.shift();
       if (next === undefined) return;

@@ -22,6 +22,7 @@ import { dropSlots, isFeedKey, keySlot, revision, stagePiece } from '@kiwi/keysp
 import type { FeedId, Keyspace } from '@kiwi/keyspace';
 import { allSlots, differenceOf, isInRange, unionOf } from '@kiwi/sharding';
 import type { SlotRange } from '@kiwi/sharding';
+import type { CommandTime } from '../command-time.ts';
 import type { Plan } from '../resharding/plan.ts';
 import { rangeOf } from './owned-slots.ts';
 import type { OwnedSlots } from './owned-slots.ts';
@@ -32,6 +33,7 @@ export type KeyTest = (db: number, key: string) => boolean;
 
 interface SlotMovesHost {
   readonly keyspace: Keyspace;
+  readonly executor: { readonly time: CommandTime };
   readonly slots: OwnedSlots;
   readonly resharding: { readonly takesSlots: boolean; readonly plan: Plan | null };
   readonly followed: { readonly isFollowing: boolean };
@@ -122,8 +124,9 @@ export class SlotMoves {
     const move = this.#incoming(name);
     if (move?.phase !== 'complete') return;
     // A key that has expired at the source must not return, and its records must stay in order.
-    const { clock, feeds } = this.#host.keyspace;
-    clock.appliedMs = Math.max(clock.appliedMs, clockMs);
+    // Scripts at the source may have seen any microsecond of that millisecond.
+    const { feeds } = this.#host.keyspace;
+    this.#host.executor.time.advanceTo(clockMs, 1000);
     if (feeds.list.length > 0) feeds.clock.raise(feedPosition);
     slots.incoming = null;
     slots.slots = unionOf(slots.slots, [move]);

@@ -15,6 +15,7 @@ import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { DeferredReply } from '@kiwi/scripting';
 import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
+import { timeReply } from '../command-time.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { outOfMemory } from '../memory/logged-room.ts';
@@ -49,6 +50,8 @@ export interface ScriptCallObserver {
 
 export interface ScriptCommandsOptions {
   readonly context: CommandContext;
+  /** What TIME returns throughout the script, in Unix microseconds. */
+  readonly timeUs: number;
   readonly commands: CallableCommands;
   /** Null while one shard has all keys. */
   readonly slots: ScriptSlots | null;
@@ -274,7 +277,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   /** Runs the connection commands that make sense within a script. */
   #runSessionCommand(name: string, args: readonly string[], reply: ScriptReply): void {
-    const { nowMs, keyspace } = this.#context;
+    const { keyspace } = this.#context;
     const [, first = '', second = ''] = args;
     switch (name) {
       case 'ping':
@@ -286,8 +289,7 @@ export class ScriptCommandsHost implements ScriptHost {
         return;
       case 'time':
         reply.array(2);
-        reply.bulk(String(Math.floor(nowMs / 1000)));
-        reply.bulk(String((nowMs % 1000) * 1000));
+        for (const part of timeReply(this.#options.timeUs)) reply.bulk(part);
         return;
       case 'select': {
         const db = /^\d+$/.test(first) ? keyspace.databases[Number(first)] : undefined;

@@ -84,6 +84,8 @@ export class ScriptEngine {
   readonly shard: Shard | null;
   /** Whether the running command is logged, so that every node runs it. */
   isLogged: () => boolean = () => true;
+  /** What TIME returns within the script that begins now, in Unix microseconds. */
+  timeOfScript = (context: CommandContext): number => context.nowMs * 1000;
   /** Whether a call that is not logged could be logged instead, if it takes long. */
   mayMoveToLog: (args: readonly string[]) => boolean = () => false;
   /** The time that the paused script has been running, in ms. Only FUNCTION STATS shows it. */
@@ -261,6 +263,7 @@ export class ScriptEngine {
     const logged = this.loggedSubscribers.areTooMany ? null : this.loggedSubscribers;
     const host = new ScriptCommandsHost({
       context,
+      timeUs: this.timeOfScript(context),
       commands: this.#callable,
       slots: this.slots?.hasAllKeys === false ? this.slots : null,
       isReadOnly: writesNothing,

@@ -1,5 +1,5 @@
 import { CommandTable, dataCommands, logFeatures } from '@kiwi/commands';
-import type { DataCommand } from '@kiwi/commands';
+import type { CommandInfo, DataCommand } from '@kiwi/commands';
 import { formatStreamId, streamIdMax, streamIdMin } from '@kiwi/datatypes';
 import { Keyspace } from '@kiwi/keyspace';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
@@ -15,6 +15,19 @@ import { batchEntry } from './random-commands.ts';
 
 export type FeedRecord = { readonly id: string } & Readonly<Record<string, string | undefined>>;
 
+/** The server declares this command, but scripts answer it themselves. */
+const time: CommandInfo = {
+  name: 'time',
+  arity: 1,
+  group: 'server',
+  flags: ['fast'],
+  categories: ['fast'],
+  keys: [],
+  since: '2.6.0',
+  summary: 'Returns the time.',
+  complexity: 'O(1)',
+};
+
 /** A state machine at the newest revision, whose log a spec writes. */
 export class FeedMember {
   readonly keyspace = new Keyspace();
@@ -25,7 +38,7 @@ export class FeedMember {
 
   constructor(lua: () => WasmModule, shard: Shard | null = null) {
     const scripts = new ScriptEngine({ lua, shard, commands: () => commands });
-    const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands]);
+    const commands: CommandTable = new CommandTable([...dataCommands, ...scripts.commands, time]);
     const { keyspace, memory } = this;
     this.machine = new KiwiStateMachine({ keyspace, memory, commands, scripts });
     this.machine.features.enable(logFeatures);

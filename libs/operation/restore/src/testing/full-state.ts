@@ -34,6 +34,7 @@ export function fullState(share: number): {
   const feedName = (i: number) => `${i}`.padEnd(64, 'f');
   return {
     features: logFeatures,
+    microsecond: 1000,
     clusterId: 'c'.repeat(36),
     // Only operators add to these two. Here, a new member has come each hour for ten years.
     skipped: times(10_000, (i) => `${large - i}-99999-ffffffff`),

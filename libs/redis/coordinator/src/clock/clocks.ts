@@ -43,6 +43,11 @@ export class Clocks {
     return this.members.now();
   }
 
+  /** The same time in Unix microseconds. */
+  nowUs(): number {
+    return this.members.nowUs();
+  }
+
   /**
    * The leader learns from it whether batches must wait because the log's clock is being set back.
    */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { agreedOffset } from './member-clocks.ts';
+import { agreedOffset, MemberClocks } from './member-clocks.ts';
+import type { MemberClocksHost } from './member-clocks.ts';
 
 describe('the offset on which clocks agree', () => {
   it.each([
@@ -12,5 +13,31 @@ describe('the offset on which clocks agree', () => {
     ['none when most are not known', [0, null, null], null],
   ])('is %s', (_, offsets, agreed) => {
     expect(agreedOffset(offsets, 1000)).toBe(agreed);
+  });
+});
+
+describe('the time in microseconds', () => {
+  /** The true time has microseconds, but the wall clock shows only its milliseconds. */
+  function clocksAt(time: { us: number; stepMs: number }) {
+    const host = {
+      clock: { now: () => time.us / 1000 - 1_799_999_999_000.25 },
+      wallClock: () => Math.floor(time.us / 1000) + time.stepMs,
+      consensus: { raft: { membership: { members: [] } } },
+    };
+    return new MemberClocks(host as unknown as MemberClocksHost);
+  }
+
+  it('never goes back, and finds the true time, also after a step of the wall clock', () => {
+    const time = { us: 1_800_000_000_000_400, stepMs: 0 };
+    const clocks = clocksAt(time);
+    for (const stepMs of [0, 5000, -3]) {
+      time.stepMs = stepMs;
+      const readings = Array.from({ length: 2000 }, () => {
+        time.us += 7;
+        return clocks.nowUs();
+      });
+      expect(readings).toEqual(readings.toSorted((a, b) => a - b));
+      expect(Math.abs(clocks.nowUs() - time.us - stepMs * 1000)).toBeLessThan(10);
+    }
   });
 });

@@ -36,6 +36,8 @@ export class MemberClocks {
   #agreed: number | null = null;
   /** Offset of this node's own clock when `#agreed` was determined. */
   #ownAtJudgement = -Infinity;
+  /** Offset of the time that `nowUs` returned last. */
+  #preciseOffset = 0;
 
   constructor(host: MemberClocksHost) {
     this.#host = host;
@@ -48,6 +50,18 @@ export class MemberClocks {
     const own = ownMs - monotonicMs;
     if (this.#isStepped(own)) this.#judge(own);
     return Math.floor(this.#isRight(own) ? ownMs : (this.#agreed as number) + monotonicMs);
+  }
+
+  /**
+   * The same time as an integer in Unix microseconds. The wall clock has only milliseconds, so the
+   * monotonic clock counts within them.
+   */
+  nowUs(): number {
+    const nowMs = this.now();
+    const monotonicMs = this.#host.clock.now();
+    const fractionMs = Math.min(Math.max(this.#preciseOffset - nowMs + monotonicMs, 0), 0.999);
+    this.#preciseOffset = nowMs - monotonicMs + fractionMs;
+    return nowMs * 1000 + Math.floor(fractionMs * 1000);
   }
 
   /** What `now` returns on the leader, as far as this node knows its clock. */

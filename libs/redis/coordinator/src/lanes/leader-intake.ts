@@ -11,8 +11,8 @@ export type IntakeResult = 'appended' | 'duplicate' | 'gap' | 'notLeader' | 'ove
 
 /** The clock with which a leader stamps batches. */
 export interface LeaderClock {
-  /** An integer in Unix ms. It may go back. */
-  now(): number;
+  /** An integer in Unix microseconds. It may go back. */
+  nowUs(): number;
   /** Whether batches must wait because the log's clock is being set back to this one. */
   isLogBeingSet(): boolean;
 }
@@ -69,7 +69,8 @@ export class LeaderIntake {
     // An entry that was appended in an earlier term may still be in the log, so its bytes must not
     // change.
     const own = isStamped(entry) ? Buffer.from(entry) : entry;
-    stampBatch(own, this.#clock.now(), this.#random() * 0x100000000);
+    const nowUs = this.#clock.nowUs();
+    stampBatch(own, Math.floor(nowUs / 1000), this.#random() * 0x100000000, nowUs % 1000);
     const result = node.offer([own]);
     // The entry will be submitted again. Without its stamp, it need not be copied then.
     if (result === 'overloaded') eraseStamp(own);

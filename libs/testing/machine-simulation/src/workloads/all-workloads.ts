@@ -16,6 +16,7 @@ import { restore } from './restore/restore.ts';
 import { expiry } from './deadlines/expiry.ts';
 import { locks } from './deadlines/locks.ts';
 import { massExpiry } from './deadlines/mass-expiry.ts';
+import { scriptTime } from './deadlines/script-time.ts';
 import { feeds } from './feeds/feeds.ts';
 import { caching } from './listening/caching.ts';
 import { messages } from './listening/messages.ts';
@@ -57,6 +58,7 @@ export const allWorkloads: readonly Workload[] = [
   expiry,
   locks,
   massExpiry,
+  scriptTime,
   caching,
   messages,
   users,

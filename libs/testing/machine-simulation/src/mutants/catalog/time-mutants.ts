@@ -38,4 +38,20 @@ export const clockMutants: readonly Mutant[] = [
     find: 'this.aheadMs <= clockLeadMaxMs',
     replace: 'true',
   },
+  {
+    name: 'time-is-shared-by-a-batch',
+    mistake: 'All scripts of a batch see one TIME, so a rate limiter admits them all.',
+    scenario: time.scriptsOfOneBatch,
+    file: 'libs/data/state-machine/src/command-time.ts',
+    find: 'this.microsecond++',
+    replace: 'this.microsecond',
+  },
+  {
+    name: 'time-repeats-after-a-restart',
+    mistake: 'A checkpoint forgets which microseconds scripts have seen.',
+    scenario: time.timeAfterRestart,
+    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
+    find: 'microsecond: this.executor.time.microsecond,',
+    replace: 'microsecond: 0,',
+  },
 ];

@@ -1,5 +1,6 @@
 import { replyOf } from '../../clients/call.ts';
-import { castOf, clientAt, expectReply } from '../cast.ts';
+import { checkTimeAdvances, timedCall } from '../../workloads/deadlines/script-time.ts';
+import { castOf, clientAt, expectReply, restartFromCheckpoint } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** A key expires although nobody writes. */
@@ -47,5 +48,27 @@ export const clockWasAhead: Scenario = {
     await expectReply(client, 'SET key value PX 500', 'OK');
     await stage.scheduler.sleep(1_000);
     await expectReply(client, 'GET key', null);
+  },
+};
+
+/** The scripts of one batch see different times. */
+export const scriptsOfOneBatch: Scenario = {
+  async story(stage, { follower }) {
+    const client = await clientAt(stage, follower);
+    checkTimeAdvances(await client.pipeline(Array.from({ length: 20 }, () => timedCall('key'))));
+  },
+};
+
+/** TIME still advances after a restart with a clock that is slightly behind. */
+export const timeAfterRestart: Scenario = {
+  machines: 1,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    const before = await client.pipeline([timedCall('key'), timedCall('key')]);
+    const startMs = stage.scheduler.now;
+    await restartFromCheckpoint(stage, leader);
+    leader.machine.clock.stepMs = startMs - stage.scheduler.now - 500;
+    client.close();
+    checkTimeAdvances([...before, await client.send(timedCall('key'))]);
   },
 };

@@ -1,5 +1,5 @@
-import { describe, expect, it } from '@jest/globals';
-import { afterMoment, atMoment, momentAt } from './real-clock.ts';
+import { describe, expect, it, jest } from '@jest/globals';
+import { afterMoment, atMoment, momentAt, realClock } from './real-clock.ts';
 
 const livingTimers = () =>
   process.getActiveResourcesInfo().filter((one) => one === 'Timeout').length;
@@ -39,5 +39,20 @@ describe('the timers that are due at one moment', () => {
     const cancelSecond = schedule(() => calls.push('second'));
     await Promise.all([first, new Promise<void>(schedule).then(() => calls.push('third'))]);
     expect(calls).toEqual(['first', 'third']);
+  });
+});
+
+describe('Node.js gets a delay within its range', () => {
+  it.each([
+    ['a moment that has passed', () => atMoment(performance.now() - 500, true, () => undefined)],
+    ['a month', () => realClock.schedule(30 * 86_400_000, () => undefined)],
+    ['ever', () => realClock.schedule(Infinity, () => undefined)],
+  ])('for %s', (_, start) => {
+    const spy = jest.spyOn(globalThis, 'setTimeout');
+    start()();
+    const delayMs = spy.mock.calls[0]?.[1];
+    spy.mockRestore();
+    expect(delayMs).toBeGreaterThan(0);
+    expect(delayMs).toBeLessThan(2 ** 31);
   });
 });

@@ -60,7 +60,9 @@ function startTimer(atMs: number): MomentTimer {
     // Whoever keeps a way to cancel would keep the owners of all these callbacks in memory.
     callbacks.clear();
   };
-  const timer = setTimeout(fire, Math.ceil(atMs - performance.now()) + earlyMs).unref();
+  // The process may have paused since the moment was chosen, and Node.js warns of a negative delay.
+  const delayMs = Math.max(0, Math.ceil(atMs - performance.now()));
+  const timer = setTimeout(fire, delayMs + earlyMs).unref();
   const shared = { callbacks, timer, holders: 0 };
   timers.set(atMs, shared);
   return shared;
@@ -70,6 +72,8 @@ function startTimer(atMs: number): MomentTimer {
 const lateMs = 20;
 /** A shorter delay has its own timer, because a shared one is less exact. */
 const sharedMinMs = 20;
+/** A timer of Node.js fires at once if its delay exceeds 24.8 days. */
+const delayMsMax = 24 * 86_400_000;
 
 /**
  * The clocks and timers of this process.
@@ -99,6 +103,12 @@ export function afterMoment(atMs: number, callback: () => void): Cancel {
 }
 
 function after(delayMs: number, callback: () => void): Cancel {
+  if (delayMs > delayMsMax) {
+    let cancel = after(delayMsMax, () => {
+      cancel = after(delayMs - delayMsMax, callback);
+    });
+    return () => cancel();
+  }
   let cancelLate: Cancel | undefined;
   const dueMs = performance.now() + delayMs;
   const momentMs = delayMs < sharedMinMs ? null : momentAt(dueMs);

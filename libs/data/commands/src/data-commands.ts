@@ -2,6 +2,7 @@ import { bitmapCommands } from './bitmap/bitmap-commands.ts';
 import { bloomCommands } from './bloom/bloom-commands.ts';
 import { feed } from './feed/feed-command.ts';
 import { inFirstRevision } from './former/first-revision.ts';
+import { upToSeventhRevision } from './former/seventh-revision.ts';
 import { withFormerKeys } from './former/sixth-revision.ts';
 import { upToThirdRevision } from './former/third-revision.ts';
 import { genericCommands } from './generic/generic-commands.ts';
@@ -36,6 +37,7 @@ export const dataCommands: readonly DataCommand[] = [
   ...stringCommands,
   ...suggestionCommands,
 ]
+  .map(upToSeventhRevision)
   .map(withFormerKeys)
   .map(upToThirdRevision)
   .map(inFirstRevision)

@@ -33,11 +33,14 @@ export const fieldsetHandlers: Readonly<Record<string, FieldsetHandler>> = {
   'himport|discardall': (fieldsets, _, reply) => reply.integer(fieldsets.discard()),
 };
 
-function onFieldsets(described: Pick<DataCommand, 'name' | 'syntax' | 'arity' | 'summary'>) {
+function onFieldsets(
+  described: Pick<DataCommand, 'name' | 'syntax' | 'arity' | 'summary'>,
+  flags: DataCommand['flags'] = [],
+) {
   const run = fieldsetHandlers[described.name] as FieldsetHandler;
   return hashCommand({
     ...described,
-    flags: [],
+    flags,
     keys: [],
     since,
     complexity: 'O(N) where N is the number of fields or fieldsets.',
@@ -103,12 +106,15 @@ export const himport: DataCommand = {
   ...containerOf(
     { name: 'himport', group: 'hash', since, summary: 'Writes many hashes with the same fields.' },
     [
-      onFieldsets({
-        name: 'himport|prepare',
-        syntax: 'fieldset-name field...',
-        arity: -4,
-        summary: 'Defines a list of fields for this connection.',
-      }),
+      onFieldsets(
+        {
+          name: 'himport|prepare',
+          syntax: 'fieldset-name field...',
+          arity: -4,
+          summary: 'Defines a list of fields for this connection.',
+        },
+        ['denyoom'],
+      ),
       set,
       onFieldsets({
         name: 'himport|discard',

@@ -168,13 +168,18 @@ export const zrem = sortedSetCommand({
 });
 
 /** Returns how many of the members were in the set. Deletes the key if none is left. */
-export function removeElements(db: Database, key: string, members: readonly string[]): number {
+export function removeElements(
+  db: Database,
+  key: string,
+  members: readonly string[],
+  event = 'zrem',
+): number {
   const found = sortedSetAt(db, key);
   const isChange = members.some((member) => found?.scoreOf(member) !== undefined);
   const set = isChange ? sortedSetForWrite(db, key) : undefined;
   let removed = 0;
   if (set !== undefined) for (const member of members) if (set.delete(member)) removed++;
-  if (removed > 0) db.notify('z', 'zrem', key);
+  if (removed > 0) db.notify('z', event, key);
   if (set?.size === 0) {
     db.delete(key);
     db.notify('g', 'del', key);

@@ -1,6 +1,7 @@
 import { copied, formatDouble, NameSet } from '@kiwi/datatypes';
 import type { ReadonlySortedSetValue, ScoredMember } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { gatheringBudget } from '../limits/gathering.ts';
@@ -9,6 +10,7 @@ import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { keyAt, sortedSetCommand } from '../table/definition.ts';
 import { inCommands } from '../table/effects.ts';
+import { positiveCount } from '../table/pop-first.ts';
 import { rangeArgument } from './range-bounds.ts';
 import type { RankRange } from './range-bounds.ts';
 import { writeScore } from './score-reply.ts';
@@ -32,11 +34,12 @@ function moveElements(
   [source, target]: Keys,
   moved: readonly ScoredMember[],
   reply: ReplySink,
+  event = 'zrem',
 ): void {
   if (moved.length === 0) return reply.nullArray();
   const members = moved.map(([member]) => member);
   const elements = moved.map(([member, score]) => ({ member, score }));
-  removeElements(context.db, source, members);
+  removeElements(context.db, source, members, event);
   addElements(context, target, { options: noOptions, elements }, new NullReply());
   context.effects?.replaceAll([
     ...inCommands(['ZREM', source], members),
@@ -69,17 +72,20 @@ function elementsIn(
 
 type End = 'min' | 'max';
 
-function elementsAtEnd(
+function moveFromEnd(
   context: CommandContext,
-  key: string,
-  set: ReadonlySortedSetValue,
+  keys: Keys,
   end: End,
   wanted: number,
-): ScoredMember[] {
+  reply: ReplySink,
+): void {
+  const set = sourceOf(context, keys);
+  if (set === undefined) return reply.nullArray();
   const count = Math.min(wanted, set.size);
   const start = end === 'min' ? 0 : set.size - count;
-  const elements = elementsIn(context, key, set, { start, count });
-  return end === 'min' ? elements : elements.reverse();
+  const elements = elementsIn(context, keys[0], set, { start, count });
+  const event = context.keyspace.revision >= revision.eighth ? `zpop${end}` : 'zrem';
+  moveElements(context, keys, end === 'min' ? elements : elements.reverse(), reply, event);
 }
 
 function endOf(text = ''): End {
@@ -89,10 +95,11 @@ function endOf(text = ''): End {
 }
 
 /** Reads the end of a call from this position on: `[COUNT count]`. */
-function countOption(args: readonly string[], at: number): number | undefined {
+function countOption(args: readonly string[], at: number, rules: Revision): number | undefined {
   if (args.length === at) return undefined;
   if (args.length !== at + 2 || args[at]?.toLowerCase() !== 'count') throw syntaxError;
-  return countArgument(args[at + 1] as string);
+  const text = args[at + 1] as string;
+  return rules >= revision.eighth ? positiveCount(text) : countArgument(text);
 }
 
 const common = {
@@ -115,14 +122,12 @@ export const zmove = sortedSetCommand({
   handler: (context, args, reply) => {
     const keys = keysIn(args);
     const [, source = '', , where = '', min = '', max = ''] = args;
+    const rules = context.keyspace.revision;
     if (where.toLowerCase() !== 'byscore') {
-      const [end, count] = [endOf(where), countOption(args, 4) ?? 1];
-      const set = sourceOf(context, keys);
-      const moved = set === undefined ? [] : elementsAtEnd(context, source, set, end, count);
-      return moveElements(context, keys, moved, reply);
+      return moveFromEnd(context, keys, endOf(where), countOption(args, 4, rules) ?? 1, reply);
     }
-    const countMax = countOption(args, 6) ?? Infinity;
-    const range = rangeArgument('score', min, max, context.keyspace.revision);
+    const countMax = countOption(args, 6, rules) ?? Infinity;
+    const range = rangeArgument('score', min, max, rules);
     const set = sourceOf(context, keys);
     if (set === undefined) return reply.nullArray();
     const { start, count } = range.stretchOf(set, false);
@@ -144,7 +149,8 @@ export const bzmove = sortedSetCommand({
     const { db, blocking } = context;
     const keys = keysIn(args);
     const [source, target] = keys;
-    const [end, wanted] = [endOf(args[3]), countOption(args, 5) ?? 1];
+    const end = endOf(args[3]);
+    const wanted = countOption(args, 5, context.keyspace.revision) ?? 1;
     const timeoutMs = timeoutArgument(args[4] as string);
     const value = db.borrow(source);
     const isMissing = value === undefined || (blocking?.isRetry === true && !isSortedSet(value));
@@ -152,14 +158,42 @@ export const bzmove = sortedSetCommand({
     if (wanted === 0 || source === target) return reply.nullArray();
     const count = size === 0 ? 0 : (blocking?.grant(source, '', wanted, () => size) ?? wanted);
     if (count === 0) return blocking ? blocking.block([source], timeoutMs) : reply.nullArray();
-    const set = sourceOf(context, keys) as ReadonlySortedSetValue;
-    moveElements(context, keys, elementsAtEnd(context, source, set, end, count), reply);
+    moveFromEnd(context, keys, end, count, reply);
   },
 });
 
+const noMembers = new CommandError('ERR Number of members must be a positive integer');
 const wrongMemberCount = new CommandError(
-  'ERR nummembers must be positive, and match the number of members',
+  'ERR The `num-members` parameter must match the number of arguments',
 );
+const bothConditions = new CommandError(
+  'ERR XX and NX options at the same time are not compatible',
+);
+
+/** Reads ZMOVEMEMBER, whose condition may stand on either side of the members. */
+function memberArguments(args: readonly string[]) {
+  let condition: string | null = null;
+  let members: readonly string[] | null = null;
+  for (let i = 3; i < args.length; i++) {
+    const word = (args[i] as string).toLowerCase();
+    if (word === 'members' && members === null && i + 1 < args.length) {
+      const count = integerArgumentBetween(args[++i] as string, 1, Infinity, noMembers);
+      members = args.slice(i + 1, i + 1 + count);
+      if (members.length < count) throw wrongMemberCount;
+      i += count;
+    } else if (isCondition(word) && word !== condition) {
+      if (condition !== null) throw bothConditions;
+      condition = word;
+    } else throw syntaxError;
+  }
+  if (members === null) throw syntaxError;
+  return { condition, members };
+}
+
+const isCondition = (word = '') => /^[nx]x$/i.test(word);
+
+const hasConditionLast = (args: readonly string[]) =>
+  Number(args[4]) === args.length - 6 && isCondition(args.at(-1));
 
 export const zmovemember = sortedSetCommand({
   ...common,
@@ -167,18 +201,14 @@ export const zmovemember = sortedSetCommand({
   syntax:
     'source#0 destination#1 [condition(NX | XX)] MEMBERS members{nummembers:integer member...}',
   arity: -6,
+  revisionOf: (args) => (hasConditionLast(args) ? revision.eighth : revision.seventh),
   flags: ['write', 'denyoom'],
   summary: 'Moves members of a sorted set to another, with their scores.',
   handler: (context, args, reply) => {
     const keys = keysIn(args);
-    const word = (args[3] as string).toLowerCase();
-    const condition = word === 'nx' || word === 'xx' ? word : null;
-    const first = condition === null ? 5 : 6;
-    if (args[first - 2]?.toLowerCase() !== 'members') throw syntaxError;
-    const count = Math.max(1, args.length - first);
-    integerArgumentBetween(args[first - 1] as string, count, args.length - first, wrongMemberCount);
+    const { condition, members } = memberArguments(args);
     const set = sourceOf(context, keys);
-    let moved = [...new NameSet(args.slice(first))].flatMap((member): ScoredMember[] => {
+    let moved = [...new NameSet(members)].flatMap((member): ScoredMember[] => {
       const score = set?.scoreOf(member);
       return score === undefined ? [] : [[member, score]];
     });

@@ -111,7 +111,7 @@ export function readArguments(
       claimAfterMs = Number(integerArgument(args[++i] as string, idleNotAnInteger));
       if (claimAfterMs < 0) throw idleNegative;
     } else if (isLimit(option) && more >= 1 && rules >= revision.seventh) {
-      limits[option] = limitArgument(option, args[++i] as string);
+      limits[option] = limitArgument(option, args[++i] as string, rules);
     } else throw syntaxError;
   }
   throw syntaxError;
@@ -119,8 +119,8 @@ export function readArguments(
 
 const isLimit = (option: string) => option === 'maxcount' || option === 'maxsize';
 
-function limitArgument(option: string, text: string): number {
-  const value = parseInt64(text) ?? 0;
+function limitArgument(option: string, text: string, rules: Revision): number {
+  const value = rules >= revision.eighth ? integerArgument(text) : (parseInt64(text) ?? 0);
   if (value > 0) return Number(value);
   throw new CommandError(`ERR ${option.toUpperCase()} must be a positive integer`);
 }

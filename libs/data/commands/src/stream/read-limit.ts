@@ -1,28 +1,36 @@
 import { formatStreamId } from '@kiwi/datatypes';
 import type { EntryCursor, ReadonlyStreamValue, StreamId } from '@kiwi/datatypes';
+import { newestRevision, revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import type { ReadArguments } from './read-arguments.ts';
 
 /**
  * MAXCOUNT and MAXSIZE of one read, which all its streams share in their order. The size is that of
- * the entries in RESP2, so that it is the same on every member. The first entry always fits.
+ * the entries in RESP2, so that it is the same on every member. The entry that reaches this size is
+ * the last one. Before the eighth revision, only the first entry may exceed it.
  */
 export class ReadLimit {
   #countLeft: number;
   #bytesLeft: number;
+  readonly #isSoft: boolean;
   #isFirst = true;
 
-  constructor({ maxCount, maxBytes }: Pick<ReadArguments, 'maxCount' | 'maxBytes'>) {
+  constructor(
+    { maxCount, maxBytes }: Pick<ReadArguments, 'maxCount' | 'maxBytes'>,
+    rules = newestRevision,
+  ) {
     this.#countLeft = maxCount;
     this.#bytesLeft = maxBytes;
+    this.#isSoft = rules >= revision.eighth;
   }
 
   /** Null for a call without these options. */
-  static of(request: ReadArguments): ReadLimit | null {
+  static of(request: ReadArguments, rules: Revision): ReadLimit | null {
     const isLimited = request.maxCount !== Infinity || request.maxBytes !== Infinity;
-    return isLimited ? new ReadLimit(request) : null;
+    return isLimited ? new ReadLimit(request, rules) : null;
   }
 
-  /** It is 0 once an entry has not fitted. */
+  /** It is 0 once the size has been reached. */
   get countLeft(): number {
     return this.#countLeft;
   }
@@ -31,8 +39,9 @@ export class ReadLimit {
   admits(bytesOf: () => number): boolean {
     if (this.#countLeft === 0) return false;
     if (this.#bytesLeft !== Infinity) this.#bytesLeft -= bytesOf();
-    const fits = this.#bytesLeft >= 0 || this.#isFirst;
-    this.#countLeft = fits ? this.#countLeft - 1 : 0;
+    const fits = this.#isSoft || this.#bytesLeft >= 0 || this.#isFirst;
+    const isFull = this.#isSoft ? this.#bytesLeft <= 0 : !fits;
+    this.#countLeft = isFull ? 0 : this.#countLeft - 1;
     this.#isFirst = false;
     return fits;
   }

@@ -148,7 +148,7 @@ export const xread = streamCommand({
     if (blockMs !== null && blockMs > int64Max - context.nowMs) throw timeoutOutOfRange;
     const starts: StreamId[] = [];
     const found: { key: string; cursor: EntryCursor; countMax: number }[] = [];
-    const limit = ReadLimit.of(request);
+    const limit = ReadLimit.of(request, context.keyspace.revision);
     for (const [i, key] of keys.entries()) {
       const stream = streamAt(db, key);
       const after = readAfter(ids[i] as string, stream);

@@ -71,7 +71,7 @@ function sourcesOf(context: CommandContext, request: ReadArguments): Source[] {
   const after = afterIds(db, request);
   checkGroupRead(context, request, after);
   const sources: Source[] = [];
-  const limit = ReadLimit.of(request);
+  const limit = ReadLimit.of(request, keyspace.revision);
   for (const [i, key] of keys.entries()) {
     const stream = streamForWrite(db, key);
     const group = stream?.group(wanted?.name ?? '');

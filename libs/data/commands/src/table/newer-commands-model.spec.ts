@@ -87,7 +87,8 @@ it('the ZMOVE family moves members with their scores', () => {
   const score = fc.integer({ min: -3, max: 3 });
   const step = fc.record({
     ...{ source: key, target: key, added: fc.array(fc.tuple(member, score)), members },
-    ...{ min: score, max: score, count: fc.option(fc.nat(4)) },
+    ...{ min: score, max: score, count: fc.option(fc.integer({ min: 1, max: 4 })) },
+    isConditionLast: fc.boolean(),
     way: fc.constantFrom('MIN', 'MAX', 'BMIN', 'BMAX', 'BYSCORE', 'MEMBERS', 'NX', 'XX'),
   });
   const sorted = (set: Map<string, number>) =>
@@ -117,7 +118,8 @@ it('the ZMOVE family moves members with their scores', () => {
             .flatMap((wanted) => moved.filter(([name]) => name === wanted))
             .filter(([name]) => way === 'MEMBERS' || to.has(name) === (way === 'XX'));
           const named = ['MEMBERS', String(one.members.length), ...one.members];
-          call = ['ZMOVEMEMBER', source, target, ...(way === 'MEMBERS' ? [] : [way]), ...named];
+          if (way !== 'MEMBERS') named.splice(one.isConditionLast ? named.length : 0, 0, way);
+          call = ['ZMOVEMEMBER', source, target, ...named];
         }
         if (source === target) moved = [];
         for (const [name, x] of moved) if (from.delete(name)) to.set(name, x);
@@ -168,7 +170,7 @@ describe.each(['XREAD', 'new', 'claimed', 'pending'])('a limited read (%s)', (ki
     size: fc.option(fc.integer({ min: 1, max: 400 })),
   });
 
-  it('returns the longest beginning of the full reply that fits, but at least one entry', () => {
+  it('returns the beginning of the full reply, up to the entry that reaches a limit', () => {
     fc.assert(
       fc.property(lengths, lengths, limits, (a, b, { count: each, more, size }) => {
         const pair = new Pair();
@@ -186,7 +188,7 @@ describe.each(['XREAD', 'new', 'claimed', 'pending'])('a limited read (%s)', (ki
         const maxCount = more === null ? null : (each ?? 1) + more;
         let used = 0;
         const expected = offered
-          .filter(({ bytes }, i) => (used += bytes) <= (size ?? Infinity) || i === 0)
+          .filter(({ bytes }) => (used += bytes) - bytes < (size ?? Infinity))
           .slice(0, maxCount ?? Infinity);
         const options = Object.entries({ COUNT: each, MAXCOUNT: maxCount, MAXSIZE: size }).flatMap(
           ([name, value]) => (value === null ? [] : [name, String(value)]),
@@ -249,10 +251,14 @@ describe('a call', () => {
         ['LMOVEM l m LEFT LEFT COUNT 2', /syntax/],
         ['LMOVEM l m LEFT LEFT COUNT 0 OBO', /greater than 0/],
         ['BLMOVEM l m LEFT LEFT -1', /negative/],
-        ['ZMOVE z y MIN COUNT -1', /positive/],
+        ['ZMOVE z y MIN COUNT -1', /greater than 0/],
         ['ZMOVE z y BYSCORE 1', /syntax/],
-        ['ZMOVEMEMBER z y MEMBERS 2 a', /nummembers/],
-        ['ZMOVEMEMBER z y NX MEMBERS 0', /nummembers/],
+        ['ZMOVEMEMBER z y MEMBERS 2 a', /num-members/],
+        ['ZMOVEMEMBER z y NX MEMBERS 0', /positive integer/],
+        ['ZMOVEMEMBER z y MEMBERS 1 a b', /syntax/],
+        ['ZMOVEMEMBER z y MEMBERS 1 a MEMBERS 1 b', /syntax/],
+        ['ZMOVEMEMBER z y NX MEMBERS 1 a NX', /syntax/],
+        ['ZMOVEMEMBER z y XX MEMBERS 1 a NX', /not compatible/],
         ['SDIFFCARD 1 s APPROX', /syntax/],
         ['XREAD COUNT 2 MAXCOUNT 1 STREAMS x 0', /MAXCOUNT must be greater/],
         ['XREAD MAXSIZE 0 STREAMS x 0', /MAXSIZE must be a positive/],

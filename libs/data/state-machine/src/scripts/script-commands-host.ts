@@ -190,7 +190,10 @@ export class ScriptCommandsHost implements ScriptHost {
     if (isReplica && command.isWrite && feedKeysIn(keyspace, info, args).length === 0)
       return readOnlyReplica;
     // A script that has already written may continue, because half of its changes would be useless.
-    if (isMemoryFull && !this.#hasWritten && command.needsMemory) return outOfMemory;
+    if (isMemoryFull && !this.#hasWritten && command.needsMemory) {
+      // HIMPORT PREPARE, which is no write, needs memory from the eighth revision on.
+      if (command.isWrite || keyspace.revision >= revision.eighth) return outOfMemory;
+    }
     const misplaced =
       slots === null ? null : refusalInShard(slots, db.index, info, args, keyspace.revision);
     if (misplaced !== null || data === null || !keyspace.hasSizeLimits) return misplaced;

@@ -151,6 +151,7 @@ export class Admission {
     if (command.data !== null) return this.refusalOfData(command, args);
     const { logged, logFeature = logged && 'users', usesData } = command.session ?? {};
     if (usesData === true && session.isMonitor) return monitorError;
+    if (command.usesFieldsets && command.denyOom) return session.context.coordinator.memory.refusal;
     if (logFeature === undefined) return null;
     return this.refusalOfLogged(logFeature) ?? refusalOfMemory(session, command, args);
   }

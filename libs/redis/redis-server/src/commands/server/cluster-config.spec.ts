@@ -73,6 +73,8 @@ describe('cluster-wide parameters', () => {
   it('can be changed on a full node', async () => {
     await ask('CONFIG SET maxmemory 1');
     expect(await errorOf('SET k v')).toContain('OOM');
+    expect(await errorOf('HIMPORT PREPARE u a')).toContain('OOM');
+    expect(await errorOf("EVAL redis.call('HIMPORT','PREPARE','u','a') 0")).toContain('OOM');
     await ask('CONFIG UNSET maxmemory');
     expect(await ask('SET k v')).toBe('OK');
   });

@@ -154,12 +154,7 @@ function namesOption(args: readonly string[], isWanted: (word: string) => boolea
 
 /** Whether a call may wait. */
 export function namesBlock(args: readonly string[]): boolean {
-  for (const arg of args) {
-    const word = arg.toLowerCase();
-    if (word === 'block') return true;
-    if (word === 'streams') return false;
-  }
-  return false;
+  return namesOption(args, (word) => word === 'block');
 }
 
 /**

@@ -268,6 +268,15 @@ const scripts: Readonly<Record<string, string>> = {
     1?
     2?
     3?`,
+  'XREADGROUP: a group or a consumer with the name of an option': `
+    1: XGROUP CREATE s streams $ MKSTREAM
+    1: XGROUP CREATE s block $
+    1~ XREADGROUP GROUP streams a BLOCK 0 STREAMS s >
+    2~ XREADGROUP GROUP block streams BLOCK 0 STREAMS s >
+    3: XADD s 1-1 f v
+    1?
+    2?
+    3: XREADGROUP GROUP block block STREAMS s >`,
   'XREADGROUP: no group to begin with': `
     1: XREADGROUP GROUP g a BLOCK 0 STREAMS s >
     1: XADD s 1-1 f v

@@ -73,6 +73,24 @@ describe.each([
     expect([keysIn(0), keysIn(1)]).toEqual([1, 1]);
   });
 
+  it('pipelines the reads of a group that do not block, also to a slot that has left', async () => {
+    const one = await client();
+    const ids = Array.from({ length: 100 }, (_, i) => `${i + 1}-0`);
+    const adds = ids.map((id) => `XADD ${a} ${id} f v`);
+    await pipeline(one, ...adds, `XGROUP CREATE ${a} g 0`);
+    const readsOf = async (count: number) => {
+      const read = `XREADGROUP GROUP g c COUNT 1 STREAMS ${a} >`;
+      return pipeline(one, ...Array<string>(count).fill(read));
+    };
+    const { stateMachine } = shards.coordinator(0);
+    const indexBefore = stateMachine.appliedIndex;
+    const replies = await readsOf(90);
+    expect(stateMachine.appliedIndex - indexBefore).toBeLessThan(45);
+    await upTo(shards.move(a, 0, 1));
+    replies.push(...(await readsOf(10)));
+    expect(replies).toEqual(ids.map((id) => [[a, [[id, ['f', 'v']]]]]));
+  });
+
   it('reads a frozen key, and writes it once the move has ended', async () => {
     const [writer, reader] = [await client(), await connect(shards.server(process))];
     await ask(writer, `SET ${a} 1`);

@@ -153,9 +153,10 @@ export class SessionRouter implements Destination {
     // It is only queued. EXEC decides with the rest of the transaction.
     if (place === crossSlotInTransaction && this.transactions.mayQueueDivided(call))
       return spanning;
-    const route = this.routeTo(place, !command.blocking && place !== noSlot);
+    const mayBlock = command.mayBlock(args);
+    const route = this.routeTo(place, !mayBlock && place !== noSlot);
     // A command that waits for a key must not have earlier ones waiting behind it.
-    return command.blocking && route !== here ? this.whenAnswered(route) : route;
+    return mayBlock && route !== here ? this.whenAnswered(route) : route;
   }
 
   /** @param mayDetour whether a guest in this process may run it in the client's place */

@@ -13,7 +13,7 @@ function start(settings: Partial<MemorySettings> = {}) {
   const feeds = { bytes: 0, contentBytes: 0, roomBytes: Infinity, list: [] };
   const data = { heapBytes: 0, memoryBytes: bytes, contentBytes: bytes, disk: null, feeds };
   const sample = 'found' as ReturnType<MemoryHost['evict']>;
-  const world = { nowMs: 0, voters: ['1', '2', '3'], sample };
+  const world = { nowMs: 0, voters: ['1', '2', '3'], sample, hasExpiryBacklog: false };
   const steps: string[] = [];
   const guards = new Map<string, MemoryGuard>();
   for (const node of world.voters) {
@@ -28,6 +28,7 @@ function start(settings: Partial<MemorySettings> = {}) {
         for (const [id, other] of guards) if (id !== node) other.received(node, report);
         return true;
       },
+      hasExpiryBacklog: () => world.hasExpiryBacklog,
       canTrimFeeds: () => feeds.bytes > 0,
       setFeedRoom: () => steps.push('trim'),
       followPolicy: () => undefined,
@@ -63,6 +64,15 @@ describe.each(['1', '2'])('pressure on member %s', (id) => {
     const { use, pass, steps } = start(settings);
     use(id, 'output', 500);
     expect([pass(), steps]).toEqual([[null], ['disconnect 468']]);
+  });
+
+  it('evicts nothing while expired keys are being deleted', () => {
+    const { use, pass, steps, world, member } = start(cache);
+    world.hasExpiryBacklog = true;
+    use(id, 'indexes', 40);
+    expect([pass(), steps, member('3').isOverloaded]).toEqual([[null], [], true]);
+    world.hasExpiryBacklog = false;
+    expect([pass(), steps]).toEqual([[null], ['evict 12']]);
   });
 
   it('leaves the readers of a full cache alone', () => {

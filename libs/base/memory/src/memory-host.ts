@@ -12,6 +12,8 @@ export interface MemoryHost {
   readonly isFollowing: () => boolean;
   /** Sends a report to the members that it concerns. Returns false if the leader cannot get it. */
   readonly send: (report: Uint8Array) => boolean;
+  /** Whether the log is deleting expired data, which frees an unknown amount of memory. */
+  readonly hasExpiryBacklog: () => boolean;
   readonly canTrimFeeds: () => boolean;
   /** Sets `feeds.roomBytes` through a log entry, which may be lost. */
   readonly setFeedRoom: (bytes: number) => void;

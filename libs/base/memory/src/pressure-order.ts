@@ -18,9 +18,10 @@ const noOutput = { bytes: 0, heapBytes: 0 };
  * 1. Backpressure slows writers down whenever the next steps are behind.
  * 2. Each member ends its largest search cursors, and disconnects the clients with the most unread
  *    output. The ledger counts both as free, so they never cause a later step.
- * 3. The leader trims feeds.
- * 4. The leader evicts keys, if the policy allows it.
- * 5. Only then do all members refuse writes.
+ * 3. The log deletes expired data. Writes that would be refused wait for that at their nodes.
+ * 4. The leader trims feeds.
+ * 5. The leader evicts keys, if the policy allows it.
+ * 6. Only then do all members refuse writes.
  */
 export class PressureOrder {
   disconnect: (limitBytes: number) => Usage = () => noOutput;
@@ -54,8 +55,12 @@ export class PressureOrder {
 
   #makeRoom(own: MemoryLimit | null, present: Pressure, isDiskFull: boolean): Pressure {
     const ledger = this.#ledger;
+    const isExceeded = own !== null || this.#members.full.length > 0;
+    if (isExceeded && this.#host.hasExpiryBacklog()) {
+      return this.#mayEvict(own) ? 'backpressure' : 'full';
+    }
     this.#feeds.check();
-    if (own === null && this.#members.full.length === 0) return 'none';
+    if (!isExceeded) return 'none';
     const heapExcess = Math.max(-ledger.free('heap'), this.#members.excess('heap'));
     const totalExcess = Math.max(-ledger.free('memory'), this.#members.excess('memory'));
     const settingExcess = this.#host.isFollowing() ? 0 : -ledger.free('maxmemory');

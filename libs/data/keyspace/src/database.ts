@@ -108,6 +108,16 @@ export class Database extends DatabaseReader {
     } else this.putKeepingTtl(key, sliceOf(value, 0, value.length));
   }
 
+  /** Call it when a field gets a TTL; see `KeyspaceClock.ttlsSet`. */
+  countFieldTtl(): void {
+    this.clock.ttlsSet++;
+  }
+
+  /** The same for all fields of a value that has been copied or restored. */
+  countFieldTtlsOf(value: Value): void {
+    if (typeof value === 'object' && value.type === 'hash') this.clock.ttlsSet += value.expiring;
+  }
+
   /** Must be called after the deadlines of a hash's fields changed in place. */
   fieldDeadlinesChanged(key: string): void {
     const slotIndex = this.expected.slotOf(key);
@@ -134,6 +144,7 @@ export class Database extends DatabaseReader {
 
   /** Inserts or replaces a value with a deadline in Unix milliseconds. */
   putUntil(key: string, value: Value, deadlineMs: number): void {
+    this.clock.ttlsSet++;
     this.store(key, value, deadlineMs);
   }
 
@@ -190,6 +201,7 @@ export class Database extends DatabaseReader {
     if (this.observers !== null) this.willChange(key);
     const slotIndex = this.expected.slotOf(key);
     if (!this.seekVisible(slotIndex, key)) return;
+    this.clock.ttlsSet++;
     this.table.setDeadline(slotIndex, key, this.expected.hashOf(key), deadlineMs);
     this.changed(key);
   }

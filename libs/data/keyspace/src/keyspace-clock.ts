@@ -25,4 +25,10 @@ export class KeyspaceClock {
    * command comes from a Redis that the cluster follows: only that Redis decides when they end.
    */
   keepsExpired = false;
+
+  /**
+   * The number of TTLs that keys, fields and tokens have got in the running entry. The entry may
+   * delete as many expired ones. Whoever runs entries resets it.
+   */
+  ttlsSet = 0;
 }

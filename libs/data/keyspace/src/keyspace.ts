@@ -153,6 +153,7 @@ export class Keyspace {
     this.#revision = rules;
     this.#tracker.isCompact = rules >= revision.third;
     this.#tracker.revision = rules;
+    this.feeds.trimsAsItGrows = rules >= revision.eighth;
   }
 
   /** The numbers of the databases that stay in their shard, whichever slots it owns. */

@@ -213,6 +213,7 @@ export class Executor {
   beginEntry(timestampMs: number, seed: number, microsecond = 0): void {
     const clock = this.keyspace.clock;
     this.time.advanceTo(timestampMs, microsecond);
+    clock.ttlsSet = 0;
     clock.nowMs = clock.appliedMs;
     clock.tickWanted = false;
     this.context.nowMs = clock.nowMs;

@@ -10,6 +10,23 @@ interface ExpiringState {
   readonly skips: SkippedCommands;
 }
 
+/** An entry without commands may delete this many times the base, which takes some 10 ms. */
+const cleanupFactor = 4;
+
+/**
+ * How many expired keys, fields and tokens an entry may delete. It is the base plus one for each
+ * TTL that the entry sets, so writes cannot outrun their cleanup.
+ */
+export function expiryQuota(
+  { revision: rules }: Keyspace,
+  base: number,
+  commandCount: number,
+  ttlsSet: number,
+): number {
+  if (rules < revision.eighth) return base;
+  return commandCount === 0 ? cleanupFactor * base : base + ttlsSet;
+}
+
 /** No entry has this many commands, so the ids of fields and commands differ. */
 const firstFieldNumber = 1_000_000_001;
 

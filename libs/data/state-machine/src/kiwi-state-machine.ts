@@ -37,7 +37,7 @@ import type { Continuation } from './entry/entry-queue.ts';
 import { LoggedCommands } from './entry/logged-commands.ts';
 import { Executor } from './executor.ts';
 import type { CommandFaultListener } from './executor.ts';
-import { expireDue } from './expire-due.ts';
+import { expireDue, expiryQuota } from './expire-due.ts';
 import { ApplyError, applyErrorAt, formatAdvice } from './faults/apply-error.ts';
 import { SkippedCommands } from './faults/skipped-commands.ts';
 import { FeedCatalog } from './feeds/feed-catalog.ts';
@@ -99,7 +99,7 @@ export interface KiwiStateMachineOptions {
   /** Undefined for a node that forms no batches. */
   readonly local?: LocalBatches;
   /**
-   * Maximum number of due keys deleted per entry, so that no entry takes long. It is part of the
+   * The number of expired keys that any entry may delete; see `expiryQuota`. It is part of the
    * replicated behaviour and must be the same on all nodes.
    */
   readonly expiredPerEntryMax?: number;
@@ -466,14 +466,15 @@ export class KiwiStateMachine implements StateMachine {
         ));
       rest = new BatchRun(this, header, source).run();
     } else if (verdict === 'gap') own?.gap(header.sequence);
-    return whenDone(rest, () => this.#endEntry());
+    return whenDone(rest, () => this.#endEntry(header.commandCount));
   }
 
-  #endEntry(): null {
+  #endEntry(commandCount: number): null {
     // The keys of a move come and go without effects, so no stream outlasts an entry of it.
     if (this.effects.isActive && this.slots.isMoving) this.endEffects();
     this.#frames = null;
-    this.#expireDue(this.#expiredPerEntryMax);
+    const { ttlsSet } = this.keyspace.clock;
+    this.#expireDue(expiryQuota(this.keyspace, this.#expiredPerEntryMax, commandCount, ttlsSet));
     this.keyspace.feeds.trim(this.keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();
     if (this.waiters.timed.nextMs <= this.keyspace.clock.appliedMs) this.#serveDueWaiters();

@@ -254,6 +254,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       hits: keyspace.lookups.hits,
       misses: keyspace.lookups.misses,
       expired: coordinator.statistics.expiredKeys,
+      expiryLagMs: coordinator.expiry.lagMs,
       evicted: coordinator.statistics.evictedKeys,
       blockedClients: sumOf(sessions, ({ waitsForClient }) => (waitsForClient ? 1 : 0)),
       disk: diskSpace(),

@@ -16,6 +16,7 @@ import { ColdReads } from './disk/cold-reads.ts';
 import { FlowControl } from './disk/flow-control.ts';
 import { ClusterNaming } from './duties/cluster-naming.ts';
 import { CommandSkipping } from './duties/command-skipping.ts';
+import { ExpiryCleanup } from './duties/expiry-cleanup.ts';
 import { FeatureEnabling } from './duties/feature-enabling.ts';
 import { MemberForgetting } from './duties/member-forgetting.ts';
 import { LeaderLink } from './lanes/leader-link.ts';
@@ -61,7 +62,8 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const window = new BatchWindow(foundation);
   const openBatches = new OpenBatches({ ...foundation, ...lanes, window });
   const log = new LogSubmitter({ ...foundation, openBatches });
-  const batching = { ...foundation, ...lanes, window, openBatches, log };
+  const expiry = new ExpiryCleanup({ ...foundation, ...lanes, openBatches });
+  const batching = { ...foundation, ...lanes, window, openBatches, log, expiry };
 
   const largeCommands = new LargeCommands(batching);
   const transactions = new Transactions({ ...batching, largeCommands });

@@ -17,6 +17,7 @@ import type { ReplicationProgress } from './cluster/replication-progress.ts';
 import type { Standbys } from './cluster/standbys.ts';
 import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
+import type { ExpiryCleanup } from './duties/expiry-cleanup.ts';
 import { Housekeeping } from './housekeeping.ts';
 import type { CoordinatorClient } from './operations/client.ts';
 import { Operation } from './operations/operation.ts';
@@ -71,6 +72,8 @@ export class Coordinator implements LocalBatches {
   readonly fences: Fences;
   /** Measures and limits the memory in use. */
   readonly memory: MemoryGuard;
+  /** Has the log delete expired data, and knows what is left of them. */
+  readonly expiry: ExpiryCleanup;
   /** Keeps writes to the pace of the members' disks. */
   readonly flow: FlowControl;
   readonly longScripts: LongScripts;
@@ -104,6 +107,7 @@ export class Coordinator implements LocalBatches {
     this.followed = components.followed;
     this.fences = components.fences;
     this.memory = components.memory;
+    this.expiry = components.expiry;
     this.flow = components.flow;
     this.longScripts = components.longScripts;
     this.subscribers = components.subscribers;
@@ -464,6 +468,7 @@ export class Coordinator implements LocalBatches {
     const { appliedIndex } = this.stateMachine;
     if (appliedIndex === this.#checkedIndex && !memory.isOverloaded && !memory.isFull) return;
     this.#checkedIndex = appliedIndex;
+    this.expiry.clearBacklog();
     memory.check();
   }
 

@@ -1,6 +1,4 @@
 import { onSharedTimer } from '@kiwi/kernel';
-import { isUnreadable } from '@kiwi/keyspace';
-import type { KeyspaceView } from '@kiwi/state-machine';
 import type { CoordinatorComponents } from './coordinator-components.ts';
 
 const housekeepingMs = 100;
@@ -40,7 +38,7 @@ export class Housekeeping {
     if (!writes.idle) turn.schedule();
     clocks.refresh();
     this.#host.distance.refresh(!writes.idle);
-    this.#tickWhenDue();
+    this.#host.expiry.refresh();
     // Only `apply` may complete the changes of an entry, because that can meet a damaged disk.
     if (!this.#host.stateMachine.isPaused) this.#host.keyspace.tidy();
     memory.refresh();
@@ -57,22 +55,6 @@ export class Housekeeping {
     if (consensus.isFrozen) return;
     this.#host.subscribers.refresh();
     this.#host.forgetting.refresh();
-  }
-
-  /**
-   * Only entries delete keys, trim feeds and serve waiting commands. When one of these is due and
-   * nobody writes, the leader appends an empty batch.
-   */
-  #tickWhenDue(): void {
-    const { consensus, stateMachine, keyspace, openBatches, clocks } = this.#host;
-    if (!consensus.isLeader || !this.#isLogIdle || consensus.isFrozen) return;
-    const nowMs = Math.max(clocks.now(), keyspace.clock.appliedMs);
-    // A followed Redis decides when keys end, but feeds belong to Kiwi.
-    const ofKeysMs = stateMachine.followed.isFollowing
-      ? Infinity
-      : Math.min(nextDeadlineOf(keyspace), stateMachine.waiters.timed.nextMs);
-    const dueMs = Math.min(ofKeysMs, keyspace.feeds.nextTrimMs);
-    if (dueMs <= nowMs) openBatches.requestTick(0);
   }
 
   #endWaitsOfTheDead(): void {
@@ -92,15 +74,5 @@ export class Housekeeping {
   /** Whether none of this node's batches are in flight. */
   get #isLogIdle(): boolean {
     return this.#host.writes.idle && this.#host.openBatches.batch === null;
-  }
-}
-
-/** An entry for a deadline that cannot be read would stop the node. The disk reports its damage. */
-function nextDeadlineOf(keyspace: KeyspaceView): number {
-  try {
-    return keyspace.isExpiryStopped ? Infinity : (keyspace.nextDeadline() ?? Infinity);
-  } catch (error) {
-    if (isUnreadable(error)) return Infinity;
-    throw error;
   }
 }

@@ -14,7 +14,7 @@ import * as calls from './move-calls.ts';
 
 interface MoveTarget {
   /** @throws Error unless this process serves its shard */
-  coordinator(): Pick<Coordinator, 'stateMachine' | 'commit'>;
+  coordinator(): Pick<Coordinator, 'stateMachine' | 'commit' | 'expiry'>;
   /** Says why the shard cannot take so many more bytes, or returns null. */
   refusalOfRoom(bytes: number): Promise<string | null>;
 }
@@ -22,6 +22,14 @@ interface MoveTarget {
 /** Why a step of a move has just failed: the command that holds moves back, if there is one. */
 export function obstacleIn({ holds: { cause } }: StateView['slots'], otherwise: string): string {
   return cause === null ? otherwise : `a client's ${cause.toUpperCase()} has held back the move`;
+}
+
+/**
+ * Expiry stops at the keys of moving slots, so both shards clear their backlog between two moves.
+ * A long one only slows resharding down.
+ */
+export function untilExpired({ expiry }: Pick<Coordinator, 'expiry'>): Promise<void> {
+  return expiry.untilNoBacklog(500);
 }
 
 /** How a shard answers the source of a move. It keeps nothing outside its log. */
@@ -33,6 +41,7 @@ export function serveTarget(peers: ShardPeers, target: MoveTarget): void {
   }
 
   peers.serve(calls.offerMove, async ({ bytes, listsScripts }) => {
+    await untilExpired(target.coordinator());
     const refusal = await target.refusalOfRoom(bytes);
     if (refusal !== null) throw new Error(refusal);
     const { slots, resharding, scripts } = target.coordinator().stateMachine;

@@ -20,7 +20,7 @@ import { MovePace } from './move-pace.ts';
 import type { ClientLoad } from './move-pace.ts';
 import { firstMoveKeys, heavyBytes, nextMoveKeys, weightOf } from './move-pause.ts';
 import type { SlotsSize } from './move-pause.ts';
-import { obstacleIn } from './move-target.ts';
+import { obstacleIn, untilExpired } from './move-target.ts';
 import { nextPieces, pieceBytes } from './next-pieces.ts';
 import { passOnStrays } from './pass-on-strays.ts';
 import { ScriptCopy } from './script-copy.ts';
@@ -46,7 +46,7 @@ const patienceMs = 1_000;
 const patienceMsMax = 16_000;
 
 export interface SlotMoverHost {
-  readonly coordinator: Pick<Coordinator, 'stateMachine' | 'commit' | 'isLeader'>;
+  readonly coordinator: Pick<Coordinator, 'stateMachine' | 'commit' | 'isLeader' | 'expiry'>;
   readonly keyspace: Keyspace;
   readonly peers: Pick<ShardPeers, 'callLeader'>;
   readonly known: KnownSlots;
@@ -106,6 +106,7 @@ export class SlotMover {
     let left = intersectionOf(slots, this.#slots.slots);
     try {
       while (left.length > 0 && clock.now() < endMs) {
+        await untilExpired(coordinator);
         const { first, last, keys, bytes } = await this.#measure(left[0] as SlotRange);
         left = differenceOf(left, [{ first, last }]);
         if (first === last && weightOf({ keys, bytes }) > limits.heavyBytes && !allowsPause) {

@@ -123,13 +123,16 @@ export class Feed {
     this.#streamForWrite.append(id, fields, 0);
   }
 
-  /** Completes a step that ends with this id, and keeps the feed from growing beyond `bytesMax`. */
-  endStep({ ms, seq }: FeedId, bytes: number, bytesMax: number): void {
+  /**
+   * Completes a step that ends with this id, and keeps the feed from growing beyond `bytesMax`.
+   * Returns whether the step has begun a segment.
+   */
+  endStep({ ms, seq }: FeedId, bytes: number, bytesMax: number): boolean {
     // A lowered limit is reached over several entries, but a step that exceeds it goes at once.
     const keptMax = bytes > bytesMax ? 0 : Math.max(bytesMax, this.bytes);
     const last = this.#segments[this.#segments.length - 1];
-    if (last === undefined || !this.#hasRoom(last, ms, bytes, bytesMax))
-      this.#segments.push([ms, ms, seq, bytes]);
+    const isNew = last === undefined || !this.#hasRoom(last, ms, bytes, bytesMax);
+    if (isNew) this.#segments.push([ms, ms, seq, bytes]);
     else {
       last[1] = ms;
       last[2] = seq;
@@ -137,6 +140,7 @@ export class Feed {
     }
     this.bytes += bytes;
     while (this.bytes > keptMax) this.trimOldest();
+    return isNew;
   }
 
   trimOldest(): void {

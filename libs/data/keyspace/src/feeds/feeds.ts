@@ -39,6 +39,8 @@ export class Feeds {
   onDefined: (name: string, change: 'created' | 'altered' | 'dropped') => void = () => undefined;
   /** It is false in a shard that hears from shard 0 when a feed ends. */
   endsByTtl = true;
+  /** Whether each new segment replaces one that is too old. The keyspace sets it by its revision. */
+  trimsAsItGrows = true;
   readonly #log: KeyspaceClock;
   readonly #databases: readonly Database[];
   /** Those on this node who wait for news of a feed, by its name. */
@@ -72,7 +74,11 @@ export class Feeds {
   endStep(feed: Feed, lastId: FeedId, bytes: number): void {
     const { roomBytes } = this;
     const keptMax = roomBytes === Infinity ? null : Math.max(roomBytes, this.bytes);
-    feed.endStep(lastId, bytes, this.bytesMaxOf(feed));
+    const hasNewSegment = feed.endStep(lastId, bytes, this.bytesMaxOf(feed));
+    // An entry can add many segments, and trims only one by itself.
+    if (hasNewSegment && this.trimsAsItGrows && feed.nextTrimMs <= this.#log.appliedMs) {
+      feed.trimOldest();
+    }
     if (keptMax !== null) this.trimTo(keptMax);
   }
 

@@ -1,8 +1,9 @@
 import { cutPressure, hasDueOnDisk, prefetchDue } from '@kiwi/keyspace';
 import type { DiskStore, Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
-import { batchTimestampOf } from '../entry/batch-header.ts';
+import { batchCommandCountOf, batchTimestampOf } from '../entry/batch-header.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
+import { expiryQuota } from '../expire-due.ts';
 import { EntryPrefetcher } from './entry-prefetcher.ts';
 
 /** At this `cutPressure`, apply waits for the checkpoint. The leader slows writes down before. */
@@ -48,9 +49,10 @@ export class DiskGate {
     return ready;
   }
 
-  /** Reads the keys that the next entry deletes if it has this timestamp. */
-  prefetchDue(timeMs: number): Promise<unknown> | null {
-    return prefetchDue(this.#keyspace, timeMs, this.#expiredPerEntryMax);
+  /** Reads the keys that the next entry deletes at this time, if each command sets one TTL. */
+  prefetchDue(timeMs: number, commandCount = 1): Promise<unknown> | null {
+    const quota = expiryQuota(this.#keyspace, this.#expiredPerEntryMax, commandCount, commandCount);
+    return prefetchDue(this.#keyspace, timeMs, quota);
   }
 
   /** The state has been replaced. */
@@ -69,7 +71,7 @@ export class DiskGate {
       // Which keys are next depends on the entries before.
       if (count > 0) return count;
       this.#dueIndex = entry.index;
-      return this.prefetchDue(timeMs) ?? 1;
+      return this.prefetchDue(timeMs, batchCommandCountOf(entry.data)) ?? 1;
     }
     return entries.length;
   }

@@ -126,6 +126,12 @@ export function batchTimestampOf(data: Uint8Array): number {
   return new DataView(data.buffer, data.byteOffset).getFloat64(8, true);
 }
 
+/** The number of commands in any entry; 0 unless it is a batch. */
+export function batchCommandCountOf(data: Uint8Array): number {
+  if (!isBatchEntry(data)) return 0;
+  return new DataView(data.buffer, data.byteOffset).getUint32(commandCountAt, true);
+}
+
 /** Whether an entry is a batch, which may be empty. */
 export function isBatchEntry(entry: Uint8Array): boolean {
   return entry.length >= batchHeaderBytes && entry[0] === formatVersion && entry[1] === kindBatch;

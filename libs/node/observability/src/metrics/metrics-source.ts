@@ -219,6 +219,8 @@ export interface DataSample {
   readonly hits: number;
   readonly misses: number;
   readonly expired: number;
+  /** How long the oldest expired key, field or token has been waiting for its deletion. */
+  readonly expiryLagMs?: number;
   readonly evicted: number;
   /** Clients that wait in a blocking command. */
   readonly blockedClients: number;

@@ -36,6 +36,7 @@ export function guardOfNode(host: GuardedNode) {
       }
       return isLeader || peers.send(leader, peerMessage.memory.kind, report);
     },
+    hasExpiryBacklog: () => host.expiry.hasBacklog,
     canTrimFeeds: () => keyspace.feeds.list.length > 0 && keyspace.revision >= revision.fifth,
     setFeedRoom: (bytes) => roomLogging.setFeedRoom(bytes),
     followPolicy(settings) {

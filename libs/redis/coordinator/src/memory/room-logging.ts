@@ -11,6 +11,7 @@ export interface RoomLoggingHost extends Host<'clock' | 'stateMachine' | 'consen
   /** The leader's clock. */
   readonly clocks: { now(): number };
   readonly openBatches: { requestTick(atLeastMs: number): void };
+  readonly expiry: { readonly hasBacklog: boolean };
 }
 
 /**
@@ -92,7 +93,10 @@ export class RoomLogging {
         commandBytes = Math.min(commandBytes, room.left.commandBytes);
       }
     }
-    const allowedBytes = ledger.evicts ? Infinity : ledger.freeForKeys('maxmemory');
+    const freeBytes = ledger.evicts ? Infinity : ledger.freeForKeys('maxmemory');
+    // Expired keys must not make a command fail at `maxmemory`, and their size is unknown.
+    const allowedBytes =
+      freeBytes < Infinity && this.#host.expiry.hasBacklog ? Infinity : freeBytes;
     return {
       sharedBytes: wholeBytes(sharedBytes),
       commandBytes: wholeBytes(commandBytes),

@@ -18,9 +18,10 @@ import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';
 import { DistantReads } from './distant-reads.ts';
 import { EvictionWait } from './eviction-wait.ts';
+import { ExpiryWait } from './expiry-wait.ts';
 import { catchUpBriefly, mayLag } from './lagging.ts';
 import { changesSomething } from './logged-call.ts';
-import { refusalOfMemory } from './memory-refusal.ts';
+import { lacksMemory, refusalOfMemory } from './memory-refusal.ts';
 import { refusalOfMember } from './session-transactions.ts';
 import type { Session } from './session.ts';
 
@@ -34,6 +35,7 @@ const monitorError = "ERR Replica can't interact with the keyspace";
 export class Admission {
   private readonly session: Session;
   private evictionWait: EvictionWait | null = null;
+  private expiryWait: ExpiryWait | null = null;
   private distantReads: DistantReads | null = null;
   private presentUsers: PresentUsers | null = null;
   /** Whether the users are as new as the commands that are being read. */
@@ -51,6 +53,10 @@ export class Admission {
     if (refusal === later) return later;
     const route = refusal === null ? destination.place(command, args) : here;
     if (route === later || route === refused) return route;
+    const mayLackMemory = context.coordinator.memory.isFull || command.demandOf !== undefined;
+    if (mayLackMemory && refusal === null && route === here && this.awaitsExpiry(command, args)) {
+      return later;
+    }
     // A retry may have been executed, and an error would deny that.
     if (command.checkOnArrival !== undefined && !session.isRetry) {
       refusal ??= command.checkOnArrival(args, context.coordinator.memory, route === here);
@@ -96,6 +102,13 @@ export class Admission {
       context.clock.atEndOfTurn(() => (this.hasCaughtUp = false));
     });
     return true;
+  }
+
+  private awaitsExpiry(command: RegisteredCommand, args: readonly string[]): boolean {
+    const { session } = this;
+    if (session.isRetry || session.context.persistence.loading !== null) return false;
+    this.expiryWait ??= new ExpiryWait();
+    return this.expiryWait.holds(session, () => lacksMemory(session, command, args));
   }
 
   private awaitsEviction(command: RegisteredCommand, args: readonly string[]): boolean {

@@ -27,6 +27,8 @@ export type Barrier =
   | 'indexing'
   /** It adds data, and eviction is behind. */
   | 'eviction'
+  /** It adds data, and expired data take the memory for it. */
+  | 'expiry'
   /** CLIENT PAUSE holds it. */
   | 'clientPause';
 

@@ -3,6 +3,7 @@ import { StorageError } from '@kiwi/kernel';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { waitingBytes } from '@kiwi/state-machine';
+import { runsScript } from './command-traits.ts';
 import type { CommandTraits } from './command-traits.ts';
 import type { Services } from './server-services.ts';
 
@@ -10,6 +11,7 @@ interface Sender {
   readonly context: Services<'coordinator' | 'keyspace' | 'memory'>;
   readonly db: number;
   readonly isRetry: boolean;
+  readonly once: object | null;
   readonly transactions: {
     readonly isOpen: boolean;
     readonly queued: { readonly memoryBytes: number } | null;
@@ -32,6 +34,20 @@ export function refusalOfMemory(
   if (refusal !== null) return refusal;
   const mayGrow = command.logFeature !== undefined || command.blocking;
   return mayGrow ? refusalOfGrowth(session, command, args) : null;
+}
+
+/** Whether deleting other data could let a call succeed that would fail now. */
+export function lacksMemory(
+  session: Sender,
+  command: CommandTraits,
+  args: readonly string[],
+): boolean {
+  if (!session.context.coordinator.memory.isFull) {
+    return refusalOfDemand(session, command, args) !== null;
+  }
+  const isQueued = session.transactions.isOpen && command.info.name !== 'discard';
+  const hasToken = session.once !== null && command.data !== null;
+  return command.denyOom || runsScript(command) || isQueued || hasToken;
 }
 
 /** An error line if a command asks for a value that would not fit, else null. */

@@ -165,6 +165,7 @@ export const copy = genericCommand({
     const former = target.typeForEvents(key);
     target.delete(key);
     putWithDeadline(target, key, copied, deadlineMs);
+    target.countFieldTtlsOf(copied);
     target.notify('g', 'copy_to', key);
     target.notifyOverwritten(key, former);
     reply.integer(1);

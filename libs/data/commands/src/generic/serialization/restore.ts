@@ -165,6 +165,7 @@ export const restore = genericCommand({
     if (ttl === 0 || !db.hasPassed(deadlineMs)) {
       if (ttl === 0) db.put(key, value);
       else db.putUntil(key, value, deadlineMs);
+      db.countFieldTtlsOf(value);
       if (idleMs !== null) db.setIdleMs(key, idleMs);
       if (frequency !== null) db.setFrequency(key, frequency);
       db.notify('g', 'restore', key);

@@ -77,6 +77,7 @@ export function expireField(
 ): 1 | 2 {
   if (!db.hasPassed(deadlineMs)) {
     hash.setDeadline(field, deadlineMs);
+    db.countFieldTtl();
     return deadlineSet;
   }
   hash.delete(field);

@@ -101,6 +101,10 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     kiwi_keyspace_hits_total: ['hits', 'Lookups that found a key.'],
     kiwi_keyspace_misses_total: ['misses', 'Lookups that found no key.'],
     kiwi_expired_keys_total: ['expired', 'Keys that expired.'],
+    kiwi_expiry_lag_seconds: [
+      'expiryLagMs',
+      'The backlog of expiry: how long the oldest expired key, field or token has been waiting for its deletion.',
+    ],
     kiwi_evicted_keys_total: ['evicted', 'Keys that were evicted to free memory.'],
     kiwi_blocked_clients: ['blockedClients', 'Clients that wait in a blocking command.'],
     kiwi_disk_bytes: [

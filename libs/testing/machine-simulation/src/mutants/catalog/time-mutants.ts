@@ -1,3 +1,4 @@
+import * as cleanup from '../../scenarios/stories/cleanup.ts';
 import * as time from '../../scenarios/stories/time.ts';
 import type { Mutant } from '../mutant.ts';
 
@@ -21,10 +22,42 @@ export const expiryMutants: readonly Mutant[] = [
     also: [
       {
         file: 'libs/redis/coordinator/src/housekeeping.ts',
-        find: '    this.#tickWhenDue();\n',
+        find: '    this.#host.expiry.refresh();\n',
         replace: '',
       },
     ],
+  },
+  {
+    name: 'cleanup-has-a-fixed-quota',
+    mistake: 'An entry adds more keys with a TTL than it may delete.',
+    scenario: cleanup.writesPayForCleanup,
+    file: 'libs/data/state-machine/src/expire-due.ts',
+    find: 'base + ttlsSet',
+    replace: 'base',
+  },
+  {
+    name: 'cleanup-waits-for-the-timer',
+    mistake: 'An idle leader works on a backlog of expired keys only ten times a second.',
+    scenario: cleanup.backlogIsCleared,
+    file: 'libs/redis/coordinator/src/duties/expiry-cleanup.ts',
+    find: '|| !this.#isCleanupDue',
+    replace: '|| true',
+  },
+  {
+    name: 'cleanup-comes-after-refusal',
+    mistake: 'A write gets -OOM while expired keys take the memory.',
+    scenario: cleanup.fullOfExpiredKeys,
+    file: 'libs/redis/redis-server/src/session/expiry-wait.ts',
+    find: '!expiry.hasExpiredBy(arrivalMs) ||',
+    replace: 'true ||',
+  },
+  {
+    name: 'cleanup-comes-after-eviction',
+    mistake: 'The leader evicts live keys while expired ones take the memory.',
+    scenario: cleanup.expiredBeforeLive,
+    file: 'libs/base/memory/src/pressure-order.ts',
+    find: 'isExceeded && this.#host.hasExpiryBacklog()',
+    replace: 'false',
   },
 ];
 

@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { replyOf } from '../../clients/call.ts';
+import type { Command } from '../../clients/call.ts';
+import { clientAt, delaySyncs, expectReply } from '../cast.ts';
+import type { Scenario } from '../run-scenario.ts';
+
+/** Sets this many keys of about 200 bytes, which expire at the same time. */
+function setKeys(prefix: string, count: number, ttlMs: number): Command {
+  const script = `for i = 1, ${count} do
+    redis.call('SET', '${prefix}' .. i, string.rep('v', 150), 'PX', ${ttlMs})
+  end`;
+  return ['EVAL', script, '0'];
+}
+
+/** An entry deletes as many expired keys as it adds, before any further entry helps. */
+export const writesPayForCleanup: Scenario = {
+  machines: 1,
+  async story(stage, { leader }) {
+    const [writer, counter] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    await writer.demand(setKeys('old', 2_000, 500));
+    delaySyncs(stage, 50);
+    leader.machine.clock.stepMs = 600;
+    const written = writer.demand(setKeys('new', 2_000, 60_000));
+    await stage.scheduler.sleep(10);
+    const size = await counter.demand(['EVAL', `return redis.call('DBSIZE')`, '0']);
+    assert.equal(size, 2_000, `DBSIZE is ${String(size)}, with 2,000 live keys`);
+    await written;
+  },
+};
+
+/** Many keys with one expiry time go as fast as the log allows, although nobody writes. */
+export const backlogIsCleared: Scenario = {
+  machines: 1,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    await client.demand(setKeys('key', 20_000, 1_000));
+    await stage.scheduler.sleep(1_300);
+    await expectReply(client, 'DBSIZE', 0);
+  },
+};
+
+/** A cluster that is full of expired keys takes a write at once. */
+export const fullOfExpiredKeys: Scenario = {
+  settings: { maxmemory: '4mb' },
+  async story(stage, { leader, follower }) {
+    const client = await clientAt(stage, follower);
+    await client.demand(setKeys('key', 20_000, 800));
+    await stage.scheduler.sleep(300);
+    const { outcome } = await client.send(['SET', 'early', 'value']);
+    assert.match(JSON.stringify(outcome), /OOM/, 'the cluster is not full');
+    for (const { machine } of [leader, follower]) machine.clock.stepMs = 700;
+    const call = await client.send(['SET', 'late', 'value']);
+    assert.equal(replyOf(call), 'OK', `the write gets ${JSON.stringify(call.outcome)}`);
+  },
+};
+
+/** A cache deletes its expired keys before it evicts a live one. */
+export const expiredBeforeLive: Scenario = {
+  machines: 1,
+  settings: { maxmemory: '8mb', 'maxmemory-policy': 'allkeys-random' },
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    await client.demand(setKeys('old', 20_000, 800));
+    await client.demand(setKeys('live', 1_000, 60_000));
+    leader.machine.clock.stepMs = 900;
+    await client.demand(['EVAL', `redis.call('SET', 'large', string.rep('x', 4e6))`, '0']);
+    await stage.scheduler.sleep(1_000);
+    await expectReply(client, 'DBSIZE', 1_001);
+  },
+};

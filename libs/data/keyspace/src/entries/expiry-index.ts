@@ -1,6 +1,5 @@
-import type { Latin1Buffer } from '../arena/bytes.ts';
 import type { Entries } from './entries.ts';
-import { keyStart, longKey, positionOffset } from './entry.ts';
+import { deadlineOffset, longKey, positionOffset, prefixBytes } from './entry.ts';
 
 const pageShift = 12;
 const pageSize = 1 << pageShift;
@@ -58,7 +57,9 @@ export class ExpiryIndex {
     const last = --this.size;
     this.average = null;
     if (position < last) {
-      this.sift(position, this.firstDeadlineAt(last), this.slabAt(last), this.offsetAt(last));
+      // The last entry nearly always belongs at the bottom again, so its way down is not compared.
+      const leaf = this.sinkToLeaf(position);
+      this.sift(leaf, this.firstDeadlineAt(last), this.slabAt(last), this.offsetAt(last));
     }
     // One spare page stays, so that a size near a boundary allocates nothing.
     if ((last >> pageShift) + 2 < this.pages.length) this.pages.pop();
@@ -121,14 +122,31 @@ export class ExpiryIndex {
     this.place(position, firstDeadlineMs, slab, at);
   }
 
+  /** Fills a free position with its first child, and so on. Returns the leaf that is free then. */
+  private sinkToLeaf(from: number): number {
+    let position = from;
+    while (children * position + 1 < this.size) {
+      const child = this.firstChild(position);
+      this.shift(child, position);
+      position = child;
+    }
+    return position;
+  }
+
   private firstChild(parent: number): number {
     let first = children * parent + 1;
+    let firstMs = this.firstDeadlineAt(first);
     const end = Math.min(first + children, this.size);
     for (let child = first + 1; child < end; child++) {
-      const firstDeadlineMs = this.firstDeadlineAt(child);
-      if (firstDeadlineMs > this.firstDeadlineAt(first)) continue;
-      if (this.isBefore(firstDeadlineMs, this.slabAt(child), this.offsetAt(child), first))
-        first = child;
+      const childMs = this.firstDeadlineAt(child);
+      if (childMs > firstMs) continue;
+      if (
+        childMs === firstMs &&
+        !this.isBefore(childMs, this.slabAt(child), this.offsetAt(child), first)
+      )
+        continue;
+      first = child;
+      firstMs = childMs;
     }
     return first;
   }
@@ -136,9 +154,14 @@ export class ExpiryIndex {
   private isBefore(firstDeadlineMs: number, slab: number, at: number, position: number): boolean {
     const otherMs = this.firstDeadlineAt(position);
     if (firstDeadlineMs !== otherMs) return firstDeadlineMs < otherMs;
-    const isKey = this.entries.deadlineAt(slab, at) === firstDeadlineMs;
-    if (isKey !== (this.deadlineAt(position) === firstDeadlineMs)) return isKey;
-    return isKeyBefore(this.entries, slab, at, this.slabAt(position), this.offsetAt(position));
+    return isBeforeInTie(
+      this.entries,
+      firstDeadlineMs,
+      slab,
+      at,
+      this.slabAt(position),
+      this.offsetAt(position),
+    );
   }
 
   private shift(from: number, to: number): void {
@@ -172,24 +195,35 @@ export class ExpiryIndex {
   }
 }
 
-function isKeyBefore(
+function isBeforeInTie(
   entries: Entries,
+  firstDeadlineMs: number,
   slab: number,
   at: number,
   otherSlab: number,
   otherAt: number,
 ): boolean {
-  const one = entries.bytes[slab] as Latin1Buffer;
-  const other = entries.bytes[otherSlab] as Latin1Buffer;
-  const length = one[at + 1] as number;
-  const otherLength = other[otherAt + 1] as number;
+  const one = entries.views[slab] as DataView;
+  const other = entries.views[otherSlab] as DataView;
+  const isKey = one.getFloat64(at + deadlineOffset, true) === firstDeadlineMs;
+  if (isKey !== (other.getFloat64(otherAt + deadlineOffset, true) === firstDeadlineMs))
+    return isKey;
+  const length = one.getUint8(at + 1);
+  const otherLength = other.getUint8(otherAt + 1);
   if (length === longKey || otherLength === longKey) {
     return entries.keyAt(slab, at) < entries.keyAt(otherSlab, otherAt);
   }
-  const from = keyStart(one, at);
-  const otherFrom = keyStart(other, otherAt);
-  for (let i = 0; i < length && i < otherLength; i++) {
-    const difference = (one[from + i] as number) - (other[otherFrom + i] as number);
+  const from = at + prefixBytes(one.getUint8(at));
+  const otherFrom = otherAt + prefixBytes(other.getUint8(otherAt));
+  const shared = Math.min(length, otherLength);
+  let i = 0;
+  for (; i + 4 <= shared; i += 4) {
+    const word = one.getUint32(from + i);
+    const otherWord = other.getUint32(otherFrom + i);
+    if (word !== otherWord) return word < otherWord;
+  }
+  for (; i < shared; i++) {
+    const difference = one.getUint8(from + i) - other.getUint8(otherFrom + i);
     if (difference !== 0) return difference < 0;
   }
   return length < otherLength;

@@ -21,12 +21,13 @@ describe('the header of a log entry', () => {
   it('carries the origin, and time and seed once the leader has stamped it', () => {
     const entry = emptyEntry(0);
     expect(isStamped(entry)).toBe(false);
-    stampBatch(entry, 1_780_000_000_123, 0xdeadbeef);
+    stampBatch(entry, 1_780_000_000_123, 0xdeadbeef, 456);
     expect(isStamped(entry)).toBe(true);
     expect(readBatchHeader(entry)).toEqual({
       ...origin,
       commandCount: 7,
       timestampMs: 1_780_000_000_123,
+      microsecond: 456,
       seed: 0xdeadbeef,
     });
   });

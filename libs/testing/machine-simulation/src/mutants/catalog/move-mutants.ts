@@ -117,7 +117,7 @@ export const moveMutants: readonly Mutant[] = [
     mistake: 'A key that has expired at the source returns at the target.',
     scenario: moves.targetClockIsBehind,
     file: movesFile,
-    find: 'clock.appliedMs = Math.max(clock.appliedMs, clockMs);',
+    find: 'this.#host.executor.time.advanceTo(clockMs, 1000);',
     replace: '',
   },
   {

@@ -16,6 +16,9 @@ describe('cluster.join', () => {
     expect(parse('node_id = 4\njoin = []\nstandby = true\n').cluster.standby).toBe(true);
     const founder = 'node_id = 1\nmembers = ["1:127.0.0.1:7379"]\nstandby = true\n';
     expect(() => parse(founder)).toThrow('a standby joins a cluster');
+    const formerVoter = () => parse(`${founder}join = ["127.0.0.1:7380"]\n`);
+    expect(formerVoter).toThrow('false, while cluster.members is set');
+    expect(formerVoter).not.toThrow('cluster.enabled');
   });
 
   it('makes a node ask members of a cluster to add it', () => {

@@ -63,9 +63,11 @@ export function checkJoin(
   const isSet = merged.origin(join).kind !== 'default';
   const joins = merged.boolean('cluster.enabled') && isSet;
   if (merged.boolean('cluster.standby') && (!joins || members.length > 0)) {
-    const text =
-      'false, unless cluster.enabled and cluster.join are set; a standby joins a cluster';
-    merged.refuse('cluster.standby', text);
+    const condition =
+      members.length > 0
+        ? 'while cluster.members is set'
+        : 'unless cluster.enabled and cluster.join are set';
+    merged.refuse('cluster.standby', `false, ${condition}; a standby joins a cluster`);
   }
   if (!joins || !merged.sound(join)) return null;
   const seeds = merged.list(join);

@@ -64,6 +64,25 @@ it('a replica gets all data, then every change, and continues where it was', asy
   expect(counts).toContain('sync_full:2\r\nsync_partial_ok:1\r\nsync_partial_err:1\r\n');
 });
 
+it('INFO describes the backlog, and has the other fields that Zabbix reads', async () => {
+  await start();
+  const info = async () => String(plainReply(await client.command('INFO')));
+  expect(await info()).toContain('latest_fork_usec:0\r\nmigrate_cached_sockets:0\r\n');
+  expect(await info()).toContain(
+    'repl_backlog_active:0\r\nrepl_backlog_size:16777216\r\n' +
+      'repl_backlog_first_byte_offset:0\r\nrepl_backlog_histlen:0\r\n',
+  );
+  await follow('PSYNC ? -1')(/all data$/);
+  await client.command('SET', 'key', 'value');
+  const text = await info();
+  const field = (name: string) => Number(new RegExp(`${name}:(\\d+)`).exec(text)?.[1]);
+  expect(field('repl_backlog_active')).toBe(1);
+  expect(field('repl_backlog_histlen')).toBeGreaterThan(0);
+  expect(field('repl_backlog_first_byte_offset') + field('repl_backlog_histlen')).toBe(
+    field('master_repl_offset') + 1,
+  );
+});
+
 it('a replica confirms an offset beyond a petabyte, which months of load reach', async () => {
   await start();
   await follow('PSYNC ? -1')(/all data$/);

@@ -30,6 +30,19 @@ export function replicationFields(context: ServerContext, client: Client): Secti
     ['master_failover_state', 'no-failover'],
     ['master_replid', followed?.replicationId || coordinator.stateMachine.effects.id || node.runId],
     ['master_repl_offset', followed?.offset ?? replicationOffset(context)],
+    backlogFields(context),
+  ];
+}
+
+/** The stream to Redis replicas. As in Redis, its first byte has the offset 1. */
+function backlogFields({ coordinator, downstreamReplicas, settings }: ServerContext): InfoFields {
+  const { isActive } = coordinator.stateMachine.effects;
+  const { start, end } = downstreamReplicas.backlog;
+  return [
+    ['repl_backlog_active', Number(isActive)],
+    ['repl_backlog_size', settings.replicationBacklogBytes],
+    ['repl_backlog_first_byte_offset', isActive ? start + 1 : 0],
+    ['repl_backlog_histlen', isActive ? end - start : 0],
   ];
 }
 

@@ -3,7 +3,7 @@ import type { ServerContext } from '../../session/server-context.ts';
 import type { SlowCalls } from '../../statistics/command-timing.ts';
 import type { InfoFields, SectionFields } from '../reply-fields.ts';
 
-/** INFO stats, without what Kiwi does not have: forks, threads. */
+/** The fields of INFO stats. */
 export function statsFields(context: ServerContext): SectionFields {
   const { statistics, coordinator, pubsub, keyspace } = context;
   const { eventLoop, rates } = statistics;
@@ -36,6 +36,9 @@ export function statsFields(context: ServerContext): SectionFields {
       pubsub_channels: pubsub.subscriptions.channel.size,
       pubsub_patterns: pubsub.subscriptions.pattern.size,
       pubsubshard_channels: pubsub.subscriptions.shard.size,
+      // Kiwi does not fork, and keeps no sockets for MIGRATE, but monitoring templates need these.
+      latest_fork_usec: 0,
+      migrate_cached_sockets: 0,
       tracking_total_keys: context.tracking.keyCount,
       tracking_total_items: context.tracking.itemCount,
       tracking_total_prefixes: context.tracking.prefixCount,

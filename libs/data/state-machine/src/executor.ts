@@ -53,6 +53,9 @@ export interface ExecutionObserver {
   suspend(args: readonly string[], reply: RewindableReply): void;
   /** The running command has an error that it does not write to the reply of its client. */
   failed(line: string): void;
+  /** These two surround a logged command whose client is on another node. */
+  beginReplicated(command: DataCommand, args: readonly string[]): void;
+  endReplicated(args: readonly string[], isPaused: boolean): void;
 }
 
 /**
@@ -407,6 +410,7 @@ export class Executor {
     const { context, pending, clientReply: client } = this;
     context.db = this.keyspace.databases[db] as CommandContext['db'];
     if (client !== null) this.observer?.begin(command, args, client);
+    else this.observer?.beginReplicated(command, args);
     // The effects of a command that continues belong to those before its pause.
     if (effects !== null && !this.isContinued) effects.begin(command, args);
     const limited = reply === client ? client : null;
@@ -433,7 +437,7 @@ export class Executor {
         reply.error(this.errorLine(command, error));
       }
     }
-    if (client === null) return;
+    if (client === null) return this.observer?.endReplicated(args, this.isPaused);
     const runsAgain = this.isPaused || this.wait !== null || (!this.isLogged && this.tickWanted);
     if (runsAgain) this.observer?.suspend(args, client);
     else this.observer?.end(command, args, client);

@@ -19,11 +19,21 @@ export interface CommandObserverOptions {
   readonly now: () => number;
 }
 
-/** Times the commands of this node's clients, and counts failures. */
+/** SLOWLOG shows this in place of the name of a client that this node does not know. */
+const otherClientName = '(replicated)';
+
+/**
+ * Times the commands of this node's clients, and counts failures. The writes of other nodes'
+ * clients count only if they are slow, because they block this node too.
+ */
 export class CommandObserver implements ExecutionObserver {
   private readonly options: CommandObserverOptions;
   /** NaN while the running call is not timed. */
   private startedMs = NaN;
+  /** The running write of another node's client, if it is timed. */
+  private replicated: CountedCommand | null = null;
+  /** Such a write that has paused, and how long it has run so far. */
+  private pausedWrite: { readonly args: readonly string[]; readonly ms: number } | null = null;
 
   constructor(options: CommandObserverOptions) {
     this.options = options;
@@ -69,6 +79,20 @@ export class CommandObserver implements ExecutionObserver {
     this.options.statistics.countError(line);
   }
 
+  beginReplicated(command: CommandInfo, args: readonly string[]): void {
+    const { commands, settings, now } = this.options;
+    // The calls under a token come here themselves.
+    if (args[0] === tokenFrame) return;
+    const registered = commands.of(command) ?? commands.ofLogged(args);
+    if (registered === null || !maybeSlow(registered, args, settings.slowLogSlowerThanUs)) return;
+    this.replicated = registered;
+    this.startedMs = now();
+  }
+
+  endReplicated(args: readonly string[], isPaused: boolean): void {
+    if (this.replicated !== null) this.recordReplicated(this.replicated, args, isPaused);
+  }
+
   /** A command that could wait has its reply, whatever ended the wait. */
   unblocked(command: CountedCommand, counted: CountedReply): void {
     command.calls++;
@@ -89,6 +113,29 @@ export class CommandObserver implements ExecutionObserver {
     return command;
   }
 
+  private recordReplicated(
+    command: CountedCommand,
+    args: readonly string[],
+    isPaused: boolean,
+  ): void {
+    const { settings, statistics, now } = this.options;
+    const earlierMs = this.pausedWrite?.args === args ? this.pausedWrite.ms : 0;
+    const ms = earlierMs + now() - this.startedMs;
+    this.replicated = null;
+    this.pausedWrite = isPaused ? { args, ms } : null;
+    if (isPaused) return;
+    this.noteLatency(command, ms);
+    if (isSlow(command, ms, settings.slowLogSlowerThanUs))
+      statistics.slowLog.add(calledAsUser(args), Math.round(ms * 1000), '', otherClientName);
+  }
+
+  private noteLatency({ info }: CountedCommand, ms: number): void {
+    const { settings, statistics } = this.options;
+    const thresholdMs = settings.latencyMonitorThresholdMs;
+    if (thresholdMs > 0 && ms >= thresholdMs)
+      statistics.latency.note(info.flags.includes('fast') ? 'fast-command' : 'command', ms);
+  }
+
   private record(
     command: CountedCommand,
     args: readonly string[],
@@ -96,16 +143,14 @@ export class CommandObserver implements ExecutionObserver {
     counted: CountedReply | null,
   ): void {
     const { settings } = this.options;
-    const { slowLog, latency, slotMicroseconds } = this.options.statistics;
-    const { slowLogSlowerThanUs, latencyMonitorThresholdMs, latencyTracking } = settings;
+    const { slowLog, slotMicroseconds } = this.options.statistics;
+    const { slowLogSlowerThanUs, latencyTracking } = settings;
     const calls = command.timing.record(ms * 1000, latencyTracking);
     const key = slotMicroseconds && firstKeyOf(command.info, calledAsUser(args));
     if (slotMicroseconds !== null && typeof key === 'string') {
       (slotMicroseconds[keySlot(key)] as number) += ms * 1000 * calls;
     }
-    if (latencyMonitorThresholdMs > 0 && ms >= latencyMonitorThresholdMs) {
-      latency.note(command.info.flags.includes('fast') ? 'fast-command' : 'command', ms);
-    }
+    this.noteLatency(command, ms);
     if (counted === null || !isSlow(command, ms, slowLogSlowerThanUs)) return;
     command.timing.recordSlow(ms);
     const { address, attributes } = counted.caller;

@@ -1,12 +1,30 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { ask as askNode, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import { ExampleProcess } from './example-process.ts';
 
 const jobs = 100;
 const rounds = 20;
 /** Time for all jobs and locks on a machine that is busy with other tests. */
 const workTimeoutMs = 60_000;
+
+it('lets Redlock with one address hold every lock alone while the leader is killed', async () => {
+  const cluster = await KiwiCluster.start(3);
+  const [leader, followers] = [await cluster.leader(), await cluster.followers()];
+  const args = ['report', '100'];
+  const holders = followers.map(
+    ({ port }) => new ExampleProcess('lock/redlock.mjs', port, { args }),
+  );
+  try {
+    await holders[0]?.printed(/(counted)/);
+    await leader.kill();
+    expect(await Promise.all(holders.map((one) => one.exited()))).toEqual([0, 0]);
+    expect(await askNode(await cluster.leader(), 'GET', 'count:report')).toBe('200');
+  } finally {
+    await Promise.all(holders.map((one) => one.end()));
+    await cluster.destroy();
+  }
+}, 180_000);
 
 describe('the examples with Lua scripts, on three nodes whose leader is killed', () => {
   let cluster: KiwiCluster;

@@ -7,7 +7,7 @@ import type { Announcements } from '@kiwi/membership';
 import type { MachineSize } from '@kiwi/memory';
 import { ServerMetrics } from '@kiwi/node-status';
 import { AuditLog } from '@kiwi/observability';
-import { machineSize, memoryCapacity, shardCapacity } from '@kiwi/process-limits';
+import { lessIoThreads, machineSize, memoryCapacity, shardCapacity } from '@kiwi/process-limits';
 import type { NodeCapacity } from '@kiwi/process-limits';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { MixedCalls, ShardNode } from '@kiwi/shard-node';
@@ -44,13 +44,16 @@ export interface NodeContext extends NodeInput {
 
 export function nodeContext(input: NodeInput): NodeContext {
   const { configuration, world, logger, shard } = input;
+  // An embedded node starts no I/O threads.
+  const ioThreads = world.process.isOwn ? configuration.server.ioThreads : 1;
+  const facts = lessIoThreads(world.process, ioThreads, shard?.processCount);
   return {
     ...input,
     nodeId: String(configuration.cluster.nodeId),
     self: ownMember(configuration),
     audit: new AuditLog(logger),
     metrics: new ServerMetrics(),
-    size: machineSize(world.process, configuration.storage.memoryBytes),
-    memory: shard === null ? memoryCapacity(world.process) : shardCapacity(world.process, shard),
+    size: machineSize(facts, configuration.storage.memoryBytes),
+    memory: shard === null ? memoryCapacity(facts) : shardCapacity(facts, shard),
   };
 }

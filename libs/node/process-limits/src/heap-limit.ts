@@ -1,6 +1,11 @@
 import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
-import { controlGroupBytes, dataLimitBytes, reservedCodeBytes } from './system-limits.ts';
+import {
+  codeRangeBytes,
+  controlGroupBytes,
+  dataLimitBytes,
+  reservedCodeBytes,
+} from './system-limits.ts';
 
 const mebibyte = 1024 * 1024;
 /** The limit for data also counts the stacks of threads, and what the C library has freed. */
@@ -23,6 +28,12 @@ export function availableMemoryBytes(): number {
   if (dataBytes === Infinity) return sharedMemoryBytes();
   const limit = Math.max(0, dataBytes - (codeBytes ??= reservedCodeBytes()));
   return Math.min(sharedMemoryBytes(), Math.max(limit * usableShare - stacksBytes, limit / 2));
+}
+
+/** What each further thread takes from `availableMemoryBytes` for its compiled code. */
+export function threadCodeBytes(): number {
+  const isLimitedByData = availableMemoryBytes() < sharedMemoryBytes();
+  return isLimitedByData && codeBytes !== 0 ? codeRangeBytes : 0;
 }
 
 /**

@@ -16,3 +16,4 @@ export { processFacts } from './process-facts.ts';
 export type { ProcessFacts } from './process-facts.ts';
 export { processorTimeOf } from './processor-time.ts';
 export { reportLimits } from './report-limits.ts';
+export { lessIoThreads } from './thread-memory.ts';

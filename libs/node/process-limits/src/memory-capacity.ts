@@ -2,7 +2,12 @@ import type { StateMemory } from '@kiwi/checkpoint';
 import type { Keyspace } from '@kiwi/keyspace';
 import { capacityOf, wholeBytes } from '@kiwi/memory';
 import type { MachineSize, MemoryCapacity } from '@kiwi/memory';
-import { availableMemoryBytes, heapLimitBytes, sharedMemoryBytes } from './heap-limit.ts';
+import {
+  availableMemoryBytes,
+  heapLimitBytes,
+  sharedMemoryBytes,
+  threadCodeBytes,
+} from './heap-limit.ts';
 
 /** Heap size of a node without data. */
 const emptyHeapBytes = 32 * 1024 * 1024;
@@ -33,6 +38,8 @@ export interface MemoryFacts {
   readonly memoryBytes: number;
   /** The memory for all shards together. Default: `memoryBytes`. */
   readonly sharedMemoryBytes?: number;
+  /** What the compiled code of each further thread takes from `memoryBytes`. Default: 0. */
+  readonly threadCodeBytes?: number;
 }
 
 export function memoryFacts(): MemoryFacts {
@@ -40,6 +47,7 @@ export function memoryFacts(): MemoryFacts {
     heapLimitBytes: heapLimitBytes(),
     memoryBytes: availableMemoryBytes(),
     sharedMemoryBytes: sharedMemoryBytes(),
+    threadCodeBytes: threadCodeBytes(),
   };
 }
 

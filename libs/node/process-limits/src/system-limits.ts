@@ -34,7 +34,7 @@ export function mappedFileBytes(root = '/'): number {
 }
 
 /** The smallest range for compiled code that V8 gives a thread. Larger ones are multiples. */
-const codeRangeBytes = 64 * 1024 * 1024;
+export const codeRangeBytes = 64 * 1024 * 1024;
 /** They watch apply, and tell peers that the node is busy. */
 const helperThreads = 2;
 

@@ -10,7 +10,7 @@ import type { MachineFile } from '@kiwi/data-directory';
 import { ConfigError, onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Logger, Randomness } from '@kiwi/kernel';
 import { reportClusterPorts, startupLines } from '@kiwi/node-status';
-import { HangWatch, lookMs, machineSize } from '@kiwi/process-limits';
+import { HangWatch, lookMs, lessIoThreads, machineSize } from '@kiwi/process-limits';
 import type { ProcessMessage } from '@kiwi/shard-node';
 import { allShards, hasSameLayout, mergeMaps } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
@@ -61,7 +61,9 @@ export class Supervisor {
     logger: Logger,
     world = realSupervisorWorld(),
   ): Promise<Supervisor> {
-    const size = machineSize(world.memory, configured.storage.memoryBytes);
+    const { server, cluster, storage } = configured;
+    const facts = lessIoThreads(world.memory, server.ioThreads, cluster.shards);
+    const size = machineSize(facts, storage.memoryBytes);
     await checkMoreProcesses(configured, size, world.disk);
     const { configuration, file } = await openMachine(configured, world, logger);
     return new Supervisor(configuration, file, logger, world);

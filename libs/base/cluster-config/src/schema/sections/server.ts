@@ -265,7 +265,7 @@ export const server = {
     doc:
       'The number of threads that serve clients, including the main thread. The others read and ' +
       'write sockets and do TLS, while all commands run on the main thread. More than 1 helps ' +
-      'only if cores are free.',
+      'only if cores are free. Each further thread takes 16 MiB of the memory for data.',
   }),
   tcpKeepaliveS: integer({
     default: 300,

@@ -159,3 +159,29 @@ describe('The health of a peer', () => {
     expect(seen).toEqual(['a']);
   });
 });
+
+describe('A peer whose silence is excused', () => {
+  function excusedPeer(): PeerHealthMonitor {
+    const thresholds = { suspectedAfterMs: 300, failedAfterMs: 2000 };
+    const monitor = new PeerHealthMonitor({ thresholds, now: () => 0 });
+    monitor.setPeers(['a']);
+    monitor.contact('a', 0);
+    monitor.excuse('a', 3000);
+    return monitor;
+  }
+
+  it('stays healthy until then, and is judged by its whole silence afterwards', () => {
+    const monitor = excusedPeer();
+    monitor.check(2999);
+    expect(monitor.health('a')).toMatchObject({ state: 'healthy', lastContactMs: 0 });
+    monitor.check(3000);
+    expect(monitor.health('a')?.state).toBe('failed');
+  });
+
+  it('fails as usual when its connection is lost', () => {
+    const monitor = excusedPeer();
+    monitor.lost('a', 100);
+    monitor.check(2000);
+    expect(monitor.health('a')?.state).toBe('failed');
+  });
+});

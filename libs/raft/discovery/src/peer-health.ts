@@ -91,6 +91,8 @@ export interface PeerHealthMonitorOptions {
 type Peer = { -readonly [Field in keyof PeerHealth]: PeerHealth[Field] } & {
   /** The start of the silence: the last contact, or the time when the peer was added. */
   silentSinceMs: number;
+  /** Until then, its silence is expected. */
+  excusedUntilMs: number;
 };
 
 /**
@@ -129,6 +131,7 @@ export class PeerHealthMonitor {
         state: 'suspected',
         sinceMs: now,
         silentSinceMs: now,
+        excusedUntilMs: -Infinity,
         lastContactMs: null,
         roundTripMs: null,
         consecutiveFailures: 0,
@@ -158,12 +161,23 @@ export class PeerHealthMonitor {
     const known = this.#peers.get(peer);
     if (known === undefined) return;
     known.consecutiveFailures++;
+    known.excusedUntilMs = -Infinity;
     if (known.state === 'healthy') this.#enter(known, 'suspected', nowMs, 'connection lost');
+  }
+
+  /**
+   * Reports that this peer's messages may be held up until then, for example behind a large
+   * transfer. It replaces the previous report, and a lost connection ends it.
+   */
+  excuse(peer: string, untilMs: number): void {
+    const known = this.#peers.get(peer);
+    if (known !== undefined) known.excusedUntilMs = untilMs;
   }
 
   /** Detects peers that have been silent for too long. */
   check(nowMs: number = this.#now()): void {
     for (const known of this.#peers.values()) {
+      if (nowMs < known.excusedUntilMs) continue;
       const silentMs = nowMs - known.silentSinceMs;
       if (silentMs >= this.#thresholds.failedAfterMs) {
         this.#enter(known, 'failed', nowMs, 'silence');

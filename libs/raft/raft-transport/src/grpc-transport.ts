@@ -62,12 +62,14 @@ export class GrpcTransport implements Transport {
   readonly #peerStateListeners = new Set<PeerStateListener>();
   readonly #peerMessageListeners = new Set<PeerMessageListener>();
   readonly #contactListeners = new Set<ContactListener>();
+  readonly #transferListeners = new Set<(peer: NodeId, isChunkDue: boolean) => void>();
   readonly #heardListeners = new Set<(peer: NodeId) => void>();
   /**
    * Peers whose process is known to be alive. Each is reported closed once, although several of its
    * streams end.
    */
   readonly #alive = new Set<NodeId>();
+  #busySignsReceived = 0;
   #handler: TransportHandler | null = null;
   #state: TransportStatus['state'] = 'new';
   #stopped: Promise<void> | null = null;
@@ -120,6 +122,11 @@ export class GrpcTransport implements Transport {
       ...(options.tls !== undefined && { tls: options.tls }),
     });
     this.#addServices();
+  }
+
+  /** How many signs have come from peers that a long computation blocks. */
+  get busySignsReceived(): number {
+    return this.#busySignsReceived;
   }
 
   get status(): TransportStatus {
@@ -185,6 +192,7 @@ export class GrpcTransport implements Transport {
 
   send(to: NodeId, message: RaftMessage): void {
     if (this.#settings.refuses(to)) return;
+    if (message.type === 'snapshot') this.#transfer(to, true);
     const link = this.#links.get(to);
     if (link === undefined) this.#incoming.sendRaft(to, message);
     else if (link.isConnected || !this.#relay.sendRaft(to, message)) link.sendRaft(message);
@@ -237,6 +245,14 @@ export class GrpcTransport implements Transport {
   }
 
   /**
+   * Adds a listener that hears whether a chunk of a snapshot is on its way to or from a peer. On a
+   * slow link, all other messages wait behind it. Returns a function that removes the listener.
+   */
+  onTransfer(listener: (peer: NodeId, isChunkDue: boolean) => void): () => void {
+    return subscribe(this.#transferListeners, listener);
+  }
+
+  /**
    * Sends a farewell to all peers and closes every connection. No events are reported afterwards.
    */
   stop(): Promise<void> {
@@ -256,6 +272,7 @@ export class GrpcTransport implements Transport {
       this.#peerMessageListeners,
       this.#contactListeners,
       this.#heardListeners,
+      this.#transferListeners,
     ]) {
       listeners.clear();
     }
@@ -310,6 +327,7 @@ export class GrpcTransport implements Transport {
   }
 
   #peerBusy(peer: NodeId): void {
+    this.#busySignsReceived++;
     this.#links.get(peer)?.peerBusy();
     this.#handler?.peerBusy?.(peer);
   }
@@ -321,7 +339,14 @@ export class GrpcTransport implements Transport {
   }
 
   #raftMessage(from: NodeId, message: RaftMessage): void {
-    if (!this.#settings.refuses(from)) this.#handler?.message(from, message);
+    if (this.#settings.refuses(from)) return;
+    if (message.type === 'snapshot') this.#transfer(from, !message.chunk.last);
+    else if (message.type === 'snapshotResponse') this.#transfer(from, false);
+    this.#handler?.message(from, message);
+  }
+
+  #transfer(peer: NodeId, isChunkDue: boolean): void {
+    for (const listener of this.#transferListeners) listener(peer, isChunkDue);
   }
 
   #peerMessage(from: NodeId, kind: number, payload: Uint8Array): void {

@@ -6,6 +6,9 @@ import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 
+/** A chunk of a full sync may fill a slow link for this long before its peer is suspected. */
+const chunkMsMax = 3_000;
+
 export interface PeerWatch {
   readonly monitor: PeerHealthMonitor;
   stop(): void;
@@ -22,12 +25,14 @@ export function watchPeers(options: {
   readonly audit: AuditLog;
 }): PeerWatch {
   const { cluster, transport, clock, audit } = options;
-  const monitor = new PeerHealthMonitor({
-    thresholds: healthThresholds(cluster),
-    now: () => clock.now(),
-  });
+  const thresholds = healthThresholds(cluster);
+  const monitor = new PeerHealthMonitor({ thresholds, now: () => clock.now() });
   transport.onContact((peer, nowMs, roundTripMs) => monitor.contact(peer, nowMs, roundTripMs));
   transport.onHeard((peer) => monitor.contact(peer, clock.now()));
+  transport.onTransfer((peer, isChunkDue) => {
+    const { suspectedAfterMs } = thresholds;
+    monitor.excuse(peer, clock.now() + (isChunkDue ? chunkMsMax : suspectedAfterMs));
+  });
   transport.onPeerState((peer, state) => {
     if (state === 'disconnected') monitor.lost(peer, clock.now());
   });

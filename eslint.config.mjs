@@ -112,8 +112,9 @@ export default [
       // These are the real world.
       '**/{world,process-world,supervisor-world,serve-supervisor,real-disk,real-network}.ts',
       'libs/node/listener/src/io-threads/**',
+      'libs/node/listener/src/busy-probes/answer-busy-probes.ts',
       '**/{direct-writes,node-file-system,node-segment-disk,process-view,system-grpc}.ts',
-      'libs/raft/raft-transport/src/busy/{sign-thread,thread-sign-sender}.ts',
+      'libs/raft/raft-transport/src/busy/{sign-thread,stall-watch,thread-sign-sender}.ts',
       // These name the real world as the default of an option.
       'libs/operation/backup/src/copy/backup.ts',
       '**/{segment-log-storage,transport-options}.ts',

@@ -146,7 +146,8 @@ spec:
             preStop:
               exec: { command: [sleep, '5'] }
           # The main port answers all probes in plain HTTP, also with TLS or an admin_port.
-          # /healthz also answers while the node loads or repairs its data. A slow command delays it.
+          # /healthz also answers while the node loads or repairs its data.
+          # A slow command fails no probe until cluster.busy_timeout_ms has passed.
           # The node checks its files before it opens the port, and has an hour for that.
           startupProbe:
             httpGet: { path: /healthz, port: kiwi }

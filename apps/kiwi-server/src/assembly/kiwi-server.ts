@@ -339,9 +339,12 @@ export class KiwiServer {
   /** A process that only forwards applies nothing, so it saves the memory of the thread. */
   #startWatchdog(): void {
     const { startThread } = this.#world;
-    const { raft, shard } = this.#components;
+    const { raft, shard, adminView } = this.#components;
     if (startThread === null || !this.#world.process.isOwn) return;
-    const start = () => this.#watchdog.start(startThread);
+    const start = (): void => {
+      const thread = this.#watchdog.start(startThread);
+      if (thread !== null) void this.#ports.answerProbesWhileBusy(thread, adminView);
+    };
     if (shard === null) return start();
     // Entries come from a leader, or from the own log, whose members Raft reports at its start.
     raft.on('membership', () => raft.status.lastIndex > 0 && start());

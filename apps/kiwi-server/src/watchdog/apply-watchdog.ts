@@ -28,9 +28,9 @@ export class ApplyWatchdog {
     this.#logger = logger;
   }
 
-  /** Only the first call counts. */
-  start(startThread: (file: URL, options: WorkerOptions) => Worker): void {
-    if (this.#thread !== null) return;
+  /** Returns the thread, which can also answer probes. Further calls return null. */
+  start(startThread: (file: URL, options: WorkerOptions) => Worker): Worker | null {
+    if (this.#thread !== null) return null;
     this.#reportLastIncarnation();
     const workerData: WatchdogData = { memory: this.#position.memory, noteFile: this.#noteFile };
     const url = new URL('./watchdog-thread.js', import.meta.url);
@@ -39,6 +39,7 @@ export class ApplyWatchdog {
     this.#thread = startThread(url, { workerData, resourceLimits, execArgv: [], env: {} });
     this.#thread.on('error', (error) => this.#logger.error('watchdog_failed', { error }));
     this.#thread.unref();
+    return this.#thread;
   }
 
   stop(): void {

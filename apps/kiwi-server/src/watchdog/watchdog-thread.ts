@@ -1,5 +1,6 @@
 import { rmSync, writeFileSync, writeSync } from 'node:fs';
-import { workerData } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
+import { answerBusyProbes } from '@kiwi/listener/answer-busy-probes';
 import { ApplyPosition } from '@kiwi/state-machine/apply-position';
 import type { WatchdogData } from './apply-watchdog.ts';
 
@@ -55,3 +56,4 @@ function attempt(write: () => void): void {
 }
 
 look();
+if (parentPort !== null) answerBusyProbes(parentPort);

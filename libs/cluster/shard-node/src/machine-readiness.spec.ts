@@ -5,10 +5,18 @@ import { VirtualMachines } from './testing/virtual-machines.ts';
 let machines: VirtualMachines;
 let host: string;
 let readiness: MachineReadiness;
+/** The ports of these shards answer a probe with 200. */
+let busyShards: number[];
 beforeEach(() => {
   machines = new VirtualMachines();
   const peers = machines.start(1);
-  readiness = new MachineReadiness(peers, async () => ({ ok: true, reason: null }));
+  readiness = new MachineReadiness(
+    peers,
+    async () => ({ ok: true, reason: null }),
+    machines.clock,
+    async (shard) => busyShards.includes(shard),
+  );
+  busyShards = [];
   host = peers.addressOf(1, 0).host;
 });
 
@@ -38,6 +46,14 @@ it('waits two seconds for a process that hangs', async () => {
     ok: false,
     reason: 'the process of shard 1 on this machine does not answer',
   });
+});
+
+it('takes the answer of its port for a process that is busy', async () => {
+  machines.hosts.delete(host);
+  busyShards = [1];
+  expect(await probe()).toMatchObject({ reason: expect.stringContaining('shard 2') });
+  busyShards = [1, 2];
+  expect(await probe()).toBeNull();
 });
 
 it('asks each process once for probes that overlap', async () => {

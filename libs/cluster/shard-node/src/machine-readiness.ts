@@ -1,12 +1,20 @@
 import type { Condition } from '@kiwi/admin-api';
+import { withTimeout } from '@kiwi/kernel';
+import type { Timers } from '@kiwi/kernel';
 import { empty, orNull, rpc, text } from '@kiwi/rpc';
+import type { ProcessName } from '@kiwi/rpc';
 import type { ShardPeers } from './shard-peers.ts';
 
 /** A process needs up to a second for its answer, and probes usually wait for three. */
 const answerTimeoutMs = 2_000;
+/** A process that has not answered by then may be busy. */
+const silenceMs = 200;
 
 /** The response says why the receiver is not ready, or is null. */
 const checkReadiness = rpc('checkReadiness', empty, orNull(text));
+
+/** Probes the main port of a shard on this machine, which answers even during a slow command. */
+type ProbePort = (shard: number, timeoutMs: number) => Promise<boolean>;
 
 /**
  * Whether the other processes of a machine are ready, for that of shard 0. An orchestrator probes
@@ -15,10 +23,19 @@ const checkReadiness = rpc('checkReadiness', empty, orNull(text));
  */
 export class MachineReadiness {
   readonly #peers: ShardPeers;
+  readonly #clock: Timers;
+  readonly #probePort: ProbePort;
   #asking: Promise<Condition | null> | null = null;
 
-  constructor(peers: ShardPeers, ownReadiness: () => Promise<Condition>) {
+  constructor(
+    peers: ShardPeers,
+    ownReadiness: () => Promise<Condition>,
+    clock: Timers,
+    probePort: ProbePort,
+  ) {
     this.#peers = peers;
+    this.#clock = clock;
+    this.#probePort = probePort;
     peers.serve(checkReadiness, async () => {
       const { ok, reason } = await ownReadiness();
       return ok ? null : (reason ?? '');
@@ -36,16 +53,23 @@ export class MachineReadiness {
   async #askAll(): Promise<Condition | null> {
     const { self, others } = this.#peers;
     const local = others.filter(({ machine }) => self.shard === 0 && machine === self.machine);
-    const { answers, missing } = await this.#peers.gather(
-      checkReadiness,
-      null,
-      local,
-      answerTimeoutMs,
-    );
-    const unready = answers.find(({ response }) => response !== null);
-    const { process } = unready ?? missing[0] ?? {};
-    if (process === undefined) return null;
-    const state = unready ? `is not ready: ${unready.response}` : 'does not answer';
+    const obstacles = await Promise.all(local.map((process) => this.#ask(process)));
+    return obstacles.find((obstacle) => obstacle !== null) ?? null;
+  }
+
+  async #ask(process: ProcessName): Promise<Condition | null> {
+    const called = this.#call(process);
+    return withTimeout(this.#clock, silenceMs, called).catch(() => {
+      const probed = this.#probePort(process.shard, answerTimeoutMs - silenceMs);
+      return Promise.race([called, probed.then((isReady) => (isReady ? null : called))]);
+    });
+  }
+
+  async #call(process: ProcessName): Promise<Condition | null> {
+    const { answers } = await this.#peers.gather(checkReadiness, null, [process], answerTimeoutMs);
+    const [answer] = answers;
+    if (answer?.response === null) return null;
+    const state = answer ? `is not ready: ${answer.response}` : 'does not answer';
     return { ok: false, reason: `the process of shard ${process.shard} on this machine ${state}` };
   }
 }

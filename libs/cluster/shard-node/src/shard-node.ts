@@ -1,4 +1,5 @@
 import type { Condition } from '@kiwi/admin-api';
+import { reachableHost } from '@kiwi/cluster-config';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
 import { setParameters } from '@kiwi/redis-server';
@@ -36,6 +37,7 @@ import { AdoptedMembers } from './groups/adopted-members.ts';
 import { FoundingAgreement } from './groups/founding-agreement.ts';
 import { OwnMember } from './groups/own-member.ts';
 import { LoggedGroups } from './groups/shard-groups.ts';
+import { isReadyOverHttp } from './http-readiness.ts';
 import { MachineAdmin } from './machine-admin.ts';
 import { MachineReadiness } from './machine-readiness.ts';
 import { MachineStart } from './machine-start.ts';
@@ -172,8 +174,19 @@ export class ShardNode implements ShardNetwork {
     this.slots.onChanged(() => this.routing.tableChanged());
     this.admin = new MachineAdmin(shard, this.peers, clock);
     this.resharding = new ClusterResharding(this, clock, moveLimits.heavyBytes);
-    this.machineReadiness = new MachineReadiness(this.peers, () =>
-      this.#components.adminView.ready(),
+    this.machineReadiness = new MachineReadiness(
+      this.peers,
+      () => this.#components.adminView.ready(),
+      clock,
+      (other, timeoutMs) => {
+        const { binding, port } = configuration.server;
+        const socket = network.connect({
+          host: reachableHost(binding),
+          port: port + other,
+          tls: null,
+        });
+        return isReadyOverHttp(socket, clock, timeoutMs);
+      },
     );
     if (shard === 0) serveUsers(this.peers, () => this.#serving, this.#agreement);
     this.peers.serve(describe, () => this.#description);

@@ -23,7 +23,9 @@ import type { ShardNode } from '@kiwi/shard-node';
 import type { DiskWatch } from './disk-watch.ts';
 import type { PersistenceReport } from './persistence-report.ts';
 
-const readinessTimeoutMs = 1_000;
+/** A probe waits for a second. It counts looks, so that a slow command here does not use it up. */
+const readinessLookMs = 100;
+const readinessLooks = 10;
 
 interface AdminViewOptions {
   readonly nodeId: number;
@@ -51,6 +53,8 @@ interface AdminViewOptions {
   readonly memory: { readonly shortage: string | null };
   /** Says what else keeps a node that has caught up from being ready. */
   readonly obstacle?: () => string | null;
+  /** Counts the signs of members that a slow command blocks. */
+  readonly busySigns: () => number;
   readonly areWritesStuck: () => boolean;
   readonly differences: () => readonly Difference[];
   readonly indexes?: () => readonly IndexSample[];
@@ -63,6 +67,7 @@ export class AdminView implements AdminPort {
   readonly cluster: AdminPort['cluster'];
   readonly #options: AdminViewOptions;
   readonly #startedMs: number;
+  #onReadiness: (isReady: boolean) => void = () => undefined;
 
   constructor(options: AdminViewOptions) {
     this.#options = options;
@@ -194,7 +199,14 @@ export class AdminView implements AdminPort {
       this.#ownReadiness(),
       this.#options.shard?.machineReadiness.obstacle(),
     ]);
-    return own.ok ? (obstacle ?? own) : own;
+    const condition = own.ok ? (obstacle ?? own) : own;
+    this.#onReadiness(condition.ok);
+    return condition;
+  }
+
+  /** Sets the listener for every result of `ready` that covers the machine. */
+  onReadiness(listener: (isReady: boolean) => void): void {
+    this.#onReadiness = listener;
   }
 
   get #objections(): string[] {
@@ -212,7 +224,7 @@ export class AdminView implements AdminPort {
     const [objection] = this.#objections;
     const hasLeader = this.#options.raft.status.leader !== null;
     if (objection !== undefined && !hasLeader) return { ok: false, reason: objection };
-    const { persistence, shard, view, joinRefusal, raft, areWritesStuck, clock } = this.#options;
+    const { persistence, shard, view, joinRefusal, raft, areWritesStuck } = this.#options;
     const { loading } = persistence;
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
     if (this.#options.rebuild.isDiverged) return { ok: false, reason: 'its data have diverged' };
@@ -232,18 +244,27 @@ export class AdminView implements AdminPort {
     const { suspended } = raft.status;
     if (suspended !== null) return { ok: false, reason: suspended.message };
     if (areWritesStuck()) return { ok: false, reason: 'its writes do not get into the log' };
+    const reason = (await this.#readObstacle()) ?? this.#options.obstacle?.() ?? null;
+    // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
+    return reason === null
+      ? { ok: true, reason, warnings: this.#readinessWarnings }
+      : { ok: false, reason };
+  }
+
+  /** Why the node cannot read, or null. A busy member delays the reads of all nodes alike. */
+  async #readObstacle(): Promise<string | null> {
+    const { raft, busySigns, clock } = this.#options;
+    const signsBefore = busySigns();
     const asked = raft.readIndex().then(
-      (): Condition => {
-        const reason = this.#options.obstacle?.() ?? null;
-        // A node with a wrong clock still answers correctly, so clients need not be sent elsewhere.
-        return reason === null
-          ? { ok: true, reason, warnings: this.#readinessWarnings }
-          : { ok: false, reason };
-      },
-      (error: Error): Condition => ({ ok: false, reason: error.message }),
+      () => null,
+      (error: Error) => error.message,
     );
-    const late: Condition = { ok: false, reason: 'no read point was confirmed in time' };
-    return withTimeout(clock, readinessTimeoutMs, asked).catch(() => late);
+    for (let look = 0; look < readinessLooks; look++) {
+      const answer = await withTimeout(clock, readinessLookMs, asked).catch(() => undefined);
+      if (answer !== undefined) return answer;
+      if (busySigns() !== signsBefore && raft.status.leader !== null) return null;
+    }
+    return 'no read point was confirmed in time';
   }
 
   async metrics(): ReturnType<AdminPort['metrics']> {

@@ -152,6 +152,7 @@ function createAdminView(
     memory: coordinator.memory,
     standbys: coordinator.standbys,
     obstacle: () => components.redis.context.extension?.obstacle ?? null,
+    busySigns: () => components.transport.busySignsReceived,
     areWritesStuck: () => coordinator.areWritesStuck,
     differences: () => coordinator.comparison.differences,
     indexes: () => indexFigures(components.redis),

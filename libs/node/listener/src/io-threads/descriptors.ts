@@ -1,7 +1,12 @@
 // Threads share their descriptors, and each socket object closes its own. So a socket can move to
 // another thread only as a duplicate, which Node.js 20 makes only for the handles that cross an IPC
 // pipe. Its public API has such pipes only between processes, so this file uses the bindings.
-import { Socket } from 'node:net';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import type { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 
 interface Request {
   oncomplete(status: number): void;
@@ -32,7 +37,7 @@ interface Handle {
 
 const binding = (name: string) =>
   (process as unknown as { binding(name: string): Bindings }).binding(name);
-const handleOf = (socket: object) => (socket as { _handle: Handle })._handle;
+export const handleOf = (socket: object) => (socket as { _handle: Handle })._handle;
 
 /** Other systems and runtimes have no such pipes. */
 export const canPassSockets =
@@ -45,38 +50,73 @@ export function takeInput(socket: Pick<Socket, 'read'>): Buffer {
   return (socket.read() as Buffer | null) ?? Buffer.alloc(0);
 }
 
+/** Sends a duplicate of a handle, with a short text that is not empty. */
+export type SendHandle = (handle: object, text: string, done: (isSent: boolean) => void) => void;
+/** The handle is null if no descriptor was left for it. */
+type ReceiveHandle = (text: string, handle: object | null) => void;
+
 /**
- * Returns a function that sends a duplicate of a socket. The line must never be closed, because
- * two handles share its descriptor, and the second could close that of a new client.
+ * Waits for a thread's `connectLine`. Returns null if the thread ends first.
+ * @param tell passes the path to the thread, and resolves when that has ended
  */
-export function socketSender(line: Socket) {
-  const [{ Pipe, constants }, { WriteWrap }] = [binding('pipe_wrap'), binding('stream_wrap')];
+export async function offerLine(tell: (path: string) => Promise<unknown>): Promise<Socket | null> {
+  // Only this user can enter the directory.
+  const directory = await mkdtemp(join(tmpdir(), 'kiwi-'));
+  const path = join(directory, 'io');
+  const server = createServer({ pauseOnConnect: true });
+  try {
+    await once(server.listen(path), 'listening');
+    const connected = once(server, 'connection').then(([line]) => line as Socket);
+    return await Promise.race([connected, tell(path).then(() => null)]);
+  } finally {
+    server.close();
+    await rm(directory, { recursive: true, force: true });
+  }
+}
+
+/**
+ * The main thread's end of a line. The line must never be closed, because two handles share its
+ * descriptor, and the second could close that of a new client.
+ */
+export function acceptLine(line: Socket, receive?: ReceiveHandle): SendHandle {
+  const { Pipe, constants } = binding('pipe_wrap');
   const pipe = new Pipe(constants.IPC);
   const status = pipe.open(handleOf(line.unref()).fd);
   if (status !== 0) throw new Error(`a pipe cannot be opened (${status})`);
   pipe.unref();
-  return (socket: object, id: number, failed: () => void): void => {
+  if (receive !== undefined) readHandles(pipe, receive);
+  return handleSender(pipe);
+}
+
+/** The other thread's end of a line. */
+export function connectLine(path: string, receive: ReceiveHandle): SendHandle {
+  const { Pipe, PipeConnectWrap, constants } = binding('pipe_wrap');
+  const pipe = new Pipe(constants.IPC);
+  const request = new PipeConnectWrap();
+  request.oncomplete = (status) => {
+    if (status !== 0) throw new Error(`${path} cannot be reached (${status})`);
+    readHandles(pipe, receive);
+  };
+  pipe.connect(request, path);
+  return handleSender(pipe);
+}
+
+function handleSender(pipe: Pipe): SendHandle {
+  const { WriteWrap } = binding('stream_wrap');
+  return (handle, text, done) => {
     const request = new WriteWrap();
-    request.oncomplete = (result) => result !== 0 && failed();
-    if (pipe.writeUtf8String(request, `${id} `, handleOf(socket)) !== 0) failed();
+    request.oncomplete = (result) => done(result === 0);
+    if (pipe.writeUtf8String(request, text, handle) !== 0) done(false);
   };
 }
 
-/** Connects to a `socketSender`. The socket is null if no descriptor was left for it. */
-export function receiveSockets(path: string, accept: (id: number, socket: Socket | null) => void) {
-  const { Pipe, PipeConnectWrap, constants } = binding('pipe_wrap');
-  const [pipe, request] = [new Pipe(constants.IPC), new PipeConnectWrap()];
+function readHandles(pipe: Pipe, receive: ReceiveHandle): void {
   // The system ends a read with each message that has a descriptor.
   pipe.onread = (bytes) => {
     if (bytes === undefined) return;
-    const { pendingHandle: handle } = pipe;
+    const { pendingHandle: handle = null } = pipe;
     pipe.pendingHandle = null;
-    const options = { handle, allowHalfOpen: true, pauseOnCreate: true };
-    accept(Number.parseInt(Buffer.from(bytes).toString()), handle ? new Socket(options) : null);
+    receive(Buffer.from(bytes).toString(), handle);
   };
-  request.oncomplete = (status) => {
-    if (status !== 0) throw new Error(`${path} cannot be reached (${status})`);
-    pipe.readStart();
-  };
-  pipe.connect(request, path);
+  pipe.readStart();
 }

@@ -1,9 +1,9 @@
 // The program of an I/O thread. It reads and writes sockets, and knows nothing of their protocol.
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import { parentPort, workerData } from 'node:worker_threads';
 import { ConnectionMap } from '@kiwi/redis-server/connection';
 import { tlsHandshakes } from '../tls/tls-handshakes.ts';
-import { receiveSockets } from './descriptors.ts';
+import { connectLine } from './descriptors.ts';
 import { order, report } from './messages.ts';
 import type { ThreadData } from './messages.ts';
 import { RingReader, RingWriter } from './ring.ts';
@@ -23,8 +23,11 @@ const shakeHands =
     (secure) => handshaking.get(Reflect.get(secure, '_parent') as Socket)?.start(secure),
   );
 
-receiveSockets(path, (id, socket) => {
-  if (socket === null) return reports.send(report.closed, id);
+connectLine(path, (text, handle) => {
+  const id = Number.parseInt(text);
+  if (handle === null) return reports.send(report.closed, id);
+  const options = { handle, allowHalfOpen: true, pauseOnCreate: true };
+  const socket = new Socket(options);
   sockets.set(id, new ServedSocket(reports, id, socket));
   socket.on('close', () => {
     sockets.delete(id);

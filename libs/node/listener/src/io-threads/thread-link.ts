@@ -1,14 +1,11 @@
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Worker, WorkerOptions } from 'node:worker_threads';
 import type { Logger } from '@kiwi/kernel';
 import { ConnectionMap } from '@kiwi/redis-server';
 import type { ClientSocket } from '@kiwi/redis-server';
-import { socketSender, takeInput } from './descriptors.ts';
+import { acceptLine, handleOf, offerLine, takeInput } from './descriptors.ts';
+import type { SendHandle } from './descriptors.ts';
 import { order, report } from './messages.ts';
 import type { ThreadData } from './messages.ts';
 import { createRing, RingReader, RingWriter } from './ring.ts';
@@ -16,6 +13,9 @@ import { ThreadSocket } from './thread-socket.ts';
 
 /** The thread's program lies beside this module, in the build and in a bundle. */
 const program = new URL('./io-thread.js', import.meta.url);
+
+/** The default range would take 512 MiB of `ulimit -d`. */
+const resourceLimits = { codeRangeSizeMb: 64 };
 
 export type StartThread = (file: URL, options: WorkerOptions) => Worker;
 export type TlsData = Pick<ThreadData, 'certificate' | 'clientCertificates'>;
@@ -31,12 +31,17 @@ export class ThreadLink {
   readonly worker: Worker;
   readonly #sockets = new ConnectionMap<Moved>();
   readonly #orders: RingWriter;
-  readonly #send: ReturnType<typeof socketSender>;
+  readonly #send: SendHandle;
   #lastId = 0;
 
-  private constructor(worker: Worker, data: ThreadData, line: Socket, logger: Logger) {
+  private constructor(
+    worker: Worker,
+    data: Pick<ThreadData, 'orders' | 'reports'>,
+    line: Socket,
+    logger: Logger,
+  ) {
     this.worker = worker;
-    this.#send = socketSender(line);
+    this.#send = acceptLine(line);
     this.#orders = new RingWriter(data.orders);
     const reader = new RingReader(data.reports, (kind, id, bytes) => {
       if (kind !== report.handshakeFailed) return this.#receive(kind, id, bytes);
@@ -51,21 +56,15 @@ export class ThreadLink {
   }
 
   static async start(startThread: StartThread, tls: TlsData, logger: Logger): Promise<ThreadLink> {
-    // Only this user can enter the directory.
-    const directory = await mkdtemp(join(tmpdir(), 'kiwi-'));
-    const path = join(directory, 'io');
-    const server = createServer({ pauseOnConnect: true });
-    try {
-      await once(server.listen(path), 'listening');
-      const workerData = { ...tls, path, orders: createRing(), reports: createRing() };
-      const worker = startThread(program, { workerData, execArgv: [] });
-      const connected = Promise.race([once(server, 'connection'), once(worker, 'exit')]);
-      const [line] = (await connected) as [Socket];
-      return new ThreadLink(worker, workerData, line, logger);
-    } finally {
-      server.close();
-      await rm(directory, { recursive: true, force: true });
-    }
+    const rings = { orders: createRing(), reports: createRing() };
+    let worker: Worker | undefined;
+    const line = await offerLine((path) => {
+      const workerData: ThreadData = { ...tls, ...rings, path };
+      worker = startThread(program, { workerData, resourceLimits, execArgv: [] });
+      return once(worker, 'exit');
+    });
+    if (worker === undefined || line === null) throw new Error('the thread has ended at its start');
+    return new ThreadLink(worker, rings, line, logger);
   }
 
   get size(): number {
@@ -98,7 +97,9 @@ export class ThreadLink {
       },
     };
     this.#sockets.set(id, moved);
-    this.#send(original, id, () => this.#receive(report.closed, id, input));
+    this.#send(handleOf(original), `${id} `, (isSent) => {
+      if (!isSent) this.#receive(report.closed, id, input);
+    });
   }
 
   /** Closes all connections, and then ends the thread. */

@@ -1,3 +1,4 @@
+import type { Server } from 'node:net';
 import type { Disk } from '@kiwi/data-directory';
 import type { Clock, Randomness } from '@kiwi/kernel';
 import type { NameResolver } from '@kiwi/kernel/names';
@@ -47,6 +48,8 @@ export type ListenPlace =
 export interface OpenPort {
   /** A Unix socket has the port 0. */
   readonly port: number;
+  /** Only a port of the operating system has it. */
+  readonly server?: Server;
   /** Accepts no more connections. It resolves when all existing ones are closed. */
   close(): Promise<void>;
 }

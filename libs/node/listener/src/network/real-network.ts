@@ -4,6 +4,7 @@ import type { ListenOptions } from 'node:net';
 import { systemNames } from '@kiwi/kernel/names';
 import { systemGrpc } from '@kiwi/raft-transport';
 import { connectSocket } from '@kiwi/redis-client';
+import { backlog } from './backlog.ts';
 import type { ListenPlace, Network, OpenPort } from './network.ts';
 
 /** The sockets of this machine. */
@@ -29,13 +30,14 @@ async function listenAt(place: ListenOptions, accept: (socket: Socket) => void):
   // Half-open sockets are allowed, so that a client that has ended its side still gets its replies.
   const server = createServer({ allowHalfOpen: true }, accept);
   await new Promise<void>((resolve, reject) => {
-    server.once('error', reject).listen({ ...place, backlog: 511 }, resolve);
+    server.once('error', reject).listen({ ...place, backlog }, resolve);
   });
   // A later error means that one connection could not be accepted. Its client gets an error.
   server.on('error', () => undefined);
   const address = server.address();
   return {
     port: typeof address === 'object' && address !== null ? address.port : 0,
+    server,
     close: () => new Promise((resolve) => server.close(() => resolve())),
   };
 }

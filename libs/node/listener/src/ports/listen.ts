@@ -1,11 +1,19 @@
 import { isIPv4 } from 'node:net';
+import type { Server } from 'node:net';
 import { NetworkError } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
 import { ConnectionMap } from '@kiwi/redis-server';
 import type { ClientSocket, ConnectionHandler } from '@kiwi/redis-server';
 import type { ListenPlace, Network, OpenPort } from '../network/network.ts';
 
+/** A listening socket of the operating system, and what gets its connections. */
+export interface SystemListener {
+  readonly server: Server;
+  readonly accept: (socket: ClientSocket) => void;
+}
+
 export interface Listener extends OpenPort {
+  readonly system: readonly SystemListener[];
   /** Closes the remaining connections, such as those that never sent anything. */
   cut(): void;
 }
@@ -52,7 +60,8 @@ export async function listenOnAll(
       throw error;
     }
   }
-  return { port: listeners[0]?.port ?? wantedPort, close, cut };
+  const system = listeners.flatMap((one) => one.system);
+  return { port: listeners[0]?.port ?? wantedPort, system, close, cut };
 }
 
 async function listenAt(
@@ -73,6 +82,7 @@ async function listenAt(
   });
   return {
     port: opened.port,
+    system: opened.server === undefined ? [] : [{ server: opened.server, accept: remember }],
     close: () => opened.close(),
     cut: () => {
       for (const socket of sockets) socket.destroy();

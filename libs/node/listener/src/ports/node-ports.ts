@@ -1,3 +1,4 @@
+import type { Worker } from 'node:worker_threads';
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { isLoopback, ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
@@ -15,6 +16,9 @@ import type {
   Protocol,
   RedisServer,
 } from '@kiwi/redis-server';
+import { BusyProbes } from '../busy-probes/busy-probes.ts';
+import type { Probed } from '../busy-probes/busy-probes.ts';
+import { canPassSockets } from '../io-threads/descriptors.ts';
 import { IoThreads } from '../io-threads/io-threads.ts';
 import type { StartThread } from '../io-threads/thread-link.ts';
 import type { NodeWorld } from '../network/network.ts';
@@ -56,6 +60,9 @@ export class NodePorts {
   readonly #world: World;
   readonly #threads: IoThreads;
   readonly #listeners: Listener[] = [];
+  readonly #busyProbes = new Set<BusyProbes>();
+  /** Null without TCP, and once it is closed. */
+  #main: Listener | null = null;
   /** It counts the connections of all ports. */
   #connections = 0;
 
@@ -94,7 +101,8 @@ export class NodePorts {
     };
     // The replica port comes first, because a member may ask for it once the others are open.
     this.#components.announcements.replicaPort = await this.#openReplicaPort();
-    const port = server.tcp ? await this.#listen('', server.port, handlers) : 0;
+    if (server.tcp) this.#main = await this.#listen('', server.port, handlers);
+    const port = this.#main?.port ?? 0;
     this.#components.redis.context.settings.port = port;
     // With shards, the first process serves it for the whole machine.
     if (tls.port !== 0 && (this.#components.shard?.index ?? 0) === 0)
@@ -123,10 +131,33 @@ export class NodePorts {
   }
 
   /**
+   * Lets a thread answer the main port's probes while a slow command blocks this one. The thread
+   * must run `answerBusyProbes`.
+   */
+  async answerProbesWhileBusy(thread: Worker, probed: Probed): Promise<void> {
+    if (this.#main === null || !canPassSockets) return;
+    const probes = new BusyProbes({
+      thread,
+      probed,
+      listeners: this.#main.system,
+      busyTimeoutMs: this.#configuration.cluster.busyTimeoutMs,
+      room: () => this.#room,
+      clock: this.#world.clock,
+    });
+    this.#busyProbes.add(probes);
+    void probes.ended.then(() => this.#busyProbes.delete(probes));
+    await probes.start().catch((error: unknown) => {
+      this.#logger.warn('busy_probes_failed', { error });
+    });
+  }
+
+  /**
    * Accepts no more connections but keeps the existing ones. Resolves when all of them are closed.
    */
   async close(): Promise<void> {
+    this.#main = null;
     await Promise.all([
+      ...Array.from(this.#busyProbes, (probes) => probes.close()),
       ...this.#listeners.map((listener) => listener.close()),
       this.#threads.ended,
     ]);
@@ -147,7 +178,7 @@ export class NodePorts {
     const { ioThreads } = this.#configuration.server;
     const { process, startThread } = this.#world;
     if (ioThreads === 1) return;
-    // The end of an embedding thread would close a descriptor twice; see `socketSender`.
+    // The end of an embedding thread would close a descriptor twice; see `acceptLine`.
     if (!process.isOwn || startThread === null)
       return this.#logger.warn('server.io_threads has no effect in an embedded node.');
     await this.#threads.start(ioThreads - 1, startThread);
@@ -201,22 +232,20 @@ export class NodePorts {
       grpc: refuseGrpc,
       http: refuseHttp(this.#world.clock, 'This port serves Redis clients only.'),
     };
-    return this.#listen('', port, handlers).catch((cause: Error) => {
+    const listener = await this.#listen('', port, handlers).catch((cause: Error) => {
       const text = `${cause.message}. Set server.${portKind}_port to another port, or to 0 for none`;
       throw new NetworkError('KIWI_LISTEN_FAILED', text, { cause });
     });
+    return listener.port;
   }
 
-  /**
-   * Returns the port, which the system chooses for 0.
-   * @param ownBinding empty for the addresses of the main port
-   */
+  /** @param ownBinding empty for the addresses of the main port */
   async #listen(
     ownBinding: string,
     port: number,
     handlers: Handlers,
     clients = this.#configuration.tls.clients,
-  ): Promise<number> {
+  ): Promise<Listener> {
     const { binding, extraBindings } = this.#configuration.server;
     const resp = this.#threaded(handlers.resp);
     const multiplexer = new PortMultiplexer(
@@ -228,7 +257,7 @@ export class NodePorts {
     const hosts = ownBinding === '' ? [binding, ...extraBindings] : [ownBinding];
     const listener = await listenOnAll(this.#world.network, hosts, port, accept);
     this.#listeners.push(listener);
-    return listener.port;
+    return listener;
   }
 
   /** The processes of other shards connect where members do. */
@@ -282,15 +311,21 @@ export class NodePorts {
 
   /** Closes connections that would use up the file descriptors needed by the node itself. */
   #limited(accept: Handler): (socket: ClientSocket) => void {
-    const { pendingConnections, settings } = this.#components.redis.context;
+    const { pendingConnections } = this.#components.redis.context;
     return (socket) => {
-      if (this.#connections >= settings.maxclients + spareConnections) {
+      if (this.#room <= 0) {
         pendingConnections.cut(socket);
         return;
       }
       this.#count(socket);
       accept(socket);
     };
+  }
+
+  /** How many more connections the node accepts. */
+  get #room(): number {
+    const { maxclients } = this.#components.redis.context.settings;
+    return maxclients + spareConnections - this.#connections;
   }
 
   #count(socket: ClientSocket): void {

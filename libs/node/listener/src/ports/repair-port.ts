@@ -2,6 +2,8 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { ClientSocket } from '@kiwi/redis-server';
 import type { NodeWorld } from '../network/network.ts';
 import { listenOnAll } from './listen.ts';
+import { parseProbe, probeResponse } from './plain-probe.ts';
+import type { ProbeRequest } from './plain-probe.ts';
 
 const connectionMs = 2_000;
 const connectionsMax = 256;
@@ -47,18 +49,15 @@ function answer(socket: ClientSocket): void {
   socket.on('data', (bytes: Buffer) => {
     if (text.includes('\n')) return;
     text += bytes.toString('latin1', 0, lineBytesMax);
-    const [, method, path] = /^([A-Z]+) ([^ ?]+)\S* HTTP\/1\.[01]\r?\n/.exec(text) ?? [];
-    if (path !== undefined) socket.end(responseTo(path, method === 'HEAD'));
+    const request = parseProbe(text);
+    if (request !== null) socket.end(responseTo(request));
     else if (text.length >= lineBytesMax || /[^ -~\r]/.test(text)) socket.destroy();
   });
   socket.resume();
 }
 
-function responseTo(path: string, isHead: boolean): string {
-  const isHealth = path === '/healthz';
-  const body = `${JSON.stringify(isHealth ? { status: 'ok' } : { status: 'not_ready', reason })}\n`;
-  return (
-    `HTTP/1.1 ${isHealth ? '200 OK' : '503 Service Unavailable'}\r\nConnection: close\r\n` +
-    `Content-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${isHead ? '' : body}`
-  );
+function responseTo(request: ProbeRequest): string {
+  return request.path === '/healthz'
+    ? probeResponse(request, true, { status: 'ok' })
+    : probeResponse(request, false, { status: 'not_ready', reason });
 }

@@ -65,6 +65,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The thread that reports a command that hangs has ended. The node continues without it.',
     },
     warn: {
+      busy_probes_failed:
+        'The node cannot answer probes while a slow command blocks it. It needs a temporary directory for that.',
       log_truncated: 'Uncommitted entries were replaced by those of a new leader.',
       message_refused: 'A member sent a message that no correct member sends. It was dropped.',
       commands_timed_out:

@@ -54,9 +54,7 @@ function follow(next: SignThreadOrder): void {
 }
 
 function look(): void {
-  const { user, system } = process.cpuUsage();
-  const sample = { nowMs: performance.now(), cpuMs: (user + system) / 1000 };
-  if (watch.observe({ ...sample, pulses: Atomics.load(pulses, 0) }) !== 'busy') return;
+  if (watch.observeNow(Atomics.load(pulses, 0)) !== 'busy') return;
   for (const target of order.targets) sendSign(target);
 }
 

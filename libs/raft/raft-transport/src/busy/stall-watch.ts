@@ -26,6 +26,12 @@ export class StallWatch {
     this.#busyTimeoutMs = busyTimeoutMs;
   }
 
+  /** Observes this process at this moment. */
+  observeNow(pulses: number): LoopState {
+    const { user, system } = process.cpuUsage();
+    return this.observe({ nowMs: performance.now(), cpuMs: (user + system) / 1000, pulses });
+  }
+
   observe(sample: StallSample): LoopState {
     const last = this.#last;
     this.#last = sample;

@@ -3,7 +3,7 @@ import { report } from '../../stage/stage.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { Clients } from '../../stage/workload.ts';
 import { Counters } from './counters.ts';
-import { startLoadBalancer } from './load-balancer.ts';
+import { startLoadBalancer } from '../../../harness/load-balancer.ts';
 
 const incrementsPerRound = 5000;
 

@@ -166,8 +166,8 @@ export const cluster = {
     range: [0, 600_000],
     doc:
       'How long a slow command may block a member before the others treat that member as ' +
-      'failed. Until then, the command delays others but triggers no election. This does not ' +
-      'delay failover from a member that is dead, suspended or partitioned. Use the same value ' +
+      'failed. Until then, the command delays others but triggers no election and fails no ' +
+      'probe. This does not delay failover from a member that is dead, suspended or partitioned. Use the same value ' +
       'on all members. With 0, a busy member counts as unresponsive.',
   }),
   digestIntervalMs: milliseconds({

@@ -1,13 +1,19 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ask, freePorts, startChild, waitUntil } from '@kiwi/test-cluster';
-import { pathOf } from '../../../harness/programs.ts';
-import type { Stage } from '../../stage/stage.ts';
+import type { KiwiCluster } from '@kiwi/test-cluster';
+import { pathOf } from './programs.ts';
 
-const manual = new URL('../../../../../../docs/using/clients.md', import.meta.url);
+const manual = new URL('../../../../docs/using/clients.md', import.meta.url);
+
+interface Balanced {
+  readonly cluster: KiwiCluster;
+  /** It ends HAProxy. */
+  readonly signal: AbortSignal;
+}
 
 /** Starts HAProxy for three nodes, with the configuration of the manual. Returns its port. */
-export async function startLoadBalancer({ cluster, signal }: Stage): Promise<number> {
+export async function startLoadBalancer({ cluster, signal }: Balanced): Promise<number> {
   const [port = 0] = await freePorts(1);
   const [shown = ''] = /^defaults\n[^`]+/m.exec(await readFile(manual, 'utf8')) ?? [];
   const ports = [port, ...cluster.nodes.map((node) => node.port)];

@@ -213,7 +213,8 @@ export class RedisServer {
         },
       }),
     );
-    const member = memberOf(coordinator, options.pubSubPeers ?? noPubSubPeers, shards);
+    const hasCaughtUp = () => this.context.access.catchUp.isDone;
+    const member = memberOf(coordinator, options.pubSubPeers ?? noPubSubPeers, shards, hasCaughtUp);
     predecessor?.pubsub.moveTo(member, logger);
     const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
     coordinator.subscribers.source = pubsub.census.forScripts;
@@ -236,7 +237,7 @@ export class RedisServer {
     stateMachine.onPublished = (publication) => {
       const { running } = coordinator;
       const sender = running instanceof Session ? running.publisher : null;
-      if (persistence.loading === null) pubsub.deliverLogged(publication, sender);
+      pubsub.deliverLogged(publication, sender);
     };
     options.coordinator.onLeaderLost(() => tracking.invalidateAll());
     options.coordinator.stateMachine.slots.onReleased = (range) => tracking.slotsLeft(range);
@@ -285,7 +286,7 @@ export class RedisServer {
       ),
       pubsub,
       sentinelMaster,
-      notifications: new KeyspaceNotifications(keyspace, pubsub, persistence, settings),
+      notifications: new KeyspaceNotifications(keyspace, pubsub, settings),
       tracking,
       downstreamReplicas: new DownstreamReplicas({
         coordinator,

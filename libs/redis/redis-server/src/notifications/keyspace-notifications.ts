@@ -1,5 +1,4 @@
 import type { KeyEventClass, KeyEventListener, Keyspace } from '@kiwi/keyspace';
-import type { PersistenceView } from '../persistence-view.ts';
 import type { PubSub } from '../pubsub/pubsub.ts';
 import type { ServerSettings } from '../settings.ts';
 import { channelLetters } from '../parameters/formats.ts';
@@ -12,19 +11,16 @@ import { channelLetters } from '../parameters/formats.ts';
 export class KeyspaceNotifications implements KeyEventListener {
   readonly #keyspace: Keyspace;
   readonly #pubsub: PubSub;
-  readonly #persistence: Pick<PersistenceView, 'loading'>;
   readonly #settings: Pick<ServerSettings, 'notifyKeyspaceEvents'>;
   #classes = '';
 
   constructor(
     keyspace: Keyspace,
     pubsub: PubSub,
-    persistence: Pick<PersistenceView, 'loading'>,
     settings: Pick<ServerSettings, 'notifyKeyspaceEvents'>,
   ) {
     this.#keyspace = keyspace;
     this.#pubsub = pubsub;
-    this.#persistence = persistence;
     this.#settings = settings;
     this.refresh();
   }
@@ -44,8 +40,7 @@ export class KeyspaceNotifications implements KeyEventListener {
     fields?: readonly string[],
   ): void {
     const classes = this.#classes;
-    // Entries that are replayed at the start are older than any subscription.
-    if (!classes.includes(kind) || this.#persistence.loading !== null) return;
+    if (!classes.includes(kind)) return;
     if (classes.includes('K')) this.#tell(kind, `__keyspace@${db}__:${key}`, event);
     if (classes.includes('E')) this.#tell(kind, `__keyevent@${db}__:${event}`, key);
     if (fields !== undefined && /[STIV]/.test(classes)) this.#tellFields(event, db, key, fields);

@@ -1,5 +1,6 @@
 import type { Coordinator } from '@kiwi/coordinator';
 import { generationOf } from '@kiwi/sharding';
+import { reachReadPoint } from '../access/catch-up.ts';
 import { logRoute } from './order/stamp.ts';
 import type { Stamp } from './order/stamp.ts';
 
@@ -41,28 +42,46 @@ export interface Member {
   isStandby(peer: string): boolean;
   /** Whether it delivers to the subscribers of its process. Otherwise another member does. */
   isServing(): boolean;
+  /** Whether it may yet apply entries that are acknowledged already. */
+  mayBeBehind(): boolean;
+  /** Whether the entry that is being applied seems old. This rests on clocks, and may be wrong. */
+  isBehind(): boolean;
+  /** Resolves with true when it has applied all acknowledged entries, or with false if it cannot. */
+  reachReadPoint(): Promise<boolean>;
   /** The index up to which all entries have run to their end. */
   finishedIndex(): number;
   /** The stamp for the messages of the command that is being applied. */
   logStamp(): Stamp;
 }
 
+/** A member that keeps up applies an entry within this time after the leader has appended it. */
+const recentMs = 1_000;
+
+/** @param hasCaughtUp whether the process has reached a read point since its start */
 export function memberOf(
   coordinator: Coordinator,
   peers: PubSubPeers,
   shards: { readonly index: number; readonly isServing: boolean } | null,
+  hasCaughtUp: () => boolean,
 ): Member {
   const { node, incarnation, stateMachine, subscribers, scriptsInFlight } = coordinator;
   const { executor } = stateMachine;
   const { position } = executor;
   const shard = shards?.index ?? 0;
   const route = logRoute(shard, shards === null ? 0 : generationOf(node));
+  const isServing = () => shards?.isServing !== false;
+  const leadsAlone = () => coordinator.isLeader && peers.ids.length === 0;
   return {
     ...{ shard, node, incarnation, peers, logRoute: route, subscribers, scriptsInFlight },
     strandedAfterMs: coordinator.requestTimeoutMs,
     leader: () => coordinator.leader,
     isStandby: (peer) => coordinator.standbys.has(peer),
-    isServing: () => shards?.isServing !== false,
+    isServing,
+    mayBeBehind: () => isServing() && !(leadsAlone() && hasCaughtUp()),
+    isBehind: () =>
+      !hasCaughtUp() ||
+      Math.abs(coordinator.clocks.members.leaderNow() - executor.nowMs) > recentMs,
+    reachReadPoint: async () => (await reachReadPoint(coordinator)) === null,
     finishedIndex() {
       const isWithinEntry = position.progress !== null || stateMachine.isPaused;
       return isWithinEntry ? position.index - 1 : stateMachine.appliedIndex;

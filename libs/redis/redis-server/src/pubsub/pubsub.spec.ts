@@ -46,6 +46,7 @@ class Node {
     let isConfirmed = false;
     this.pubsub.subscriptions[kind].add(name, {
       deliver: (message) => void this.heard.push(message.encoded(2).split('\r\n').at(-2) ?? ''),
+      takesOld: () => true,
       missed: () => void this.heard.push('(missed)'),
     });
     this.pubsub.census.changed(kind, name);

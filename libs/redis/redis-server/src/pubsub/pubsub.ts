@@ -8,15 +8,24 @@ import type { Member } from './member.ts';
 import { RouteWaits } from './order/inbox.ts';
 import type { Stamp } from './order/stamp.ts';
 import type { Published, Sent } from './published-codec.ts';
+import { SubscriptionStarts } from './subscription-starts.ts';
 import { byKind, PubSubMessage, subscriptionKinds, Subscriptions } from './subscriptions.ts';
+import type { SubscriptionKind } from './subscriptions.ts';
 
 /** A connection that receives messages. */
 export interface Subscriber {
   /** @param stamp null if the message has no place on a route */
   deliver(message: PubSubMessage, stamp: Stamp | null): void;
+  /** Whether a subscription gets a message from an old entry; see `SubscriptionStarts`. */
+  takesOld(kind: SubscriptionKind, name: string): boolean;
   /** A message that it should get may be lost. */
   missed(): void;
 }
+
+/** Says whether a message goes to one subscription that it matches. */
+type Audience = (subscriber: Subscriber, kind: SubscriptionKind, name: string) => boolean;
+
+const takesOld: Audience = (subscriber, kind, name) => subscriber.takesOld(kind, name);
 
 /** A connection that sends messages; see `SessionPublisher`. */
 export interface Sender {
@@ -38,6 +47,7 @@ export class PubSub {
   readonly waits = new RouteWaits((route) => this.#positionOf(route));
   /** Counts the subscribers of all members. */
   census: Census;
+  readonly starts: SubscriptionStarts;
   readonly #atEndOfTurn: (task: () => void) => void;
   #member: Member;
   #broadcast: Broadcast;
@@ -47,6 +57,11 @@ export class PubSub {
   constructor(member: Member, atEndOfTurn: (task: () => void) => void, logger: Logger) {
     this.#member = member;
     this.#atEndOfTurn = atEndOfTurn;
+    this.starts = new SubscriptionStarts({
+      member: () => this.#member,
+      hasSubscribers: this.#hasSubscribers,
+      atEndOfTurn,
+    });
     [this.#broadcast, this.#arrivals, this.census] = this.#connect(member, logger);
   }
 
@@ -84,6 +99,7 @@ export class PubSub {
   moveTo(member: Member, logger: Logger): void {
     this.missed();
     this.census.close();
+    this.starts.endAll();
     this.#member = member;
     [this.#broadcast, this.#arrivals, this.census] = this.#connect(member, logger);
   }
@@ -93,6 +109,7 @@ export class PubSub {
     this.#broadcast.tick();
     this.#arrivals.tick();
     this.census.tick();
+    this.starts.tick();
     this.waits.tick();
   }
 
@@ -115,7 +132,8 @@ export class PubSub {
     const stamp = this.#member.logStamp();
     sender?.delivered(stamp.route, stamp.position);
     this.#checkWaitsSoon();
-    return this.deliver(published, stamp);
+    const isOld = this.starts.arePending && this.#member.isBehind();
+    return this.deliver(published, stamp, isOld ? takesOld : null);
   }
 
   /** The connections that would receive a message now, from the channel or through a pattern. */
@@ -129,26 +147,30 @@ export class PubSub {
 
   /**
    * Delivers a message to the subscribers of this process only. Returns the number of receivers.
-   * @param among leaves out all other subscribers
+   * @param among leaves out the subscriptions that it rejects
    */
   deliver(
     { isSharded, channel, message }: Published,
     stamp: Stamp | null = null,
-    among: ReadonlySet<Subscriber> | null = null,
+    among: Audience | null = null,
   ): number {
     const { pattern: patterns } = this.subscriptions;
-    const subscribers = this.subscriptions[isSharded ? 'shard' : 'channel'].of(channel);
+    const kind = isSharded ? 'shard' : 'channel';
+    const subscribers = this.subscriptions[kind].of(channel);
     if (subscribers === undefined && (isSharded || patterns.size === 0)) return 0;
     const named = new PubSubMessage([isSharded ? 'smessage' : 'message', channel, message]);
-    let receivers = deliverTo(subscribers, named, stamp, among);
+    let receivers = deliverTo(subscribers, kind, channel, named, stamp, among);
     if (isSharded) return receivers;
     for (const [pattern, matching] of patterns) {
       if (!globMatch(pattern, channel)) continue;
       const matched = new PubSubMessage(['pmessage', pattern, channel, message]);
-      receivers += deliverTo(matching, matched, stamp, among);
+      receivers += deliverTo(matching, 'pattern', pattern, matched, stamp, among);
     }
     return receivers;
   }
+
+  readonly #hasSubscribers = (): boolean =>
+    this.#member.isServing() && subscriptionKinds.some((kind) => this.subscriptions[kind].size > 0);
 
   readonly #deliverSent = (sent: Sent, route: string, position: number): number =>
     this.deliver(sent, { route, position, after: sent.after, label: sent.label });
@@ -157,8 +179,7 @@ export class PubSub {
     const [atEndOfTurn, own] = [this.#atEndOfTurn, this.subscriptions];
     const broadcast = new Broadcast(member, atEndOfTurn);
     const arrivals = new Arrivals(member, {
-      hasSubscribers: () =>
-        member.isServing() && subscriptionKinds.some((kind) => own[kind].size > 0),
+      hasSubscribers: this.#hasSubscribers,
       deliver: this.#deliverSent,
       missed: () => this.missed(),
     });
@@ -210,14 +231,16 @@ export class PubSub {
 
 function deliverTo(
   subscribers: ReadonlySet<Subscriber> | undefined,
+  kind: SubscriptionKind,
+  name: string,
   message: PubSubMessage,
   stamp: Stamp | null,
-  among: ReadonlySet<Subscriber> | null,
+  among: Audience | null,
 ): number {
   if (subscribers === undefined) return 0;
   let receivers = 0;
   for (const subscriber of subscribers) {
-    if (among !== null && !among.has(subscriber)) continue;
+    if (among !== null && !among(subscriber, kind, name)) continue;
     subscriber.deliver(message, stamp);
     receivers++;
   }

@@ -34,7 +34,11 @@ describe('The master of Sentinel clients', () => {
     const received: string[] = [];
     const deliver = (message: { encoded(protocol: 2): string }) =>
       received.push(message.encoded(2).split('\r\n').at(-2) ?? '');
-    pubsub.subscriptions[kind].add(name, { missed: () => undefined, deliver });
+    pubsub.subscriptions[kind].add(name, {
+      missed: () => undefined,
+      takesOld: () => true,
+      deliver,
+    });
     return received;
   };
   const lead = (...leaders: (string | null)[]): void => {

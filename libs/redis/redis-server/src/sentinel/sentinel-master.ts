@@ -101,7 +101,7 @@ export class SentinelMaster {
         pubsub.deliver(
           { isSharded: false, channel, message: `${name} ${addresses}` },
           null,
-          waiting,
+          (subscriber) => waiting.has(subscriber),
         );
       }
     });

@@ -1,4 +1,4 @@
-import { NameSet } from '@kiwi/datatypes';
+import { NameMap, NameSet } from '@kiwi/datatypes';
 import type { ReadonlyNameSet } from '@kiwi/datatypes';
 import type { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loggedNameBytes, subscriberLimits } from '@kiwi/state-machine';
@@ -40,6 +40,8 @@ const modest = { names: 100, nameLength: 256 };
 interface Kind {
   /** Subscriptions of this connection. */
   readonly names: NameSet;
+  /** The rounds of those that may not have started yet; see `SubscriptionStarts`. */
+  starting: NameMap<number> | null;
   /** Subscriptions of all connections of the node. */
   readonly all: Subscriptions<Subscriber>;
   readonly subscribe: string;
@@ -49,6 +51,7 @@ interface Kind {
 function emptyKinds({ subscriptions }: PubSub): ByKind<Kind> {
   const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
     names: new NameSet(),
+    starting: null,
     all,
     subscribe: `${prefix}subscribe`,
     unsubscribe: `${prefix}unsubscribe`,
@@ -64,6 +67,8 @@ function emptyKinds({ subscriptions }: PubSub): ByKind<Kind> {
 export class SessionSubscriptions implements Subscriber {
   /** Whether there are any. A field rather than a getter, because it is read for every command. */
   isActive = false;
+  /** Whether the client counts on new subscriptions before this session has confirmed them. */
+  isConfirmedElsewhere = false;
   readonly session: SubscribingClient;
   readonly #pubsub: PubSub;
   /** Most connections never subscribe, so it is null before its first use. */
@@ -72,6 +77,8 @@ export class SessionSubscriptions implements Subscriber {
   #inbox: Inbox | null = null;
   /** The `Census.round` for which the output is held back, or 0. */
   #heldRound = 0;
+  /** The round of `SubscriptionStarts` that its newest subscription has. */
+  #startRound = 0;
   #hasMissed = false;
 
   constructor(session: SubscribingClient, pubsub: PubSub) {
@@ -145,6 +152,14 @@ export class SessionSubscriptions implements Subscriber {
     if (context.shards?.isServing !== false) this.receive(message.encoded(reply.protocol), stamp);
   }
 
+  takesOld(kind: SubscriptionKind, name: string): boolean {
+    const { starts } = this.#pubsub;
+    const round = this.#kinds()[kind].starting?.get(name) ?? 0;
+    if (starts.hasStarted(round)) return true;
+    if (starts.isConfirmed(round) || this.isConfirmedElsewhere) this.missed();
+    return false;
+  }
+
   /** Takes a message from the member in this process, or from another process. */
   receive(encoded: string, stamp: Stamp | null): void {
     if (stamp === null) this.#release(encoded, false);
@@ -170,6 +185,7 @@ export class SessionSubscriptions implements Subscriber {
   /** Subscribes without a reply to the client. */
   add(kind: SubscriptionKind, name: string): void {
     const { names, all } = this.#kinds()[kind];
+    if (!names.has(name)) this.#start(kind, name);
     names.add(name);
     all.add(name, this);
     this.isActive = true;
@@ -178,26 +194,45 @@ export class SessionSubscriptions implements Subscriber {
 
   /** Unsubscribes without a reply to the client. */
   remove(kind: SubscriptionKind, name: string): void {
-    const { names, all } = this.#kinds()[kind];
+    const { names, starting, all } = this.#kinds()[kind];
     if (!names.delete(name)) return;
+    starting?.delete(name);
     all.remove(name, this);
     const { channel, pattern, shard } = this.#kinds();
     this.isActive = channel.names.size + pattern.names.size + shard.names.size > 0;
     this.#announce(kind, name);
   }
 
-  /** Holds back the confirmation until the other members count the change. Commands go on. */
+  #start(kind: SubscriptionKind, name: string): void {
+    const round = this.#pubsub.starts.add();
+    if (round === 0) return;
+    this.#startRound = round;
+    (this.#kinds()[kind].starting ??= new NameMap()).set(name, round);
+  }
+
+  /**
+   * Holds back the confirmation until the other members count the change, and the subscription has
+   * started. Commands go on.
+   */
   #announce(kind: SubscriptionKind, name: string): void {
-    const { census } = this.session.context.pubsub;
+    const { census, starts } = this.#pubsub;
     census.changed(kind, name);
     const { round } = census;
-    if (!census.delaysConfirmation || this.session.closed || this.#heldRound === round) return;
+    const mustWait = census.delaysConfirmation || !starts.isConfirmed(this.#startRound);
+    if (!mustWait || this.session.closed || this.#heldRound === round) return;
     this.#heldRound = round;
     this.session.output.hold();
     census.whenKnown(() => {
       if (this.#heldRound === round) this.#heldRound = 0;
-      this.session.output.release();
+      starts.whenConfirmed(this.#startRound, () => this.#confirm());
     });
+  }
+
+  #confirm(): void {
+    if (this.#pubsub.starts.hasStarted(this.#startRound)) {
+      for (const kind of subscriptionKinds) this.#kinds()[kind].starting = null;
+    }
+    this.session.output.release();
   }
 
   #kinds(): ByKind<Kind> {

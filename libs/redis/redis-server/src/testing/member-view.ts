@@ -27,6 +27,9 @@ export function standInMember(node: number, changes: Partial<Member> = {}): Memb
     isServing: () => true,
     logRoute: '0',
     finishedIndex: () => 0,
+    mayBeBehind: () => false,
+    isBehind: () => false,
+    reachReadPoint: () => Promise.resolve(true),
     logStamp: () => ({ route: '0', position: 1, after: '', label: '' }),
     ...changes,
   };

@@ -102,6 +102,8 @@ export class GuestSession extends Session {
       case guestRequest.confirm:
         return this.answer(() => {
           const { slots } = this.context.coordinator.stateMachine.slots;
+          // A new shard gets the subscriptions that its clients have had for long; see `Listeners`.
+          this.subscriptions.isConfirmedElsewhere = slots.length === 0;
           this.reply.simple(slots.length === 0 ? withoutSlots : 'OK');
         });
       case guestRequest.info: {

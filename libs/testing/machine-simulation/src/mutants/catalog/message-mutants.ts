@@ -1,3 +1,4 @@
+import * as catchingUp from '../../scenarios/stories/catching-up.ts';
 import * as members from '../../scenarios/stories/members.ts';
 import * as messages from '../../scenarios/stories/messages.ts';
 import * as counts from '../../scenarios/stories/script-counts.ts';
@@ -17,6 +18,30 @@ export const messageMutants: readonly Mutant[] = [
     file: census,
     find: 'if (round > knownRound) return;',
     replace: '',
+  },
+  {
+    name: 'catch-up-drops-messages',
+    mistake: 'A node that catches up drops messages, and their subscribers stay connected.',
+    scenario: catchingUp.confirmedWhileBehind,
+    file: `${server}/session/session-subscriptions.ts`,
+    find: 'if (starts.isConfirmed(round) || this.isConfirmedElsewhere) this.missed();',
+    replace: '',
+  },
+  {
+    name: 'catch-up-repeats-messages',
+    mistake: 'A rebuilt node sends its subscribers the messages of the past.',
+    scenario: catchingUp.rebuiltNode,
+    file: `${server}/pubsub/pubsub.ts`,
+    find: 'isOld ? takesOld : null',
+    replace: 'null',
+  },
+  {
+    name: 'catch-up-only-at-start',
+    mistake: 'A node that has caught up once takes every later entry for a new one.',
+    scenario: catchingUp.returningNode,
+    file: `${server}/pubsub/member.ts`,
+    find: '!(leadsAlone() && hasCaughtUp())',
+    replace: '!hasCaughtUp()',
   },
   {
     name: 'script-counts-from-node',

@@ -4,6 +4,7 @@ import type { Connection } from '../../clients/connection.ts';
 import { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
+import { watchClockError } from '../deadlines/clock-error.ts';
 
 export interface Published {
   readonly subscription: Command;
@@ -15,24 +16,45 @@ export interface Published {
 
 const subscriberCount = 2;
 const lookMs = 200;
+/** A client library tries this often to return to a node that starts, and for this long. */
+const retryMs = 10;
+const startMs = 500;
+/** A subscriber may get a logged message from this long before it has subscribed. */
+const recentMs = 1_000;
+
+interface Subscription {
+  readonly sentMs: number;
+  /** When it was confirmed. */
+  sinceMs: number;
+  readonly texts: string[];
+}
 
 /**
  * Subscribers that reconnect only when they lose their connection. The one that is open in the end
- * must have got every message that was acknowledged since its subscription.
+ * must have got every message that was acknowledged since its subscription. None may get an old
+ * message of the log. Each process that starts gets a further subscriber while it catches up.
  */
 export class LastingSubscribers {
   readonly #stage: Stage;
   readonly #published: Published;
-  readonly #subscribed = new Map<Connection, { sinceMs: number; readonly texts: string[] }>();
+  readonly #subscribed = new Map<Connection, Subscription>();
   readonly #loops: Promise<void>[];
   /** When each member was last seen running. Its unlogged messages may end with it. */
   readonly #members = new Map<object, Record<'fromMs' | 'untilMs', number>>();
+  readonly #clockErrorMs: () => number;
   #isOver = false;
 
   constructor(stage: Stage, published: Published) {
     [this.#stage, this.#published] = [stage, published];
     this.#loops = Array.from({ length: subscriberCount }, (_, i) => this.#listen(i + 1));
     this.#loops.push(this.#watchMembers());
+    this.#clockErrorMs = watchClockError(stage);
+    const known = new WeakSet(stage.cluster.processes);
+    stage.cluster.onLog(({ process }) => {
+      if (this.#isOver || known.has(process)) return;
+      known.add(process);
+      stage.scheduler.after(0, () => void this.#loops.push(this.#listenAtStart(process)));
+    });
   }
 
   /** Call it when the cluster has been calm for a while. */
@@ -44,8 +66,10 @@ export class LastingSubscribers {
     const ended = [...this.#members].flatMap(([member, life]) => (living.has(member) ? [] : life));
     const mayBeLost = ({ sentMs, endedMs }: Call) =>
       ended.some(({ fromMs, untilMs }) => fromMs <= endedMs && sentMs <= untilMs);
-    for (const [connection, { sinceMs, texts }] of this.#subscribed) {
+    for (const [connection, subscription] of this.#subscribed) {
+      const { sinceMs, texts } = subscription;
       this.#published.check?.(texts);
+      this.#checkAge(connection, subscription);
       // A node that has lost its power could not close the connection.
       if (!connection.isOpen || (await connection.send(['PING'])).outcome.kind !== 'reply')
         continue;
@@ -61,6 +85,16 @@ export class LastingSubscribers {
     }
   }
 
+  #checkAge({ name }: Connection, { sentMs, texts }: Subscription): void {
+    const { calls, unlogged } = this.#published;
+    const oldestMs = sentMs - recentMs - this.#clockErrorMs();
+    for (const text of texts) {
+      const call = unlogged.has(text) ? undefined : calls.get(text);
+      if (call?.outcome.kind === 'reply' && call.endedMs < oldestMs)
+        throw violationBy('no old message', `${name} has subscribed later, but has got`, call);
+    }
+  }
+
   async #watchMembers(): Promise<void> {
     const { cluster, scheduler } = this.#stage;
     for (; !this.#isOver; await scheduler.sleep(lookMs)) {
@@ -72,25 +106,37 @@ export class LastingSubscribers {
   }
 
   async #listen(number: number): Promise<void> {
-    const { scheduler } = this.#stage;
-    const client = new SimulatedClient(
-      this.#stage,
-      `lasting-${number} of ${this.#published.subscription[1]}`,
-      {
-        onPush: (items, from) => this.#subscribed.get(from)?.texts.push(items.at(-1) as string),
-      },
-    );
-    while (!this.#isOver) {
-      const connection = await client.connect();
-      if (connection.isOpen && !this.#subscribed.has(connection)) {
-        const subscription = { sinceMs: Infinity, texts: [] };
-        this.#subscribed.set(connection, subscription);
-        const { outcome } = await connection.send(this.#published.subscription);
-        if (outcome.kind === 'reply') subscription.sinceMs = scheduler.now;
-        else connection.close();
-      }
-      await scheduler.sleep(lookMs);
+    const client = this.#createClient(`lasting-${number}`);
+    for (; !this.#isOver; await this.#stage.scheduler.sleep(lookMs)) await this.#subscribe(client);
+  }
+
+  async #listenAtStart(process: SimulatedProcess): Promise<void> {
+    const { scheduler, cluster } = this.#stage;
+    if (!cluster.addresses.includes(process.address)) return;
+    const client = this.#createClient(`early at ${process.name}`, process.address);
+    const untilMs = scheduler.now + startMs;
+    while (!this.#isOver && client.connection === null && scheduler.now < untilMs) {
+      await this.#subscribe(client);
+      await scheduler.sleep(retryMs);
     }
+  }
+
+  #createClient(name: string, address?: string): SimulatedClient {
+    return new SimulatedClient(this.#stage, `${name} of ${this.#published.subscription[1]}`, {
+      ...(address !== undefined && { address, protocol: 3 }),
+      onPush: (items, from) => this.#subscribed.get(from)?.texts.push(items.at(-1) as string),
+    });
+  }
+
+  async #subscribe(client: SimulatedClient): Promise<void> {
+    const { scheduler } = this.#stage;
+    const connection = await client.connect();
+    if (!connection.isOpen || this.#subscribed.has(connection)) return;
+    const subscription = { sentMs: scheduler.now, sinceMs: Infinity, texts: [] };
+    this.#subscribed.set(connection, subscription);
+    const { outcome } = await connection.send(this.#published.subscription);
+    if (outcome.kind === 'reply') subscription.sinceMs = scheduler.now;
+    else connection.close();
   }
 }
 

@@ -4,6 +4,8 @@ import { feedKeysOf } from '@kiwi/commands';
 import type { RewindableReply } from '@kiwi/state-machine';
 import { CheckedFeeds } from './checked-feeds.ts';
 import type { CommandTraits } from './command-traits.ts';
+import { FormerLogins } from './former-logins.ts';
+import type { FormerLogin } from './former-logins.ts';
 import type { Services } from './server-services.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
 
@@ -40,6 +42,8 @@ export class SessionAccess {
   /** The password of a login that the node has accepted before it had caught up. */
   #unconfirmedPassword: string | null = null;
   #checkedFeeds: CheckedFeeds | null = null;
+  /** It is null unless the connection has changed its user while it received data. */
+  #formerLogins: FormerLogins | null = null;
 
   readonly feedPrefixOf: FeedPrefixOf = (key) =>
     (this.#checkedFeeds ??= new CheckedFeeds(this.#session)).prefixOf(key);
@@ -47,7 +51,7 @@ export class SessionAccess {
   constructor(session: CheckedClient) {
     this.#session = session;
     this.#user = session.context.access.defaultUser;
-    this.reset();
+    this.#becomeDefault();
   }
 
   get user(): User {
@@ -61,13 +65,9 @@ export class SessionAccess {
 
   /** Makes the client the user that a new connection has. */
   reset(): void {
-    const { access } = this.#session.context;
-    this.#user = access.defaultUser;
-    this.#hasLoggedIn = this.#user.isOpen;
-    this.#isProvisional = !access.catchUp.isDone;
-    this.#unconfirmedPassword = null;
-    access.catchUp.begin();
-    this.#update();
+    this.#leaveUser();
+    this.#formerLogins?.reset();
+    this.#becomeDefault();
   }
 
   /** Takes the user as whom the client has logged in at another process. */
@@ -82,9 +82,12 @@ export class SessionAccess {
     const password = this.#unconfirmedPassword;
     this.#isProvisional = false;
     this.#unconfirmedPassword = null;
-    if (password === null || !this.#hasLoggedIn) return;
     const { access } = this.#session.context;
-    if (access.authenticate(this.#user.name, password) === null) this.#session.destroy();
+    const logins = this.#formerLogins?.list() ?? [];
+    if (this.#hasLoggedIn) logins.push({ user: this.#user, unconfirmedPassword: password });
+    const isRefused = ({ user, unconfirmedPassword: given }: FormerLogin) =>
+      given !== null && access.authenticate(user.name, given) === null;
+    if (logins.some(isRefused)) this.#session.destroy();
   }
 
   /**
@@ -103,6 +106,7 @@ export class SessionAccess {
       context.audit.authenticationFailed(address, isKnown ? name : null);
       return false;
     }
+    if (user.name !== this.#user.name) this.#leaveUser();
     this.#user = user;
     this.#hasLoggedIn = true;
     this.#isProvisional = !context.access.catchUp.isDone && user.account.needsNoPassword;
@@ -155,25 +159,23 @@ export class SessionAccess {
 
   /**
    * Call it after users have changed. The connection ends if its user was deleted or may no longer
-   * access its subscriptions. A blocked command ends if the user may no longer run it.
+   * access its subscriptions, and likewise for `FormerLogins`. A blocked command ends if the user
+   * may no longer run it.
    */
   usersChanged(): void {
     const session = this.#session;
+    const { access } = session.context;
+    if (this.#formerLogins?.haveLostAccess((name) => access.find(name)) === true)
+      return this.#lockOut();
     const before = this.#user;
-    const after = session.context.access.find(before.name);
+    const after = access.find(before.name);
     if (after === before) return;
-    if (after === undefined || hasLostChannels(session.subscriptions, before, after)) {
-      // Earlier commands are answered first, but a blocked command might never be.
-      if (session.waitsForClient) session.destroy();
-      else session.end();
-      return;
-    }
+    if (after === undefined || hasLostChannels(session.subscriptions, before, after))
+      return this.#lockOut();
     this.#user = after;
     if (this.#isProvisional) {
       this.#hasLoggedIn = after.isOpen;
-      // These would go on receiving data without another command.
-      const listens = session.subscriptions.isActive || session.isMonitor || session.isReplica;
-      if (listens && !after.isOpen) session.destroy();
+      if (this.#listens && !after.isOpen) session.destroy();
     }
     this.#update();
     if (session.isBlocked && !this.isFree)
@@ -185,14 +187,47 @@ export class SessionAccess {
    * other passwords for its user, because the configuration may be outdated.
    */
   clusterUsersTookOver(): void {
-    const after = this.#session.context.access.find(this.#user.name);
-    const isSame = JSON.stringify(after?.account) === JSON.stringify(this.#user.account);
-    if (this.#hasLoggedIn && !isSame) this.#session.destroy();
+    const { access } = this.#session.context;
+    const users = this.#formerLogins?.list().map(({ user }) => user) ?? [];
+    if (this.#hasLoggedIn) users.push(this.#user);
+    const differs = ({ name, account }: User) =>
+      JSON.stringify(access.find(name)?.account) !== JSON.stringify(account);
+    if (users.some(differs)) this.#session.destroy();
     else this.usersChanged();
   }
 
   closed(): void {
     this.#checkedFeeds?.clear();
+  }
+
+  /** Whether the connection goes on receiving data without another command. */
+  get #listens(): boolean {
+    const { subscriptions, isMonitor, isReplica } = this.#session;
+    return subscriptions.isActive || isMonitor || isReplica;
+  }
+
+  #becomeDefault(): void {
+    const { access } = this.#session.context;
+    this.#user = access.defaultUser;
+    this.#hasLoggedIn = this.#user.isOpen;
+    this.#isProvisional = !access.catchUp.isDone;
+    this.#unconfirmedPassword = null;
+    access.catchUp.begin();
+    this.#update();
+  }
+
+  #leaveUser(): void {
+    if (!this.#listens) return;
+    // A provisional user has needed no password, so any will do unless that has changed.
+    const unconfirmedPassword = this.#unconfirmedPassword ?? (this.#isProvisional ? '' : null);
+    this.#formerLogins ??= new FormerLogins(this.#session);
+    this.#formerLogins.add({ user: this.#user, unconfirmedPassword });
+  }
+
+  /** Earlier commands are answered first, but a blocked command might never be. */
+  #lockOut(): void {
+    if (this.#session.waitsForClient) this.#session.destroy();
+    else this.#session.end();
   }
 
   #checkBlocked(): void {

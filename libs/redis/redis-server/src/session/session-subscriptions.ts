@@ -13,6 +13,7 @@ import type {
   SubscriptionKind,
   Subscriptions,
 } from '../pubsub/subscriptions.ts';
+import type { FormerLogin } from './former-logins.ts';
 import type { Services } from './server-services.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
@@ -42,16 +43,26 @@ interface Kind {
   readonly names: NameSet;
   /** The rounds of those that may not have started yet; see `SubscriptionStarts`. */
   starting: NameMap<number> | null;
+  /** Who has made those that are older than the connection's present user. */
+  logins: NameMap<FormerLogin> | null;
   /** Subscriptions of all connections of the node. */
   readonly all: Subscriptions<Subscriber>;
   readonly subscribe: string;
   readonly unsubscribe: string;
 }
 
+interface ChannelName {
+  readonly name: string;
+  readonly isPattern: boolean;
+  /** It is null if the connection's present user has subscribed. */
+  readonly login: FormerLogin | null;
+}
+
 function emptyKinds({ subscriptions }: PubSub): ByKind<Kind> {
   const kind = (all: Subscriptions<Subscriber>, prefix: string): Kind => ({
     names: new NameSet(),
     starting: null,
+    logins: null,
     all,
     subscribe: `${prefix}subscribe`,
     unsubscribe: `${prefix}unsubscribe`,
@@ -103,10 +114,21 @@ export class SessionSubscriptions implements Subscriber {
   }
 
   /** The names of all subscriptions. */
-  channelNames(): readonly { readonly name: string; readonly isPattern: boolean }[] {
-    return subscriptionKinds.flatMap((kind) =>
-      Array.from(this.#kinds()[kind].names, (name) => ({ name, isPattern: kind === 'pattern' })),
-    );
+  channelNames(): readonly ChannelName[] {
+    return subscriptionKinds.flatMap((kind) => {
+      const { names, logins } = this.#kinds()[kind];
+      const isPattern = kind === 'pattern';
+      return Array.from(names, (name) => ({ name, isPattern, login: logins?.get(name) ?? null }));
+    });
+  }
+
+  /** The connection changes its user. This login has made the subscriptions that have none yet. */
+  assignTo(login: FormerLogin): void {
+    for (const kind of Object.values(this.#kinds())) {
+      const logins = (kind.logins ??= new NameMap());
+      if (logins.size === kind.names.size) continue;
+      for (const name of kind.names) if (!logins.has(name)) logins.set(name, login);
+    }
   }
 
   /** Subscribes to these names, with one reply for each. */
@@ -194,9 +216,10 @@ export class SessionSubscriptions implements Subscriber {
 
   /** Unsubscribes without a reply to the client. */
   remove(kind: SubscriptionKind, name: string): void {
-    const { names, starting, all } = this.#kinds()[kind];
+    const { names, starting, logins, all } = this.#kinds()[kind];
     if (!names.delete(name)) return;
     starting?.delete(name);
+    logins?.delete(name);
     all.remove(name, this);
     const { channel, pattern, shard } = this.#kinds();
     this.isActive = channel.names.size + pattern.names.size + shard.names.size > 0;

@@ -62,6 +62,19 @@ const nameOf = { channel: 'channel', pattern: 'pattern:pattern', shard: 'shardch
 
 const shardKeys = [{ type: 'range', first: 1, last: -1, step: 1, flags: ['not_key'] }] as const;
 
+/**
+ * The user may have changed, or have lost a channel, while the command waited for its turn. Nothing
+ * would end such a subscription later.
+ */
+function refusalOfSubscriber(session: Session, name: string, args: readonly string[]) {
+  const { access, context, transactions } = session;
+  const traits = context.commands.find(name);
+  if (access.isFree || traits === undefined) return null;
+  return transactions.isRunning
+    ? access.refusalInTransaction(traits, args, session.db)
+    : access.refusalOf(traits, args);
+}
+
 function command(name: string, kind: SubscriptionKind, summary: string): SessionCommand {
   const action = name.endsWith('unsubscribe') ? 'unsubscribe' : 'subscribe';
   return {
@@ -73,7 +86,11 @@ function command(name: string, kind: SubscriptionKind, summary: string): Session
     since: kind === 'shard' ? '7.0.0' : '2.0.0',
     summary,
     complexity: 'O(N) where N is the number of names.',
-    run: (session, args) => session.subscriptions[action](kind, args.slice(1)),
+    run(session, args) {
+      const refusal = action === 'subscribe' ? refusalOfSubscriber(session, name, args) : null;
+      if (refusal === null) session.subscriptions[action](kind, args.slice(1));
+      else session.reply.error(refusal);
+    },
   };
 }
 

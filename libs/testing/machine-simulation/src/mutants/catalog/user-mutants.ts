@@ -32,7 +32,7 @@ export const userMutants: readonly Mutant[] = [
     mistake: 'A login with a revoked password outlasts the catching up of a restarted node.',
     scenario: users.loginBeforeCatchingUp,
     file: 'libs/redis/redis-server/src/session/session-access.ts',
-    find: 'if (password === null || !this.#hasLoggedIn) return;',
+    find: 'if (logins.some(isRefused)) this.#session.destroy();',
     replace: 'return;',
   },
 ];

@@ -21,9 +21,21 @@ const anyParts = fc.record({
       .record({
         ...{ node: count, incarnation: count, id: count, db: fc.nat(15) },
         ...{ keys: fc.array(fc.string()), args: fc.array(fc.string({ unit: 'binary' })) },
-        reservation: fc.option(fc.record({ key: fc.string(), group: fc.string(), count }), {
-          nil: undefined,
-        }),
+        reservation: fc.option(
+          fc.record(
+            {
+              key: fc.string(),
+              group: fc.string(),
+              count,
+              isLast: fc.boolean(),
+              copy: fc.record({ deadlineMs: count, commands: fc.array(fc.array(fc.string())) }),
+            },
+            { requiredKeys: ['key', 'group', 'count'] },
+          ),
+          {
+            nil: undefined,
+          },
+        ),
       })
       .chain((waiter) => fc.constantFrom(waiter, { ...waiter, name: 'pop', forwarder: 3 })),
   ),

@@ -476,9 +476,12 @@ function decodeWaiter(value: unknown): StoredWaiter {
 }
 
 function decodeReservation(value: unknown): Reservation {
-  const { key, group, count } = isObject(value) ? value : {};
-  if (typeof key === 'string' && typeof group === 'string' && isIndex(count))
-    return { key, group, count };
+  const { key, group, count, isLast = false, copy } = isObject(value) ? value : {};
+  const { deadlineMs, commands } = isObject(copy) ? copy : {};
+  const isCopy = isIndex(deadlineMs) && Array.isArray(commands) && commands.every(areTexts);
+  const isPlace =
+    typeof key === 'string' && typeof group === 'string' && typeof isLast === 'boolean';
+  if (isPlace && isIndex(count) && (copy === undefined || isCopy)) return value as Reservation;
   throw corrupt('has no reservation');
 }
 

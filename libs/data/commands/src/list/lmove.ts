@@ -50,7 +50,7 @@ function moveOrWait(
   const isWaiting =
     value === undefined ||
     (isList(value)
-      ? blocking?.grant(move.source, '', 1, () => value.size) === 0
+      ? blocking?.grant(move.source, '', 1, () => value.size, move.from === 'right') === 0
       : blocking?.isRetry === true);
   if (isWaiting && blocking !== null) {
     blocking.block([move.source], timeoutMs);

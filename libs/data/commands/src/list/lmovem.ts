@@ -47,7 +47,7 @@ function availableTo({ db, blocking }: CommandContext, move: MultiMove): number 
   const wanted = Math.min(count, size);
   // Elements that are reserved for earlier clients must not complete an exact count.
   const counted = (countMax: number) => (isExact && size < countMax ? 0 : size);
-  return blocking?.grant(source, '', wanted, counted) ?? wanted;
+  return blocking?.grant(source, '', wanted, counted, move.from === 'right') ?? wanted;
 }
 
 /** Moves so many elements, and replies with them in the order that they have in the target. */

@@ -54,6 +54,7 @@ function listPop(
 ): Pop<string> {
   return {
     type: 'list',
+    isLast: end === 'right',
     take: ({ db }, key, count, reply) => {
       const elements = popAt(db, key, end, count);
       reply.array(2);

@@ -156,7 +156,8 @@ export const bzmove = sortedSetCommand({
     const isMissing = value === undefined || (blocking?.isRetry === true && !isSortedSet(value));
     const size = isMissing ? 0 : (sortedSetAt(db, source)?.size ?? 0);
     if (wanted === 0 || source === target) return reply.nullArray();
-    const count = size === 0 ? 0 : (blocking?.grant(source, '', wanted, () => size) ?? wanted);
+    const count =
+      size === 0 ? 0 : (blocking?.grant(source, '', wanted, () => size, end === 'max') ?? wanted);
     if (count === 0) return blocking ? blocking.block([source], timeoutMs) : reply.nullArray();
     moveFromEnd(context, keys, end, count, reply);
   },

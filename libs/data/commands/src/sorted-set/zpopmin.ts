@@ -106,6 +106,7 @@ function sortedSetPop(
 ): Pop<ScoredMember> {
   return {
     type: 'zset',
+    isLast: end === 'max',
     take: (context, key, count, reply) => {
       const elements = popAt(context, key, end, count);
       write(key, elements, reply);

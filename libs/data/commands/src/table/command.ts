@@ -281,8 +281,15 @@ export interface Blocking {
    * empty: the elements are reserved for earlier clients, or its own client may be dead.
    * @param group the consumer group that shares the elements, or an empty text
    * @param count counts the elements that are there, and may stop at `countMax`
+   * @param isLast whether it takes the last elements of a list or a sorted set, and not the first
    */
-  grant(key: string, group: string, wanted: number, count: (countMax: number) => number): number;
+  grant(
+    key: string,
+    group: string,
+    wanted: number,
+    count: (countMax: number) => number,
+    isLast?: boolean,
+  ): number;
   /** The command has removed elements. `putBack` is the command that returns them. */
   took(putBack: readonly string[]): void;
 }

@@ -7,6 +7,8 @@ import type { CommandContext } from './command.ts';
 /** How a command pops from a list or a sorted set, whose elements are of the type `T`. */
 export interface Pop<T> {
   readonly type: 'list' | 'zset';
+  /** Whether it takes the last elements, and not the first. */
+  readonly isLast: boolean;
   /** Removes up to `count` elements and writes the reply. The value exists and has the type. */
   take(context: CommandContext, key: string, count: number, reply: ReplySink): readonly T[];
   /** The command that returns these elements to their places. */
@@ -43,7 +45,8 @@ export function popOfFirst<T>(
       if (blocking?.isRetry !== true) throw wrongType;
       continue;
     }
-    const count = blocking?.grant(key, '', wanted, () => (value as Sized).size) ?? wanted;
+    const count =
+      blocking?.grant(key, '', wanted, () => (value as Sized).size, pop.isLast) ?? wanted;
     if (count === 0) continue;
     const elements = pop.take(context, key, count, reply);
     blocking?.took(pop.putBack(key, elements));

@@ -8,6 +8,26 @@ export interface Reservation {
   /** The consumer group that shares the elements. Empty for a list or a sorted set. */
   readonly group: string;
   readonly count: number;
+  /** Whether they are the last elements, and not the first. It counts from the eighth revision on. */
+  readonly isLast?: boolean;
+  /** The elements, if their key is about to expire; see `ExpiringElements`. */
+  readonly copy?: ReservedCopy | undefined;
+}
+
+interface ReservedCopy {
+  /** The deadline of the key, in Unix ms. */
+  readonly deadlineMs: number;
+  /** The commands that put the elements back. */
+  readonly commands: readonly (readonly string[])[];
+}
+
+/** The memory of one argument in a copy. */
+export function argumentBytes(arg: string): number {
+  return 32 + arg.length;
+}
+
+function bytesOf(copy: ReservedCopy | undefined): number {
+  return copy?.commands.flat().reduce((sum, arg) => sum + argumentBytes(arg), 0) ?? 0;
 }
 
 interface Reserved {
@@ -18,8 +38,19 @@ interface Reserved {
 /** Adds up the reservations of each key, so that later waiters leave these elements alone. */
 export class Reservations {
   readonly #byKey = new NameMap<Reserved>();
+  #copiedBytes = 0;
 
-  add(waiter: Waiter, { key, group, count }: Reservation): void {
+  get isEmpty(): boolean {
+    return this.#byKey.size === 0;
+  }
+
+  /** The memory of all copies. */
+  get copiedBytes(): number {
+    return this.#copiedBytes;
+  }
+
+  add(waiter: Waiter, { key, group, count, copy }: Reservation): void {
+    this.#copiedBytes += bytesOf(copy);
     const name = nameOf(waiter.db, key, group);
     const reserved = this.#byKey.get(name) ?? { count: 0, waiters: new Map() };
     reserved.count += count;
@@ -27,7 +58,8 @@ export class Reservations {
     this.#byKey.set(name, reserved);
   }
 
-  remove(waiter: Waiter, { key, group, count }: Reservation): void {
+  remove(waiter: Waiter, { key, group, count, copy }: Reservation): void {
+    this.#copiedBytes -= bytesOf(copy);
     const name = nameOf(waiter.db, key, group);
     const reserved = this.#byKey.get(name) as Reserved;
     reserved.count -= count;
@@ -55,6 +87,8 @@ export class Grants {
   wanted: Reservation | null = null;
   /** The command that returns what it has removed. */
   putBack: readonly string[] | null = null;
+  /** While it is not null, the command gets nothing from other keys. */
+  onlyKey: string | null = null;
   readonly #reservations: Reservations;
   #db = 0;
   #isPresent = true;
@@ -72,12 +106,13 @@ export class Grants {
     this.wanted = this.putBack = null;
   }
 
-  readonly grant: Blocking['grant'] = (key, group, wanted, count) => {
+  readonly grant: Blocking['grant'] = (key, group, wanted, count, isLast = false) => {
+    if (this.onlyKey !== null && key !== this.onlyKey) return 0;
     const reserved = this.#reservations.countBefore(this.#db, key, group, this.#order);
     if (reserved === 0 && this.#isPresent) return wanted;
     const free = Math.max(0, Math.min(wanted, count(reserved + wanted) - reserved));
     if (this.#isPresent) return free;
-    if (free > 0) this.wanted ??= { key, group, count: free };
+    if (free > 0) this.wanted ??= { key, group, count: free, isLast };
     return 0;
   };
 

@@ -4,9 +4,11 @@ import type { Keyspace, ValueType } from '@kiwi/keyspace';
 import type { EnabledFeatures } from '../enabled-features.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import type { Executor, RewindableReply } from '../executor.ts';
+import { ExpiringElements } from './expiring-elements.ts';
 import { Presence } from './presence.ts';
 import type { Home } from './presence.ts';
 import { Grants } from './reservations.ts';
+import type { Reservation } from './reservations.ts';
 import type { Taken, TakenElements } from './taken-elements.ts';
 import type { ReadyKey, StoredWaiter, Waiter, Waiters } from './waiters.ts';
 import type { Incarnation } from './watches.ts';
@@ -58,11 +60,13 @@ export class WaiterService {
   readonly #host: WaiterServiceHost;
   readonly #waiters: Waiters;
   readonly #grants: Grants;
+  readonly #expiring: ExpiringElements;
 
   constructor(host: WaiterServiceHost) {
     this.#host = host;
     this.#waiters = host.waiters;
     this.#grants = new Grants(host.waiters.reservations);
+    this.#expiring = new ExpiringElements(host);
   }
 
   /**
@@ -95,7 +99,7 @@ export class WaiterService {
       keys: wait.keys,
       args: wait.args ?? args,
     });
-    if (grants.wanted !== null) this.#waiters.reserve(waiter, grants.wanted);
+    if (grants.wanted !== null) this.#reserve(waiter, grants.wanted);
     return { waiter, timeoutMs: wait.timeoutMs };
   }
 
@@ -103,8 +107,14 @@ export class WaiterService {
   take(run: Incarnation, id: number): void {
     const waiter = this.#waiters.find(run, id);
     if (waiter?.reservation === undefined) return;
+    const { reservation } = waiter;
     this.#waiters.release(waiter);
-    this.#runAgain(waiter, true, waiter.order);
+    if (!this.#expiring.hasExpired(reservation))
+      return void this.#runAgain(waiter, true, waiter.order);
+    this.#grants.onlyKey = reservation.key;
+    // The restored elements are its own, so it leaves nothing to earlier waiters.
+    this.#expiring.restoreFor(waiter, reservation, () => this.#runAgain(waiter, true, 0));
+    this.#grants.onlyKey = null;
   }
 
   /** Ends the wait of a command. Returns false when it has already been served. */
@@ -150,6 +160,7 @@ export class WaiterService {
   serveReady(): void {
     const waiters = this.#waiters;
     for (let ready = waiters.takeReady(); ready !== undefined; ready = waiters.takeReady()) {
+      this.#renewCopies(ready);
       let type = this.#typeAt(ready);
       const wasThere = type !== null;
       const isFeed = isFeedKey(ready.key) && this.#host.keyspace.revision >= revision.fourth;
@@ -197,9 +208,22 @@ export class WaiterService {
     waiters.rewind(ready);
     waiters.timed.reset(waiter);
     if (grants.wanted === null) return false;
-    waiters.reserve(waiter, grants.wanted);
+    this.#reserve(waiter, grants.wanted);
     local?.reserved(id);
     return true;
+  }
+
+  #reserve(waiter: Waiter, reservation: Reservation): void {
+    const { key, group, count } = reservation;
+    const keepsCopies = this.#host.keyspace.revision >= revision.eighth;
+    this.#waiters.reserve(waiter, keepsCopies ? reservation : { key, group, count });
+    // The next round of `serveReady` makes the copies for all new reservations of the key at once.
+    if (keepsCopies && this.#expiring.needsCopies(waiter.db, key))
+      this.#waiters.keyChanged(waiter.db, key);
+  }
+
+  #renewCopies(ready: ReadyKey): void {
+    if (this.#host.keyspace.revision >= revision.eighth) this.#expiring.renew(ready);
   }
 
   #keepTaken(home: Home, name: string, db: number): Taken | null {

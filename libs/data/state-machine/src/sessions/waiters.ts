@@ -76,7 +76,7 @@ export class Waiters implements KeyObserver {
 
   /** Estimated memory of the commands and their keys. */
   get memoryBytes(): number {
-    return this.#memoryBytes;
+    return this.#memoryBytes + this.reservations.copiedBytes;
   }
 
   get size(): number {
@@ -126,7 +126,9 @@ export class Waiters implements KeyObserver {
     return waiter;
   }
 
+  /** Gives a waiter a reservation, in place of the one that it has. */
   reserve(waiter: Waiter, reservation: Reservation): void {
+    if (waiter.reservation !== undefined) this.reservations.remove(waiter, waiter.reservation);
     waiter.reservation = reservation;
     this.reservations.add(waiter, reservation);
   }

@@ -62,6 +62,14 @@ export const waitingMutants: readonly Mutant[] = [
     replace: 'return true;',
   },
   {
+    name: 'wait-loses-expiring-element',
+    mistake: 'An element expires while it is reserved for a waiting client.',
+    scenario: waiting.shortLivedJob,
+    file: 'libs/data/state-machine/src/sessions/waiter-service.ts',
+    find: 'this.#renewCopies(ready);',
+    replace: '',
+  },
+  {
     name: 'wait-loses-element-in-snapshot',
     mistake: 'A node does not put back what its pops took in the entries that a snapshot skips.',
     scenario: waiting.popInSnapshot,

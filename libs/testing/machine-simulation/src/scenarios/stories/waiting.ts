@@ -28,6 +28,26 @@ export const deadWorker: Scenario = {
   },
 };
 
+/** A job whose key expires at once still reaches the worker that has waited for it. */
+export const shortLivedJob: Scenario = {
+  async story(stage, { leader, follower }) {
+    const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const pop = worker.send(['BRPOP', 'jobs', '5']);
+    await stage.scheduler.sleep(300);
+    delay(stage, all, follower, 100);
+    const script = "redis.call('LPUSH', 'jobs', 'job') redis.call('PEXPIRE', 'jobs', 10)";
+    await producer.demand(['EVAL', script, '0']);
+    await stage.scheduler.sleep(20);
+    await expectReply(producer, 'EXISTS jobs', 0);
+    assert.deepEqual(
+      replyOf(await pop),
+      ['jobs', 'job'],
+      'the job expires before its worker has it',
+    );
+    await checkMembersAgree(stage);
+  },
+};
+
 /** A job that was reserved for a restarted node goes to the next worker, and only to that one. */
 export const workerReturns: Scenario = {
   async story(stage, { leader, follower }) {

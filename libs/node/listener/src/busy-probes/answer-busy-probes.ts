@@ -6,7 +6,7 @@ import type { LoopState } from '@kiwi/raft-transport/stall-watch';
 import { connectLine, handleOf } from '../io-threads/descriptors.ts';
 import type { SendHandle } from '../io-threads/descriptors.ts';
 import { backlog } from '../network/backlog.ts';
-import { parseProbe, probeResponse } from '../ports/plain-probe.ts';
+import { parseProbe, probeResponse } from '../network/plain-probe.ts';
 import { cell, pulseMs } from './shared-state.ts';
 import type { ProbeOrder } from './shared-state.ts';
 

@@ -1,11 +1,11 @@
 import { Socket } from 'node:net';
-import type { Worker } from 'node:worker_threads';
 import type { Condition } from '@kiwi/admin-api';
 import { onSharedTimer, withTimeout } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import { acceptLine, handleOf, offerLine } from '../io-threads/descriptors.ts';
 import type { SendHandle } from '../io-threads/descriptors.ts';
-import type { SystemListener } from '../ports/listen.ts';
+import type { StartThread } from '../io-threads/thread-link.ts';
+import type { SystemListener } from '../network/network.ts';
 import { cell, createCells, pulseMs } from './shared-state.ts';
 import type { ProbeOrder } from './shared-state.ts';
 
@@ -23,7 +23,7 @@ export interface Probed {
 
 export interface BusyProbesOptions {
   /** It must run `answerBusyProbes`. */
-  readonly thread: Worker;
+  readonly thread: ReturnType<StartThread>;
   readonly probed: Probed;
   readonly listeners: readonly SystemListener[];
   readonly busyTimeoutMs: number;

@@ -54,6 +54,12 @@ export interface OpenPort {
   close(): Promise<void>;
 }
 
+/** A listening socket of the operating system, and what gets its connections. */
+export interface SystemListener {
+  readonly server: Server;
+  readonly accept: (socket: ClientSocket) => void;
+}
+
 /** Lets Kiwi's Redis client dial through this network. */
 export function redisDial(network: Network): Dial {
   return dialWith(network.connect);

@@ -1,16 +1,9 @@
 import { isIPv4 } from 'node:net';
-import type { Server } from 'node:net';
 import { NetworkError } from '@kiwi/kernel';
 import type { Timers } from '@kiwi/kernel';
 import { ConnectionMap } from '@kiwi/redis-server';
 import type { ClientSocket, ConnectionHandler } from '@kiwi/redis-server';
-import type { ListenPlace, Network, OpenPort } from '../network/network.ts';
-
-/** A listening socket of the operating system, and what gets its connections. */
-export interface SystemListener {
-  readonly server: Server;
-  readonly accept: (socket: ClientSocket) => void;
-}
+import type { ListenPlace, Network, OpenPort, SystemListener } from '../network/network.ts';
 
 export interface Listener extends OpenPort {
   readonly system: readonly SystemListener[];

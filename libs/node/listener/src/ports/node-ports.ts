@@ -1,4 +1,3 @@
-import type { Worker } from 'node:worker_threads';
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { isLoopback, ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
@@ -134,7 +133,7 @@ export class NodePorts {
    * Lets a thread answer the main port's probes while a slow command blocks this one. The thread
    * must run `answerBusyProbes`.
    */
-  async answerProbesWhileBusy(thread: Worker, probed: Probed): Promise<void> {
+  async answerProbesWhileBusy(thread: ReturnType<StartThread>, probed: Probed): Promise<void> {
     if (this.#main === null || !canPassSockets) return;
     const probes = new BusyProbes({
       thread,

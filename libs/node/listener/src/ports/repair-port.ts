@@ -2,8 +2,8 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { ClientSocket } from '@kiwi/redis-server';
 import type { NodeWorld } from '../network/network.ts';
 import { listenOnAll } from './listen.ts';
-import { parseProbe, probeResponse } from './plain-probe.ts';
-import type { ProbeRequest } from './plain-probe.ts';
+import { parseProbe, probeResponse } from '../network/plain-probe.ts';
+import type { ProbeRequest } from '../network/plain-probe.ts';
 
 const connectionMs = 2_000;
 const connectionsMax = 256;

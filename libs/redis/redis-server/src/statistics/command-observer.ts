@@ -8,7 +8,7 @@ import type { ServerSettings } from '../settings.ts';
 import type { CountedCommand, CountedCommands } from './command-timing.ts';
 import { CountedReply } from './script-calls.ts';
 import type { ServerStatistics } from './server-statistics.ts';
-import { isSlow, maybeSlow } from './slowness.ts';
+import { isSlow, maybeSlow, maybeSlowReplicated } from './slowness.ts';
 
 export interface CommandObserverOptions {
   readonly commands: CountedCommands;
@@ -84,7 +84,8 @@ export class CommandObserver implements ExecutionObserver {
     // The calls under a token come here themselves.
     if (args[0] === tokenFrame) return;
     const registered = commands.of(command) ?? commands.ofLogged(args);
-    if (registered === null || !maybeSlow(registered, args, settings.slowLogSlowerThanUs)) return;
+    if (registered === null) return;
+    if (!maybeSlowReplicated(registered, args, settings.slowLogSlowerThanUs)) return;
     this.replicated = registered;
     this.startedMs = now();
   }

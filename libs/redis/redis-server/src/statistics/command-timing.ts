@@ -93,6 +93,8 @@ export class CountedCommand {
   readonly data: DataCommand | null;
   /** Whether most of its calls are short, so that only some of them are timed. */
   readonly isQuick: boolean;
+  /** A call with more arguments than this can take long, even if the arguments are few. */
+  readonly quickArgumentsMax: number;
   readonly timing = new CommandTiming();
   calls = 0;
   /** Calls rejected before they ran: wrong arity, no authentication, or still loading. */
@@ -102,6 +104,9 @@ export class CountedCommand {
     this.info = info;
     this.data = 'handler' in info && !('run' in info) ? info : null;
     this.isQuick = info.complexity.startsWith('O(1)');
+    // A command that Redis calls fast works only on its arguments, unless it pops a count.
+    const ofFast = info.name.includes('pop') ? 2 : Infinity;
+    this.quickArgumentsMax = this.isQuick ? Infinity : info.flags.includes('fast') ? ofFast : 0;
   }
 }
 

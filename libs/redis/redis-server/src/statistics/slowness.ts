@@ -11,8 +11,22 @@ export function maybeSlow(
   args: readonly string[],
   thresholdUs: number,
 ): boolean {
-  const isLow = thresholdUs >= 0 && thresholdUs < sampledFromUs;
-  return isLow || !command.isQuick || args.length > fewArguments;
+  return isLow(thresholdUs) || !command.isQuick || args.length > fewArguments;
+}
+
+/** The same for a write of another node's client, whose time no other statistic needs. */
+export function maybeSlowReplicated(
+  command: CountedCommand,
+  args: readonly string[],
+  thresholdUs: number,
+): boolean {
+  return (
+    isLow(thresholdUs) || args.length > fewArguments || args.length > command.quickArgumentsMax
+  );
+}
+
+function isLow(thresholdUs: number): boolean {
+  return thresholdUs >= 0 && thresholdUs < sampledFromUs;
 }
 
 /** Whether a call belongs into the slow log. */

@@ -128,6 +128,20 @@ needs(it, 'haproxy')(
 );
 
 needs(it, 'haproxy')(
+  'keeps the clients of HAProxy while shorter slow writes follow each other',
+  async () => {
+    cluster = await KiwiCluster.start(3);
+    const writer = connect(cluster.node(0).port);
+    await fill(writer, 's', 150_000);
+    const { lost } = await subscribeThroughHaproxy();
+    const endMs = performance.now() + 3 * blockMs;
+    while (performance.now() < endMs) await writer.call('SORT', 's', 'ALPHA', 'STORE', 'sorted');
+    expect(lost()).toBe(0);
+  },
+  testMs,
+);
+
+needs(it, 'haproxy')(
   'keeps followers ready while a slow read blocks the leader',
   async () => {
     cluster = await KiwiCluster.start(3);

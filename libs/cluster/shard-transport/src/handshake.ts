@@ -12,7 +12,7 @@ export const otherPinned = 'it has cluster.pinned_databases = ';
 /** Ends the reason why a process without a cluster refuses one that began with other shards. */
 export const runsAlready = ', and its cluster runs already';
 
-/** The words of a greeting are fixed, so further facts follow its nonce, each behind a plus sign. */
+/** The words of a greeting are fixed, so further facts follow its nonce, each behind a plus. */
 const marks = { joins: 'joins', logsPins: 'logs-pins', release: 'release=' };
 const lineBytesMax = 1024;
 export const nonceBytes = 16;

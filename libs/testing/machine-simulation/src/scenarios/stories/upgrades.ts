@@ -13,7 +13,7 @@ const manual = { 'cluster-finalize-upgrades': 'manual' };
 
 let endFounding = (): void => undefined;
 
-/** The simulator runs one release. Founders without its features leave a log like the last one's. */
+/** The simulator runs one release. Founders without its features stand for the previous one. */
 function foundAsPreviousRelease(): void {
   endFounding();
   const { prototype } = LogFeatures;

@@ -76,6 +76,31 @@ describe('checkpoints of data in memory', () => {
   });
 });
 
+describe('the apply time that makes a checkpoint due', () => {
+  const logBytes = 64 * mebibyte;
+
+  it('is about a second, or far more than the last checkpoint has worked', () => {
+    const { schedule } = setUp(null);
+    const after = (workMs: number): number => {
+      schedule.saved(0, workMs);
+      return schedule.replayMs(0, logBytes);
+    };
+    expect([0, 5_000, 10].map(after)).toEqual([1000, 100_000, 1000]);
+  });
+
+  it('is never reached by commands that take 2 µs for 45 bytes, as SET does', () => {
+    const { schedule } = setUp(null);
+    for (const commands of [1e3, 1e6, 1e9]) {
+      expect(schedule.replayMs(45 * commands, logBytes)).toBeGreaterThan(0.002 * commands);
+    }
+  });
+
+  it('rises with a larger log_bytes, and does not fall with a smaller one', () => {
+    const { schedule } = setUp(null);
+    expect([4 * logBytes, 1024].map((bytes) => schedule.replayMs(0, bytes))).toEqual([4000, 1000]);
+  });
+});
+
 describe('checkpoints of data on disk', () => {
   it('do not depend on the size of the data', async () => {
     const { schedule, world, save } = setUp(0);

@@ -14,6 +14,14 @@ const logPerIdleCheckpoint = 1 / 8;
 const idleMs = 2_000;
 const recountMs = 50;
 
+/** The apply time that makes a checkpoint due. A log above the default size raises it alike. */
+const replayMsMin = 1_000;
+const defaultLogBytes = 64 << 20;
+/** Checkpoints by apply time add no more than a twentieth to that time. */
+const replayPerCheckpoint = 20;
+/** Simple commands take less time than this, so only the size of their log makes one due. */
+const simpleMsPerByte = 60e-6;
+
 /** A restart reads the key of each write in the log again. So many reads take a few seconds. */
 const coldWritesMax = 32_768;
 
@@ -47,6 +55,8 @@ export class CheckpointSchedule {
   readonly #files: Pick<CheckpointFiles, 'current' | 'pagesToRewrite'>;
   readonly #now: () => number;
   #savedMs: number;
+  /** How long the last checkpoint has worked. */
+  #workMs = 0;
   #hasPagesToRewrite = false;
   #loadedKeysAtSave = 0;
   /** The keyspace's count of changes, and since when it has been the same. */
@@ -82,6 +92,13 @@ export class CheckpointSchedule {
     return Math.max(configuredBytes, this.#checkpointBytes * share);
   }
 
+  /** The apply time that makes a checkpoint due after so much log. A restart would repeat it. */
+  replayMs(logBytes: number, configuredBytes: number): number {
+    if (this.#keyspace.disk?.isMoving) return Infinity;
+    const leastMs = replayMsMin * Math.max(1, configuredBytes / defaultLogBytes);
+    return Math.max(leastMs, this.#workMs * replayPerCheckpoint) + logBytes * simpleMsPerByte;
+  }
+
   /** Whether data on disk need a checkpoint, however short the log is. */
   get isDue(): boolean {
     const { disk } = this.#keyspace;
@@ -115,14 +132,15 @@ export class CheckpointSchedule {
     this.#attemptPeakBytes = this.#keyspace.contentBytes;
   }
 
-  /** Notes a checkpoint that wrote so many bytes. Returns the pages for the next one to copy. */
-  saved(writtenBytes: number): readonly string[] {
+  /** Notes what a checkpoint has written, and its work. Returns pages for the next one to copy. */
+  saved(writtenBytes: number, workMs = 0): readonly string[] {
     const bytes =
       this.#keyspace.disk === null
         ? this.#checkpointBytes * rewriteShareOfWhole
         : writtenBytes * rewriteShareOfWritten;
     const pages = this.#files.pagesToRewrite(Math.max(rewriteBytesMin, bytes));
     this.#savedMs = this.#now();
+    this.#workMs = workMs;
     this.#peakBytes = this.#attemptPeakBytes;
     this.#loadedKeysAtSave = this.#keyspace.disk?.statistics.loadedKeys ?? 0;
     this.#hasPagesToRewrite = pages.length > 0;

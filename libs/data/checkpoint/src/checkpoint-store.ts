@@ -213,7 +213,7 @@ export class CheckpointStore implements SnapshotStore {
 
   /** Makes the next checkpoint rewrite pages that keep nearly empty files alive. */
   async #markForRewriting(writtenBytes: number, slices: Slices): Promise<void> {
-    for (const key of this.schedule.saved(writtenBytes)) {
+    for (const key of this.schedule.saved(writtenBytes, slices.workMs)) {
       this.#markDirty(key);
       if (slices.over) await slices.yield();
     }

@@ -27,6 +27,17 @@ async function stepsPerSlice(limits: SliceLimits, turnMs: number): Promise<numbe
 }
 
 describe('slices of work', () => {
+  it('count neither other work nor a wait for the disk as their own', async () => {
+    let nowMs = 0;
+    const nextTurn = () => Promise.resolve(void (nowMs += 100));
+    const slices = new Slices(() => nowMs, nextTurn, whileStarting);
+    for (const ms of [10, 10, 5_000]) {
+      nowMs += ms;
+      await slices.yield();
+    }
+    expect(slices.workMs).toBe(31);
+  });
+
   it('are short while there is little other work', async () => {
     const counts = await stepsPerSlice(whileServing, 0.05);
     expect(new Set(counts.slice(0, -1))).toEqual(new Set([4]));

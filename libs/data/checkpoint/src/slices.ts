@@ -21,6 +21,9 @@ export const whileStarting: SliceLimits = { minMs: 10, maxMs: 10, share: 0 };
 const urgentMs = 20;
 const urgentShare = 3;
 
+/** No step works for longer. A slice that is later than this has waited, such as for the disk. */
+const stepMsMax = 1;
+
 /** Does work in slices, so that clients are served in between. */
 export class Slices {
   /** Tells how urgent the work is. From 0 to 1, slices grow beyond their limits. */
@@ -32,6 +35,7 @@ export class Slices {
   readonly #limits: SliceLimits;
   #begunMs: number;
   #sliceMs: number;
+  #workMs = 0;
 
   /**
    * @param nextTurn resolves after all other work had one turn of the event loop
@@ -43,6 +47,11 @@ export class Slices {
     this.#limits = limits;
     this.#sliceMs = limits.minMs;
     this.#begunMs = now();
+  }
+
+  /** About how long the slices that have ended have worked. */
+  get workMs(): number {
+    return this.#workMs;
   }
 
   /** Whether it is time to `yield`. */
@@ -61,6 +70,7 @@ export class Slices {
 
   async yield(): Promise<void> {
     const endedMs = this.#now();
+    this.#workMs += Math.min(endedMs - this.#begunMs, this.#sliceMs + stepMsMax);
     await (this.restAfter(endedMs - this.#begunMs) ?? this.#nextTurn());
     this.#begunMs = this.#now();
     const { minMs, maxMs, share } = this.#limits;

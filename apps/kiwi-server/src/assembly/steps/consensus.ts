@@ -323,6 +323,7 @@ function snapshotOptions(
     // Count a large command when it has run rather than during its upload, so that no checkpoint
     // starts halfway.
     logBytes: () => store.schedule.logBytes(logBytes) + store.uploadBytes,
+    replayMs: (bytes) => store.schedule.replayMs(bytes, logBytes),
     isDue: () => store.schedule.isDue,
     mayBegin: (dueForMs) => turns.mayBegin(dueForMs),
     trailingBytes: Math.min(trailingBytes, data.reserve?.slackBytes ?? Infinity),

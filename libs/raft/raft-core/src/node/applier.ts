@@ -62,6 +62,7 @@ export class Applier {
   /** Maximum number of entries in the next slice. */
   #sliceEntries = firstSliceEntries;
   #cancelResume: (() => void) | null = null;
+  #spentMs = 0;
 
   constructor(options: ApplierOptions) {
     this.#options = options;
@@ -73,6 +74,10 @@ export class Applier {
   /** Index up to which the state machine has applied the log. */
   get stateIndex(): LogIndex {
     return Math.max(this.#appliedIndex, this.#heldIndex);
+  }
+  /** The time that the state machine has spent in `apply`, without waits for its promises. */
+  get spentMs(): number {
+    return this.#spentMs;
   }
   /** False while entries that the state machine has already applied are delivered again. */
   get isCaughtUp(): boolean {
@@ -254,6 +259,8 @@ export class Applier {
     const isHeld = last.index <= this.#heldIndex;
     const commands = isHeld ? [] : entries.every(isCommand) ? entries : entries.filter(isCommand);
     let results: ReturnType<AsyncStateMachine['apply']> = undefined;
+    const { clock } = this.#options;
+    const begunAt = clock.now();
     this.#applying = true;
     try {
       if (commands.length > 0) results = this.#options.stateMachine.apply(commands);
@@ -263,8 +270,9 @@ export class Applier {
     } finally {
       this.#applying = false;
     }
+    this.#spentMs += clock.now() - begunAt;
     if (isPromise(results)) {
-      this.#awaitApply(entries, results, startedAt ?? this.#options.clock.now());
+      this.#awaitApply(entries, results, startedAt ?? clock.now());
       return false;
     }
     this.#appliedIndex = last.index;

@@ -227,6 +227,7 @@ export class CoreDriver {
       bytesSinceSnapshot: state?.bytesSinceSnapshot ?? 0,
       // Until then, the core describes an earlier state than that of the state machine.
       meta: () => (this.#applier.isCaughtUp ? this.core.snapshotMeta() : null),
+      applyMs: () => this.#applier.spentMs,
       isApplying: () => this.#applier.isApplying,
       isPaused: () => this.#settings.options.stateMachine.isPaused === true,
       step: (event) => this.step(event),

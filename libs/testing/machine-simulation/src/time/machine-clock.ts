@@ -69,6 +69,12 @@ export class MachineClock {
     this.#rate = rate;
   }
 
+  /** Lets monotonic time pass within one task, as its work would. The wall clock stays right. */
+  spend(ms: number): void {
+    this.stepMs -= ms;
+    this.#readingThen += ms;
+  }
+
   /** Steps the wall clock to the true time, as NTP does. */
   correct(): void {
     this.stepMs -= this.errorMs;

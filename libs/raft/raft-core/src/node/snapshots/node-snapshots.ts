@@ -21,6 +21,8 @@ export interface NodeSnapshotsOptions {
   readonly saving: (writing: Promise<void>) => void;
   /** A peer's snapshot has replaced only a part of the state. */
   readonly stateLost: (error: unknown) => void;
+  /** The time spent in `apply` during this run. */
+  readonly applyMs: () => number;
   readonly isApplying: () => boolean;
   /** Whether the state machine is in the middle of a long command. */
   readonly isPaused: () => boolean;
@@ -52,6 +54,7 @@ export class NodeSnapshots {
       meta: given.meta,
       gate: given.gate,
       saving: given.saving,
+      applyMs: given.applyMs,
       isApplying: given.isApplying,
       isPaused: given.isPaused,
       saved: (index, compactTo) => step({ type: 'snapshotSaved', index, compactTo }),

@@ -23,14 +23,20 @@ export interface SnapshotOptions {
    */
   readonly intervalMs?: number | null;
   /**
+   * A snapshot is created once the entries since the last one have spent this long in `apply`,
+   * because a restart would repeat that work. It receives their size, and must return more than 0.
+   * Waits for a promise of `apply` do not count. Default: Infinity.
+   */
+  readonly replayMs?: (logBytes: number) => number;
+  /**
    * Whether the store needs a snapshot for a reason of its own, even if nothing was applied since
    * the last one. It is asked after each apply and tick. Default: never.
    */
   readonly isDue?: () => boolean;
   /**
    * Whether a snapshot that has been due for this time may begin, so that members can take turns.
-   * It begins anyway when `logBytes` or `intervalMs` is exceeded by a quarter. Requests and `isDue`
-   * never wait. Default: always.
+   * It begins anyway when `logBytes`, `intervalMs` or `replayMs` is exceeded by a quarter. Requests
+   * and `isDue` never wait. Default: always.
    */
   readonly mayBegin?: (dueForMs: number) => boolean;
   /**
@@ -60,6 +66,7 @@ export function completeSnapshotOptions(
     logBytes: typeof logBytes === 'number' ? () => logBytes : logBytes,
     trailingBytes: options.trailingBytes ?? 16 * mebibyte,
     intervalMs: options.intervalMs ?? null,
+    replayMs: options.replayMs ?? (() => Infinity),
     isDue: options.isDue ?? (() => false),
     mayBegin: options.mayBegin ?? (() => true),
     firstNeededIndex: options.firstNeededIndex ?? (() => Infinity),
@@ -67,7 +74,12 @@ export function completeSnapshotOptions(
     sendBytesPerSecondMax: options.sendBytesPerSecondMax ?? 64 * mebibyte,
   };
   const { trailingBytes, intervalMs, chunkBytesMax, sendBytesPerSecondMax } = complete;
-  const above = { logBytes: complete.logBytes(), chunkBytesMax, sendBytesPerSecondMax };
+  const above = {
+    logBytes: complete.logBytes(),
+    replayMs: complete.replayMs(0),
+    chunkBytesMax,
+    sendBytesPerSecondMax,
+  };
   for (const [name, value] of Object.entries(above)) {
     if (!(value > 0)) refuse(`snapshots.${name} must be above 0`);
   }

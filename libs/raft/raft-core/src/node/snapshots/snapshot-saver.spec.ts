@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Entry } from '../../core/types.ts';
+import type { Entry, SnapshotMeta } from '../../core/types.ts';
 import type { SnapshotStore } from '../../ports/snapshot-store.ts';
 import { completeSnapshotOptions } from './snapshot-options.ts';
 import type { SnapshotOptions } from './snapshot-options.ts';
@@ -9,6 +9,7 @@ import type { SnapshotSaverOptions } from './snapshot-saver.ts';
 /** A snapshot is due after eight entries or a second, and never ends. */
 function node(further: Partial<SnapshotOptions> = {}) {
   let index = 0;
+  let applyMs = 0;
   let urgency: (() => number) | undefined;
   const save: SnapshotStore['save'] = (_, given) => new Promise(() => (urgency = given));
   const store = { open: () => Promise.resolve(null), save } as SnapshotStore;
@@ -16,6 +17,7 @@ function node(further: Partial<SnapshotOptions> = {}) {
     options: completeSnapshotOptions({ store, logBytes: 8 * 64, intervalMs: 1_000, ...further }),
     ...{ snapshot: null, bytesSinceSnapshot: 0, meta: () => ({ index }) },
     ...{ saving: () => undefined, isApplying: () => false, isPaused: () => false },
+    applyMs: () => applyMs,
   } as unknown as SnapshotSaverOptions);
   saver.tick(0);
   /** Applies entries at this time. Returns the urgency of the snapshot, or null without one. */
@@ -26,7 +28,11 @@ function node(further: Partial<SnapshotOptions> = {}) {
     saver.tick(nowMs);
     return urgency?.() ?? null;
   };
-  return { saver, after };
+  const afterWork = (ms: number): number | null => {
+    applyMs += ms;
+    return after(1);
+  };
+  return { saver, after, afterWork };
 }
 
 const never = { mayBegin: () => false };
@@ -61,5 +67,30 @@ describe('a snapshot that is due', () => {
     after(8);
     void saver[call]();
     expect(after(0)).toBe(1);
+  });
+});
+
+describe('the time spent in apply', () => {
+  const replayMs = () => 100;
+
+  it('makes a snapshot due, and then urgent', () => {
+    const { afterWork } = node({ replayMs, logBytes: Infinity });
+    expect([99, 1, 5, 20].map(afterWork)).toEqual([null, 0, 0.2, 1]);
+  });
+
+  it('lets a snapshot wait for its turn for a quarter of that time', () => {
+    const { afterWork } = node({ ...never, replayMs });
+    expect([124, 1].map(afterWork)).toEqual([null, 0]);
+  });
+
+  it("counts anew after a peer's snapshot", () => {
+    const { saver, afterWork } = node({ replayMs });
+    afterWork(99);
+    saver.installed({ index: 1 } as SnapshotMeta);
+    expect([99, 1].map(afterWork)).toEqual([null, 0]);
+  });
+
+  it('does not count by default', () => {
+    expect(node().afterWork(1e9)).toBeNull();
   });
 });

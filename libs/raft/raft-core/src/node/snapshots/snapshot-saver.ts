@@ -21,6 +21,8 @@ export interface SnapshotSaverOptions {
   readonly gate: StateGate;
   /** Receives each write of the store as it begins. */
   readonly saving: (writing: Promise<void>) => void;
+  /** The time spent in `apply` during this run. */
+  readonly applyMs: () => number;
   /** Whether `apply` has begun and not ended. */
   readonly isApplying: () => boolean;
   /** Whether the state machine is in the middle of a long command. */
@@ -34,6 +36,8 @@ export class SnapshotSaver {
   readonly #options: SnapshotSaverOptions;
   readonly #bytes: AppliedBytes;
   #newest: SnapshotMeta | null;
+  /** The value of `applyMs` when the newest snapshot began. */
+  #coveredMs = 0;
   #current: Promise<LogIndex> | null = null;
   /** Whether a snapshot is being installed, or the run must become idle. */
   #held = false;
@@ -138,6 +142,7 @@ export class SnapshotSaver {
   installed(snapshot: SnapshotMeta): void {
     this.#newest = snapshot;
     this.#bytes.installed(snapshot.index);
+    this.#coveredMs = this.#options.applyMs();
     this.#doneAt = this.#now;
     this.#held = false;
   }
@@ -146,12 +151,16 @@ export class SnapshotSaver {
     return this.#newest?.index ?? 0;
   }
 
-  /** Whether size or time make a snapshot due, and it need not wait any longer. */
+  /** Whether size, age or apply time make a snapshot due, and it need not wait any longer. */
   #isTime(): boolean {
-    const { logBytes, intervalMs, mayBegin } = this.#options.options;
+    const { logBytes, intervalMs, replayMs, mayBegin } = this.#options.options;
     const { sinceSnapshot } = this.#bytes;
     const passedMs = sinceSnapshot > 0 ? this.#now - (this.#doneAt ?? this.#now) : 0;
-    const periods = Math.max(sinceSnapshot / logBytes(), passedMs / (intervalMs ?? Infinity));
+    const periods = Math.max(
+      sinceSnapshot / logBytes(),
+      passedMs / (intervalMs ?? Infinity),
+      (this.#options.applyMs() - this.#coveredMs) / replayMs(sinceSnapshot),
+    );
     this.#dueAt = periods >= 1 ? (this.#dueAt ?? this.#now) : null;
     return this.#dueAt !== null && (periods >= 1 + slackShare || mayBegin(this.#now - this.#dueAt));
   }
@@ -177,12 +186,15 @@ export class SnapshotSaver {
   }
 
   #begin(meta: SnapshotMeta, isAwaited: boolean): Promise<LogIndex> {
-    const { options, failed } = this.#options;
+    const { options, applyMs, failed } = this.#options;
     const totalBytes = this.#bytes.total;
     const slackBytes = options.logBytes() * slackShare;
+    const totalMs = applyMs();
+    const slackMs = options.replayMs(this.#bytes.sinceSnapshot) * slackShare;
     this.#isAwaited = isAwaited;
-    const urgency = (): number =>
-      this.#isAwaited ? 1 : Math.min(1, (this.#bytes.total - totalBytes) / slackBytes);
+    const usedSlack = (): number =>
+      Math.max((this.#bytes.total - totalBytes) / slackBytes, (applyMs() - totalMs) / slackMs);
+    const urgency = (): number => (this.#isAwaited ? 1 : Math.min(1, usedSlack()));
     let writing: Promise<void>;
     try {
       writing = options.store.save(meta, urgency);
@@ -193,6 +205,7 @@ export class SnapshotSaver {
       () => {
         this.#current = null;
         this.#newest = meta;
+        this.#coveredMs = totalMs;
         this.#doneAt = this.#now;
         this.#compact(meta.index, totalBytes);
         return meta.index;

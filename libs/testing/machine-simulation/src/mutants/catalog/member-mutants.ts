@@ -163,6 +163,22 @@ export const memberMutants: readonly Mutant[] = [
     replace: 'true',
   },
   {
+    name: 'checkpoint-ignores-apply-time',
+    mistake: 'A restart repeats minutes of slow commands, because their log is short.',
+    scenario: checkpoints.slowCommandsAreNotReplayed,
+    file: 'libs/raft/raft-core/src/node/applier.ts',
+    find: 'clock.now() - begunAt',
+    replace: '0',
+  },
+  {
+    name: 'checkpoint-keeps-apply-time',
+    mistake: 'After some slow commands, every entry causes a checkpoint.',
+    scenario: checkpoints.slowCommandsAreNotReplayed,
+    file: 'libs/raft/raft-core/src/node/snapshots/snapshot-saver.ts',
+    find: 'this.#coveredMs = totalMs',
+    replace: 'this.#coveredMs = 0',
+  },
+  {
     name: 'checkpoint-turn-ignored',
     mistake: 'A member begins its checkpoint during that of another.',
     scenario: checkpoints.membersTakeTurns,

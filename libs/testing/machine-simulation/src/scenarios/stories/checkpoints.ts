@@ -99,3 +99,31 @@ export const membersTakeTurns: Scenario = {
     });
   },
 };
+
+/** Slow commands cause checkpoints although the log is short, and quick ones cause none. */
+export const slowCommandsAreNotReplayed: Scenario = {
+  machines: 1,
+  async story(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    const { coordinator, persistence } = leader.server?.components ?? assert.fail();
+    const { applier } = coordinator;
+    const apply = applier.apply.bind(applier);
+    let applyMs = 0;
+    applier.apply = (entries) => {
+      apply(entries);
+      leader.machine.clock.spend(applyMs);
+    };
+    const savesAfter = async (commands: number, eachMs: number): Promise<number> => {
+      for (let i = 0; i < commands; i++) {
+        applyMs = eachMs;
+        await client.demand(['INCR', 'count']);
+        applyMs = 0;
+        await stage.scheduler.sleep(50);
+      }
+      return persistence.saves;
+    };
+    assert.equal(await savesAfter(20, 1), 0, 'quick commands have caused a checkpoint');
+    assert.equal(await savesAfter(25, 100), 2, '2.5 seconds of apply time need two checkpoints');
+    assert.equal(await savesAfter(20, 1), 2, 'the same apply time has counted twice');
+  },
+};

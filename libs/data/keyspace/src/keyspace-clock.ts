@@ -31,4 +31,7 @@ export class KeyspaceClock {
    * delete as many expired ones. Whoever runs entries resets it.
    */
   ttlsSet = 0;
+
+  /** The timestamp of the last entry that has deleted expired data since this node started. */
+  lastExpiryMs = 0;
 }

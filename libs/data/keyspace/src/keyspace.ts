@@ -452,7 +452,9 @@ export class Keyspace {
       if (database.deleteFirstExpiring(mayOpen)) keys++;
       this.makeRoom();
     }
-    if (deleted > 0) for (const database of this.databases) database.reportExpiredFields();
+    if (deleted === 0) return 0;
+    this.clock.lastExpiryMs = this.clock.appliedMs;
+    for (const database of this.databases) database.reportExpiredFields();
     return keys;
   }
 

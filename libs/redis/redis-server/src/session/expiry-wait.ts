@@ -9,7 +9,7 @@ const verdictMs = 250;
 const quickRefusalsMs = 1_000;
 
 interface Writer {
-  readonly context: Services<'clock' | 'coordinator'>;
+  readonly context: Services<'clock' | 'coordinator' | 'keyspace'>;
   readonly gate: { barrier: Barrier | null };
   resume(): void;
 }
@@ -20,12 +20,14 @@ export class ExpiryWait {
 
   /** @param lacksMemory whether the write would be refused now */
   holds(writer: Writer, lacksMemory: () => boolean): boolean {
-    const { clock, coordinator } = writer.context;
+    const { clock, coordinator, keyspace } = writer.context;
     const { expiry, clocks } = coordinator;
     const startMs = clock.now();
     const arrivalMs = clocks.now();
     if (startMs < this.#quickUntilMs) return false;
-    if (!expiry.hasExpiredBy(arrivalMs) || !lacksMemory()) return false;
+    const isVerdictOld = Math.abs(arrivalMs - keyspace.clock.lastExpiryMs) < verdictMs;
+    const mayGainMemory = isVerdictOld || expiry.hasExpiredBy(arrivalMs);
+    if (!mayGainMemory || !lacksMemory()) return false;
     let untilMs = startMs + verdictMs;
     const look = (): void => {
       if (writer.gate.barrier !== 'expiry') return;

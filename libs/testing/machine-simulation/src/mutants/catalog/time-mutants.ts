@@ -48,8 +48,16 @@ export const expiryMutants: readonly Mutant[] = [
     mistake: 'A write gets -OOM while expired keys take the memory.',
     scenario: cleanup.fullOfExpiredKeys,
     file: 'libs/redis/redis-server/src/session/expiry-wait.ts',
-    find: '!expiry.hasExpiredBy(arrivalMs) ||',
-    replace: 'true ||',
+    find: 'isVerdictOld || expiry.hasExpiredBy(arrivalMs)',
+    replace: 'isVerdictOld',
+  },
+  {
+    name: 'cleanup-is-not-heard-of',
+    mistake: 'A write gets -OOM from a verdict that is older than the deletion of expired keys.',
+    scenario: cleanup.verdictLagsBehindExpiry,
+    file: 'libs/redis/redis-server/src/session/expiry-wait.ts',
+    find: 'isVerdictOld || ',
+    replace: '',
   },
   {
     name: 'cleanup-comes-after-eviction',

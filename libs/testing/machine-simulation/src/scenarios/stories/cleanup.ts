@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { replyOf } from '../../clients/call.ts';
 import type { Command } from '../../clients/call.ts';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import { clientAt, delaySyncs, expectReply } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
@@ -10,6 +11,16 @@ function setKeys(prefix: string, count: number, ttlMs: number): Command {
     redis.call('SET', '${prefix}' .. i, string.rep('v', 150), 'PX', ${ttlMs})
   end`;
   return ['EVAL', script, '0'];
+}
+
+async function expectFull(client: SimulatedClient): Promise<void> {
+  const { outcome } = await client.send(['SET', 'early', 'value']);
+  assert.match(JSON.stringify(outcome), /OOM/, 'the cluster is not full');
+}
+
+async function expectAccepted(client: SimulatedClient): Promise<void> {
+  const call = await client.send(['SET', 'late', 'value']);
+  assert.equal(replyOf(call), 'OK', `the write gets ${JSON.stringify(call.outcome)}`);
 }
 
 /** An entry deletes as many expired keys as it adds, before any further entry helps. */
@@ -46,11 +57,26 @@ export const fullOfExpiredKeys: Scenario = {
     const client = await clientAt(stage, follower);
     await client.demand(setKeys('key', 20_000, 800));
     await stage.scheduler.sleep(300);
-    const { outcome } = await client.send(['SET', 'early', 'value']);
-    assert.match(JSON.stringify(outcome), /OOM/, 'the cluster is not full');
+    await expectFull(client);
     for (const { machine } of [leader, follower]) machine.clock.stepMs = 700;
-    const call = await client.send(['SET', 'late', 'value']);
-    assert.equal(replyOf(call), 'OK', `the write gets ${JSON.stringify(call.outcome)}`);
+    await expectAccepted(client);
+  },
+};
+
+/** A follower that has deleted the expired keys takes a write before the leader has said so. */
+export const verdictLagsBehindExpiry: Scenario = {
+  settings: { maxmemory: '4mb' },
+  async story(stage, { leader, follower }) {
+    const client = await clientAt(stage, follower);
+    const fill = `for i = 1, 40 do redis.call('SET', i, string.rep('v', 1e5), 'PX', 800) end`;
+    await client.demand(['EVAL', fill, '0']);
+    await stage.scheduler.sleep(300);
+    await expectFull(client);
+    leader.machine.clock.stepMs = 700;
+    follower.machine.clock.stepMs = 700;
+    // The leader does not check its memory right after an entry of another node.
+    await client.demand(['DEL', 'missing']);
+    await expectAccepted(client);
   },
 };
 

@@ -86,6 +86,8 @@ export class Keyspace {
   #evictedSinceCut = 0;
   #hasEvicted = false;
   readonly #writeLoad = new WriteLoadMeter();
+  /** What {@link expireDue} has deleted. It loads the node as writes do, but is no change. */
+  #expired = 0;
   #movedChanges = 0;
   #shownSlots: SlotFilter | null = null;
   #unmovedDatabases: readonly number[] = [];
@@ -288,7 +290,7 @@ export class Keyspace {
     this.#disk?.busy.tick();
     this.settle();
     if (this.#disk?.isMoving) this.#moveKeys(1);
-    const recent = this.#writeLoad.next(this.changes);
+    const recent = this.#writeLoad.next(this.changes + this.#expired);
     // With a budget, gaps take the room of keys. Only heavy writes are a reason to leave some.
     const load = this.#disk === null || recent === 'heavy' ? recent : 'none';
     for (const { contents } of this.allDatabases) {
@@ -453,6 +455,7 @@ export class Keyspace {
       this.makeRoom();
     }
     if (deleted === 0) return 0;
+    this.#expired += deleted;
     this.clock.lastExpiryMs = this.clock.appliedMs;
     for (const database of this.databases) database.reportExpiredFields();
     return keys;

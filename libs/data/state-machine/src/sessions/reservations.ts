@@ -8,7 +8,7 @@ export interface Reservation {
   /** The consumer group that shares the elements. Empty for a list or a sorted set. */
   readonly group: string;
   readonly count: number;
-  /** Whether they are the last elements, and not the first. It counts from the eighth revision on. */
+  /** Whether they are the last elements, and not the first. Earlier revisions omit it. */
   readonly isLast?: boolean;
   /** The elements, if their key is about to expire; see `ExpiringElements`. */
   readonly copy?: ReservedCopy | undefined;

@@ -46,7 +46,7 @@ export interface Member {
   mayBeBehind(): boolean;
   /** Whether the entry that is being applied seems old. This rests on clocks, and may be wrong. */
   isBehind(): boolean;
-  /** Resolves with true when it has applied all acknowledged entries, or with false if it cannot. */
+  /** Resolves with whether it has applied all entries that are acknowledged by now. */
   reachReadPoint(): Promise<boolean>;
   /** The index up to which all entries have run to their end. */
   finishedIndex(): number;

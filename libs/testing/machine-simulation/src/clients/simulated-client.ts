@@ -13,6 +13,8 @@ export interface ClientOptions extends ConnectionListener, Pick<SendOptions, 'pa
   readonly address?: string;
   /** Without it, the client draws one. */
   readonly protocol?: 2 | 3;
+  /** Whether a client of RESP2 begins without a PING, which a starting node delays or rejects. */
+  readonly skipsPing?: boolean;
   /** Without it, the client stays in database 0. */
   readonly database?: number;
   /** Without it, the client logs in as `default`, if the plan has a password. */
@@ -62,7 +64,9 @@ export class SimulatedClient {
     stage.note(name, `connects to ${address}`);
     const connection = new Connection(stage, this.#network, name, address, this.#options);
     this.#connection = connection;
-    const { outcome } = await connection.send(this.#greeting(), {
+    const greeting = this.#greeting();
+    if (greeting[0] === 'PING' && this.#options.skipsPing === true) return connection;
+    const { outcome } = await connection.send(greeting, {
       patienceMs: greetingPatienceMs,
       ...(this.#options.login !== undefined && { expected: /^WRONGPASS / }),
     });

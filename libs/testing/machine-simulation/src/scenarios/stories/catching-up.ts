@@ -33,7 +33,8 @@ async function subscribe(stage: Stage, { address }: SimulatedProcess, command: C
   const texts: unknown[] = [];
   const client = new SimulatedClient(stage, command.join(' '), {
     address,
-    protocol: 3,
+    protocol: 2,
+    skipsPing: true,
     onPush: (items) => texts.push(items.at(-1)),
   });
   while ((await client.send(command)).outcome.kind !== 'reply') await stage.scheduler.sleep(5);
@@ -89,7 +90,7 @@ export const restartedNode = newSubscribers((_, { machine }) => {
 export const rebuiltNode = newSubscribers((stage, { machine }) => () => {
   // The log arrives after the subscribers.
   delay(stage, all, { machine }, 50);
-  machine.losePower();
+  machine.kill();
   machine.disk.wipe();
   machine.start();
 });

@@ -32,7 +32,7 @@ interface Subscription {
 /**
  * Subscribers that reconnect only when they lose their connection. The one that is open in the end
  * must have got every message that was acknowledged since its subscription. None may get an old
- * message of the log. Each process that starts gets a further subscriber while it catches up.
+ * message of the log. A process gets a further subscriber when it starts or loses its leader.
  */
 export class LastingSubscribers {
   readonly #stage: Stage;
@@ -50,10 +50,11 @@ export class LastingSubscribers {
     this.#loops.push(this.#watchMembers());
     this.#clockErrorMs = watchClockError(stage);
     const known = new WeakSet(stage.cluster.processes);
-    stage.cluster.onLog(({ process }) => {
-      if (this.#isOver || known.has(process)) return;
+    stage.cluster.onLog(({ process, event, fields }) => {
+      const isCutOff = event === 'leader_changed' && (fields['leader'] ?? null) === null;
+      if (this.#isOver || (known.has(process) && !isCutOff)) return;
       known.add(process);
-      stage.scheduler.after(0, () => void this.#loops.push(this.#listenAtStart(process)));
+      stage.scheduler.after(0, () => void this.#loops.push(this.#listenAt(process)));
     });
   }
 
@@ -110,7 +111,7 @@ export class LastingSubscribers {
     for (; !this.#isOver; await this.#stage.scheduler.sleep(lookMs)) await this.#subscribe(client);
   }
 
-  async #listenAtStart(process: SimulatedProcess): Promise<void> {
+  async #listenAt(process: SimulatedProcess): Promise<void> {
     const { scheduler, cluster } = this.#stage;
     if (!cluster.addresses.includes(process.address)) return;
     const client = this.#createClient(`early at ${process.name}`, process.address);
@@ -123,7 +124,7 @@ export class LastingSubscribers {
 
   #createClient(name: string, address?: string): SimulatedClient {
     return new SimulatedClient(this.#stage, `${name} of ${this.#published.subscription[1]}`, {
-      ...(address !== undefined && { address, protocol: 3 }),
+      ...(address !== undefined && { address, protocol: 2, skipsPing: true }),
       onPush: (items, from) => this.#subscribed.get(from)?.texts.push(items.at(-1) as string),
     });
   }

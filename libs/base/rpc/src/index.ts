@@ -3,6 +3,6 @@ export type { ProcessName } from './process-name.ts';
 export { KnownAbsence, OlderRelease, Processes } from './processes.ts';
 export type { Gathered } from './processes.ts';
 export { objectionToRelease, ownRelease, previousRelease } from './releases.ts';
-export { declaredCalls, Handlers, rpc, unknownCall } from './rpc.ts';
+export { declaredCalls, Handlers, rpc } from './rpc.ts';
 export type { Rpc } from './rpc.ts';
 export * from './schemas.ts';

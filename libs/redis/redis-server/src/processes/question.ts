@@ -11,7 +11,6 @@ export const ask = rpc(
   message({ topic: text, words: repeated(text), clientId: integer, clientAddress: text }),
   message({ rows: repeated(repeated(text)) }),
 );
-export type Question = ValueOf<typeof ask.request>;
 export type Answer = ValueOf<typeof ask.response>;
 
 export interface Answers extends Answer {

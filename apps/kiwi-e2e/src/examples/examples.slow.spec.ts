@@ -26,6 +26,14 @@ describe('the examples, on three nodes whose leader is killed', () => {
     await cluster.destroy();
   });
 
+  it('admit no more than the limit of a sliding window, from requests that come at once', async () => {
+    const env = { POINTS: String(points) };
+    const limiters = await onBothFollowers('rate-limiter/sliding-window.mjs', env);
+    const request = requester(await Promise.all(limiters.map((one) => one.url())));
+    const statuses = await Promise.all(Array.from({ length: 10 * points }, request));
+    expect(statuses.filter((status) => status !== 429)).toEqual(Array(points).fill(200));
+  });
+
   it('lose no session, count every request, and process every job once', async () => {
     const leader = await cluster.leader();
     const [follower] = await cluster.followers();

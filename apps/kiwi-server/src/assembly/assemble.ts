@@ -22,6 +22,7 @@ export interface NodeComponents
     RedisComponents,
     AdministrationComponents {
   readonly audit: AuditLog;
+  readonly lifecycle: NodeContext['lifecycle'];
   readonly capacity: NodeContext['memory'];
   readonly size: NodeContext['size'];
   readonly latencySeconds: NodeContext['metrics']['latencySeconds'];
@@ -59,6 +60,7 @@ export async function assemble(
   return {
     ...components,
     ...administration,
+    lifecycle: node.lifecycle,
     capacity: node.memory,
     size: node.size,
     latencySeconds: node.metrics.latencySeconds,

@@ -8,11 +8,19 @@ import {
   reportProtection,
   withExtraPorts,
 } from '@kiwi/data-directory';
+import type { DirectoryOrigin } from '@kiwi/data-directory';
 import { logLookups } from '@kiwi/discovery';
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
 import type { Logger, StorageError } from '@kiwi/kernel';
 import { NodePorts } from '@kiwi/listener';
-import { fetchBeforeStart, findCluster, startDespiteDamage } from '@kiwi/membership';
+import {
+  fetchBeforeStart,
+  findCluster,
+  hasGivenUpData,
+  initialState,
+  MemberLifecycle,
+  startDespiteDamage,
+} from '@kiwi/membership';
 import { footprintOf } from '@kiwi/memory';
 import { startupLines } from '@kiwi/node-status';
 import { budgetShare, reportLimits } from '@kiwi/process-limits';
@@ -48,25 +56,10 @@ function ownWorld(outside: World, logger: Logger): OwnWorld {
 
 /** A running node. */
 export class KiwiServer {
-  /**
-   * Resolves when the node cannot continue, because the disk failed, the log contains an entry
-   * that this release cannot decode, or another site has taken over.
-   */
-  readonly failed: Promise<Error>;
-  /**
-   * Resolves when the node has created a cluster. It must be stopped and started again for this to
-   * take effect.
-   */
-  readonly founded: Promise<void>;
-  /**
-   * Resolves when the node has copied a checkpoint to replace its damaged one, has given up its
-   * data, or has raised its incarnation. It must be stopped and started again.
-   */
-  readonly repaired: Promise<void>;
+  /** Says when the node must be stopped, started again or replaced. */
+  readonly lifecycle: MemberLifecycle;
   /** Resolves when all stored data is in memory. */
   loaded: Promise<void> = Promise.resolve();
-  /** Resolves when a client has requested the end of the process. */
-  readonly shutdown: Promise<string>;
   readonly #configuration: Configuration;
   readonly #world: OwnWorld;
   readonly #components: NodeComponents;
@@ -78,7 +71,7 @@ export class KiwiServer {
   #ended: Promise<void> | null = null;
 
   private constructor(
-    { configuration, world, logger, founding }: NodeInput & { readonly world: OwnWorld },
+    { configuration, world, logger, lifecycle }: NodeInput & { readonly world: OwnWorld },
     components: NodeComponents,
     ports = new NodePorts(configuration, components, logger.child({ component: 'ports' }), world),
   ) {
@@ -89,14 +82,8 @@ export class KiwiServer {
     this.#logger = logger;
     const { position } = components.coordinator.stateMachine.executor;
     this.#watchdog = new ApplyWatchdog(position, configuration.dataDirectory, logger);
-    this.founded = founding.requested;
-    const repairs = [components.diskWatch.repair, components.incarnationRepair, components.rebuild];
-    this.repaired = Promise.race(repairs.map(({ restartDue }) => restartDue));
-    this.shutdown = components.shutdown.requested;
-    this.failed = new Promise((resolve) => {
-      components.raft.on('failed', ({ error }) => components.rebuild.isDue || resolve(error));
-      void components.successor.superseded.then(resolve);
-    });
+    this.lifecycle = lifecycle;
+    components.raft.on('failed', ({ error }) => lifecycle.dispatch({ type: 'failed', error }));
   }
 
   /**
@@ -141,11 +128,14 @@ export class KiwiServer {
       const configuration =
         shard === null ? await withExtraPorts(configured, data.isNew, world.disk) : configured;
       const founding = await Founding.open(configuration.dataDirectory, world);
-      const input = { configuration, world, logger, data, founding, shard };
+      const lifecycle = new MemberLifecycle(
+        initialState({ origin: data.origin, hasShards: shard !== null, isReplacement: false }),
+      );
+      const input = { configuration, world, logger, data, founding, lifecycle, shard };
       const components = await assemble(input, null);
       shard?.use(components);
       server = new KiwiServer(input, components);
-      await server.#start(data.isBeginningAnew);
+      await server.#start(data.origin);
       return server;
     } catch (error) {
       if (server !== null) await server.#abandon();
@@ -186,7 +176,10 @@ export class KiwiServer {
       findCluster(configuration, logger, world),
     );
     const founding = await Founding.open(configuration.dataDirectory, world);
-    const input = { configuration, world, logger, data, founding, shard: old.shard };
+    const lifecycle = new MemberLifecycle(
+      initialState({ origin: data.origin, hasShards: true, isReplacement: true }),
+    );
+    const input = { configuration, world, logger, data, founding, lifecycle, shard: old.shard };
     const components = await assemble(input, old);
     const successor = new KiwiServer(input, components, this.#ports);
     successor.#port = this.#port;
@@ -227,14 +220,14 @@ export class KiwiServer {
   }
 
   async #stop(reason: string): Promise<void> {
-    const { redis, raft, audit, shutdown, backlogFile, rebuild } = this.#components;
+    const { redis, raft, audit, shutdown, backlogFile } = this.#components;
     this.#logger.info('stopping', { reason });
     const closed = this.#ports.close();
     const hasFailed = raft.status.failed !== null;
     const drainMs = hasFailed ? failedDrainTimeoutMs : drainTimeoutMs;
     await this.#stopParts(['leadership', 'clients', 'services'], drainMs);
     await this.#handOver();
-    if (shutdown.save && !rebuild.isDue) await this.#checkpoint();
+    if (shutdown.save && !hasGivenUpData(this.lifecycle.state)) await this.#checkpoint();
     await this.#stopParts(['checkpoints', 'raft', 'peers']);
     const backlog = redis.saveBacklog();
     if (backlog !== null) {
@@ -297,7 +290,7 @@ export class KiwiServer {
     await closed;
   }
 
-  async #start(isBeginningAnew: boolean): Promise<void> {
+  async #start(origin: DirectoryOrigin): Promise<void> {
     const { redis, coordinator, joiner, audit, shard } = this.#components;
     const { server, cluster } = this.#configuration;
     const { maxclients, storageMemoryBytes } = redis.context.settings;
@@ -316,7 +309,7 @@ export class KiwiServer {
     if (shard !== null) return;
     for (const line of startupLines(this.#configuration, port)) this.#logger.info(line);
     // Otherwise the node is already a member and will hear from the leader.
-    if (!isBeginningAnew) joiner.start(cluster.join);
+    if (origin !== 'cleared') joiner.start(cluster.join);
   }
 
   async #startParts(): Promise<void> {

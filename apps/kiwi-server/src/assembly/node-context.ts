@@ -3,7 +3,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { Founding, NodeData } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import type { Certificates } from '@kiwi/listener';
-import type { Announcements } from '@kiwi/membership';
+import type { Announcements, MemberLifecycle } from '@kiwi/membership';
 import type { MachineSize } from '@kiwi/memory';
 import { ServerMetrics } from '@kiwi/node-status';
 import { AuditLog } from '@kiwi/observability';
@@ -20,6 +20,7 @@ export interface NodeInput {
   readonly logger: Logger;
   readonly data: NodeData;
   readonly founding: Founding;
+  readonly lifecycle: MemberLifecycle;
   /** Null in a cluster with one shard. */
   readonly shard: ShardNode | null;
 }

@@ -2,6 +2,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import { lockData, openWithoutShards, settleData } from '@kiwi/data-directory';
 import type { DirectoryLock } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
+import type { MemberEnd } from '@kiwi/membership';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
 import type { World } from '../assembly/world.ts';
 import { host } from './configuration.ts';
@@ -50,8 +51,9 @@ export class EmbeddedNode {
       const server = await KiwiServer.start(this.configuration, this.#logger, this.#world);
       this.#server = server;
       this.#follow(server).catch((error: unknown) => (this.#fault ??= error));
-      const failure = await Promise.race([server.loaded, server.failed]);
-      if (failure !== undefined) throw failure;
+      const failure = failureOf(await Promise.race([server.loaded, server.lifecycle.ended]));
+      if (failure !== null) throw failure;
+      await server.loaded;
     });
   }
 
@@ -73,17 +75,12 @@ export class EmbeddedNode {
 
   /** Stops the server after SHUTDOWN or a fault, and restarts it after a founding or a repair. */
   async #follow(server: KiwiServer): Promise<void> {
-    const end = await Promise.race([
-      server.shutdown,
-      server.failed,
-      server.founded,
-      server.repaired,
-    ]);
-    if (end instanceof Error) this.#fault ??= end;
+    const end = await server.lifecycle.ended;
+    this.#fault ??= failureOf(end);
     if (this.#server !== server || this.#closed !== null) return;
-    if (end === undefined) return this.restart();
+    if (end.action !== 'stop') return this.restart();
     await this.#inTurn(async () => {
-      if (this.#server === server) await this.#take()?.stop(String(end));
+      if (this.#server === server) await this.#take()?.stop(String(end.reason));
     });
   }
 
@@ -111,4 +108,8 @@ export class EmbeddedNode {
     this.#last = done.catch(() => undefined);
     await done;
   }
+}
+
+function failureOf(end: MemberEnd | void): Error | null {
+  return end?.action === 'stop' && end.reason instanceof Error ? end.reason : null;
 }

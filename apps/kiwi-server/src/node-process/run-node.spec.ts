@@ -2,6 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
 import { silentLogger } from '@kiwi/kernel';
+import { initialState, MemberLifecycle } from '@kiwi/membership';
 import { KiwiServer } from '../assembly/kiwi-server.ts';
 import { realWorld } from '../assembly/world.ts';
 import type { ProcessWorld } from './process-world.ts';
@@ -17,9 +18,10 @@ function event<T>(): [Promise<T>, (value: T) => void] {
 it.each([true, false])('reports readiness only if the replay ends: %s', async (isReplayed) => {
   const [[loaded, load], [stopSignal, stop]] = [event<void>(), event<string>()];
   const [[serving, onServing], [never]] = [event<KiwiServer>(), event<never>()];
-  const ends = { founded: never, repaired: never, shutdown: never, failed: never };
+  const start = { origin: 'own', hasShards: false, isReplacement: false } as const;
+  const lifecycle = new MemberLifecycle(initialState(start));
   const components = { redis: { finishJobs: jest.fn() } };
-  const server = { ...ends, components, loaded, stop: () => load() } as unknown as KiwiServer;
+  const server = { lifecycle, components, loaded, stop: () => load() } as unknown as KiwiServer;
   jest.spyOn(KiwiServer, 'start').mockResolvedValue(server);
   const reportReady = jest.fn();
   const world = {

@@ -1,7 +1,7 @@
 import type { Condition } from '@kiwi/admin-api';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Certificates, ClusterSecrets } from '@kiwi/listener';
-import type { Announcements, PeerWatch } from '@kiwi/membership';
+import type { Announcements, MemberLifecycle, PeerWatch } from '@kiwi/membership';
 import type { MachineSize } from '@kiwi/memory';
 import type { AuditLog } from '@kiwi/observability';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -22,7 +22,8 @@ export interface MemberComponents {
   readonly latencySeconds: Readonly<Record<'read' | 'write', { readonly sum: number }>>;
   readonly peerWatch: PeerWatch;
   readonly announcements: Pick<Announcements, 'hasShards'>;
-  readonly rebuild: { readonly isDiverged: boolean; isReplaced(member: string): boolean };
+  readonly rebuild: { isReplaced(member: string): boolean };
+  readonly lifecycle: MemberLifecycle;
   readonly preference: { readonly preferred: readonly number[] };
   readonly secrets: ClusterSecrets;
   readonly adminView: { ready(): Promise<Condition> };

@@ -90,11 +90,8 @@ export class ShardNode implements ShardNetwork {
   readonly start: MachineStart;
   /** Resolves when the member must stop, because its log has other pinned databases. */
   readonly failed: Promise<Error>;
-  isServing = false;
   /** As of the supervisor's last ping. */
   hangs: Hangs = { hanging: [], replacements: 0 };
-  /** Whether the present member is no voter, or has not caught up since it became one. */
-  #isCatchingUp = false;
   /** The commit index at the last tick while the member has a backlog from loading, or null. */
   #backlogIndex: number | null = null;
   /** The machines that were asked whether this one has lost data; see `watchForLostData`. */
@@ -214,6 +211,11 @@ export class ShardNode implements ShardNetwork {
     return this.#components.coordinator;
   }
 
+  /** Whether the commands of this process's clients run on its own member. */
+  get isServing(): boolean {
+    return this.#member?.components.lifecycle.state.service === 'serving';
+  }
+
   get table(): SlotTable {
     return this.slots.table;
   }
@@ -265,6 +267,8 @@ export class ShardNode implements ShardNetwork {
     const leader = new ShardLeader(this.index, components, this.peers, this.#logger, this.#clock);
     this.#member = { components, leader };
     this.member.began();
+    components.lifecycle.on('rerouteClients', () => this.routing.servingChanged());
+    components.lifecycle.on('stopMachine', () => this.#tellSupervisor({ type: 'shutdown' }));
     components.announcements.hasShards = (peer) => this.peers.processCountOf(Number(peer)) > 0;
     this.#backlogIndex = null;
     this.#adoption = this.member.isAdopted ? new AdoptedMembers(components, this.peers) : null;
@@ -280,23 +284,22 @@ export class ShardNode implements ShardNetwork {
 
   /** Call it ten times a second, once the node has started. */
   tick(): void {
-    const { raft, coordinator, rebuild } = this.#components;
+    const { raft, coordinator, lifecycle } = this.#components;
+    const { stateMachine } = coordinator;
     this.#adoption?.tick();
     this.groups.publish();
-    const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
-    const wasServing = this.isServing;
-    const isSound = raft.status.lastIndex > 0 && !rebuild.isDiverged;
-    const isCounted = own?.role === 'voter' && raft.role !== 'learner';
-    const hasRole = isCounted || this.#servesAsStandby || this.peers.doLearnersServe;
-    const mayServe = own !== undefined && isSound && hasRole;
     this.#followBacklog();
-    const isVoter = mayServe && this.#backlogIndex === null && !this.member.isOutdated;
-    this.#isCatchingUp = !mayServe || (this.#isCatchingUp && !this.#hasCaughtUp);
-    const { stateMachine } = coordinator;
-    this.isServing = isVoter && !this.#isCatchingUp && this.#agreement.isInForce(stateMachine);
+    const facts = {
+      hasRole: this.#hasRole,
+      hasApplied: raft.status.appliedIndex >= raft.status.commitIndex && !stateMachine.isPaused,
+      isHeldBack:
+        this.#backlogIndex !== null ||
+        this.member.isOutdated ||
+        !this.#agreement.isInForce(stateMachine),
+    };
+    lifecycle.dispatch({ type: 'shardObserved', facts });
     const fault = this.#agreement.faultOf(stateMachine);
     if (fault !== null) this.#fail(fault);
-    if (this.isServing !== wasServing) this.routing.servingChanged();
     if (this.#backlogIndex === null) this.start.caughtUp();
     this.routing.tick();
     this.#moves.tick();
@@ -304,6 +307,14 @@ export class ShardNode implements ShardNetwork {
     this.resharding.tick();
     this.#member?.leader.tick();
     this.#components.pinning.changer.tick();
+  }
+
+  get #hasRole(): boolean {
+    const { raft, coordinator } = this.#components;
+    const own = raft.membership.members.find(({ id }) => Number(id) === coordinator.node);
+    if (own === undefined || !this.hasData) return false;
+    const isCounted = own.role === 'voter' && raft.role !== 'learner';
+    return isCounted || this.#servesAsStandby || this.peers.doLearnersServe;
   }
 
   /** A new standby waits until its leader finds it caught up, as a new voter does. */
@@ -327,16 +338,6 @@ export class ShardNode implements ShardNetwork {
       raft.role !== 'leader' &&
       raft.status.appliedIndex < this.#backlogIndex;
     this.#backlogIndex = isBehind || persistence.loading !== null ? raft.status.commitIndex : null;
-  }
-
-  /**
-   * A new voter may still replay old entries. Subscribers have got the messages of those through
-   * another member, and would get them twice.
-   */
-  get #hasCaughtUp(): boolean {
-    const { raft, coordinator } = this.#components;
-    const { appliedIndex, commitIndex } = raft.status;
-    return appliedIndex >= commitIndex && !coordinator.stateMachine.isPaused;
   }
 
   get isStarting(): boolean {

@@ -17,12 +17,12 @@ export {
 export { Founding } from './files/founding.ts';
 export type { Served } from './files/defaults-by-release.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';
-export { IncarnationRepair } from './repair/incarnation-repair.ts';
+export { incarnationRepair } from './repair/incarnation-repair.ts';
 export { lockData } from './lock-data.ts';
 export type { DirectoryLock } from '@kiwi/log-storage';
 export { settleData } from './settling/settle-data.ts';
 export { openData } from './open-data.ts';
-export type { NodeData } from './open-data.ts';
+export type { DirectoryOrigin, NodeData } from './open-data.ts';
 export type { SpaceReserve } from './space-reserve.ts';
 export { RebuiltMark } from './rebuilding/rebuilding.ts';
 export { DamageNote } from './repair/replace-damaged.ts';

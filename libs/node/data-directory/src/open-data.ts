@@ -18,6 +18,16 @@ import type { FetchSpare } from './repair/replace-damaged.ts';
 import { SpareCheckpoint } from './repair/spare-checkpoint.ts';
 import { SpaceReserve } from './space-reserve.ts';
 
+/**
+ * What a node has found out about its directory when it opened it.
+ *
+ * - `own`: it has the node's data, or it is new and no member knows of any data.
+ * - `lacking`: it is new, and another member has said that the cluster has data.
+ * - `cleared`: the node is being rebuilt, and does not know the members of its cluster until the
+ *   leader sends them; see `RebuiltMark`.
+ */
+export type DirectoryOrigin = 'own' | 'lacking' | 'cleared';
+
 export interface NodeData extends Incarnation {
   readonly storage: LogStorage & Pick<OpenedStorage, 'keepsEntries' | 'onWrite'>;
   readonly reserve: SpaceReserve | null;
@@ -28,13 +38,7 @@ export interface NodeData extends Incarnation {
   readonly directoryId: DirectoryId;
   /** The directory was empty, or has not seen an election yet. */
   readonly isNew: boolean;
-  /** The directory is new, and another member has said that the cluster has data. */
-  readonly isLatecomer: boolean;
-  /**
-   * This node is being rebuilt and does not know the members of its cluster until the leader sends
-   * them; see `RebuiltMark`.
-   */
-  readonly isBeginningAnew: boolean;
+  readonly origin: DirectoryOrigin;
 }
 
 /**
@@ -91,9 +95,9 @@ async function openFiles(
     storage.identity.check({ nodeId });
     const mark = new RebuiltMark(dataDirectory, disk);
     const isMarked = await mark.isThere();
-    const isBeginningAnew = isMarked && stored.memberships.length === 0;
+    let origin: DirectoryOrigin = isMarked && stored.memberships.length === 0 ? 'cleared' : 'own';
     const wasNeverUsed = stored.lastIndex === 0 && stored.hardState.term === 0;
-    const isLatecomer = wasNeverUsed && !isBeginningAnew && (await findCluster());
+    if (wasNeverUsed && origin === 'own' && (await findCluster())) origin = 'lacking';
     if (wasNeverUsed) await warnOfRedisFiles(disk, cluster.dataDir, logger);
     const damageNote = await DamageNote.open(dataDirectory, disk);
     const spare = new SpareCheckpoint(dataDirectory, world);
@@ -104,13 +108,14 @@ async function openFiles(
     try {
       // Nothing is written before all checks have passed, so a failed start leaves the data
       // unchanged.
-      if (isMarked && !isBeginningAnew) await mark.remove();
+      if (isMarked && origin !== 'cleared') await mark.remove();
       const directoryId = await storage.identity.directoryId(nodeId, world.random.next);
       const incarnation = await storage.identity.bumpIncarnation();
-      if (wasNeverUsed && isBeginningAnew) stored = await mark.prepare(storage, stored);
-      const opened = isBeginningAnew
-        ? new RebuiltStorage(storage, stored, mark)
-        : new OpenedStorage(storage, stored);
+      if (wasNeverUsed && origin === 'cleared') stored = await mark.prepare(storage, stored);
+      const opened =
+        origin === 'cleared'
+          ? new RebuiltStorage(storage, stored, mark)
+          : new OpenedStorage(storage, stored);
       return {
         storage: opened,
         reserve,
@@ -122,8 +127,7 @@ async function openFiles(
         raiseIncarnation: (above) => storage.identity.bumpIncarnation(above),
         directoryId,
         isNew: wasNeverUsed,
-        isLatecomer,
-        isBeginningAnew,
+        origin,
       };
     } catch (error) {
       await checkpoints.close();

@@ -8,12 +8,14 @@ import type { NameResolver } from '@kiwi/kernel/names';
 import { KiwiError, release, withTimeout } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { silenceMs } from '@kiwi/membership';
+import { hasDiverged } from '@kiwi/membership';
 import type {
   Announcements,
   Bootstrap,
   ClusterUpgrade,
   ClusterView,
   LeaderPreference,
+  MemberLifecycle,
   OwnRebuild,
 } from '@kiwi/membership';
 import type { IndexSample, KiwiMetrics } from '@kiwi/observability';
@@ -39,7 +41,8 @@ interface AdminViewOptions {
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
   readonly bootstrap: Pick<Bootstrap, 'status'>;
-  readonly rebuild: Pick<OwnRebuild, 'status' | 'isReplaced' | 'isDiverged'>;
+  readonly rebuild: Pick<OwnRebuild, 'status' | 'isReplaced'>;
+  readonly lifecycle: Pick<MemberLifecycle, 'state'>;
   readonly preference: Pick<LeaderPreference, 'status'>;
   readonly upgrade: Pick<ClusterUpgrade, 'status'>;
   readonly announcements: Pick<Announcements, 'objections'>;
@@ -227,13 +230,14 @@ export class AdminView implements AdminPort {
     const { persistence, shard, view, joinRefusal, raft, areWritesStuck } = this.#options;
     const { loading } = persistence;
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
-    if (this.#options.rebuild.isDiverged) return { ok: false, reason: 'its data have diverged' };
+    const { state } = this.#options.lifecycle;
+    if (hasDiverged(state)) return { ok: false, reason: 'its data have diverged' };
     const { waiting } = this.#options.bootstrap.status;
     if (waiting !== undefined && view.isMember) return { ok: false, reason: waiting };
     const ofShard = shard?.readiness() ?? null;
     if (ofShard?.ok === false) return ofShard;
     // An orchestrator must not stop another member before this one votes again.
-    if (view.isMember && this.#options.rebuild.status.rebuild)
+    if (view.isMember && state.data === 'rebuilding')
       return { ok: false, reason: 'it is being rebuilt' };
     if (ofShard !== null) return ofShard;
     if (!view.isMember) {

@@ -2,8 +2,8 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { release } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
-import { silenceMs } from '@kiwi/membership';
-import type { Announced, Announcements, ClusterView, OwnRebuild } from '@kiwi/membership';
+import { hasDiverged, silenceMs } from '@kiwi/membership';
+import type { Announced, Announcements, ClusterView, MemberLifecycle } from '@kiwi/membership';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import type { ClusterControl, MemberView, NodeView } from '@kiwi/redis-server';
@@ -14,7 +14,7 @@ interface RedisNodeViewOptions {
   readonly random: Randomness;
   readonly raft: RaftNode;
   readonly view: ClusterView;
-  readonly rebuild: Pick<OwnRebuild, 'isDiverged'>;
+  readonly lifecycle: Pick<MemberLifecycle, 'state'>;
   readonly standbys: { has(member: string): boolean };
   readonly cluster: ClusterControl;
   readonly raftParameters: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export class RedisNodeView implements NodeView {
   }
 
   get isDiverged(): boolean {
-    return this.#options.rebuild.isDiverged;
+    return hasDiverged(this.#options.lifecycle.state);
   }
 
   get clustered(): boolean {

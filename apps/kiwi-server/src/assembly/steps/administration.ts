@@ -123,7 +123,7 @@ function attachMetrics(
 }
 
 function createAdminView(
-  { configuration, world, shard, metrics }: NodeContext,
+  { configuration, world, shard, metrics, lifecycle }: NodeContext,
   components: EarlierParts,
   upgrade: ClusterUpgrade,
 ): AdminView {
@@ -137,6 +137,7 @@ function createAdminView(
     view,
     cluster: control,
     shard,
+    lifecycle,
     health: peerWatch.monitor,
     ...{ persistence, diskWatch, preference, bootstrap, rebuild, upgrade, announcements },
     names: world.network.names,

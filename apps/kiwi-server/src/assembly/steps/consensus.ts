@@ -3,7 +3,7 @@ import { CheckpointStore } from '@kiwi/checkpoint';
 import { formatAddress } from '@kiwi/cluster-config';
 import type { CheckpointConfiguration, Configuration } from '@kiwi/cluster-config';
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import { IncarnationRepair, keepFirstMembers } from '@kiwi/data-directory';
+import { incarnationRepair, keepFirstMembers } from '@kiwi/data-directory';
 import type { Founding } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { randomUuid, release } from '@kiwi/kernel';
@@ -43,7 +43,6 @@ const scriptLogLevels = ['debug', 'debug', 'info', 'warn'] as const;
 export interface ConsensusComponents {
   readonly keyspace: Keyspace;
   readonly coordinator: Coordinator;
-  readonly incarnationRepair: IncarnationRepair;
   readonly raft: RaftNode;
   readonly firstMembers: readonly Member[];
   readonly sizes: MemberSizes;
@@ -68,8 +67,9 @@ export async function assembleConsensus(
   const { configuration, world, logger, data, shard, audit, metrics } = node;
   const keyspace = new Keyspace(world.random.bytes(4).readUInt32LE());
   const isLoading = (): boolean => persistence.loading !== null;
-  const incarnationRepair = new IncarnationRepair(data, world.random, logger);
-  const onSuperseded = incarnationRepair.superseded;
+  const onSuperseded = incarnationRepair(data, world.random, logger, () =>
+    node.lifecycle.dispatch({ type: 'repairPrepared' }),
+  );
   const coordinator = createReplica(node, peers, redis, { keyspace, isLoading, onSuperseded });
   const { checkpoints, turns } = createCheckpoints(node, peers, keyspace, coordinator, () => raft);
   // With data on disk, checkpoints follow each other so closely that a backup could lose the log.
@@ -117,7 +117,7 @@ export async function assembleConsensus(
     logger: logger.child({ component: 'checkpoint' }),
   });
   const ofMembers = { firstMembers, sizes, bootstrap };
-  return { keyspace, coordinator, incarnationRepair, raft, ...ofMembers, persistence, backup };
+  return { keyspace, coordinator, raft, ...ofMembers, persistence, backup };
 }
 
 function createReplica(
@@ -277,7 +277,7 @@ function createRaft(
 
 async function firstMembersOf(context: NodeContext): Promise<readonly Member[]> {
   const { configuration, world, data, founding, shard } = context;
-  if (data.isBeginningAnew) return [];
+  if (data.origin === 'cleared') return [];
   const configured = configuredMembers(configuration, founding);
   // With shards, they come from the file of the machine, unless the member began without shards.
   if (!configuration.cluster.enabled || shard?.member.isAdopted === false) return configured;

@@ -14,7 +14,7 @@ export interface DiskCareComponents {
 
 /** Creates what finds damage and a lack of space, and what repairs this member and others. */
 export function assembleDiskCare(
-  { configuration, world, logger: root, data }: NodeContext,
+  { configuration, world, logger: root, data, lifecycle }: NodeContext,
   { transport }: TransportComponents,
   { raft, coordinator, keyspace, persistence }: ConsensusComponents,
   { view, remote }: { readonly view: ClusterView; readonly remote: GrpcRemoteNodes },
@@ -29,6 +29,7 @@ export function assembleDiskCare(
   };
   const repair = new SelfRepair({
     ...{ nodeId, raft, data, remote, freeBytes, clock, logger },
+    lifecycle,
     peers: () => view.members.filter(({ id }) => id !== nodeId).map(({ address }) => address),
     clusterId: () => transport.clusterId,
     isOnDisk: () => keyspace.disk?.hasPages === true,

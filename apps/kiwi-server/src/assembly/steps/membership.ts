@@ -40,7 +40,7 @@ export async function assembleMembership(
   consensus: ConsensusComponents,
   password: () => string,
 ): Promise<MembershipComponents> {
-  const { configuration, world, logger, data, founding, shard, self } = node;
+  const { configuration, world, logger, data, founding, lifecycle, shard, self } = node;
   const { transport, credentials, secrets } = peers;
   const { raft, coordinator } = consensus;
   const { comparison } = coordinator;
@@ -50,7 +50,7 @@ export async function assembleMembership(
     clock: world.clock,
     consensus: raft,
     remote,
-    found: () => founding.found(raft),
+    found: () => founding.found(raft, () => lifecycle.dispatch({ type: 'founded' })),
     onTransferred: () => preference.transferred(),
     enabledFeatures: () => coordinator.stateMachine.features.list(),
     misfitOf: (id, size) => comparison.objectionToNewMembers ?? consensus.sizes.misfitOf(id, size),
@@ -87,7 +87,8 @@ export async function assembleMembership(
     clock: world.clock,
   });
   const rebuild = new OwnRebuild(node, { raft, comparison, cluster: clusterAdmin });
-  if (shard === null) peers.announcements.onShardsExpected = () => rebuild.expectShards();
+  if (shard === null)
+    peers.announcements.onShardsExpected = () => lifecycle.dispatch({ type: 'shardsExpected' });
   const diskCare = assembleDiskCare(node, peers, consensus, { view, remote });
   const preference = createPreference(node, peers, consensus, diskCare);
   const successor = new SuccessorWatch(node, { raft, transport, secrets, remote });

@@ -22,7 +22,8 @@ import type { TransportComponents } from './transport.ts';
 
 export interface RedisComponents {
   readonly redis: RedisServer;
-  readonly shutdown: ShutdownRequest;
+  /** Whether the node writes a checkpoint when it stops. SHUTDOWN may say otherwise. */
+  readonly shutdown: { readonly save: boolean };
   readonly backlogFile: BacklogFile;
   readonly fullSyncs: FullSyncFiles;
   readonly mixedCalls: MixedCalls;
@@ -41,7 +42,7 @@ export async function assembleRedis(
   const { configuration, world, logger, shard, audit, memory } = node;
   const [{ certificates }, { machineDirectory }] = [peers, configuration];
   const { keyspace, coordinator, persistence } = consensus;
-  const shutdown = new ShutdownRequest();
+  const shutdown = { save: true };
   const scratchPath = join(configuration.dataDirectory, dataFiles.scratch);
   const fullSyncs = await FullSyncFiles.open({
     dataDirectory: configuration.dataDirectory,
@@ -85,7 +86,10 @@ export async function assembleRedis(
     persistence,
     fullSync: (...request) => fullSyncs.create(...request),
     savedBacklog: await backlogFile.load(),
-    onShutdown: ({ save }) => shutdown.request(save),
+    onShutdown: ({ save }) => {
+      shutdown.save = save;
+      node.lifecycle.dispatch({ type: 'shutdownRequested' });
+    },
     node: nodeView(node, peers, consensus, membership),
     logger: logger.child({ component: 'redis' }),
     clock: world.clock,
@@ -114,7 +118,7 @@ async function settingsOf(
   predecessor: Predecessor | null,
 ): Promise<ServerSettings> {
   const { configuration, world, data, shard } = node;
-  const isNew = shard !== null || (data.isNew && !data.isBeginningAnew);
+  const isNew = shard !== null || (data.isNew && data.origin !== 'cleared');
   // A machine that began without shards stays as open or protected as it was.
   const ofMachine = { ...configuration, dataDirectory: configuration.machineDirectory };
   const protectedMode = await (shard?.isAdopted === true
@@ -128,10 +132,10 @@ async function settingsOf(
 }
 
 function nodeView(
-  { configuration, world, nodeId, self }: NodeContext,
+  { configuration, world, nodeId, self, lifecycle }: NodeContext,
   { transport, peerWatch, announced, announcements }: TransportComponents,
   { raft, coordinator }: ConsensusComponents,
-  { view, control, joiner, rebuild }: MembershipComponents,
+  { view, control, joiner }: MembershipComponents,
 ): RedisNodeView {
   return new RedisNodeView({
     nodeId,
@@ -139,7 +143,7 @@ function nodeView(
     random: world.random,
     raft,
     view,
-    rebuild,
+    lifecycle,
     standbys: coordinator.standbys,
     health: peerWatch.monitor,
     cluster: clusterControl(control, joiner),
@@ -161,22 +165,4 @@ function linksOf({ transport }: TransportComponents): PubSubPeers {
     onLink: (handler) =>
       void transport.onPeerState((peer, state) => handler(peer, state === 'connected')),
   };
-}
-
-/** A client's request to stop the process. */
-class ShutdownRequest {
-  /** Resolves when a client has requested it. */
-  readonly requested: Promise<'SHUTDOWN'>;
-  /** Whether to create a checkpoint if there are changes. */
-  save = true;
-  #resolve: (reason: 'SHUTDOWN') => void = () => undefined;
-
-  constructor() {
-    this.requested = new Promise((resolve) => (this.#resolve = resolve));
-  }
-
-  request(save: boolean): void {
-    this.save = save;
-    this.#resolve('SHUTDOWN');
-  }
 }

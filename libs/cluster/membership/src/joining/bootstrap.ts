@@ -20,7 +20,7 @@ export interface ShardBootstrap {
 
 interface BootstrappingNode {
   readonly configuration: Pick<Configuration, 'cluster'>;
-  readonly data: Pick<NodeData, 'directoryId' | 'isLatecomer'>;
+  readonly data: Pick<NodeData, 'directoryId' | 'origin'>;
   readonly shard: { readonly bootstrap: ShardBootstrap } | null;
   readonly world: { readonly clock: Pick<Clock, 'now'> };
 }
@@ -100,7 +100,7 @@ export class Bootstrap {
   get #exists(): boolean {
     const { data, shard } = this.#node;
     const isMapped = shard?.bootstrap.hasHadLeader === true;
-    return data.isLatecomer || isMapped || (this.#isOnlyFounder && this.#hasSeenLeader);
+    return data.origin === 'lacking' || isMapped || (this.#isOnlyFounder && this.#hasSeenLeader);
   }
 
   /** The only founder needs no vote and knows no peer, so later members need time to dial it. */

@@ -5,6 +5,8 @@ import { messageOf, pause } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
+import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
+import { hasDiverged } from '../lifecycle/member-state.ts';
 import { pruneDamagedFolders } from './damaged-folders.ts';
 
 const retryMs = 1_000;
@@ -13,7 +15,8 @@ const divergedPauseMs = 24 * 3_600_000;
 
 interface RebuiltNode {
   readonly configuration: { readonly dataDirectory: string };
-  readonly data: Pick<NodeData, 'directoryId' | 'damageNote' | 'isBeginningAnew'>;
+  readonly data: Pick<NodeData, 'directoryId' | 'damageNote'>;
+  readonly lifecycle: MemberLifecycle;
   readonly world: { readonly disk: Disk; readonly clock: Clock };
   readonly audit: Pick<AuditLog, 'record'>;
   readonly logger: Logger;
@@ -31,29 +34,24 @@ export interface OwnRebuildParts {
  * directory. This class also follows each rebuild to its end.
  */
 export class OwnRebuild {
-  /** Resolves when the node must be stopped and started again. */
-  readonly restartDue: Promise<void>;
   /** The members whose new directories this node has recorded as the leader. */
   replacements = 0;
-  /** Whether the other members know this node as a machine with shards, which it is not. */
-  needsShards = false;
   readonly #node: RebuiltNode;
   readonly #parts: OwnRebuildParts;
-  #requestRestart: () => void = () => undefined;
-  #isDiverged = false;
-  #isRebuilding: boolean;
-  #isDue = false;
   #isStopped = false;
   #obstacle: string | null = null;
 
   constructor(node: RebuiltNode, parts: OwnRebuildParts) {
     this.#node = node;
     this.#parts = parts;
-    this.#isRebuilding = node.data.isBeginningAnew;
-    this.restartDue = new Promise((resolve) => (this.#requestRestart = resolve));
     const { raft, comparison } = parts;
-    comparison.onOutvoted = () => this.#diverged();
-    comparison.abstains = () => this.#isDiverged;
+    const { lifecycle } = node;
+    lifecycle.on('askForRebuild', () => void this.#askUntilSpare());
+    lifecycle.on('recordRebuild', () => this.#record());
+    lifecycle.on('finishRebuild', () => void this.#finish());
+    const outvoted = () => lifecycle.dispatch({ type: 'outvoted' });
+    comparison.onOutvoted = outvoted;
+    comparison.abstains = () => hasDiverged(lifecycle.state);
     raft.on('oldCopy', ({ peer, heldIndex }) => {
       node.logger.error('old_copy', { peer, heldIndex });
       this.#giveUp('old_copy');
@@ -64,22 +62,13 @@ export class OwnRebuild {
     });
     raft.on('membership', () => void this.#follow());
     raft.on('leader', () => void this.#follow());
-    if (node.data.damageNote.facts.rebuild?.stage === 'wanted') this.#diverged();
-  }
-
-  /** Whether this member must serve no data. It must be cheap, because each command reads it. */
-  get isDiverged(): boolean {
-    return this.#isDiverged;
-  }
-
-  /** Whether the next start takes care of the data, so that a failure of Raft is no fault. */
-  get isDue(): boolean {
-    return this.#isDue;
+    if (node.data.damageNote.facts.rebuild?.stage === 'wanted') outvoted();
   }
 
   get status(): Pick<NodeStatus, 'rebuild'> {
-    if (this.#isDiverged) return { rebuild: { reason: 'differs', obstacle: this.#obstacle } };
-    if (!this.#isRebuilding) return {};
+    const { state } = this.#node.lifecycle;
+    if (hasDiverged(state)) return { rebuild: { reason: 'differs', obstacle: this.#obstacle } };
+    if (state.data !== 'rebuilding') return {};
     const reason = this.#node.data.damageNote.facts.rebuild?.reason ?? 'empty_directory';
     return { rebuild: { reason, obstacle: null } };
   }
@@ -97,27 +86,16 @@ export class OwnRebuild {
     return isOther || (record.isReplacement === true && role?.promote === true);
   }
 
-  expectShards(): void {
-    this.needsShards = true;
-    this.#requestRestart();
-  }
-
   stop(): void {
     this.#isStopped = true;
   }
 
-  #diverged(): void {
-    if (this.#isDiverged) return;
-    this.#isDiverged = true;
-    void this.#askUntilSpare();
-  }
-
   /** The member goes on voting meanwhile, because its log is sound. */
   async #askUntilSpare(): Promise<void> {
-    const { world, logger } = this.#node;
+    const { world, logger, lifecycle } = this.#node;
     // The step that has found the difference may still be running inside apply.
     await pause(world.clock, 0);
-    while (!this.#isStopped && !this.#isDue && this.#isDiverged) {
+    while (!this.#isStopped && lifecycle.state.data === 'diverged') {
       const obstacle = await this.#ask().catch(messageOf);
       if (obstacle !== null && obstacle !== this.#obstacle && !this.#isStopped)
         logger.error('rebuild_postponed', { reason: obstacle });
@@ -132,9 +110,8 @@ export class OwnRebuild {
     const { damageNote } = this.#node.data;
     const { id, role, leader, membership, isMembershipPending } = raft.status;
     if (role === 'leader' && membership.members.length === 1) {
-      // The operator has removed all others, and so has decided that this one is right.
       damageNote.change({ rebuild: undefined });
-      this.#isDiverged = false;
+      this.#node.lifecycle.dispatch({ type: 'onlyMemberLeft' });
       return null;
     }
     if (damageNote.facts.rebuild?.stage !== 'wanted')
@@ -154,7 +131,7 @@ export class OwnRebuild {
 
   /** Returns why that fails, or null. */
   #giveUp(reason: RebuildFacts['reason']): string | null {
-    const { data, world } = this.#node;
+    const { data, world, lifecycle } = this.#node;
     const atMs = Math.round(world.clock.wallClock());
     try {
       const rebuild = { reason, stage: 'due', atMs } as const;
@@ -162,28 +139,35 @@ export class OwnRebuild {
     } catch (error) {
       return `its disk fails: ${messageOf(error)}`;
     }
-    this.#isDue = true;
-    this.#requestRestart();
+    lifecycle.dispatch({ type: reason === 'differs' ? 'divergedDataGivenUp' : 'oldCopyGivenUp' });
     return null;
   }
 
   async #follow(): Promise<void> {
     const { raft } = this.#parts;
-    const { configuration, data, world, audit, logger } = this.#node;
-    const { id: nodeId } = raft.status;
-    if (!this.#isRebuilding && this.isReplaced(nodeId)) {
-      this.#isRebuilding = true;
-      if (data.damageNote.facts.rebuild === undefined)
-        audit.record('recovery_started', { nodeId, damage: 'empty_directory' });
-    }
-    if (!this.#isRebuilding || !this.#hasPlace) return;
+    const { world, lifecycle } = this.#node;
+    const isRebuilding = () => lifecycle.state.data === 'rebuilding';
+    if (this.isReplaced(raft.status.id)) lifecycle.dispatch({ type: 'directoryReplaced' });
+    if (!isRebuilding() || !this.#hasPlace) return;
     // While it catches up, the node passes through old memberships in which it had its place.
     const point = await raft.readIndex().catch(() => null);
-    if (this.#isStopped || !this.#isRebuilding) return;
+    if (this.#isStopped || !isRebuilding()) return;
     if (point === null) return void world.clock.schedule(retryMs, () => void this.#follow());
-    if (!this.#hasPlace) return;
-    this.#isRebuilding = false;
-    audit.record('recovery_finished', { nodeId, index: raft.status.commitIndex });
+    if (this.#hasPlace) lifecycle.dispatch({ type: 'rebuilt' });
+  }
+
+  /** A member that has moved its own files aside has recorded that already. */
+  #record(): void {
+    const { data, audit } = this.#node;
+    if (data.damageNote.facts.rebuild !== undefined) return;
+    const nodeId = this.#parts.raft.status.id;
+    audit.record('recovery_started', { nodeId, damage: 'empty_directory' });
+  }
+
+  async #finish(): Promise<void> {
+    const { configuration, data, world, audit, logger } = this.#node;
+    const { id: nodeId, commitIndex } = this.#parts.raft.status;
+    audit.record('recovery_finished', { nodeId, index: commitIndex });
     try {
       if (data.damageNote.facts.rebuild?.stage === 'begun')
         data.damageNote.change({ rebuild: undefined });

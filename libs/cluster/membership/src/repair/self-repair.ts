@@ -2,6 +2,7 @@ import type { NodeData } from '@kiwi/data-directory';
 import { messageOf } from '@kiwi/kernel';
 import type { Clock, StorageError } from '@kiwi/kernel';
 import type { RaftNode } from '@kiwi/raft-core';
+import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
 import { fetchCheckpoint, findDonors } from './fetch-checkpoint.ts';
 import type { Donor, FetchOptions } from './fetch-checkpoint.ts';
 
@@ -14,6 +15,7 @@ const rereadPauseMs = 30_000;
 export interface SelfRepairOptions extends Omit<FetchOptions, 'signal'> {
   readonly raft: Pick<RaftNode, 'role' | 'status' | 'transferLeadership'>;
   readonly data: Pick<NodeData, 'storage' | 'checkpoints' | 'damageNote' | 'spare'>;
+  readonly lifecycle: Pick<MemberLifecycle, 'dispatch'>;
   /** Returns the addresses of the other members. */
   readonly peers: () => readonly string[];
   readonly clusterId: () => string;
@@ -32,11 +34,8 @@ export interface SelfRepairOptions extends Omit<FetchOptions, 'signal'> {
  * the node puts the copy in place.
  */
 export class SelfRepair {
-  /** Resolves when the copy is complete. The node must be stopped and started again. */
-  readonly restartDue: Promise<void>;
   readonly #options: SelfRepairOptions;
   readonly #startedMs: number;
-  #requestRestart: () => void = () => undefined;
   #told: StorageError | null = null;
   #work: { readonly done: Promise<void>; readonly abort: AbortController } | null = null;
   #isOver = false;
@@ -48,7 +47,6 @@ export class SelfRepair {
   constructor(options: SelfRepairOptions) {
     this.#options = options;
     this.#startedMs = this.#triedMs = this.#rereadMs = options.clock.now();
-    this.restartDue = new Promise((resolve) => (this.#requestRestart = resolve));
     const { checkpoints, damageNote } = options.data;
     checkpoints.damage.report(damageNote.facts.damage);
     checkpoints.damage.onFound = () => this.#tell();
@@ -111,7 +109,7 @@ export class SelfRepair {
   }
 
   async #attempt(options: FetchOptions): Promise<void> {
-    const { raft, data, peers, clusterId, freeBytes, clock } = this.#options;
+    const { raft, data, peers, clusterId, freeBytes, clock, lifecycle } = this.#options;
     const isDue = clock.now() - this.#triedMs >= this.#pauseMs;
     if (isDue || clock.now() - this.#rereadMs >= rereadPauseMs) {
       this.#rereadMs = clock.now();
@@ -128,7 +126,7 @@ export class SelfRepair {
       return this.#postpone('the disk has no room for a second checkpoint');
     }
     this.#obstacle = null;
-    if (await this.#fetch(donors, options)) return this.#requestRestart();
+    if (await this.#fetch(donors, options)) return lifecycle.dispatch({ type: 'repairPrepared' });
     this.#obstacle = 'the last attempt to copy a checkpoint failed';
     this.#failures++;
     this.#triedMs = clock.now();

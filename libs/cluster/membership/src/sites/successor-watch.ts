@@ -6,6 +6,7 @@ import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import { staysLearner } from '@kiwi/raft-core';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
+import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
 
 /** A look costs almost nothing, and should usually precede the first election after a start. */
 const lookMs = 200;
@@ -15,6 +16,7 @@ interface WatchingNode {
   readonly configuration: { readonly machineDirectory: string };
   readonly world: { readonly disk: Disk; readonly clock: Clock };
   readonly logger: Logger;
+  readonly lifecycle: Pick<MemberLifecycle, 'dispatch'>;
 }
 
 interface SuccessorWatchParts {
@@ -29,19 +31,15 @@ interface SuccessorWatchParts {
  * with standbys, each member asks who runs at the addresses of the peers that refuse it.
  */
 export class SuccessorWatch {
-  /** Resolves with the error with which the node must stop. */
-  readonly superseded: Promise<Error>;
   readonly #node: WatchingNode;
   readonly #parts: SuccessorWatchParts;
   /** The addresses that are being asked, or were a moment ago. */
   readonly #asked = new Set<string>();
-  #resolve: (error: Promise<Error>) => void = () => undefined;
   #cancel: Cancel | null = null;
 
   constructor(node: WatchingNode, parts: SuccessorWatchParts) {
     this.#node = node;
     this.#parts = parts;
-    this.superseded = new Promise((resolve) => (this.#resolve = resolve));
   }
 
   /** What makes an old member believe the cluster id of this node. */
@@ -78,9 +76,10 @@ export class SuccessorWatch {
     if (accepted.length > 0 && provenSecret(accepted, statementOf(successor), proofs) === null)
       return;
     this.stop();
-    const { configuration, world, logger } = this.#node;
+    const { configuration, world, logger, lifecycle } = this.#node;
     logger.error('cluster_superseded', { successor, address });
-    this.#resolve(markSuperseded(configuration.machineDirectory, successor, world.disk));
+    const error = await markSuperseded(configuration.machineDirectory, successor, world.disk);
+    lifecycle.dispatch({ type: 'superseded', error });
   }
 }
 

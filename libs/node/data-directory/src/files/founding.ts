@@ -13,18 +13,14 @@ const answerMs = 50;
  * file next to the log. It takes effect when the node is assembled again.
  */
 export class Founding {
-  /** Resolves when the node must be stopped and assembled again. */
-  readonly requested: Promise<void>;
   readonly isFounder: boolean;
   readonly #world: DataWorld;
   readonly #path: string;
-  #request: () => void = () => undefined;
 
   private constructor(world: DataWorld, path: string, isFounder: boolean) {
     this.#world = world;
     this.#path = path;
     this.isFounder = isFounder;
-    this.requested = new Promise((resolve) => (this.#request = resolve));
   }
 
   static async open(dataDirectory: string, world: DataWorld): Promise<Founding> {
@@ -33,15 +29,16 @@ export class Founding {
   }
 
   /**
-   * Makes the node the first member of a new cluster. @throws ClusterError when it already knows a
-   * cluster
+   * Makes the node the first member of a new cluster.
+   * @param onFounded is called when the node must be stopped and assembled again
+   * @throws ClusterError when it already knows a cluster
    */
-  async found(raft: RaftNode): Promise<void> {
+  async found(raft: RaftNode, onFounded: () => void): Promise<void> {
     const { membership, lastIndex, id } = raft.status;
     if (membership.members.length > 0 || lastIndex > 0) {
       throw new ClusterError('already_member', `node ${id} is in a cluster already`);
     }
     await this.#world.disk.replaceFile(this.#path, `node ${id} founded its cluster\n`);
-    this.#world.clock.schedule(answerMs, this.#request);
+    this.#world.clock.schedule(answerMs, onFounded);
   }
 }

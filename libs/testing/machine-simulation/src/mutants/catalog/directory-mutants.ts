@@ -27,7 +27,7 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'Empty founders start over beside a member that has the data.',
     scenario: stories.emptyFoundersMeetTheThird,
     file: bootstrap,
-    find: 'data.isLatecomer || ',
+    find: "data.origin === 'lacking' || ",
     replace: '',
   },
   {
@@ -83,7 +83,7 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'A member that a quorum has outvoted goes on serving.',
     scenario: stories.memberDiffersTwice,
     file: 'libs/operation/node-status/src/redis-node-view.ts',
-    find: 'return this.#options.rebuild.isDiverged;',
+    find: 'return hasDiverged(this.#options.lifecycle.state);',
     replace: 'return false;',
   },
   {
@@ -99,15 +99,15 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'A restart makes a diverged member serve again.',
     scenario: stories.memberDiffersTwice,
     file: rebuild,
-    find: "?.stage === 'wanted') this.#diverged();",
+    find: "?.stage === 'wanted') outvoted();",
     replace: "?.stage === 'wanted') void 0;",
   },
   {
     name: 'diverged-shard-serves',
     mistake: 'A machine sends its clients to its own diverged member.',
     scenario: stories.shardMemberDiffers,
-    file: 'libs/cluster/shard-node/src/shard-node.ts',
-    find: ' && !rebuild.isDiverged',
+    file: 'libs/cluster/membership/src/lifecycle/step.ts',
+    find: ' || hasDiverged(state)',
     replace: '',
   },
   {

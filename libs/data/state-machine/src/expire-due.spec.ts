@@ -30,7 +30,7 @@ describe('an entry deletes 500 expired keys', () => {
       [`EVAL for\ti=1,700\tdo\tredis.call('SETEX',i,9,1)\tend 0`],
       700,
     ],
-    ['and 1,500 more if it has no commands', [], 1_500],
+    ['and 500 more if it has no commands', [], 500],
   ])('%s', (_, commands, more) => {
     expect(deletedBy(commands)).toBe(500 + more);
   });

@@ -10,8 +10,8 @@ interface ExpiringState {
   readonly skips: SkippedCommands;
 }
 
-/** An entry without commands may delete this many times the base, which takes some 10 ms. */
-const cleanupFactor = 4;
+/** An entry without commands may delete this many times the base, which takes some 4 ms. */
+const cleanupFactor = 2;
 
 /**
  * How many expired keys, fields and tokens an entry may delete. It is the base plus one for each

@@ -5,7 +5,7 @@ import type { Host } from '../cluster/host.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
 import type { WriteBatch } from '../operations/batch.ts';
 
-/** After each entry for a backlog, clients get this share of its time for themselves. */
+/** After each entry for a backlog, active clients get this share of its time for themselves. */
 const restShare = 1 / 2;
 const restMsMax = 10;
 /** Expiry stops at the keys of a moving slot. After this long, nobody waits for it any more. */
@@ -16,6 +16,7 @@ interface ExpiryCleanupHost extends Host<'clock' | 'keyspace' | 'stateMachine' |
   readonly clocks: { now(): number };
   readonly openBatches: OpenBatches;
   readonly writes: WriteLane;
+  readonly reads: { readonly lastId: number };
 }
 
 /**
@@ -28,6 +29,8 @@ export class ExpiryCleanup {
   /** The batch for the backlog that is in flight. */
   #batch: WriteBatch | null = null;
   #isResting = false;
+  /** The number of entries and read batches when the last of those batches was done. */
+  #activity = 0;
   #stoppedSinceMs = Infinity;
 
   constructor(host: ExpiryCleanupHost) {
@@ -92,8 +95,12 @@ export class ExpiryCleanup {
   }
 
   #rest({ formedMs }: WriteBatch): void {
-    const { clock } = this.#host;
+    const { clock, stateMachine, reads } = this.#host;
+    const activity = stateMachine.appliedIndex + reads.lastId;
+    const hasClients = activity > this.#activity + 1;
+    this.#activity = activity;
     this.#batch = null;
+    if (!hasClients) return;
     this.#isResting = true;
     clock.schedule(Math.min(restMsMax, (clock.now() - formedMs) * restShare), () => {
       this.#isResting = false;

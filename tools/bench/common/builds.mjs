@@ -42,6 +42,15 @@ export async function requireBundle({ checkout }) {
   throw new Error(`The bundle in ${checkout} is out of date. Run npm run build there.`);
 }
 
+/**
+ * The first node that starts writes V8's code cache, with the functions that it has run. So builds
+ * are only comparable if the same kind of node has written the cache of each.
+ */
+export function clearCodeCache({ checkout }) {
+  const folder = new URL('script/cache', pathToFileURL(serverMainOf(checkout)));
+  rmSync(folder, { recursive: true, force: true });
+}
+
 function checkoutOf(revision) {
   const commit = versionOf('git', ['rev-parse', '--verify', '--quiet', `${revision}^{commit}`]);
   if (commit === null) throw new Error(`"${revision}" is no git revision and no built checkout.`);

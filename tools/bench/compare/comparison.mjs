@@ -1,6 +1,6 @@
 // @ts-check
 import { writeFileSync } from 'node:fs';
-import { requireBundle } from '../common/builds.mjs';
+import { clearCodeCache, requireBundle } from '../common/builds.mjs';
 import { describeEnvironment, newestRedis } from '../common/environment.mjs';
 import { grouped, say } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
@@ -45,7 +45,11 @@ export async function runComparison(build, rivals, program) {
   const { options } = program;
   const [own, others] = [sideOf(build), rivals.map(sideOf)];
   const sides = [own, ...others];
-  for (const side of sides) if (side.build !== null) await requireBundle(side.build);
+  for (const side of sides) {
+    if (side.build === null) continue;
+    await requireBundle(side.build);
+    clearCodeCache(side.build);
+  }
   const chosen = Object.entries(loads).filter(([name]) => options.loads.includes(name));
   const environment = describeEnvironment();
   const path = `bench-results/compare-${environment.date.slice(0, 19).replaceAll(':', '-')}.json`;

@@ -2,7 +2,7 @@ import type { MemberEnd, MemberState } from './member-state.ts';
 import { step } from './step.ts';
 import type { MemberEffect, MemberEvent } from './step.ts';
 
-/** Holds the state of one run of a member, and hands each effect to the part that carries it out. */
+/** Holds the state of one run of a member, and hands each effect to its handler. */
 export class MemberLifecycle {
   /** Resolves when the run must end. */
   readonly ended: Promise<MemberEnd>;

@@ -39,7 +39,7 @@ export class Feeds {
   onDefined: (name: string, change: 'created' | 'altered' | 'dropped') => void = () => undefined;
   /** It is false in a shard that hears from shard 0 when a feed ends. */
   endsByTtl = true;
-  /** Whether each new segment replaces one that is too old. The keyspace sets it by its revision. */
+  /** Whether each new segment replaces one that is too old. It depends on the revision. */
   trimsAsItGrows = true;
   readonly #log: KeyspaceClock;
   readonly #databases: readonly Database[];

@@ -47,6 +47,8 @@ export const dataFiles = {
   reserve: 'reserve',
   /** It names the member into whose folder the data of a standalone node are moving. */
   moving: 'moving-to-node',
+  /** A folder in which a restore prepares the content. It is inside, as that may be a volume. */
+  restoring: 'restoring',
   /** The cluster map of a machine with shards. */
   machine: 'shards.json',
 } as const;

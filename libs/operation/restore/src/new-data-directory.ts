@@ -13,8 +13,6 @@ import { foundFromSnapshot } from '@kiwi/raft-core';
 import type { SnapshotMeta } from '@kiwi/raft-core';
 import type { RestoreWorld } from './restore-world.ts';
 
-/** Where the content is prepared, in the directory itself because that may be a mounted volume. */
-const unfinished = 'restoring';
 /** The directory is of no use before the last of these is in place. */
 const content = [
   dataFiles.protected,
@@ -37,7 +35,7 @@ export class NewDataDirectory {
     const id = randomUuid(world.random);
     this.clusterId = superseded === undefined ? id : successorId(superseded, id);
     this.path = path;
-    this.unfinished = join(path, unfinished);
+    this.unfinished = join(path, dataFiles.restoring);
   }
 
   /**
@@ -52,7 +50,7 @@ export class NewDataDirectory {
       // A directory that was mounted may belong to another user.
       await ensurePrivate(disk, path);
       const names = (await disk.list(path)).filter(
-        (name) => !['lost+found', unfinished].includes(name),
+        (name) => !['lost+found', dataFiles.restoring].includes(name),
       );
       if (names.length > 0) {
         throw operationError(`${path} is not empty. Restore into a new directory.`);

@@ -137,3 +137,23 @@ describe('the directory of a member', () => {
     expect(namesIn()).toEqual(before);
   });
 });
+
+describe.each([
+  ['a standalone node', '', []],
+  ['a founder', 'node-4', member(4)],
+  ['a founder whose restore names the parent folder', '', member(4)],
+  ['a joining node', 'node-4', joiner(4)],
+])('beside an unfinished restore, %s', (_, folder, flags) => {
+  const interrupt = () => mkdirSync(join(data, folder, 'restoring'), { recursive: true });
+
+  it('refuses to start empty', async () => {
+    interrupt();
+    await expect(settle(flags)).rejects.toThrow(`The restore into ${join(data, folder)} has not`);
+  });
+
+  it('starts if its data are in place', async () => {
+    await create(flags);
+    interrupt();
+    expect(await settle(flags)).toEqual([]);
+  });
+});

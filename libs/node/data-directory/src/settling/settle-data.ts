@@ -3,11 +3,14 @@
  * them hides data, a node without any of its own adopts those that it finds, or refuses to start.
  * A node that has its own always starts.
  */
+import { join } from 'node:path';
 import { ownMember } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { exists } from '../disk/disk.ts';
 import type { DataWorld, Disk } from '../disk/disk.ts';
+import { dataFiles } from '../layout.ts';
 import { lockData } from '../lock-data.ts';
 import {
   holdsData,
@@ -33,6 +36,7 @@ export async function settleData(
   const { dataDir, enabled, nodeId, joinsAs } = cluster;
   const warn = (unused: string) => logger.warn('other_data_ignored', { dataDirectory, unused });
   const hasOwn = await holdsData(disk, dataDirectory);
+  if (!hasOwn) await checkNoRestore(new Set([dataDirectory, dataDir]), disk);
   const moving = await movingNode(disk, dataDir);
   if (enabled && moving === nodeId) return adopt(configuration, world, logger);
   if (moving !== null && !(enabled && hasOwn)) throw belongsTo(moving, dataDir);
@@ -57,6 +61,19 @@ export async function settleData(
     warn(dataDir);
   }
   if (joinsAs === null) await checkBootstrap(configuration, siblings, disk, logger);
+}
+
+/** A script may start the node although its restore was interrupted. */
+async function checkNoRestore(directories: Iterable<string>, disk: Disk): Promise<void> {
+  for (const directory of directories) {
+    const unfinished = join(directory, dataFiles.restoring);
+    if (!(await exists(disk, unfinished).catch(() => false))) continue;
+    throw new StorageError(
+      'KIWI_DATA_HIDDEN',
+      `The restore into ${directory} has not finished. Wait for it, or run "kiwi restore" again. ` +
+        `To start without data, delete ${unfinished}.`,
+    );
+  }
 }
 
 async function adopt(

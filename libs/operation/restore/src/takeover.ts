@@ -1,36 +1,78 @@
 import { KiwiError, operationError } from '@kiwi/kernel';
 import { decodeMembership } from '@kiwi/raft-core';
+import type { Membership } from '@kiwi/raft-core';
 import type { LocatedShard } from './consistent-cut.ts';
 import { stateBefore } from './restore-source.ts';
 import { ShardCut } from './shard-cut.ts';
 import type { StoredCluster } from './stored-cluster.ts';
 
+/**
+ * Who runs at an address of the old cluster. It is `unknown` if something listens there that cannot
+ * be asked, and `absent` if nothing answers, or a node of another cluster does.
+ */
+export type Presence = 'leader' | 'member' | 'unknown' | 'absent';
+
 /** Makes the new cluster the successor of the old one, whose members then stop for good. */
 export interface Takeover {
-  /** Whether the node at an address for peers leads the Raft group with this id. */
-  readonly isLeaderAt: (address: string, clusterId: string) => Promise<boolean>;
+  /** Asks the node at an address for peers about the Raft group with this id. */
+  readonly presenceAt: (address: string, clusterId: string) => Promise<Presence>;
 }
 
-/** @throws KiwiError while a leader of the old cluster answers */
+/** @throws KiwiError unless each shard of the old cluster has lost its quorum */
 export async function checkSiteIsLost(
   shards: readonly LocatedShard[],
-  { isLeaderAt }: Takeover,
+  { presenceAt }: Takeover,
 ): Promise<void> {
   const check = async ({ log: { source }, route }: LocatedShard) => {
     const stored =
       source.node?.membership ?? (await stateBefore(source, route.checkpoint)).snapshot?.membership;
-    const { members = [] } = stored ? decodeMembership(stored.data) : {};
-    const leading = await Promise.all(
-      members.map((it) => isLeaderAt(it.address, source.clusterId)),
-    );
-    const leader = members[leading.indexOf(true)];
-    if (leader === undefined) return;
-    throw operationError(
-      `The old cluster still has a leader, at ${leader.address}. Use "kiwi switchover", which ` +
-        'loses no write. For a drill, leave out --supersede.',
-    );
+    if (!stored) return;
+    const membership = decodeMembership(stored.data);
+    await checkQuorumIsLost(membership, (address) => presenceAt(address, source.clusterId));
   };
   await Promise.all(shards.map(check));
+}
+
+/**
+ * A quorum without a leader is in an election, and would acknowledge writes a moment later. During
+ * a membership change, either majority counts, because the change may have ended either way.
+ */
+export async function checkQuorumIsLost(
+  { members, outgoing, leaving = [] }: Membership,
+  presenceAt: (address: string) => Promise<Presence>,
+): Promise<void> {
+  const asked = await Promise.all(
+    [...members, ...leaving].map(async ({ id, address }) => ({
+      id,
+      address,
+      presence: await presenceAt(address),
+    })),
+  );
+  const instead =
+    'Use "kiwi switchover", which loses no write. For a drill, leave out --supersede.';
+  const leader = asked.find(({ presence }) => presence === 'leader');
+  if (leader !== undefined) {
+    throw operationError(`The old cluster still has a leader, at ${leader.address}. ${instead}`);
+  }
+  const incoming = members.filter(({ role }) => role === 'voter').map(({ id }) => id);
+  for (const voters of [incoming, outgoing]) {
+    const present = asked.filter(
+      ({ id, presence }) => voters.includes(id) && presence !== 'absent',
+    );
+    if (2 * present.length <= voters.length) continue;
+    const unknown = present.filter(({ presence }) => presence === 'unknown');
+    if (2 * (present.length - unknown.length) > voters.length) {
+      throw operationError(`The old cluster still has a quorum, at ${listOf(present)}. ${instead}`);
+    }
+    throw operationError(
+      `The old cluster may still have a quorum, because something listens at ${listOf(unknown)} ` +
+        'that cannot be asked. Check the certificates in --config, or stop what listens there.',
+    );
+  }
+}
+
+function listOf(members: readonly { readonly address: string }[]): string {
+  return members.map(({ address }) => address).join(' and ');
 }
 
 /**

@@ -7,7 +7,7 @@ import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { CliEnvironment } from '../cli-environment.ts';
 import { CliError } from '../cli-error.ts';
-import { takeoverOf } from '../node/old-leaders.ts';
+import { takeoverOf } from '../node/old-members.ts';
 
 const progressMs = 1000;
 

@@ -44,7 +44,7 @@ export async function failOver(
   const [backup = '', ...otherDirectories] = directories;
   const { shards } = await restoreBackup({
     ...{ backup, otherDirectories, orEarlier, directory: machine.configuration.dataDirectory },
-    takeover: supersede ? { isLeaderAt: async () => false } : undefined,
+    takeover: supersede ? { presenceAt: async () => 'absent' } : undefined,
     onLocated: (sentences) => outer.note('operator', sentences.join(' ')),
     world: {
       disk,

@@ -19,15 +19,15 @@ export async function takeoverOf(
   const configuration = await loadClientConfiguration(named, environment);
   const nodes = await environment.remoteNodes(configuration);
   return {
-    async isLeaderAt(address, clusterId) {
+    async presenceAt(address, clusterId) {
       try {
         const identity = await nodes.identify(address);
+        if (identity.clusterId !== clusterId) return 'absent';
         const isLeading = identity.members.some(({ isSelf, isLeader }) => isSelf && isLeader);
-        return isLeading && identity.clusterId === clusterId;
+        return isLeading ? 'leader' : 'member';
       } catch (error) {
-        // With the members' own settings, a listener that does not answer is no member.
-        if (named !== null || configuration.tls.members || absence.test(messageOf(error)))
-          return false;
+        if (absence.test(messageOf(error))) return 'absent';
+        if (named !== null || configuration.tls.members) return 'unknown';
         throw new CliError(
           `Something listens at ${address}, but cannot be asked whether it leads. Add --config ` +
             `with the file of a node, which names the certificates. (${messageOf(error)})`,

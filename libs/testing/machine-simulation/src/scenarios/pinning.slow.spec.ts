@@ -33,8 +33,12 @@ function statesOf({ cluster }: Stage) {
   return [0, 1].flatMap((shard) => cluster.leaderOf(shard)?.server?.components ?? []);
 }
 
-const sizesOf = (stage: Stage, db: number) =>
-  statesOf(stage).map(({ keyspace }) => keyspace.databases[db]?.size);
+async function sizesOf(stage: Stage, db: number): Promise<(number | undefined)[]> {
+  // A follower may acknowledge a write before the leader applies it. A read waits for that.
+  for (const shard of [0, 1])
+    await run(stage, stage.cluster.leaderOf(shard)?.address ?? '', db, 'DBSIZE');
+  return statesOf(stage).map(({ keyspace }) => keyspace.databases[db]?.size);
+}
 
 function untilAllPin(stage: Stage, list: string): Promise<void> {
   return eventually(stage, () => {
@@ -72,14 +76,13 @@ describe('a cluster with two shards', () => {
       expect(await run(stage, fourth, 1, 'RPUSH b x', 'LMOVE b a LEFT LEFT')).toBe('x');
       expect(await waiting).toEqual(['a', 'x']);
       await run(stage, fourth, 1, ...setBoth);
-      // A follower may acknowledge a write before the leader applies it. A read waits for that.
-      expect(await run(stage, stage.cluster.leaderOf(0)?.address ?? '', 1, 'DBSIZE')).toBe(2);
-      expect(sizesOf(stage, 1)).toEqual([2, 0]);
+      expect(await run(stage, first, 1, 'DBSIZE')).toBe(2);
+      expect(await sizesOf(stage, 1)).toEqual([2, 0]);
       expect(await ask(stage, 'unpin', 1)).toContain('The database has keys');
       await run(stage, fourth, 1, 'FLUSHDB');
       expect(await ask(stage, 'unpin', 1)).toBe('{"pinned_databases":[]}');
       await run(stage, first, 1, ...setBoth);
-      expect(sizesOf(stage, 1)).toEqual([1, 1]);
+      expect(await sizesOf(stage, 1)).toEqual([1, 1]);
     }),
     timeoutMs,
   );
@@ -96,7 +99,7 @@ describe('a cluster with two shards', () => {
         const isPinned = (await pinning).includes('pinned_databases');
         outcomes.add(isPinned);
         expect(await run(stage, cluster.addresses[0] as string, db, 'GET a')).toBe('6');
-        expect(sizesOf(stage, db)).toEqual(isPinned ? [1, 0] : [0, 1]);
+        expect(await sizesOf(stage, db)).toEqual(isPinned ? [1, 0] : [0, 1]);
       }
       expect(outcomes.size).toBe(2);
     }),
@@ -125,7 +128,8 @@ describe('a cluster with two shards', () => {
       await stage.scheduler.sleep(6_000);
       expect(warnings).toEqual([[2]]);
       for (const db of [1, 2]) await run(stage, second.address, db, ...setBoth);
-      expect([...sizesOf(stage, 1), ...sizesOf(stage, 2)]).toEqual([2, 0, 1, 1]);
+      expect(await sizesOf(stage, 1)).toEqual([2, 0]);
+      expect(await sizesOf(stage, 2)).toEqual([1, 1]);
     }),
     timeoutMs,
   );
@@ -163,7 +167,8 @@ it(
       await reshard(stage, 2);
       await untilAllPin(stage, '1,2,3');
       await stage.scheduler.sleep(1_000);
-      expect([1, 2, 3, 4].map((db) => sizesOf(stage, db)[1])).toEqual([0, 0, 0, 1]);
+      const sizes = await Promise.all([1, 2, 3, 4].map((db) => sizesOf(stage, db)));
+      expect(sizes.map(([, ofSecondShard]) => ofSecondShard)).toEqual([0, 0, 0, 1]);
       expect(await run(stage, third.addresses[1] as string, 3, 'RENAME a b')).toBe('OK');
     }),
   timeoutMs,

@@ -39,6 +39,9 @@ const binding = (name: string) =>
   (process as unknown as { binding(name: string): Bindings }).binding(name);
 export const handleOf = (socket: object) => (socket as { _handle: Handle })._handle;
 
+/** A server in a worker of node:cluster has none, and sending its handle would abort Node.js. */
+export const hasDescriptor = (server: object) => handleOf(server).fd >= 0;
+
 /** Other systems and runtimes have no such pipes. */
 export const canPassSockets =
   process.platform !== 'win32' && !('bun' in process.versions || 'deno' in process.versions);

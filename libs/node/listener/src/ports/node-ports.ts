@@ -17,7 +17,7 @@ import type {
 } from '@kiwi/redis-server';
 import { BusyProbes } from '../busy-probes/busy-probes.ts';
 import type { Probed } from '../busy-probes/busy-probes.ts';
-import { canPassSockets } from '../io-threads/descriptors.ts';
+import { canPassSockets, hasDescriptor } from '../io-threads/descriptors.ts';
 import { IoThreads } from '../io-threads/io-threads.ts';
 import type { StartThread } from '../io-threads/thread-link.ts';
 import type { NodeWorld } from '../network/network.ts';
@@ -135,6 +135,7 @@ export class NodePorts {
    */
   async answerProbesWhileBusy(thread: ReturnType<StartThread>, probed: Probed): Promise<void> {
     if (this.#main === null || !canPassSockets) return;
+    if (!this.#main.system.every(({ server }) => hasDescriptor(server))) return;
     const probes = new BusyProbes({
       thread,
       probed,

@@ -116,7 +116,8 @@ function tolerateDiskErrors(machine: Machine): void {
   const isOfNewMember = (error: unknown): boolean => {
     const [, shard, member] = /shard-(\d+)\/member-(\d+)/.exec(String(error)) ?? [];
     const process = machine.processes.find((one) => String(one.shard) === shard);
-    return Number(member) > (process?.server?.components.coordinator.node ?? Infinity);
+    // Raft's id would not do: a process that waits to join has the id of its first member already.
+    return Number(member) > (process?.server?.components.shard?.member.id ?? Infinity);
   };
   machine.tolerateExits((error) => isDiskError(error) && (!isServing() || isOfNewMember(error)));
   // docs/operating/recovery.md names this exception.

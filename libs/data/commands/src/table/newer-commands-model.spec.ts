@@ -86,8 +86,13 @@ it('LMOVEM and BLMOVEM move what the documentation says, and keep TTLs', () => {
 it('the ZMOVE family moves members with their scores', () => {
   const score = fc.integer({ min: -3, max: 3 });
   const step = fc.record({
-    ...{ source: key, target: key, added: fc.array(fc.tuple(member, score)), members },
-    ...{ min: score, max: score, count: fc.option(fc.integer({ min: 1, max: 4 })) },
+    source: key,
+    target: key,
+    added: fc.array(fc.tuple(member, score)),
+    members,
+    min: score,
+    max: score,
+    count: fc.option(fc.integer({ min: 1, max: 4 })),
     isConditionLast: fc.boolean(),
     way: fc.constantFrom('MIN', 'MAX', 'BMIN', 'BMAX', 'BYSCORE', 'MEMBERS', 'NX', 'XX'),
   });

@@ -3,7 +3,7 @@ const busyShareMin = 0.03;
 
 export interface StallSample {
   readonly nowMs: number;
-  /** The processor time that the process has used so far. */
+  /** The CPU time that the process has used so far. */
   readonly cpuMs: number;
   /** Changes whenever the watched event loop runs. */
   readonly pulses: number;

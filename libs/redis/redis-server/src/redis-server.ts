@@ -149,6 +149,8 @@ export class RedisServer {
   /** Unlike `context.clock`, it goes on after the server has stopped. */
   readonly #clock: Clock;
   #cancelSweep: Cancel | null = null;
+  /** It gets the clients that were still waiting for their admission at the `handOver`. */
+  #successor: RedisServer | null = null;
 
   /** Callbacks keep `options`. With the predecessor in it, no former server would be freed. */
   constructor({ predecessor, ...options }: RedisServerOptions) {
@@ -352,6 +354,7 @@ export class RedisServer {
     unixSocket: string | null = null,
     portKind: PortKind = 'main',
   ): void {
+    if (this.#successor !== null) return this.#successor.attach(socket, unixSocket, portKind);
     const { access, settings, pendingConnections, shards } = this.context;
     if (shards?.users.areKnown === false)
       return void this.#attachLater(socket, shards, () =>
@@ -418,6 +421,7 @@ export class RedisServer {
 
   /** Stops, and leaves the connections to a server that has this one as its `predecessor`. */
   handOver(successor: RedisServer): void {
+    this.#successor = successor;
     this.#stopTimers();
     this.context.extension?.stop();
     // The events were those of the member that has left.

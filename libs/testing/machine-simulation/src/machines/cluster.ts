@@ -2,6 +2,7 @@ import type { Cancel } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import { keySlot } from '@kiwi/keyspace';
 import { shardOfSlot } from '@kiwi/sharding';
+import type { ClusterMap } from '@kiwi/sharding';
 import type { Settings } from '../plan/plan.ts';
 import { Machine } from './machine.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
@@ -47,8 +48,14 @@ export class Cluster {
 
   /** The number of Raft groups. Those of a resharding may be without slots. */
   get groups(): number {
-    const map = this.leaderOf(0)?.server?.components.shard?.map;
+    const map = this.leaderOf(0)?.server?.components.shard?.map ?? this.#newestMap;
     return Math.max(this.slots.table.count, map?.shards.length ?? 0);
+  }
+
+  /** The groups that a leader of shard 0 has founded go on while that shard has no leader. */
+  get #newestMap(): ClusterMap | undefined {
+    const maps = this.processes.flatMap(({ server }) => server?.components.shard?.map ?? []);
+    return maps.sort((a, b) => (b.generation ?? 0) - (a.generation ?? 0))[0];
   }
 
   /** The addresses of all their processes. Each of them serves every key. */

@@ -17,6 +17,7 @@
  *    all nodes had crashed and lost their unsynced writes. A node that has not crashed syncs first.
  * 5. A follower knows of every commit. Whatever any node commits counts as acknowledged.
  * 6. Pre-votes, leader stickiness, rebuild points and origins only forbid steps, and are left out.
+ *    So does the wait for a replacement to catch up, which only searches with REPLACING have.
  *
  * Two assumptions, which bootstrap.pml examines: only first directories elect a candidate with an
  * empty log, and a vote is for one directory of the candidate.
@@ -222,6 +223,35 @@ inline campaign(met) {
   fi
 }
 
+/*
+ * With REPLACING, no operator changes the voters. The leader demotes member 0 for the sake of its
+ * spare, and promotes it again.
+ */
+#define spareIsLevel (commit > 0 && holds(disk[MEMBERS], commit))
+#if defined(REPLACING) && !defined(DEMOTED_BEFORE_CATCH_UP)
+#define mayMove (spareIsLevel || !has(entry[last].voters, 0))
+#else
+#define mayMove true
+#endif
+
+#ifdef REPLACING
+bool hasCaughtUp; /* Only the check reads it. */
+#define watchSpare() hasCaughtUp = hasCaughtUp || spareIsLevel
+
+/* The first directories of the other members must be able to elect one of them. */
+inline checkElectionWithout(absent) {
+  votes = 0;
+  for (rival : 0 .. MEMBERS - 1) {
+    poll(rival, below(MEMBERS) & ~only(absent), rest);
+    votes = votes | wins(rival, rest)
+  }
+  printf("> without directory %d, an election can succeed: %d\n", absent, votes);
+  checkAvailable(votes != 0)
+}
+#else
+#define watchSpare() skip
+#endif
+
 #define me        memberOf(self)
 #define mine      disk[self]
 #define leads     (terms > 0 && leader == self)
@@ -298,6 +328,7 @@ proctype directory(byte self) {
       :: else -> e = entry[e].parent
       od;
       mine = e;
+      watchSpare();
       printf("> directory %d syncs entry %d\n", self, e)
     }
 
@@ -348,6 +379,7 @@ proctype directory(byte self) {
       if
       :: isQuorum(last, votes & counted(last)) ->
         commit = e;
+        watchSpare();
         acknowledge();
         if /* An offer that the commit index has reached adds nothing. */
         :: offer <= entry[commit].index -> offer = 0; offeredTo = 0
@@ -356,6 +388,14 @@ proctype directory(byte self) {
       :: else
       fi
     }
+
+#ifdef REPLACING
+  /* A founder that the first record lacks costs availability under any rule for replacements. */
+  :: d_step {
+      self < MEMBERS && !hasCaughtUp && entry[1].record == below(MEMBERS) ->
+      checkElectionWithout(self)
+    }
+#endif
 
   /* The remaining steps are the leader's. */
   :: d_step {
@@ -373,7 +413,7 @@ proctype directory(byte self) {
       printf("> entry %d is a write\n", last)
     }
   :: atomic { /* It promotes or demotes some of the MOVERS, by a joint change. */
-      leads && mayChange && changes < CHANGES ->
+      leads && mayChange && mayMove && changes < CHANGES ->
       chooseMembers();
       d_step {
         if

@@ -13,6 +13,7 @@ function raft(bounds: Macros): Model {
   return { file: 'raft.pml', macros: { ...cluster, ...steps, ...bounds } };
 }
 const bootstrap = (macros: Macros): Model => ({ file: 'bootstrap.pml', macros });
+const copies = (macros: Macros): Model => ({ file: 'copies.pml', macros });
 
 function holds(name: string, effort: Effort, model: Model): Search {
   return { ...model, name, expected: null, effort };
@@ -29,6 +30,8 @@ function mutant(name: string, expected: Property, { file, macros }: Model): Sear
 const change = { CHANGES: 1, BOOTSTRAP_TERMS: 1 };
 /** Member 0 is demoted, gets its spare recorded, and is promoted. That takes six entries. */
 const rebuild = { CHANGES: 2, MOVERS: 0b1, BOOTSTRAP_TERMS: 1 };
+/** The leader rebuilds member 0 only once its spare has caught up. */
+const replacement = { ...rebuild, REPLACING: 1 };
 const twoLosers = { SPARES: 2, LOSERS: 2, BOOTSTRAP_TERMS: 1 };
 /** The learner is promoted, member 0 is demoted, or both at once. */
 const learner = { MEMBERS: 4, SPARES: 0, CHANGES: 1, MOVERS: 0b1001, BOOTSTRAP_TERMS: 1 };
@@ -37,11 +40,13 @@ export const smallSearches: readonly Search[] = [
   holds('elections', short, raft({ TERMS: 3, ENTRIES: 4, WRITES: 1 })),
   holds('change', short, raft({ ...change, TERMS: 2, ENTRIES: 4, WRITES: 1 })),
   holds('rebuild', short, raft({ ...rebuild, TERMS: 2, ENTRIES: 6 })),
+  holds('replacement', tiny, raft({ ...replacement, TERMS: 2, ENTRIES: 3, WRITES: 1 })),
   holds('two-losers', short, raft({ ...twoLosers, TERMS: 2, ENTRIES: 3, WRITES: 1 })),
   holds('learner', short, raft({ ...learner, TERMS: 1, ENTRIES: 4, WRITES: 1 })),
   holds('upgrade', tiny, raft({ UPGRADED: 1, TERMS: 2, ENTRIES: 3, WRITES: 1 })),
   holds('mode-all', short, bootstrap({ TERMS: 3, LOSSES: 2 })),
   holds('mode-majority', short, bootstrap({ MAJORITY: 1, TERMS: 3, LOSSES: 1 })),
+  holds('copies', short, copies({ TERMS: 3, ENTRIES: 3, ROLLBACKS: 1 })),
 ];
 
 export const largeSearches: readonly Search[] = [
@@ -49,11 +54,14 @@ export const largeSearches: readonly Search[] = [
   holds('change', long, raft({ ...change, TERMS: 3, ENTRIES: 5, WRITES: 1 })),
   holds('rebuild', long, raft({ ...rebuild, TERMS: 2, ENTRIES: 8, WRITES: 1 })),
   holds('lost-again', long, raft({ ...rebuild, SPARES: 2, TERMS: 2, ENTRIES: 7 })),
+  holds('replacement', long, raft({ ...replacement, TERMS: 2, ENTRIES: 7, WRITES: 1 })),
   holds('two-losers', long, raft({ ...twoLosers, TERMS: 3, ENTRIES: 5, WRITES: 2 })),
   holds('learner', long, raft({ ...learner, TERMS: 2, ENTRIES: 5, WRITES: 1 })),
   holds('upgrade', long, raft({ UPGRADED: 1, TERMS: 3, ENTRIES: 5, WRITES: 1 })),
   holds('mode-all', long, bootstrap({ TERMS: 4, LOSSES: 2 })),
   holds('mode-majority', long, bootstrap({ MAJORITY: 1, TERMS: 4, LOSSES: 1 })),
+  holds('copies', long, copies({ TERMS: 4, ENTRIES: 4, ROLLBACKS: 1 })),
+  holds('two-copies', long, copies({ TERMS: 3, ENTRIES: 4, ROLLBACKS: 2 })),
 ];
 
 const oneWrite = { TERMS: 1, ENTRIES: 2, WRITES: 1 };
@@ -61,6 +69,8 @@ const twoTerms = { TERMS: 2, ENTRIES: 4, WRITES: 2, SPARES: 0 };
 const voters = (count: number) => raft({ ...oneWrite, MEMBERS: count, FOUNDERS: count, SPARES: 0 });
 const promotion = raft({ ...oneWrite, ENTRIES: 3, FOUNDERS: 2, SPARES: 0, CHANGES: 1 });
 const modeMajority = (LOSSES: number) => bootstrap({ TERMS: 2, LOSSES, MAJORITY: 1 });
+const oneCopy = copies({ TERMS: 2, ENTRIES: 2, ROLLBACKS: 1 });
+const threeEntries = (TERMS: number) => copies({ TERMS, ENTRIES: 3, ROLLBACKS: 1 });
 
 /** Each has about the smallest bounds that show it. */
 export const mutantSearches: readonly Search[] = [
@@ -87,6 +97,23 @@ export const mutantSearches: readonly Search[] = [
   // These two are the known limits of the mode.
   mutant('loss-before-all-have-stored', 'noEntryLost', modeMajority(1)),
   mutant('two-losses-in-mode-majority', 'noEntryLost', modeMajority(2)),
+
+  mutant(
+    'demoted-before-catch-up',
+    'majorityCanElect',
+    raft({ ...replacement, TERMS: 1, ENTRIES: 2 }),
+  ),
+
+  mutant('full-sync-is-not-checked', 'committedLogKept', threeEntries(2)),
+  mutant('read-index-is-not-checked', 'readOfOneHistory', oneCopy),
+  mutant('greeting-tells-nothing', 'noKnownCopyElected', oneCopy),
+  mutant('old-copy-check-comes-first', 'committedLogKept', threeEntries(2)),
+  mutant('terms-without-ids', 'committedLogKept', oneCopy),
+  mutant('gap-in-a-list-is-ignored', 'committedLogKept', threeEntries(3)),
+  mutant('deposed-leader-is-compared', 'noFalseAlarm', oneCopy),
+  // These two are the known windows of the rules.
+  mutant('record-is-late', 'committedLogKept', oneCopy),
+  mutant('twins-meet-early', 'committedLogKept', oneCopy),
 
   mutant('offer-before-the-leader-has-synced', 'noEntryLost', raft(oneWrite)),
   mutant('offer-among-four-voters', 'commitOnAQuorum', voters(4)),

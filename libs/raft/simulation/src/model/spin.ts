@@ -8,12 +8,22 @@ import { promisify } from 'node:util';
 const folder = fileURLToPath(new URL('../../model', import.meta.url));
 
 /** The order is that of `checks.pml`. */
-const properties = ['oneLeaderPerTerm', 'noEntryLost', 'noStaleRead', 'commitOnAQuorum'] as const;
+const properties = [
+  'oneLeaderPerTerm',
+  'noEntryLost',
+  'noStaleRead',
+  'commitOnAQuorum',
+  'majorityCanElect',
+  'committedLogKept',
+  'readOfOneHistory',
+  'noKnownCopyElected',
+  'noFalseAlarm',
+] as const;
 export type Property = (typeof properties)[number];
 
 /** A file in the folder `model`, with the values of its macros. */
 export interface Model {
-  readonly file: 'raft.pml' | 'bootstrap.pml';
+  readonly file: 'raft.pml' | 'bootstrap.pml' | 'copies.pml';
   readonly macros: Readonly<Record<string, number>>;
 }
 

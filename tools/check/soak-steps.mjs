@@ -21,6 +21,7 @@ export function roundOf(seed, isShort) {
     `${e2e}/soak-main.js --preset=${name} --seed=${from} ${options}`;
   return {
     crash: [preset('crash', `--rounds=${size(20, 1)}`)],
+    registers: [preset('registers', `--rounds=${size(12, 4)} --shards=${shards}`)],
     queues: [preset('queues', `--rounds=${size(6, 1)} --shards=${shards}`)],
     agent: [preset('agent', `--rounds=${size(8, 1)} --shards=${shards}`)],
     feeds: [preset('feeds', `--rounds=${size(10, 1)} --shards=${shards}`)],

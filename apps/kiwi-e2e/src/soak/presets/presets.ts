@@ -23,6 +23,11 @@ export const presets: Readonly<Record<string, Preset>> = {
     ],
     secondNodeFlags: ['--storage-memory-bytes=0'],
   },
+  registers: {
+    workloads: ['registers'],
+    faults: ['kill', 'pause', 'partition', 'crash'],
+    rounds: 20,
+  },
   queues: { workloads: ['queues'], rounds: 20, rollingRestarts: 1, readySeconds: 180 },
   'job-queue': { workloads: ['jobs'], rounds: 1, readySeconds: 60, serverFlags: [] },
   agent: { workloads: ['agent'], rounds: 20, downMs: 0, readySeconds: 120, serverFlags: [] },

@@ -17,6 +17,7 @@ import { bullmq } from './queues/kinds/bullmq.ts';
 import { plain } from './queues/kinds/plain.ts';
 import { celery, rq, sidekiq } from './queues/kinds/program.ts';
 import { QueueRun } from './queues/queue-run.ts';
+import { RegisterRun } from './registers/register-run.ts';
 import { SearchRun } from './search/search-run.ts';
 import { WriteRun } from './writes/write-run.ts';
 
@@ -43,6 +44,7 @@ const only = ({ faults, rollingRestarts }: Plan, fault: string, reason: string) 
 
 export const allWorkloads: Readonly<Record<string, Workload>> = {
   writes: { standalone: true, create: (stage) => [new WriteRun(stage)] },
+  registers: { standalone: true, create: (stage) => [new RegisterRun(stage)] },
   pushes: { create: (stage) => pushersOf(stage.plan).map((one) => new PushRun(stage, one)) },
   search: { standalone: true, create: (stage) => [new SearchRun(stage)] },
   feeds: { create: (stage) => [new FeedRun(stage)] },

@@ -1,0 +1,39 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { runProgram } from '@kiwi/test-cluster';
+import { pathOf } from '../../../harness/programs.ts';
+import type { Operation } from './history.ts';
+
+const sources = fileURLToPath(new URL('../../../../porcupine/', import.meta.url));
+const programTimeoutMs = 600_000;
+
+/** Runs Porcupine, a linearizability checker that shares no code or author with Kiwi. */
+export class Porcupine {
+  readonly #program: string;
+  readonly #historyFile: string;
+
+  private constructor(folder: string) {
+    this.#program = join(folder, 'check-history');
+    this.#historyFile = join(folder, 'history.json');
+  }
+
+  /** The folder gets the program, the history, and the diagram of a violation. */
+  static async builtIn(folder: string): Promise<Porcupine> {
+    const porcupine = new Porcupine(folder);
+    const args = ['build', '-buildvcs=false', '-o', porcupine.#program];
+    const options = { cwd: sources, timeoutMs: programTimeoutMs, env: { CGO_ENABLED: '0' } };
+    const { code, output } = await runProgram(pathOf('go'), args, options);
+    if (code !== 0) throw new Error(`go build: ${output}`);
+    return porcupine;
+  }
+
+  /** Returns what was checked. A key that stays undecided proves nothing, so it throws as well. */
+  async check(operations: readonly Operation[], keyTimeoutMs = 60_000): Promise<string> {
+    await writeFile(this.#historyFile, JSON.stringify(operations));
+    const args = [`-timeout=${keyTimeoutMs}ms`, this.#historyFile];
+    const { code, output } = await runProgram(this.#program, args, { timeoutMs: programTimeoutMs });
+    if (code !== 0) throw new Error(`Porcupine: ${output.trim() || 'it ended without a verdict'}`);
+    return output.trim();
+  }
+}

@@ -1,6 +1,6 @@
 export { copyCheckpoint, removeCopies } from './checkpoint-copy.ts';
 export { isCheckpointDamage, isDamage } from './damage.ts';
-export { createPrivate, ensurePrivate, readText } from './disk/disk.ts';
+export { createPrivate, ensurePrivate, exists, readText } from './disk/disk.ts';
 export type { Disk, DiskSpace, LogOptions, NodeLog } from './disk/disk.ts';
 export { memoryDisk } from './disk/memory-disk.ts';
 export { realDisk } from './disk/real-disk.ts';
@@ -20,6 +20,7 @@ export { dataFiles, folderPrefixes } from './layout.ts';
 export { incarnationRepair } from './repair/incarnation-repair.ts';
 export { lockData } from './lock-data.ts';
 export type { DirectoryLock } from '@kiwi/log-storage';
+export { storedClusterId } from './settling/found-data.ts';
 export { settleData } from './settling/settle-data.ts';
 export { openData } from './open-data.ts';
 export type { DirectoryOrigin, NodeData } from './open-data.ts';

@@ -5,7 +5,7 @@ import type { Logger } from '@kiwi/kernel';
 import { decodeMembership } from '@kiwi/raft-core';
 import { exists } from '../disk/disk.ts';
 import type { DataWorld, Disk } from '../disk/disk.ts';
-import { readFirstMembers } from '../files/node-files.ts';
+import { ClusterIdFile, readFirstMembers } from '../files/node-files.ts';
 import { dataFiles, folderPrefixes } from '../layout.ts';
 import { readMachineFile } from '../shards/machine-file.ts';
 
@@ -43,6 +43,12 @@ export async function listedMembers(disk: Disk, directory: string): Promise<numb
   return members.map(({ id }) => Number(id));
 }
 
+/** The cluster to which the data of a node belong. It is empty until the node has met a leader. */
+export async function storedClusterId(directory: string, disk: Disk): Promise<string> {
+  const file = await readMachineFile(directory, disk);
+  return file?.map.clusterId || (await ClusterIdFile.open(directory, disk)).id;
+}
+
 /** Whose data are in `cluster.data_dir` itself, and the members of their cluster. Lock it first. */
 export async function ownerOfData(
   { cluster }: Configuration,
@@ -64,6 +70,17 @@ export async function ownerOfData(
     claim?.nodeId ?? (members.includes(nodeId) ? nodeId : (members[0] ?? nodeId)),
   );
   return { owner, members: members.length > 0 ? members : [owner] };
+}
+
+/** Ask this last: it takes the lock for a moment, and a node that starts just then would fail. */
+export async function isInUse(disk: Disk, directory: string, logger: Logger): Promise<boolean> {
+  try {
+    (await disk.lock?.(directory, logger))?.release();
+    return false;
+  } catch (error) {
+    if (isLockedError(error)) return true;
+    throw error;
+  }
 }
 
 export const isLockedError = (error: unknown): boolean =>

@@ -8,8 +8,9 @@ import type { Logger } from '@kiwi/kernel';
 import { lockDirectory } from '@kiwi/log-storage';
 import type { Disk } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
-import { readFirstMembers } from '../files/node-files.ts';
+import { ClusterIdFile, LastAddress, readFirstMembers } from '../files/node-files.ts';
 import { openData } from '../open-data.ts';
+import { writeMachineFile } from '../shards/machine-file.ts';
 import { openMachine } from '../shards/open-machine.ts';
 import { settleData } from './settle-data.ts';
 
@@ -155,5 +156,57 @@ describe.each([
     await create(flags);
     interrupt();
     expect(await settle(flags)).toEqual([]);
+  });
+});
+
+/** The flags of one of five founders, which all run on this host. */
+const founder = (id: number, host = '127.0.0.1') =>
+  member(id, [1, 2, 3, 4, 5]).map((flag) => flag.replaceAll('127.0.0.1', host));
+
+async function runWithoutShards(id: number, host?: string): Promise<void> {
+  await create(founder(id, host));
+  const directory = join(data, `node-${id}`);
+  await (await ClusterIdFile.open(directory)).note('the-cluster');
+  await (await LastAddress.open(directory)).note(`${host ?? '127.0.0.1'}:${7000 + id}`);
+}
+
+async function runWithShards(id: number, host?: string): Promise<void> {
+  const flags = [...founder(id, host), '--shards=2', '--cluster-secret=secret-of-the-members'];
+  const spread = flags.map((flag) => flag.replaceAll(/:700(\d)/g, ':70$10'));
+  const { file } = await openMachine(configured(spread), world, silentLogger);
+  const map = { ...file.map, clusterId: 'the-cluster' };
+  await writeMachineFile(join(data, `node-${id}`), { ...file, map });
+}
+
+describe.each([
+  ['without shards', runWithoutShards],
+  ['with shards', runWithShards],
+])('an empty node beside the data of members %s', (_, run) => {
+  it('refuses the volume of another founder, until it has a folder there', async () => {
+    await run(2);
+    await expect(settle(founder(1))).rejects.toThrow('data of node 2, but none of node 1');
+    expect(namesIn()).toEqual(['node-2']);
+    mkdirSync(join(data, 'node-1'));
+    expect(await settle(founder(1))).toEqual([]);
+  });
+
+  it('refuses a volume from another host, also if it joins', async () => {
+    await run(2, '10.0.0.2');
+    await run(3, '10.0.0.2');
+    for (const flags of [founder(1), joiner(6)])
+      await expect(settle(flags)).rejects.toThrow('data of node 2 and 3, but none of');
+  });
+
+  it('shares the directory with a member that runs', async () => {
+    await run(2, '10.0.0.2');
+    const lock = await lockDirectory(join(data, 'node-2'));
+    expect(await settle(founder(1)).finally(() => lock.release())).toEqual([]);
+  });
+
+  it('shares it with stopped members of its host, if it joins or they are several', async () => {
+    await run(2);
+    expect(await settle(joiner(6))).toEqual([]);
+    await run(3);
+    expect(await settle(founder(1))).toEqual([]);
   });
 });

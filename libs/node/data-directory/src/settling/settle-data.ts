@@ -14,6 +14,7 @@ import { dataFiles } from '../layout.ts';
 import { lockData } from '../lock-data.ts';
 import {
   holdsData,
+  isInUse,
   isLockedError,
   listedMembers,
   nodeDirectory,
@@ -21,6 +22,7 @@ import {
   ownerOfData,
 } from './found-data.ts';
 import { moveIntoCluster, movingNode } from './move-into-cluster.ts';
+import { checkOwnVolume } from './own-volume.ts';
 
 /**
  * Call it before `lockData`.
@@ -61,6 +63,7 @@ export async function settleData(
     warn(dataDir);
   }
   if (joinsAs === null) await checkBootstrap(configuration, siblings, disk, logger);
+  await checkOwnVolume(configuration, siblings, disk, logger);
 }
 
 /** A script may start the node although its restore was interrupted. */
@@ -141,16 +144,6 @@ async function checkBootstrap(
   for (const id of listed.length > 0 ? [] : siblings) {
     // A node that runs serves its data, as a member of another cluster.
     if (!(await isInUse(disk, nodeDirectory(dataDir, id), logger))) throw belongsTo(id, dataDir);
-  }
-}
-
-async function isInUse(disk: Disk, directory: string, logger: Logger): Promise<boolean> {
-  try {
-    (await disk.lock?.(directory, logger))?.release();
-    return false;
-  } catch (error) {
-    if (isLockedError(error)) return true;
-    throw error;
   }
 }
 

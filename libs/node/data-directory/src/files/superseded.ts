@@ -5,17 +5,34 @@ import { readText } from '../disk/disk.ts';
 import type { Disk } from '../disk/disk.ts';
 import { dataFiles } from '../layout.ts';
 
+/** The first half of a UUID has this many characters. */
+const digestLength = 18;
+/** An id is part of every greeting, so it must not grow without a limit. */
+const earlierDigestsMax = 7;
+
 /**
  * The id of a cluster that takes over from another. Its first half is a digest of the old id, so
- * every member knows whom it supersedes, also one that joins or is rebuilt later.
+ * every member knows whom it supersedes, also one that joins or is rebuilt later. The digests in
+ * the old id follow behind dots, for a site that returns after several failovers. Release 1.3 reads
+ * only the first half.
  */
 export function successorId(oldId: string, randomId: string): string {
-  const digest = createHash('sha256').update(oldId).digest('hex');
-  return `${digest.slice(0, 8)}-${digest.slice(8, 12)}-${digest.slice(12, 16)}${randomId.slice(18)}`;
+  const earlier = digestsIn(oldId).slice(0, earlierDigestsMax);
+  return [digestOf(oldId) + randomId.slice(digestLength), ...earlier].join('.');
 }
 
 export function isSuccessor(id: string, oldId: string): boolean {
-  return oldId !== '' && id === successorId(oldId, id);
+  return oldId !== '' && digestsIn(id).includes(digestOf(oldId));
+}
+
+function digestOf(id: string): string {
+  const digest = createHash('sha256').update(id).digest('hex');
+  return `${digest.slice(0, 8)}-${digest.slice(8, 12)}-${digest.slice(12, 16)}`;
+}
+
+/** The newest comes first. The id of a first cluster begins with random digits, which fit no id. */
+function digestsIn(id: string): string[] {
+  return id.split('.').map((part) => part.slice(0, digestLength));
 }
 
 /** Keeps a machine from ever serving its data again. Returns the error with which it must stop. */

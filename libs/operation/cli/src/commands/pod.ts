@@ -3,24 +3,31 @@ import { lookup } from 'node:dns/promises';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { realDisk, storedClusterId } from '@kiwi/data-directory';
 import { CliError, unlessFailed } from '../cli-error.ts';
 import type { Target } from '../node/target.ts';
 import type { Output } from '../output.ts';
-import { planOf } from '../pod/pod-id.ts';
+import { isOfOtherFounder, planOf } from '../pod/pod-id.ts';
 import type { Plan, Pod } from '../pod/pod-id.ts';
 import { askPods, ordinalOf } from '../pod/roster.ts';
+import type { Answer } from '../pod/roster.ts';
 import { removeMember } from './change-members.ts';
 import { takeSteps } from './rebalance.ts';
 
 const retryMs = 1_000;
 
-/**
- * Waits until the pod knows its id. The data of a member that was removed are deleted.
- * @param main the pods of the main site, if this one belongs to a standby site
- */
+/** Whom a pod can ask about its cluster. */
+export interface PodPeers {
+  readonly founders: readonly Target[];
+  /** The pods of the main site, if this one belongs to a standby site. */
+  readonly main: readonly Target[];
+  /** Resolves with an empty text if the node does not answer, or knows no cluster. */
+  readonly clusterIdAt: (address: string) => Promise<string>;
+}
+
+/** Waits until the pod knows its id. The data of a member that was removed are deleted. */
 export async function planPod(
-  founders: readonly Target[],
-  main: readonly Target[],
+  { founders, main, clusterIdAt }: PodPeers,
   pod: Pick<Pod, 'ordinal' | 'restores'>,
   volume: string,
   log: Output,
@@ -32,15 +39,46 @@ export async function planPod(
     const answers = await askPods([...others, ...main], founders[0]);
     const plan = planOf({ ...pod, storedId, isStandby: main.length > 0 }, answers);
     if (plan !== null) {
-      if (storedId === null || storedId === plan[0]) return plan;
-      log.write(`Member ${storedId} was removed, so this pod joins again with an empty volume.\n`);
-      for (const name of [`node-${storedId}`, 'node-id'])
-        await rm(join(volume, name), { recursive: true, force: true });
+      if (storedId === null) return plan;
+      if (storedId !== plan[0]) {
+        await checkSameCluster(volume, storedId, answers[0], clusterIdAt);
+        await deleteRemoved(volume, storedId, log);
+      } else if (isOfOtherFounder(storedId, pod.ordinal)) {
+        throw new CliError(
+          `${volume} has the data of member ${storedId}, which belong to pod ${storedId - 1}. ` +
+            'Give each pod its own volume.',
+        );
+      }
       return plan;
     }
     if (attempt % 30 === 0) log.write(`This pod has no data, and waits for ${awaited}.\n`);
     await pause(retryMs);
   }
+}
+
+/** Ids repeat between clusters, so a removal says nothing about the data of another one. */
+async function checkSameCluster(
+  volume: string,
+  id: number,
+  roster: Answer | undefined,
+  clusterIdAt: PodPeers['clusterIdAt'],
+): Promise<void> {
+  const stored = await storedClusterId(join(volume, `node-${id}`), realDisk);
+  if (stored === '') return;
+  const answers = await Promise.all(roster?.addresses.map(clusterIdAt) ?? []);
+  const named = new Set(answers.filter((one) => one !== ''));
+  if (named.size === 1 && named.has(stored)) return;
+  const others = named.size === 0 ? 'do not name theirs' : `belong to ${[...named].join(' and ')}`;
+  throw new CliError(
+    `${volume} has the data of member ${id} of the cluster ${stored}, and the other pods ` +
+      `${others}. If you do not need these data, delete the volume.`,
+  );
+}
+
+async function deleteRemoved(volume: string, id: number, log: Output): Promise<void> {
+  log.write(`Member ${id} was removed, so this pod joins again with an empty volume.\n`);
+  for (const name of [`node-${id}`, 'node-id'])
+    await rm(join(volume, name), { recursive: true, force: true });
 }
 
 /** The chart of Kiwi 1.2 has written the id into a file, too. */

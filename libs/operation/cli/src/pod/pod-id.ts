@@ -42,6 +42,11 @@ export function planOf(
   return [unusedId(ordinal, roster, isStandby ? standbyIdBase : 0), 'join'];
 }
 
+/** The chart gives each founder's id the address of one pod, so no other pod can use its data. */
+export function isOfOtherFounder(storedId: number, ordinal: number): boolean {
+  return storedId <= founders && storedId !== ordinal + 1;
+}
+
 /**
  * The nth pod that is no member gets the nth id that was never used. A pod that joins meanwhile
  * leaves both lists, so pods that start together never choose the same id.

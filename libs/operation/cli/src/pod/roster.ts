@@ -15,6 +15,8 @@ export interface Roster {
 export interface Answer extends Roster {
   readonly target: Target;
   readonly hasShards: boolean;
+  /** The addresses of the members for their peers. */
+  readonly addresses: readonly string[];
 }
 
 /**
@@ -35,7 +37,9 @@ async function ask(target: Target, sibling: Target): Promise<Answer> {
   const member = (id: number, address: string) => ({ id, ordinal: ordinalOf(address, sibling) });
   if (sharded === null) {
     const members = status.members.map(({ node_id, address }) => member(node_id, address));
-    return { target, hasShards: false, members, removed, hasLeader: status.leader_id !== null };
+    const addresses = status.members.map(({ address }) => address);
+    const hasLeader = status.leader_id !== null;
+    return { target, hasShards: false, addresses, members, removed, hasLeader };
   }
   const { machines, shards, removed_machines: gone = [] } = sharded.layout;
   const hasJoined = shards.some((shard) => shard.members.length > 0);
@@ -43,7 +47,8 @@ async function ask(target: Target, sibling: Target): Promise<Answer> {
   // Shard 0 also removes its members from machines that stay.
   const former = removed.map(machineOf).filter((id) => !members.some((one) => one.id === id));
   const hasLeader = typeof shards[0]?.leader === 'number';
-  return { target, hasShards: true, members, removed: [...gone, ...former], hasLeader };
+  const addresses = machines.map(({ address }) => address);
+  return { target, hasShards: true, addresses, members, removed: [...gone, ...former], hasLeader };
 }
 
 /** It is 2 for `kiwi-2.kiwi-members:7379`, and NaN for a host outside the sibling's StatefulSet. */

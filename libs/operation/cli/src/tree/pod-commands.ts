@@ -23,6 +23,14 @@ export function addPodCommands(program: Command, environment: CliEnvironment): v
       ...(await import('../commands/pod.ts')),
     };
   };
+  // The status over HTTP does not name the cluster, so this asks as a member would.
+  const clusterIdAt = async (address: string): Promise<string> => {
+    const { loadClientConfiguration } = await import('../load-configuration.ts');
+    const file = environment.env['KIWI_CONFIG'] ?? null;
+    const nodes = await environment.remoteNodes(await loadClientConfiguration(file, environment));
+    const identity = await nodes.identify(address).catch(() => null);
+    return identity?.clusterId ?? '';
+  };
 
   command('plan <ordinal> <volume>')
     .option('--restores', 'a new cluster begins with a backup')
@@ -30,7 +38,8 @@ export function addPodCommands(program: Command, environment: CliEnvironment): v
     .action(async (ordinal: string, volume: string, options: Options) => {
       const { targets, main, planPod } = await load(options);
       const self = { ordinal: Number(ordinal), restores: options.restores === true };
-      stdout.write(`${(await planPod(targets, main, self, volume, stderr)).join(' ')}\n`);
+      const peers = { founders: targets, main, clusterIdAt };
+      stdout.write(`${(await planPod(peers, self, volume, stderr)).join(' ')}\n`);
     });
   command('settle <ordinal>').action(async (ordinal: string, options: Options) => {
     const { targets, settlePod } = await load(options);

@@ -22,5 +22,6 @@ export { OwnRebuild } from './repair/own-rebuild.ts';
 export { rejoinWithShards, startDespiteDamage } from './repair/damaged-start.ts';
 export { fetchBeforeStart } from './repair/fetch-checkpoint.ts';
 export { SelfRepair } from './repair/self-repair.ts';
+export { SetAsideSpace } from './repair/set-aside-space.ts';
 export { ClusterUpgrade } from './upgrades/cluster-upgrade.ts';
 export { SuccessorWatch } from './sites/successor-watch.ts';

@@ -49,6 +49,10 @@ export const dataFiles = {
   moving: 'moving-to-node',
   /** A folder in which a restore prepares the content. It is inside, as that may be a volume. */
   restoring: 'restoring',
+  /** In a folder that was set aside: it holds an old copy, whose member is being rebuilt. */
+  oldCopy: 'old-copy',
+  /** The new name of that file once the rebuild is complete, and nobody needs the folder. */
+  obsolete: 'obsolete',
   /** The cluster map of a machine with shards. */
   machine: 'shards.json',
 } as const;

@@ -6,7 +6,7 @@ import type { NodeData } from '@kiwi/data-directory';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock, Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
-import type { SelfRepair } from '@kiwi/membership';
+import type { SelfRepair, SetAsideSpace } from '@kiwi/membership';
 import type { DiskHealthSample } from '@kiwi/observability';
 import { SpaceKeeper } from './space-keeper.ts';
 import type { SpaceKeeperOptions } from './space-keeper.ts';
@@ -26,6 +26,7 @@ export interface DiskWatchOptions extends Pick<
   readonly checkpoints: SpaceKeeperOptions['checkpoints'] &
     Pick<CheckpointStatus, 'lastSaveFailed' | 'failuresInRow'>;
   readonly repair: SelfRepair;
+  readonly setAside: SetAsideSpace;
   /** Returns the free space of the disk, or null if it is not known. */
   readonly freeBytes: () => number | null;
   readonly clock: Clock;
@@ -110,6 +111,7 @@ export class DiskWatch {
     this.#isStopped = true;
     this.#cancel();
     await Promise.all([this.repair.stop(), this.#scan?.stop(), this.#space?.settled()]);
+    await this.#options.setAside.settled();
   }
 
   /** Null for a node with its data in memory. */
@@ -140,14 +142,15 @@ export class DiskWatch {
   #watchSpace(): void {
     if (this.#isStopped) return;
     this.#space?.look();
-    const { keyspace, coordinator, logger } = this.#options;
+    const { keyspace, coordinator, setAside, logger } = this.#options;
     const { disk } = keyspace;
     const needs = this.#checkpointNeeds;
     const shortage = needs === null ? (this.#space?.shortage ?? null) : diskShortage(needs);
     if (shortage !== null && this.shortage === null)
       logger.error('disk_full', { reason: shortage });
     if (shortage === null && this.shortage !== null) logger.info('disk_available');
-    this.shortage = shortage;
+    this.shortage = shortage && setAside.explain(shortage);
+    if (this.lacksSpace) setAside.reclaim();
     // A member on disk whose log fails too has left consensus, so nothing piles up there.
     const isInTheWay = shortage !== null && (disk === null || coordinator.suspension === null);
     coordinator.memory.setFullDisk(isInTheWay ? coordinator.node.toString() : null);

@@ -1,6 +1,6 @@
 import type { GrpcRemoteNodes } from '@kiwi/admin-api';
 import { randomUuid } from '@kiwi/kernel';
-import { CheckpointDonor, SelfRepair } from '@kiwi/membership';
+import { CheckpointDonor, SelfRepair, SetAsideSpace } from '@kiwi/membership';
 import type { ClusterView } from '@kiwi/membership';
 import { DiskWatch, hasMajorityWithSpace } from '@kiwi/node-status';
 import type { NodeContext } from '../node-context.ts';
@@ -39,6 +39,7 @@ export function assembleDiskCare(
   return {
     diskWatch: new DiskWatch({
       ...{ ...watched, data, repair, freeBytes, clock, logger },
+      setAside: new SetAsideSpace(configuration.machineDirectory, world, logger),
       save: () => raft.snapshot({ evenIfCurrent: true }),
       hurry: () => persistence.hurry(),
       isDispensable: () => hasMajorityWithSpace(view, remote),

@@ -1,5 +1,5 @@
-import { join } from 'node:path';
-import { dataFiles, folderPrefixes } from '@kiwi/data-directory';
+import { basename, join } from 'node:path';
+import { dataFiles, exists, folderPrefixes } from '@kiwi/data-directory';
 import type { Disk } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 
@@ -26,9 +26,20 @@ export async function putAside(disk: Disk, dataDirectory: string, unixMs: number
   return aside;
 }
 
+/** Corrupt or diverged files are evidence of a fault. An old copy has nothing that others lack. */
+export function markAsOldCopy(disk: Disk, folder: string): Promise<void> {
+  return disk.replaceFile(join(folder, dataFiles.oldCopy), 'an old copy of this directory\n');
+}
+
+/** Whether the folder may be deleted to make room. */
+export async function isObsolete(disk: Disk, folder: string): Promise<boolean> {
+  return namePattern.test(basename(folder)) && exists(disk, join(folder, dataFiles.obsolete));
+}
+
 /**
  * Deletes the folders of earlier rebuilds. Call it when one is complete: until then, any of them
- * may be needed if the other members fail. The newest stays as evidence.
+ * may be needed if the other members fail. The newest stays as evidence, or if it is an old copy,
+ * until space is short.
  */
 export async function pruneDamagedFolders(
   disk: Disk,
@@ -36,8 +47,13 @@ export async function pruneDamagedFolders(
   logger: Logger,
 ): Promise<void> {
   const names = (await disk.list(dataDirectory)).filter((name) => namePattern.test(name));
-  for (const name of names.sort().slice(0, -1)) {
+  const newest = names.sort().pop();
+  for (const name of names) {
     await disk.removeAll(join(dataDirectory, name));
     logger.info('damaged_data_deleted', { path: join(dataDirectory, name) });
   }
+  if (newest === undefined) return;
+  const folder = join(dataDirectory, newest);
+  const mark = join(folder, dataFiles.oldCopy);
+  if (await exists(disk, mark)) await disk.rename(mark, join(folder, dataFiles.obsolete));
 }

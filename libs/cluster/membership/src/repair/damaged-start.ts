@@ -17,7 +17,7 @@ import type { NodeWorld } from '@kiwi/listener';
 import { AuditLog } from '@kiwi/observability';
 import type { RebuildPoint } from '@kiwi/raft-core';
 import { remoteNodesBeforeStart } from '../joining/remote-nodes.ts';
-import { putAside } from './damaged-folders.ts';
+import { markAsOldCopy, putAside } from './damaged-folders.ts';
 import { requestRebuild } from './request-rebuild.ts';
 
 const retryMs = 1_000;
@@ -95,6 +95,7 @@ async function giveUpData(
   // the members of its configuration.
   await new RebuiltMark(dataDirectory, disk).leave(cluster.nodeId, point);
   const movedTo = await putAside(disk, dataDirectory, atMs);
+  if (reason === 'old_copy') await markAsOldCopy(disk, movedTo);
   const note = await DamageNote.open(dataDirectory, disk);
   note.change({ rebuild: { reason, stage: 'begun', atMs } });
   const nodeId = String(cluster.nodeId);

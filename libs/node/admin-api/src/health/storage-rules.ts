@@ -121,11 +121,14 @@ function failuresOf(member: MemberView): Finding | null {
 function shortageOf(member: MemberView): Finding | null {
   const shortage = member.status?.disk_shortage;
   if (shortage === undefined) return null;
+  const remedy = shortage.includes('set-aside files')
+    ? 'Move the set-aside files to another volume, or add space. Kiwi does not read them.'
+    : 'Add space, or delete keys.';
   return {
     code: 'disk_takes_no_data',
     severity: 'critical',
     what: `The disk of ${nameOf(member)} can take no more data (${shortage}).`,
     why: 'All members reject commands that add data.',
-    advice: 'Add space, or delete keys. Writes then resume automatically.',
+    advice: `${remedy} Writes then resume automatically.`,
   };
 }

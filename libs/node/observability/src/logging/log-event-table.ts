@@ -232,7 +232,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         "The leader's checkpoint does not fit into memory beside the present data. The node drops its data from memory first, and answers `-LOADING` meanwhile.",
       disk_damage_ended:
         'The disk reads the data again, or the checkpoint no longer has the damaged page.',
-      damaged_data_deleted: 'A recovery is complete, and has deleted the folder of an earlier one.',
+      damaged_data_deleted:
+        'The folder of an earlier recovery is deleted, or an old copy to make room.',
       repair_started: "The node copies this member's checkpoint to replace its damaged one.",
       repair_finished: "The node has replaced its damaged checkpoint with another member's.",
       disk_quick: 'A slow disk has kept up with the others for 30 seconds.',

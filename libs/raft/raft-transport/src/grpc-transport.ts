@@ -1,8 +1,10 @@
 import type { NodeId, RaftMessage, Transport, TransportHandler } from '@kiwi/raft-core';
 import { BusyPeers, BusySigns } from './busy/busy-signs.ts';
+import type { CloneCheck } from './handshake/handshake.ts';
 import { PeerLink } from './link/peer-link.ts';
 import { GrpcServer } from './server/grpc-server.ts';
 import { IncomingPeers } from './server/incoming-peers.ts';
+import type { IncomingPeersEvents } from './server/incoming-peers.ts';
 import { PeerRelay } from './relay/peer-relay.ts';
 import { grpcSlackBytes, resolveSettings } from './transport-options.ts';
 import type { GrpcTransportOptions, TransportSettings } from './transport-options.ts';
@@ -70,6 +72,7 @@ export class GrpcTransport implements Transport {
    */
   readonly #alive = new Set<NodeId>();
   #busySignsReceived = 0;
+  #firstDialerWithClusterId: NodeId | null = null;
   #handler: TransportHandler | null = null;
   #state: TransportStatus['state'] = 'new';
   #stopped: Promise<void> | null = null;
@@ -81,8 +84,9 @@ export class GrpcTransport implements Transport {
     this.#services = loadNodeServices();
     const { busySigns } = this.#settings;
     this.#busySigns = busySigns && new BusySigns(this.#settings, busySigns, this.#services.busy);
-    this.#incoming = new IncomingPeers(this.#settings, {
-      arrived: (peer) => {
+    const events: IncomingPeersEvents = {
+      arrived: (peer, clusterId) => {
+        if (clusterId !== '') this.#firstDialerWithClusterId ??= peer;
         this.#alive.add(peer);
         this.#links.get(peer)?.dialSoon();
       },
@@ -100,7 +104,10 @@ export class GrpcTransport implements Transport {
         else if (busyToken !== undefined) this.#busyPeers.expect(peer, busyToken);
         else this.#relay.received(peer, frame);
       },
-    });
+    };
+    const isClone: CloneCheck = ({ fromId, address }) =>
+      this.#links.get(fromId)?.isClone(address) ?? false;
+    this.#incoming = new IncomingPeers(this.#settings, events, isClone);
     this.#relay = new PeerRelay({
       id: this.#settings.id,
       logger: this.#settings.logger,
@@ -153,6 +160,14 @@ export class GrpcTransport implements Transport {
   /** Applies to the streams that are opened from now on. */
   set clusterId(id: string) {
     this.#settings.clusterId = id;
+  }
+
+  /**
+   * The first peer that has dialed this node with the id of a cluster, or null. It shows a node
+   * without data that its cluster exists.
+   */
+  get firstDialerWithClusterId(): NodeId | null {
+    return this.#firstDialerWithClusterId;
   }
 
   /** @throws NetworkError `KIWI_LISTEN_FAILED`. */

@@ -70,11 +70,17 @@ export class DialingHandshake {
   readonly #peer: NodeId;
   readonly #self: Self;
   #answer: HelloFrame | null = null;
+  #announcedAddress = '';
 
   constructor(peer: NodeId, self: Self) {
     this.#peer = peer;
     this.#self = self;
     this.hello = greetingWithNonce(peer, self);
+  }
+
+  /** The address that the other side has named as its own. It is empty until it has answered. */
+  get announcedAddress(): string {
+    return this.#announcedAddress;
   }
 
   receive({ hello, proof }: HandshakeFrame): HandshakeStep {
@@ -91,6 +97,7 @@ export class DialingHandshake {
     }
     const objection = objectionTo(hello, this.#self);
     if (objection !== null) return { objection };
+    this.#announcedAddress = hello.address;
     if (!hasNonce(hello) || !hasNonce(this.hello)) {
       const isRefused = isRequired && accepted.length > 0;
       return isRefused ? { objection: noSecret(this.#peer) } : { answer: null, isDone: true };
@@ -102,13 +109,18 @@ export class DialingHandshake {
   }
 }
 
+/** Whether the peer in whose name a node greets runs at another address. */
+export type CloneCheck = (hello: HelloFrame) => boolean;
+
 /** The side to which the stream was opened. */
 export class AcceptingHandshake {
   readonly #self: Self;
+  readonly #isClone: CloneCheck;
   #greetings: { readonly dialer: HelloFrame; readonly acceptor: HelloFrame } | null = null;
 
-  constructor(self: Self) {
+  constructor(self: Self, isClone: CloneCheck = () => false) {
     this.#self = self;
+    this.#isClone = isClone;
   }
 
   receive({ hello, proof }: HandshakeFrame): HandshakeStep {
@@ -126,6 +138,7 @@ export class AcceptingHandshake {
     if (objection !== null) return { objection };
     const { fromId } = hello;
     if (!this.#self.accepts(fromId)) return { objection: `node ${fromId} is not a member` };
+    if (this.#isClone(hello)) return { objection: `node ${fromId} is known at another address` };
     const answer = greetingWithNonce(fromId, this.#self);
     if (hasNonce(answer) && hasNonce(hello)) {
       this.#greetings = { dialer: hello, acceptor: answer };

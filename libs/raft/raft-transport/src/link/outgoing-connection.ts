@@ -24,7 +24,7 @@ export type ConnectionEnd = 'failed' | 'refused' | 'closedByPeer' | 'lost';
 
 export interface OutgoingConnectionEvents {
   /** The handshakes on all three streams have succeeded. */
-  ready(): void;
+  ready(announcedAddress: string): void;
   /** A frame that the peer sent over this connection, because it does not dial this node. */
   raftMessage(message: RaftMessage): void;
   peerMessage(kind: number, payload: Uint8Array): void;
@@ -47,6 +47,7 @@ export class OutgoingConnection {
   readonly #events: OutgoingConnectionEvents;
   readonly #settings: TransportSettings;
   readonly #channels: readonly GrpcChannel[];
+  readonly #controlHandshake: DialingHandshake;
   readonly #control: OutgoingStream<RaftFrame>;
   readonly #replicate: OutgoingStream<RaftFrame>;
   readonly #exchange: OutgoingStream<PeerFrame>;
@@ -80,10 +81,11 @@ export class OutgoingConnection {
     const bulkChannel = openChannel(peer.address, settings, 'bulk');
     this.#channels = [controlChannel, bulkChannel];
     const handshake = () => new DialingHandshake(peer.id, settings);
+    this.#controlHandshake = handshake();
     this.#control = new OutgoingStream<RaftFrame>(
       controlChannel,
       services.control,
-      handshake(),
+      this.#controlHandshake,
       limits.controlQueueBytesMax,
       this.#streamEvents((frame) => this.#controlFrame(frame), true),
     );
@@ -163,7 +165,7 @@ export class OutgoingConnection {
     this.#awaitedHandshakes--;
     if (!this.isReady) return;
     this.#cancelDialTimer();
-    this.#events.ready();
+    this.#events.ready(this.#controlHandshake.announcedAddress);
     this.#pings.start();
   }
 

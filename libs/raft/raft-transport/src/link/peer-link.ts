@@ -46,6 +46,8 @@ export class PeerLink {
   /** Another address of the peer. Dials take turns between the two. */
   #alternative: string | null = null;
   #dialedAddress = '';
+  /** The address that the peer names as its own. It is null once a dial has not reached it. */
+  #announcedAddress: string | null;
 
   constructor(
     peer: { readonly id: NodeId; readonly address: string },
@@ -56,6 +58,7 @@ export class PeerLink {
     const { timing, clock, random } = settings;
     this.peer = peer.id;
     this.address = peer.address;
+    this.#announcedAddress = peer.address;
     this.#settings = settings;
     this.#services = services;
     this.#events = events;
@@ -92,6 +95,15 @@ export class PeerLink {
   /** Round trip of the last answered ping. Null before the first. */
   get roundTripMs(): number | null {
     return this.#roundTripMs;
+  }
+
+  /**
+   * Whether a node that names this address is a second process with the id of the peer. A peer that
+   * has moved differs from a clone only in that it no longer answers at its former address.
+   */
+  isClone(address: string): boolean {
+    if (address === this.address || this.#announcedAddress === null) return false;
+    return address !== this.#announcedAddress;
   }
 
   open(): void {
@@ -148,7 +160,7 @@ export class PeerLink {
     this.#dialedAddress = (isOtherTurn ? this.#alternative : null) ?? this.address;
     const target = { id: this.peer, address: this.#dialedAddress, dialTimeoutMs };
     this.#connection = new OutgoingConnection(target, this.#settings, this.#services, {
-      ready: () => this.#ready(),
+      ready: (announcedAddress) => this.#ready(announcedAddress),
       raftMessage: (message) => this.#events.raftMessage(this.peer, message),
       peerMessage: (kind, payload) => this.#events.peerMessage(this.peer, kind, payload),
       contact: (roundTripMs) => {
@@ -159,7 +171,8 @@ export class PeerLink {
     });
   }
 
-  #ready(): void {
+  #ready(announcedAddress: string): void {
+    this.#announcedAddress = announcedAddress;
     this.#backoff.reset();
     this.#lastProblem = '';
     this.#logger.info('peer_connected');
@@ -173,6 +186,7 @@ export class PeerLink {
     const delayMs = this.#backoff.nextDelayMs();
     this.#cancelRedial = this.#settings.clock.schedule(delayMs, () => this.#dial());
     if (end === 'failed' || end === 'refused') {
+      this.#announcedAddress = null;
       // Report each problem once, not for every dial.
       if (this.#dialedAddress !== this.address) return;
       if (details !== this.#lastProblem) this.#report(end, details);

@@ -1,6 +1,7 @@
 import { isControlMessage } from '@kiwi/raft-core';
 import type { NodeId, RaftMessage } from '@kiwi/raft-core';
 import { AcceptingHandshake } from '../handshake/handshake.ts';
+import type { CloneCheck } from '../handshake/handshake.ts';
 import { grpcSlackBytes } from '../transport-options.ts';
 import type { TransportSettings } from '../transport-options.ts';
 import { byeReason } from '../wire/frames.ts';
@@ -24,7 +25,7 @@ const sameEveryMs = 60_000;
 
 export interface IncomingPeersEvents {
   /** A control stream of this peer was accepted, so its process is alive. */
-  arrived(peer: NodeId): void;
+  arrived(peer: NodeId, clusterId: string): void;
   /** The peer's control stream ended without an announcement that it will redial. */
   closedByPeer(peer: NodeId): void;
   /** A ping or a message of Raft has arrived on the peer's control stream. */
@@ -56,14 +57,16 @@ class IncomingPeer {
 export class IncomingPeers {
   readonly #settings: TransportSettings;
   readonly #events: IncomingPeersEvents;
+  readonly #isClone: CloneCheck | undefined;
   readonly #peers = new Map<NodeId, IncomingPeer>();
   readonly #pending: PendingHandshakes;
   #lastRefusal = { atMs: -Infinity, text: '' };
   #isStopped = false;
 
-  constructor(settings: TransportSettings, events: IncomingPeersEvents) {
+  constructor(settings: TransportSettings, events: IncomingPeersEvents, isClone?: CloneCheck) {
     this.#settings = settings;
     this.#events = events;
+    this.#isClone = isClone;
     this.#pending = new PendingHandshakes(settings.clock, settings.timing.silenceMaxMs);
   }
 
@@ -106,7 +109,7 @@ export class IncomingPeers {
         peer.control?.end();
         peer.control = stream;
         peer.address = hello.address;
-        this.#events.arrived(id);
+        this.#events.arrived(id, hello.clusterId);
       },
       frame: (frame) => {
         if (frame.bye === undefined) this.#events.heard(id, frame.ping !== undefined);
@@ -171,7 +174,7 @@ export class IncomingPeers {
     isControl: boolean,
     events: Omit<IncomingStreamEvents<F>, 'refused'>,
   ): IncomingStream<F> {
-    const handshake = new AcceptingHandshake(this.#settings);
+    const handshake = new AcceptingHandshake(this.#settings, this.#isClone);
     const stream = new IncomingStream<F>(call, this.#limits(isControl), handshake, this.#pending, {
       ...events,
       refused: (hello, objection) => this.#refused(hello, objection),

@@ -3,7 +3,12 @@ import { idleIntervalMs } from '@kiwi/discovery';
 import { Certificates, ClusterSecrets } from '@kiwi/listener';
 import { Announcements, watchPeers } from '@kiwi/membership';
 import type { PeerWatch } from '@kiwi/membership';
-import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
+import {
+  defaultTiming,
+  GrpcTransport,
+  memberCredentials,
+  messageBytesCeiling,
+} from '@kiwi/raft-transport';
 import type { NodeContext, Predecessor } from '../node-context.ts';
 
 /** The longest request of the admin service has a few addresses. */
@@ -63,6 +68,7 @@ export async function assembleTransport(
     timing: {
       pingIntervalMs: cluster.heartbeatIntervalMs,
       contactIntervalMs: idleIntervalMs(cluster),
+      redialMaxMs: redialMaxMsOf(cluster),
     },
     busySigns: {
       busyTimeoutMs: cluster.busyTimeoutMs,
@@ -92,4 +98,11 @@ export async function assembleTransport(
     announced,
     announcements,
   };
+}
+
+/** A standby must reach founders that have lost their data before their first election. */
+function redialMaxMsOf(cluster: NodeContext['configuration']['cluster']): number {
+  const { redialMaxMs } = defaultTiming;
+  if (!cluster.standby) return redialMaxMs;
+  return Math.min(redialMaxMs, Math.ceil(cluster.electionTimeoutMinMs / 2));
 }

@@ -3,6 +3,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { NodeData } from '@kiwi/data-directory';
 import type { Clock } from '@kiwi/kernel';
 import type { NodeId, RaftNode, RaftNodeOptions } from '@kiwi/raft-core';
+import { defaultTiming } from '@kiwi/raft-transport';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 
 /** What the machine of a shard's member knows about the bootstrap of its group. */
@@ -25,6 +26,11 @@ interface BootstrappingNode {
   readonly world: { readonly clock: Pick<Clock, 'now'> };
 }
 
+type Transport = Pick<GrpcTransport, 'status' | 'firstDialerWithClusterId'>;
+
+/** A running member dials an address that is down again within this time. */
+const redialMs = defaultTiming.redialMaxMs + defaultTiming.dialTimeoutMs;
+
 /** A member of another cluster repeats its messages within this time. */
 const strangerMs = 10_000;
 
@@ -34,14 +40,14 @@ const strangerMs = 10_000;
  */
 export class Bootstrap {
   readonly #node: BootstrappingNode;
-  readonly #transport: Pick<GrpcTransport, 'status'>;
+  readonly #transport: Transport;
   readonly #startedMs: number;
   /** When each member last sent a message from another history than this node's. */
   readonly #strangers = new Map<NodeId, number>();
   #raft: Pick<RaftNode, 'status'> | null = null;
   #hasSeenLeader = false;
 
-  constructor(node: BootstrappingNode, transport: Pick<GrpcTransport, 'status'>) {
+  constructor(node: BootstrappingNode, transport: Transport) {
     this.#node = node;
     this.#transport = transport;
     this.#startedMs = node.world.clock.now();
@@ -99,15 +105,26 @@ export class Bootstrap {
 
   get #exists(): boolean {
     const { data, shard } = this.#node;
+    if (this.#transport.firstDialerWithClusterId !== null) return true;
     const isMapped = shard?.bootstrap.hasHadLeader === true;
     return data.origin === 'lacking' || isMapped || (this.#isOnlyFounder && this.#hasSeenLeader);
   }
 
-  /** The only founder needs no vote and knows no peer, so later members need time to dial it. */
+  /**
+   * Empty founders know neither standbys nor later members, so those need time to dial them. Only
+   * `cluster.bootstrap = all` pays for that, and the only founder, which needs no vote.
+   */
   get #isListening(): boolean {
     const { configuration, world } = this.#node;
-    const waitMs = 1.5 * configuration.cluster.electionTimeoutMaxMs;
-    return this.#isOnlyFounder && world.clock.now() - this.#startedMs < waitMs;
+    const listenedMs = world.clock.now() - this.#startedMs;
+    if (this.#needsAllFounders && listenedMs < redialMs) return true;
+    return this.#isOnlyFounder && listenedMs < 1.5 * configuration.cluster.electionTimeoutMaxMs;
+  }
+
+  get #needsAllFounders(): boolean {
+    const { configuration, shard } = this.#node;
+    const { enabled, bootstrap } = (shard?.bootstrap ?? configuration).cluster;
+    return enabled && bootstrap === 'all' && (shard?.bootstrap.isFirstGroup ?? true);
   }
 
   /** All founders of a shard may be empty while other machines know that it has had data. */
@@ -125,6 +142,9 @@ export class Bootstrap {
       if (uncounted.length === 0) return null;
       return `member ${uncounted.join(' and ')} must be rebuilt before its vote counts`;
     }
+    const dialer = this.#transport.firstDialerWithClusterId;
+    if (dialer !== null && !membership.members.some(({ id }) => id === dialer))
+      return `its data directory is empty, but member ${dialer} has data of its cluster`;
     if (this.#exists || isCatchingUp === true)
       return 'its data directory is empty, and only a quorum with the data can rebuild it';
     if (this.#node.configuration.cluster.bootstrap !== 'all') return null;

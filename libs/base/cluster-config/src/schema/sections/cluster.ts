@@ -31,9 +31,9 @@ export const cluster = {
     choices: ['majority', 'all'],
     doc:
       'How many of cluster.members must run with empty data directories to bootstrap a new ' +
-      'cluster. Use "all" in production, on every node: members that have lost their disks then ' +
-      'never start over while one of the listed members has its data. With "majority", two ' +
-      'empty nodes of three bootstrap a cluster if they cannot reach the third.',
+      'cluster. Use "all" in production, on every node: they then never start over while one has ' +
+      'its data, and wait three seconds for standbys. With "majority", two empty nodes of three ' +
+      'bootstrap a cluster if they cannot reach the third.',
   }),
   finalizeUpgrades: choice({
     default: 'auto',

@@ -14,6 +14,8 @@ import {
   processCountOf,
 } from '@kiwi/sharding';
 import type { ClusterMap, Machine, ShardMember, ShardRecord } from '@kiwi/sharding';
+import { checkMachinesHaveLeft, movedMachines } from './cloned-machines.ts';
+import { describe } from './describe.ts';
 import { clusterMap } from './map-messages.ts';
 
 export const callTimeoutMs = 3_000;
@@ -45,7 +47,7 @@ export class ShardPeers extends Processes<LinkAddress> {
     this.#transport = transport;
     this.#map = map;
     this.self = { machine: this.own.id, shard };
-    this.serve(exchangeMaps, (other) => this.merge(other));
+    this.serve(exchangeMaps, (other) => this.#receive(other));
   }
 
   get map(): ClusterMap {
@@ -64,6 +66,18 @@ export class ShardPeers extends Processes<LinkAddress> {
     if (this.#map === before) return before;
     for (const listener of [...this.#listeners, ...this.#waiting.splice(0)]) listener();
     return this.#map;
+  }
+
+  #receive(other: ClusterMap): ClusterMap | Promise<ClusterMap> {
+    const moved = movedMachines(this.#map, mergeMaps(this.#map, other));
+    if (moved.length === 0) return this.merge(other);
+    return checkMachinesHaveLeft(moved, (one) => this.#whoIsAt(one)).then(() => this.merge(other));
+  }
+
+  async #whoIsAt({ id }: Machine): Promise<Machine | null> {
+    if (id === this.own.id) return this.own;
+    const answer = await this.call({ machine: id, shard: 0 }, describe, null).catch(() => null);
+    return answer?.machine ?? null;
   }
 
   onMapChanged(listener: () => void): void {

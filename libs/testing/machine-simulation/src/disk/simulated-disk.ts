@@ -67,16 +67,25 @@ export class SimulatedDisk {
 
   /** Takes a snapshot of the volume. The result puts it back, once the processes have ended. */
   snapshot(): () => void {
-    const keeps = () => true;
-    const copy = this.#device.tree.afterPowerLoss({
-      keepsChangeOfNames: keeps,
-      keptSize: (_synced, size) => size,
-      keepsSector: keeps,
-    });
+    const copy = this.#copyOfFiles();
     return () => {
       this.#device.wipe();
       this.#device.tree = copy;
     };
+  }
+
+  /** Makes this unused disk a snapshot of another. */
+  copyFrom(other: SimulatedDisk): void {
+    this.#device.tree = other.#copyOfFiles();
+  }
+
+  #copyOfFiles(): Device['tree'] {
+    const keeps = () => true;
+    return this.#device.tree.afterPowerLoss({
+      keepsChangeOfNames: keeps,
+      keptSize: (_synced, size) => size,
+      keepsSector: keeps,
+    });
   }
 
   /** Makes each operation take this many times as long. */

@@ -26,6 +26,7 @@ import { sessionMutants } from './catalog/session-mutants.ts';
 import { connectionMutants } from './catalog/connection-mutants.ts';
 import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
+import { operatorMutants } from './catalog/operator-mutants.ts';
 import { parameterMutants } from './catalog/parameter-mutants.ts';
 import { tokenMutants } from './catalog/token-mutants.ts';
 import { siteMutants } from './catalog/site-mutants.ts';
@@ -56,6 +57,7 @@ export const allMutants: readonly Mutant[] = [
   directoryMutants,
   upgradeMutants,
   siteMutants,
+  operatorMutants,
   cachingMutants,
   expiryMutants,
   userMutants,

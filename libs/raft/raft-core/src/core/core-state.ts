@@ -13,8 +13,10 @@ import type { RebuildPoint } from './rebuild-point.ts';
 import { repairedState } from './repaired-state.ts';
 import type { ProcessCounters, StoredState } from './stored-state.ts';
 import type {
+  Directories,
   DirectoryId,
   Entry,
+  Leadership,
   LogIndex,
   Membership,
   MonotonicMs,
@@ -52,6 +54,8 @@ export class CoreState {
   writeFailed = false;
   /** A peer has shown that the storage is an old copy. */
   isOldCopy = false;
+  /** The last one of this process, if it has `ownDirectory`. */
+  leadership: Leadership | null = null;
   /** See `DiskPace`. */
   isDiskSlow = false;
   /** Index of this node's newest durable snapshot, or 0 when there is none. */
@@ -126,9 +130,9 @@ export class CoreState {
   get isMembershipSettled(): boolean {
     return this.#quorum.outgoing.length === 0 && this.log.commitIndex >= this.membershipIndex;
   }
-  /** The origin that this node is bound to. An uncommitted one may yet be replaced. */
-  get committedOrigin(): DirectoryId | undefined {
-    return this.#memberships.committedVersion.membership.directories?.origin;
+  /** They have the origin that this node is bound to. An uncommitted one may yet be replaced. */
+  get committedDirectories(): Directories | undefined {
+    return this.#memberships.committedVersion.membership.directories;
   }
   /** Whether the members in force have this node's id, but not with its directory. */
   get isUncounted(): boolean {
@@ -284,10 +288,10 @@ export class CoreState {
   /** Raises the commit index. Returns whether it has changed. */
   commitTo(index: LogIndex): boolean {
     if (!this.log.commitTo(index)) return false;
-    const { committedOrigin } = this;
+    const origin = this.committedDirectories?.origin;
     if (this.#memberships.committed(index)) this.#settleRole();
     // The origin must bind this node after a restart too, so its commit is written at once.
-    if (this.committedOrigin !== committedOrigin) this.writes.repeatHardState();
+    if (this.committedDirectories?.origin !== origin) this.writes.repeatHardState();
     this.emit({ type: 'commit', index });
     return true;
   }

@@ -1,9 +1,15 @@
 import { invariant } from '../errors.ts';
 import { overdueMs } from './config.ts';
 import type { CoreState } from './core-state.ts';
-import { expectationOf } from './membership/directory-records.ts';
-import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './messages.ts';
-import type { DirectoryId, MonotonicMs, NodeId, Term, WriteTicket } from './types.ts';
+import { knowledgeFor } from './directories/histories.ts';
+import type {
+  Expectation,
+  PreVoteRequest,
+  PreVoteResponse,
+  VoteRequest,
+  VoteResponse,
+} from './messages.ts';
+import type { DirectoryId, LogIndex, MonotonicMs, NodeId, Term, WriteTicket } from './types.ts';
 
 /** The role changes that `RaftCore` performs for the election. */
 export interface Transitions {
@@ -37,6 +43,8 @@ export class Election {
   /** The write that contains this candidate's vote for itself. */
   #ownVote: WriteTicket | null = null;
   #fastCampaigns = 0;
+  /** The latest entry that a peer has said to be committed. Only old copies would elect without it. */
+  #knownCommit: { peer: NodeId; index: LogIndex; term: Term } | null = null;
 
   constructor(state: CoreState, transitions: Transitions) {
     this.#state = state;
@@ -51,6 +59,27 @@ export class Election {
     const { role, leader, now, config } = this.#state;
     if (role === 'learner') return true;
     return leader !== null && now - this.#leaderHeardAt < overdueMs(config);
+  }
+
+  /** The time since the last message of a leader. */
+  get silenceMs(): number {
+    return this.#state.now - this.#leaderHeardAt;
+  }
+
+  /** A peer that has committed entries which this node lacks, or null. */
+  get peerAhead(): NodeId | null {
+    const { lastIndex, lastTerm } = this.#state.log;
+    return this.#lacksKnownCommit(lastIndex, lastTerm) ? (this.#knownCommit?.peer ?? null) : null;
+  }
+
+  /** A message has said what its sender knows, and nothing in it contradicts this log. */
+  peerKnows(peer: NodeId, expects: Expectation | undefined): void {
+    if (expects?.history === undefined) return;
+    const { peers, membership } = this.#state;
+    // A former member may have committed what a forced restart has given up.
+    if (!peers.includes(peer) || expects.origin !== membership.directories?.origin) return;
+    const { commitIndex: index, commitTerm: term } = expects.history;
+    if (index > (this.#knownCommit?.index ?? 0)) this.#knownCommit = { peer, index, term };
   }
 
   tick(): void {
@@ -144,6 +173,7 @@ export class Election {
       !this.#hearsLeader() &&
       !this.#goesBefore(from, request) &&
       !state.predatesRebuild(request.lastLogIndex, request.lastLogTerm) &&
+      !this.#lacksKnownCommit(request.lastLogIndex, request.lastLogTerm) &&
       state.log.isCoveredBy(request.lastLogIndex, request.lastLogTerm);
     // Answers any candidate: only the candidate judges whether it or this node is a voter
     // (etcd#10998). A pre-vote promises nothing, so only the term in the answer must be durable.
@@ -178,6 +208,7 @@ export class Election {
       // leader is no longer known.
       (request.transfer || !this.#hearsLeader()) &&
       !state.predatesRebuild(request.lastLogIndex, request.lastLogTerm) &&
+      !this.#lacksKnownCommit(request.lastLogIndex, request.lastLogTerm) &&
       (state.votedFor === null || this.#mayVoteAgain(from, request)) &&
       state.log.isCoveredBy(request.lastLogIndex, request.lastLogTerm);
     if (granted) {
@@ -242,7 +273,7 @@ export class Election {
     for (const peer of state.quorum.voters) {
       if (peer === state.id) continue;
       const request = { type: 'preVote', term, lastLogIndex, lastLogTerm } as const;
-      state.send(peer, { ...request, ...expectationOf(state.membership, peer) }, after);
+      state.send(peer, { ...request, ...knowledgeFor(state, peer) }, after);
     }
   }
 
@@ -261,7 +292,7 @@ export class Election {
     for (const peer of state.quorum.voters) {
       if (peer === state.id) continue;
       const request = { type: 'vote', term, lastLogIndex, lastLogTerm, transfer } as const;
-      state.send(peer, { ...request, ...expectationOf(state.membership, peer) }, this.#ownVote);
+      state.send(peer, { ...request, ...knowledgeFor(state, peer) }, this.#ownVote);
     }
   }
 
@@ -277,8 +308,15 @@ export class Election {
     return votedFor === from && (lastLogIndex > 0 || config.ownDirectory === undefined);
   }
 
+  #lacksKnownCommit(lastIndex: LogIndex, lastTerm: Term): boolean {
+    if (this.#knownCommit === null) return false;
+    const { index, term } = this.#knownCommit;
+    return lastTerm < term || (lastTerm === term && lastIndex < index);
+  }
+
   #areEnough(votes: { has(voter: NodeId): boolean }): boolean {
     const { quorum, mayCampaign } = this.#state;
+    if (this.peerAhead !== null) return false;
     if (!mayCampaign || (this.#needsAll && !quorum.voters.every((id) => votes.has(id))))
       return false;
     return quorum.reached((id) => votes.has(id));

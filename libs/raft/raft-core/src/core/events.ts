@@ -245,7 +245,7 @@ export type RaftNotification =
   | { readonly type: 'peerBusy'; readonly peer: NodeId }
   /** This node's disk has become slow, or quick again; see `RaftConfig.slowDiskTimeoutMs`. */
   | { readonly type: 'diskPace'; readonly isSlow: boolean }
-  /** This leader has recorded another directory of a member, which now catches up as a learner. */
+  /** This leader has recorded another directory of a member, which is a learner meanwhile. */
   | { readonly type: 'directoryReplaced'; readonly peer: NodeId }
   /**
    * A peer knows that this directory has held an entry that it lacks. The core takes no further
@@ -254,6 +254,16 @@ export type RaftNotification =
   | { readonly type: 'oldCopy'; readonly peer: NodeId; readonly heldIndex: LogIndex }
   /** A message of a member was dropped, because its log began apart from this one. */
   | { readonly type: 'otherCluster'; readonly peer: NodeId }
+  /**
+   * A message of a member was dropped, because its log and this one have committed different entries
+   * at `index`. If that member leads, this node cannot serve. It keeps its log.
+   */
+  | {
+      readonly type: 'fork';
+      readonly peer: NodeId;
+      readonly index: LogIndex;
+      readonly isLeader: boolean;
+    }
   /** Entries up to `index` have been removed from the log. */
   | { readonly type: 'compacted'; readonly index: LogIndex }
   | {

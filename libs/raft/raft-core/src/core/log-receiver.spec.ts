@@ -98,9 +98,12 @@ describe('an append', () => {
   });
 
   // Jepsen #53: an append conflicts with a committed entry
-  it('that contradicts a committed entry violates an invariant', () => {
+  it('that contradicts a committed entry shows a fork, and changes nothing', () => {
     const test = follower([1, 1, 1], { commitIndex: 3 });
-    expect(() => test.receive('b', append(3, [1, 1], [2, 2, 3]))).toThrow('committed');
+    test.receive('b', append(3, [1, 1], [2, 2, 3]));
+    const forks = [{ peer: 'b', index: 2 }];
+    expect(test.core.status).toMatchObject({ forks, leader: null, lastIndex: 3 });
+    expect(test.core.termAt(3)).toBe(1);
   });
 
   it('with a gap violates an invariant', () => {

@@ -2,6 +2,7 @@ import { invariant } from '../errors.ts';
 import type { CoreState } from './core-state.ts';
 import { findingOf } from './directories/directory-checks.ts';
 import type { DirectoryKeeper } from './directories/directory-keeper.ts';
+import type { Forks } from './directories/forks.ts';
 import { isUncounted } from './membership/directory-records.ts';
 import type { Election } from './election.ts';
 import type { ForwardedReads } from './forwarded-reads.ts';
@@ -13,12 +14,13 @@ import type { RaftMessage } from './messages.ts';
 import { answerOutdated } from './outdated-requests.ts';
 import type { Replication } from './replication.ts';
 import type { SnapshotReceiver } from './snapshot-receiver.ts';
-import type { NodeId, Term } from './types.ts';
+import type { LogIndex, NodeId, Term } from './types.ts';
 
 /** The parts of a core that handle messages. */
 interface Parts {
   readonly election: Election;
   readonly keeper: DirectoryKeeper;
+  readonly forks: Forks;
   readonly logReceiver: LogReceiver;
   readonly snapshotReceiver: SnapshotReceiver;
   readonly replication: Replication;
@@ -39,7 +41,7 @@ export class MessageRouter {
   }
 
   receive(from: NodeId, message: RaftMessage): void {
-    if (this.#state.config.ownDirectory !== undefined && !this.#admits(from, message)) return;
+    if (!this.#admits(from, message)) return;
     const counts =
       !isSupport(message) || !isUncounted(this.#state.membership, from, message.directory);
     switch (message.type) {
@@ -63,26 +65,46 @@ export class MessageRouter {
       return answerOutdated(this.#state, from, message);
     }
     if (counts) this.#receiveCurrent(from, message);
+    else if (isAnswer(message)) this.#parts.replication.handleReplacement(from, message);
     else answerOutdated(this.#state, from, message);
   }
 
   /** Compares a message with this node's directory. Returns whether it may be handled. */
   #admits(from: NodeId, message: RaftMessage): boolean {
     const state = this.#state;
-    this.#parts.keeper.meet(from, message);
     const finding = findingOf(state, message);
-    if (finding === null) return true;
+    if (finding?.type === 'fork') this.#separateFrom(from, finding.index, isFromLeader(message));
+    if (this.#parts.forks.has(from)) return false;
+    if (state.config.ownDirectory !== undefined) this.#parts.keeper.meet(from, message);
+    if (finding === null) {
+      if ('expects' in message) this.#parts.election.peerKnows(from, message.expects);
+      return true;
+    }
     if (finding.type === 'latecomer') {
       if (state.awaitLog(finding.index)) this.#parts.becomeFollower(state.term, state.leader);
       return true;
     }
     if (finding.type === 'oldCopy') {
       state.isOldCopy = true;
-      this.#parts.becomeFollower(state.term, null);
-      this.#parts.forwardedReads.fail();
+      this.#forgetLeader();
     }
-    state.notify({ ...finding, peer: from });
+    if (finding.type !== 'fork') state.notify({ ...finding, peer: from });
     return false;
+  }
+
+  /** Each side goes on without the other, so only the one with a quorum has a leader. */
+  #separateFrom(peer: NodeId, index: LogIndex, isLeader: boolean): void {
+    const { forks, replication } = this.#parts;
+    if (!forks.has(peer)) replication.beginAnew(peer);
+    forks.add(peer, index);
+    const wasLeader = peer === this.#state.leader;
+    if (wasLeader) this.#forgetLeader();
+    this.#state.notify({ type: 'fork', peer, index, isLeader: isLeader || wasLeader });
+  }
+
+  #forgetLeader(): void {
+    this.#parts.becomeFollower(this.#state.term, null);
+    this.#parts.forwardedReads.fail();
   }
 
   /**

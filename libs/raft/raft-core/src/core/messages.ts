@@ -1,4 +1,4 @@
-import type { DirectoryId, Entry, LogIndex, SnapshotMeta, Term } from './types.ts';
+import type { DirectoryId, Entry, History, LogIndex, SnapshotMeta, Term } from './types.ts';
 
 /**
  * Every message contains the sender's term. A receiver with an older term adopts it, except for
@@ -26,6 +26,8 @@ export interface Expectation {
   readonly directory: DirectoryId;
   readonly heldIndex: LogIndex;
   readonly heldTerm: Term;
+  /** That of the sender. A leader leaves it out for a peer whose log matches its own. */
+  readonly history?: History;
 }
 
 /**
@@ -168,6 +170,8 @@ export interface HeartbeatResponse {
   /** Whether the sender has `RaftConfig.followerCommit`. Omitted while its disk is slow. */
   readonly followerCommit?: boolean;
   readonly directory?: DirectoryId;
+  /** Only the greeting of a member without a leader has it. Its term and round are 0. */
+  readonly expects?: Expectation;
 }
 
 /**

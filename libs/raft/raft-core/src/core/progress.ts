@@ -1,6 +1,9 @@
 import type { SnapshotTransfer } from './snapshot-transfer.ts';
 import type { PeerStatus } from './status.ts';
-import type { LogIndex, MonotonicMs, NodeId, PeerMode } from './types.ts';
+import type { DirectoryId, LogIndex, MonotonicMs, NodeId, PeerMode } from './types.ts';
+
+/** A peer that lacks at most this many committed entries has caught up. */
+const caughtUpEntriesMax = 1000;
 
 interface Inflight {
   readonly lastIndex: LogIndex;
@@ -93,6 +96,13 @@ export class Progress {
   priority = 1;
   /** Set when the peer has been removed from the members. */
   parting: Parting | null = null;
+  /**
+   * The progress of a new directory from which this voter answers. It gets the log instead of the
+   * recorded one, and counts for nothing.
+   */
+  replacement: Progress | null = null;
+  /** In a replacement: its directory. */
+  directory: DirectoryId | undefined;
   #inflight: Inflight[] = [];
   #inflightBytes = 0;
 
@@ -103,11 +113,20 @@ export class Progress {
     this.checkedAt = now;
   }
 
+  /** The progress of the directory that gets the entries. */
+  get receiver(): Progress {
+    return this.replacement ?? this;
+  }
+
   get inflight(): number {
     return this.#inflight.length;
   }
   get inflightBytes(): number {
     return this.#inflightBytes;
+  }
+
+  hasCaughtUp(commitIndex: LogIndex): boolean {
+    return this.mode === 'replicate' && this.matchIndex + caughtUpEntriesMax >= commitIndex;
   }
 
   /** Whether an append without entries would let the peer commit more, or sooner. */
@@ -168,6 +187,8 @@ export class Progress {
   }
 
   status(now: MonotonicMs, judgesDisks: boolean): PeerStatus {
+    // Nobody may rely on what a replacement holds.
+    if (this.replacement !== null) return { ...this.replacement.status(now, false), matchIndex: 0 };
     return {
       id: this.id,
       mode: this.mode,

@@ -3,7 +3,10 @@ import { Compaction } from './compaction.ts';
 import { idleIntervalMs } from './config.ts';
 import type { RaftConfig } from './config.ts';
 import { CoreState } from './core-state.ts';
+import { CommitRecord } from './directories/commit-record.ts';
 import { DirectoryKeeper } from './directories/directory-keeper.ts';
+import { Forks } from './directories/forks.ts';
+import { Greetings } from './directories/greetings.ts';
 import { DiskPace } from './disk-pace.ts';
 import { Election } from './election.ts';
 import { timeOf } from './events.ts';
@@ -74,6 +77,9 @@ export class RaftCore {
   readonly #priorityHandover: PriorityHandover;
   readonly #reconfiguration: Reconfiguration;
   readonly #keeper: DirectoryKeeper;
+  readonly #forks: Forks;
+  readonly #commitRecord: CommitRecord;
+  readonly #greetings: Greetings;
   readonly #diskPace: DiskPace;
   readonly #messages: MessageRouter;
   #lastTick: MonotonicMs | null = null;
@@ -96,6 +102,9 @@ export class RaftCore {
     this.#transfer = new LeadershipTransfer(state, this.#replication, this.#lease);
     this.#priorityHandover = new PriorityHandover(state, this.#replication, this.#transfer);
     this.#keeper = new DirectoryKeeper(state, this.#replication);
+    this.#forks = new Forks(state);
+    this.#commitRecord = new CommitRecord(state);
+    this.#greetings = new Greetings(state);
     this.#reconfiguration = new Reconfiguration(
       state,
       this.#replication,
@@ -106,6 +115,7 @@ export class RaftCore {
     this.#messages = new MessageRouter(state, {
       election: this.#election,
       keeper: this.#keeper,
+      forks: this.#forks,
       logReceiver: this.#logReceiver,
       snapshotReceiver: this.#snapshotReceiver,
       replication: this.#replication,
@@ -194,7 +204,11 @@ export class RaftCore {
    * node.
    */
   get status(): RaftStatus {
-    return statusOf(this.#state, this.#replication, this.#keeper.uncounted);
+    return statusOf(this.#state, this.#replication, {
+      uncounted: this.#keeper.uncounted,
+      forks: this.#forks.all,
+      peerAhead: this.#election.peerAhead,
+    });
   }
 
   /**
@@ -335,11 +349,14 @@ export class RaftCore {
     this.#lastTick = now;
     state.clockAtTick = now;
     this.#diskPace.tick();
+    this.#forks.tick();
+    this.#commitRecord.tick();
     if (state.role === 'leader') {
       if (this.#heartbeats.hasQuorumContact()) this.#tickLeader(aheadMs);
       else this.#becomeFollower(state.term, null);
     } else {
       this.#forwardedReads.tick();
+      this.#greetings.tick(this.#election.silenceMs);
       this.#election.tick();
     }
   }

@@ -7,8 +7,6 @@ import { encodeMembership } from './membership/membership-codec.ts';
 import { leaveJoint, planChange } from './membership/planned-change.ts';
 import { temporaryReasons } from './temporary-reasons.ts';
 
-/** A learner that lacks at most this many committed entries has caught up. */
-const caughtUpEntriesMax = 1000;
 /**
  * Number of consecutive checks, one heartbeat interval apart, in which a learner must be caught up
  * and have sent a message since the check before.
@@ -162,8 +160,7 @@ export class Reconfiguration {
     const progress = this.#replication.progress(id);
     const caughtUp =
       this.#unfit?.includes(id) !== true &&
-      progress?.mode === 'replicate' &&
-      progress.matchIndex + caughtUpEntriesMax >= log.commitIndex &&
+      progress?.hasCaughtUp(log.commitIndex) === true &&
       progress.lastContact >= this.#checkedAt;
     const checks = caughtUp ? (this.#caughtUp.get(id) ?? 0) + 1 : 0;
     this.#caughtUp.set(id, checks);

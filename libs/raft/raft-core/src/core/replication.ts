@@ -1,14 +1,21 @@
 import { invariant } from '../errors.ts';
 import { CommitOffers } from './commit-offers.ts';
 import type { CoreState } from './core-state.ts';
+import { historyOf } from './directories/histories.ts';
 import { expectationOf, recordOf } from './membership/directory-records.ts';
 import type { RaftEvent } from './events.ts';
-import type { AppendRequest, AppendResponse, Expectation, SnapshotResponse } from './messages.ts';
+import type {
+  AppendRequest,
+  AppendResponse,
+  Expectation,
+  RaftMessage,
+  SnapshotResponse,
+} from './messages.ts';
 import { Progress } from './progress.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 import type { PeerStatus } from './status.ts';
 import { TrailingPeers } from './trailing-peers.ts';
-import type { DirectoryRecord, Entry, LogIndex, NodeId, PeerMode } from './types.ts';
+import type { DirectoryId, DirectoryRecord, Entry, LogIndex, NodeId, PeerMode } from './types.ts';
 
 type Held = Pick<DirectoryRecord, 'heldIndex' | 'heldTerm'>;
 
@@ -64,7 +71,7 @@ export class Replication {
   tick(): void {
     for (const progress of this.#peers.values()) {
       const { id, parting } = progress;
-      this.#snapshots.tick(progress);
+      this.#snapshots.tick(progress.receiver);
       if (parting !== null && this.#state.now >= parting.until) this.forget(id);
     }
     if (this.#offers.tick()) this.#announceCommit();
@@ -74,20 +81,51 @@ export class Replication {
   /** The removed peer knows about its removal. */
   forget(id: NodeId): void {
     const progress = this.#peers.get(id);
-    if (progress !== undefined) this.#snapshots.end(progress);
+    if (progress !== undefined) this.#snapshots.end(progress.receiver);
     this.#peers.delete(id);
   }
 
   /** The peer lost its data, so its earlier acknowledgements no longer count. */
   beginAnew(id: NodeId): void {
     const { log, now } = this.#state;
-    if (!this.#peers.has(id)) return;
+    const former = this.#peers.get(id);
+    if (former === undefined) return;
     this.forget(id);
     this.#peers.set(id, new Progress(id, log.lastIndex + 1, now));
+    this.#trailing.lost(former);
+  }
+
+  /**
+   * Sends the log to a new directory of a voter, or with `undefined` to the recorded one again.
+   * The recorded directory stays the one that counts.
+   */
+  replaceBy(id: NodeId, directory: DirectoryId | undefined): void {
+    const former = this.#peers.get(id);
+    if (former === undefined || former.replacement?.directory === directory) return;
+    this.beginAnew(id);
+    const progress = this.#peers.get(id) as Progress;
+    // If the recorded directory returns with less than it has acknowledged, it is an old copy.
+    progress.matchIndex = former.matchIndex;
+    progress.lastContact = former.lastContact;
+    if (directory === undefined) return;
+    progress.replacement = new Progress(id, progress.nextIndex, this.#state.now);
+    progress.replacement.directory = directory;
+    // It never trails, because the race for the quickest peers leaves it out.
+    progress.replacement.awaitsUntil = Infinity;
+  }
+
+  /** Handles an answer from a directory that does not count. */
+  handleReplacement(from: NodeId, answer: RaftMessage): void {
+    const progress = this.#peers.get(from)?.replacement;
+    if (!progress || !('directory' in answer) || answer.directory !== progress.directory) return;
+    progress.lastContact = this.#state.now;
+    if (answer.type === 'appendResponse') this.#appendAnswered(progress, answer);
+    else if (answer.type === 'snapshotResponse') this.#snapshots.answered(progress, answer);
+    else if (answer.type === 'heartbeatResponse') this.heartbeatAnswered(progress);
   }
 
   stop(): void {
-    for (const progress of this.#peers.values()) this.#snapshots.end(progress);
+    for (const { receiver } of this.#peers.values()) this.#snapshots.end(receiver);
     this.#peers.clear();
   }
 
@@ -96,7 +134,8 @@ export class Replication {
    */
   get neededFrom(): LogIndex {
     let index = Infinity;
-    for (const { transfer } of this.#peers.values()) {
+    for (const { receiver } of this.#peers.values()) {
+      const { transfer } = receiver;
       if (transfer === null) continue;
       // The first chunk shows which snapshot it is.
       const first = transfer.snapshot === null ? 0 : transfer.snapshot.index + 1;
@@ -111,7 +150,8 @@ export class Replication {
    */
   get firstAwaited(): LogIndex {
     let index = Infinity;
-    for (const { matchIndex } of this.#peers.values()) index = Math.min(index, matchIndex + 1);
+    for (const { receiver } of this.#peers.values())
+      index = Math.min(index, receiver.matchIndex + 1);
     return index;
   }
 
@@ -134,7 +174,9 @@ export class Replication {
     const { membership } = this.#state;
     const { expects } = expectationOf(membership, peer);
     const record = recordOf(membership, peer);
-    return expects && record ? { ...expects, ...this.heldBy(record) } : expects;
+    const held = expects && record ? { ...expects, ...this.heldBy(record) } : expects;
+    const isMatching = this.#peers.get(peer)?.mode === 'replicate';
+    return held === undefined || isMatching ? held : { history: historyOf(this.#state), ...held };
   }
 
   pauseOffers(): void {
@@ -161,7 +203,7 @@ export class Replication {
 
   /** Sends new entries of the log to all peers. */
   sendToAll(): void {
-    for (const progress of this.#peers.values()) {
+    for (const { receiver: progress } of this.#peers.values()) {
       if (!this.#trailing.holdsBack(progress)) this.#send(progress);
     }
   }
@@ -192,7 +234,10 @@ export class Replication {
 
   handleAppendResponse(from: NodeId, response: AppendResponse): void {
     const progress = this.#peers.get(from);
-    if (progress === undefined) return;
+    if (progress?.replacement === null) this.#appendAnswered(progress, response);
+  }
+
+  #appendAnswered(progress: Progress, response: AppendResponse): void {
     if (!response.success) this.#refused(progress, response);
     else if (response.hintIndex > 0) this.#received(progress, response.hintIndex);
     else this.#accepted(progress, response.index);
@@ -201,6 +246,7 @@ export class Replication {
   /** The peer is alive: resume a probe that may have been lost, and check for lost appends. */
   heartbeatAnswered(progress: Progress): void {
     const { now, config, log } = this.#state;
+    if (progress.replacement !== null) return;
     // Reads start rounds of heartbeats far more often than the interval, so count only answers at
     // least half an interval apart.
     if (now - progress.checkedAt < config.heartbeatIntervalMs / 2) return;
@@ -228,20 +274,20 @@ export class Replication {
   }
 
   snapshotLoaded(event: Extract<RaftEvent, { type: 'snapshotLoaded' }>): void {
-    const progress = this.#peers.get(event.peer);
+    const progress = this.#peers.get(event.peer)?.receiver;
     if (progress !== undefined) this.#snapshots.loaded(progress, event);
   }
 
   /** Sent messages may be lost, so probe before sending more. */
   connectionLost(peer: NodeId): void {
-    const progress = this.#peers.get(peer);
+    const progress = this.#peers.get(peer)?.receiver;
     if (progress?.mode === 'replicate') this.#setMode(progress, 'probe');
     else if (progress?.mode === 'probe') progress.probing = false;
     else if (progress !== undefined) this.#snapshots.connectionLost(progress);
   }
 
   entriesLoaded(peer: NodeId, entries: readonly Entry[]): void {
-    const progress = this.#peers.get(peer);
+    const progress = this.#peers.get(peer)?.receiver;
     if (progress === undefined || progress.loadingFrom === null) return;
     const [first, last] = [entries[0], entries[entries.length - 1]];
     if (first === undefined || last === undefined) {
@@ -281,7 +327,7 @@ export class Replication {
   }
 
   #announceCommit(): void {
-    for (const progress of this.#peers.values()) {
+    for (const { receiver: progress } of this.#peers.values()) {
       if (!this.#trailing.holdsBackCommit(progress)) this.#sendCommitIndex(progress);
     }
   }
@@ -293,7 +339,7 @@ export class Replication {
     const answered = index >= progress.probeIndex && progress.matchIndex >= log.firstIndex - 1;
     if (progress.mode === 'snapshot' && answered) this.#snapshots.arrived(progress, index);
     if (progress.mode !== 'replicate' && answered) this.#setMode(progress, 'replicate');
-    if (news) {
+    if (news && progress.directory === undefined) {
       this.#trailing.acknowledged(progress);
       this.advanceCommit();
     }

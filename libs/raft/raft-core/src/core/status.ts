@@ -1,4 +1,5 @@
 import type { CoreState } from './core-state.ts';
+import type { Fork } from './directories/forks.ts';
 import type { Replication } from './replication.ts';
 import type { LogIndex, Membership, NodeId, PeerMode, Role, Term } from './types.ts';
 
@@ -54,12 +55,23 @@ export interface RaftStatus {
   readonly uncounted?: readonly NodeId[];
   /** Whether this node does not campaign, because it lacks a log that it knows to exist. */
   readonly isCatchingUp?: boolean;
+  /** The peers whose committed logs differ from this one. Missing if there are none. */
+  readonly forks?: readonly Fork[];
+  /** A peer that has committed entries which this leaderless node lacks, so that it cannot lead. */
+  readonly peerAhead?: NodeId;
+}
+
+/** What a core has learned about the directories of its peers. */
+interface PeerFindings {
+  readonly uncounted: readonly NodeId[];
+  readonly forks: readonly Fork[];
+  readonly peerAhead: NodeId | null;
 }
 
 export function statusOf(
   state: CoreState,
   replication: Replication,
-  uncounted: readonly NodeId[],
+  { uncounted, forks, peerAhead }: PeerFindings,
 ): RaftStatus {
   const { log, id, role, term, votedFor, leader, membership, writeFailed } = state;
   return {
@@ -82,5 +94,7 @@ export function statusOf(
     ...(replication.hasPartingPeers && { hasPartingPeers: true }),
     ...(uncounted.length > 0 && { uncounted }),
     ...(state.isCatchingUp && { isCatchingUp: true }),
+    ...(forks.length > 0 && { forks }),
+    ...(peerAhead !== null && leader === null && { peerAhead }),
   };
 }

@@ -90,6 +90,29 @@ export interface Directories {
   readonly hasInitialAddresses: boolean;
   /** A member that no leader has met yet has none. */
   readonly records: readonly DirectoryRecord[];
+  /** The last leaders of this log, the oldest first. Missing until one has listed itself. */
+  readonly leaderships?: readonly Leadership[];
+}
+
+/**
+ * Where a leader's entries begin. It outlives their compaction, so members can still tell whether
+ * their logs have forked.
+ */
+export interface Leadership {
+  readonly term: Term;
+  /** The first entry of that term. */
+  readonly index: LogIndex;
+  /** A random number, because old copies can elect a leader in a term that has had one before. */
+  readonly id: number;
+}
+
+/** What a member knows to be committed. */
+export interface History {
+  readonly commitIndex: LogIndex;
+  readonly commitTerm: Term;
+  readonly leaderships: readonly Leadership[];
+  /** The `id` of its own leadership, which may not be listed yet. It is 0 unless it leads. */
+  readonly leadershipId: number;
 }
 
 export interface DirectoryRecord {

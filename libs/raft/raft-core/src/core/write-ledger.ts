@@ -87,6 +87,11 @@ export class WriteLedger {
     return this.#electionTicket > this.#persistedTicket ? this.#electionTicket : null;
   }
 
+  /** The commit index in the last write. */
+  get writtenCommitIndex(): LogIndex {
+    return this.#writtenCommitIndex;
+  }
+
   isPersisted(ticket: WriteTicket): boolean {
     return ticket <= this.#persistedTicket;
   }

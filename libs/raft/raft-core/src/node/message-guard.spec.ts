@@ -95,11 +95,6 @@ describe('a faulty member', () => {
       /^its sender claims to lead in term 1, in which . leads$/,
     ],
     [
-      'entries in the name of a next leader, in place of committed ones',
-      (node) => ({ ...append(node, 1, 0), term: node.term + 1 }),
-      /^it replaces entry 1, which is committed$/,
-    ],
-    [
       'entries with a hole',
       (node) => ({ ...append(node, 3, 1), term: node.term + 1, prevLogIndex: 1 }),
       /^entry 3 does not follow entry 1$/,
@@ -124,6 +119,17 @@ describe('a faulty member', () => {
     expect(reasons).toEqual([expect.stringMatching(reason)]);
     expect(await cluster.wait(node.propose(bytes('y')))).toMatchObject({ type: 'committed' });
     expect(cluster.running.map((member) => member.node.status.failed)).toEqual([null, null]);
+  });
+
+  it('that sends entries in place of committed ones does not even depose the leader', async () => {
+    cluster = await new TestCluster(3).start();
+    const { node } = await cluster.leader();
+    await cluster.wait(node.propose(bytes('x')));
+    const faulty = (await cluster.follower()).node.status.id;
+    await cluster.stopNode(faulty);
+    await refusals(node, faulty, { ...append(node, 1, 0), term: node.term + 1 });
+    expect(node.status).toMatchObject({ role: 'leader', forks: [{ peer: faulty, index: 1 }] });
+    expect(await cluster.wait(node.propose(bytes('y')))).toMatchObject({ type: 'committed' });
   });
 });
 

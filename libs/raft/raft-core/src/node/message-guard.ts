@@ -2,7 +2,7 @@ import { decodeMembership } from '../core/membership/membership-codec.ts';
 import { isFromLeader } from '../core/messages.ts';
 import type { AppendRequest, RaftMessage } from '../core/messages.ts';
 import type { RaftCore } from '../core/raft-core.ts';
-import type { LogIndex, NodeId, Term } from '../core/types.ts';
+import type { NodeId, Term } from '../core/types.ts';
 import { messageOf } from '../errors.ts';
 import type { Clock } from '../ports/clock.ts';
 
@@ -95,7 +95,7 @@ export class MessageGuard {
       const { index, term, membership } = message.snapshot;
       const isPossible = isCount(index) && isCount(membership.index) && term <= message.term;
       if (!isPossible) return `it has a snapshot of entry ${index}, term ${term}`;
-      return this.#conflict(message.term, index, term) ?? unreadableMembership(membership.data);
+      return unreadableMembership(membership.data);
     }
     return null;
   }
@@ -109,25 +109,12 @@ export class MessageGuard {
     for (const entry of request.entries) {
       const follows = entry.index === lastIndex + 1 && entry.term >= lastTerm && entry.term <= term;
       if (!follows) return `entry ${entry.index} does not follow entry ${lastIndex}`;
-      const fault =
-        this.#conflict(term, entry.index, entry.term) ??
-        (entry.kind === 'membership' ? unreadableMembership(entry.data) : null);
+      const fault = entry.kind === 'membership' ? unreadableMembership(entry.data) : null;
       if (fault !== null) return fault;
       lastIndex = entry.index;
       lastTerm = entry.term;
     }
     return null;
-  }
-
-  /**
-   * A committed entry never changes. A leader of an earlier term cannot know which entries were
-   * committed since, and the core rejects its messages.
-   */
-  #conflict(leaderTerm: Term, index: LogIndex, term: Term): string | null {
-    if (leaderTerm < this.#core.term || index > this.#core.commitIndex) return null;
-    const held = this.#core.termAt(index);
-    if (held === null || held === term) return null;
-    return `it replaces entry ${index}, which is committed`;
   }
 }
 

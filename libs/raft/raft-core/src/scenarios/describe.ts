@@ -149,6 +149,7 @@ export function describeNotification(
     case 'diskPace':
       return `finds its disk ${notification.isSlow ? 'slow' : 'quick again'}`;
     case 'directoryReplaced':
+    case 'fork':
     case 'oldCopy':
     case 'otherCluster':
     case 'peerBusy':

@@ -92,6 +92,9 @@ function batchCodec<F>(
 }
 
 function writeRaftFrame(writer: ProtoWriter, frame: RaftFrame): boolean {
+  const checked = frame.append ?? frame.heartbeat ?? frame.heartbeatResponse;
+  // A history is rare, and too long for the hand-written encoders.
+  if (checked?.expects?.history !== undefined) return false;
   if (frame.append !== undefined) writeAppendFrame(writer, frame.append);
   else if (frame.appendResponse !== undefined) writeAppendAnswerFrame(writer, frame.appendResponse);
   else return writeControlFrame(writer, frame);

@@ -5,7 +5,7 @@ import type { ProtoReader, ProtoWriter } from './protobuf.ts';
 
 const frameTag = { heartbeat: 0x5a, heartbeatResponse: 0x62, read: 0x6a, readResponse: 0x72 };
 const heartbeatTag = { term: 0x08, commit: 0x10, round: 0x18, expects: 0x22 };
-const answerTag = { term: 0x08, round: 0x10, priority: 0x19, followerCommit: 0x20 };
+const answerTag = { term: 0x08, round: 0x10, priority: 0x19, followerCommit: 0x20, expects: 0x32 };
 /** It is the same in a heartbeat's answer and in a read. */
 const directoryTag = 0x28;
 /** A request has the first two fields of its response. */
@@ -80,6 +80,7 @@ function readAnswer(reader: ProtoReader): Draft<'heartbeatResponse'> {
     else if (tag === answerTag.round) body.round = reader.varint();
     else if (tag === answerTag.priority) body.priority = reader.double();
     else if (tag === answerTag.followerCommit) body.followerCommit = reader.varint() !== 0;
+    else if (tag === answerTag.expects) body.expects = readExpectation(reader);
     else if (tag === directoryTag) body.directory = reader.varint();
     else reader.skip(tag);
   }

@@ -103,16 +103,20 @@ const plainMessage: fc.Arbitrary<RaftMessage> = fc.oneof(
   }),
   fc.record({ type: fc.constant('timeoutNow'), term: position }),
 ) as fc.Arbitrary<RaftMessage>;
-const expects = fc.record({
-  origin: position,
-  directory: position,
-  heldIndex: position,
-  heldTerm: position,
+const held = { origin: position, directory: position, heldIndex: position, heldTerm: position };
+const history = fc.record({
+  commitIndex: position,
+  commitTerm: position,
+  leaderships: fc.array(fc.record({ term: position, index: position, id: position })),
+  leadershipId: position,
 });
+const expects = fc.oneof(fc.record(held), fc.record({ ...held, history }));
 const withDirectories = fc
   .tuple(plainMessage, position, expects)
   .map(([message, directory, expects]) => {
     if (/^(preVote|vote|append|heartbeat)$/.test(message.type)) return { ...message, expects };
+    const isGreeting = message.type === 'heartbeatResponse' && 'history' in expects;
+    if (isGreeting) return { ...message, directory, expects };
     return /^(snapshot|readIndexResponse|timeoutNow)$/.test(message.type)
       ? message
       : { ...message, directory };

@@ -1,4 +1,12 @@
-import type { Entry, EntryKind, RaftMessage, SnapshotMeta, SnapshotRequest } from '@kiwi/raft-core';
+import type {
+  Entry,
+  EntryKind,
+  Expectation,
+  RaftMessage,
+  SnapshotMeta,
+  SnapshotRequest,
+} from '@kiwi/raft-core';
+import { historyBytes } from './expectation-codec.ts';
 import { wireKindOf } from './frames.ts';
 import type { RaftFrame, WireEntry, WireSnapshot, WireSnapshotMeta } from './frames.ts';
 
@@ -27,10 +35,14 @@ export function messageBytes(message: RaftMessage): number {
     const payloadBytes = message.chunk.data.length + message.snapshot.membership.data.length;
     return frameOverheadBytes + snapshotOverheadBytes + payloadBytes;
   }
-  let bytes = frameOverheadBytes + ('expects' in message ? expectationOverheadBytes : 0);
+  let bytes = frameOverheadBytes + ('expects' in message ? expectedBytes(message.expects) : 0);
   if (message.type !== 'append') return bytes;
   for (const entry of message.entries) bytes += entryOverheadBytes + entry.data.length;
   return bytes;
+}
+
+function expectedBytes(expects: Expectation | undefined): number {
+  return expectationOverheadBytes + (expects?.history ? historyBytes(expects.history) : 0);
 }
 
 /** The frame for a message. It shares the payloads without copying them. */
@@ -96,9 +108,15 @@ export function messageOfFrame(frame: RaftFrame): RaftMessage | null {
   if (frame.snapshot !== undefined) return snapshotMessageOf(frame.snapshot);
   const type = plainTypes.find((one) => frame[one] !== undefined);
   if (type === undefined) return null;
-  // proto-loader names each optional field that is present once more, with an underscore.
-  const fields = Object.entries(frame[type] ?? {}).filter(([name]) => !name.startsWith('_'));
-  return { type, ...Object.fromEntries(fields) } as RaftMessage;
+  return { type, ...withoutMarks(frame[type] ?? {}) } as RaftMessage;
+}
+
+/** proto-loader names each optional field that is present once more, with an underscore. */
+function withoutMarks(body: object): object {
+  const fields = Object.entries(body).filter(([name]) => !name.startsWith('_'));
+  return Object.fromEntries(
+    fields.map(([name, value]) => [name, name === 'expects' ? withoutMarks(value) : value]),
+  );
 }
 
 function wireSnapshotOf(message: SnapshotRequest): WireSnapshot {

@@ -197,6 +197,8 @@ export class SimulatedProcess {
       case 'notify':
         if (effect.notification.type === 'oldCopy')
           this.#options.world.startOver(this.#node.position);
+        else if (effect.notification.type === 'fork')
+          violated('state-machine-safety', `${this.#node.id} finds a second history`);
         return;
     }
   }

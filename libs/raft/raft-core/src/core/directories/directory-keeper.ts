@@ -1,11 +1,20 @@
 import type { CoreState } from '../core-state.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { Replication } from '../replication.ts';
-import type { DirectoryId, DirectoryRecord, LogIndex, Membership, NodeId } from '../types.ts';
+import type {
+  DirectoryId,
+  DirectoryRecord,
+  Leadership,
+  LogIndex,
+  Membership,
+  NodeId,
+} from '../types.ts';
 import { isUncounted, recordOf } from '../membership/directory-records.ts';
 
 /** While the log grows, the records say anew after this time what each member holds. */
 const renewalMs = 60_000;
+/** A member that has missed more elections than this cannot compare its log with a snapshot. */
+const leadershipsMax = 32;
 
 /** What a leader must do next to keep the records true. */
 export type Upkeep =
@@ -16,7 +25,8 @@ export type Upkeep =
 /**
  * Learns the directories of the members from their answers, and plans their records. In effect, a
  * member in another directory is removed and added again, so Raft's argument for membership changes
- * covers it. `docs/directories.md` has the rules.
+ * covers it. That waits until the new directory has caught up, so the former one may still return.
+ * `docs/directories.md` has the rules.
  */
 export class DirectoryKeeper {
   /** Whether the application forbids the first record at present. */
@@ -52,6 +62,7 @@ export class DirectoryKeeper {
       if (round <= (this.#met.get(from)?.round ?? 0) || !peers.includes(from)) return;
       this.#met.set(from, { directory, round });
       if (this.#away.delete(from)) this.#marks.set(from, log.lastIndex + 1);
+      this.#replication.replaceBy(from, this.#isLostVoter(from) ? directory : undefined);
     } else if (message.type === 'preVoteResponse' || message.type === 'voteResponse') {
       if (peers.includes(from)) this.#met.set(from, { directory: message.directory, round: 0 });
     } else if (message.type === 'heartbeat' && this.#met.size > 0) this.#met.clear();
@@ -66,7 +77,11 @@ export class DirectoryKeeper {
    * with a log knows the directories that have elected its first leader. Otherwise it is null.
    */
   begin(): Membership | null {
-    const { log, membership } = this.#state;
+    const { log, membership, term, config, random } = this.#state;
+    if (config.ownDirectory !== undefined) {
+      const id = 1 + Math.floor(random.next() * 2 ** 48);
+      this.#state.leadership = { term, index: log.lastIndex + 1, id };
+    }
     const first = log.lastIndex === 0 ? this.#firstRecord() : null;
     this.#met.clear();
     this.#away.clear();
@@ -94,10 +109,13 @@ export class DirectoryKeeper {
       }
       return { type: 'record', next };
     }
-    const changed = this.uncounted.filter((id) => this.#directoryOf(id) !== undefined);
-    const { voters } = this.#state.quorum;
-    const lost = changed.filter((id) => voters.includes(id) && recordOf(membership, id));
-    if (lost.length > 0) return { type: 'rebuild', voters: lost };
+    const others = this.uncounted.filter((id) => this.#directoryOf(id) !== undefined);
+    const lost = others.filter((id) => this.#isLostVoter(id));
+    const replaced = lost.filter((id) => this.#hasReplacementCaughtUp(id));
+    // A demotion that cannot commit would only mislead about who votes.
+    const hasQuorum = this.#state.quorum.reached((id) => !others.includes(id));
+    if (replaced.length > 0 && hasQuorum) return { type: 'rebuild', voters: replaced };
+    const changed = others.filter((id) => !lost.includes(id));
     if (changed.length === 0 && !this.#isRenewalDue()) return this.#needsEntry() ? noop : null;
     const records = members.flatMap(({ id }): DirectoryRecord[] => {
       const record = recordOf(membership, id);
@@ -108,7 +126,31 @@ export class DirectoryKeeper {
       return [renewed];
     });
     this.#recordedAt = this.#state.now;
-    return { type: 'record', next: { ...membership, directories: { ...directories, records } } };
+    const leaderships = this.#withOwn(directories.leaderships ?? []);
+    const next = { ...membership, directories: { ...directories, records, leaderships } };
+    return { type: 'record', next };
+  }
+
+  /** Whether a voter answers from another directory than its recorded one. */
+  #isLostVoter(id: NodeId): boolean {
+    const { membership } = this.#state;
+    const isVoter = membership.members.some((one) => one.id === id && one.role === 'voter');
+    const recorded = recordOf(membership, id)?.directory;
+    return isVoter && recorded !== undefined && recorded !== this.#directoryOf(id);
+  }
+
+  #hasReplacementCaughtUp(id: NodeId): boolean {
+    const progress = this.#replication.progress(id)?.replacement;
+    // Few entries can be many bytes, so it must also have all that its predecessor had.
+    const { heldIndex = 0 } = recordOf(this.#state.membership, id) ?? {};
+    if (!progress || progress.matchIndex < heldIndex) return false;
+    return progress.hasCaughtUp(this.#state.log.commitIndex);
+  }
+
+  #withOwn(leaderships: readonly Leadership[]): readonly Leadership[] {
+    const own = this.#state.leadership;
+    if (own === null || leaderships.at(-1)?.term === own.term) return leaderships;
+    return [...leaderships, own].slice(-leadershipsMax);
   }
 
   #directoryOf(id: NodeId): DirectoryId | undefined {

@@ -1,5 +1,5 @@
 import { InvariantViolation } from '../../errors.ts';
-import type { Directories, Member, Membership } from '../types.ts';
+import type { Directories, DirectoryRecord, Member, Membership } from '../types.ts';
 
 /**
  * Version of the encoding. A node that finds a later one stops, because it cannot know the voters.
@@ -7,6 +7,11 @@ import type { Directories, Member, Membership } from '../types.ts';
 const version = 1;
 /** The version with directories. A membership without them keeps the first. */
 const versionWithDirectories = 2;
+/**
+ * A leadership is stored as the record of this member, which cannot exist. Release 1.3 reads such
+ * records, and drops them when it leads.
+ */
+const nobody = '';
 
 type Encoded = readonly [
   version: number,
@@ -76,14 +81,23 @@ function encodeDirectories(directories: Directories): EncodedDirectories {
   const records = directories.records.map((one): EncodedRecord => {
     return [one.member, one.directory, one.heldIndex, one.heldTerm, one.isReplacement ? 1 : 0];
   });
+  for (const { term, index, id } of directories.leaderships ?? [])
+    records.push([nobody, id, index, term, 0]);
   return [directories.origin, directories.hasInitialAddresses ? 1 : 0, records];
 }
 
 function decodeDirectories([origin, initial, encoded]: EncodedDirectories): Directories {
-  const records = encoded.map(([member, directory, heldIndex, heldTerm, replaces]) => {
-    return { member, directory, heldIndex, heldTerm, ...(replaces > 0 && { isReplacement: true }) };
-  });
-  return { origin, hasInitialAddresses: initial > 0, records };
+  const records = encoded.filter(([member]) => member !== nobody).map(decodeRecord);
+  const directories = { origin, hasInitialAddresses: initial > 0, records };
+  const leaderships = encoded
+    .filter(([member]) => member === nobody)
+    .map(([, id, index, term]) => ({ term, index, id }));
+  return leaderships.length === 0 ? directories : { ...directories, leaderships };
+}
+
+function decodeRecord(encoded: EncodedRecord): DirectoryRecord {
+  const [member, directory, heldIndex, heldTerm, replaces] = encoded;
+  return { member, directory, heldIndex, heldTerm, ...(replaces > 0 && { isReplacement: true }) };
 }
 
 function encodeRole({ role, promote }: Member): EncodedRole {

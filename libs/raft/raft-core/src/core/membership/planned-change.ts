@@ -82,7 +82,7 @@ function changedDirectories(directories: Directories, change: MembershipChange):
   );
   const namesAddresses = added.length + readdress.length > 0;
   return {
-    origin: directories.origin,
+    ...directories,
     hasInitialAddresses: directories.hasInitialAddresses && !namesAddresses,
     records: [...kept, ...named],
   };

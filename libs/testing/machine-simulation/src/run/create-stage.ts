@@ -47,6 +47,7 @@ const alarms = new Set([
   'member_differs',
   'digest_failed',
   'other_cluster',
+  'two_histories',
   'message_refused',
   'command_failed',
   'pubsub.message_refused',

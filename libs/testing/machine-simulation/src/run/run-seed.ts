@@ -22,6 +22,7 @@ import { runNemesis } from './nemesis.ts';
 import { runReplicaSeed } from './run-replica.ts';
 import { runSitesSeed } from './run-sites.ts';
 import { runUnderPressure } from './run-under-pressure.ts';
+import { runVolumesSeed } from './run-volumes.ts';
 import { violationIn } from './violation-in.ts';
 
 export interface SeedOptions {
@@ -46,6 +47,7 @@ export interface SeedReport {
 const furtherRuns = [
   { name: 'memory-pressure', run: runUnderPressure, suits: (seed: number) => seed % 5 === 4 },
   { name: 'sites', run: runSitesSeed, suits: (seed: number) => seed % 5 === 2 },
+  { name: 'volumes', run: runVolumesSeed, suits: (seed: number) => seed % 5 === 0 },
   { name: 'replica', run: runReplicaSeed, suits: () => true },
 ];
 

@@ -83,7 +83,7 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'A member that a quorum has outvoted goes on serving.',
     scenario: stories.memberDiffersTwice,
     file: 'libs/operation/node-status/src/redis-node-view.ts',
-    find: 'return hasDiverged(this.#options.lifecycle.state);',
+    find: 'return refusesClients(this.#options.lifecycle.state);',
     replace: 'return false;',
   },
   {
@@ -107,7 +107,7 @@ export const directoryMutants: readonly Mutant[] = [
     mistake: 'A machine sends its clients to its own diverged member.',
     scenario: stories.shardMemberDiffers,
     file: 'libs/cluster/membership/src/lifecycle/step.ts',
-    find: ' || hasDiverged(state)',
+    find: ' || refusesClients(state)',
     replace: '',
   },
   {

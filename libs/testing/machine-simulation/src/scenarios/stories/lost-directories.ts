@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
-import { statusJson } from '@kiwi/admin-api';
 import type { NodeStatus } from '@kiwi/admin-api';
-import { clusterHealth, examine } from '@kiwi/admin-api/health';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { unrecorded } from '../../operator/directories.ts';
+import { runDoctor } from '../../operator/doctor.ts';
 import { Operator } from '../../operator/operator.ts';
 import { Resharder } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
@@ -45,17 +44,7 @@ async function expectHealed(stage: Stage, key = 'key'): Promise<void> {
 
 /** What `kiwi doctor` finds when it asks this machine first. */
 function findingsAt(stage: Stage, at: At): Record<string, string> {
-  const answerOf = (machine?: Machine) => {
-    const view = machine && firstOf({ machine })?.server?.components.adminView;
-    return view ? statusJson(view.status(), view.members()) : null;
-  };
-  const status = answerOf(at.machine);
-  assert(status !== null);
-  const members = status.members.map((member) => ({
-    ...{ member, readiness: null, metrics: null, refusal: null },
-    status: answerOf(stage.cluster.machines.find(({ id }) => id === member.node_id)),
-  }));
-  const findings = examine(clusterHealth({ status, members }, 0));
+  const findings = runDoctor(stage, at.machine);
   return Object.fromEntries(findings.map((one) => [one.code, Object.values(one).join(' ')]));
 }
 

@@ -1,0 +1,31 @@
+import { statusJson } from '@kiwi/admin-api';
+import { examine, groupHealth } from '@kiwi/admin-api/health';
+import type { Finding } from '@kiwi/admin-api/health';
+import { allShards, machineOf } from '@kiwi/sharding';
+import type { Machine } from '../machines/machine.ts';
+import type { Stage } from '../stage/stage.ts';
+
+/** What `kiwi doctor` finds when it asks this machine first. It reads no metrics. */
+export function runDoctor({ cluster }: Stage, asked: Machine): Finding[] {
+  const statusOf = (machine: Machine | undefined, shard: number) => {
+    const view = machine?.processes.find((one) => one.shard === shard)?.server?.components
+      .adminView;
+    return view ? statusJson(view.status(), view.members()) : null;
+  };
+  const machineWith = (member: number | null) =>
+    cluster.machines.find(({ id }) => member !== null && id === machineOf(member));
+  const groups = allShards(cluster.groups).flatMap((shard) => {
+    // With shards, a machine without a member is not asked about that shard.
+    const first = [asked, ...cluster.machines]
+      .map((machine) => statusOf(machine, shard))
+      .find((one) => one !== null && one.members.length > 0);
+    if (!first) return [];
+    const status = statusOf(machineWith(first.leader_id), shard) ?? first;
+    const members = status.members.map((member) => {
+      const own = statusOf(machineWith(member.node_id), shard);
+      return { member, status: own, readiness: null, metrics: null, refusal: null };
+    });
+    return [{ ...groupHealth({ status, members }, 0), shard }];
+  });
+  return examine({ hasShards: cluster.hasShards, machines: cluster.machines, groups });
+}

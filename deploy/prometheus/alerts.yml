@@ -189,8 +189,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} finds another cluster at the address of member {{ $labels.peer }}.'
-          description: Members that had lost their data may have started over. See "Two clusters" in docs/operating/recovery.md.
+          summary: '{{ $labels.instance }} finds another cluster or history at the address of member {{ $labels.peer }}.'
+          description: Members that were emptied or restored from snapshots have elected a leader. "kiwi doctor" says what to do.
 
       - alert: KiwiDiskDamaged
         expr: kiwi_disk_damaged == 1 or increase(kiwi_disk_repairs_total[1h]) > 0

@@ -9,7 +9,12 @@ export { MemberSizes } from './joining/member-sizes.ts';
 export { ReturningMember } from './joining/returning-member.ts';
 export { LeaderPreference } from './leadership/leader-preference.ts';
 export { MemberLifecycle } from './lifecycle/member-lifecycle.ts';
-export { hasDiverged, hasGivenUpData, initialState } from './lifecycle/member-state.ts';
+export {
+  hasDiverged,
+  hasGivenUpData,
+  initialState,
+  refusesClients,
+} from './lifecycle/member-state.ts';
 export type { MemberEnd } from './lifecycle/member-state.ts';
 export type { MemberEvent } from './lifecycle/step.ts';
 export { Announcements, machineSize } from './peers/announcements.ts';

@@ -86,7 +86,7 @@ export interface NodeStatus {
   readonly directory?: { readonly id: number; readonly isRecorded: boolean };
   /** Why this node is being rebuilt, and what delays that. Undefined while it is not. */
   readonly rebuild?: {
-    readonly reason: 'empty_directory' | 'old_copy' | 'differs' | 'damaged';
+    readonly reason: 'empty_directory' | 'former_directory' | 'old_copy' | 'differs' | 'damaged';
     readonly obstacle: string | null;
   };
   /** The ids that the cluster refuses for good. */
@@ -95,6 +95,8 @@ export interface NodeStatus {
   readonly waiting?: string;
   /** The members at whose addresses nodes of another cluster answer. Undefined without any. */
   readonly strangers?: readonly number[];
+  /** The members whose committed logs differ from this one at `index`. Undefined without any. */
+  readonly forks?: readonly { readonly nodeId: number; readonly index: number }[];
   /** It is true if the settings would make this member a cluster of one after a lost disk. */
   readonly bootstrapsAlone?: boolean;
   /** Since when it has waited for the operator to finalize an upgrade, in Unix ms. */

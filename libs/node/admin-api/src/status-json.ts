@@ -40,6 +40,9 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.rebuild !== undefined && { rebuild: status.rebuild }),
     ...(status.waiting !== undefined && { waiting: status.waiting }),
     ...(status.strangers !== undefined && { other_cluster: status.strangers }),
+    ...(status.forks !== undefined && {
+      forks: status.forks.map(({ nodeId, index }) => ({ node_id: nodeId, index })),
+    }),
     ...(status.bootstrapsAlone === true && { bootstraps_alone: true }),
     ...(status.upgradeHeldSinceMs && { upgrade_held_since_ms: status.upgradeHeldSinceMs }),
     ...(status.damage !== undefined && { damage: status.damage }),

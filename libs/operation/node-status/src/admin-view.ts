@@ -101,6 +101,7 @@ export class AdminView implements AdminPort {
       nodeId: Number(member),
       ...rest,
     }));
+    const forks = raft.forks?.map(({ peer, index }) => ({ nodeId: Number(peer), index }));
     return {
       nodeId,
       address: view.self.address,
@@ -119,6 +120,7 @@ export class AdminView implements AdminPort {
       lastTerm: this.#options.raft.termAt(raft.lastIndex) ?? 0,
       uptimeMs: clock.wallClock() - this.#startedMs,
       ...(differences.length > 0 && { differences }),
+      ...(forks !== undefined && { forks }),
       ...diskWatch?.status,
       ...(shortage !== null && { memoryShortage: shortage }),
       ...this.#options.bootstrap.status,
@@ -232,6 +234,7 @@ export class AdminView implements AdminPort {
     if (loading !== null) return { ok: false, reason: 'the data is being loaded', loading };
     const { state } = this.#options.lifecycle;
     if (hasDiverged(state)) return { ok: false, reason: 'its data have diverged' };
+    if (state.data === 'forked') return { ok: false, reason: 'the leader has another history' };
     const { waiting } = this.#options.bootstrap.status;
     if (waiting !== undefined && view.isMember) return { ok: false, reason: waiting };
     const ofShard = shard?.readiness() ?? null;

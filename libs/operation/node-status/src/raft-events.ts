@@ -50,6 +50,12 @@ export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): 
     strangerMs = systemClock.now();
     logger.error('other_cluster', { peer });
   });
+  let forkMs = Number.NEGATIVE_INFINITY;
+  raft.on('fork', ({ peer, index }) => {
+    if (systemClock.now() - forkMs < strangerEveryMs) return;
+    forkMs = systemClock.now();
+    logger.error('two_histories', { peer, index });
+  });
   raft.on('resumed', () => audit.record('disk_recovered', {}));
   raft.on('failed', ({ error }) => logger.error('node_failed', { error }));
 }

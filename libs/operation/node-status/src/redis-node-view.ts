@@ -2,7 +2,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { PeerHealthMonitor } from '@kiwi/discovery';
 import { release } from '@kiwi/kernel';
 import type { Clock, Randomness } from '@kiwi/kernel';
-import { hasDiverged, silenceMs } from '@kiwi/membership';
+import { refusesClients, silenceMs } from '@kiwi/membership';
 import type { Announced, Announcements, ClusterView, MemberLifecycle } from '@kiwi/membership';
 import type { RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
@@ -47,7 +47,7 @@ export class RedisNodeView implements NodeView {
   }
 
   get isDiverged(): boolean {
-    return hasDiverged(this.#options.lifecycle.state);
+    return refusesClients(this.#options.lifecycle.state);
   }
 
   get clustered(): boolean {

@@ -107,6 +107,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
     const status = raft.status;
     const voters = status.membership.members.filter(({ role }) => role === 'voter');
     const hasLog = status.lastIndex > 0;
+    const forked = status.forks?.map(({ peer }) => peer) ?? [];
     return {
       role: status.role,
       term: status.term,
@@ -126,7 +127,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       isVoter: voters.some(({ id }) => id === status.id) && status.role !== 'learner' && hasLog,
       rebuildReason: rebuild?.status.rebuild?.reason,
       rebuilds: rebuild?.replacements ?? 0,
-      strangers: bootstrap?.strangers ?? [],
+      strangers: [...new Set([...(bootstrap?.strangers ?? []), ...forked])],
       electionsStarted: this.#elections,
       leaderChanges: this.#leaderChanges,
       peers: status.membership.members

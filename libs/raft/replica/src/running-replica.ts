@@ -4,6 +4,7 @@ import { demand, ReplicaError } from './errors.ts';
 import { Health } from './health.ts';
 import { Leadership } from './leadership.ts';
 import { Membership } from './membership.ts';
+import { watchForks } from './members/forks.ts';
 import { memberIdOf } from './members/node-id.ts';
 import type { Parts } from './parts.ts';
 import { Reads } from './reads.ts';
@@ -41,6 +42,7 @@ export class RunningReplica implements Calls {
       failed: (error) => void life.stop(error),
     };
     onAbort(life.signal, () => this.#leadership.set(false));
+    watchForks(parts);
     node.on('role', ({ role }) => this.#leadership.set(role === 'leader' && !life.signal.aborted));
     node.on('suspended', ({ error }) => {
       this.#leadership.set(false);

@@ -2,7 +2,7 @@ import type { NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { NodeData } from '@kiwi/data-directory';
 import type { Clock } from '@kiwi/kernel';
-import type { NodeId, RaftNode, RaftNodeOptions } from '@kiwi/raft-core';
+import type { NodeId, RaftNode, RaftNodeOptions, RaftStatus } from '@kiwi/raft-core';
 import { defaultTiming } from '@kiwi/raft-transport';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 
@@ -136,12 +136,9 @@ export class Bootstrap {
 
   get #waiting(): string | null {
     if (this.#raft === null) return null;
-    const { leader, lastIndex, membership, isCatchingUp, uncounted = [] } = this.#raft.status;
+    const { leader, lastIndex, membership, isCatchingUp } = this.#raft.status;
     if (leader !== null || membership.members.length === 0) return null;
-    if (lastIndex > 0) {
-      if (uncounted.length === 0) return null;
-      return `member ${uncounted.join(' and ')} must be rebuilt before its vote counts`;
-    }
+    if (lastIndex > 0) return obstacleToElection(this.#raft.status);
     const dialer = this.#transport.firstDialerWithClusterId;
     if (dialer !== null && !membership.members.some(({ id }) => id === dialer))
       return `its data directory is empty, but member ${dialer} has data of its cluster`;
@@ -153,4 +150,12 @@ export class Bootstrap {
     if (missing.size === 0) return null;
     return `it bootstraps only with all founders, and waits for ${[...missing].join(' and ')}`;
   }
+}
+
+function obstacleToElection({ forks = [], uncounted = [], peerAhead }: RaftStatus): string | null {
+  if (forks.length > 0)
+    return `member ${forks.map(({ peer }) => peer).join(' and ')} has another history`;
+  if (uncounted.length > 0)
+    return `member ${uncounted.join(' and ')} must be rebuilt before its vote counts`;
+  return peerAhead === undefined ? null : `member ${peerAhead} has committed entries that it lacks`;
 }

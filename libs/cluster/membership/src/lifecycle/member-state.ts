@@ -8,8 +8,16 @@ import type { DirectoryOrigin } from '@kiwi/data-directory';
  * - `diverged`: a quorum has other data. The member still votes, because its log is sound.
  * - `discarded`: it has diverged, and its next start moves the files aside.
  * - `oldCopy`: a peer knows of entries that it has lost, and its next start moves the files aside.
+ * - `forked`: a leader contradicts what it has committed. Only the operator may give that up.
  */
-export const dataStates = ['sound', 'rebuilding', 'diverged', 'discarded', 'oldCopy'] as const;
+export const dataStates = [
+  'sound',
+  'rebuilding',
+  'diverged',
+  'discarded',
+  'oldCopy',
+  'forked',
+] as const;
 
 /**
  * Where the commands of this process's clients run. Without shards, it is always `serving`.
@@ -57,9 +65,14 @@ export function initialState({ origin, hasShards, isReplacement }: MemberStart):
   };
 }
 
-/** Whether the member must show its data to nobody: neither to clients, nor in a checkpoint. */
+/** Whether a quorum has found the member's data wrong. */
 export function hasDiverged({ data }: MemberState): boolean {
   return data === 'diverged' || data === 'discarded';
+}
+
+/** Whether the member must show its data to no client, not even for a stale read. */
+export function refusesClients(state: MemberState): boolean {
+  return hasDiverged(state) || state.data === 'forked';
 }
 
 /** Whether the next start moves the files aside, so that nothing is worth saving. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { MemberLifecycle } from './member-lifecycle.ts';
-import { dataStates, hasDiverged, hasGivenUpData, serviceStates } from './member-state.ts';
+import { dataStates, hasGivenUpData, refusesClients, serviceStates } from './member-state.ts';
 import type { MemberEnd, MemberState } from './member-state.ts';
 import { step } from './step.ts';
 import type { MemberEvent } from './step.ts';
@@ -19,6 +19,8 @@ const eventsByType: Record<MemberEvent['type'], readonly MemberEvent[]> = {
   directoryReplaced: [{ type: 'directoryReplaced' }],
   rebuilt: [{ type: 'rebuilt' }],
   outvoted: [{ type: 'outvoted' }],
+  contradicted: [{ type: 'contradicted' }],
+  leaderFound: [{ type: 'leaderFound' }],
   onlyMemberLeft: [{ type: 'onlyMemberLeft' }],
   divergedDataGivenUp: [{ type: 'divergedDataGivenUp' }],
   oldCopyGivenUp: [{ type: 'oldCopyGivenUp' }],
@@ -70,12 +72,16 @@ describe('of all pairs of state and event', () => {
       .filter(({ before, after }) => before.data !== after.data)
       .map(({ before, event, after }) => `${event.type}: ${before.data} > ${after.data}`);
     expect(distinct(lines)).toEqual([
+      'contradicted: sound > forked',
       'directoryReplaced: sound > rebuilding',
       'divergedDataGivenUp: diverged > discarded',
+      'divergedDataGivenUp: forked > discarded',
       'divergedDataGivenUp: oldCopy > discarded',
       'divergedDataGivenUp: rebuilding > discarded',
       'divergedDataGivenUp: sound > discarded',
+      'leaderFound: forked > sound',
       'oldCopyGivenUp: diverged > discarded',
+      'oldCopyGivenUp: forked > oldCopy',
       'oldCopyGivenUp: rebuilding > oldCopy',
       'oldCopyGivenUp: sound > oldCopy',
       'onlyMemberLeft: diverged > sound',
@@ -138,14 +144,14 @@ describe('of all pairs of state and event', () => {
     );
   });
 
-  it('none sends clients to a member that has diverged, lacks a role or is behind', () => {
+  it('none sends clients to a member that has diverged or forked, lacks a role or is behind', () => {
     expectOfAll(({ before, event, after }) => {
       if (event.type !== 'shardObserved' || !before.hasShards) {
         return after.service === before.service;
       }
       const { hasRole, hasApplied, isHeldBack } = event.facts;
       const isBehind = before.service === 'catchingUp' && !hasApplied;
-      const mayServe = hasRole && !isHeldBack && !isBehind && !hasDiverged(before);
+      const mayServe = hasRole && !isHeldBack && !isBehind && !refusesClients(before);
       return (after.service === 'serving') === mayServe;
     });
   });

@@ -1,4 +1,4 @@
-import { hasDiverged } from './member-state.ts';
+import { hasDiverged, refusesClients } from './member-state.ts';
 import type { MemberEnd, MemberState } from './member-state.ts';
 
 /** What the process of a shard sees of its member, ten times a second. */
@@ -19,6 +19,10 @@ export type MemberEvent =
   | { readonly type: 'rebuilt' }
   /** The digests of a quorum differ from its own. */
   | { readonly type: 'outvoted' }
+  /** A leader has committed other entries than this member, which has no leader of its own. */
+  | { readonly type: 'contradicted' }
+  /** It follows a leader, or leads. */
+  | { readonly type: 'leaderFound' }
   /** The operator has removed all other members, and so has decided that this one is right. */
   | { readonly type: 'onlyMemberLeft' }
   /** Its directory now says that the next start must move the files aside. */
@@ -67,7 +71,14 @@ export function step(state: MemberState, event: MemberEvent): Step {
       return data === 'rebuilding' ? withData(state, 'sound', 'finishRebuild') : unchanged(state);
     case 'outvoted':
       if (data === 'oldCopy') return withData(state, 'discarded');
-      return hasDiverged(state) ? unchanged(state) : withData(state, 'diverged', 'askForRebuild');
+      // The digests of another history say nothing about this one.
+      return refusesClients(state)
+        ? unchanged(state)
+        : withData(state, 'diverged', 'askForRebuild');
+    case 'contradicted':
+      return data === 'sound' ? withData(state, 'forked') : unchanged(state);
+    case 'leaderFound':
+      return data === 'forked' ? withData(state, 'sound') : unchanged(state);
     case 'onlyMemberLeft':
       return data === 'diverged' ? withData(state, 'sound') : unchanged(state);
     case 'divergedDataGivenUp':
@@ -132,7 +143,7 @@ function observed(state: MemberState, facts: ShardFacts): Step {
 }
 
 function serviceBy(state: MemberState, facts: ShardFacts): MemberState['service'] {
-  if (!facts.hasRole || hasDiverged(state)) return 'catchingUp';
+  if (!facts.hasRole || refusesClients(state)) return 'catchingUp';
   // A new voter may still replay old entries. Subscribers have got the messages of those through
   // another member, and would get them twice.
   if (state.service === 'catchingUp' && !facts.hasApplied) return 'catchingUp';

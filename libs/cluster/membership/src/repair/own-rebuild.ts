@@ -6,7 +6,7 @@ import type { Clock, Logger } from '@kiwi/kernel';
 import type { AuditLog } from '@kiwi/observability';
 import type { NodeId, RaftNode } from '@kiwi/raft-core';
 import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
-import { hasDiverged } from '../lifecycle/member-state.ts';
+import { hasDiverged, refusesClients } from '../lifecycle/member-state.ts';
 import { pruneDamagedFolders } from './damaged-folders.ts';
 
 const retryMs = 1_000;
@@ -40,6 +40,8 @@ export class OwnRebuild {
   readonly #parts: OwnRebuildParts;
   #isStopped = false;
   #obstacle: string | null = null;
+  /** Whether the log of this directory has recorded it, and so it is not a new one. */
+  #wasRecorded = false;
 
   constructor(node: RebuiltNode, parts: OwnRebuildParts) {
     this.#node = node;
@@ -51,7 +53,7 @@ export class OwnRebuild {
     lifecycle.on('finishRebuild', () => void this.#finish());
     const outvoted = () => lifecycle.dispatch({ type: 'outvoted' });
     comparison.onOutvoted = outvoted;
-    comparison.abstains = () => hasDiverged(lifecycle.state);
+    comparison.abstains = () => refusesClients(lifecycle.state);
     raft.on('oldCopy', ({ peer, heldIndex }) => {
       node.logger.error('old_copy', { peer, heldIndex });
       this.#giveUp('old_copy');
@@ -61,7 +63,13 @@ export class OwnRebuild {
       node.logger.warn('member_rebuilding', { member: peer });
     });
     raft.on('membership', () => void this.#follow());
-    raft.on('leader', () => void this.#follow());
+    raft.on('leader', ({ leader }) => {
+      if (leader !== null) lifecycle.dispatch({ type: 'leaderFound' });
+      void this.#follow();
+    });
+    raft.on('fork', ({ isLeader }) => {
+      if (isLeader && raft.status.leader === null) lifecycle.dispatch({ type: 'contradicted' });
+    });
     if (node.data.damageNote.facts.rebuild?.stage === 'wanted') outvoted();
   }
 
@@ -69,7 +77,7 @@ export class OwnRebuild {
     const { state } = this.#node.lifecycle;
     if (hasDiverged(state)) return { rebuild: { reason: 'differs', obstacle: this.#obstacle } };
     if (state.data !== 'rebuilding') return {};
-    const reason = this.#node.data.damageNote.facts.rebuild?.reason ?? 'empty_directory';
+    const reason = this.#node.data.damageNote.facts.rebuild?.reason ?? this.#otherDirectory;
     return { rebuild: { reason, obstacle: null } };
   }
 
@@ -148,6 +156,7 @@ export class OwnRebuild {
     const { world, lifecycle } = this.#node;
     const isRebuilding = () => lifecycle.state.data === 'rebuilding';
     if (this.isReplaced(raft.status.id)) lifecycle.dispatch({ type: 'directoryReplaced' });
+    else if (!isRebuilding()) this.#wasRecorded ||= this.#isRecorded;
     if (!isRebuilding() || !this.#hasPlace) return;
     // While it catches up, the node passes through old memberships in which it had its place.
     const point = await raft.readIndex().catch(() => null);
@@ -161,7 +170,7 @@ export class OwnRebuild {
     const { data, audit } = this.#node;
     if (data.damageNote.facts.rebuild !== undefined) return;
     const nodeId = this.#parts.raft.status.id;
-    audit.record('recovery_started', { nodeId, damage: 'empty_directory' });
+    audit.record('recovery_started', { nodeId, damage: this.#otherDirectory });
   }
 
   async #finish(): Promise<void> {
@@ -175,6 +184,16 @@ export class OwnRebuild {
     } catch (error) {
       logger.warn('damaged_data_kept', { error });
     }
+  }
+
+  get #isRecorded(): boolean {
+    const { records = [] } = this.#parts.raft.status.membership.directories ?? {};
+    return records.some(({ directory }) => directory === this.#node.data.directoryId);
+  }
+
+  /** Why the cluster does not count a directory that the member has not given up itself. */
+  get #otherDirectory(): 'former_directory' | 'empty_directory' {
+    return this.#wasRecorded ? 'former_directory' : 'empty_directory';
   }
 
   /** Whether the member counts, and waits for no promotion. */

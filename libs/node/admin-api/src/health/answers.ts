@@ -35,6 +35,7 @@ export interface NodeStatus {
   readonly rebuild?: { readonly reason: string; readonly obstacle: string | null };
   readonly waiting?: string;
   readonly other_cluster?: readonly number[];
+  readonly forks?: readonly { readonly node_id: number; readonly index: number }[];
   readonly bootstraps_alone?: boolean;
   readonly upgrade_held_since_ms?: number;
   readonly differences?: readonly Difference[];

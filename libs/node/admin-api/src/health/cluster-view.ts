@@ -49,10 +49,23 @@ export function differencesOf({ members }: Members, { member }: MemberView): Dif
 
 /** Why a member is being rebuilt, as it or any other member says. Null if it is not. */
 export function rebuildOf({ members }: Members, one: MemberView): NodeStatus['rebuild'] | null {
-  const isSaid = members
-    .flatMap(({ status }) => status?.members ?? [])
-    .some(({ node_id, is_rebuilding }) => node_id === one.member.node_id && is_rebuilding);
-  return one.status?.rebuild ?? (isSaid ? { reason: 'empty_directory', obstacle: null } : null);
+  const isSaid = [one.member, ...members.flatMap(({ status }) => status?.members ?? [])].some(
+    ({ node_id, is_rebuilding }) => node_id === one.member.node_id && is_rebuilding,
+  );
+  // A directory that has been replaced cannot know that until it hears from a leader.
+  const reason = hasLog(one) ? 'former_directory' : 'empty_directory';
+  return one.status?.rebuild ?? (isSaid ? { reason, obstacle: null } : null);
+}
+
+/** A member that is being rebuilt becomes a voter again by itself, so it is one of them. */
+export function votersOf(view: Members): MemberView[] {
+  return view.members.filter(
+    (one) => one.member.role === 'voter' || (rebuildOf(view, one) && !one.member.is_standby),
+  );
+}
+
+export function hasLog({ status }: MemberView): boolean {
+  return (status?.last_index ?? 0) > 0;
 }
 
 export function isLeader({ status }: ClusterView, { member }: MemberView): boolean {

@@ -1,20 +1,17 @@
-import { differencesOf, rebuildOf } from './cluster-view.ts';
+import { differencesOf, votersOf } from './cluster-view.ts';
 import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { nameOf, namesOf, warning } from './finding.ts';
 import type { Finding } from './finding.ts';
-import { lostQuorumFinding } from './rebuild-rules.ts';
+import { forkFinding, lostQuorumFinding } from './lost-data-rules.ts';
 
 /** Whether the members can agree, also after the next failure. */
 export function consensusFindings(view: ClusterView): (Finding | null)[] {
-  return [lostQuorumFinding(view), votersFinding(view), releaseFinding(view)];
+  return [forkFinding(view), lostQuorumFinding(view), votersFinding(view), releaseFinding(view)];
 }
 
 function votersFinding(view: ClusterView): Finding | null {
   const { status, members } = view;
-  // A member that is being rebuilt becomes a voter again by itself.
-  const voters = members.filter(
-    (one) => one.member.role === 'voter' || (rebuildOf(view, one) && !one.member.is_standby),
-  ).length;
+  const voters = votersOf(view).length;
   if (status.mode === 'standalone') return null;
   if (members.length === 0) {
     return {

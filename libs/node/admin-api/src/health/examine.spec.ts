@@ -299,6 +299,15 @@ describe('lost data directories', () => {
     expect(first).toMatchObject({ code: 'quorum_lost', why: expect.stringMatching(/^Member 2 /) });
   });
 
+  it('are told from former ones, whose successors come before a recovery', () => {
+    const former = { member: { is_rebuilding: true }, status: { last_index: 40 } };
+    const view = cluster(3, { 1: former, 2: former, 3: { status: { last_index: 50 } } }, noLeader);
+    const [first] = findingsOf(view, nowMs);
+    expect(first?.advice).toMatch(
+      /^Restart members 1 and 2 with the later data directory.*member 3/,
+    );
+  });
+
   it('are not suspected while all founders of a new cluster are empty', () => {
     const view = cluster(3, { 1: empty, 2: empty, 3: { isSilent: true } }, noLeader);
     expect(codesOf(view)).not.toContain('quorum_lost');

@@ -1,12 +1,16 @@
-import { isAlive, rebuildOf } from './cluster-view.ts';
-import type { ClusterView, Members, MemberView } from './cluster-view.ts';
-import { nameOf, namesOf, warning } from './finding.ts';
+import { rebuildOf } from './cluster-view.ts';
+import type { Members, MemberView } from './cluster-view.ts';
+import { nameOf, warning } from './finding.ts';
 import type { Finding } from './finding.ts';
 
 const causes: Readonly<Record<string, readonly [what: string, advice: string]>> = {
   empty_directory: [
     'its data directory was empty',
     'Unless you have replaced its disk, check that its volume is mounted.',
+  ],
+  former_directory: [
+    'it runs in a data directory that a later one had replaced',
+    'If its volume was once not mounted, the later directory lies beneath the mount point.',
   ],
   old_copy: [
     'its data directory was an old copy',
@@ -52,7 +56,7 @@ function rebuildFinding(view: Members, one: MemberView): Finding | null {
 
 function waitFinding(one: MemberView): Finding | null {
   const waiting = one.status?.waiting;
-  if (waiting === undefined) return null;
+  if (waiting === undefined || one.status?.forks !== undefined) return null;
   const advice = 'Start the missing members. See "A lost disk" in docs/operating/recovery.md.';
   const what = `${nameOf(one)} has no leader: ${waiting}.`;
   return warning('member_waits', what, 'It serves no data.', advice);
@@ -78,43 +82,4 @@ function aloneFinding(one: MemberView): Finding | null {
     'If it loses its disk while the others cannot reach it, it bootstraps a second cluster.',
     'Replace that setting with cluster.join and the addresses of the other members.',
   );
-}
-
-/** Whether lost data directories keep the cluster from electing a leader. */
-export function lostQuorumFinding(view: ClusterView): Finding | null {
-  if (view.status.leader_id !== null) return null;
-  const voters = view.members.filter(({ member }) => member.role === 'voter');
-  const isLost = (one: MemberView) => {
-    const rebuild = rebuildOf(view, one);
-    // A member whose rebuild is postponed still has its log, and votes.
-    if (rebuild) return rebuild.obstacle === null;
-    return one.status?.last_index === 0 && one.status.waiting !== undefined;
-  };
-  const [lost, kept] = [voters.filter(isLost), voters.filter((one) => !isLost(one))];
-  const isQuorum = (some: readonly MemberView[]) => 2 * some.length > voters.length;
-  const [best] = view.members.filter((one) => !isLost(one) && hasLog(one)).sort(byLog);
-  if (lost.length === 0 || best === undefined || isQuorum(kept.filter(isAlive))) return null;
-  const missing = kept.filter((one) => !isAlive(one));
-  const what = `The data of ${namesOf(lost).toLowerCase()} are missing, so no quorum has them.`;
-  if (isQuorum(kept)) {
-    const why = 'The cluster accepts no writes, because it could lose acknowledged ones.';
-    const advice = `Start ${namesOf(missing).toLowerCase()}. The others are then rebuilt.`;
-    return { code: 'no_majority', severity: 'critical', what, why, advice };
-  }
-  const { last_index: index, last_term: term } = best.status ?? {};
-  return {
-    code: 'quorum_lost',
-    severity: 'critical',
-    what,
-    why: `${nameOf(best)} has the most data of those that answer: entry ${index} of term ${term}.`,
-    advice:
-      'If volumes are not mounted, mount them and restart those members. Otherwise see ' +
-      '"Recover from quorum loss" in docs/operating/backup.md.',
-  };
-}
-
-const hasLog = ({ status }: MemberView): boolean => (status?.last_index ?? 0) > 0;
-
-function byLog({ status: a }: MemberView, { status: b }: MemberView): number {
-  return (b?.last_term ?? 0) - (a?.last_term ?? 0) || (b?.last_index ?? 0) - (a?.last_index ?? 0);
 }

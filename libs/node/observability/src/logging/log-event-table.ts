@@ -255,6 +255,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The data of this node have diverged, and it serves none. It cannot be rebuilt yet, for the given `reason`.',
       other_cluster:
         'The member `peer` belongs to [another cluster](../operating/recovery.md#two-clusters), so its messages are dropped.',
+      two_histories:
+        'The member `peer` has [another history](../operating/recovery.md#two-histories) from the entry `index` on, so its messages are dropped.',
     },
     warn: {
       member_rebuilding:

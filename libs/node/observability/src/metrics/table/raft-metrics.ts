@@ -56,14 +56,14 @@ export const raftMetrics: readonly MetricDefinition[] = [
   {
     name: 'kiwi_member_rebuilding',
     type: 'gauge',
-    help: 'Present and 1 while this node is being rebuilt, or waits for that. The reason is empty_directory, old_copy, differs or damaged.',
+    help: 'Present and 1 while this node is being rebuilt, or waits for that. The reason is empty_directory, former_directory, old_copy, differs or damaged.',
     labels: ['reason'],
     read: ({ raft: { rebuildReason } }) => (rebuildReason ? [[[rebuildReason], 1]] : []),
   },
   {
     name: 'kiwi_raft_peer_other_cluster',
     type: 'gauge',
-    help: 'Present and 1 for each member at whose address a node of another cluster answers.',
+    help: 'Present and 1 for each member at whose address a node of another cluster, or with another history, answers.',
     labels: ['peer'],
     read: ({ raft: { strangers = [] } }) => strangers.map((peer) => [[peer], 1]),
   },

@@ -61,9 +61,10 @@ export class Election {
     return leader !== null && now - this.#leaderHeardAt < overdueMs(config);
   }
 
-  /** The time since the last message of a leader. */
-  get silenceMs(): number {
-    return this.#state.now - this.#leaderHeardAt;
+  /** Whether this node has a leader only in name. A learner has no time-out that would end that. */
+  get isLeaderSilent(): boolean {
+    const { role, now, config } = this.#state;
+    return role === 'learner' && now - this.#leaderHeardAt >= config.electionTimeoutMinMs;
   }
 
   /** A peer that has committed entries which this node lacks, or null. */

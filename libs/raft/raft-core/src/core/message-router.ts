@@ -94,11 +94,11 @@ export class MessageRouter {
 
   /** Each side goes on without the other, so only the one with a quorum has a leader. */
   #separateFrom(peer: NodeId, index: LogIndex, isLeader: boolean): void {
-    const { forks, replication } = this.#parts;
+    const { forks, replication, election } = this.#parts;
     if (!forks.has(peer)) replication.beginAnew(peer);
     forks.add(peer, index);
     const wasLeader = peer === this.#state.leader;
-    if (wasLeader) this.#forgetLeader();
+    if (wasLeader || (isLeader && election.isLeaderSilent)) this.#forgetLeader();
     this.#state.notify({ type: 'fork', peer, index, isLeader: isLeader || wasLeader });
   }
 

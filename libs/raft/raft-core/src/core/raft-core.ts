@@ -356,7 +356,7 @@ export class RaftCore {
       else this.#becomeFollower(state.term, null);
     } else {
       this.#forwardedReads.tick();
-      this.#greetings.tick(this.#election.silenceMs);
+      if (state.leader === null || this.#election.isLeaderSilent) this.#greetings.tick();
       this.#election.tick();
     }
   }

@@ -18,13 +18,11 @@ export class Greetings {
     this.#state = state;
   }
 
-  /** @param silenceMs the time since the last message of a leader */
-  tick(silenceMs: number): void {
+  /** Call it while the node has no leader. */
+  tick(): void {
     const state = this.#state;
-    const { now, config, leader, membership, id } = state;
+    const { now, config, membership, id } = state;
     const intervalMs = config.electionTimeoutMinMs / greetingsPerTimeout;
-    // A learner keeps a silent leader, because it has no election time-out.
-    if (leader !== null && silenceMs < config.electionTimeoutMinMs) return;
     if (now - this.#sentAt < intervalMs || membership.directories === undefined) return;
     if (config.ownDirectory === undefined || !membership.members.some((one) => one.id === id))
       return;

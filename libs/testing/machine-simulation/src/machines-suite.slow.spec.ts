@@ -47,6 +47,16 @@ describe('whole machines', () => {
   );
 
   it(
+    'keep what their volumes hold, if the operator does what the doctor says',
+    async () => {
+      const output = await machines('--workloads=volumes', '--first=1', '--seeds=10');
+      expect(output).toMatch(/^seeds=10 operations=\d+ violations=0$/m);
+      expect(output).toContain('the doctor finds quorum_lost');
+    },
+    timeoutMs,
+  );
+
+  it(
     'give the same trace for the same seed, also after another seed in the process',
     async () => {
       // Seed 7 begins at an age.

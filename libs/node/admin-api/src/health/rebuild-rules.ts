@@ -57,7 +57,9 @@ function rebuildFinding(view: Members, one: MemberView): Finding | null {
 function waitFinding(one: MemberView): Finding | null {
   const waiting = one.status?.waiting;
   if (waiting === undefined || one.status?.forks !== undefined) return null;
-  const advice = 'Start the missing members. See "A lost disk" in docs/operating/recovery.md.';
+  const advice =
+    'Start the missing members, and check that all volumes are mounted. ' +
+    'See "A lost disk" in docs/operating/recovery.md.';
   const what = `${nameOf(one)} has no leader: ${waiting}.`;
   return warning('member_waits', what, 'It serves no data.', advice);
 }

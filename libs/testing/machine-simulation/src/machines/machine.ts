@@ -1,5 +1,6 @@
 import { parseConfig } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
+import { settleData } from '@kiwi/data-directory';
 import type { Cancel } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { parameterRules, runNode, Supervisor } from '@kiwi/kiwi-server/processes';
@@ -127,11 +128,12 @@ export class Machine {
     this.#hasHadShards = hasSupervisor;
     const main = this.#spawn(hasSupervisor ? null : 0);
     this.#main = main;
-    main.run(this.#startUpMs(), () =>
-      hasSupervisor
-        ? this.#supervise(main, configuration)
-        : runNode(configuration, main.logger, this.#worldOf(main)),
-    );
+    main.run(this.#startUpMs(), async () => {
+      const world = { disk: this.disk.attach(main.loop), clock: this.clock.attach(main.loop) };
+      await settleData(configuration, world, main.logger);
+      if (hasSupervisor) await this.#supervise(main, configuration);
+      else await runNode(configuration, main.logger, this.#worldOf(main));
+    });
     main.loop.onEnd(() => {
       // The service manager ends the children of a program before it starts the next.
       for (const process of this.processes) process.loop.end();

@@ -32,6 +32,7 @@ import { tokenMutants } from './catalog/token-mutants.ts';
 import { siteMutants } from './catalog/site-mutants.ts';
 import { upgradeMutants } from './catalog/upgrade-mutants.ts';
 import { userMutants } from './catalog/user-mutants.ts';
+import { volumeMutants } from './catalog/volume-mutants.ts';
 import { waitingMutants } from './catalog/waiting-mutants.ts';
 import type { Mutant } from './mutant.ts';
 
@@ -58,6 +59,7 @@ export const allMutants: readonly Mutant[] = [
   upgradeMutants,
   siteMutants,
   operatorMutants,
+  volumeMutants,
   cachingMutants,
   expiryMutants,
   userMutants,

@@ -4,7 +4,8 @@ import type { Machine } from '../machines/machine.ts';
 import { drawPlan } from '../plan/plan.ts';
 import type { Plan } from '../plan/plan.ts';
 import { within } from '../stage/waiting.ts';
-import { missMounts, restoreSnapshots, untilCounted } from '../volumes/accidents.ts';
+import { missMounts, restoreSnapshots, swapVolumes, untilCounted } from '../volumes/accidents.ts';
+import type { Accident } from '../volumes/accidents.ts';
 import { alarmsOfAccidents, checkRecovery } from '../volumes/check-recovery.ts';
 import { Volumes } from '../volumes/volumes.ts';
 import { createStage } from './create-stage.ts';
@@ -14,6 +15,13 @@ import { violationIn } from './violation-in.ts';
 /** Added to the seed, it gives a generator that no other run has. */
 const streamOffset = 5 * 2 ** 48;
 const runMsMax = 1_200_000;
+/** Snapshots have the most variants, so they are drawn most often. */
+const accidents = [
+  ...Array<Accident>(4).fill(restoreSnapshots),
+  missMounts,
+  missMounts,
+  swapVolumes,
+];
 
 /** Runs a cluster through an accident with its volumes, and then through the doctor's advice. */
 export async function runVolumesSeed(seed: number, observers: StageObservers) {
@@ -31,7 +39,7 @@ export async function runVolumesSeed(seed: number, observers: StageObservers) {
     await stage.scheduler.sleep(2_000);
     await untilCounted(stage);
     await volumes.write(first);
-    await stage.random.pick([restoreSnapshots, restoreSnapshots, missMounts])(stage, volumes);
+    await stage.random.pick(accidents)(stage, volumes);
     await checkRecovery(stage, volumes);
   };
   const violation = await violationIn(stage, () => within(stage, runMsMax, 'the run', life()));

@@ -1,8 +1,10 @@
 // What goes wrong with volumes. Each accident ends with all machines started.
+import { SimulatedDisk } from '../disk/simulated-disk.ts';
 import type { Machine } from '../machines/machine.ts';
 import { unrecorded } from '../operator/directories.ts';
 import type { Stage } from '../stage/stage.ts';
 import { eventually, untilServing } from '../stage/waiting.ts';
+import { Violation } from '../violation.ts';
 import type { Volume, Volumes } from './volumes.ts';
 
 export type Accident = (stage: Stage, volumes: Volumes) => Promise<void>;
@@ -50,6 +52,31 @@ export const missMounts: Accident = async (stage, volumes) => {
     if (isRolling) volumes.beneathMount.set(machine, beneath);
     await scheduler.sleep(random.pick([0, 100]));
   }
+  await startInTurn(stage, volumes, []);
+};
+
+/** Each of some machines gets the volume of the next. Its error tells the operator to undo that. */
+export const swapVolumes: Accident = async (stage, volumes) => {
+  const { cluster, random, scheduler } = stage;
+  const swapped = random
+    .shuffled(cluster.machines)
+    .slice(random.below(cluster.machines.length - 1));
+  for (const machine of swapped) machine.losePower();
+  const copies = swapped.map(({ disk }) => {
+    const copy = new SimulatedDisk(scheduler, random.fork());
+    copy.copyFrom(disk);
+    return copy;
+  });
+  const own = new Map(swapped.map((one) => [one, volumes.replace(one, null)]));
+  for (const [i, machine] of swapped.entries()) {
+    machine.disk.copyFrom(copies[(i + 1) % copies.length] as SimulatedDisk);
+    machine.tolerateExits((error) => /If volumes were swapped/.test(String(error)));
+    machine.start();
+  }
+  await scheduler.sleep(2 * stage.plan.electionTimeoutMaxMs);
+  const started = swapped.find(({ processes }) => processes.some(({ server }) => server !== null));
+  if (started) throw new Violation('own volume', `${started.name} runs on the volume of another`);
+  for (const [machine, volume] of own) volumes.replace(machine, volume);
   await startInTurn(stage, volumes, []);
 };
 

@@ -36,6 +36,14 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'replica-hides-second-history',
+    mistake: 'Nobody reports that old copies have begun a second history.',
+    scenario: stories.secondHistory,
+    file: 'libs/raft/replica/src/running-replica.ts',
+    find: 'watchForks(parts);',
+    replace: '',
+  },
+  {
     name: 'replica-trusts-old-copy',
     mistake: 'A member votes with an old copy of its directory.',
     scenario: stories.oldCopy,

@@ -54,3 +54,25 @@ export const oldCopy: ReplicaStory = {
     assert.equal(member.complaints.length, 1, 'the old copy goes unnoticed');
   },
 };
+
+/** Two members return as old copies and elect a leader, before the third starts. */
+export const secondHistory: ReplicaStory = {
+  async play(service) {
+    const [first, second, intact] = service.cast;
+    const { scheduler } = service;
+    await scheduler.sleep(2000);
+    const rollBacks = [first, second].map(({ disk }) => disk.snapshot());
+    await service.history.submit(intact.replica);
+    await scheduler.sleep(3000);
+    for (const member of service.members) member.kill();
+    for (const rollBack of rollBacks) rollBack();
+    for (const member of service.members) member.expected = /has another history/;
+    for (const member of [first, second]) member.start();
+    await scheduler.sleep(6000);
+    intact.start();
+    await scheduler.sleep(6000);
+    assert.match(intact.complaints.at(-1) ?? '', /this directory is unchanged/);
+    for (const { name, isReady, complaints } of [first, second])
+      assert(isReady && complaints.length === 1, `${name} does not serve, or has not warned`);
+  },
+};

@@ -3,6 +3,7 @@ import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { nameOf, namesOf, warning } from './finding.ts';
 import type { Finding } from './finding.ts';
 import { forkFinding, lostQuorumFinding } from './lost-data-rules.ts';
+import { causeOf } from './rebuild-rules.ts';
 
 /** Whether the members can agree, also after the next failure. */
 export function consensusFindings(view: ClusterView): (Finding | null)[] {
@@ -13,15 +14,7 @@ function votersFinding(view: ClusterView): Finding | null {
   const { status, members } = view;
   const voters = votersOf(view).length;
   if (status.mode === 'standalone') return null;
-  if (members.length === 0) {
-    return {
-      code: 'not_a_member',
-      severity: 'critical',
-      what: `Node ${status.node_id} is not a member of a cluster.`,
-      why: 'It serves no data.',
-      advice: 'Its route /readyz gives the reason. To check the cluster, ask one of its members.',
-    };
-  }
+  if (members.length === 0) return outsiderFinding(status);
   if (voters === 1) {
     return {
       code: 'single_voter',
@@ -41,6 +34,22 @@ function votersFinding(view: ClusterView): Finding | null {
     why: `It tolerates no more failures than ${voters - 1} would.`,
     advice: 'Add one member, or remove one.',
   };
+}
+
+/** A node that has moved its files aside knows no members until a leader reaches it. */
+function outsiderFinding({ node_id: id, rebuild }: ClusterView['status']): Finding {
+  const finding = {
+    code: 'not_a_member',
+    severity: 'critical',
+    why: 'It serves no data.',
+  } as const;
+  if (rebuild === undefined) {
+    const advice =
+      'Its route /readyz gives the reason. To check the cluster, ask one of its members.';
+    return { ...finding, what: `Node ${id} is not a member of a cluster.`, advice };
+  }
+  const what = `Node ${id} waits for a leader to rebuild it, because ${causeOf(rebuild.reason)}.`;
+  return { ...finding, what, advice: 'To check the cluster, ask another member.' };
 }
 
 function releaseFinding({ members }: ClusterView): Finding | null {

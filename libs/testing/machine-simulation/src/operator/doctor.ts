@@ -18,7 +18,7 @@ export function runDoctor({ cluster }: Stage, asked: Machine): Finding[] {
     // With shards, a machine without a member is not asked about that shard.
     const first = [asked, ...cluster.machines]
       .map((machine) => statusOf(machine, shard))
-      .find((one) => one !== null && one.members.length > 0);
+      .find((one) => one !== null && (one.members.length > 0 || !cluster.hasShards));
     if (!first) return [];
     const status = statusOf(machineWith(first.leader_id), shard) ?? first;
     const members = status.members.map((member) => {

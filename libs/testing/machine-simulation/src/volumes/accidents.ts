@@ -70,7 +70,7 @@ export const swapVolumes: Accident = async (stage, volumes) => {
   const own = new Map(swapped.map((one) => [one, volumes.replace(one, null)]));
   for (const [i, machine] of swapped.entries()) {
     machine.disk.copyFrom(copies[(i + 1) % copies.length] as SimulatedDisk);
-    machine.tolerateExits((error) => /If volumes were swapped/.test(String(error)));
+    machine.tolerateExits((error) => (error as { code?: string }).code === 'KIWI_DATA_HIDDEN');
     machine.start();
   }
   await scheduler.sleep(2 * stage.plan.electionTimeoutMaxMs);

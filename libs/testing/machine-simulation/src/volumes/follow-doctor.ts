@@ -1,4 +1,5 @@
 // An operator who knows nothing but the sentences of `kiwi doctor` and the pages that they name.
+import type { Finding } from '@kiwi/admin-api/health';
 import { machineOf } from '@kiwi/sharding';
 import type { Machine } from '../machines/machine.ts';
 import { runDoctor } from '../operator/doctor.ts';
@@ -23,9 +24,7 @@ export async function followDoctor(stage: Stage, volumes: Volumes): Promise<Outc
   let advice = '';
   for (let round = 0; round < roundsMax; round++) {
     await stage.scheduler.sleep(2 * stage.plan.electionTimeoutMaxMs);
-    const running = stage.cluster.machines.filter(({ isUp }) => isUp);
-    const findings = runDoctor(stage, stage.random.pick(running));
-    const critical = findings.filter(({ severity }) => severity === 'critical');
+    const critical = askAround(stage).filter(({ severity }) => severity === 'critical');
     if (critical.length === 0) return { stage, exported };
     for (const { code, what } of critical) {
       stage.note('doctor', `${code}: ${what}`);
@@ -45,6 +44,16 @@ export async function followDoctor(stage: Stage, volumes: Volumes): Promise<Outc
     }
   }
   throw new Violation('doctor', `its advice does not help: ${advice}`);
+}
+
+/** The findings at any machine, or at the next one if they say so. */
+function askAround(stage: Stage): Finding[] {
+  let findings: Finding[] = [];
+  for (const machine of stage.random.shuffled(stage.cluster.machines)) {
+    findings = runDoctor(stage, machine);
+    if (!findings.some(({ advice }) => advice.includes('ask another member'))) break;
+  }
+  return findings;
 }
 
 /** Returns whether there was a member to start, or a directory to bring back. */

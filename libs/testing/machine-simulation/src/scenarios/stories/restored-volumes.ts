@@ -127,7 +127,7 @@ export const oldCopiesBesideTheLeader: Scenario = {
     for (const [machine, snapshot] of snapshots) volumes.replace(machine, snapshot);
     for (const machine of copies) machine.start();
     await stage.scheduler.sleep(5_000);
-    assert(codesAt(stage, follower.machine).includes('quorum_lost'), 'the doctor names no way out');
+    assert(codesAt(stage, leader.machine).includes('quorum_lost'), 'the doctor names no way out');
     await checkRecovery(stage, volumes);
   },
 };

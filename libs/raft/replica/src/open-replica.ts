@@ -82,7 +82,9 @@ async function openMember(
       snapshots,
     });
     node.on('oldCopy', () => onOldCopy(node.membership.members.map(({ address }) => address)));
-    calls.serve(transport.server, (request) => decide(request, node, transport));
+    calls.serve(transport.server, (request) =>
+      decide(request, node, transport, state.verdict?.outvoted ?? []),
+    );
     const life = new Lifetime(() => node.stop().finally(release));
     const parts = { settings, identity, state, node, transport, calls, life };
     return await RunningReplica.start({ ...parts, snapshots: snapshots.store });
@@ -92,23 +94,22 @@ async function openMember(
   }
 }
 
-/** Returns the id of the cluster that has taken the node in. */
-async function join(nodeId: string, settings: Settings, calls: MemberCalls): Promise<string> {
+async function join(nodeId: string, settings: Settings, calls: MemberCalls): Promise<Identity> {
   const { address } = settings;
   const seeds = settings.seeds.filter((seed) => seed !== address);
   if (seeds.length === 0) {
     const advice = "pass another member's address as join, or call foundCluster once for a new one";
     throw directoryError(settings, `is in no cluster; ${advice}`);
   }
-  let clusterId = '';
+  let identity = { nodeId, clusterId: '' };
   await waitFor(settings, async () => {
-    const reply = await calls.ask(seeds, { type: 'join', nodeId, address });
+    const reply = await calls.ask(seeds, { type: 'join', nodeId, address, takesFormerId: true });
     if (reply.type === 'later') return reply.reason;
     if (reply.type !== 'done') throw new ReplicaError('REPLICA_REFUSED', reply.reason);
-    clusterId = reply.clusterId;
+    identity = { nodeId: reply.formerNodeId || nodeId, clusterId: reply.clusterId };
     return null;
   });
-  return clusterId;
+  return identity;
 }
 
 function newTransport(settings: Settings, { nodeId, clusterId }: Identity): GrpcTransport {

@@ -1,10 +1,10 @@
 import { onAbort, signalOf } from './abort.ts';
 import { Agreement } from './agreement/agreement.ts';
 import { demand, ReplicaError } from './errors.ts';
+import { watchForks } from './forks.ts';
 import { Health } from './health.ts';
 import { Leadership } from './leadership.ts';
 import { Membership } from './membership.ts';
-import { watchForks } from './members/forks.ts';
 import { memberIdOf } from './members/node-id.ts';
 import type { Parts } from './parts.ts';
 import { Reads } from './reads.ts';

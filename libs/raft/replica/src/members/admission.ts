@@ -4,11 +4,15 @@ import { connectedAddressOf, lookFor } from './addresses.ts';
 import type { MemberReply, MemberRequest } from './member-messages.ts';
 import { memberIdOf } from './node-id.ts';
 
-/** How a leader decides a request about membership. An exception means: ask again later. */
+/**
+ * How a leader decides a request about membership. An exception means: ask again later.
+ * @param outvoted the nodes that have diverged, whose verdict a new directory must not inherit
+ */
 export async function decide(
   request: MemberRequest,
   node: RaftNode,
   transport: GrpcTransport,
+  outvoted: readonly string[],
 ): Promise<MemberReply> {
   const { clusterId } = transport;
   if (request.type !== 'join' && request.clusterId !== clusterId) {
@@ -71,6 +75,10 @@ export async function decide(
     }
     if (former !== undefined) {
       assertStopped(former);
+      const isRecorded = membership.directories?.records.some((it) => it.member === former.id);
+      // Raft then keeps the former directory as the voter until the new one has caught up.
+      if (request.takesFormerId && isRecorded && !outvoted.includes(former.id))
+        return { type: 'done', clusterId, formerNodeId: former.id };
       await node.remove(former.id);
     }
     await node.addLearner({ id, address }, { promoteWhenCaughtUp: true });

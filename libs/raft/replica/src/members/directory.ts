@@ -52,7 +52,7 @@ export async function foundDirectory(
     await found(log, { id: nodeId, address: options.address });
     await log.open();
     isFounded = true;
-    return randomUuid(world.random);
+    return { nodeId, clusterId: randomUuid(world.random) };
   });
   if (!isFounded) throw directoryError(options, `is in a cluster already; ${adviceIfUsed}`);
 }
@@ -60,12 +60,12 @@ export async function foundDirectory(
 /**
  * Returns whose directory this is, and leaves its log closed.
  *
- * @param enter brings a directory without a cluster into one, and returns that cluster's id
+ * @param enter brings a directory without a cluster into one, and returns its identity there
  */
 export async function claimDirectory(
   options: MemberOptions,
   log: SegmentLogStorage,
-  enter: (nodeId: string) => Promise<string>,
+  enter: (nodeId: string) => Promise<Identity>,
 ): Promise<{ identity: Identity; directoryId: DirectoryId }> {
   const { random, files } = worldOf(options);
   const { lastIndex } = await log.open();
@@ -74,14 +74,15 @@ export async function claimDirectory(
     assertOwner(options, nodeId);
     const claimed = async (identity: Identity) => {
       await log.identity.claim(identity);
-      return { identity, directoryId: await log.identity.directoryId(nodeId, random.next) };
+      const directoryId = await log.identity.directoryId(identity.nodeId, random.next);
+      return { identity, directoryId };
     };
     if (clusterId !== undefined) return await claimed({ nodeId, clusterId });
     const names = await files.list(resolve(options.directory));
     if (lastIndex > 0 || names.includes('snapshots') || names.includes('state')) {
       throw directoryError(options, "holds only part of a member's files; use an empty one");
     }
-    return await claimed({ nodeId, clusterId: await enter(nodeId) });
+    return await claimed(await enter(nodeId));
   } finally {
     await log.close();
   }

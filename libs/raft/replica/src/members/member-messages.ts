@@ -3,13 +3,13 @@ import { proofOf, provenSecret } from '@kiwi/kernel';
 
 /** Each may be repeated. `return` asks whether a node is still a member, and tells its address. */
 export type MemberRequest = { readonly nodeId: string } & (
-  | { readonly type: 'join'; readonly address: string }
+  | { readonly type: 'join'; readonly address: string; readonly takesFormerId?: boolean }
   | { readonly type: 'return'; readonly address: string; readonly clusterId: string }
   | { readonly type: 'remove'; readonly clusterId: string }
 );
 
 export type MemberReply =
-  | { readonly type: 'done'; readonly clusterId: string }
+  | { readonly type: 'done'; readonly clusterId: string; readonly formerNodeId?: string }
   | { readonly type: 'removed' | 'refused'; readonly reason: string }
   | { readonly type: 'later'; readonly reason: string; readonly leader?: string | undefined };
 
@@ -64,5 +64,8 @@ function statementOf(
   { context, texts }: Omit<Form<never>, 'types'>,
   fields: Readonly<Record<string, unknown>>,
 ): string {
-  return JSON.stringify([...context, fields['type'], ...texts.map((name) => fields[name] ?? '')]);
+  const statement = [...context, fields['type'], ...texts.map((name) => fields[name] ?? '')];
+  // Release 1.3 does not know this field, and never gets it.
+  if (fields['formerNodeId']) statement.push(fields['formerNodeId']);
+  return JSON.stringify(statement);
 }

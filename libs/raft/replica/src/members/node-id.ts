@@ -1,8 +1,8 @@
 import type { Randomness } from '@kiwi/kernel';
 
 /**
- * Raft knows a member by its id and a random mark of its directory. An emptied directory is
- * therefore a stranger: it gets no message that was meant for its predecessor, and has no vote.
+ * Raft knows a member by its id and a random mark. So an emptied directory has no vote, also in a
+ * cluster that records no directories. In one that does, it takes over its predecessor's mark.
  */
 export function newNodeId(memberId: string, random: Randomness): string {
   return `${memberId}#${random.bytes(6).toString('hex')}`;

@@ -44,6 +44,14 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'replica-removes-former-at-once',
+    mistake: 'A missing mount and one failure stop the cluster for good.',
+    scenario: stories.volumeReturns,
+    file: 'libs/raft/replica/src/open-replica.ts',
+    find: 'takesFormerId: true',
+    replace: 'takesFormerId: false',
+  },
+  {
     name: 'replica-trusts-old-copy',
     mistake: 'A member votes with an old copy of its directory.',
     scenario: stories.oldCopy,

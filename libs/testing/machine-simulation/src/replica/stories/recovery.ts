@@ -76,3 +76,31 @@ export const secondHistory: ReplicaStory = {
       assert(isReady && complaints.length === 1, `${name} does not serve, or has not warned`);
   },
 };
+
+/** The leader dies while a member without its volume catches up, and then the volume returns. */
+export const volumeReturns: ReplicaStory = {
+  async play(service) {
+    const [leader, member] = service.cast;
+    const { scheduler } = service;
+    await service.check();
+    await scheduler.sleep(3000);
+    member.kill();
+    const mount = member.disk.snapshot();
+    member.wipe();
+    member.start();
+    // It gets no further than its admission, because its disk stalls when its log begins.
+    const hasJoined = async () => (await member.disk.view.list('/data')).includes('snapshots');
+    while (!(await hasJoined().catch(() => false))) await scheduler.sleep(1);
+    member.disk.stall(4000);
+    await scheduler.sleep(3000);
+    leader.kill();
+    member.kill();
+    mount();
+    member.start();
+    await scheduler.sleep(10_000);
+    assert(member.isReady, 'two of three members have their data, but do not serve');
+    leader.start();
+    await service.settled();
+    await service.check();
+  },
+};

@@ -1,11 +1,11 @@
-import { onAbort } from '../abort.ts';
-import { ReplicaError } from '../errors.ts';
-import type { Parts } from '../parts.ts';
-import { memberIdOf } from './node-id.ts';
+import { onAbort } from './abort.ts';
+import { ReplicaError } from './errors.ts';
+import type { Parts } from './parts.ts';
+import { memberIdOf } from './members/node-id.ts';
 
 /**
  * Reports a member that has committed other entries than this one. The side with a quorum goes on.
- * A member on the other side stops and keeps its files, which may hold the only copy of some writes.
+ * A member on the other side stops and keeps its files, which may hold the only copy of a write.
  */
 export function watchForks({ node, settings, life }: Parts): void {
   const reported = new Set<string>();

@@ -46,7 +46,7 @@ export { isControlMessage } from './core/messages.ts';
 export type { RaftEffect, RaftEvent, RaftNotification, RaftResponse } from './core/events.ts';
 export { defaultLimits, raftConfig } from './core/config.ts';
 export type { DirectoryConfig, LeaseReads, RaftConfig, RaftLimits } from './core/config.ts';
-export type { Fork } from './core/directories/forks.ts';
+export type { Fork } from './core/histories/forks.ts';
 export type { PeerStatus, RaftStatus } from './core/status.ts';
 export type { ProcessCounters, StoredLog, StoredState } from './core/stored-state.ts';
 export { TermSpans } from './core/term-spans.ts';

@@ -1,7 +1,7 @@
 import { invariant } from '../errors.ts';
 import { overdueMs } from './config.ts';
 import type { CoreState } from './core-state.ts';
-import { knowledgeFor } from './directories/histories.ts';
+import { knowledgeFor } from './histories/history.ts';
 import type {
   Expectation,
   PreVoteRequest,
@@ -43,7 +43,7 @@ export class Election {
   /** The write that contains this candidate's vote for itself. */
   #ownVote: WriteTicket | null = null;
   #fastCampaigns = 0;
-  /** The latest entry that a peer has said to be committed. Only old copies would elect without it. */
+  /** The latest entry that a peer has committed. Only old copies would elect without it. */
   #knownCommit: { peer: NodeId; index: LogIndex; term: Term } | null = null;
 
   constructor(state: CoreState, transitions: Transitions) {

@@ -255,8 +255,8 @@ export type RaftNotification =
   /** A message of a member was dropped, because its log began apart from this one. */
   | { readonly type: 'otherCluster'; readonly peer: NodeId }
   /**
-   * A message of a member was dropped, because its log and this one have committed different entries
-   * at `index`. If that member leads, this node cannot serve. It keeps its log.
+   * A message of a member was dropped, because the two logs have committed different entries at
+   * `index`. If that member leads, this node cannot serve. It keeps its log.
    */
   | {
       readonly type: 'fork';

@@ -2,7 +2,7 @@ import { invariant } from '../errors.ts';
 import type { CoreState } from './core-state.ts';
 import { findingOf } from './directories/directory-checks.ts';
 import type { DirectoryKeeper } from './directories/directory-keeper.ts';
-import type { Forks } from './directories/forks.ts';
+import type { Forks } from './histories/forks.ts';
 import { isUncounted } from './membership/directory-records.ts';
 import type { Election } from './election.ts';
 import type { ForwardedReads } from './forwarded-reads.ts';

@@ -3,10 +3,10 @@ import { Compaction } from './compaction.ts';
 import { idleIntervalMs } from './config.ts';
 import type { RaftConfig } from './config.ts';
 import { CoreState } from './core-state.ts';
-import { CommitRecord } from './directories/commit-record.ts';
+import { CommitRecord } from './histories/commit-record.ts';
 import { DirectoryKeeper } from './directories/directory-keeper.ts';
-import { Forks } from './directories/forks.ts';
-import { Greetings } from './directories/greetings.ts';
+import { Forks } from './histories/forks.ts';
+import { Greetings } from './histories/greetings.ts';
 import { DiskPace } from './disk-pace.ts';
 import { Election } from './election.ts';
 import { timeOf } from './events.ts';
@@ -450,10 +450,11 @@ export class RaftCore {
     state.setLeader(state.id);
     this.#replication.start();
     this.#proposals.reset();
+    // This draws the id of the leadership, which the first heartbeats carry already.
+    const founders = this.#keeper.begin();
     this.#heartbeats.begin();
     this.#priorityHandover.begin();
     // Committing this entry commits everything before it (Raft paper, section 8).
-    const founders = this.#keeper.begin();
     if (founders === null) this.#proposals.append('noop', [noData]);
     else this.#proposals.append('membership', [encodeMembership(founders)]);
     this.#replication.sendToAll();

@@ -1,7 +1,7 @@
 import { invariant } from '../errors.ts';
 import { CommitOffers } from './commit-offers.ts';
 import type { CoreState } from './core-state.ts';
-import { historyOf } from './directories/histories.ts';
+import { historyOf } from './histories/history.ts';
 import { expectationOf, recordOf } from './membership/directory-records.ts';
 import type { RaftEvent } from './events.ts';
 import type {

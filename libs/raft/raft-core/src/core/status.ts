@@ -1,5 +1,5 @@
 import type { CoreState } from './core-state.ts';
-import type { Fork } from './directories/forks.ts';
+import type { Fork } from './histories/forks.ts';
 import type { Replication } from './replication.ts';
 import type { LogIndex, Membership, NodeId, PeerMode, Role, Term } from './types.ts';
 

@@ -99,6 +99,32 @@ it('an idle member stores that its last write is committed, and then writes noth
   expect(cluster.get('c').applied).toEqual(['last']);
 });
 
+it('a leader that is elected again names only its new leadership, from its first message on', async () => {
+  cluster = new DirectoryCluster(3);
+  const named = new Set<string>();
+  cluster.common = {
+    trace: (_event, effects) => {
+      for (const effect of effects) {
+        if (effect.type !== 'send' || effect.message.type !== 'heartbeat') continue;
+        const { term, expects } = effect.message;
+        if (expects?.history) named.add(`${term} ${expects.history.leadershipId}`);
+      }
+    },
+  };
+  await cluster.startAll('abc');
+  for (const id of 'abcab') {
+    const { node } = await cluster.leader();
+    await cluster.pass(1_000);
+    if (node.status.id !== id) await cluster.wait(node.transferLeadership(id));
+  }
+  await cluster.pass(1_000);
+  const { leaderships = [] } = cluster.get('a').node.membership.directories ?? {};
+  expect(leaderships.length).toBeGreaterThan(3);
+  expect(leaderships.map(({ term, id }) => `${term} ${id}`)).toEqual(
+    expect.arrayContaining([...named]),
+  );
+});
+
 // The copies elect a leader in the very term in which the third member has followed another.
 describe('A member that returns to the second history of two old copies', () => {
   it('never serves from its own, and all members report the fork', async () => {

@@ -18,8 +18,13 @@ export function membersAmong(
  */
 export function isSettled(nodes: readonly SimulatedNode[], leader: SimulatedNode | null): boolean {
   if (leader?.membership == null) return false;
-  const { members, outgoing } = leader.membership;
+  const { members, outgoing, directories } = leader.membership;
   if (outgoing.length > 0 || members.some(({ promote }) => promote === true)) return false;
+  // A voter in a new directory catches up first, and is demoted only then.
+  const isReplaced = ({ id, running, volume }: SimulatedNode) =>
+    running &&
+    directories?.records.some((one) => one.member === id && one.directory !== volume.directory);
+  if (nodes.some(isReplaced)) return false;
   if (!members.some(({ id, role }) => id === leader.id && role === 'voter')) return false;
   return membersAmong(nodes, leader).every(
     (node) =>

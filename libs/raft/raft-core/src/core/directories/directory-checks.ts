@@ -2,7 +2,7 @@ import type { CoreState } from '../core-state.ts';
 import { decodeMembership } from '../membership/membership-codec.ts';
 import type { Expectation, RaftMessage } from '../messages.ts';
 import type { LogIndex } from '../types.ts';
-import { forkIndexOf } from './histories.ts';
+import { forkIndexOf } from '../histories/history.ts';
 
 /** What a message reveals about the directory of its receiver. */
 export type Finding =

@@ -1,6 +1,6 @@
 import type { CoreState } from '../core-state.ts';
 import type { MonotonicMs } from '../types.ts';
-import { knowledgeFor } from './histories.ts';
+import { knowledgeFor } from './history.ts';
 
 /** A peer that has just started gets several greetings before it campaigns. */
 const greetingsPerTimeout = 4;

@@ -20,6 +20,6 @@ it('serves a client that was waiting for the users when its member was replaced'
   expect(plainReply(await client.command('PING'))).toBe('PONG');
   expect(successor.redis.context.sessions.size).toBe(1);
   expect(redis.context.sessions.size).toBe(0);
-  client.close();
+  await client.close();
   await Promise.all([successor.stop(), machine.stop()]);
 });

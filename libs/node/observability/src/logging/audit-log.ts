@@ -29,7 +29,7 @@ export interface AuditEvents {
   /** This node has lost or given up its data, and does a full sync from the other members. */
   readonly recovery_started: {
     readonly nodeId: string;
-    /** The reason of a rebuild, such as `old_copy`, or the code of the error that reported damage. */
+    /** The reason, such as `old_copy`, or the code of the error that reported damage. */
     readonly damage: string;
     readonly movedTo?: string;
   };

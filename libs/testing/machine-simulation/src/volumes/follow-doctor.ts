@@ -14,7 +14,7 @@ const roundsMax = 8;
 export interface Outcome {
   /** That of the cluster that serves in the end. */
   readonly stage: Stage;
-  /** The keys that the operator was told to export, because the cluster would go on without them. */
+  /** The keys that the operator was told to export, because the cluster goes on without them. */
   readonly exported: readonly string[];
 }
 

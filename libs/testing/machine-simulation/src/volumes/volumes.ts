@@ -30,7 +30,7 @@ export class Volumes {
     return this.#sent;
   }
 
-  /** The acknowledged writes that any volume still holds, also among files that were moved aside. */
+  /** The acknowledged writes that any volume still holds, also among set-aside files. */
   get surviving(): string[] {
     const hidden = [...this.unmounted.values(), ...this.beneathMount.values()];
     return [...new Set([...this.#held.values(), ...hidden.map(({ keys }) => keys)].flat())];
@@ -43,7 +43,7 @@ export class Volumes {
       const calls = await client.pipeline(keys.map((key) => ['SET', key, 'v']));
       this.#acknowledged.push(...keys.filter((_, i) => calls[i]?.outcome.kind === 'reply'));
     });
-    // By then, a member has stored that they are committed. Until then, any leader may replace them.
+    // Until a member has stored that they are committed, any leader may replace them.
     const { electionTimeoutMinMs, heartbeatMs } = this.#stage.plan;
     await this.#stage.scheduler.sleep(electionTimeoutMinMs + 5 * heartbeatMs);
     for (const one of this.#stage.cluster.machines) this.#look(one);

@@ -15,6 +15,14 @@ export const operatorMutants: readonly Mutant[] = [
     file: bootstrap,
     find: 'if (this.#transport.firstDialerWithClusterId !== null) return true;',
     replace: '',
+    // A standby of release 1.3 only dials.
+    also: [
+      {
+        file: 'libs/raft/raft-core/src/core/histories/greetings.ts',
+        find: 'this.#sentAt = now;',
+        replace: 'return;',
+      },
+    ],
   },
   {
     name: 'operator-standby-dials-late',

@@ -64,7 +64,8 @@ export const neighbourDies: Scenario = {
 /** A write that a lost process still holds does not follow the next one of its client. */
 export const neighbourHoldsWrite: Scenario = {
   shards: 2,
-  async story(stage, { leader, follower }) {
+  // When all links have failed, the first machine is tried first. So the paused one is another.
+  async story(stage, { leader, third: follower }) {
     const client = await clientAt(stage, neighbourOf(follower));
     await expectReply(client, `SET ${key} first`, 'OK');
     const heal = cut(stage, follower, all);

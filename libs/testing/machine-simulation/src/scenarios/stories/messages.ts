@@ -42,9 +42,9 @@ async function subscribe(stage: Stage, process: SimulatedProcess) {
 
 /** Even a distant member counts a subscription as soon as it is confirmed. */
 export const distantSubscriber: Scenario = {
-  async story(stage, { leader, follower }) {
-    const asker = await clientAt(stage, leader);
-    delay(stage, follower, all, 100);
+  async story(stage, { follower, third }) {
+    const asker = await clientAt(stage, third);
+    delay(stage, follower, third, 100);
     await subscribe(stage, follower);
     await expectReply(asker, 'PUBSUB NUMSUB news', ['news', 1]);
   },

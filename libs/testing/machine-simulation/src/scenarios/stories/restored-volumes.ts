@@ -89,7 +89,7 @@ export const copiesLackTheLastWrites: Scenario = {
   },
 };
 
-/** The copies repeat the term of the intact member, and have compacted their log when it returns. */
+/** The copies repeat the term of the intact member, and compact their log before it returns. */
 export const intactMemberStartsLast: Scenario = {
   settings: { ...impatient, ...shortLog },
   async story(stage, { leader, follower, third }) {

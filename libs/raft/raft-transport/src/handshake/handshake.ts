@@ -131,21 +131,26 @@ export class AcceptingHandshake {
         proof === undefined ? null : commonSecret(accepted, proof, 'dialer', this.#greetings);
       if (secret === null) return { objection: otherSecret(dialer.fromId) };
       const macs = [macOf(secret, 'acceptor', this.#greetings)];
-      return { answer: { proof: { macs } }, isDone: true };
+      return this.#accept(dialer, { proof: { macs } });
     }
     if (hello === undefined) return { objection: 'the first frame must be a Hello' };
     const objection = objectionTo(hello, this.#self);
     if (objection !== null) return { objection };
     const { fromId } = hello;
     if (!this.#self.accepts(fromId)) return { objection: `node ${fromId} is not a member` };
-    if (this.#isClone(hello)) return { objection: `node ${fromId} is known at another address` };
     const answer = greetingWithNonce(fromId, this.#self);
     if (hasNonce(answer) && hasNonce(hello)) {
       this.#greetings = { dialer: hello, acceptor: answer };
       return { answer: { hello: answer }, isDone: false };
     }
     if (isRequired && accepted.length > 0) return { objection: noSecret(fromId) };
-    return { answer: { hello: helloTo(fromId, this.#self) }, isDone: true };
+    return this.#accept(hello, { hello: helloTo(fromId, this.#self) });
+  }
+
+  /** Only a node that knows the secret can be a clone. Any other is refused for lacking that. */
+  #accept(dialer: HelloFrame, answer: HandshakeFrame): HandshakeStep {
+    if (!this.#isClone(dialer)) return { answer, isDone: true };
+    return { objection: `node ${dialer.fromId} is known at another address` };
   }
 }
 

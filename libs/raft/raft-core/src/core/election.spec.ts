@@ -310,6 +310,17 @@ describe('a candidate', () => {
     expect([test.core.role, test.core.term]).toEqual(['preCandidate', 5]);
   });
 
+  it('draws from at least two heartbeat intervals, so that a tie does not repeat itself', () => {
+    const config = { electionTimeoutMinMs: 1000, electionTimeoutMaxMs: 1010 };
+    const test = new TestCore({ config, random: [0.9] });
+    test.start();
+    test.elapse(1010);
+    test.receive('b', { type: 'preVoteResponse', term: 1, granted: true });
+    test.persisted();
+    expect(messages(test.elapse(1170))).toEqual([]);
+    expect(only(test.elapse(20), 'preVote', 'b')).toHaveLength(1);
+  });
+
   it('ignores a leader of an earlier term, and tells it the later one', () => {
     const test = candidate();
     const effects = test.receive('b', heartbeat(4));

@@ -108,6 +108,9 @@ export class Election {
       this.#fastCampaigns--;
       min = Math.min(min, fastTimeoutMinMs);
       max = Math.min(max, fastTimeoutMaxMs);
+    } else if (this.#state.role === 'candidate') {
+      // Time-outs end at ticks, so within a narrower range two candidates could tie forever.
+      max = Math.max(max, min + 2 * config.heartbeatIntervalMs);
     }
     // Never below the minimum, because leader stickiness and leases of other nodes rely on it.
     this.#timeoutMs = min + (random.next() + (1 - priority)) * (max - min);

@@ -15,6 +15,8 @@ export interface DiskLossPlan {
   readonly rollsBack: boolean;
 }
 
+const isCopy = ({ volume }: SimulatedNode): boolean => volume.isCopy === true;
+
 /** Empties directories, mounts former ones again, and brings back old copies. */
 export class DiskLosses {
   readonly #cluster: SimulatedCluster;
@@ -43,7 +45,9 @@ export class DiskLosses {
     if (volume.isCopy || !this.#isProtected(node)) return false;
     if (!this.#plan.isReckless && !hasQuorumOfDirectories(this.#cluster, node)) return false;
     if (rollsBack && !this.#isKnownAsOld(node, copy)) return false;
-    const former = this.#random.chance(0.3) ? this.#unmounted.get(id) : undefined;
+    // A copy has forgotten that this directory was replaced, so the two could form a quorum.
+    const mayReturn = this.#random.chance(0.3) && !this.#cluster.nodes.some(isCopy);
+    const former = mayReturn ? this.#unmounted.get(id) : undefined;
     this.#cluster.replaceVolume(id, rollsBack ? copy : former);
     this.#copies.delete(id);
     if (rollsBack) this.#unmounted.delete(id);

@@ -91,6 +91,11 @@ export class SlotHistory {
     return owners;
   }
 
+  /** Whether a resharding has taken a step before this time. */
+  hasChangedBefore(atMs: number): boolean {
+    return this.#periods.some(({ untilMs }) => untilMs < atMs);
+  }
+
   /** A key that begins with the prefix for each shard that has slots, by shard. */
   keyPerShard(prefix: string): ReadonlyMap<number, string> {
     const keys = new Map<number, string>();

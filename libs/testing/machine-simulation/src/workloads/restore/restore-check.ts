@@ -141,18 +141,22 @@ export class RestoreCheck {
       hasRightClocks || cluster.slots.ownersOf([key, other], 0, lastEffectMs(undone)).size === 1;
     const isAnswered = hasRightClocks && call.outcome.kind === 'reply';
     const wish: Wish = { point: { type: 'command', words } };
-    const lists = await this.#restore(
-      'before a command',
-      store,
-      wish,
-      isStored(undone) && hasRightClocks,
-      () => ({
-        hasAllBefore: (other) => (isTimed(other) ? call.sentMs - roundingMs : -Infinity),
+    // By a wrong clock, another shard may end before a step of a resharding that this one has
+    // taken. The restore then ends before that step, and must say so.
+    const mayEndEarly = !hasRightClocks && cluster.slots.hasChangedBefore(lastEffectMs(undone));
+    let endsEarly = false;
+    const boundsOf = ({ remarks }: RestoreResult): Bounds => {
+      endsEarly = mayEndEarly && remarks.some((text) => text.includes('complete only up to'));
+      const isExact = (other: string) => !endsEarly && isTimed(other);
+      return {
+        hasAllBefore: (other) => (isExact(other) ? call.sentMs - roundingMs : -Infinity),
         hasNoneAfter: isAnswered ? call.endedMs + roundingMs : Infinity,
-      }),
-    );
+      };
+    };
+    const isDue = isStored(undone) && hasRightClocks;
+    const lists = await this.#restore('before a command', store, wish, isDue, boundsOf);
     const [found, expected] = [lists?.get(key)?.length, journal.positionOf(undone)];
-    if (found === undefined || found === expected) return;
+    if (found === undefined || found === expected || (endsEarly && found < expected)) return;
     throw new Violation(
       'restore',
       `before ${words.join(' ')}, the list had ${expected} elements, but the restored one has ${found}`,

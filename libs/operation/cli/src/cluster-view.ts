@@ -1,4 +1,4 @@
-import { storageStateOf } from '@kiwi/admin-api/health';
+import { clusterViewOf, storageStateOf } from '@kiwi/admin-api/health';
 import type {
   ClusterView,
   Member,
@@ -33,17 +33,7 @@ export async function viewCluster(target: Target, hasShards = false): Promise<Cl
       return views.find(({ status }) => status !== null) ?? (views[0] as MemberView);
     }),
   );
-  const leader = members.find(({ status }) => status?.role === 'leader');
-  const status = leader?.status ?? asked;
-  // Only the leader knows how far the others are.
-  const known = new Map(status.members.map((member) => [member.node_id, member]));
-  return {
-    status,
-    members: members.map((view) => ({
-      ...view,
-      member: known.get(view.member.node_id) ?? view.member,
-    })),
-  };
+  return clusterViewOf(asked, members);
 }
 
 async function viewMember(

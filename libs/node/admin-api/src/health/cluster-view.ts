@@ -16,6 +16,28 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
 }
 
+/** Combines the status of the node that was asked with the answers of its members. */
+export function clusterViewOf(asked: NodeStatus, members: readonly MemberView[]): ClusterView {
+  const leader = members.find(({ status }) => status?.role === 'leader');
+  const status = leader?.status ?? withoutFormerLeader(asked, members);
+  // Only the leader knows how far the others are.
+  const known = new Map(status.members.map((member) => [member.node_id, member]));
+  return {
+    status,
+    members: members.map((view) => ({
+      ...view,
+      member: known.get(view.member.node_id) ?? view.member,
+    })),
+  };
+}
+
+/** A learner has no election time-out, so it may name a member that has long stopped leading. */
+function withoutFormerLeader(asked: NodeStatus, members: readonly MemberView[]): NodeStatus {
+  const isFormer = members.some(({ status }) => status?.node_id === asked.leader_id);
+  if (asked.role !== 'learner' || !isFormer) return asked;
+  return { ...asked, leader_id: null, leader_address: null };
+}
+
 /** Most rules need only what the members say about themselves. */
 export type Members = Pick<ClusterView, 'members'>;
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { metricsOf } from './answers.ts';
 import type { Member, NodeStatus } from './answers.ts';
 import { lagOf } from './cluster-view.ts';
+import { clusterViewOf } from './cluster-view.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
 import { examine } from './examine.ts';
 import { clusterHealth, examineMember } from './group-health.ts';
@@ -309,8 +310,24 @@ describe('lost data directories', () => {
   });
 
   it('are not suspected while all founders of a new cluster are empty', () => {
-    const view = cluster(3, { 1: empty, 2: empty, 3: { isSilent: true } }, noLeader);
+    const founder = { status: { last_index: 0, waiting: 'it bootstraps only with all founders' } };
+    const view = cluster(3, { 1: founder, 2: founder, 3: { isSilent: true } }, noLeader);
     expect(codesOf(view)).not.toContain('quorum_lost');
+  });
+
+  it('are reported if only a standby, which the empty founders do not list, has data', () => {
+    const [first] = findingsOf(cluster(3, { 1: empty, 2: empty, 3: empty }, noLeader), nowMs);
+    expect(first?.advice).toMatch(/mount them and restart members 1, 2, and 3.*from a standby/);
+  });
+
+  it('are reported at a standby that still names its last leader', () => {
+    const { status, members } = cluster(3, { 1: empty, 2: empty, 3: empty }, noLeader);
+    const standby = { ...status, node_id: 4, role: 'learner', leader_id: 1 };
+    const followers = members.map((one) => ({
+      ...one,
+      status: { ...status, ...one.status, role: 'learner' },
+    }));
+    expect(codesOf(clusterViewOf(standby, followers))).toContain('quorum_lost');
   });
 });
 

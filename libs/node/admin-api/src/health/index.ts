@@ -2,6 +2,7 @@ export { metricsOf } from './answers.ts';
 export type { IndexState, Member, Metrics, NodeStatus, Readiness } from './answers.ts';
 export {
   backupStateOf,
+  clusterViewOf,
   differencesOf,
   hasAnswered,
   hasSlowDisk,

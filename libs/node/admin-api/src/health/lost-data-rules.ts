@@ -14,7 +14,9 @@ export function lostQuorumFinding(view: ClusterView): Finding | null {
   const kept = voters.filter((one) => !lost.includes(one));
   const isQuorum = (some: readonly MemberView[]) => 2 * some.length > voters.length;
   const [best] = view.members.filter(hasLog).sort(byLog);
-  if (lost.length === 0 || best === undefined || isQuorum(kept.filter(isAlive))) return null;
+  if (lost.length === 0 || isQuorum(kept.filter(isAlive))) return null;
+  // The founders of a new cluster are empty too, but they have heard of no data.
+  if (best === undefined && !lost.some(knowsOfData)) return null;
   const what = `The data of ${listed(lost)} are missing, so no quorum has them.`;
   if (isQuorum(kept)) {
     const why = 'The cluster accepts no writes, because it could lose acknowledged ones.';
@@ -22,18 +24,19 @@ export function lostQuorumFinding(view: ClusterView): Finding | null {
     const advice = `Start ${listed(missing)}. The others are then rebuilt.`;
     return { code: 'no_majority', severity: 'critical', what, why, advice };
   }
-  const { last_index: index, last_term: term } = best.status ?? {};
-  return {
-    code: 'quorum_lost',
-    severity: 'critical',
-    what,
-    why: `${nameOf(best)} has the most data of those that answer: entry ${index} of term ${term}.`,
-    advice: recoveryAdvice(view, lost, best),
-  };
+  const { last_index: index, last_term: term } = best?.status ?? {};
+  const why = best
+    ? `${nameOf(best)} has the most data of those that answer: entry ${index} of term ${term}.`
+    : 'None of those that answer has any data, but they know that the cluster has had some.';
+  const advice = recoveryAdvice(view, lost, best);
+  return { code: 'quorum_lost', severity: 'critical', what, why, advice };
 }
 
+const knowsOfData = ({ status }: MemberView): boolean =>
+  status?.waiting?.startsWith('its data directory is empty') === true;
+
 /** A recovery loses writes, so it comes after everything that may bring them back. */
-function recoveryAdvice(view: Members, lost: readonly MemberView[], best: MemberView): string {
+function recoveryAdvice(view: Members, lost: readonly MemberView[], best?: MemberView): string {
   const silent = view.members.filter((one) => !isAlive(one));
   const former = lost.filter((one) => rebuildOf(view, one)?.reason === 'former_directory');
   const others = lost.filter((one) => !former.includes(one));
@@ -47,8 +50,9 @@ function recoveryAdvice(view: Members, lost: readonly MemberView[], best: Member
   }
   if (others.length > 0)
     steps.push(`If volumes are not mounted, mount them and restart ${listed(others)}.`);
+  const source = best ? listed([best]) : 'a standby or a backup';
   steps.push(
-    `Otherwise recover from ${listed([best])}, which loses any write that it lacks.`,
+    `Otherwise recover from ${source}, which loses any write that it lacks.`,
     'See "Recover from quorum loss" in docs/operating/backup.md.',
   );
   return steps.join(' ');

@@ -1,5 +1,5 @@
 import { statusJson } from '@kiwi/admin-api';
-import { examine, groupHealth } from '@kiwi/admin-api/health';
+import { clusterViewOf, examine, groupHealth } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
 import { allShards, machineOf } from '@kiwi/sharding';
 import type { Machine } from '../machines/machine.ts';
@@ -12,20 +12,19 @@ export function runDoctor({ cluster }: Stage, asked: Machine): Finding[] {
       .adminView;
     return view ? statusJson(view.status(), view.members()) : null;
   };
-  const machineWith = (member: number | null) =>
-    cluster.machines.find(({ id }) => member !== null && id === machineOf(member));
+  const machineWith = (member: number) =>
+    cluster.machines.find(({ id }) => id === machineOf(member));
   const groups = allShards(cluster.groups).flatMap((shard) => {
     // With shards, a machine without a member is not asked about that shard.
     const first = [asked, ...cluster.machines]
       .map((machine) => statusOf(machine, shard))
       .find((one) => one !== null && (one.members.length > 0 || !cluster.hasShards));
     if (!first) return [];
-    const status = statusOf(machineWith(first.leader_id), shard) ?? first;
-    const members = status.members.map((member) => {
+    const members = first.members.map((member) => {
       const own = statusOf(machineWith(member.node_id), shard);
       return { member, status: own, readiness: null, metrics: null, refusal: null };
     });
-    return [{ ...groupHealth({ status, members }, 0), shard }];
+    return [{ ...groupHealth(clusterViewOf(first, members), 0), shard }];
   });
   return examine({ hasShards: cluster.hasShards, machines: cluster.machines, groups });
 }

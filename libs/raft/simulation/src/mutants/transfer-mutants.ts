@@ -123,7 +123,7 @@ export const transferMutants: readonly Mutant[] = [
     name: 'snapshot-kept-open-after-the-leadership',
     origin: 'pitfall 15: transfers must end',
     file: 'replication.ts',
-    find: 'for (const progress of this.#peers.values()) this.#snapshots.end(progress);',
+    find: 'for (const { receiver } of this.#peers.values()) this.#snapshots.end(receiver);',
     replace: '',
   },
 ];

@@ -2,6 +2,12 @@ import type { Mutant } from './mutant.ts';
 
 const origin = 'Kiwi 1.2: an emptied member voted, and an acknowledged write was lost';
 
+/** What peers say of their commits stops most such elections too, and would hide the bug. */
+const withoutHistories = [
+  { file: 'histories/greetings.ts', find: 'this.#sentAt = now;', replace: 'return;' },
+  { file: 'election.ts', find: 'if (expects?.history === undefined) return;', replace: 'return;' },
+];
+
 /** Bugs that only a lost or copied directory shows. */
 export const directoryMutants: readonly Mutant[] = [
   {
@@ -31,6 +37,7 @@ export const directoryMutants: readonly Mutant[] = [
     file: 'election.ts',
     find: "config.ownDirectory?.bootstrap === 'all';",
     replace: 'false;',
+    also: withoutHistories,
   },
   {
     name: 'directory-old-copy-unnoticed',
@@ -38,6 +45,7 @@ export const directoryMutants: readonly Mutant[] = [
     file: 'directories/directory-checks.ts',
     find: 'if (directory !== config.ownDirectory?.id || heldIndex <= log.commitIndex) return false;',
     replace: 'if (directory > 0) return false;',
+    also: withoutHistories,
   },
   {
     name: 'directory-new-taken-for-old-copy',

@@ -10,7 +10,7 @@ import { realRestoreWorld } from './restore-world.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import type { ReplayOptions, ShardLog } from './shard-log.ts';
 import { clusterFiles, StoredCluster } from './stored-cluster.ts';
-import { newestCopies } from './newest-copies.ts';
+import { newestCopies, withoutEmptyLogs } from './newest-copies.ts';
 import { checkNothingIsDropped, checkSiteIsLost } from './takeover.ts';
 import type { Takeover } from './takeover.ts';
 import { piecesAround } from './timeline.ts';
@@ -56,7 +56,7 @@ export async function withMoment<T>(
   const open = (text: string) => clusterFiles(text, access, world);
   const files =
     otherDirectories.length === 0 && takeover === undefined
-      ? await open(backup)
+      ? withoutEmptyLogs(await open(backup))
       : newestCopies(await Promise.all([backup, ...otherDirectories].map(open)));
   const cluster = new StoredCluster(files, { world, memoryBytes, directory, onProgress });
   try {

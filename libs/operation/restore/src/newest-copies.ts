@@ -27,6 +27,18 @@ export function newestCopies(all: readonly ClusterFiles[]): ClusterFiles {
   };
 }
 
+/** A member that waits to be rebuilt has an empty log, which must not pass for an empty shard. */
+export function withoutEmptyLogs(files: ClusterFiles): ClusterFiles {
+  const open: ClusterFiles['open'] = async (group) => {
+    const source = await files.open(group);
+    if (source instanceof KiwiError || source.node?.last.index !== 0) return source;
+    await source.close?.();
+    const advice = 'Add the directory of another member, or restore the backup.';
+    return operationError(`${source.node.directory} has received no data yet. ${advice}`);
+  };
+  return { foundingCount: files.foundingCount, groups: files.groups, open };
+}
+
 function newestOf(opened: readonly (RestoreSource | KiwiError)[]): RestoreSource | KiwiError {
   const judged = opened.map((one) => (one instanceof KiwiError ? one : (flawOf(one) ?? one)));
   const sources = judged.filter((one): one is RestoreSource => !(one instanceof KiwiError));

@@ -65,8 +65,10 @@ function groupFindings({ groups, hasShards }: ClusterHealth): Finding[] {
   const found = new Map<string, { finding: Finding; shards: Set<number> }>();
   for (const group of used) {
     for (const finding of bySeverity([quorumFinding(group, hasShards), ...group.findings])) {
-      const shards = found.get(finding.what)?.shards ?? new Set();
-      found.set(finding.what, { finding, shards: shards.add(group.shard) });
+      // Each shard may need another survivor for its recovery.
+      const key = `${finding.what} ${finding.advice}`;
+      const shards = found.get(key)?.shards ?? new Set();
+      found.set(key, { finding, shards: shards.add(group.shard) });
     }
   }
   return [...found.values()].map(({ finding, shards }) => {

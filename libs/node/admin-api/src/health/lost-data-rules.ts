@@ -13,7 +13,9 @@ export function lostQuorumFinding(view: ClusterView): Finding | null {
   const lost = voters.filter((one) => isLost(view, one));
   const kept = voters.filter((one) => !lost.includes(one));
   const isQuorum = (some: readonly MemberView[]) => 2 * some.length > voters.length;
-  const [best] = view.members.filter(hasLog).sort(byLog);
+  // Among equal logs, an intact member comes first, because its other shards are whole too.
+  const intactFirst = new Set([...kept, ...view.members]);
+  const [best] = [...intactFirst].filter(hasLog).sort(byLog);
   if (lost.length === 0 || isQuorum(kept.filter(isAlive))) return null;
   // The founders of a new cluster are empty too, but they have heard of no data.
   if (best === undefined && !lost.some(knowsOfData)) return null;

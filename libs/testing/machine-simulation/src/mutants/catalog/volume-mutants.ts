@@ -110,4 +110,12 @@ export const volumeMutants: readonly Mutant[] = [
     find: 'await checkOwnVolume(configuration, siblings, disk, logger);',
     replace: '',
   },
+  {
+    name: 'volumes-empty-shard-restored',
+    mistake: 'A recovery takes a shard that waits to be rebuilt for one without keys.',
+    scenario: stories.emptyShardsAreNotRestored,
+    file: 'libs/operation/restore/src/locate-shards.ts',
+    find: 'withoutEmptyLogs(await open(backup))',
+    replace: 'await open(backup)',
+  },
 ];

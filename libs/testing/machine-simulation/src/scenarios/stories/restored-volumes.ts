@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Machine } from '../../machines/machine.ts';
 import { runDoctor } from '../../operator/doctor.ts';
+import { failOver } from '../../sites/failover.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { eventually } from '../../stage/waiting.ts';
 import { swapVolumes, untilCounted } from '../../volumes/accidents.ts';
@@ -185,5 +186,25 @@ export const volumesAreSwapped: Scenario = {
     await volumes.write(leader.machine);
     await swapVolumes(stage, volumes);
     await checkRecovery(stage, volumes);
+  },
+};
+
+/** The directory of a machine whose shards wait to be rebuilt is no source for a recovery. */
+export const emptyShardsAreNotRestored: Scenario = {
+  shards: 2,
+  settings: impatient,
+  async story(stage, { leader, follower, third }) {
+    const volumes = begin(stage);
+    await rollBack(stage, volumes, [leader.machine, follower.machine]);
+    for (const machine of stage.cluster.machines) machine.start();
+    await expectNoLeader(stage);
+    for (const machine of stage.cluster.machines) machine.kill();
+    const recovery = failOver(stage, [follower.machine], { supersede: false });
+    await assert.rejects(recovery, /has received no data yet/);
+    const recovered = await failOver(stage, [follower.machine, third.machine], {
+      supersede: false,
+    });
+    const keys = await keysAt(recovered, recovered.cluster.machines[0] as Machine);
+    assert.deepEqual(keys, volumes.surviving.sort());
   },
 };

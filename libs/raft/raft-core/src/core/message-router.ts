@@ -3,6 +3,7 @@ import type { CoreState } from './core-state.ts';
 import { findingOf } from './directories/directory-checks.ts';
 import type { DirectoryKeeper } from './directories/directory-keeper.ts';
 import type { Forks } from './histories/forks.ts';
+import type { Greetings } from './histories/greetings.ts';
 import { isUncounted } from './membership/directory-records.ts';
 import type { Election } from './election.ts';
 import type { ForwardedReads } from './forwarded-reads.ts';
@@ -21,6 +22,7 @@ interface Parts {
   readonly election: Election;
   readonly keeper: DirectoryKeeper;
   readonly forks: Forks;
+  readonly greetings: Greetings;
   readonly logReceiver: LogReceiver;
   readonly snapshotReceiver: SnapshotReceiver;
   readonly replication: Replication;
@@ -46,6 +48,7 @@ export class MessageRouter {
       !isSupport(message) || !isUncounted(this.#state.membership, from, message.directory);
     switch (message.type) {
       case 'preVote':
+        this.#parts.greetings.answer(from, message);
         return this.#parts.election.handlePreVote(from, message);
       case 'vote':
         return this.#parts.election.handleVote(from, message);

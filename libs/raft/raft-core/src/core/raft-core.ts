@@ -116,6 +116,7 @@ export class RaftCore {
       election: this.#election,
       keeper: this.#keeper,
       forks: this.#forks,
+      greetings: this.#greetings,
       logReceiver: this.#logReceiver,
       snapshotReceiver: this.#snapshotReceiver,
       replication: this.#replication,

@@ -61,6 +61,28 @@ describe('Two old copies that can reach the third member', () => {
       expect(cluster.get(id).node.status.failed?.cause).toMatchObject({ code: 'RAFT_OLD_COPY' });
   });
 
+  it('elect nobody while it still believes in its last leader', async () => {
+    const copies = await copiesBeforeWrite();
+    await cluster.startAll('ab');
+    // After a loss of power, nobody hears that a connection has closed.
+    const transport = cluster.network.transport('c');
+    const start = transport.start.bind(transport);
+    transport.start = (handler) => start({ ...handler, peerClosed: () => undefined });
+    cluster.common = { transport, electionTimeoutMinMs: 60_000, electionTimeoutMaxMs: 70_000 };
+    const node = await cluster.startIn('c');
+    await cluster.leader();
+    await cluster.pass(3_000);
+    await cluster.stopAll('ab');
+    expect(node.leader).not.toBeNull();
+    cluster.common = {};
+    await restore(copies);
+    const elected: NodeId[] = [];
+    for (const { node: one } of cluster.running)
+      one.on('role', ({ role }) => role === 'leader' && elected.push(one.status.id));
+    await cluster.pass(10_000);
+    expect(elected).toEqual([]);
+  });
+
   it('wait for its entries if no record shows that they are old', async () => {
     cluster = new DirectoryCluster(3);
     await cluster.startAll('abc');

@@ -4,7 +4,11 @@ const origin = 'Kiwi 1.2: an emptied member voted, and an acknowledged write was
 
 /** What peers say of their commits stops most such elections too, and would hide the bug. */
 const withoutHistories = [
-  { file: 'histories/greetings.ts', find: 'this.#sentAt = now;', replace: 'return;' },
+  {
+    file: 'histories/greetings.ts',
+    find: 'return log.persistedIndex > 0 &&',
+    replace: 'return false &&',
+  },
   { file: 'election.ts', find: 'if (expects?.history === undefined) return;', replace: 'return;' },
 ];
 

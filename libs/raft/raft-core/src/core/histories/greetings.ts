@@ -1,5 +1,6 @@
 import type { CoreState } from '../core-state.ts';
-import type { MonotonicMs } from '../types.ts';
+import type { PreVoteRequest } from '../messages.ts';
+import type { MonotonicMs, NodeId } from '../types.ts';
 import { knowledgeFor } from './history.ts';
 
 /** A peer that has just started gets several greetings before it campaigns. */
@@ -20,18 +21,28 @@ export class Greetings {
 
   /** Call it while the node has no leader. */
   tick(): void {
-    const state = this.#state;
-    const { now, config, membership, id } = state;
+    const { now, config, peers } = this.#state;
     const intervalMs = config.electionTimeoutMinMs / greetingsPerTimeout;
-    if (now - this.#sentAt < intervalMs || membership.directories === undefined) return;
-    if (config.ownDirectory === undefined || !membership.members.some((one) => one.id === id))
-      return;
-    // An empty peer waits for a log that it has heard of, so a crash must not leave this one empty.
-    if (state.log.persistedIndex === 0) return;
+    if (now - this.#sentAt < intervalMs || !this.#hasNews) return;
     this.#sentAt = now;
-    for (const peer of state.peers) {
-      const greeting = { type: 'heartbeatResponse', term: 0, round: 0 } as const;
-      state.send(peer, { ...knowledgeFor(state, peer), ...greeting }, null);
-    }
+    for (const peer of peers) this.#greet(peer);
+  }
+
+  /** Old copies may campaign before this node has noticed that its leader is gone. */
+  answer(candidate: NodeId, { lastLogIndex }: PreVoteRequest): void {
+    const { leader, log } = this.#state;
+    if (leader !== null && lastLogIndex < log.commitIndex && this.#hasNews) this.#greet(candidate);
+  }
+
+  get #hasNews(): boolean {
+    const { config, membership, id, log } = this.#state;
+    if (config.ownDirectory === undefined || membership.directories === undefined) return false;
+    // An empty peer waits for a log that it has heard of, so a crash must not leave this one empty.
+    return log.persistedIndex > 0 && membership.members.some((one) => one.id === id);
+  }
+
+  #greet(peer: NodeId): void {
+    const greeting = { type: 'heartbeatResponse', term: 0, round: 0 } as const;
+    this.#state.send(peer, { ...knowledgeFor(this.#state, peer), ...greeting }, null);
   }
 }

@@ -19,8 +19,8 @@ export const operatorMutants: readonly Mutant[] = [
     also: [
       {
         file: 'libs/raft/raft-core/src/core/histories/greetings.ts',
-        find: 'this.#sentAt = now;',
-        replace: 'return;',
+        find: 'return log.persistedIndex > 0 &&',
+        replace: 'return false &&',
       },
     ],
   },

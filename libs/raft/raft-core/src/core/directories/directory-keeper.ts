@@ -1,4 +1,5 @@
 import type { CoreState } from '../core-state.ts';
+import { leadershipsMax } from '../histories/history.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { Replication } from '../replication.ts';
 import type {
@@ -13,8 +14,6 @@ import { isUncounted, recordOf } from '../membership/directory-records.ts';
 
 /** While the log grows, the records say anew after this time what each member holds. */
 const renewalMs = 60_000;
-/** A member that has missed more elections than this cannot compare its log with a snapshot. */
-const leadershipsMax = 32;
 
 /** What a leader must do next to keep the records true. */
 export type Upkeep =

@@ -5,6 +5,9 @@ import { decodeMembership } from '../membership/membership-codec.ts';
 import type { AppendRequest, Expectation, RaftMessage } from '../messages.ts';
 import type { History, Leadership, LogIndex, NodeId, Term } from '../types.ts';
 
+/** A member that has missed more elections than this cannot compare its log with a snapshot. */
+export const leadershipsMax = 32;
+
 interface Position {
   readonly index: LogIndex;
   readonly term: Term;
@@ -62,8 +65,10 @@ function differs({ log }: CoreState, index: LogIndex, term: Term): boolean {
   return held === null ? term > (log.termAt(log.firstIndex - 1) ?? term) : held !== term;
 }
 
-function forkWith(state: CoreState, theirs: History, theirTerm: Term): LogIndex | null {
+function forkWith(state: CoreState, sent: History, theirTerm: Term): LogIndex | null {
   const ours = historyOf(state);
+  // The comparison takes more than linear time, so a peer must not choose its length.
+  const theirs = { ...sent, leaderships: sent.leaderships.slice(-leadershipsMax) };
   const differing = [
     ...rivalsOf(state, theirs, theirTerm),
     ...positionsOf(theirs).filter(({ index, term }) => differs(state, index, term)),

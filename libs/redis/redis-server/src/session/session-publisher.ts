@@ -8,6 +8,7 @@ interface PublishingClient {
   readonly context: Services<'random' | 'pubsub'>;
   readonly pendingInLog: number;
   readonly unanswered: number;
+  readonly turnBacks: object | null;
   readonly destination: { holdUntilAnswered(): void };
   readonly transactions: {
     readonly isOpen: boolean;
@@ -41,10 +42,12 @@ export class SessionPublisher extends Publisher {
 
   /**
    * Whether a plain PUBLISH should go through the log. It waits for an entry anyway, and there it
-   * does not stop the pipeline at the next script.
+   * does not stop the pipeline at the next script. With shards, it could overtake an earlier write
+   * that is sent again because its slot moves.
    */
   get prefersLog(): boolean {
-    const { pendingInLog, transactions } = this.session;
+    const { pendingInLog, transactions, turnBacks } = this.session;
+    if (turnBacks !== null) return false;
     return this.#hasWaited && pendingInLog > 0 && !this.isPlainDue && !transactions.isOpen;
   }
 

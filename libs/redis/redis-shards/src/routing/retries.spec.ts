@@ -6,6 +6,7 @@ import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { cancelFrame, countFrame } from '@kiwi/state-machine';
 import { inSoak } from '@kiwi/test-needs';
+import { SessionChannels } from '../forwarding/session-channels.ts';
 import { MemoryShards } from '../testing/memory-shards.ts';
 import { Retries } from './retries.ts';
 
@@ -138,6 +139,36 @@ describe.each([
       expect((scanned as string[][])[1]).toHaveLength(4);
     }
   });
+});
+
+it('publishes a message only after an earlier script whose slot was frozen meanwhile', async () => {
+  await start();
+  const [publisher, subscriber] = [await connect(), await connect()];
+  await ask(subscriber, 'SUBSCRIBE news');
+  const script = (text: string) => [
+    'EVAL',
+    `return redis.call('PUBLISH','news','${text}')`,
+    '1',
+    a,
+  ];
+  const plain = (text: string) => ['PUBLISH', 'news', text];
+  // A script that has had to wait makes a connection put its later messages into the log.
+  await publisher.pipeline([script('1'), plain('2'), script('3')]);
+  const move = shards.move(a, 0, 1);
+  const staleTable = jest.spyOn(SessionChannels.prototype, 'takeTable');
+  staleTable.mockImplementation(function (this: SessionChannels) {
+    return this.table;
+  });
+  const turnedBack = jest.spyOn(Retries.prototype, 'local');
+  await upTo(move, 'FREEZE');
+  const published = publisher.pipeline([script('4'), plain('5')]);
+  await until(() => turnedBack.mock.calls.length > 0);
+  staleTable.mockRestore();
+  await upTo(move);
+  await published;
+  const texts: unknown[] = [];
+  while (texts.length < 5) texts.push((plainReply(await subscriber.receive()) as string[])[2]);
+  expect(texts).toEqual(['1', '2', '3', '4', '5']);
 });
 
 it('gives up a command whose slot stays frozen, and has not run it', async () => {

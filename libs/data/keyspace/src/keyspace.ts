@@ -76,7 +76,8 @@ export class Keyspace {
   #revision = newestRevision;
   #tracker: ChangeTracker;
   #diskSettings = inMemory;
-  #disk: DiskStore | null = null;
+  /** The records on disk, or null while all keys are in memory. Only the keyspace changes it. */
+  disk: DiskStore | null = null;
   #cut: KeyspaceCut | RunsCut | null = null;
   /** Creates the access table for a number of keys; null while accesses are not tracked. */
   #newAccess: ((keys: number) => AccessTable) | null = null;
@@ -195,11 +196,6 @@ export class Keyspace {
     return slot >= resting.first && slot <= resting.last;
   }
 
-  /** The records on disk. It is null while all keys are in memory. */
-  get disk(): DiskStore | null {
-    return this.#disk;
-  }
-
   get diskSettings(): DiskSettings {
     return this.#diskSettings;
   }
@@ -207,7 +203,7 @@ export class Keyspace {
   /** From the third revision on, a budget moves the data to disk for good, in steps. */
   set diskSettings(settings: DiskSettings) {
     this.#diskSettings = settings;
-    this.#disk?.configure(settings);
+    this.disk?.configure(settings);
   }
 
   /**
@@ -216,12 +212,12 @@ export class Keyspace {
    */
   settle(): void {
     this.#pack();
-    if (this.#disk === null && this.#diskSettings.memoryBytes !== null) this.#moveToDisk();
-    if (this.#disk === null) return;
+    if (this.disk === null && this.#diskSettings.memoryBytes !== null) this.#moveToDisk();
+    if (this.disk === null) return;
     for (const database of this.allDatabases) database.releaseChanged();
-    this.#disk.writeChanges();
-    if (this.#disk.isMoving) this.#moveKeys(0);
-    this.#disk.trim();
+    this.disk.writeChanges();
+    if (this.disk.isMoving) this.#moveKeys(0);
+    this.disk.trim();
   }
 
   /**
@@ -230,14 +226,14 @@ export class Keyspace {
    * that change keys. It changes nothing that commands see.
    */
   makeRoom(): void {
-    if (this.#disk !== null) {
-      if (this.#disk.isWriteDue) this.settle();
+    if (this.disk !== null) {
+      if (this.disk.isWriteDue) this.settle();
     } else if (this.#tracker.grownBytes > openBytesMax) this.#pack();
   }
 
   /** The databases that may have keys or take memory. Most never do, and each entry would ask. */
   #inUse(): readonly Database[] {
-    if (this.#disk !== null) return this.allDatabases;
+    if (this.disk !== null) return this.allDatabases;
     if (!this.#tracker.hasNewTables) return this.#used;
     this.#tracker.hasNewTables = false;
     this.#used = this.allDatabases.filter(
@@ -257,8 +253,8 @@ export class Keyspace {
 
   #moveToDisk(): void {
     if (!this.#tracker.isCompact || this.#cut !== null) return;
-    this.#disk = beginMoveToDisk(this.#tracker, this.#tables, this.#diskSettings);
-    this.#disk.configure(this.#diskSettings);
+    this.disk = beginMoveToDisk(this.#tracker, this.#tables, this.#diskSettings);
+    this.disk.configure(this.#diskSettings);
     this.#movedChanges = this.changes;
     this.#moveKeys(1);
     this.#beginAccess();
@@ -270,7 +266,7 @@ export class Keyspace {
     const perStep = this.#diskSettings.movedPerStep ?? movedPerStep;
     const owed = Math.min(2 * (changes - this.#movedChanges), perStep);
     this.#movedChanges = changes;
-    this.#disk?.moveKeys(steps * perStep + Math.max(0, owed));
+    this.disk?.moveKeys(steps * perStep + Math.max(0, owed));
   }
 
   get #tables(): Table[] {
@@ -287,19 +283,19 @@ export class Keyspace {
    * nothing that commands see. Call it several times a second, between commands.
    */
   tidy(): void {
-    this.#disk?.busy.tick();
+    this.disk?.busy.tick();
     this.settle();
-    if (this.#disk?.isMoving) this.#moveKeys(1);
+    if (this.disk?.isMoving) this.#moveKeys(1);
     const recent = this.#writeLoad.next(this.changes + this.#expired);
     // With a budget, gaps take the room of keys. Only heavy writes are a reason to leave some.
-    const load = this.#disk === null || recent === 'heavy' ? recent : 'none';
+    const load = this.disk === null || recent === 'heavy' ? recent : 'none';
     for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
       if (this.#tracker.isCompact) contents.open.packLoose();
       contents.compaction.step(this.#tracker.dropped, load);
     }
     // A node that evicts or has a budget has little memory to spare for garbage.
-    const busyBytes = this.memoryBytes / (this.#hasEvicted ? 8 : this.#disk === null ? 1 : 4);
+    const busyBytes = this.memoryBytes / (this.#hasEvicted ? 8 : this.disk === null ? 1 : 4);
     this.#tracker.dropped.collect(load === 'heavy' ? busyBytes : 0);
     this.#hasEvicted = false;
   }
@@ -322,7 +318,7 @@ export class Keyspace {
 
   /** Estimated memory of all databases, in bytes. Keys that are only on disk take none. */
   get memoryBytes(): number {
-    let bytes = this.#disk?.recordBytes ?? 0;
+    let bytes = this.disk?.recordBytes ?? 0;
     for (const database of this.#inUse()) bytes += database.memoryBytes;
     return bytes;
   }
@@ -338,7 +334,7 @@ export class Keyspace {
 
   /** The memory of evicted keys that a checkpoint in progress may still hold. */
   get pinnedBytes(): number {
-    return this.#cut === null || this.#disk !== null ? 0 : this.#evictedSinceCut;
+    return this.#cut === null || this.disk !== null ? 0 : this.#evictedSinceCut;
   }
 
   /** Runs an eviction, and notes what stays in memory of it. */
@@ -352,7 +348,7 @@ export class Keyspace {
 
   /** The share of `memoryBytes` on the JavaScript heap. */
   get heapBytes(): number {
-    let bytes = this.#disk?.heapBytes ?? 0;
+    let bytes = this.disk?.heapBytes ?? 0;
     for (const { contents } of this.#inUse()) {
       if (contents.hasSlots) bytes += contents.memory.heapBytes;
     }
@@ -500,7 +496,7 @@ export class Keyspace {
    */
   beginCut(): KeyspaceCut {
     this.#prepareCut();
-    if (this.#disk !== null) throw new Error('the data are on disk, so a cut consists of runs');
+    if (this.disk !== null) throw new Error('the data are on disk, so a cut consists of runs');
     const tracker = this.#tracker;
     const tables = this.#savedTables;
     const header = writeHeader({
@@ -522,7 +518,7 @@ export class Keyspace {
   /** Works like {@link beginCut} if the data are on disk. Returns null if they are not. */
   beginRunsCut(): RunsCut | null {
     this.#prepareCut();
-    const disk = this.#disk;
+    const disk = this.disk;
     if (disk === null) return null;
     disk.moveKeys(Infinity);
     const summaries = this.#savedTables.map(({ stored }) => (stored as StoredTable).summary);
@@ -560,10 +556,10 @@ export class Keyspace {
     for (const { contents } of this.allDatabases)
       loaded.tracker.dropped.add(contents.entries.usedBytes);
     this.#tracker = loaded.tracker;
-    this.#disk?.close();
-    if (this.#disk !== null && loaded.disk !== null) loaded.disk.statistics = this.#disk.statistics;
-    this.#disk = loaded.disk;
-    this.#disk?.configure(this.#diskSettings);
+    this.disk?.close();
+    if (this.disk !== null && loaded.disk !== null) loaded.disk.statistics = this.disk.statistics;
+    this.disk = loaded.disk;
+    this.disk?.configure(this.#diskSettings);
     this.clock.appliedMs = this.clock.nowMs = loaded.appliedMs;
     for (const database of this.allDatabases) {
       database.replaceContents(loaded.tables[database.index] ?? this.#newTable());
@@ -576,7 +572,7 @@ export class Keyspace {
 
   #newTable(): Table {
     const table = new Table(this.#tracker, this.#tracker.takeTableId());
-    this.#disk?.add(table);
+    this.disk?.add(table);
     return table;
   }
 
@@ -585,7 +581,7 @@ export class Keyspace {
    * longer part of the checkpoint.
    */
   markDirty(pageKey: string): void {
-    if (this.#disk !== null) return this.#disk.records.rewrite(pageKey);
+    if (this.disk !== null) return this.disk.records.rewrite(pageKey);
     const key = parsePageKey(pageKey)?.key;
     if (key === undefined) return;
     if (key.kind === 'k') {

@@ -1,3 +1,5 @@
+// The global of this name is a getter, which every reading of the clock would call.
+import { performance } from 'node:perf_hooks';
 import type { Cancel, Clock } from './clock.ts';
 
 /** Periodic work happens at the multiples of this interval; see `onSharedTimer`. */

@@ -36,6 +36,7 @@ import { WriteLedger } from './write-ledger.ts';
  * roles.
  */
 export class CoreState {
+  readonly id: NodeId;
   readonly config: RaftConfig;
   readonly random: Random;
   readonly log: RaftLog;
@@ -60,21 +61,31 @@ export class CoreState {
   isDiskSlow = false;
   /** Index of this node's newest durable snapshot, or 0 when there is none. */
   snapshotIndex: LogIndex;
-  #term: Term;
+
+  // Only this class changes these six. A step reads them dozens of times, so they have no getters.
+  term: Term;
+  /** The leader of the current term, if known. */
+  leader: NodeId | null = null;
+  /** The members in force. */
+  membership: Membership;
+  /** Index of the entry that put them in force; 0 for the initial members. */
+  membershipIndex: LogIndex;
+  quorum: Quorum;
+  /** All members except this one: voters and learners, of both halves of a joint configuration. */
+  peers: readonly NodeId[];
+
   #votedFor: NodeId | null;
   /** The point that the log of this rebuilt member has yet to reach. */
   #rebuild: RebuildPoint | null;
   #knowsMembers: boolean;
-  #leader: NodeId | null = null;
   #leaderTerm: Term = 0;
   readonly #memberships: MembershipHistory;
-  #quorum: Quorum;
-  #peers: readonly NodeId[];
   #mayCampaign: boolean;
   #effects: RaftEffect[] = [];
 
   constructor(config: RaftConfig, found: StoredState, random: Random) {
     const { stored, reset } = repairedState(found);
+    this.id = config.id;
     this.config = config;
     this.random = random;
     this.log = new RaftLog(stored, config.limits.memoryBytesMax);
@@ -82,7 +93,9 @@ export class CoreState {
     this.now = this.countersAtStart.awakeMs;
     this.writes = new WriteLedger(stored.hardState.commitIndex, this.countersAtStart.ticket);
     this.#memberships = new MembershipHistory(stored);
-    this.#term = stored.hardState.term;
+    this.membership = this.#memberships.current.membership;
+    this.membershipIndex = this.#memberships.current.index;
+    this.term = stored.hardState.term;
     const vote = decodeVote(stored.hardState);
     this.#votedFor = vote.votedFor;
     this.#rebuild = vote.rebuild;
@@ -91,7 +104,7 @@ export class CoreState {
     if (reset !== null) {
       // The last entry of the snapshot may have a term that this node has not written yet. It has
       // not voted in that term.
-      if (reset.term > this.#term) this.setTermAndVote(reset.term, null);
+      if (reset.term > this.term) this.setTermAndVote(reset.term, null);
       this.writes.reset(reset);
     }
     invariant(
@@ -100,35 +113,21 @@ export class CoreState {
     );
     this.#memberships.committed(this.log.commitIndex);
     this.#memberships.applied(this.log.appliedIndex);
-    this.#quorum = new Quorum(this.membership);
-    this.#peers = this.#peersOf(this.membership);
+    this.quorum = new Quorum(this.membership);
+    this.peers = this.#peersOf(this.membership);
     this.#settleRebuild();
     this.#mayCampaign = this.#findMayCampaign();
-    invariant(this.log.lastTerm <= this.#term, 'the stored log holds a term above the stored term');
+    invariant(this.log.lastTerm <= this.term, 'the stored log holds a term above the stored term');
     this.role = this.passiveRole;
   }
 
-  get id(): NodeId {
-    return this.config.id;
-  }
-  get term(): Term {
-    return this.#term;
-  }
   get votedFor(): NodeId | null {
     return this.#votedFor;
   }
 
-  /** The members in force. */
-  get membership(): Membership {
-    return this.#memberships.current.membership;
-  }
-  /** Index of the entry that put them in force; 0 for the initial members. */
-  get membershipIndex(): LogIndex {
-    return this.#memberships.current.index;
-  }
-  /** Whether they are committed, and not joint. */
+  /** Whether the members in force are committed, and not joint. */
   get isMembershipSettled(): boolean {
-    return this.#quorum.outgoing.length === 0 && this.log.commitIndex >= this.membershipIndex;
+    return this.quorum.outgoing.length === 0 && this.log.commitIndex >= this.membershipIndex;
   }
   /** They have the origin that this node is bound to. An uncommitted one may yet be replaced. */
   get committedDirectories(): Directories | undefined {
@@ -142,13 +141,6 @@ export class CoreState {
   get isCatchingUp(): boolean {
     return this.#rebuild !== null;
   }
-  get quorum(): Quorum {
-    return this.#quorum;
-  }
-  /** All members except this one: voters and learners, of both halves of a joint configuration. */
-  get peers(): readonly NodeId[] {
-    return this.#peers;
-  }
 
   /**
    * Peers of an earlier membership that may come into force again, and that are not peers in the
@@ -157,7 +149,7 @@ export class CoreState {
   get formerPeers(): readonly NodeId[] {
     const { versions } = this.#memberships;
     const ids = new Set(versions.flatMap(({ membership }) => this.#peersOf(membership)));
-    for (const id of this.#peers) ids.delete(id);
+    for (const id of this.peers) ids.delete(id);
     return [...ids];
   }
 
@@ -168,11 +160,6 @@ export class CoreState {
    */
   get mayCampaign(): boolean {
     return this.#mayCampaign;
-  }
-
-  /** The leader of the current term, if known. */
-  get leader(): NodeId | null {
-    return this.#leader;
   }
 
   /** The configured priority, or the lowest while the disk is slow. */
@@ -223,26 +210,26 @@ export class CoreState {
   setTermAndVote(term: Term, votedFor: NodeId | null): WriteTicket {
     invariant(Number.isSafeInteger(term), 'the term overflowed');
     invariant(
-      term > this.#term || (term === this.#term && this.#votedFor === null),
+      term > this.term || (term === this.term && this.#votedFor === null),
       'the term must not fall, nor a vote be changed',
     );
-    this.#term = term;
+    this.term = term;
     this.#votedFor = votedFor;
     return this.writes.changeHardState();
   }
 
   setLeader(leader: NodeId | null): void {
     // The same leader in a later term is a change, because messages sent to it before may be lost.
-    if (this.#leader === leader && (leader === null || this.#leaderTerm === this.#term)) return;
-    this.#leader = leader;
-    this.#leaderTerm = this.#term;
-    this.notify({ type: 'leader', leader, term: this.#term });
+    if (this.leader === leader && (leader === null || this.#leaderTerm === this.term)) return;
+    this.leader = leader;
+    this.#leaderTerm = this.term;
+    this.notify({ type: 'leader', leader, term: this.term });
   }
 
   setRole(role: Role): void {
     if (this.role === role) return;
     this.role = role;
-    this.notify({ type: 'role', role, term: this.#term });
+    this.notify({ type: 'role', role, term: this.term });
   }
 
   /**
@@ -360,8 +347,10 @@ export class CoreState {
   }
 
   #membershipChanged(): void {
-    this.#quorum = new Quorum(this.membership);
-    this.#peers = this.#peersOf(this.membership);
+    this.membership = this.#memberships.current.membership;
+    this.membershipIndex = this.#memberships.current.index;
+    this.quorum = new Quorum(this.membership);
+    this.peers = this.#peersOf(this.membership);
     this.notifyMembership();
     this.#settleRole();
   }
@@ -374,7 +363,7 @@ export class CoreState {
 
   #settleRebuild(): void {
     const before = this.#rebuild;
-    if (this.#quorum.isOnly(this.id)) {
+    if (this.quorum.isOnly(this.id)) {
       // A new node becomes the only voter only after it has stored a joint membership. So this one
       // sees its own past: it is being rebuilt, even if nobody has prepared its log.
       if (!this.#knowsMembers) this.#rebuild ??= { term: 0, commitIndex: 0 };

@@ -152,7 +152,7 @@ export class LeaderReads {
 
   #answerConfirmedRounds(now: MonotonicMs | null): void {
     for (;;) {
-      const [first] = this.#underWay;
+      const first = this.#underWay[0];
       if (first === undefined || !this.#heartbeats.isConfirmed(first.round)) return;
       this.#underWay.shift();
       this.#window.answered(first.sentAt, now);

@@ -52,6 +52,14 @@ function majority(ids: readonly NodeId[], has: (id: NodeId) => boolean): boolean
 
 function majorityValue(ids: readonly NodeId[], valueOf: (id: NodeId) => number): number {
   if (ids.length === 0) return 0;
-  const values = ids.map(valueOf).sort((a, b) => b - a);
+  // Every commit comes here, and for a few values `sort` takes several times as long.
+  const values: number[] = [];
+  for (const id of ids) {
+    const value = valueOf(id);
+    let at = values.length;
+    for (; at > 0 && (values[at - 1] as number) < value; at--)
+      values[at] = values[at - 1] as number;
+    values[at] = value;
+  }
   return values[Math.floor(values.length / 2)] ?? 0;
 }

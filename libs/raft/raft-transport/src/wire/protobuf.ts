@@ -110,14 +110,10 @@ export const noBytes: Uint8Array = Buffer.alloc(0);
  */
 export class ProtoReader {
   readonly #buffer: Buffer;
-  #position = 0;
+  position = 0;
 
   constructor(buffer: Buffer) {
     this.#buffer = buffer;
-  }
-
-  get position(): number {
-    return this.#position;
   }
 
   /** Integers above 2^53 lose their low bits. */
@@ -125,7 +121,7 @@ export class ProtoReader {
     let value = 0;
     let scale = 1;
     for (let bytes = 0; bytes < 10; bytes++) {
-      const byte = this.#buffer[this.#position++];
+      const byte = this.#buffer[this.position++];
       if (byte === undefined) break;
       value += (byte & 127) * scale;
       if (byte < 128) return value;
@@ -135,14 +131,14 @@ export class ProtoReader {
   }
 
   double(): number {
-    this.#position += 8;
-    if (this.#position > this.#buffer.length) throw unreadable('a number without end');
-    return this.#buffer.readDoubleLE(this.#position - 8);
+    this.position += 8;
+    if (this.position > this.#buffer.length) throw unreadable('a number without end');
+    return this.#buffer.readDoubleLE(this.position - 8);
   }
 
   /** Reads a length, and returns the position where the data of this length ends. */
   end(): number {
-    const end = this.varint() + this.#position;
+    const end = this.varint() + this.position;
     if (end > this.#buffer.length) throw unreadable('a field beyond the end of the message');
     return end;
   }
@@ -150,8 +146,8 @@ export class ProtoReader {
   /** A view, not a copy. */
   bytes(): Buffer {
     const end = this.end();
-    const bytes = this.#buffer.subarray(this.#position, end);
-    this.#position = end;
+    const bytes = this.#buffer.subarray(this.position, end);
+    this.position = end;
     return bytes;
   }
 
@@ -162,13 +158,13 @@ export class ProtoReader {
         this.varint();
         return;
       case 1:
-        this.#position += 8;
+        this.position += 8;
         return;
       case 2:
-        this.#position = this.end();
+        this.position = this.end();
         return;
       case 5:
-        this.#position += 4;
+        this.position += 4;
         return;
       default:
         throw unreadable(`wire type ${tag & 7}`);
@@ -176,7 +172,7 @@ export class ProtoReader {
   }
 
   seek(position: number): void {
-    this.#position = position;
+    this.position = position;
   }
 
   slice(start: number, end: number): Buffer {
@@ -184,7 +180,7 @@ export class ProtoReader {
   }
 
   get isAtEnd(): boolean {
-    return this.#position >= this.#buffer.length;
+    return this.position >= this.#buffer.length;
   }
 }
 

@@ -15,8 +15,8 @@ export const ageMutants: readonly Mutant[] = [
     name: 'aged-term-has-32-bits',
     origin,
     file: 'core-state.ts',
-    find: 'this.#term = stored.hardState.term;',
-    replace: 'this.#term = stored.hardState.term >>> 0;',
+    find: 'this.term = stored.hardState.term;',
+    replace: 'this.term = stored.hardState.term >>> 0;',
   },
   {
     name: 'aged-round-has-32-bits',

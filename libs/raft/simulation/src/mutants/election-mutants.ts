@@ -34,8 +34,8 @@ export const electionMutants: readonly Mutant[] = [
     name: 'term-of-the-log-at-restart',
     origin: 'pitfall 3: RedisLabs/raft 699e87d; Jepsen RedisRaft #52',
     file: 'core-state.ts',
-    find: 'this.#term = stored.hardState.term;',
-    replace: 'this.#term = this.log.lastTerm;',
+    find: 'this.term = stored.hardState.term;',
+    replace: 'this.term = this.log.lastTerm;',
   },
   {
     name: 'two-votes-in-one-term',
@@ -55,8 +55,8 @@ export const electionMutants: readonly Mutant[] = [
     name: 'log-compared-by-index-or-term',
     origin: 'liferaft 1.0: index.js, line 225',
     file: 'raft-log.ts',
-    find: 'term > this.#lastTerm || (term === this.#lastTerm && index >= this.#lastIndex)',
-    replace: 'term >= this.#lastTerm || index >= this.#lastIndex',
+    find: 'term > this.lastTerm || (term === this.lastTerm && index >= this.lastIndex)',
+    replace: 'term >= this.lastTerm || index >= this.lastIndex',
   },
   {
     name: 'no-entry-of-the-own-term',

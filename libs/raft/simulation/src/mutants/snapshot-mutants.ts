@@ -16,7 +16,7 @@ export const snapshotMutants: readonly Mutant[] = [
     origin: 'pitfall 3: RedisLabs/raft 699e87d, redisraft 46a6ad0; Jepsen RedisRaft #52',
     file: 'core-state.ts',
     find: installing,
-    replace: `${installing}\n      this.#term = snapshot.term;\n      this.writes.changeHardState();`,
+    replace: `${installing}\n      this.term = snapshot.term;\n      this.writes.changeHardState();`,
   },
   {
     name: 'snapshot-with-members-who-came-later',
@@ -89,8 +89,8 @@ export const snapshotMutants: readonly Mutant[] = [
     name: 'last-term-not-taken-from-a-snapshot',
     origin: 'Jepsen RedisRaft #53, commit 0779f60',
     file: 'raft-log.ts',
-    find: 'this.#lastIndex = index;\n    this.#lastTerm = term;',
-    replace: 'this.#lastIndex = index;',
+    find: 'this.lastIndex = index;\n    this.lastTerm = term;',
+    replace: 'this.lastIndex = index;',
   },
   {
     name: 'log-does-not-give-way-after-a-crash',
@@ -119,13 +119,13 @@ export const snapshotMutants: readonly Mutant[] = [
     file: 'compaction.ts',
     find: 'this.#wanted, log.persistedIndex,',
     replace: 'this.#wanted,',
-    also: [{ file: 'raft-log.ts', find: 'index <= this.#persistedIndex,', replace: 'index >= 0,' }],
+    also: [{ file: 'raft-log.ts', find: 'index <= this.persistedIndex,', replace: 'index >= 0,' }],
   },
   {
     name: 'term-of-the-compaction-point-forgotten',
     origin: 'Jepsen RedisRaft #42, commit 5195c0c: off by one',
     file: 'raft-log.ts',
-    find: 'index < this.#firstIndex - 1) return null;',
-    replace: 'index < this.#firstIndex) return null;',
+    find: 'index < this.firstIndex - 1) return null;',
+    replace: 'index < this.firstIndex) return null;',
   },
 ];

@@ -133,9 +133,9 @@ export class DirectoryKeeper {
   /** Whether a voter answers from another directory than its recorded one. */
   #isLostVoter(id: NodeId): boolean {
     const { membership } = this.#state;
-    const isVoter = membership.members.some((one) => one.id === id && one.role === 'voter');
     const recorded = recordOf(membership, id)?.directory;
-    return isVoter && recorded !== undefined && recorded !== this.#directoryOf(id);
+    if (recorded === undefined || recorded === this.#directoryOf(id)) return false;
+    return membership.members.some((one) => one.id === id && one.role === 'voter');
   }
 
   #hasReplacementCaughtUp(id: NodeId): boolean {

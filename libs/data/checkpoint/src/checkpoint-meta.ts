@@ -174,6 +174,9 @@ function fieldsOf(meta: CheckpointMeta): Fields {
     catalog: meta.catalog,
     features: unlessEmpty(meta.features),
     microsecond: meta.microsecond > 0 ? meta.microsecond : null,
+    lineage: unlessEmpty(
+      meta.lineage.map(({ term, id, firstIndex, lastIndex }) => [term, id, firstIndex, lastIndex]),
+    ),
     skipped: unlessEmpty(meta.skipped),
   };
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null));
@@ -257,6 +260,7 @@ function decodeFields(value: Fields): CheckpointMeta {
     pinChange: decodePinChange(value['pinChange']),
     slots: decodeSlots(value['slots']),
     microsecond: decodeMicrosecond(value['microsecond']),
+    lineage: decodeLineage(value['lineage']),
     skipped,
     groups: decodeGroups(value['groups']),
     room: decodeRoom(value['room']),
@@ -291,6 +295,13 @@ function decodeFeatures(value: unknown, release: string): LogFeature[] {
 function decodeMicrosecond(value: unknown = 0): number {
   if (isIndex(value) && value <= 1000) return value;
   throw corrupt("has no valid microsecond of the log's clock");
+}
+
+function decodeLineage(value: unknown = []): StoredState['lineage'] {
+  if (!Array.isArray(value) || !value.every((one) => areIndexes(one, 4)))
+    throw corrupt('has no valid terms of the log');
+  const rows = value as [number, number, number, number][];
+  return rows.map(([term, id, firstIndex, lastIndex]) => ({ term, id, firstIndex, lastIndex }));
 }
 
 function decodePinned(value: unknown = []): readonly number[] {

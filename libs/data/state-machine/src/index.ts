@@ -99,6 +99,9 @@ export {
   digestStep,
 } from './digest/digest-step.ts';
 export { digestOfSlots } from './digest/digest-of-slots.ts';
+export { encodeSample, matchesSample } from './digest/sample-digest.ts';
+export { lineageTermsMax } from './lineage.ts';
+export type { CommandTerm } from './lineage.ts';
 export type { DigestCursor, DigestedState, DigestStep } from './digest/digest-step.ts';
 export { prefetchCommand } from './disk/entry-prefetcher.ts';
 export type { RoomMeasurement } from './entry/control-entries.ts';

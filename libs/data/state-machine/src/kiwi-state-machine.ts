@@ -1,6 +1,7 @@
 import { Users } from '@kiwi/access-control';
 import { CommandTable, execGuard, feedPage, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
 import { BatchRun } from './batches/batch-run.ts';
@@ -48,6 +49,7 @@ import type { FrameSource } from './frames/frame-source.ts';
 import { defineIndexes } from './indexes/define-indexes.ts';
 import { IndexCatalog } from './indexes/index-catalog.ts';
 import { AppliedSequences } from './applied-sequences.ts';
+import { Lineage } from './lineage.ts';
 import { LoggedParameters } from './logged-parameters.ts';
 import type { NodeMemory } from './memory/own-room.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
@@ -137,6 +139,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly users = new Users();
   readonly parameters = new LoggedParameters();
   readonly cluster = new ClusterIdentity();
+  readonly lineage = new Lineage();
   readonly features: EnabledFeatures;
   readonly pinned: PinnedDatabases;
   readonly slots: OwnedSlots;
@@ -289,6 +292,7 @@ export class KiwiStateMachine implements StateMachine {
     return {
       features: this.features.list(),
       microsecond: this.executor.time.microsecond,
+      lineage: this.lineage.list(),
       skipped: this.skips.list(),
       users: this.users.list(),
       parameters: this.parameters.list,
@@ -330,6 +334,7 @@ export class KiwiStateMachine implements StateMachine {
     const loaders: Record<keyof StoredState, () => void> = {
       features: () => this.features.replaceWith(state.features),
       microsecond: () => (this.executor.time.microsecond = state.microsecond),
+      lineage: () => this.lineage.replaceWith(state.lineage),
       skipped: () => this.skips.replaceWith(state.skipped),
       users: () => this.users.replaceWith(state.users),
       parameters: () => this.parameters.replaceWith(state.parameters),
@@ -384,6 +389,7 @@ export class KiwiStateMachine implements StateMachine {
         this.executor.room.entryBegins();
         if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data), entryTimeMs(data));
         else this.#entries.add(entry);
+        if (this.keyspace.revision >= revision.eighth) this.lineage.add(entry);
         this.#appliedIndex = Math.max(this.#appliedIndex, entry.index);
       }
     } catch (error) {

@@ -89,6 +89,7 @@ export interface StateView
   readonly users: UsersView;
   readonly parameters: View<Machine['parameters'], 'list', 'onChanged'>;
   readonly cluster: Figures<Machine['cluster'], never, 'onKnown'>;
+  readonly lineage: View<Machine['lineage'], 'terms'>;
   readonly features: Figures<Machine['features'], 'has' | 'list', 'onEnabled'>;
   readonly pinned: Figures<Machine['pinned'], 'list' | 'change'>;
   readonly groups: Figures<Machine['groups'], 'stored'>;

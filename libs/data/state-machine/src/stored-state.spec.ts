@@ -14,6 +14,7 @@ const run = { node: 1, incarnation: 2 };
 const state: StoredState = {
   features: ['secondRevision', 'pinnedDatabases', 'indexes'],
   microsecond: 7,
+  lineage: [{ term: 2, id: 77, firstIndex: 3, lastIndex: 9 }],
   skipped: ['7-0-00c0ffee'],
   users: [{ name: 'ann', rules: ['on'], selectors: [] }],
   uploads: [{ ...run, upload: 3, bytes: Buffer.from('abcd'), receivedBytes: 2 }],

@@ -7,6 +7,7 @@ import type { BatchOrigin } from './entry/batch-header.ts';
 import type { StoredFeedCatalog } from './feeds/feed-catalog.ts';
 import type { StoredFollowing } from './following/followed-redis.ts';
 import type { StoredCatalog } from './indexes/stored-catalog.ts';
+import type { CommandTerm } from './lineage.ts';
 import type { ParameterChange } from './logged-parameters.ts';
 import type { StoredRoom } from './memory/logged-room.ts';
 import type { StoredSlots } from './moves/stored-slots.ts';
@@ -29,6 +30,8 @@ export interface StoredState {
   readonly features: readonly LogFeature[];
   /** The part of the log's clock that the keyspace does not store; see `CommandTime`. */
   readonly microsecond: number;
+  /** It is empty before the eighth revision. */
+  readonly lineage: readonly CommandTerm[];
   /** The ids of the commands that the log has skipped. */
   readonly skipped: readonly string[];
   readonly users: readonly StoredUser[];
@@ -73,6 +76,7 @@ export interface StoredState {
 export const emptyState = {
   features: [],
   microsecond: 0,
+  lineage: [],
   skipped: [],
   users: [],
   parameters: [],

@@ -1,5 +1,10 @@
 import { logFeatures } from '@kiwi/commands';
-import { catalogLimits, parameterBytesMax, subscriberLimits } from '@kiwi/state-machine';
+import {
+  catalogLimits,
+  lineageTermsMax,
+  parameterBytesMax,
+  subscriberLimits,
+} from '@kiwi/state-machine';
 import type { StoredState } from '@kiwi/state-machine';
 
 const kibibyte = 1024;
@@ -35,6 +40,12 @@ export function fullState(share: number): {
   return {
     features: logFeatures,
     microsecond: 1000,
+    lineage: times(lineageTermsMax, (i) => ({
+      term: large - i,
+      id: 2 ** 32 - 1,
+      firstIndex: large,
+      lastIndex: large,
+    })),
     clusterId: 'c'.repeat(36),
     // Only operators add to these two. Here, a new member has come each hour for ten years.
     skipped: times(10_000, (i) => `${large - i}-99999-ffffffff`),

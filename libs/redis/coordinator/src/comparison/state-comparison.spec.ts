@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { keySlot } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { areaCount, digestStep, startOf } from '@kiwi/state-machine';
-import type { DigestedState, DigestStep } from '@kiwi/state-machine';
+import type { DigestedState, DigestStep, KiwiStateMachine } from '@kiwi/state-machine';
 import { peerMessage } from '../messages/catalog.ts';
 import { MemoryCluster } from '../testing/memory-cluster.ts';
 import type { MemoryNode } from '../testing/memory-cluster.ts';
@@ -56,6 +56,15 @@ describe('members that compare their digests', () => {
     for (let i = 0; i < 300; i++) await client.run('SET', `k${i % 50}`, `${i}`, 'PX', '20');
     expect(findings()).toEqual(['', '', '']);
     expect(follower.coordinator.comparison.comparisons).toBeGreaterThan(30);
+  });
+
+  it('outvote no member that has applied another history', async () => {
+    const { follower } = await start(3);
+    const { lineage } = follower.coordinator.stateMachine as KiwiStateMachine;
+    lineage.replaceWith(lineage.list().map((term) => ({ ...term, id: term.id + 1 })));
+    dbOf(follower).put('only-here', 'x');
+    await rounds(2, await cluster.leader());
+    expect(findings()).toEqual(['', '', '']);
   });
 
   it('write nothing to the log', async () => {

@@ -1,7 +1,7 @@
 import { onSharedTimer } from '@kiwi/kernel';
 import { isUnreadable } from '@kiwi/keyspace';
 import type { Membership, NodeId } from '@kiwi/raft-core';
-import { areaCount, startOf } from '@kiwi/state-machine';
+import { areaCount, encodeSample, startOf } from '@kiwi/state-machine';
 import type { DigestStep } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import { peerMessage } from '../messages/catalog.ts';
@@ -29,7 +29,18 @@ interface Waiting {
 }
 
 interface Ballot extends Waiting {
-  readonly answers: Map<NodeId, DigestStep | null>;
+  readonly answers: Map<NodeId, Pick<DigestAnswer, 'step' | 'history'>>;
+}
+
+/**
+ * Members with two histories differ without any fault. Neither may outvote the other, which would
+ * then give up the only copy of its writes.
+ */
+function comparableSteps(answers: Ballot['answers'], self: NodeId): Map<NodeId, DigestStep> {
+  const given = [...answers].filter(([, { step }]) => step !== null);
+  const [, reference] = given.find(([member]) => member === self) ?? given[0] ?? [];
+  const same = given.filter(([, { history }]) => history === reference?.history);
+  return new Map(same.map(([member, { step }]) => [member, step as DigestStep]));
 }
 
 /**
@@ -58,6 +69,9 @@ export class StateComparison {
   readonly #ballots = new Map<string, Ballot>();
   /** Followers keep it too, so that a new leader continues the round. */
   #cursor = startOf(0);
+  /** The backup goes round by itself, because a single node compares nothing. */
+  #sampleCursor = startOf(0);
+  #sampledMs = -Infinity;
   #asked = 0;
   /**
    * The leader rests for as long as its last step took. Steps that outlast the interval would
@@ -102,6 +116,18 @@ export class StateComparison {
     }
     for (const ballot of this.#ballots.values()) if (ballot.sinceMs <= oldMs) this.#close(ballot);
     if (this.differences.length > 0) this.#differences.keepOnly(this.#membership);
+  }
+
+  /** Digests the next piece of the present state for the backup, at most once per interval. */
+  sample(): string | null {
+    const { clock, stateMachine } = this.#host;
+    const nowMs = clock.now();
+    if (this.#intervalMs === 0 || nowMs - this.#sampledMs < this.#intervalMs) return null;
+    const from = this.#sampleCursor;
+    const step = this.#digest({ index: stateMachine.appliedIndex, from });
+    this.#sampledMs = Math.max(nowMs, this.#restsUntilMs);
+    this.#sampleCursor = step !== null && step.next.area < areaCount ? step.next : startOf(0);
+    return step && encodeSample(from, step);
   }
 
   questioned(question: DigestQuestion): void {
@@ -149,13 +175,14 @@ export class StateComparison {
     for (const { question } of due) {
       const step = this.#digest(question);
       if (step !== null) this.#cursor = step.next.area < areaCount ? step.next : startOf(0);
-      const answer = { ...question, step };
+      const last = this.#host.stateMachine.lineage.terms.at(-1);
+      const answer = { ...question, step, history: last && `${last.id}.${last.lastIndex}` };
       this.#broadcast(...peerMessage.digestAnswer.of(answer));
       this.#count(this.#host.consensus.node, answer);
     }
   }
 
-  #digest({ index, from }: DigestQuestion): DigestStep | null {
+  #digest({ index, from }: Omit<DigestQuestion, 'id'>): DigestStep | null {
     const { clock, stateMachine, digestFrom, logger, isLoading } = this.#host;
     const { appliedIndex, isPaused } = stateMachine;
     if (appliedIndex > index || isPaused || isLoading?.() === true || this.abstains()) return null;
@@ -175,13 +202,13 @@ export class StateComparison {
     }
   }
 
-  #count(member: NodeId, { step, ...question }: DigestAnswer): void {
+  #count(member: NodeId, { step, history, ...question }: DigestAnswer): void {
     const members = this.#members;
     if (!members.includes(member)) return;
     const sinceMs = this.#host.clock.now();
     const ballot = this.#ballots.get(question.id) ?? { question, sinceMs, answers: new Map() };
     this.#ballots.set(question.id, ballot);
-    ballot.answers.set(member, step);
+    ballot.answers.set(member, { step, history });
     const isComplete = members.every((id) => ballot.answers.has(id));
     // Members answer in order, so the ballots before a complete one get no more answers.
     for (const oldest of this.#ballots.values()) {
@@ -193,8 +220,7 @@ export class StateComparison {
 
   #close({ question, answers }: Ballot): void {
     this.#ballots.delete(question.id);
-    const steps = new Map<NodeId, DigestStep>();
-    for (const [member, step] of answers) if (step !== null) steps.set(member, step);
+    const steps = comparableSteps(answers, this.#host.consensus.node);
     if (steps.size < 2) return;
     this.#differences.judge(question, steps, this.#membership);
     if (this.isOutvoted(this.#host.consensus.node)) this.onOutvoted();

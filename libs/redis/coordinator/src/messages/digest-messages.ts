@@ -1,5 +1,5 @@
 import { allDatabasesMax } from '@kiwi/keyspace';
-import { fits, integer, message, orNull, repeated, text, wholeNumber } from '@kiwi/rpc';
+import { fits, integer, message, orMissing, orNull, repeated, text, wholeNumber } from '@kiwi/rpc';
 import type { Schema } from '@kiwi/rpc';
 import { areaCount, digestVersionAt } from '@kiwi/state-machine';
 import type { DigestCursor, DigestStep } from '@kiwi/state-machine';
@@ -19,6 +19,8 @@ export interface DigestQuestion {
 export interface DigestAnswer extends DigestQuestion {
   /** Null if the member had passed the index, or could not read its state there. */
   readonly step: DigestStep | null;
+  /** It names the log up to that index. It is missing before the eighth revision. */
+  readonly history?: string | undefined;
 }
 
 const uint32 = wholeNumber(2 ** 32 - 1);
@@ -36,10 +38,11 @@ const digests = v.custom<DigestStep['digests']>(
   (list) => Array.isArray(list) && list.every(isDigest),
 );
 const step = orNull(message<DigestStep>({ digests, next: cursor }));
+const history = orMissing(text);
 const question = { id: text, index: integer, from: cursor };
 
 export const digestQuestion = codecOf(message<DigestQuestion>(question));
-export const digestAnswer = codecOf(message<DigestAnswer>({ ...question, step }));
+export const digestAnswer = codecOf(message<DigestAnswer>({ ...question, step, history }));
 
 function isDigest(pair: unknown): boolean {
   const [area, digest] = Array.isArray(pair) ? (pair as unknown[]) : [];

@@ -264,8 +264,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} cannot copy new writes to the backup.'
-          description: A restore would lack them. INFO persistence gives the reason (backup_last_error).
+          summary: '{{ $labels.instance }} has no restorable backup of the latest writes.'
+          description: A restore would fail, or lack them. INFO persistence gives the reason (backup_last_error).
 
       - alert: KiwiBackupLostFiles
         expr: kiwi_backup_lost_files > 0

@@ -6,6 +6,9 @@ const keyBytes = 32;
 /** Every rotation adds one, and those that no file needs any more can go. */
 const keysMax = 1_000;
 
+/** A restore only decrypts. */
+export type KeyUse = 'encrypt' | 'decrypt';
+
 /** A key of the key file. Nothing uses it directly, so that each purpose has a key of its own. */
 export class BackupKey {
   /** It has 16 hexadecimal digits, and is no secret. */
@@ -43,9 +46,11 @@ export class BackupKeys {
   readonly #readFile: (file: string) => Promise<Uint8Array>;
   #all: readonly BackupKey[] = [];
   #text: string | null = null;
+  readonly #use: KeyUse;
 
-  private constructor(file: string, readFile: (file: string) => Promise<Uint8Array>) {
+  private constructor(file: string, readFile: (file: string) => Promise<Uint8Array>, use: KeyUse) {
     this.file = file;
+    this.#use = use;
     this.#readFile = readFile;
   }
 
@@ -53,8 +58,9 @@ export class BackupKeys {
   static async open(
     file: string,
     disk: { readFile(file: string): Promise<Uint8Array> },
+    use: KeyUse = 'encrypt',
   ): Promise<BackupKeys> {
-    const keys = new BackupKeys(file, () => disk.readFile(file));
+    const keys = new BackupKeys(file, () => disk.readFile(file), use);
     await keys.refresh();
     return keys;
   }
@@ -76,7 +82,9 @@ export class BackupKeys {
   async refresh(): Promise<void> {
     try {
       const text = decodeText(await this.#readFile(this.file));
-      if (text !== this.#text) [this.#all, this.#text] = [keysIn(text), text];
+      if (text === this.#text) return;
+      this.#all = keysIn(text, this.#use);
+      this.#text = text;
     } catch (cause) {
       const text = `the backup's key file ${this.file} cannot be used: ${messageOf(cause)}`;
       throw new ConfigError('KIWI_BACKUP_INVALID', text, { cause });
@@ -84,14 +92,21 @@ export class BackupKeys {
   }
 }
 
-function keysIn(text: string): BackupKey[] {
-  const secrets = text.split(/\r\n?|\n/).flatMap((whole, i) => {
+function keysIn(text: string, use: KeyUse): BackupKey[] {
+  const secrets: Buffer[] = [];
+  for (const [i, whole] of text.split(/\r\n?|\n/).entries()) {
     const line = whole.replace(/#.*/, '').trim();
-    if (line === '') return [];
-    if (/^[0-9a-f]{64}$/i.test(line)) return [Buffer.from(line, 'hex')];
-    if (/^[\w+/-]{43}=?$/.test(line)) return [Buffer.from(line, 'base64')];
-    throw new Error(`line ${i + 1} is no 256-bit key, as "openssl rand -hex 32" prints one`);
-  });
+    if (line === '') continue;
+    const fault = `line ${i + 1} is no 256-bit key, as "openssl rand -hex 32" prints one`;
+    const isHex = /^[0-9a-f]{64}$/i.test(line);
+    if (!isHex && !/^[\w+/-]{43}=?$/.test(line)) throw new Error(fault);
+    const secret = Buffer.from(line, isHex ? 'hex' : 'base64');
+    // Kiwi 1.3 took any 43 such characters, even a passphrase, so those must still decrypt.
+    const isCanonical = secret.toString('base64') === line.replace(/-/g, '+').replace(/_/g, '/');
+    if (!isHex && !isCanonical && use === 'encrypt' && secrets.length === 0)
+      throw new Error(`${fault}. If a backup needs this line, put a new key before it`);
+    secrets.push(secret);
+  }
   if (secrets.length === 0) throw new Error('it has no key');
   if (secrets.length > keysMax) throw new Error(`it has more than ${keysMax} keys`);
   return secrets.map((secret) => new BackupKey(secret));

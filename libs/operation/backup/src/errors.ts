@@ -8,6 +8,15 @@ export function targetError(target: string, what: string, cause?: unknown): Stor
   });
 }
 
+/** The store has a file, but leaves it out of a listing: `KIWI_BACKUP_TARGET`. */
+export function listingError(target: string, path: string): StorageError {
+  return targetError(
+    target,
+    `may not be restorable: the store has ${path}, but does not list it. ` +
+      'With versioning, remove expired delete markers, or use another store',
+  );
+}
+
 /** The place holds the backup of another cluster: `KIWI_BACKUP_FOREIGN`. */
 export function foreignError(target: string, what: string): StorageError {
   return new StorageError(
@@ -28,6 +37,13 @@ export function damagedError(path: string, what: string, cause?: unknown): Stora
 /** The backup does not reach the wanted moment: `KIWI_BACKUP_INCOMPLETE`. */
 export function incompleteError(message: string): StorageError {
   return new StorageError('KIWI_BACKUP_INCOMPLETE', message);
+}
+
+/** For a `catch`: a file that is damaged, or that needs a missing key, is as good as lost. */
+export function nullIfUnreadable(error: unknown): null {
+  const code = error instanceof StorageError ? error.code : '';
+  if (code === 'KIWI_BACKUP_DAMAGED' || code === 'KIWI_BACKUP_KEY') return null;
+  throw error;
 }
 
 /** A file does not fit the keys, or the lack of them: `KIWI_BACKUP_KEY`. */

@@ -6,3 +6,4 @@ export { restoreBackup } from './restore-backup.ts';
 export type { RestoreOptions, RestoreResult } from './restore-backup.ts';
 export { formatTime, restorePointOf } from './restore-point.ts';
 export type { Takeover } from './takeover.ts';
+export { verifyBackup } from './verify-backup.ts';

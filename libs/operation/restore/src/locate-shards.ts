@@ -1,4 +1,3 @@
-import type { StoreAccess } from '@kiwi/backup';
 import { KiwiError, operationError } from '@kiwi/kernel';
 import { ConsistentCut } from './consistent-cut.ts';
 import type { LocatedShard } from './consistent-cut.ts';
@@ -10,6 +9,7 @@ import { realRestoreWorld } from './restore-world.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import type { ReplayOptions, ShardLog } from './shard-log.ts';
 import { clusterFiles, StoredCluster } from './stored-cluster.ts';
+import type { SourceAccess } from './stored-cluster.ts';
 import { newestCopies, withoutEmptyLogs } from './newest-copies.ts';
 import { checkNothingIsDropped, checkSiteIsLost } from './takeover.ts';
 import type { Takeover } from './takeover.ts';
@@ -24,7 +24,7 @@ export interface BackupMoment {
   /** The default is a cluster of its own, which leaves the old one alone. */
   readonly takeover?: Takeover | undefined;
   /** How to reach an S3-compatible store. The variables `AWS_…` supply what is missing. */
-  readonly store?: Partial<StoreAccess>;
+  readonly store?: Partial<SourceAccess>;
   /** The default is the end of the backup. */
   readonly point?: RestorePoint;
   /** Whether to accept a backup that is not known to reach the point. */

@@ -3,6 +3,7 @@ import { operationError } from '@kiwi/kernel';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
 import type { LocatedShard } from './consistent-cut.ts';
+import type { DigestCheck } from './digest-check.ts';
 import { withMoment } from './locate-shards.ts';
 import type { BackupMoment } from './locate-shards.ts';
 import { restoreGroup, restoreMachines } from './restore-group.ts';
@@ -37,6 +38,10 @@ export interface RestoreResult extends Restored {
   readonly remarks: readonly string[];
   /** A sentence that says what the data of a stopped node may lack. It is null for a backup. */
   readonly sourceRemark: string | null;
+  /** So many digests that the cluster has recorded are equal to those of the result. */
+  readonly matchingDigests: number;
+  /** Sentences about damage that has not stopped the restore. Show them to the user. */
+  readonly defects: readonly string[];
 }
 
 /** Creates the data of a new cluster from a backup, which stays unchanged. */
@@ -53,7 +58,10 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
     const world = options.world ?? realRestoreWorld;
     const memoryBytes = options.memoryBytes ?? null;
     const supersedes = options.takeover !== undefined;
-    const job = { shards: located, world, memoryBytes, pinnedDatabases, supersedes };
+    const digests = new Map<LocatedShard, DigestCheck>();
+    const job = { shards: located, world, memoryBytes, pinnedDatabases, supersedes, digests };
+    const defects: string[] = [];
+    for (const { log } of located) defects.push(...((await log.source.findDefects?.()) ?? []));
     options.onLocated?.(located.flatMap(reachOf));
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
@@ -61,8 +69,19 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
       ? restoreGroup(job, { index: 0, count: 1 }, directory, members)
       : restoreMachines(job, directory, { machines, isStandalone, shards, replicas }));
     const sourceRemark = first.log.source.remark ?? null;
-    return { ...restored, ...restoredMoment(located, restored.timeMs), shards, sourceRemark };
+    let matchingDigests = 0;
+    for (const [{ log }, { matches, differingIndex }] of digests) {
+      matchingDigests += matches;
+      if (differingIndex !== null) defects.push(differenceIn(log.name, differingIndex));
+    }
+    const moment = restoredMoment(located, restored.timeMs);
+    return { ...restored, ...moment, shards, sourceRemark, matchingDigests, defects };
   });
+}
+
+function differenceIn(shard: string | null, index: number): string {
+  const data = shard === null ? 'The restored data' : `The restored data of shard ${shard}`;
+  return `${data} differ from the digest that the cluster recorded at log entry ${index}.`;
 }
 
 function checkedPinned(databases: readonly number[] | undefined): PinnedList | null {

@@ -14,6 +14,7 @@ import { allSlots, foundingMap, intersectionOf, slotsOf, votersOf } from '@kiwi/
 import type { PinnedList, Shard, SlotRanges } from '@kiwi/sharding';
 import type { LocatedShard } from './consistent-cut.ts';
 import { copyDirectory } from './copy-files.ts';
+import { DigestCheck } from './digest-check.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import type { RestoreWorld } from './restore-world.ts';
 import type { KeptLibraries, SlotsIn } from './restored-state.ts';
@@ -41,6 +42,8 @@ export interface RestoreJob {
   readonly pinnedDatabases: PinnedList | null;
   /** Whether each new shard takes over from the old one with its number. */
   readonly supersedes?: boolean;
+  /** Each shard is compared when it is first loaded. */
+  readonly digests: Map<LocatedShard, DigestCheck>;
   /** The mark of the new cluster's feeds. The new shard 0 sets it for all shards. */
   feedMark?: number;
   /** The functions of shard 0, which it sets likewise. */
@@ -68,7 +71,12 @@ export async function restoreGroup(
   const directory = await NewDataDirectory.create(path, job.world, superseded);
   try {
     // Functions are the same in all shards, and users and indexes stay in shard 0.
-    const { state, files, owned } = await load(first, directory.checkpointDirectory, memoryBytes);
+    const { state, files, owned } = await load(
+      job,
+      first,
+      directory.checkpointDirectory,
+      memoryBytes,
+    );
     state.alignLibraries((job.libraries ??= state.libraries));
     let { timeMs, loss, feeds } = state;
     const pinnedDatabases =
@@ -78,7 +86,7 @@ export async function restoreGroup(
     await state.keepSlots(inBoth(owned, slots));
     for (const shard of others) {
       const folder = join(directory.unfinished, `shard-${shard.log.group.index}`);
-      const other = await load(shard, folder, memoryBytes);
+      const other = await load(job, shard, folder, memoryBytes);
       await state.copySlots(other.state, inBoth(other.owned, slots));
       timeMs = Math.max(timeMs, other.state.timeMs);
       loss ??= other.state.loss;
@@ -124,9 +132,20 @@ function inBoth(one: SlotsIn, other: SlotsIn): SlotsIn {
 }
 
 /** The keys outside `owned` are staged, or have left and are not dropped yet. */
-async function load(shard: LocatedShard, directory: string, memoryBytes: number | null) {
+async function load(
+  job: RestoreJob,
+  shard: LocatedShard,
+  directory: string,
+  memoryBytes: number | null,
+) {
   const { log, route, slots } = shard;
-  const { state, files } = await log.load(route, directory, memoryBytes);
+  const { state, files } = await log.load(route, directory, memoryBytes, (empty) => {
+    if (job.digests.has(shard)) return;
+    empty.digests = new DigestCheck();
+    job.digests.set(shard, empty.digests);
+    const newest = log.source.progress?.digest;
+    if (newest !== undefined) empty.digests.expect(newest);
+  });
   const [found, expected] = [state.slotState, shard.state].map(({ epoch, strays }) =>
     [epoch, strays.length].join(),
   );

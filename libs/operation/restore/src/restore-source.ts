@@ -33,6 +33,8 @@ export type RestoreSource = Pick<
   readonly remark?: string;
   /** Only a data directory has it. */
   readonly node?: StoredNode;
+  /** Only a backup has it. */
+  readonly findDefects?: PagedReader['findDefects'];
   close?(): Promise<void>;
 };
 

@@ -1,7 +1,8 @@
+import type { RecordedDigest } from '@kiwi/backup';
 import { CheckpointStore } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { CommandTable, copyOf, dataCommands } from '@kiwi/commands';
-import { release, operationError } from '@kiwi/kernel';
+import { release, operationError, StorageError } from '@kiwi/kernel';
 import {
   clientDatabaseOf,
   inMemory,
@@ -28,6 +29,7 @@ import {
   slotOfCall,
 } from '@kiwi/state-machine';
 import type { StoredCatalog } from '@kiwi/state-machine';
+import type { DigestCheck } from './digest-check.ts';
 import type { Route } from './locate.ts';
 import { readAhead } from './read-ahead.ts';
 import type { RestoreSource } from './restore-source.ts';
@@ -65,6 +67,8 @@ export class RestoredState {
   onTurnedBack: (index: number, endCount: number) => void = () => undefined;
   /** The commands of this entry pass the gate, but do not run. */
   rehearsedIndex = Infinity;
+  /** Null if the replay compares no digests. */
+  digests: DigestCheck | null = null;
   readonly #shape: Shard;
   readonly #stateMachine: KiwiStateMachine;
   readonly #files: CheckpointStorage;
@@ -152,19 +156,28 @@ export class RestoredState {
   /** Loads the checkpoint and applies the log up to the wanted moment. */
   async replay(
     source: Pick<RestoreSource, 'entries'>,
-    { log, cut }: Pick<Route, 'log' | 'cut'>,
+    { checkpoint, log, cut }: Pick<Route, 'log' | 'cut'> & Partial<Pick<Route, 'checkpoint'>>,
     onProgress: () => void = () => undefined,
   ): Promise<void> {
     await this.#verifyRuns();
     const snapshot = await this.#store.open();
     [this.#index, this.#term] = [snapshot?.index ?? 0, snapshot?.term ?? 0];
-    const { skips } = this.#stateMachine;
-    const stored = source.entries(log, this.#index);
+    if (checkpoint !== undefined && checkpoint.index !== this.#index) {
+      const what = `The checkpoint of entry ${checkpoint.index} has the data of entry ${this.#index}.`;
+      throw new StorageError('KIWI_BACKUP_DAMAGED', what);
+    }
+    const { skips, lineage } = this.#stateMachine;
+    const newest = lineage.terms.at(-1);
+    if (newest !== undefined) this.#compareDigest(newest.lastIndex);
+    const onDigest = (digest: RecordedDigest) => this.digests?.expect(digest);
+    const stored = source.entries(log, this.#index, { lineage: lineage.list(), onDigest });
     for await (const entries of readAhead(stored, (read) => skips.readAhead(read))) {
       const wanted = cut(entries);
-      for (const entry of wanted) {
+      for (const [i, entry] of wanted.entries()) {
         if (entry.index === this.rehearsedIndex) await this.#refuseCommands();
         this.#apply(entry);
+        // The cut may have shortened the last entry.
+        if (entry === entries[i]) this.#compareDigest(entry.index);
         if (this.#isSaveDue) await this.#saveChanges();
       }
       onProgress();
@@ -287,6 +300,10 @@ export class RestoredState {
       definition,
       groups: stream.groups.map(({ name }) => name),
     }));
+  }
+
+  #compareDigest(index: number): void {
+    if (!this.#stateMachine.isPaused) this.digests?.reached(index, this.#stateMachine);
   }
 
   /** Opening runs reads no page, and the node may have copied a file that was damaged. */

@@ -1,7 +1,41 @@
 import { describe, expect, it } from '@jest/globals';
+import { realClock } from '@kiwi/kernel';
 import { slotsOf } from '@kiwi/sharding';
+import { removeRetiredBackups } from './backup/retired-backups.ts';
+import { restoreBackup } from './restore-backup.ts';
 import { BackedUpCluster } from './testing/backed-up-cluster.ts';
 import { at, restoredKeys, restoredValues } from './testing/restored-keys.ts';
+
+describe('The data directory of a node', () => {
+  /** `/node` is a restored cluster, which is a data directory like any other. */
+  async function withNode() {
+    const cluster = await BackedUpCluster.found(1);
+    cluster.shard(0).log('SET a planted');
+    await cluster.copy();
+    await restoreBackup({ backup: '/backup', directory: '/node', world: cluster.world });
+    return cluster;
+  }
+
+  it('is refused with a key that the user has named, but not with a default one', async () => {
+    const cluster = await withNode();
+    const restore = (isKeyOptional: boolean) =>
+      restoredValues(cluster, { backup: '/node', store: { keyFile: '/keys', isKeyOptional } });
+    await expect(restore(false)).rejects.toThrow('which no key can authenticate');
+    expect(await restore(true)).toEqual({ a: 'planted' });
+  });
+
+  it.each(['kiwi-backup.json', 'progress.json', 'backup-shards.json', 'checkpoints.d', 'keys'])(
+    'is refused beside %s of a backup',
+    async (name) => {
+      const cluster = await withNode();
+      await cluster.world.disk.replaceFile(`/node/${name}`, Buffer.from('KIWIENC1'));
+      const store = { keyFile: '/keys', isKeyOptional: true };
+      await expect(restoredValues(cluster, { backup: '/node', store })).rejects.toThrow(
+        `holds both a backup (${name}) and the data directory of a node`,
+      );
+    },
+  );
+});
 
 describe('A cluster that grows and shrinks', () => {
   /** It begins without shards, and `a` then moves to a second one. */
@@ -102,6 +136,20 @@ describe('A cluster that grows and shrinks', () => {
     await passHours(10);
     expect(folders()).toEqual(['1.3']);
     expect(await restoredValues(cluster)).toEqual({ a: 'grown', b: 'later' });
+  });
+
+  it('keeps it also if a listing lacks the checkpoint that needs it', async () => {
+    const { cluster, one, two, grownMs } = await grown();
+    two.moveKey(one, 'a');
+    await two.copy();
+    cluster.shrink();
+    await one.checkpoint();
+    const [oldest = ''] = [...cluster.files.keys()].filter((path) => /^checkpoints/.test(path));
+    const keys = cluster.files.keys.bind(cluster.files);
+    cluster.files.keys = () => new Set([...keys()].filter((path) => path !== oldest)).keys();
+    await removeRetiredBackups(cluster.backups, realClock);
+    cluster.files.keys = keys;
+    expect(await restoredValues(cluster, at(grownMs))).toEqual({ a: 'grown', b: '0' });
   });
 
   it('gets no backup of a new group in the place of another cluster', async () => {

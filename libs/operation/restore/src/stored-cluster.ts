@@ -1,5 +1,11 @@
 import { join } from 'node:path';
-import { GroupBackups, PagedReader, readShardCount, withEncryption } from '@kiwi/backup';
+import {
+  GroupBackups,
+  isNameInBackup,
+  PagedReader,
+  readShardCount,
+  withEncryption,
+} from '@kiwi/backup';
 import type { GroupName, StoreAccess } from '@kiwi/backup';
 import { dataFiles, memberDirectory, readMachineFile, storedMemberIds } from '@kiwi/data-directory';
 import type { MachineFile } from '@kiwi/data-directory';
@@ -71,12 +77,39 @@ export class StoredCluster {
   }
 }
 
+/** How to reach and decrypt a source. */
+export interface SourceAccess extends StoreAccess {
+  /**
+   * Whether the key file is only a default, such as a node's variable. It then does not rule out
+   * the data directory of a node, which is never encrypted.
+   */
+  readonly isKeyOptional?: boolean | undefined;
+}
+
 /** @param text a backup, or the data directory of a stopped node */
 export async function clusterFiles(
   text: string,
-  access: StoreAccess,
+  access: SourceAccess,
   world: RestoreWorld,
 ): Promise<ClusterFiles> {
+  const ofNode = await nodeFiles(text, world);
+  if (ofNode === null) return backupFiles(text, access, world);
+  // Whoever can write to a backup could otherwise replace a whole restore without a key.
+  const ofBackup = (await world.disk.list(text)).find(isNameInBackup);
+  if (ofBackup !== undefined) {
+    throw operationError(
+      `${text} holds both a backup (${ofBackup}) and the data directory of a node. Move one away.`,
+    );
+  }
+  if (!access.keyFile || access.isKeyOptional === true) return ofNode;
+  throw operationError(
+    `${text} is the data directory of a node, which no key can authenticate. If you mean it, ` +
+      'leave out --key-file.',
+  );
+}
+
+/** Null if it is no data directory. */
+async function nodeFiles(text: string, world: RestoreWorld): Promise<ClusterFiles | null> {
   const hasFolder = (name: string) =>
     world.disk.status(join(text, name)).then(
       ({ isFile }) => !isFile,
@@ -91,9 +124,16 @@ export async function clusterFiles(
     };
   }
   const machine = await readMachineFile(text, world.disk);
-  if (machine !== null) return machineFiles(text, machine, world);
+  return machine && machineFiles(text, machine, world);
+}
+
+async function backupFiles(
+  text: string,
+  access: StoreAccess,
+  world: RestoreWorld,
+): Promise<ClusterFiles> {
   const plain = world.openBackupTarget(text, access, process.env);
-  const target = await withEncryption(plain, access.keyFile ?? '', world);
+  const target = await withEncryption(plain, access.keyFile ?? '', world, 'decrypt');
   const foundingCount = (await readShardCount(target)) ?? 1;
   const backups = new GroupBackups(target, foundingCount);
   const open = (group: GroupName) =>

@@ -99,6 +99,8 @@ export async function assembleConsensus(
       checkpoints: data.checkpoints,
       cluster: coordinator.stateMachine.cluster,
       features: coordinator.stateMachine.features,
+      lineage: coordinator.stateMachine.lineage,
+      comparison: coordinator.comparison,
       onDamage: (error) => void checkpoints.heal(error),
     },
     shard,

@@ -55,13 +55,14 @@ export function backupFindings(view: Members): readonly Finding[] {
       );
     }
     const lag = Math.round(one.metrics?.get('kiwi_backup_lag_seconds') ?? 0);
-    const why = 'A restore would miss the latest writes.';
     const advice = 'See backup_last_error in INFO persistence on this member.';
     if (one.metrics?.get('kiwi_backup_failing') === 1) {
-      const what = `${nameOf(one)} cannot write to the backup target.`;
-      findings.push(warning('backup_fails', what, why, advice));
+      const what = `${nameOf(one)} cannot write the backup, or cannot find it as a restore would.`;
+      const risk = 'A restore may fail, or miss the latest writes.';
+      findings.push(warning('backup_fails', what, risk, advice));
     } else if (lag > lagSecondsMax) {
       const what = `${nameOf(one)} is ${lag} s behind with the backup.`;
+      const why = 'A restore would miss the latest writes.';
       findings.push(warning('backup_lags', what, why, advice));
     }
   }

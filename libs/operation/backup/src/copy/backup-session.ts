@@ -1,32 +1,34 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@kiwi/kernel';
-import type { LogIndex } from '@kiwi/raft-core';
+import type { LogIndex, Term } from '@kiwi/raft-core';
 import { recordKey } from '../encryption/key-history.ts';
-import { damagedError } from '../errors.ts';
-import { answerFiles, pagesBackwards } from '../format/listing.ts';
-import {
-  checkpointFolder,
-  checkpointsIn,
-  claimPath,
-  dataFolder,
-  logFolder,
-  logPiecesIn,
-} from '../format/names.ts';
-import { overlapMax } from '../format/stored-log.ts';
-import { claimTarget, readClaim, writeProgress } from '../format/claim.ts';
-import type { Progress } from '../format/claim.ts';
+import { damagedError, nullIfUnreadable } from '../errors.ts';
+import { claimTarget, readClaim } from '../format/claim.ts';
+import { checkpointFolder, claimPath, dataFolder, logFolder } from '../format/names.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
-import type { BackupTarget, ListedFile } from '../backup-target.ts';
+import { writeProgress } from '../format/progress.ts';
+import type { Progress, RemovedNames, StoredProgress } from '../format/progress.ts';
+import type { BackupTarget } from '../backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
 import type { CheckpointCopier } from './checkpoint-copier.ts';
 import type { Inventory } from './inventory.ts';
 import { LogCopier } from './log-copier.ts';
+import type { Ownership } from './ownership.ts';
 import type { PieceCollector } from './piece-collector.ts';
+import type { RestoreCheck } from './restore-check.ts';
 import type { Retention } from './retention.ts';
+import { findLastFiles } from './stored-end.ts';
 
 /** Interval between two checkpoints in the backup, and between two checks of its files. */
 const checkpointMs = 3_600_000;
 /** How often an idle cluster records its progress in a target that may keep every version. */
 const idleProgressMs = 60_000;
+/** How often the leader finds the newest data as a restore would. */
+const restoreCheckMs = 300_000;
+/** A restart after a crash waits for the lease to end, so a long interval must not extend it. */
+const leaseMsMax = 90_000;
+/** A restore knows the files of another history by these last terms in the progress. */
+const recordedTerms = 8;
 
 /** A limited part of a long job. It resolves with whether more is left. */
 type Step = () => Promise<boolean>;
@@ -39,6 +41,12 @@ export interface SessionComponents {
   readonly collector: PieceCollector;
   readonly afterRetention: (() => Promise<unknown>) | undefined;
   readonly inventory: Inventory;
+  readonly ownership: Ownership;
+  readonly restoreCheck: RestoreCheck;
+  /** The listings of `target` begin after these names. */
+  readonly removed: RemovedNames;
+  readonly writerId: string;
+  readonly intervalMs: number;
   readonly release: string;
   /** Returns Unix milliseconds. */
   readonly wallClock: () => number;
@@ -57,7 +65,9 @@ export class BackupSession {
   #checkpoint: StoredCheckpoint | null = null;
   /** When the files were last checked, in Unix ms. */
   #checkedMs = -Infinity;
-  #recorded: Progress | null = null;
+  /** When a restore was last known to find the present, in Unix ms. */
+  #restorableMs = -Infinity;
+  #recorded: StoredProgress | null = null;
   #copying: Promise<unknown> = Promise.resolve();
   /** The jobs that take too long for anybody to wait for them. */
   readonly #backlog = new Set<Step>();
@@ -68,37 +78,46 @@ export class BackupSession {
   }
 
   /** @throws StorageError `KIWI_BACKUP_FOREIGN`, `KIWI_BACKUP_TARGET`, `KIWI_BACKUP_DAMAGED` */
-  static async begin(components: SessionComponents): Promise<BackupSession> {
-    const { source, target, inventory, release, wallClock, logger } = components;
+  static async begin(
+    components: SessionComponents,
+    progress: StoredProgress | null,
+  ): Promise<BackupSession> {
+    const { source, target, inventory, removed, release, wallClock, logger } = components;
     const { clusterId } = source;
     await claimTarget(target, { clusterId, release });
-    const near = source.appliedIndex;
+    for (const folder of [checkpointFolder, logFolder])
+      removed[folder] = progress?.removed?.[folder] ?? '';
+    const { checkpoints, pieces, end } = await findLastFiles(source, target, progress);
+    if (end.piece !== null) await components.ownership.checkPiece(end.piece, end.last);
     await recordKey(target, source.lastIndex + 1);
-    const checkpoints = await lastOf(target, checkpointFolder, near, checkpointsIn);
-    const stored = await lastOf(target, logFolder, near, logPiecesIn);
     const log = new LogCopier({
-      ...{ source, target, stored, wallClock },
+      source,
+      target,
+      end,
+      wallClock,
       copied: (piece, bytes) => {
         inventory.log.expect(piece);
+        components.restoreCheck.written(piece);
         components.copied(bytes);
       },
     });
     inventory.expectCheckpoints(checkpoints);
-    for (const piece of stored) inventory.log.expect(piece);
-    const lastIndex = stored.reduce((max, piece) => Math.max(max, piece.lastIndex), 0);
+    for (const piece of pieces) inventory.log.expect(piece);
+    const lastIndex = end.piece?.lastIndex ?? 0;
     if (lastIndex > 0 && log.nextIndex > lastIndex + 1) {
       logger.warn('backup_gap', { from: lastIndex + 1, to: log.nextIndex - 1 });
     }
     return new BackupSession(components, log);
   }
 
-  /** Without one, nothing can be restored. */
-  get hasCheckpoint(): boolean {
-    return this.#checkpoint !== null;
+  /** Whether this session has found the present as a restore would. */
+  get isRestorable(): boolean {
+    return this.#checkpoint !== null && this.#restorableMs > -Infinity;
   }
 
+  /** Whether `copyCheckpoint` has something to copy or to check. */
   get isCheckpointDue(): boolean {
-    return this.#checkpoint === null || this.#isLongAgo(this.#checkedMs) || this.#isOutdated;
+    return this.#isInventoryDue || this.#isLongAgo(this.#restorableMs, restoreCheckMs);
   }
 
   /** The first entry that is not copied yet. */
@@ -115,26 +134,47 @@ export class BackupSession {
   /**
    * Copies the log, and records up to which moment the backup is complete.
    *
-   * @param isRoutine whether another copy follows soon, and nobody waits for this one
+   * @param occasion after a `routine` copy another follows soon, and none after the `last`
    */
-  async copyLog(isRoutine = false): Promise<void> {
+  async copyLog(occasion: 'routine' | 'request' | 'last' = 'request'): Promise<void> {
     const { source, target } = this.#components;
+    // A leader that is deposed meanwhile must not claim its successor's term.
+    const term = source.isLeader ? source.term : undefined;
     const progress = await source.confirmProgress();
+    const lineage = source.lineage?.slice(-recordedTerms).map((one) => ({ ...one }));
     await this.#log.copy();
-    if (progress === null || (isRoutine && this.#canWait(progress))) return;
-    await writeProgress(target, source.clusterId, progress);
-    this.#recorded = progress;
+    if (progress === null) return;
+    const record = { ...this.#recordOf(progress, term, occasion === 'last'), lineage };
+    if (occasion === 'routine' && this.#canWait(record)) return;
+    await writeProgress(target, source.clusterId, record);
+    this.#recorded = record;
   }
 
-  #canWait({ index, timeMs }: Progress): boolean {
+  #recordOf(progress: Progress, term: Term | undefined, isLast: boolean): StoredProgress {
+    const { target, inventory, removed, writerId, intervalMs } = this.#components;
+    const idleMs = target.mayKeepVersions === true ? idleProgressMs : 0;
+    const leaseMs = isLast ? 0 : Math.min(leaseMsMax, idleMs + 2 * intervalMs + 1_000);
+    return {
+      ...progress,
+      writer: term === undefined ? undefined : { id: writerId, term, leaseMs },
+      checkpoint: inventory.checkpointsBefore(Infinity).at(-1),
+      piece: this.#log.piece ?? undefined,
+      removed: idleMs > 0 ? { ...removed } : undefined,
+      digest: this.#log.digest ?? undefined,
+    };
+  }
+
+  #canWait(record: StoredProgress): boolean {
     const last = this.#recorded;
-    if (this.#components.target.mayKeepVersions !== true || last?.index !== index) return false;
-    return Math.abs(timeMs - last.timeMs) < idleProgressMs;
+    if (this.#components.target.mayKeepVersions !== true || last === null) return false;
+    const isSame = isDeepStrictEqual({ ...record, timeMs: last.timeMs }, last);
+    return isSame && Math.abs(record.timeMs - last.timeMs) < idleProgressMs;
   }
 
   /**
    * Checks the files, and copies a checkpoint if the newest one is old or cannot be restored. It
-   * waits for a copy that is under way. Resolves with whether it has copied one.
+   * waits for a copy that is under way. Resolves with whether it has copied one, and rejects if a
+   * restore would not find the present.
    *
    * @param isWanted copy the node's checkpoint in any case, unless the target has it
    */
@@ -170,6 +210,10 @@ export class BackupSession {
     this.#ended.abort(new Error('this node no longer makes the backup'));
   }
 
+  get #isInventoryDue(): boolean {
+    return this.#isLongAgo(this.#checkedMs) || this.#isOutdated;
+  }
+
   get #isOutdated(): boolean {
     const last = this.#checkpoint;
     if (last === null) return true;
@@ -177,11 +221,42 @@ export class BackupSession {
   }
 
   /** A time in the future counts too, because it comes from a clock that was ahead. */
-  #isLongAgo(timeMs: number): boolean {
-    return Math.abs(this.#components.wallClock() - timeMs) >= checkpointMs;
+  #isLongAgo(timeMs: number, intervalMs = checkpointMs): boolean {
+    return Math.abs(this.#components.wallClock() - timeMs) >= intervalMs;
   }
 
   async #copyCheckpoint(isWanted: boolean): Promise<boolean> {
+    const isFirst = !this.#components.inventory.hasCheckpoints;
+    const hasCopied = (isWanted || this.#isInventoryDue) && (await this.#renewCheckpoint(isWanted));
+    // Nothing is removed from a backup that cannot be restored.
+    const hasRepaired = await this.#checkRestore();
+    if (hasCopied && !isFirst) {
+      await this.#begin(this.#removeExpired);
+      await this.#begin(this.#removeOthers);
+    }
+    return hasCopied || hasRepaired;
+  }
+
+  /** Resolves with whether it has copied a checkpoint to make up for a lost file. */
+  async #checkRestore(): Promise<boolean> {
+    const { source, restoreCheck, wallClock } = this.#components;
+    const run = async (): Promise<true> => {
+      if (this.#checkpoint !== null) await restoreCheck.run(this.#checkpoint, this.nextIndex - 1);
+      return true;
+    };
+    const isBroken = (await run().catch(nullIfUnreadable)) === null;
+    if (isBroken) {
+      await this.#check();
+      await source.save();
+      await this.#copyHeld();
+      await this.#verify();
+      await run();
+    }
+    this.#restorableMs = wallClock();
+    return isBroken;
+  }
+
+  async #renewCheckpoint(isWanted: boolean): Promise<boolean> {
     const { source, target, inventory, release } = this.#components;
     const { clusterId } = source;
     // Nothing before the first checkpoint can be restored, so it waits for no check.
@@ -197,13 +272,11 @@ export class BackupSession {
     if (target.reorganize) this.#backlog.add(this.#reorganize);
     const lost = await this.#check();
     if (!isWanted && !this.#isOutdated) return false;
-    const isRestorable = this.hasCheckpoint;
+    const isRestorable = this.#checkpoint !== null;
     if (isRestorable && this.#isOutdated) await source.save();
     if (!(await this.#copyHeld())) return false;
     // The copy may have replaced lost pieces.
     if (!isRestorable || lost.length > 0) await this.#verify();
-    await this.#begin(this.#removeExpired);
-    await this.#begin(this.#removeOthers);
     return true;
   }
 
@@ -215,18 +288,21 @@ export class BackupSession {
   };
 
   readonly #removeExpired: Step = async () => {
-    const { inventory, retention, wallClock } = this.#components;
+    const { inventory, retention, removed, wallClock } = this.#components;
     const oldest = await retention.oldest(wallClock());
     if (oldest.oldestIndex === 0) return false;
     inventory.forgetBefore(oldest.oldestIndex);
-    if (await retention.remove(oldest, this.#ended.signal)) return true;
+    if (await retention.remove(oldest, removed, this.#ended.signal)) return true;
     await this.#begin(this.#removePieces);
     return false;
   };
 
-  readonly #removePieces: Step = () => {
+  readonly #removePieces: Step = async () => {
     const { source, collector } = this.#components;
-    return collector.step(source.clusterId, this.nextIndex, this.#ended.signal);
+    const newest = this.#checkpoint;
+    if (newest === null) return false;
+    const { clusterId } = source;
+    return collector.step({ clusterId, newest, salt: this.nextIndex, signal: this.#ended.signal });
   };
 
   readonly #removeOthers: Step = async () => (await this.#components.afterRetention?.()) === true;
@@ -234,12 +310,12 @@ export class BackupSession {
   /** Makes sure that the present can be restored, after a checkpoint was copied. */
   async #verify(): Promise<void> {
     await this.#check();
-    if (this.hasCheckpoint) return;
+    if (this.#checkpoint !== null) return;
     // The log after the node's last checkpoint is among what is lost.
     await this.#components.source.save();
     await this.#copyHeld();
     const [path = claimPath] = await this.#check();
-    if (!this.hasCheckpoint) throw damagedError(path, 'is missing or archived');
+    if (this.#checkpoint === null) throw damagedError(path, 'is missing or archived');
   }
 
   async #check(): Promise<readonly string[]> {
@@ -253,7 +329,8 @@ export class BackupSession {
       oldestIndex,
     );
     this.#ended.signal.throwIfAborted();
-    [this.#checkpoint, this.#checkedMs] = [restorable, nowMs];
+    this.#checkpoint = restorable;
+    this.#checkedMs = nowMs;
     checked(lost);
     return lost;
   }
@@ -270,7 +347,8 @@ export class BackupSession {
     try {
       const { index, term, timeMs } = held;
       if (index === this.#checkpoint?.index) return false;
-      await checkpoints.copy(source.clusterId, held, this.#ended.signal);
+      const earlier = inventory.checkpointsBefore(index);
+      await checkpoints.copy(source.clusterId, held, earlier, this.#ended.signal);
       this.#checkpoint = { index, term, timeMs };
       inventory.expectCheckpoints([this.#checkpoint]);
       return true;
@@ -278,18 +356,4 @@ export class BackupSession {
       await held.release();
     }
   }
-}
-
-/** The last files of a folder. */
-async function lastOf<T>(
-  target: BackupTarget,
-  folder: string,
-  near: LogIndex,
-  parse: (page: readonly ListedFile[]) => T[],
-): Promise<T[]> {
-  const found: T[] = [];
-  for await (const page of pagesBackwards(target, folder, { near, limit: answerFiles })) {
-    if (found.unshift(...parse(page)) >= overlapMax) break;
-  }
-  return found;
 }

@@ -1,6 +1,7 @@
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { StoredCheckpoint } from '../format/names.ts';
-import type { Progress } from '../format/claim.ts';
+import type { CommandTerm } from '../format/history.ts';
+import type { Progress } from '../format/progress.ts';
 
 /** What a backup needs from the node that makes it. The application implements it. */
 export interface BackupSource {
@@ -13,6 +14,13 @@ export interface BackupSource {
   /** The first entry still in the log. */
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
+  /** The last applied terms. Without them, only the log tells copies of a cluster apart. */
+  readonly lineage?: readonly CommandTerm[];
+  readonly term?: Term;
+  /** The first term in which this process has known a leader. */
+  readonly firstTerm?: Term;
+  /** Digests a part of the applied state, for a restore to compare. It may return null. */
+  sampleDigest?(): string | null;
   /** Null when the log does not contain the entry. */
   termAt(index: LogIndex): Term | null;
   read(from: LogIndex, to: LogIndex, bytesMax: number): Promise<readonly Entry[]>;

@@ -42,6 +42,8 @@ function backupOf(source: TestNode, keepDays = 0, monotonicClock = () => clockMs
     intervalMs: 10,
     keepDays,
     release: '1.0.0',
+    // These nodes all have the same term, which only one process may lead.
+    writerId: 'leader',
     wallClock,
     monotonicClock,
   });

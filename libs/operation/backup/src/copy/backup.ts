@@ -1,22 +1,34 @@
-import { messageOf, realClock, silentLogger, StorageError } from '@kiwi/kernel';
+import {
+  messageOf,
+  pause,
+  randomUuid,
+  realClock,
+  realRandomness,
+  silentLogger,
+  StorageError,
+} from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { RaftError } from '@kiwi/raft-core';
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
 import { neededKeys } from '../encryption/key-history.ts';
 import { targetError } from '../errors.ts';
-import { pageFiles, pageOf } from '../format/listing.ts';
-import { checkpointFolder, checkpointsIn } from '../format/names.ts';
+import type { RemovedNames, StoredProgress } from '../format/progress.ts';
+import { withoutRemoved } from '../format/unlisted.ts';
+import { PagedReader } from '../restore/backup-reader.ts';
 import { BackupSession } from './backup-session.ts';
+import type { SessionComponents } from './backup-session.ts';
 import type { BackupSource, BackupStatus } from './backup-source.ts';
 import { CheckpointCopier } from './checkpoint-copier.ts';
 import { Inventory } from './inventory.ts';
+import { Ownership } from './ownership.ts';
 import { PieceCollector } from './piece-collector.ts';
+import { RestoreCheck } from './restore-check.ts';
 import { Retention } from './retention.ts';
 
 /** The longest pause after failures. */
 const pauseMaxMs = 60_000;
-/** How often a node looks whether it leads by now. */
+/** How often a node looks whether it leads by now, or whether a lease has ended. */
 const standbyMs = 1_000;
 const dayMs = 86_400_000;
 /** With this much new log, the next copy begins at once, before the node drops the log. */
@@ -44,6 +56,8 @@ export interface BackupOptions {
   readonly wallClock: () => number;
   /** A clock in ms that nobody can set. The default is `performance.now`. */
   readonly monotonicClock?: () => number;
+  /** It tells this process from that of a copy of the cluster. The default is random. */
+  readonly writerId?: string;
   /** For pauses. Default: the clock of the process. */
   readonly clock?: Clock;
   readonly logger?: Logger;
@@ -71,6 +85,12 @@ export class Backup {
   readonly #logger: Logger;
   readonly #checkpoints: CheckpointCopier;
   readonly #retention: Retention;
+  readonly #writerId: string;
+  readonly #ownership: Ownership;
+  readonly #restoreCheck: RestoreCheck;
+  readonly #removed: RemovedNames = {};
+  /** Its listings begin after the removed files. */
+  readonly #target: BackupTarget;
   #inventory: Inventory;
   #collector: PieceCollector;
   #isClearingBacklog = false;
@@ -100,12 +120,19 @@ export class Backup {
     this.#options = options;
     this.#logger = options.logger ?? silentLogger;
     this.#clock = options.clock ?? realClock;
-    this.#checkpoints = new CheckpointCopier(options.target, this.#clock, this.#copied);
-    this.#inventory = new Inventory(options.target);
-    this.#collector = new PieceCollector(options.target);
+    const { source, wallClock, writerId = randomUuid(realRandomness) } = options;
+    const target = withoutRemoved(options.target, this.#removed);
+    this.#target = target;
+    this.#checkpoints = new CheckpointCopier(target, this.#clock, this.#copied);
+    this.#inventory = new Inventory(target);
+    this.#collector = new PieceCollector(target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
-    this.#monotonicClock = options.monotonicClock ?? (() => performance.now());
-    this.#retention = new Retention(options.target, keepMs, this.#monotonicClock);
+    const monotonicClock = options.monotonicClock ?? (() => performance.now());
+    this.#monotonicClock = monotonicClock;
+    this.#retention = new Retention(target, keepMs, monotonicClock);
+    this.#writerId = writerId;
+    this.#ownership = new Ownership({ source, target, writerId, wallClock, monotonicClock });
+    this.#restoreCheck = new RestoreCheck(source, options.target, this.#ownership);
   }
 
   get status(): BackupStatus {
@@ -217,9 +244,10 @@ export class Backup {
   async #neededKeys(): Promise<Pick<FinishedBackup, 'keys'>> {
     const { target } = this.#options;
     if (target.keys === undefined) return {};
-    const [oldest] = checkpointsIn(await pageOf(target, checkpointFolder, { limit: pageFiles }));
+    const { checkpoints, unlisted } = await PagedReader.open(target, {}, false, 1);
+    const oldestIndex = unlisted.length === 0 ? (checkpoints[0]?.index ?? 0) : 0;
     const known = target.keys.all.map(({ id }) => id);
-    const ids = await neededKeys(target, oldest?.index ?? 0);
+    const ids = await neededKeys(target, oldestIndex);
     return { keys: ids.map((id) => ({ id, position: known.indexOf(id) + 1 })) };
   }
 
@@ -253,7 +281,7 @@ export class Backup {
     this.#caughtUpMs ??= beganMs;
     try {
       const session = await this.#claimedSession();
-      await session.copyLog(!this.#isStopped);
+      await session.copyLog(this.#isStopped ? 'last' : 'routine');
       this.#caughtUpMs = beganMs;
       this.#uncopiedBytes = Math.max(0, this.#uncopiedBytes - dueBytes);
       const isDue = session.isCheckpointDue && this.#monotonicClock() >= this.#checkpointRetryMs;
@@ -306,33 +334,54 @@ export class Backup {
     const key = keys?.current.id;
     if (keys !== undefined) await keys.refresh();
     if (keys?.current.id !== key) this.#endSession();
-    const session = await this.#begunSession();
+    const progress = await this.#ownProgress();
+    const session = await this.#begunSession(progress);
     if (await session.isClaimed()) return session;
     this.#logger.warn('backup_claim_lost');
     if (!session.isEnded) this.#endSession();
-    return this.#begunSession();
+    return this.#begunSession(progress);
   }
 
-  #begunSession(): Promise<BackupSession> {
-    const { source, target, release, wallClock, afterRetention } = this.#options;
-    this.#session ??= BackupSession.begin({
-      ...{ source, target, release, wallClock, afterRetention },
+  /** Waits until the target is free. @throws StorageError `KIWI_BACKUP_FOREIGN` */
+  async #ownProgress(): Promise<StoredProgress | null> {
+    for (;;) {
+      const progress = await this.#ownership.check();
+      if (progress !== 'leased') return progress;
+      if (this.#isStopped || !this.#isMine)
+        throw targetError(this.#target.name, 'is still leased to the process that wrote it last');
+      await pause(this.#clock, Math.min(this.#options.intervalMs, standbyMs));
+    }
+  }
+
+  #begunSession(progress: StoredProgress | null): Promise<BackupSession> {
+    const { source, release, intervalMs, wallClock, afterRetention } = this.#options;
+    const components: SessionComponents = {
+      source,
+      target: this.#target,
+      release,
+      intervalMs,
+      wallClock,
+      afterRetention,
       checkpoints: this.#checkpoints,
       retention: this.#retention,
       collector: this.#collector,
       inventory: this.#inventory,
+      ownership: this.#ownership,
+      restoreCheck: this.#restoreCheck,
+      removed: this.#removed,
+      writerId: this.#writerId,
       copied: this.#copied,
       checked: (lost) => this.#checked(lost),
       logger: this.#logger,
-    });
-    return this.#session;
+    };
+    return (this.#session ??= BackupSession.begin(components, progress));
   }
 
   #leaveToOthers(): void {
     this.#endSession();
     // The next leader removes old files without telling this node.
-    this.#inventory = new Inventory(this.#options.target);
-    this.#collector = new PieceCollector(this.#options.target);
+    this.#inventory = new Inventory(this.#target);
+    this.#collector = new PieceCollector(this.#target);
     this.#lostFiles = 0;
     this.#caughtUpMs = null;
     this.#nextIndex = 0;
@@ -363,7 +412,7 @@ export class Backup {
   #succeeded(session: BackupSession): void {
     this.#nextIndex = session.nextIndex;
     this.#failuresInARow = 0;
-    if (session.hasCheckpoint) this.#lastSuccessMs = this.#options.wallClock();
+    if (session.isRestorable) this.#lastSuccessMs = this.#options.wallClock();
     if (session.isCheckpointDue || this.#lastError === null) return;
     this.#lastError = null;
     this.#logger.info('backup_recovered');

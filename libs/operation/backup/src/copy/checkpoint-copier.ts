@@ -3,6 +3,7 @@ import { damagedError } from '../errors.ts';
 import { encodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
 import { checkpointPath, dataFolder, dataPath } from '../format/names.ts';
+import type { StoredCheckpoint } from '../format/names.ts';
 import { sha256 } from '../format/digest.ts';
 import { readableOf } from '../format/listing.ts';
 import type { BackupTarget } from '../backup-target.ts';
@@ -29,8 +30,16 @@ export class CheckpointCopier {
     this.#copied = copied;
   }
 
-  /** @param signal ends the copy between two pieces */
-  async copy(clusterId: string, checkpoint: HeldCheckpoint, signal: AbortSignal): Promise<void> {
+  /**
+   * @param earlier the last checkpoints before it
+   * @param signal ends the copy between two pieces
+   */
+  async copy(
+    clusterId: string,
+    checkpoint: HeldCheckpoint,
+    earlier: readonly StoredCheckpoint[],
+    signal: AbortSignal,
+  ): Promise<void> {
     // After a rotation, no new checkpoint may depend on the former key.
     const key = this.#target.keys?.current.id;
     if (key !== this.#key) this.#files.clear();
@@ -46,7 +55,7 @@ export class CheckpointCopier {
     // A rotation ends the session.
     if (key !== this.#target.keys?.current.id) signal.throwIfAborted();
     this.#files = files;
-    const record = encodeCheckpointRecord({ clusterId, files: [...files.values()] });
+    const record = encodeCheckpointRecord({ clusterId, files: [...files.values()], earlier });
     await this.#target.write(checkpointPath(checkpoint), record);
   }
 

@@ -145,16 +145,20 @@ it('the progress moves on without writes, but only while a majority confirms the
     return (await BackupReader.open(target)).progress;
   };
   const confirmed = { index: 1, timeMs: timeOfIndex(1) + 5000 };
-  expect(await progressAfter(5000)).toEqual(confirmed);
+  expect(await progressAfter(5000)).toMatchObject(confirmed);
   source.isConfirmed = false;
-  expect(await progressAfter(9000)).toEqual(confirmed);
+  expect(await progressAfter(9000)).toMatchObject(confirmed);
 });
 
 it('a store gets the progress after writes, after an idle minute and at the stop', async () => {
   source.write('a');
   const backup = backupOf(source, shardTarget(target, 0, 1));
   const rounds = jest.spyOn(source, 'confirmProgress').mock.calls;
-  const versions = () => store.requests.filter(({ url }) => url?.endsWith('progress.json')).length;
+  const writes = () => store.requests.filter(({ method }) => method === 'PUT');
+  await backup.now();
+  const before = writes().length;
+  const versions = () =>
+    writes().filter(({ url }, i) => i >= before && url?.endsWith('progress.json')).length;
   const versionsAfter = async (idleMs: number) => {
     source.idleMs = idleMs;
     for (const end = rounds.length + 3; rounds.length < end;) await pause(5);
@@ -165,5 +169,5 @@ it('a store gets the progress after writes, after an idle minute and at the stop
   source.write('b');
   counts.push(await versionsAfter(60_000));
   await backup.stop();
-  expect([...counts, versions()]).toEqual([1, 1, 2, 3, 4]);
+  expect([...counts, versions()]).toEqual([0, 0, 1, 2, 3]);
 });

@@ -1,7 +1,7 @@
-import { StorageError } from '@kiwi/kernel';
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
-import { piecesOfCheckpoint } from '../format/checkpoint-record.ts';
+import { nullIfUnreadable } from '../errors.ts';
+import { piecesOf, readCheckpointRecord } from '../format/checkpoint-record.ts';
 import { readableOf } from '../format/listing.ts';
 import {
   checkpointFolder,
@@ -16,6 +16,8 @@ import { LogInventory } from './log-inventory.ts';
 /** So many of the oldest and of the newest checkpoints are watched. The default keeps fewer. */
 const watchedMax = 100;
 const lostPiecesMax = 1000;
+/** A checkpoint names so many earlier ones, so that the loss of a few does not hide the rest. */
+const namedMax = 4;
 
 /** What a check of the target has found. */
 export interface TargetContents {
@@ -38,7 +40,7 @@ export class Inventory {
   readonly #target: BackupTarget;
   /** They are in ascending order. */
   #checkpoints: readonly StoredCheckpoint[] = [];
-  /** The indexes of the checkpoints whose records could not be decoded. */
+  /** The indexes of the checkpoints whose records are damaged, or need a key that is gone. */
   readonly #damaged = new Set<LogIndex>();
   /** Each has the index of the newest checkpoint that is known to need it. */
   readonly #lostPieces = new Map<string, LogIndex>();
@@ -51,6 +53,11 @@ export class Inventory {
 
   get hasCheckpoints(): boolean {
     return this.#checkpoints.length > 0;
+  }
+
+  /** The checkpoints that a new one with this index should name. */
+  checkpointsBefore(index: LogIndex): StoredCheckpoint[] {
+    return this.#checkpoints.filter((one) => one.index < index).slice(-namedMax);
   }
 
   expectCheckpoints(more: readonly StoredCheckpoint[]): void {
@@ -109,12 +116,14 @@ export class Inventory {
 
   async #isComplete(clusterId: string, checkpoint: StoredCheckpoint): Promise<boolean> {
     const { index } = checkpoint;
-    const used = await piecesOfCheckpoint(this.#target, clusterId, checkpoint).catch(nullIfDamaged);
-    if (used === null) {
+    const reading = readCheckpointRecord(this.#target, clusterId, checkpoint);
+    const record = await reading.catch(nullIfUnreadable);
+    if (record === null) {
       this.#damaged.add(index);
       return false;
     }
     this.#damaged.delete(index);
+    const used = piecesOf(record);
     const found = await readableOf(this.#target, dataFolder, used);
     const missing = used.filter((piece) => !found.has(piece));
     for (const piece of missing) {
@@ -124,9 +133,4 @@ export class Inventory {
     }
     return missing.length === 0;
   }
-}
-
-function nullIfDamaged(error: unknown): null {
-  if (error instanceof StorageError && error.code === 'KIWI_BACKUP_DAMAGED') return null;
-  throw error;
 }

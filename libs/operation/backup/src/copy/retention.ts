@@ -7,11 +7,13 @@ import {
   checkpointPath,
   checkpointsIn,
   logFolder,
+  logName,
   logPath,
   logPiecesIn,
   namePrefix,
 } from '../format/names.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
+import type { RemovedNames } from '../format/progress.ts';
 
 const dayMs = 86_400_000;
 
@@ -81,18 +83,27 @@ export class Retention {
     return oldestIndex;
   }
 
-  /** Removes a limited part of what has expired, and resolves with whether more may be left. */
+  /**
+   * Removes a limited part of what has expired, and resolves with whether more may be left.
+   * @param removed it learns up to which names the folders are empty now
+   */
   async remove(
     { checkpoints, oldestIndex }: OldestCheckpoints,
+    removed: RemovedNames,
     signal: AbortSignal,
   ): Promise<boolean> {
     const target = this.#target;
     const expired = checkpoints.filter(({ index }) => index < oldestIndex);
     await removeAll(target, expired.map(checkpointPath), signal);
+    const lastExpired = expired.at(-1);
+    if (lastExpired !== undefined) removed[checkpointFolder] = checkpointName(lastExpired);
     const range = { before: namePrefix(oldestIndex + 1), limit: removalsMax };
     const page = await pageOf(target, logFolder, range);
-    const log = logPiecesIn(page).filter(({ lastIndex }) => lastIndex <= oldestIndex);
+    const pieces = logPiecesIn(page);
+    const log = pieces.filter(({ lastIndex }) => lastIndex <= oldestIndex);
     await removeAll(target, log.map(logPath), signal);
+    const lastInARow = log.findLast((piece, i) => piece === pieces[i]);
+    if (lastInARow !== undefined) removed[logFolder] = logName(lastInARow);
     // Later checkpoints than those of the page may have expired too.
     const isPageExpired = expired.length > 0 && expired.length === checkpoints.length - 1;
     return isPageExpired || (page.length === removalsMax && log.length > 0);

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { realRandomness } from '@kiwi/kernel';
 import type { BackupTarget } from '../backup-target.ts';
 import { Backup } from '../copy/backup.ts';
+import type { StoredCheckpoint } from '../format/names.ts';
 import { BackupReader } from '../restore/backup-reader.ts';
 import { DirectoryTarget } from '../target/directory-target.ts';
 import { TestNode, timeOfIndex } from '../testing/test-node.ts';
@@ -125,6 +126,47 @@ it('needs a former key only until its files have expired', async () => {
   await setKeys(newKey);
   expect(await positionsAfterWrite()).toEqual([1]);
   expect(await readAll(await encrypted(newKey))).toContain('more');
+});
+
+it('goes on if a former key is removed early, and counts its checkpoints as lost', async () => {
+  const backup = backupTo(await encrypted(oldKey));
+  await backup.now();
+  await setKeys(`${newKey}\n${oldKey}`);
+  source.write('rotated');
+  await backup.now();
+  await setKeys(newKey);
+  source.write('later');
+  expect(await backup.now()).toMatchObject({ index: 3, lostFiles: 1 });
+  const reader = await BackupReader.open(await encrypted(newKey));
+  const directory = await mkdtemp(join(folder, 'restored-'));
+  await reader.fetchCheckpoint(reader.plan(() => true)?.checkpoint as StoredCheckpoint, directory);
+  expect(await readdir(directory)).toContain('manifest-3');
+});
+
+it('does not show by the size of a file how much two writes have in common', async () => {
+  const backup = backupTo(await encrypted(oldKey));
+  await backup.now();
+  const secret = createHash('sha256').update('secret').digest('hex');
+  for (const guess of [createHash('sha256').digest('hex'), secret]) {
+    source.write(secret, guess);
+    await backup.now();
+  }
+  const pieces = (await plain.list('log')).slice(1).map((name) => plain.read(`log/${name}`));
+  const [wrong, right] = await Promise.all(pieces);
+  expect(wrong?.length).toBe(right?.length);
+});
+
+it.each([
+  ['a passphrase', 'correct-horse-battery-staple-and-many-mores'],
+  ['a truncated key', oldKey.slice(0, 43)],
+  ['base64 with spare bits', `${newKey.slice(0, 42)}B=`],
+])('encrypts nothing with %s, but still decrypts with it', async (_, line) => {
+  await expect(encrypted(line)).rejects.toThrow('line 1 is no 256-bit key');
+  expect((await encrypted(`${newKey}\n${line}`)).keys?.all).toHaveLength(2);
+  await setKeys(line);
+  const world = { disk: { readFile }, random: realRandomness };
+  const { keys } = await withEncryption(plain, join(folder, 'keys'), world, 'decrypt');
+  expect(keys?.all).toHaveLength(1);
 });
 
 it('reads key files as editors save them, and quotes no bad line', async () => {

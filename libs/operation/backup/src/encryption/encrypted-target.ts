@@ -1,6 +1,7 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import type { Randomness } from '@kiwi/kernel';
 import { BackupKeys } from '../backup-keys.ts';
+import type { KeyUse } from '../backup-keys.ts';
 import { derivedTarget } from '../backup-target.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import { damagedError, keyError } from '../errors.ts';
@@ -24,9 +25,10 @@ export async function withEncryption(
   target: BackupTarget,
   keyFile: string,
   { disk, random }: { disk: Parameters<typeof BackupKeys.open>[1]; random: Randomness },
+  use: KeyUse = 'encrypt',
 ): Promise<BackupTarget> {
   if (keyFile === '') return target;
-  const keys = await BackupKeys.open(keyFile, disk);
+  const keys = await BackupKeys.open(keyFile, disk, use);
   return {
     ...derivedTarget(target),
     keys,

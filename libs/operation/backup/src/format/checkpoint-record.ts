@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import type { BackupTarget } from '../backup-target.ts';
 import { damagedError } from '../errors.ts';
 import { encodeObject, parseOwn } from './claim.ts';
@@ -16,31 +17,40 @@ export interface RecordedFile {
 export interface CheckpointRecord {
   readonly clusterId: string;
   readonly files: readonly RecordedFile[];
+  /** The last few checkpoints before it. Those of Kiwi 1.3 do not name them. */
+  readonly earlier?: readonly StoredCheckpoint[];
 }
+
+const storedCheckpoints = v.array(
+  v.object({ index: v.number(), term: v.number(), timeMs: v.number() }),
+);
 
 export const encodeCheckpointRecord: (record: CheckpointRecord) => Buffer = encodeObject;
 
 /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
-export function decodeCheckpointRecord(
+function decodeCheckpointRecord(
   clusterId: string,
   checkpoint: StoredCheckpoint,
   bytes: Buffer,
 ): CheckpointRecord {
   const path = checkpointPath(checkpoint);
-  const { files } = parseOwn(path, bytes, clusterId);
+  const { files, earlier } = parseOwn(path, bytes, clusterId);
   if (!Array.isArray(files) || !files.every(isFile)) throw damagedError(path, 'names no files');
-  return { clusterId, files };
+  return v.is(storedCheckpoints, earlier) ? { clusterId, files, earlier } : { clusterId, files };
 }
 
 /** Null when the record is gone. @throws StorageError `KIWI_BACKUP_DAMAGED` */
-export async function piecesOfCheckpoint(
+export async function readCheckpointRecord(
   target: BackupTarget,
   clusterId: string,
   checkpoint: StoredCheckpoint,
-): Promise<string[] | null> {
+): Promise<CheckpointRecord | null> {
   const bytes = await target.read(checkpointPath(checkpoint));
-  if (bytes === null) return null;
-  return decodeCheckpointRecord(clusterId, checkpoint, bytes).files.flatMap(({ pieces }) => pieces);
+  return bytes && decodeCheckpointRecord(clusterId, checkpoint, bytes);
+}
+
+export function piecesOf({ files }: CheckpointRecord): string[] {
+  return files.flatMap(({ pieces }) => pieces);
 }
 
 function isFile(value: unknown): value is RecordedFile {

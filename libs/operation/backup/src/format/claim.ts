@@ -1,14 +1,8 @@
-import type { LogIndex } from '@kiwi/raft-core';
+import { crc32 } from 'node:zlib';
 import type { BackupTarget } from '../backup-target.ts';
 import { damagedError, foreignError, keyError } from '../errors.ts';
 import { pageFiles, pagesBackwards } from './listing.ts';
-import {
-  checkpointFolder,
-  checkpointPath,
-  checkpointsIn,
-  claimPath,
-  progressPath,
-} from './names.ts';
+import { checkpointFolder, checkpointPath, checkpointsIn, claimPath } from './names.ts';
 
 /** The version of all files of a backup. */
 const formatVersion = 1;
@@ -87,13 +81,18 @@ function checkOwner(target: BackupTarget, owner: string, { clusterId }: BackupCl
 /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
 export function parseObject(path: string, bytes: Buffer): Readonly<Record<string, unknown>> {
   if (isEncrypted(bytes)) throw keyError(path, 'is encrypted: set backup.key_file or --key-file');
+  const text = bytes.toString();
+  let value: unknown;
   try {
-    const value: unknown = JSON.parse(bytes.toString());
-    if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
+    value = JSON.parse(text);
   } catch (error) {
     throw damagedError(path, 'is not JSON', error);
   }
-  throw damagedError(path, 'is not an object');
+  if (typeof value !== 'object' || value === null) throw damagedError(path, 'is not an object');
+  // Files of Kiwi 1.3 have no checksum.
+  if ('crc32' in value && value.crc32 !== crc32(text.slice(0, text.lastIndexOf(',"crc32":'))))
+    throw damagedError(path, 'does not match its checksum');
+  return value as Record<string, unknown>;
 }
 
 export function checkFormat(path: string, format: unknown, release = '(unknown)'): void {
@@ -112,37 +111,8 @@ export function parseOwn(path: string, bytes: Buffer, clusterId: string): Record
   return fields;
 }
 
-/** A line of JSON that names the format first. */
+/** A line of JSON that names the format first, and ends with a checksum of the rest. */
 export function encodeObject(fields: object): Buffer {
-  return Buffer.from(`${JSON.stringify({ format: formatVersion, ...fields })}\n`);
-}
-
-/**
- * Says that every write acknowledged before a time is in the log up to an index. Without it, a
- * cluster that nobody wrote to would look like one whose backup had stopped.
- */
-export interface Progress {
-  readonly index: LogIndex;
-  /** The leader's clock, in Unix ms. */
-  readonly timeMs: number;
-}
-
-export function writeProgress(
-  target: BackupTarget,
-  clusterId: string,
-  { index, timeMs }: Progress,
-): Promise<void> {
-  return target.write(progressPath, encodeObject({ clusterId, index, timeMs }));
-}
-
-/** Null when the backup does not say. @throws StorageError `KIWI_BACKUP_DAMAGED` */
-export async function readProgress(
-  target: BackupTarget,
-  clusterId: string,
-): Promise<Progress | null> {
-  const bytes = await target.read(progressPath);
-  if (bytes === null) return null;
-  const { index, timeMs } = parseOwn(progressPath, bytes, clusterId);
-  if (typeof index === 'number' && typeof timeMs === 'number') return { index, timeMs };
-  throw damagedError(progressPath, 'does not say how far the backup reaches');
+  const text = JSON.stringify({ format: formatVersion, ...fields }).slice(0, -1);
+  return Buffer.from(`${text},"crc32":${crc32(text)}}\n`);
 }

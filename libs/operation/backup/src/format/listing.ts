@@ -115,15 +115,16 @@ export async function readableOf(
       if (await target.has(`${folder}/${name}`)) found.add(name);
       continue;
     }
-    while (name > listedTo) {
+    // A short page proves nothing about later names, because some stores count delete markers.
+    for (let isShort = false; name > listedTo && !isShort;) {
       const stem = name.slice(0, -1);
       const page = await pageOf(target, folder, {
         after: stem > listedTo ? stem : listedTo,
         limit,
       });
       for (const file of page) if (wanted.has(file.name) && !file.isArchived) found.add(file.name);
-      if (page.length < limit) return found;
-      listedTo = (page.at(-1) as ListedFile).name;
+      isShort = page.length < limit;
+      listedTo = page.at(-1)?.name ?? listedTo;
     }
   }
   return found;

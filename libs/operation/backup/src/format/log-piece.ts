@@ -1,9 +1,12 @@
 import { constants } from 'node:zlib';
 import { messageOf } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
+import * as v from 'valibot';
 import { gzipInThreadPool } from '../backup-target.ts';
 import { damagedError } from '../errors.ts';
 import { encodeObject, parseOwn } from './claim.ts';
+import { commandTerm, historyPoint, pointOf, recordedDigest } from './history.ts';
+import type { CommandTerm, HistoryPoint, RecordedDigest } from './history.ts';
 import { logPath } from './names.ts';
 import type { StoredLogPiece } from './names.ts';
 
@@ -15,6 +18,37 @@ const pieceBytesMax = 1024 * 1024 * 1024;
 const headBytes = 4 + 8 + 8;
 const newline = 0x0a;
 
+/** What ties a piece to one history. Pieces of Kiwi 1.3 have none of it. */
+export interface PieceHistory {
+  /** The last command before the piece, if its writer knew it. */
+  readonly previous: HistoryPoint | null;
+  /** The terms of its commands. */
+  readonly lineage: readonly CommandTerm[];
+  /** That of its last command. */
+  readonly digest: RecordedDigest | null;
+}
+
+const pieceHistory = v.object({
+  previous: v.nullish(historyPoint, null),
+  lineage: v.optional(v.array(commandTerm), []),
+  digest: v.nullish(recordedDigest, null),
+});
+
+export interface PieceContent extends PieceHistory {
+  readonly entries: readonly Entry[];
+  /** The last command up to its end, if that is known. */
+  readonly last: HistoryPoint | null;
+}
+
+/** The last command up to an index in a piece. */
+export function lastPointIn(
+  { entries, lineage, previous }: PieceHistory & Pick<PieceContent, 'entries'>,
+  upTo: LogIndex = Infinity,
+): HistoryPoint | null {
+  const last = entries.findLast(({ index, kind }) => kind === 'command' && index <= upTo);
+  return last === undefined ? previous : pointOf(lineage, last);
+}
+
 /**
  * The committed entries of a range, compressed. gzip adds a checksum. The first line says whose
  * entries these are; behind it, each entry has its length, index, term and data. Only entries with
@@ -25,9 +59,10 @@ export async function encodeLogPiece(
   { firstIndex, lastIndex }: StoredLogPiece,
   entries: readonly Entry[],
   { compress } = gzipInThreadPool,
+  history?: PieceHistory,
 ): Promise<Buffer> {
   const commands = entries.filter(({ kind }) => kind === 'command');
-  const about = { clusterId, firstIndex, lastIndex, entries: commands.length };
+  const about = { clusterId, firstIndex, lastIndex, entries: commands.length, ...history };
   const parts: Uint8Array[] = [encodeObject(about)];
   for (const { index, term, data } of commands) {
     const head = Buffer.allocUnsafe(headBytes);
@@ -49,7 +84,7 @@ export async function decodeLogPiece(
   piece: StoredLogPiece,
   stored: Buffer,
   { decompress } = gzipInThreadPool,
-): Promise<readonly Entry[]> {
+): Promise<PieceContent> {
   const path = logPath(piece);
   const bytes = await decompress(stored, { maxOutputLength: pieceBytesMax }).catch(
     (error: unknown) => {
@@ -70,10 +105,12 @@ export async function decodeLogPiece(
     entries.push({ index, term, kind: 'command', data: bytes.subarray(begin, end) });
     at = end;
   }
-  if (at !== bytes.length || entries.length !== about['entries']) {
+  const history = v.safeParse(pieceHistory, about);
+  if (at !== bytes.length || entries.length !== about['entries'] || !history.success) {
     throw damagedError(path, 'is incomplete');
   }
-  return entries;
+  const content = { ...history.output, entries };
+  return { ...content, last: lastPointIn(content) };
 }
 
 /**

@@ -6,7 +6,7 @@ import type { ListedFile } from '../backup-target.ts';
  * restore.
  *
  *     kiwi-backup.json                       whose backup this is
- *     progress.json                          up to which moment it is complete
+ *     progress.json                          up to which moment it is complete, and who writes it
  *     checkpoints/<index>-<term>-<time>.json a checkpoint: its files, as lists of pieces
  *     data/<sha256>                          a piece of a checkpoint's files
  *     log/<first>-<last>-<term>-<time>.gz    committed entries
@@ -17,6 +17,13 @@ export const checkpointFolder = 'checkpoints';
 export const dataFolder = 'data';
 export const logFolder = 'log';
 export const keyFolder = 'keys';
+export const shardCountPath = 'backup-shards.json';
+
+/** Whether a name at the top of a directory belongs to a backup, and to no data directory. */
+export function isNameInBackup(name: string): boolean {
+  const names = [claimPath, progressPath, shardCountPath, checkpointFolder, keyFolder];
+  return names.includes(name) || /^(?:log|checkpoints|data)\.d$/.test(name);
+}
 
 /** A checkpoint in the backup. */
 export interface StoredCheckpoint {
@@ -44,8 +51,12 @@ export function checkpointPath(checkpoint: StoredCheckpoint): string {
   return `${checkpointFolder}/${checkpointName(checkpoint)}`;
 }
 
-export function logPath({ firstIndex, lastIndex, term, timeMs }: StoredLogPiece): string {
-  return `${logFolder}/${joined(firstIndex, lastIndex, term, timeMs)}.gz`;
+export function logName({ firstIndex, lastIndex, term, timeMs }: StoredLogPiece): string {
+  return `${joined(firstIndex, lastIndex, term, timeMs)}.gz`;
+}
+
+export function logPath(piece: StoredLogPiece): string {
+  return `${logFolder}/${logName(piece)}`;
 }
 
 export function dataPath(sha256: string): string {

@@ -4,24 +4,32 @@ import { realClock } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { Entry, LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
-import { damagedError, incompleteError } from '../errors.ts';
-import { decodeCheckpointRecord } from '../format/checkpoint-record.ts';
+import { damagedError, incompleteError, listingError, nullIfUnreadable } from '../errors.ts';
+import { readCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
-import { readOwner, readProgress } from '../format/claim.ts';
-import type { Progress } from '../format/claim.ts';
+import { readClaim, readOwner } from '../format/claim.ts';
 import { sha256 } from '../format/digest.ts';
-import { chainFrom, decodeLogPiece } from '../format/log-piece.ts';
+import { continues, contradicts, isSamePoint, lastPointOf } from '../format/history.ts';
+import type { CommandTerm, RecordedDigest } from '../format/history.ts';
+import { chainFrom, decodeLogPiece, lastPointIn } from '../format/log-piece.ts';
+import type { PieceContent } from '../format/log-piece.ts';
 import { pageFiles, pagesOf } from '../format/listing.ts';
 import {
   checkpointFolder,
   checkpointPath,
   checkpointsIn,
+  claimPath,
   dataPath,
   logPath,
+  namePrefix,
+  progressPath,
 } from '../format/names.ts';
 import type { StoredCheckpoint, StoredLogPiece } from '../format/names.ts';
+import { readProgress } from '../format/progress.ts';
+import type { StoredProgress } from '../format/progress.ts';
 import { PagedLog, piecesBetween } from '../format/stored-log.ts';
 import type { StoredLog } from '../format/stored-log.ts';
+import { unlistedCheckpoints, withoutRemoved } from '../format/unlisted.ts';
 
 /** Where a restore puts the files of a checkpoint. */
 interface LocalFiles {
@@ -66,7 +74,18 @@ export interface ReaderWorld {
 const emptyCheckpoint: StoredCheckpoint = { index: 0, term: 0, timeMs: 0 };
 
 /** What a reader learns when it opens a backup. */
-type OpenedBackup = Pick<PagedReader, 'target' | 'clusterId' | 'checkpoints' | 'log' | 'progress'>;
+type OpenedBackup = Pick<
+  PagedReader,
+  'target' | 'clusterId' | 'checkpoints' | 'unlisted' | 'log' | 'progress'
+>;
+
+/** What a replay checks beside the files themselves. */
+export interface ReplayChecks {
+  /** That of the checkpoint to which the entries are applied. */
+  readonly lineage?: readonly CommandTerm[];
+  /** Hears of each digest before the entries up to it are yielded. */
+  readonly onDigest?: (digest: RecordedDigest) => void;
+}
 
 /** Reads a backup and checks everything it reads. It lists only the log that it is asked for. */
 export class PagedReader {
@@ -74,19 +93,22 @@ export class PagedReader {
   readonly clusterId: string;
   /** They are in ascending order. There is at least one. */
   readonly checkpoints: readonly StoredCheckpoint[];
+  /** Those of them that the store has left out of its listing. */
+  readonly unlisted: readonly StoredCheckpoint[];
   readonly log: StoredLog;
   /** Null when the backup does not say up to which moment it is complete. */
-  readonly progress: Progress | null;
+  readonly progress: StoredProgress | null;
   readonly #world: ReaderWorld;
 
   protected constructor(
-    { target, clusterId, checkpoints, log, progress }: OpenedBackup,
+    { target, clusterId, checkpoints, unlisted, log, progress }: OpenedBackup,
     { disk = privateFiles, clock = realClock }: Partial<ReaderWorld>,
   ) {
     this.#world = { disk, clock };
     this.target = target;
     this.clusterId = clusterId;
     this.checkpoints = checkpoints;
+    this.unlisted = unlisted;
     this.log = log;
     this.progress = progress;
   }
@@ -98,20 +120,18 @@ export class PagedReader {
    * @throws StorageError `KIWI_BACKUP_INCOMPLETE` when there is nothing to restore
    */
   static async open(
-    target: BackupTarget,
+    whole: BackupTarget,
     world: Partial<ReaderWorld> = {},
     beginsEmpty = false,
     checkpointsMax = Infinity,
   ): Promise<PagedReader> {
-    const clusterId = await readOwner(target);
-    if (clusterId === null) throw incompleteError(`There is no backup in ${target.name}.`);
+    const clusterId = await readOwner(whole);
+    if (clusterId === null) throw incompleteError(`There is no backup in ${whole.name}.`);
     // The cluster may still be copying, and the lists must have all that the progress promises.
-    const progress = await readProgress(target, clusterId);
-    const checkpoints: StoredCheckpoint[] = [];
-    const limit = Math.min(checkpointsMax, 10 * pageFiles);
-    for await (const page of pagesOf(target, checkpointFolder, { limit })) {
-      if (checkpoints.push(...checkpointsIn(page)) >= checkpointsMax) break;
-    }
+    const progress = await readProgress(whole, clusterId);
+    const target = withoutRemoved(whole, progress?.removed);
+    const found = await findCheckpoints(target, clusterId, progress?.checkpoint, checkpointsMax);
+    const { checkpoints, unlisted } = found;
     const log = new PagedLog(target, progress?.index ?? checkpoints.at(-1)?.index ?? 0);
     if (beginsEmpty && (await log.first())?.firstIndex === 1) checkpoints.unshift(emptyCheckpoint);
     if (checkpoints.length === 0) {
@@ -119,24 +139,58 @@ export class PagedReader {
         `The backup in ${target.name} has no checkpoint yet, so nothing can be restored.`,
       );
     }
-    return new PagedReader({ target, clusterId, checkpoints, log, progress }, world);
+    return new PagedReader({ target, clusterId, checkpoints, unlisted, log, progress }, world);
   }
 
-  /** The entries after `index`, piece by piece. */
+  /**
+   * The entries after `index`, piece by piece.
+   *
+   * @throws StorageError `KIWI_BACKUP_DAMAGED`, also for a file of another history
+   */
   async *entries(
     log: readonly StoredLogPiece[],
     index: LogIndex,
+    checks: ReplayChecks = {},
   ): AsyncGenerator<readonly Entry[], void, undefined> {
-    let last = index;
-    for await (const [piece, entries] of prefetch(log, (one) => this.entriesOf(one))) {
-      const next = last;
-      yield entries.filter((entry) => entry.index > next);
-      last = piece.lastIndex;
+    let reached = index;
+    let last = lastPointOf(checks.lineage ?? []);
+    if (this.#isForeignState(checks.lineage ?? []))
+      throw foreignFileError(`${checkpointFolder}/${namePrefix(index)}-*`);
+    for await (const [piece, content] of prefetch(log, (one) => this.contentOf(one))) {
+      const before = lastPointIn(content, reached);
+      const isMixed = last !== null && before !== null && !isSamePoint(last, before);
+      if (isMixed || this.#isForeignPiece(piece, content)) throw foreignFileError(logPath(piece));
+      const entries = entriesAfter(content.entries, reached);
+      if (content.digest !== null) checks.onDigest?.(content.digest);
+      yield entries;
+      reached = piece.lastIndex;
+      if (entries.length > 0) last = content.last;
     }
+  }
+
+  /** The history that counts is that of the progress, because its writer owns the target. */
+  #isForeignState(lineage: readonly CommandTerm[]): boolean {
+    const owned = this.progress?.lineage ?? [];
+    const [last, end] = [lastPointOf(lineage), lastPointOf(owned)];
+    if (last === null || end === null) return false;
+    return last.index <= end.index ? contradicts(owned, last) : !continues(lineage, end, end.index);
+  }
+
+  #isForeignPiece({ firstIndex, lastIndex }: StoredLogPiece, content: PieceContent): boolean {
+    const owned = this.progress?.lineage ?? [];
+    const end = lastPointOf(owned);
+    const last = end !== null && firstIndex <= end.index ? lastPointIn(content, end.index) : null;
+    if (end === null || last === null) return false;
+    return lastIndex < end.index ? contradicts(owned, last) : !isSamePoint(last, end);
   }
 
   /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
   async entriesOf(piece: StoredLogPiece): Promise<readonly Entry[]> {
+    return (await this.contentOf(piece)).entries;
+  }
+
+  /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
+  async contentOf(piece: StoredLogPiece): Promise<PieceContent> {
     const stored = await this.#read(logPath(piece));
     return decodeLogPiece(this.clusterId, piece, stored, this.target.gzip);
   }
@@ -151,7 +205,7 @@ export class PagedReader {
     directory: string,
     onBytes: (bytes: number) => void = () => undefined,
   ): Promise<void> {
-    const files = await this.#filesOf(checkpoint);
+    const files = await this.filesOf(checkpoint);
     await this.#world.disk.createDirectory(directory);
     // Reads run ahead across files, because a checkpoint may have thousands with one piece each.
     const fetched = prefetch(
@@ -171,7 +225,7 @@ export class PagedReader {
     checkpoint: StoredCheckpoint,
     isWanted: (name: string) => boolean,
   ): Promise<Buffer | null> {
-    const file = (await this.#filesOf(checkpoint)).find(({ name }) => isWanted(name));
+    const file = (await this.filesOf(checkpoint)).find(({ name }) => isWanted(name));
     if (file === undefined) return null;
     const parts: Buffer[] = [];
     for (const piece of file.pieces) {
@@ -180,10 +234,32 @@ export class PagedReader {
     return Buffer.concat(parts);
   }
 
-  async #filesOf(checkpoint: StoredCheckpoint): Promise<readonly RecordedFile[]> {
+  /** @throws StorageError `KIWI_BACKUP_DAMAGED` */
+  async filesOf(checkpoint: StoredCheckpoint): Promise<readonly RecordedFile[]> {
     if (checkpoint === emptyCheckpoint) return [];
-    const bytes = await this.#read(checkpointPath(checkpoint));
-    return decodeCheckpointRecord(this.clusterId, checkpoint, bytes).files;
+    const record = await readCheckpointRecord(this.target, this.clusterId, checkpoint);
+    if (record === null) throw damagedError(checkpointPath(checkpoint), 'is missing');
+    return record.files;
+  }
+
+  /** Sentences about what is wrong with the backup, although a restore can do without it. */
+  async findDefects(): Promise<string[]> {
+    const { target, checkpoints, progress } = this;
+    const errors = this.unlisted.slice(0, 1).map((one) => {
+      return listingError(target.name, checkpointPath(one));
+    });
+    const missing = (path: string) =>
+      errors.push(damagedError(`${target.name}/${path}`, 'is missing'));
+    if ((await readClaim(target)) === null) missing(claimPath);
+    const newest = checkpoints.at(-1) as StoredCheckpoint;
+    if (progress?.checkpoint !== undefined && progress.checkpoint.index > newest.index)
+      missing(checkpointPath(progress.checkpoint));
+    if (progress === null && newest !== emptyCheckpoint) {
+      const reading = readCheckpointRecord(target, this.clusterId, newest);
+      // The first releases wrote no progress.
+      if ((await reading.catch(nullIfUnreadable))?.earlier !== undefined) missing(progressPath);
+    }
+    return errors.map(({ message }) => message);
   }
 
   async #verified(piece: string, data: Buffer | undefined): Promise<Buffer> {
@@ -220,6 +296,38 @@ export class PagedReader {
     if (bytes === null) throw damagedError(path, 'is missing');
     return bytes;
   }
+}
+
+function entriesAfter(entries: readonly Entry[], index: LogIndex): Entry[] {
+  return entries.filter((entry) => entry.index > index);
+}
+
+function foreignFileError(path: string): Error {
+  return damagedError(path, 'belongs to another history: a copy of the cluster has written here');
+}
+
+/** @param newest that which `progress.json` names */
+async function findCheckpoints(
+  target: BackupTarget,
+  clusterId: string,
+  newest: StoredCheckpoint | undefined,
+  countMax: number,
+): Promise<Record<'checkpoints' | 'unlisted', StoredCheckpoint[]>> {
+  const listed: StoredCheckpoint[] = [];
+  let oldest: StoredCheckpoint | undefined;
+  const limit = Math.min(countMax, 10 * pageFiles);
+  for await (const page of pagesOf(target, checkpointFolder, { limit })) {
+    oldest ??= checkpointsIn(page.filter(({ isArchived }) => !isArchived))[0];
+    if (listed.push(...checkpointsIn(page)) >= countMax) break;
+  }
+  const starts = oldest !== undefined && oldest.index === listed[0]?.index ? [oldest] : [];
+  const isWhole = listed.length < countMax;
+  if (isWhole && newest && !listed.some(({ index }) => index === newest.index)) starts.push(newest);
+  const unlisted: StoredCheckpoint[] = [];
+  for await (const checkpoint of unlistedCheckpoints(target, clusterId, listed, starts)) {
+    if (unlisted.push(checkpoint) >= countMax) break;
+  }
+  return { checkpoints: [...listed, ...unlisted].sort((a, b) => a.index - b.index), unlisted };
 }
 
 /** A reader that holds the names of all files, for tools that look at a whole backup. */

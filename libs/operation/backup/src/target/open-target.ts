@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { ConfigError, messageOf } from '@kiwi/kernel';
 import { BackupKeys } from '../backup-keys.ts';
 import type { BackupTarget } from '../backup-target.ts';
+import { awsEndpoint } from './aws-endpoints.ts';
 import { credentialsFile } from './credentials.ts';
 import type { CredentialSource } from './credentials.ts';
 import { DirectoryTarget } from './directory-target.ts';
@@ -49,7 +50,7 @@ export function openTarget(
   // An empty endpoint is an error, so that a backup for another store never goes to AWS.
   const endpoint =
     access.endpoint ||
-    (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'] ?? `https://s3.${region}.amazonaws.com`);
+    (env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'] ?? awsEndpoint('s3', region));
   if (endpoint.includes('@')) throw credentialsIn('The endpoint of a store');
   if (!URL.canParse(endpoint) || !/^https?:$/.test(new URL(endpoint).protocol)) {
     throw invalid(`${endpoint}: the endpoint of a store is a URL such as https://host:9000`);

@@ -1,6 +1,7 @@
 // The temporary credentials of an IAM role. AWS's providers would add megabytes for two requests.
 import { readFile } from 'node:fs/promises';
 import { ConfigError, messageOf } from '@kiwi/kernel';
+import { awsEndpoint, containerEndpoint } from './aws-endpoints.ts';
 import type { Credentials, CredentialSource } from './credentials.ts';
 import { exchange } from './http-exchange.ts';
 
@@ -27,9 +28,8 @@ function webIdentity(env: Fields, region: string): Fetch | null {
   const { AWS_WEB_IDENTITY_TOKEN_FILE: file, AWS_ROLE_ARN: role } = env;
   if (!file) return null;
   if (!role) throw invalid('AWS_WEB_IDENTITY_TOKEN_FILE needs AWS_ROLE_ARN');
-  const domain = region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
   const endpoint = env['AWS_ENDPOINT_URL_STS'] ?? env['AWS_ENDPOINT_URL'];
-  const url = urlOf(endpoint ?? `https://sts.${region}.${domain}`, 'The endpoint of STS');
+  const url = urlOf(endpoint ?? awsEndpoint('sts', region), 'The endpoint of STS');
   return async () => {
     const body = new URLSearchParams({
       ...{ Action: 'AssumeRoleWithWebIdentity', Version: '2011-06-15', RoleArn: role },
@@ -43,9 +43,10 @@ function webIdentity(env: Fields, region: string): Fetch | null {
 }
 
 function container(env: Fields): Fetch | null {
-  const name = 'AWS_CONTAINER_CREDENTIALS_FULL_URI';
-  if (!env[name]) return null;
-  const url = urlOf(env[name], name);
+  const endpoint = containerEndpoint(env);
+  if (endpoint === null) return null;
+  const { name } = endpoint;
+  const url = urlOf(endpoint.url, name);
   if (url.protocol === 'http:' && !plainHosts.test(url.hostname))
     throw invalid(`${name} needs https for the host ${url.hostname}`);
   const { AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file } = env;

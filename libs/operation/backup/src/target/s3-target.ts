@@ -21,6 +21,9 @@ export interface S3Options {
 /** Files of these storage classes are listed, but cannot be read at once. */
 const archiveClasses = ['GLACIER', 'DEEP_ARCHIVE'];
 
+/** No other name of a backup begins with such a one. */
+const isWholeName = (name: string) => /\.(?:gz|json)$|^[\da-f]{64}$/.test(name);
+
 /** A backup in an S3-compatible store. */
 export class S3Target implements BackupTarget {
   readonly name: string;
@@ -99,7 +102,9 @@ export class S3Target implements BackupTarget {
   }
 
   async #keys(prefix: string, after: string, count: number) {
-    const start = after === '' ? {} : { 'start-after': prefix + after };
+    // With versioning, SeaweedFS lists a file again that it should start after, unless told this.
+    const suffix = isWholeName(after) ? '~' : '';
+    const start = after === '' ? {} : { 'start-after': prefix + after + suffix };
     const found = await this.#ask('cannot be listed', (client) =>
       client.listObjects('/', prefix, count, start),
     );

@@ -1,20 +1,18 @@
 import { damagedError, foreignError } from '../errors.ts';
 import { checkFormat, encodeObject, parseObject, readClaim } from '../format/claim.ts';
-import { claimPath } from '../format/names.ts';
+import { claimPath, shardCountPath } from '../format/names.ts';
 import { derivedTarget } from '../backup-target.ts';
 import type { BackupTarget } from '../backup-target.ts';
-
-const countPath = 'backup-shards.json';
 
 /** The number of shards with which the cluster of a backup was founded. Null without a backup. */
 export async function readShardCount(target: BackupTarget): Promise<number | null> {
   if ((await readClaim(target)) !== null) return 1;
-  const bytes = await target.read(countPath);
+  const bytes = await target.read(shardCountPath);
   if (bytes === null) return null;
-  const { format, shards } = parseObject(countPath, bytes);
-  checkFormat(countPath, format);
+  const { format, shards } = parseObject(shardCountPath, bytes);
+  checkFormat(shardCountPath, format);
   if (typeof shards === 'number' && Number.isInteger(shards) && shards > 1) return shards;
-  throw damagedError(countPath, 'does not say how many shards there are');
+  throw damagedError(shardCountPath, 'does not say how many shards there are');
 }
 
 /**
@@ -49,7 +47,11 @@ async function claimShardCount(target: BackupTarget, shards: number): Promise<vo
   const isClaimed = await checkShardCount(target, shards);
   if (shards === 1) return;
   // It is renewed with each claim, for the same reason.
-  await target.write(countPath, encodeObject({ shards }), isClaimed ? 'replace' : 'unless-present');
+  await target.write(
+    shardCountPath,
+    encodeObject({ shards }),
+    isClaimed ? 'replace' : 'unless-present',
+  );
   if (!isClaimed) await checkShardCount(target, shards);
 }
 

@@ -25,6 +25,13 @@ export class MockStore {
   readonly objects = new Map<string, Buffer>();
   /** The keys of the objects that are listed, but cannot be read. */
   readonly archived = new Set<string>();
+  /** The keys of the objects that can be read, but are not listed. */
+  readonly unlisted = new Set<string>();
+  /**
+   * With a set, deletions leave markers. As in SeaweedFS 4.18, they count against the limit of a
+   * listing, which then claims to be complete.
+   */
+  markers: Set<string> | null = null;
   readonly requests: IncomingMessage[] = [];
   /** The number of keys on one page of a listing. */
   pageSize = 1000;
@@ -79,13 +86,17 @@ export class MockStore {
     else if (headers['content-md5'] === checksum) this.objects.set(key, body);
     else return refusal(400, 'InvalidRequest');
     this.archived.delete(key);
+    if (method === 'DELETE') this.markers?.add(key);
+    else this.markers?.delete(key);
     return (response) => response.writeHead(method === 'DELETE' ? 204 : 200).end();
   }
 
   /** The first keys with a prefix after another key. There may be more than the limit. */
   async #keys(prefix: string, after: string, limit: number): Promise<string[]> {
     if (this.history === null) {
-      return [...this.objects.keys()].filter((key) => key.startsWith(prefix) && key > after).sort();
+      const keys = [...this.objects.keys(), ...(this.markers ?? [])];
+      const listed = keys.filter((key) => !this.unlisted.has(key));
+      return listed.filter((key) => key.startsWith(prefix) && key > after).sort();
     }
     const range = { after: after.slice(prefix.length), limit };
     return (await this.history.page(prefix.slice(0, -1), range)).map(({ name }) => prefix + name);
@@ -95,12 +106,13 @@ export class MockStore {
     const after = query.get('continuation-token') ?? query.get('start-after') ?? '';
     const limit = Math.min(this.pageSize, Number(query.get('max-keys')));
     const names = await this.#keys(query.get('prefix') ?? '', after, limit + 1);
-    const page = names.slice(0, limit);
+    const scanned = names.slice(0, limit);
+    const page = scanned.filter((name) => this.markers?.has(name) !== true);
     const contents = page.map((name) => {
       const kind = this.archived.has(name) ? 'GLACIER' : 'STANDARD';
       return `<Contents><Key>${name}</Key>${details}<StorageClass>${kind}</StorageClass></Contents>`;
     });
-    const isTruncated = names.length > page.length;
+    const isTruncated = names.length > page.length && page.length === scanned.length;
     const more = isTruncated ? `<NextContinuationToken>${page.at(-1)}</NextContinuationToken>` : '';
     const content = `<IsTruncated>${isTruncated}</IsTruncated>${contents.join('')}${more}`;
     return `<ListBucketResult>${content}</ListBucketResult>`;

@@ -1,9 +1,11 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { RaftError } from '@kiwi/raft-core';
 import type { Entry, LogIndex, Term } from '@kiwi/raft-core';
 import type { BackupSource, CheckpointFile, HeldCheckpoint } from '../copy/backup-source.ts';
-import type { Progress } from '../format/claim.ts';
+import type { CommandTerm } from '../format/history.ts';
+import type { Progress } from '../format/progress.ts';
 
 /** The time of an entry in a `TestNode`. */
 export const timeOfIndex = (index: LogIndex): number => 1_800_000_000_000 + index * 1000;
@@ -18,6 +20,9 @@ export class TestNode implements BackupSource {
   idleMs = 0;
   firstIndex = 1;
   entries: Entry[] = [];
+  lineage: CommandTerm[] = [];
+  term = 1;
+  firstTerm = 1;
   readonly #directory: string;
   #checkpoint: Omit<HeldCheckpoint, 'release'> | null = null;
   /** The files with these names fail their check. */
@@ -42,8 +47,24 @@ export class TestNode implements BackupSource {
   write(...texts: readonly string[]): void {
     for (const text of texts) {
       const index = this.lastIndex + 1;
-      this.entries.push({ index, term: 1, kind: 'command', data: Buffer.from(text) });
+      const { term } = this;
+      this.entries.push({ index, term, kind: 'command', data: Buffer.from(text) });
+      const begun = this.lineage.at(-1)?.term === term ? this.lineage.pop() : undefined;
+      const { id = crc32(text), firstIndex = index } = begun ?? {};
+      this.lineage.push({ term, id, firstIndex, lastIndex: index });
     }
+  }
+
+  /** A process that leads the next term with a copy of these data, as after a restart. */
+  restarted(directory: string): TestNode {
+    const next = new TestNode(directory, this.clusterId);
+    next.firstIndex = this.firstIndex;
+    next.entries = [...this.entries];
+    next.lineage = [...this.lineage];
+    next.term = next.firstTerm = this.term + 1;
+    const index = this.lastIndex + 1;
+    next.entries.push({ index, term: next.term, kind: 'noop', data: Buffer.alloc(0) });
+    return next;
   }
 
   termAt(index: LogIndex): Term | null {
@@ -86,12 +107,13 @@ export class TestNode implements BackupSource {
   async #save(): Promise<void> {
     const index = this.lastIndex;
     if (this.#checkpoint?.index === index) return;
+    const term = this.termAt(index) ?? this.term;
     await mkdir(this.#directory, { recursive: true });
     await this.#addFile(`segment-${index}`, `the data up to ${index} `.repeat(100));
     const segments = this.#files.filter(({ name }) => name.startsWith('segment'));
     this.#files = [...segments];
     await this.#addFile(`manifest-${index}`, segments.map(({ name }) => name).join(' '));
-    this.#checkpoint = { index, term: 1, timeMs: timeOfIndex(index), files: [...this.#files] };
+    this.#checkpoint = { index, term, timeMs: timeOfIndex(index), files: [...this.#files] };
   }
 
   /** Removes the log up to an index. */

@@ -3,7 +3,7 @@ import { parseMember, parseQuantity } from '@kiwi/cluster-config';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import { counted } from '@kiwi/kernel';
 import { formatTime, planRestore, restoreBackup, restorePointOf } from '@kiwi/restore';
-import type { FoundCommand, RestoreOptions, ShardPlan } from '@kiwi/restore';
+import type { FoundCommand, RestoreOptions, RestoreResult, ShardPlan } from '@kiwi/restore';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { CliEnvironment } from '../cli-environment.ts';
 import { CliError } from '../cli-error.ts';
@@ -33,25 +33,15 @@ export interface RestoreFlags {
 
 /** Executes `kiwi restore`. */
 export async function runRestore(
-  [backup = '', ...otherDirectories]: readonly string[],
+  sources: readonly string[],
   flags: RestoreFlags,
   environment: CliEnvironment,
 ): Promise<void> {
-  const { dataDir: directory = '', endpoint = '', region = '', orEarlier = false } = flags;
-  const keyFile = flags.keyFile ?? environment.env['KIWI_BACKUP_KEY_FILE'];
+  const { dataDir: directory = '' } = flags;
   const options = {
-    backup,
-    otherDirectories,
+    ...restoreOptionsOf(sources, flags, environment),
     takeover: flags.supersede === true ? await takeoverOf(flags.config, environment) : undefined,
-    store: { endpoint, region, addressing: flags.addressing, keyFile },
-    point: restorePointOf(flags),
-    orEarlier,
     directory,
-    members: flags.members?.split(',').map(memberOf),
-    shards: flags.shards === undefined ? undefined : countOf('--shards', flags.shards, shardsMax),
-    pinnedDatabases: pinnedOf(flags.pinnedDatabases),
-    replicas: countOf('--replicas', flags.replicas, 9),
-    memoryBytes: budgetOf(flags.storageMemoryBytes ?? environment.env['KIWI_STORAGE_MEMORY_BYTES']),
   };
   if (flags.dryRun === true) {
     const plans = await planRestore(options);
@@ -61,32 +51,79 @@ export async function runRestore(
   await restore(options, environment);
 }
 
-async function restore(options: RestoreOptions, { stdout, stderr }: CliEnvironment): Promise<void> {
+/** What `kiwi restore` and `kiwi verify` have in common. */
+export function restoreOptionsOf(
+  [backup = '', ...otherDirectories]: readonly string[],
+  flags: RestoreFlags,
+  { env }: CliEnvironment,
+): Omit<RestoreOptions, 'directory'> {
+  const { endpoint = '', region = '', addressing, orEarlier = false } = flags;
+  const keyFile = flags.keyFile ?? env['KIWI_BACKUP_KEY_FILE'];
+  const isKeyOptional = flags.keyFile === undefined && backup !== env['KIWI_BACKUP_TARGET'];
+  return {
+    backup,
+    otherDirectories,
+    store: { endpoint, region, addressing, keyFile, isKeyOptional },
+    point: restorePointOf(flags),
+    orEarlier,
+    members: flags.members?.split(',').map(memberOf),
+    shards: flags.shards === undefined ? undefined : countOf('--shards', flags.shards, shardsMax),
+    pinnedDatabases: pinnedOf(flags.pinnedDatabases),
+    replicas: countOf('--replicas', flags.replicas, 9),
+    memoryBytes: budgetOf(flags.storageMemoryBytes ?? env['KIWI_STORAGE_MEMORY_BYTES']),
+  };
+}
+
+/**
+ * Runs a restore, and shows its progress.
+ * @returns its result, and the lines that say what it has reached
+ */
+export async function withProgress(
+  verb: 'Restored' | 'Verified',
+  run: (listeners: Pick<RestoreOptions, 'onLocated' | 'onProgress'>) => Promise<RestoreResult>,
+  { stdout, stderr }: CliEnvironment,
+): Promise<{ readonly restored: RestoreResult; readonly summary: readonly string[] }> {
   const startMs = performance.now();
   let progress = 'checkpoint: 0 MiB';
   const timer = setInterval(() => stderr.write(`${progress}\n`), progressMs);
-  const restoring = restoreBackup({
-    ...options,
+  const restoring = run({
     onLocated: (sentences) => stdout.write(sentences.map((one) => `${one}\n`).join('')),
     onProgress: (text) => (progress = text),
   });
   const restored = await restoring.finally(() => clearInterval(timer));
-  const { keys, timeMs, index, clusterId, shards, loss, remarks, sourceRemark } = restored;
+  const { keys, timeMs, index, loss, remarks, defects } = restored;
   const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
   const entry = index === null ? '' : ` (log entry ${index})`;
+  const done = defects.length === 0 ? verb : 'Restored';
+  const summary = [
+    `${done} ${counted(keys, 'key')} as of ${formatTime(timeMs)}${entry} in ${seconds} s.`,
+    ...remarks,
+  ];
+  if (loss !== null)
+    summary.push(`Warning: the cluster lacked data of the Redis it followed: ${loss}`);
+  return { restored, summary };
+}
+
+async function restore(options: RestoreOptions, environment: CliEnvironment): Promise<void> {
+  const { restored, summary } = await withProgress(
+    'Restored',
+    (listeners) => restoreBackup({ ...options, ...listeners }),
+    environment,
+  );
+  const { clusterId, shards, sourceRemark } = restored;
+  const warnings = [...restored.defects];
+  if (sourceRemark !== null && options.store?.keyFile)
+    warnings.push('The source is a data directory, so the key has not authenticated it.');
   const pinned = restored.pinnedDatabases.join();
   const pinning = pinned === '' ? '' : ` --pinned-databases ${pinned}`;
   const lines = [
-    `Restored ${counted(keys, 'key')} as of ${formatTime(timeMs)}${entry} in ${seconds} s.`,
-    ...remarks,
-    ...(loss === null
-      ? []
-      : [`Warning: the cluster lacked data of the Redis it followed: ${loss}`]),
+    ...summary,
+    ...warnings.map((warning) => `Warning: ${warning}`),
     `${resolve(options.directory)} belongs to the new cluster ${clusterId}.`,
     ...(shards === 1 ? [] : [`Start it with --shards ${shards}${pinning}.`]),
     ...(sourceRemark === null ? [] : [sourceRemark]),
   ];
-  stdout.write(`${lines.join('\n')}\n`);
+  environment.stdout.write(`${lines.join('\n')}\n`);
 }
 
 function planText(plan: ShardPlan): string {

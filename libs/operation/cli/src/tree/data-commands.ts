@@ -39,6 +39,12 @@ from the file named by AWS_SHARED_CREDENTIALS_FILE.
 
 Exit codes: 0 = success, 1 = the restore failed.`;
 
+const verifyHelp = `
+The command runs a restore, compares the data with the digests that the cluster has recorded, and
+deletes the result. It needs the memory and the disk space of a restore, and only reads the backup.
+
+Exit codes: 0 = the backup is sound, 1 = it has a problem, or the check has failed.`;
+
 const benchHelp = `
 The benchmark runs SET and GET on keys with the prefix "kiwi:bench:", and deletes them afterward.
 The load affects the cluster's other clients.
@@ -79,6 +85,10 @@ export function addDataCommands(program: Command, environment: CliEnvironment): 
     command('restore', 'Creates a new cluster from a backup (point-in-time recovery).'),
   ).action(async (sources: string[], flags: RestoreFlags) =>
     (await import('../commands/restore.ts')).runRestore(sources, flags, environment),
+  );
+  verifyOptions(command('verify', 'Proves that a backup can be restored.')).action(
+    async (sources: string[], flags: RestoreFlags) =>
+      (await import('../commands/verify.ts')).runVerify(sources, flags, environment),
   );
   watchOptions(
     program.command('watch').description('Prints changes to keys as they happen.'),
@@ -124,9 +134,26 @@ function exportOptions(command: Command): Command {
 }
 
 function restoreOptions(command: Command): Command {
-  return command
+  command
     .argument('<backup...>', 'the backup, or the data directories of stopped nodes')
-    .option('--data-dir <directory>', 'the new data directory; required except with --dry-run')
+    .option('--data-dir <directory>', 'the new data directory; required except with --dry-run');
+  return withRestoreOptions(command)
+    .option('--supersede', 'take over after the loss of a site; its members stop if they return')
+    .option('-c, --config <file>', "a node's configuration, whose certificates --supersede uses")
+    .option('--dry-run', 'only show the plan, and large deletions that --before could undo')
+    .addHelpText('after', restoreHelp);
+}
+
+function verifyOptions(command: Command): Command {
+  command
+    .argument('[backup...]', "the backup; default: the node's backup.target, with its settings")
+    .option('--data-dir <directory>', 'where to build the result; default: the temporary directory')
+    .option('-c, --config <file>', "a node's configuration; default: KIWI_CONFIG");
+  return withRestoreOptions(command).addHelpText('after', verifyHelp);
+}
+
+function withRestoreOptions(command: Command): Command {
+  return command
     .option(
       '--at <time>',
       'the point in time to restore: "2026-12-18 14:03:20" (local time) or ' +
@@ -163,14 +190,10 @@ function restoreOptions(command: Command): Command {
       'the memory budget, such as 512mb; the new cluster then keeps its data on disk. Default: ' +
         'KIWI_STORAGE_MEMORY_BYTES, or 128mb for data that was already on disk',
     )
-    .option('--supersede', 'take over after the loss of a site; its members stop if they return')
-    .option('-c, --config <file>', "a node's configuration, whose certificates --supersede uses")
-    .option('--dry-run', 'only show the plan, and large deletions that --before could undo')
     .option('--key-file <file>', 'the keys of an encrypted backup; default: KIWI_BACKUP_KEY_FILE')
     .option('--endpoint <url>', 'the URL of the S3-compatible storage; default: AWS_ENDPOINT_URL')
     .option('--addressing <style>', 'path (host/bucket) or virtual (bucket.host); default: path')
-    .option('--region <name>', 'the S3 region; default: AWS_REGION')
-    .addHelpText('after', restoreHelp);
+    .option('--region <name>', 'the S3 region; default: AWS_REGION');
 }
 
 function watchOptions(command: Command): Command {

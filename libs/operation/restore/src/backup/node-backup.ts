@@ -3,14 +3,14 @@ import type { BackupSource, HeldCheckpoint, openTarget, Progress } from '@kiwi/b
 import { decodeCheckpointMeta } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import type { BackupConfiguration } from '@kiwi/cluster-config';
-import { realClock, release } from '@kiwi/kernel';
+import { randomUuid, realClock, release } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { describeCheckpoint } from '@kiwi/keyspace';
 import type { Entry, LogStorage, RaftNode } from '@kiwi/raft-core';
 import { foundingCountOf, generationOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { entryTimeMs } from '@kiwi/state-machine';
-import type { ClusterIdentity } from '@kiwi/state-machine';
+import type { ClusterIdentity, CommandTerm } from '@kiwi/state-machine';
 import type { RestoreWorld } from '../restore-world.ts';
 import { removeRetiredBackups } from './retired-backups.ts';
 
@@ -61,6 +61,7 @@ export async function nodeBackup(
     release,
     wallClock: world.clock.wallClock,
     monotonicClock: world.clock.now,
+    writerId: randomUuid(world.random),
     clock: world.clock,
     logger,
   });
@@ -76,18 +77,24 @@ export interface BackedUpComponents {
   readonly cluster: Pick<ClusterIdentity, 'id'>;
   /** Without them, the backup keeps the layout that every release can read. */
   readonly features?: { has(feature: 'seventhRevision'): boolean };
+  readonly lineage?: { readonly terms: readonly CommandTerm[] };
+  readonly comparison?: { sample(): string | null };
   /** Called when a file of the checkpoint fails its check. */
   readonly onDamage?: (error: unknown) => void;
 }
 
 /** This node as the source of a backup. */
 export class NodeSource implements BackupSource {
+  firstTerm = Infinity;
   readonly #clock: Clock;
   readonly #components: BackedUpComponents;
 
   constructor(components: BackedUpComponents, clock = realClock) {
     this.#clock = clock;
     this.#components = components;
+    components.raft.on('leader', ({ leader, term }) => {
+      if (leader !== null) this.firstTerm = Math.min(this.firstTerm, term);
+    });
   }
 
   get clusterId(): string {
@@ -104,6 +111,16 @@ export class NodeSource implements BackupSource {
   }
   get lastIndex(): number {
     return this.#components.raft.status.lastIndex;
+  }
+  get term(): number {
+    return this.#components.raft.term;
+  }
+  get lineage(): readonly CommandTerm[] {
+    return this.#components.lineage?.terms ?? [];
+  }
+
+  sampleDigest(): string | null {
+    return this.#components.comparison?.sample() ?? null;
   }
 
   termAt(index: number): number | null {

@@ -29,5 +29,7 @@ export async function removeRetiredBackups(backups: GroupBackups, clock: Clock):
 async function oldestGroups(backups: GroupBackups, clock: Clock): Promise<Groups | null> {
   const target = backups.targetOf({ index: 0, generation: 0 });
   const first = await PagedReader.open(target, { clock }, false, 1);
+  // The listing lacks older checkpoints, which may need further groups.
+  if (first.unlisted.length > 0) return null;
   return (await stateBefore(first, first.checkpoints[0] as StoredCheckpoint)).groups;
 }

@@ -12,11 +12,14 @@ import { allShards } from '@kiwi/sharding';
 import type { SlotRange } from '@kiwi/sharding';
 import {
   countFrame,
+  digestStep,
   encodeFeaturesEntry,
+  encodeSample,
   entryTimeMs,
   foundFrame,
   logFeatures,
   retireFrame,
+  startOf,
 } from '@kiwi/state-machine';
 import { ShardMember } from '@kiwi/state-machine/testing';
 import { heldCheckpoint } from '../backup/node-backup.ts';
@@ -98,8 +101,15 @@ export class BackedUpShard extends ShardMember {
   #source(clusterId: string, files: CheckpointStorage): BackupSource {
     const log = this.#log;
     const members = [{ id: '1', address: '' }];
+    const { machine } = this;
     return {
-      ...{ clusterId, isLeader: true, firstIndex: 1 },
+      clusterId,
+      isLeader: true,
+      firstIndex: 1,
+      get lineage() {
+        return machine.lineage.terms;
+      },
+      sampleDigest: () => encodeSample(startOf(0), digestStep(machine, startOf(0))),
       get appliedIndex() {
         return log.length;
       },

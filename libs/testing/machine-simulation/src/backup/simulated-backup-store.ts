@@ -16,9 +16,23 @@ export interface StoreTrouble {
   readonly lostReplies: number;
   /** Other requests succeed. It matches texts such as `write <path>`. */
   readonly affects: RegExp;
+  /** No listing has the objects whose paths match. */
+  readonly unlisted: RegExp | null;
+  /** A new object is listed only after this time. */
+  readonly listingDelayMs: number;
+  /** A listing from the start of a folder ends after so many names, as behind delete markers. */
+  readonly listedMax: number;
 }
 
-const healthy: StoreTrouble = { delayMs: 0, refusals: 0, lostReplies: 0, affects: /^/ };
+const healthy: StoreTrouble = {
+  delayMs: 0,
+  refusals: 0,
+  lostReplies: 0,
+  affects: /^/,
+  unlisted: null,
+  listingDelayMs: 0,
+  listedMax: Infinity,
+};
 
 const gzip: Gzip = {
   compress: async (bytes, options) => gzipSync(bytes, options),
@@ -32,6 +46,7 @@ export class SimulatedBackupStore {
   readonly #scheduler: Scheduler;
   readonly #random: SeededRandom;
   #objects = new Map<string, Buffer>();
+  readonly #writtenAt = new Map<string, number>();
   #trouble = healthy;
   #calmAt = 0;
   #onWritten: () => void = () => undefined;
@@ -63,6 +78,7 @@ export class SimulatedBackupStore {
           const sent = Buffer.from(bytes);
           return request(`write ${path}`, () => {
             this.#objects.set(`${name}/${path}`, sent);
+            this.#writtenAt.set(`${name}/${path}`, this.#scheduler.now);
             this.#onWritten();
           });
         },
@@ -71,7 +87,7 @@ export class SimulatedBackupStore {
           request(`list ${folder}`, () =>
             this.#namesIn(`${name}/${folder}`)
               .filter((file) => file > after && (before === undefined || file < before))
-              .slice(0, limit)
+              .slice(0, after === '' ? Math.min(limit, this.#trouble.listedMax) : limit)
               .map((file) => ({ name: file, isArchived: false })),
           ),
         remove: (path) =>
@@ -79,6 +95,15 @@ export class SimulatedBackupStore {
         removeUnfinished: () => Promise.resolve(),
       };
     };
+  }
+
+  /** The paths of all objects, in order. */
+  get paths(): string[] {
+    return [...this.#objects.keys()].sort();
+  }
+
+  lose(path: string): void {
+    this.#objects.delete(path);
   }
 
   /** The path of an object that has this text, also compressed. */
@@ -109,8 +134,15 @@ export class SimulatedBackupStore {
     const prefix = folder.endsWith('/') ? folder : `${folder}/`;
     return [...this.#objects.keys()]
       .filter((path) => path.startsWith(prefix) && !path.includes('/', prefix.length))
+      .filter((path) => this.#isListed(path))
       .map((path) => path.slice(prefix.length))
       .sort();
+  }
+
+  #isListed(path: string): boolean {
+    const { unlisted, listingDelayMs } = this.#trouble;
+    const ageMs = this.#scheduler.now - (this.#writtenAt.get(path) ?? -Infinity);
+    return ageMs >= listingDelayMs && unlisted?.test(path) !== true;
   }
 
   #request<T>(loop: EventLoop, target: string, what: string, work: () => T): Promise<T> {

@@ -1,5 +1,6 @@
 import { ageMutants } from './catalog/age-mutants.ts';
 import { backupMutants } from './catalog/backup-mutants.ts';
+import { backupTargetMutants } from './catalog/backup-target-mutants.ts';
 import { changeMutants } from './catalog/change-mutants.ts';
 import { checkpointMutants, diskMutants } from './catalog/disk-mutants.ts';
 import { clockMutants, expiryMutants } from './catalog/time-mutants.ts';
@@ -54,6 +55,7 @@ export const allMutants: readonly Mutant[] = [
   movedBackupMutants,
   reshardedReaderMutants,
   backupMutants,
+  backupTargetMutants,
   memberMutants,
   directoryMutants,
   upgradeMutants,

@@ -1,3 +1,4 @@
+import { inspect } from 'node:util';
 import type { StoreTrouble } from '../../backup/simulated-backup-store.ts';
 import type { Stage } from '../../stage/stage.ts';
 import type { Fault } from '../fault.ts';
@@ -8,7 +9,14 @@ export const slowBackupStore = storeFault('slow-backup-store', (stage) => ({
 }));
 
 export const failingBackupStore = storeFault('failing-backup-store', ({ random }) =>
-  random.pick([{ refusals: 1 }, { refusals: 0.1, lostReplies: 0.1 }, { lostReplies: 0.3 }]),
+  random.pick<Partial<StoreTrouble>>([
+    { refusals: 1 },
+    { refusals: 0.1, lostReplies: 0.1 },
+    { lostReplies: 0.3 },
+    { unlisted: /[0-4]\.(?:json|gz)$/ },
+    { listingDelayMs: 3_000 },
+    { listedMax: 0 },
+  ]),
 );
 
 function storeFault(name: string, draw: (stage: Stage) => Partial<StoreTrouble>): Fault {
@@ -17,7 +25,7 @@ function storeFault(name: string, draw: (stage: Stage) => Partial<StoreTrouble>)
     suits: ({ backupTarget }) => backupTarget !== '',
     async inflict(stage) {
       const trouble = draw(stage);
-      stage.note('store', `misbehaves: ${JSON.stringify(trouble)}`);
+      stage.note('store', `misbehaves: ${inspect(trouble)}`);
       const end = stage.backupStore.disturb(trouble);
       await stage.scheduler.sleep(stage.drawDuration());
       stage.note('store', 'works again');

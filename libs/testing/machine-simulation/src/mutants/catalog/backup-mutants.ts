@@ -152,6 +152,9 @@ export const backupMutants: readonly Mutant[] = [
     file: `${backup}/copy/inventory.ts`,
     find: 'isComplete && hasLog',
     replace: 'isComplete',
+    also: [
+      { file: `${backup}/copy/restore-check.ts`, find: 'reached < copiedIndex', replace: 'false' },
+    ],
   },
   {
     name: 'backup-keeps-failed-session',

@@ -8,7 +8,7 @@ import { clientAt, expectReply } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 /** Starts snapshots of the machines on other hosts. The checks of the cluster do not watch them. */
-function startClones(stage: Stage, originals: readonly Machine[]): void {
+export function startClones(stage: Stage, originals: readonly Machine[]): readonly Machine[] {
   const { plan, scheduler, network, backupStore, random } = stage;
   const note = (actor: string, text: string): void => stage.note(`clone ${actor}`, text);
   const surroundings = { plan, scheduler, network, backupStore, note, serving: () => undefined };
@@ -20,6 +20,7 @@ function startClones(stage: Stage, originals: readonly Machine[]): void {
     clone.disk.copyFrom((originals[i] as Machine).disk);
     clone.start();
   }
+  return machines;
 }
 
 /** The terms of all members, and the addresses at which they know the machines with shards. */

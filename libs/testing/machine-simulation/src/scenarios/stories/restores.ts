@@ -65,7 +65,8 @@ export const backupOfWrongClock: Scenario = {
 export const backupStoreFails: Scenario = {
   machines: 1,
   settings,
-  beforeStart: (stage) => stage.scheduler.after(7_000, stage.backupStore.disturb({ refusals: 1 })),
+  beforeStart: ({ scheduler, backupStore }) =>
+    scheduler.after(7_000, backupStore.disturb({ refusals: 1, affects: /^(?!read progress)/ })),
   async story(stage, { leader }) {
     const { backupStore, scheduler } = stage;
     const client = await clientAt(stage, leader);

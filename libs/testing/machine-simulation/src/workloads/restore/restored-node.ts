@@ -11,6 +11,7 @@ import { SimulatedNetwork } from '../../network/simulated-network.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { untilServing } from '../../stage/waiting.ts';
 import { EventLoop } from '../../time/event-loop.ts';
+import { Violation } from '../../violation.ts';
 import { readRestoredLists } from './journal.ts';
 import type { Lists } from './journal.ts';
 
@@ -58,6 +59,9 @@ export async function withRestored<T>(
       openBackupTarget: store.attach(loop),
     },
   }).finally(() => loop.end());
+  const difference = result.defects.find((defect) => defect.includes('digest'));
+  if (difference !== undefined) throw new Violation('restore', difference);
+  if (result.matchingDigests > 0) outer.reached('a restore matches a digest');
   machine.losePower();
   // `kiwi restore` prints this setting in the command that starts the machine.
   machine.settings['cluster-pinned-databases'] = result.pinnedDatabases.join();

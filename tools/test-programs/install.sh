@@ -47,6 +47,9 @@ from_conda_forge grpcurl grpcurl 1
 from_conda_forge go go 1.26
 from_conda_forge helm helm 4.2 kubernetes-helm
 from_conda_forge etcd etcd 3.4
+# Two S3-compatible stores. The second is SeaweedFS.
+from_conda_forge minio minio 2025.01.20.14.49.07 minio-server
+from_conda_forge weed weed 4.18 seaweedfs
 if ! has kube-apiserver; then
   from_conda_forge kube-apiserver kube-apiserver 1.34 kubernetes-server
   ln -sf "$prefix"/lib/kube-apiserver/bin/kube-controller-manager "$prefix/bin"
@@ -73,8 +76,6 @@ from_pypi() {
   ln -sf "$prefix/lib/$1/bin/$1" "$prefix/bin/$1"
 }
 
-# An S3-compatible store.
-from_pypi moto_server 'moto[s3]==5.2.7' flask flask-cors
 from_pypi celery 'celery[redis]==5.7.0' redis==8.2.1
 from_pypi rq rq==3.1.0 redis==8.2.1
 

@@ -1,72 +1,159 @@
-import { afterEach, expect, it } from '@jest/globals';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { Backup, BackupReader, openTarget } from '@kiwi/backup';
+import { TestNode, timeOfIndex } from '@kiwi/backup/testing';
 import {
   ask,
-  freePorts,
   KiwiCluster,
   runKiwi,
   runProgram,
   serverProgram,
-  startChild,
+  sleep,
   waitUntil,
 } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
+import { credentials, ObjectStore, storeKinds } from './object-stores.ts';
 
-const withMoto = needs(it, 'moto_server');
-const target = 's3://backups/kiwi';
-const env = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' };
+const env = {
+  AWS_ACCESS_KEY_ID: credentials.accessKey,
+  AWS_SECRET_ACCESS_KEY: credentials.secretKey,
+};
 const clusters: KiwiCluster[] = [];
+let store: ObjectStore;
+let folder: string;
 
-afterEach(async () => {
-  await Promise.all(clusters.splice(0).map((cluster) => cluster.destroy()));
-});
+const withStore = (...args: string[]) =>
+  runProgram(process.execPath, [serverProgram, ...args, `--endpoint=${store.endpoint}`], { env });
 
-withMoto(
-  'a backup in an S3 store outlasts a missing bucket and a silent store, and can be restored',
-  async () => {
-    const [port] = await freePorts(1);
-    const endpoint = `http://127.0.0.1:${port}`;
-    const store = startChild('moto_server', ['-H', '127.0.0.1', '-p', String(port)], {});
-    store.stdout.resume();
-    store.stderr.resume();
-    await waitUntil('the store answers', async () => (await fetch(endpoint)).ok, 60_000);
-    const cluster = await KiwiCluster.start(1, [
-      ...[`--backup-target=${target}`, `--backup-endpoint=${endpoint}`, '--backup-interval-ms=100'],
-      `--backup-access-key=${env.AWS_ACCESS_KEY_ID}`,
-      `--backup-secret-key=${env.AWS_SECRET_ACCESS_KEY}`,
-    ]);
-    clusters.push(cluster);
-    const node = cluster.node(0);
-    const address = `--address=127.0.0.1:${node.port}`;
-    const metric = async (name: string): Promise<number> => {
-      const text = await (await fetch(`http://127.0.0.1:${node.port}/metrics`)).text();
-      return Number(new RegExp(`^kiwi_backup_${name}\\S* (.*)`, 'm').exec(text)?.[1]);
-    };
+async function nodeWithBackup(target: string) {
+  const cluster = await KiwiCluster.start(1, [
+    `--backup-target=${target}`,
+    `--backup-endpoint=${store.endpoint}`,
+    '--backup-interval-ms=100',
+    `--backup-access-key=${credentials.accessKey}`,
+    `--backup-secret-key=${credentials.secretKey}`,
+  ]);
+  clusters.push(cluster);
+  const node = cluster.node(0);
+  const kiwi = (command: string) => runKiwi(command, `--address=127.0.0.1:${node.port}`);
+  const metric = async (name: string): Promise<number> => {
+    const text = await (await fetch(`http://127.0.0.1:${node.port}/metrics`)).text();
+    return Number(new RegExp(`^kiwi_backup_${name}\\S* (.*)`, 'm').exec(text)?.[1]);
+  };
+  return { node, kiwi, metric };
+}
 
-    await waitUntil('the backup fails', async () => (await metric('failing')) === 1);
-    await waitUntil('the log says why', () => node.output.includes('there is no such bucket'));
-    expect(await ask(node, 'SET', 'without-bucket', 'one')).toBe('OK');
-    await fetch(`${endpoint}/backups`, { method: 'PUT' });
-    expect(await runKiwi('backup', address)).toMatchObject({ code: 0 });
+async function outlastsOutages(isVersioned: boolean): Promise<void> {
+  const bucket = `outages-${isVersioned}`;
+  const target = `s3://${bucket}/kiwi`;
+  const { node, kiwi, metric } = await nodeWithBackup(target);
+  await waitUntil('the backup fails', async () => (await metric('failing')) === 1);
+  expect(await ask(node, 'SET', 'without-bucket', 'one')).toBe('OK');
+  await store.createBucket(bucket, isVersioned);
+  expect(await kiwi('backup')).toMatchObject({ code: 0 });
 
-    store.kill('SIGSTOP');
-    expect(await ask(node, 'SET', 'during-silence', 'two')).toBe('OK');
-    await waitUntil('the backup lags', async () => (await metric('lag_seconds')) >= 1);
-    expect(await ask(node, 'FLUSHALL')).toBe('OK');
-    store.kill('SIGCONT');
-    expect(await runKiwi('backup', address)).toMatchObject({ code: 0 });
+  store.process.kill('SIGSTOP');
+  expect(await ask(node, 'SET', 'during-silence', 'two')).toBe('OK');
+  await waitUntil('the backup lags', async () => (await metric('lag_seconds')) >= 1);
+  expect(await ask(node, 'FLUSHALL')).toBe('OK');
+  store.process.kill('SIGCONT');
+  expect(await kiwi('backup')).toMatchObject({ code: 0 });
 
-    const restored = await KiwiCluster.prepared(1);
-    clusters.push(restored);
-    const options = [
-      '--before=FLUSHALL',
-      `--endpoint=${endpoint}`,
-      `--data-dir=${restored.directory}`,
-    ];
-    const command = [serverProgram, 'restore', target, ...options];
-    expect(await runProgram(process.execPath, command, { env })).toMatchObject({ code: 0 });
-    await restored.launch();
-    const values = await ask(restored.node(0), 'MGET', 'without-bucket', 'during-silence');
-    expect(values).toEqual(['one', 'two']);
-  },
-  120_000,
-);
+  expect(await withStore('verify', target, '--before=FLUSHALL')).toMatchObject({
+    code: 0,
+    output: expect.stringContaining('Verified 2 keys'),
+  });
+  const restored = await KiwiCluster.prepared(1);
+  clusters.push(restored);
+  const options = ['--before=FLUSHALL', `--data-dir=${restored.directory}`];
+  expect(await withStore('restore', target, ...options)).toMatchObject({ code: 0 });
+  await restored.launch();
+  const values = await ask(restored.node(0), 'MGET', 'without-bucket', 'during-silence');
+  expect(values).toEqual(['one', 'two']);
+}
+
+/** The retention removes, and keeps, more files of the log than one answer of the store lists. */
+async function keepsRetainedMoments(isVersioned: boolean): Promise<void> {
+  const bucket = `retention-${isVersioned}`;
+  await store.createBucket(bucket, isVersioned);
+  const access = { endpoint: store.endpoint, region: '', ...credentials };
+  const target = openTarget(`s3://${bucket}`, access, {});
+  const source = new TestNode(join(folder, bucket));
+  let clockMs = timeOfIndex(0);
+  const clocks = { wallClock: () => clockMs, monotonicClock: () => clockMs };
+  const options = { source, target, intervalMs: 1, keepDays: 1, release: '1.4.0', ...clocks };
+  const backup = new Backup(options);
+  const checkpoint = () => (source.write('saved'), backup.now());
+  await checkpoint();
+  backup.start();
+  const logThenCheckpoint = async () => {
+    for (let piece = 0; piece < 260; piece++) {
+      source.write('logged');
+      while (backup.firstNeededIndex <= source.lastIndex) await sleep(1);
+    }
+    return checkpoint();
+  };
+  const { index: oldest } = await logThenCheckpoint();
+  await logThenCheckpoint();
+  clockMs = timeOfIndex(oldest) + 86_400_000;
+  for (let round = 0; round < 3; round++) await checkpoint();
+  await backup.stop();
+  expect(backup.status).toMatchObject({ failures: 0, lostFiles: 0 });
+
+  const reader = await BackupReader.open(target);
+  expect(reader.checkpoints.map(({ index }) => index - oldest)).toEqual([0, 261, 262, 263, 264]);
+  const { log } = reader.catalog;
+  expect([log[0]?.firstIndex, log.length]).toEqual([oldest + 1, 264]);
+  for (const one of reader.checkpoints)
+    await reader.fetchCheckpoint(one, await mkdtemp(join(folder, 'restored-')));
+  expect(await reader.findDefects()).toEqual([]);
+}
+
+/** SeaweedFS then ends a listing early, and claims that it is complete. */
+async function isRestorableOrFails(): Promise<void> {
+  const bucket = await store.createBucket('markers', true);
+  for (let i = 0; i < 260; i++) {
+    const key = `checkpoints/${'0'.repeat(15)}-${String(i).padStart(15, '0')}.json`;
+    await bucket.putObject(key, '{}');
+    await bucket.deleteObject(key);
+  }
+  const { node, kiwi } = await nodeWithBackup('s3://markers');
+  await ask(node, 'SET', 'paid', 'yes');
+  const made = await kiwi('backup');
+  const hidesFiles = (await bucket.listObjects('/', 'checkpoints/', 250))?.length === 0;
+  const isReported = (await kiwi('doctor')).output.includes('as a restore would');
+  await node.stop();
+  const verified = await withStore('verify', 's3://markers');
+  const verdicts = [made.code !== 0, isReported, verified.code !== 0];
+  expect(verdicts).toEqual([hidesFiles, hidesFiles, hidesFiles]);
+  const restored = await withStore('restore', 's3://markers', `--data-dir=${folder}/markers`);
+  expect(restored).toMatchObject({ code: 0, output: expect.stringContaining('Restored 1 key') });
+}
+
+for (const kind of storeKinds) {
+  needs(describe, kind.program)(`A backup in ${kind.name}`, () => {
+    beforeAll(async () => {
+      folder = await mkdtemp(join(tmpdir(), 'kiwi-s3-'));
+      store = await ObjectStore.start(kind);
+    }, 120_000);
+    afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.destroy())));
+    afterAll(async () => {
+      await store.stop();
+      await rm(folder, { recursive: true });
+    });
+
+    describe.each([false, true])('with versioning = %s', (isVersioned) => {
+      it(
+        'outlasts a missing bucket and a silent store',
+        () => outlastsOutages(isVersioned),
+        120_000,
+      );
+
+      it('keeps every retained moment', () => keepsRetainedMoments(isVersioned), 120_000);
+    });
+
+    it("fails openly if others' delete markers hide its files", isRestorableOrFails, 120_000);
+  });
+}

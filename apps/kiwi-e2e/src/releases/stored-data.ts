@@ -133,7 +133,9 @@ export function checkData(
     if (isBackup(kind)) {
       const args = [serverProgram, 'restore', join(folder, kind), `--data-dir=${directory}`];
       const env = { ...clock, ...(await keyFor(kind, folder)) };
-      await succeeds(runProgram(process.execPath, args, { env }));
+      const verify = [serverProgram, 'verify', join(folder, kind)];
+      const runs = [verify, args].map((one) => runProgram(process.execPath, one, { env }));
+      await Promise.all(runs.map(succeeds));
     }
     const flags = shards === undefined ? [] : [`--shards=${shards}`];
     const cluster = await storedCluster(kind, directory, clock, flags);

@@ -17,8 +17,8 @@ export const programs = [
   'kube-controller-manager',
   'kubectl',
   'langgraph-python',
+  'minio',
   'mkfifo',
-  'moto_server',
   'node-arm64',
   'openssl',
   'prlimit',
@@ -35,6 +35,7 @@ export const programs = [
   'sidekiq',
   'spin',
   'valkey-server-9.1',
+  'weed',
 ] as const;
 
 export type Program = (typeof programs)[number];

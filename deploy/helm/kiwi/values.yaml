@@ -67,6 +67,9 @@ backup:
   keepDays: 7
   # A Secret whose entry "keys" is a key file turns encryption on.
   keySecret: ''
+  # A CronJob runs "kiwi verify" on this schedule, such as "0 3 * * *". It gets the resources of a pod,
+  # and a temporary volume like that of a pod. Alert on its failures.
+  verifySchedule: ''
 
 # Lets the Prometheus Operator scrape every process. The job has the name of the release.
 serviceMonitor:

@@ -42,7 +42,10 @@ needs(describe, 'helm')('The Helm chart', () => {
 
   it('keeps the names and immutable fields of the manifest of 1.1', () => {
     const old = parseManifest(readFileSync(new URL('kiwi-1.1.yaml', import.meta.url), 'utf8'));
-    for (const values of [{}, { ...example, nodes: 5, storage: {}, serviceMonitor: {} }]) {
+    for (const values of [
+      {},
+      { ...example, nodes: 5, storage: {}, serviceMonitor: {}, backup: {} },
+    ]) {
       expect(immutableFields(renderChart(values))).toEqual(immutableFields(old));
     }
   });
@@ -75,6 +78,25 @@ needs(describe, 'helm')('The Helm chart', () => {
       names.map((name, shard) => ({ name, containerPort: 7379 + shard })),
     );
     expect(JSON.stringify(manifest)).not.toContain('prometheus.io/scrape');
+  });
+
+  it('verifies the backup on a schedule, with the keys of the nodes and without write access', () => {
+    const backup = { existingClaim: 'shared', keySecret: 'keys', verifySchedule: '0 3 * * *' };
+    const job = renderChart({ backup }).find(({ kind }) => kind === 'CronJob');
+    const container = {
+      command: ['kiwi', 'verify', '--data-dir=/data'],
+      env: expect.arrayContaining([
+        { name: 'KIWI_BACKUP_TARGET', value: '/backup' },
+        { name: 'KIWI_BACKUP_KEY_FILE', value: '/keys/keys' },
+      ]),
+      volumeMounts: expect.arrayContaining([
+        { name: 'backup', mountPath: '/backup', readOnly: true },
+      ]),
+    };
+    expect(job?.spec).toMatchObject({
+      schedule: '0 3 * * *',
+      jobTemplate: { spec: { template: { spec: { containers: [container] } } } },
+    });
   });
 
   it('passes resources, storage and scheduling on', () => {
@@ -133,6 +155,7 @@ needs(describe, 'helm')('The Helm chart', () => {
     [{ tls: { enabled: true } }, 'enabled'],
     [{ backup: { existingClaim: 'a', s3: { url: 's3://b' } } }, 'only one of'],
     [{ backup: { s3: { existingSecret: 'a' } } }, 'need backup.s3.url'],
+    [{ backup: { verifySchedule: '@daily' } }, 'backup.verifySchedule needs'],
     [{ settings: { 'cluster-shards': 2 } }, 'settings.cluster-shards'],
   ])('refuses %j', (values, text) => {
     expect(() => renderChart(values)).toThrow(text);

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { runKiwi } from '../testing/run-kiwi.ts';
 
 const commands =
-  'serve status members doctor add remove rebalance reshard pin unpin transfer switchover upgrade backup import export restore watch bench completion'.split(
+  'serve status members doctor add remove rebalance reshard pin unpin transfer switchover upgrade backup import export restore verify watch bench completion'.split(
     ' ',
   );
 

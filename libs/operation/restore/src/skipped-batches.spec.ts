@@ -59,7 +59,7 @@ async function undoneIndex(manifest: Buffer, batches: readonly Batch[]) {
 
 const del = ['DEL', 'k'];
 const other = ['SET', 'other', '1'];
-const fence = fenceArguments({ node: 1, incarnation: 1, guest: 0 });
+const fence = fenceArguments({ node: 1, incarnation: 1, proxy: 0 });
 const forwarded = onceArguments({
   ticket: { sender: 's', sequence: 3, firstAwaited: 1, isRetry: false },
   ...{ serialSeen: 0, protocol: 2, calls: [del], transaction: null },

@@ -16,7 +16,7 @@ export interface CoordinatorOptions {
    * The log ignores all writes of this coordinator then.
    */
   readonly onSuperseded?: (incarnation: number) => void;
-  /** The numbers of waits, watchers, uploads and guests follow this one. Default: 0. */
+  /** The numbers of waits, watchers, uploads and proxies follow this one. Default: 0. */
   readonly serialsFrom?: number | undefined;
   readonly keyspace: Keyspace;
   readonly commands: CommandTable;

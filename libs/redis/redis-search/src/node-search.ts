@@ -112,8 +112,8 @@ class NodeSearch implements SearchParts, ShardedExtension {
     return this.#upkeep.indexes.all.map(statusOf);
   }
 
-  answerProcess(guest: Session, request: string): void {
-    this.#answers.answer(guest, request);
+  answerProcess(proxy: Session, request: string): void {
+    this.#answers.answer(proxy, request);
   }
 
   answerDirectly(request: string): Promise<string> {

@@ -454,11 +454,11 @@ export class RedisServer {
       this.#clock.now() < wait.servedMs + (waitsForClient ? prefetchMs : jobMs);
     const isBusy = (): boolean => {
       if ([...sessions].some((one) => one.wait.isForJob || isAtWork(one))) return true;
-      const guests =
+      const proxies =
         shards?.routing.sessions.filter((one) => !one.isBlocked && isAtWork(one)) ?? [];
-      if (guests.some((one) => shards?.routing.isRemote(one))) return true;
-      // A stopping process keeps a worker's next request, so its guest is at work until it ends.
-      return !areOthersDone() || guests.length > 0;
+      if (proxies.some((one) => shards?.routing.isRemote(one))) return true;
+      // A stopping process keeps a worker's next request, so its proxy is at work until it ends.
+      return !areOthersDone() || proxies.length > 0;
     };
     await this.#withdrawWaits(jobMs, isBusy);
   }

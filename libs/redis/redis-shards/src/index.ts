@@ -1,5 +1,5 @@
 export { serialAgeMsMax } from './forwarding/shard-channel.ts';
-export type { ShardedExtension } from './guest/guest-protocol.ts';
+export type { ShardedExtension } from './proxy/proxy-protocol.ts';
 export { MixedCalls } from './mixing/mixed-calls.ts';
 export { addCount, mixedCounts } from './mixing/mixed-counts.ts';
 export type { MixedCount } from './mixing/mixed-counts.ts';

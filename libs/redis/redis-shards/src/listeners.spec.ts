@@ -23,7 +23,7 @@ function learnCount(count: number): void {
   routing.tableChanged();
 }
 
-const guestsOfSecond = () =>
+const proxiesOfSecond = () =>
   (shards.server(1).redis.context.shards?.routing as ShardSessions).sessions.length;
 /** As in a real resharding, the shard has no slots while the number changes. */
 const emptySecond = () =>
@@ -85,13 +85,13 @@ it('a subscriber that has gone holds no change up', async () => {
 it('a subscriber lets go of a shard that is out of use', async () => {
   learnCount(2);
   await listener.command('SUBSCRIBE', 'news');
-  expect(guestsOfSecond()).toBe(1);
+  expect(proxiesOfSecond()).toBe(1);
   emptySecond();
   learnCount(1);
-  await until(() => guestsOfSecond() === 0);
+  await until(() => proxiesOfSecond() === 0);
   const { channels } = [...shards.server(0).redis.context.sessions][0]
     ?.destination as SessionRouter;
-  expect(channels.needsGuest(1)).toBe(false);
+  expect(channels.needsProxy(1)).toBe(false);
 });
 
 it('a cache is invalidated when its process learns of a shard late, and once it hears it', async () => {

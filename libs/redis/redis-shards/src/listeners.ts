@@ -3,7 +3,7 @@ import { textOf, typeOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import { ForwardedCall } from './forwarding/forwarded-call.ts';
 import type { SessionChannels } from './forwarding/session-channels.ts';
-import { encodeRequest, guestRequest, withoutSlots } from './guest/guest-protocol.ts';
+import { encodeRequest, proxyRequest, withoutSlots } from './proxy/proxy-protocol.ts';
 
 interface Client {
   readonly session: Session;
@@ -13,17 +13,17 @@ interface Client {
 /** Other processes may publish in a shard for a moment after it has ceased to be in use. */
 const stragglersMs = 2_000;
 
-/** A guest in a new shard that has not confirmed yet. */
+/** A proxy in a new shard that has not confirmed yet. */
 interface Attachment extends Client {
   readonly shard: number;
   call: ForwardedCall | null;
 }
 
 /**
- * Keeps a guest of each subscriber and broadcast tracker of this process in every shard in
+ * Keeps a proxy of each subscriber and broadcast tracker of this process in every shard in
  * use, while their number changes. A new shard gets no slots until they have confirmed, unless this
  * process does not answer. Then its subscribers are disconnected, and no cache
- * stays stale: it is invalidated when the table is known, and again when the guest is there.
+ * stays stale: it is invalidated when the table is known, and again when the proxy is there.
  */
 export class Listeners {
   readonly #pending = new Set<Attachment>();
@@ -47,9 +47,9 @@ export class Listeners {
       for (const shard of changed) {
         if (shard >= count) leave({ session, channels }, shard);
         else {
-          // The guest in a shard that was not in use may lack subscriptions.
+          // The proxy in a shard that was not in use may lack subscriptions.
           channels.attaching.add(shard);
-          channels.to(shard).replaceGuest();
+          channels.to(shard).replaceProxy();
           this.#pending.add({ session, channels, shard, call: null });
         }
       }
@@ -64,7 +64,7 @@ export class Listeners {
       const { session, channels, shard, call } = attachment;
       const reply = call?.reply ?? null;
       const isConfirmed = reply !== null && typeOf(reply) === '+';
-      if (isConfirmed || session.closed || !channels.isListening || !channels.needsGuest(shard)) {
+      if (isConfirmed || session.closed || !channels.isListening || !channels.needsProxy(shard)) {
         this.#pending.delete(attachment);
         channels.attaching.delete(shard);
         invalidate(attachment);
@@ -83,7 +83,7 @@ export class Listeners {
 const empty = `+${withoutSlots}\r\n`;
 
 function confirmation(onReply: (line: string) => void): ForwardedCall {
-  const call = new ForwardedCall('read', encodeRequest(guestRequest.confirm));
+  const call = new ForwardedCall('read', encodeRequest(proxyRequest.confirm));
   call.onReply = (reply) => onReply(textOf(reply));
   return call;
 }
@@ -91,19 +91,19 @@ function confirmation(onReply: (line: string) => void): ForwardedCall {
 /** A member that still has slots lags, so it has not delivered the last messages of its log. */
 function leave({ session, channels }: Client, shard: number): void {
   const channel = channels.to(shard);
-  if (!session.subscriptions.isActive || !channel.isAccepted) return channel.replaceGuest();
+  if (!session.subscriptions.isActive || !channel.isAccepted) return channel.replaceProxy();
   session.context.clock.schedule(stragglersMs, () => {
     if (session.closed || shard < channels.network.count) return;
     if (!channel.isAccepted) return session.subscriptions.missed();
     const call = confirmation((line) => {
       if (line !== empty) session.subscriptions.missed();
-      if (shard >= channels.network.count) channel.replaceGuest();
+      if (shard >= channels.network.count) channel.replaceProxy();
     });
     channel.send(call);
   });
 }
 
-/** A client that tracks the keys that it reads has a guest wherever it has read. */
+/** A client that tracks the keys that it reads has a proxy wherever it has read. */
 function invalidate({ session, channels }: Client): void {
   if (session.closed || (session.tracking?.options.prefixes ?? null) === null) return;
   channels.order.afterReceived(() => session.tracking?.invalidate(null));

@@ -1,7 +1,7 @@
 import { askProcesses, ownersOf, serveQuestions } from '@kiwi/redis-server';
 import type { Routing, ServerContext, Session } from '@kiwi/redis-server';
 import type { ShardStream } from '@kiwi/sharding';
-import { GuestSession } from './guest/guest.ts';
+import { ProxySession } from './proxy/proxy-session.ts';
 import { Listeners } from './listeners.ts';
 import { SessionRouter } from './routing/session-router.ts';
 import type { ShardNetwork } from './shard-network.ts';
@@ -9,12 +9,12 @@ import { shardAnswerers } from './totals/answer-question.ts';
 import { ClusterFigures } from './totals/cluster-figures.ts';
 
 /**
- * The routers and guests of this process, and what happens to them when its shard moves away. It
+ * The routers and proxies of this process, and what happens to them when its shard moves away. It
  * outlives the member of the shard and its server.
  */
 export class ShardSessions implements Routing {
   readonly #network: ShardNetwork;
-  readonly #guests = new Set<GuestSession>();
+  readonly #proxies = new Set<ProxySession>();
   readonly #listeners = new Listeners();
   #server: ServerContext | null = null;
   #figures: ClusterFigures | null = null;
@@ -24,22 +24,22 @@ export class ShardSessions implements Routing {
     this.#network = network;
   }
 
-  /** New guests run in this server. */
+  /** New proxies run in this server. */
   serve(context: ServerContext): void {
     this.#server = context;
     serveQuestions(this.#network.peers, context, shardAnswerers);
     this.tableChanged();
     const { fences } = context.coordinator;
     fences.onFenced = () => {
-      for (const guest of this.#guests) if (fences.covers(guest)) guest.abort();
+      for (const proxy of this.#proxies) if (fences.covers(proxy)) proxy.abort();
     };
   }
 
   get sessions(): Session[] {
-    return [...this.#guests];
+    return [...this.#proxies];
   }
 
-  isRemote({ clientId }: GuestSession): boolean {
+  isRemote({ clientId }: ProxySession): boolean {
     const { peers, machine } = this.#network;
     return ownersOf([clientId], peers.others).some((owner) => owner.machine !== machine);
   }
@@ -51,31 +51,33 @@ export class ShardSessions implements Routing {
 
   /** Whether no client has anything in progress in this process's own shard. */
   get isIdle(): boolean {
-    return this.#guests.size === 0 && [...this.#context.sessions].every((one) => one.pending === 0);
+    return (
+      this.#proxies.size === 0 && [...this.#context.sessions].every((one) => one.pending === 0)
+    );
   }
 
   /** Serves a client of another process. Without the data, it sends the client on at once. */
   admit(stream: ShardStream): void {
     if (this.#isClosed || !this.#network.isServing) return stream.end();
-    const guest: GuestSession = new GuestSession(this.#context, stream, () => {
-      this.#guests.delete(guest);
-      if (guest.isEvicted) this.#disconnectClientOf(guest);
+    const proxy: ProxySession = new ProxySession(this.#context, stream, () => {
+      this.#proxies.delete(proxy);
+      if (proxy.isEvicted) this.#disconnectClientOf(proxy);
     });
-    this.#guests.add(guest);
+    this.#proxies.add(proxy);
   }
 
-  /** Otherwise a new guest would repeat its reads, and it would not learn of lost messages. */
-  #disconnectClientOf(guest: GuestSession): void {
-    const { clientId } = guest;
+  /** Otherwise a new proxy would repeat its reads, and it would not learn of lost messages. */
+  #disconnectClientOf(proxy: ProxySession): void {
+    const { clientId } = proxy;
     const own = this.#context.sessions.get(clientId);
     if (own !== undefined) return own.evict();
     const owners = ownersOf([clientId], this.#network.peers.others);
-    void askProcesses(this.#network.peers, guest, owners, 'kill', ['ID', String(clientId)]);
+    void askProcesses(this.#network.peers, proxy, owners, 'kill', ['ID', String(clientId)]);
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const guest of this.#guests) guest.dismiss();
+    for (const proxy of this.#proxies) proxy.dismiss();
   }
 
   /** Whether all subscribers and broadcast trackers hear every shard in use. */
@@ -108,9 +110,9 @@ export class ShardSessions implements Routing {
   tick(): void {
     const { isServing } = this.#network;
     this.#listeners.tick();
-    for (const guest of this.#guests) {
-      guest.forwarder.followReplies();
-      if (!isServing || guest.isEnding) guest.dismiss();
+    for (const proxy of this.#proxies) {
+      proxy.forwarder.followReplies();
+      if (!isServing || proxy.isEnding) proxy.dismiss();
     }
     for (const session of this.#context.sessions) {
       if (!isServing) routerOf(session).moveBlocked();

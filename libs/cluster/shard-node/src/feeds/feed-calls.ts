@@ -50,7 +50,7 @@ export const raiseFeedClock = rpc('raiseFeedClock', feedId, empty);
 /** Shard 0 notes up to where a shard that is about to retire has records. */
 export const keepFloors = rpc('keepFloors', outlines, empty);
 /**
- * The receiver learns the ownership of shard 0, and gives its subscribers a guest in every shard in
+ * The receiver learns the ownership of shard 0, and gives its subscribers a proxy in every shard in
  * use. The response says why that is not done yet, or is null.
  */
 export const attachListeners = rpc('attachListeners', ownership, orNull(text));

@@ -13,21 +13,21 @@ interface FenceHost {
 
 /** Names the run of a member that may still hold writes which their client has given up. */
 export interface Fence extends Incarnation {
-  /** The guest that has received them; see `Fences` in `@kiwi/coordinator`. 0: it was no guest. */
-  readonly guest: number;
+  /** The proxy that has received them; see `Fences` in `@kiwi/coordinator`. 0: it was no proxy. */
+  readonly proxy: number;
 }
 
 export const fenceFrame = 'FENCE';
 
 /** The log frame of a fence. Sessions write it from `revision.second` on; clients cannot. */
-export function fenceArguments({ node, incarnation, guest }: Fence): string[] {
-  return [fenceFrame, ...[node, incarnation, guest].map(String)];
+export function fenceArguments({ node, incarnation, proxy }: Fence): string[] {
+  return [fenceFrame, ...[node, incarnation, proxy].map(String)];
 }
 
 /** The reverse of `fenceArguments`. */
 export function readFence(args: readonly string[]): Fence {
-  const [node = 0, incarnation = 0, guest = 0] = args.slice(1).map(Number);
-  return { node, incarnation, guest };
+  const [node = 0, incarnation = 0, proxy = 0] = args.slice(1).map(Number);
+  return { node, incarnation, proxy };
 }
 
 /**
@@ -49,11 +49,11 @@ export function fenceCommand(machine: FenceHost): DataCommand {
     isLogged: true,
     work: 'constant',
     handler: (_context, args, reply) => {
-      const { guest, ...run } = readFence(args);
+      const { proxy, ...run } = readFence(args);
       if (machine.origins.fence(run) === 'began') machine.incarnationBegan(run);
       // A command that waits could otherwise be served by a later write of its own client.
       machine.waits.giveUp(run);
-      machine.onFence({ ...run, guest });
+      machine.onFence({ ...run, proxy });
       reply.ok();
     },
   };

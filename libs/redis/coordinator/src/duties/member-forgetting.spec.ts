@@ -61,7 +61,7 @@ describe('a removed member', () => {
     };
     expect(await resend(1)).toBe('$1\r\n1\r\n');
     const { fence, origins } = next.coordinator.stateMachine;
-    await client.submitted(fence, ...fenceArguments({ ...run, guest: 0 }));
+    await client.submitted(fence, ...fenceArguments({ ...run, proxy: 0 }));
     expect(await resend(origins.lastSequence(run.node, 1) + 1)).toBe('$1\r\n1\r\n');
     await cluster.sleep(3_000);
     expect(stateOf(gone, next)).toEqual([]);

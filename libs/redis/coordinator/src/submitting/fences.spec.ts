@@ -29,17 +29,17 @@ async function everywhere(lost: MemoryNode, ...args: string[]): Promise<string[]
 }
 
 it.each([3, 1_500_000])(
-  'a write of %d bytes never follows the fence of its guest',
+  'a write of %d bytes never follows the fence of its proxy',
   async (bytes) => {
     const { leader, lost } = await lostMember();
-    const guest = cluster.client(lost);
-    const fence = lost.coordinator.fences.fenceOf(guest);
-    guest.submit('SET', 'k', 'o'.repeat(bytes));
+    const proxy = cluster.client(lost);
+    const fence = lost.coordinator.fences.fenceOf(proxy);
+    proxy.submit('SET', 'k', 'o'.repeat(bytes));
     await cluster.sleep(20);
     await log(leader, fence);
     await cluster.client(leader).run('SET', 'k', 'new');
     cluster.heal();
-    expect(await guest.answers()).toMatch(/^-CLUSTERDOWN/);
+    expect(await proxy.answers()).toMatch(/^-CLUSTERDOWN/);
     expect(await everywhere(lost, 'GET', 'k')).toEqual(['$3\r\nnew\r\n']);
     expect(leader.coordinator.stateMachine.uploads.list()).toEqual([]);
   },
@@ -52,8 +52,8 @@ it('the other clients of a fenced node notice nothing', async () => {
     client.submit('INCR', 'n');
     await cluster.sleep(2);
   }
-  for (const guest of [1, 2])
-    await log(leader, { node: lost.coordinator.node, incarnation: 1, guest });
+  for (const proxy of [1, 2])
+    await log(leader, { node: lost.coordinator.node, incarnation: 1, proxy });
   cluster.heal();
   expect(await client.answers()).toBe([1, 2, 3, 4, 5, 6, 7, 8].map((n) => `:${n}\r\n`).join(''));
   expect(await everywhere(lost, 'GET', 'n')).toEqual(['$1\r\n8\r\n']);
@@ -67,7 +67,7 @@ it('a write that is sent anew keeps its logged form', async () => {
   const frame = encodeCommand(['ACL', 'SETLISTENER', 'ann']);
   coordinator.write(client, setListener, ['ACL', 'SETUSER', 'ann'], 0, frame, 0, frame.length);
   await cluster.sleep(20);
-  await log(leader, { node: coordinator.node, incarnation: 1, guest: 1 });
+  await log(leader, { node: coordinator.node, incarnation: 1, proxy: 1 });
   cluster.heal();
   expect(await client.answers()).toBe('+OK\r\n');
   await everywhere(lost, 'GET', 'k');
@@ -85,7 +85,7 @@ it('a write that has timed out comes before later ones on its node, and not afte
   expect(await client.run('RPUSH', 'list', 'b')).toBe(':2\r\n');
   cluster.isolate(lost);
   expect(await client.run('RPUSH', 'list', 'c')).toMatch(/^-INDETERMINATE/);
-  await log(leader, { node: lost.coordinator.node, incarnation: 1, guest: 0 });
+  await log(leader, { node: lost.coordinator.node, incarnation: 1, proxy: 0 });
   cluster.heal();
   await cluster.leader();
   expect(await everywhere(lost, 'LLEN', 'list')).toEqual([':2\r\n']);
@@ -94,10 +94,10 @@ it('a write that has timed out comes before later ones on its node, and not afte
 it('a node that finds a fence in a snapshot tells applied batches from skipped ones', async () => {
   const { lost } = await lostMember();
   const { coordinator } = lost;
-  const [applied, guest, skipped] = [0, 1, 2].map(() => cluster.client(lost));
-  if (applied === undefined || guest === undefined || skipped === undefined) throw new Error();
-  coordinator.fences.fenceOf(guest);
-  for (const client of [applied, guest, skipped]) {
+  const [applied, proxy, skipped] = [0, 1, 2].map(() => cluster.client(lost));
+  if (applied === undefined || proxy === undefined || skipped === undefined) throw new Error();
+  coordinator.fences.fenceOf(proxy);
+  for (const client of [applied, proxy, skipped]) {
     client.submit('INCR', 'n');
     await cluster.sleep(5);
   }
@@ -111,16 +111,16 @@ it('a node that finds a fence in a snapshot tells applied batches from skipped o
   coordinator.stateReplaced();
   cluster.heal();
   expect(await applied.answers()).toMatch(/^-INDETERMINATE The command took effect/);
-  expect(await guest.answers()).toMatch(/^-CLUSTERDOWN/);
+  expect(await proxy.answers()).toMatch(/^-CLUSTERDOWN/);
   expect(await skipped.answers()).toBe(':1\r\n');
 });
 
-it('a fence ends the wait of its guest, and other clients of that node go on waiting', async () => {
+it('a fence ends the wait of its proxy, and other clients of that node go on waiting', async () => {
   cluster = await MemoryCluster.start(3);
   const [leader, node] = [await cluster.leader(), await cluster.follower()];
-  const [guest, other] = [cluster.client(node), cluster.client(node)];
-  const fence = node.coordinator.fences.fenceOf(guest);
-  const moved = guest.block('BLMOVE', 'from', 'to', 'LEFT', 'LEFT', '0');
+  const [proxy, other] = [cluster.client(node), cluster.client(node)];
+  const fence = node.coordinator.fences.fenceOf(proxy);
+  const moved = proxy.block('BLMOVE', 'from', 'to', 'LEFT', 'LEFT', '0');
   const popped = other.block('BLPOP', 'from', '0');
   await cluster.until(() => leader.coordinator.stateMachine.waiters.size === 2);
   await log(leader, fence);

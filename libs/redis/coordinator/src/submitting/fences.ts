@@ -6,10 +6,10 @@ import type { WriteBatch } from '../operations/batch.ts';
 import type { CoordinatorClient } from '../operations/client.ts';
 import { isUnheard } from '../operations/unheard-operation.ts';
 
-/** Beyond this number of fenced guests, all present ones count as fenced. */
+/** Beyond this number of fenced proxies, all present ones count as fenced. */
 const fencedMax = 100_000;
 
-/** Nobody reads it, because the stream of a fenced guest has ended. */
+/** Nobody reads it, because the stream of a fenced proxy has ended. */
 const givenUp = 'CLUSTERDOWN The command was given up; it was not executed';
 
 export interface FencesHost {
@@ -23,41 +23,41 @@ export interface FencesHost {
 
 /**
  * What a fence in the log means for the node that it names. A client of another process has given
- * up writes that it had forwarded to its guest here, and they must never take effect. The log skips
- * all batches in flight. They are sent again, without the writes of that guest and without those
+ * up writes that it had forwarded to its proxy here, and they must never take effect. The log skips
+ * all batches in flight. They are sent again, without the writes of that proxy and without those
  * that have timed out.
  */
 export class Fences {
-  /** It is called inside `apply` when guests have been fenced. They must read no more commands. */
+  /** It is called inside `apply` when proxies have been fenced. They must read no more commands. */
   onFenced: () => void = () => undefined;
   readonly #host: FencesHost;
-  readonly #guests = new WeakMap<CoordinatorClient, number>();
+  readonly #proxies = new WeakMap<CoordinatorClient, number>();
   readonly #fenced = new Set<number>();
-  /** The guests up to this number are fenced, too. */
+  /** The proxies up to this number are fenced, too. */
   #fencedThrough = 0;
-  #lastGuest: number;
+  #lastProxy: number;
 
   constructor(host: FencesHost) {
     this.#host = host;
-    this.#lastGuest = host.serialsFrom ?? 0;
+    this.#lastProxy = host.serialsFrom ?? 0;
     host.stateMachine.onFence = (fence) => this.#applied(fence);
   }
 
-  /** What another member must log to fence this guest. Call it before the guest writes. */
+  /** What another member must log to fence this proxy. Call it before the proxy writes. */
   fenceOf(client: CoordinatorClient): Fence {
-    const guest = this.#guests.get(client) ?? ++this.#lastGuest;
-    this.#guests.set(client, guest);
-    return { ...this.#host.run, guest };
+    const proxy = this.#proxies.get(client) ?? ++this.#lastProxy;
+    this.#proxies.set(client, proxy);
+    return { ...this.#host.run, proxy };
   }
 
   covers(client: CoordinatorClient): boolean {
-    const guest = this.#guests.get(client);
-    return guest !== undefined && (guest <= this.#fencedThrough || this.#fenced.has(guest));
+    const proxy = this.#proxies.get(client);
+    return proxy !== undefined && (proxy <= this.#fencedThrough || this.#fenced.has(proxy));
   }
 
   /**
    * Call it after a snapshot has replaced the state. Returns the batches that the snapshot
-   * contains. If it contains fences too, it does not say of which guests, so all are fenced.
+   * contains. If it contains fences too, it does not say of which proxies, so all are fenced.
    */
   stateReplaced(): WriteBatch[] {
     const { writes } = this.#host;
@@ -75,15 +75,15 @@ export class Fences {
     return stateMachine.origins.lastSequence(run.node, run.incarnation);
   }
 
-  #applied({ node, incarnation, guest }: Fence): void {
+  #applied({ node, incarnation, proxy }: Fence): void {
     const { run } = this.#host;
     if (node !== run.node || incarnation !== run.incarnation) return;
-    if (this.#fenced.add(guest).size > fencedMax) this.#fenceAll();
+    if (this.#fenced.add(proxy).size > fencedMax) this.#fenceAll();
     this.#sendAnew();
   }
 
   #fenceAll(): void {
-    this.#fencedThrough = this.#lastGuest;
+    this.#fencedThrough = this.#lastProxy;
     this.#fenced.clear();
   }
 

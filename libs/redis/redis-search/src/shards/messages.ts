@@ -1,4 +1,4 @@
-// What a client's process asks its guests. Releases must agree on these, so add and never change.
+// What a client's process asks its proxies. Releases must agree on these, so add and never change.
 import type { TermStatistics } from '@kiwi/search';
 import type { SlotRanges } from '@kiwi/sharding';
 import type { StoredIndex } from '@kiwi/state-machine';

@@ -55,40 +55,40 @@ export class ShardAnswers {
     context.coordinator.stateMachine.catalog.onChanged(() => this.#copies.raise());
   }
 
-  answer(guest: Session, request: string): void {
+  answer(proxy: Session, request: string): void {
     const { coordinator } = this.#context;
-    const busy = coordinator.longScripts.running && coordinator.busyErrorFor(guest);
-    if (busy !== null) return guest.refuse(busy);
-    const work = this.#calls.run((call) => this.#handle(call, guest, request), {
-      isCancelled: () => guest.closed,
+    const busy = coordinator.longScripts.running && coordinator.busyErrorFor(proxy);
+    if (busy !== null) return proxy.refuse(busy);
+    const work = this.#calls.run((call) => this.#handle(call, proxy, request), {
+      isCancelled: () => proxy.closed,
     });
-    guest.replyLater(work.catch((error: unknown) => () => this.#fail(guest, error)));
+    proxy.replyLater(work.catch((error: unknown) => () => this.#fail(proxy, error)));
   }
 
-  #fail(guest: Session, error: unknown): void {
+  #fail(proxy: Session, error: unknown): void {
     // A broken stream makes the client's process repeat a read at another member.
-    if (error === stopping) guest.destroy();
-    else guest.refuse(this.#lineOf(error));
+    if (error === stopping) proxy.destroy();
+    else proxy.refuse(this.#lineOf(error));
   }
 
-  *#handle(call: Call, guest: Session, request: string): Task<() => void> {
+  *#handle(call: Call, proxy: Session, request: string): Task<() => void> {
     const message = (yield* decode(request)) as Message;
-    if (message.type === 'change') return () => this.#change(guest, message.frame);
+    if (message.type === 'change') return () => this.#change(proxy, message.frame);
     const answer = yield* encode(yield* this.#read(call, message));
-    return () => guest.reply.bulk(answer);
+    return () => proxy.reply.bulk(answer);
   }
 
-  /** The guest itself submits it, so that its fence stops a change that the client has given up. */
-  #change(guest: Session, frame: readonly string[]): void {
+  /** The proxy itself submits it, so that its fence stops a change that the client has given up. */
+  #change(proxy: Session, frame: readonly string[]): void {
     const kind = changes.find(({ name }) => name === frame[0]) as
       | typeof createIndexFrame
       | undefined;
-    if (kind === undefined) return guest.refuse(notEveryMember);
+    if (kind === undefined) return proxy.refuse(notEveryMember);
     let outcome: CatalogOutcome = 'changed';
     this.#context.coordinator.changeFor(
-      guest,
+      proxy,
       kind.of(kind.read(frame), 0, (told) => (outcome = told)),
-      () => guest.reply.bulk(finish(encode(outcome))),
+      () => proxy.reply.bulk(finish(encode(outcome))),
     );
   }
 

@@ -152,8 +152,8 @@ describe('a query with shards', () => {
     await shards.coordinator(1).commit(catalogCopyFrame.of({ catalog: catalogOf(0).current }));
     const counted = client.ask(countAll);
     const { redis } = shards.server(2);
-    const guests = () => redis.context.shards?.routing.sessions ?? [];
-    await until(() => guests().some(({ gate }) => gate.barrier === 'laterReply'));
+    const proxies = () => redis.context.shards?.routing.sessions ?? [];
+    await until(() => proxies().some(({ gate }) => gate.barrier === 'laterReply'));
     await redis.stop(0);
     expect(await counted).toMatch(/^-CLUSTERDOWN No member of shard 2 answered/);
   });

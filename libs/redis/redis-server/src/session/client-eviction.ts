@@ -57,7 +57,7 @@ interface EvictableClient {
 }
 
 interface EvictionHost {
-  /** The clients of the process and its guests. */
+  /** The clients of the process and its proxies. */
   readonly clients: () => readonly EvictableClient[];
   readonly memory: Pick<MemoryGuard, 'ledger' | 'limitOutput'>;
   readonly process: Pick<ProcessView, 'replyPoolBytes'>;

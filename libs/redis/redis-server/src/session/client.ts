@@ -49,7 +49,7 @@ export interface Client {
   readonly unixSocket: string | null;
   readonly portKind: PortKind;
   /** Whether it stands for a client of another process. */
-  readonly isGuest: boolean;
+  readonly isProxy: boolean;
   /** The mode in which this client is served. */
   readonly mode: ServerSettings['mode'];
   readonly db: number;

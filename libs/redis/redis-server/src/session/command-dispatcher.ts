@@ -100,7 +100,7 @@ export class CommandDispatcher {
     const route = this.admission.admit(named, args);
     if (route === later || route === refused) return route === refused;
 
-    if (named.isAudited && !this.session.isGuest)
+    if (named.isAudited && !this.session.isProxy)
       auditCall(this.session, named.name, args, this.session.transactions.db);
     const call = destination.portableCall(named, args, route);
     const command = call[0] === args[0] ? named : (context.commands.find(call[0] ?? '') ?? named);

@@ -38,8 +38,8 @@ export function masterOf(client: Client): MemberView | undefined {
  */
 export function followersOf(client: Client): readonly MemberView[] {
   const { node, coordinator } = client.context;
-  // The client of a guest is connected to another process, which is not the master of these.
-  if (!coordinator.isLeader || client.portKind === 'replica' || client.isGuest) return [];
+  // The client of a proxy is connected to another process, which is not the master of these.
+  if (!coordinator.isLeader || client.portKind === 'replica' || client.isProxy) return [];
   const members = listedMembers(node);
   const followers = members.filter(({ id, reachable }) => id !== node.nodeId && reachable);
   if (client.mode === 'redirect') return followers.map((member) => atPortOf(client, member));

@@ -45,9 +45,9 @@ export class SessionFieldsets {
 
   /** Call it once for each HIMPORT that arrives. It puts the fields into a SET. */
   portableCall(name: string, args: string[]): string[] {
-    const { isGuest, transactions } = this.#session;
+    const { isProxy, transactions } = this.#session;
     // The client's own process has done it.
-    if (isGuest) return args;
+    if (isProxy) return args;
     const queue = transactions.queued;
     const queued = queue === null ? undefined : this.#afterQueue.get(queue);
     if (name === 'himport|set') {

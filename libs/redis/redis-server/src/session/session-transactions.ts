@@ -289,9 +289,9 @@ export class SessionTransactions {
 
   /** An error line that says why EXEC must not run, or null. */
   private refusalOf(queue: TransactionQueue): string | null {
-    const { context, isGuest } = this.session;
-    // The client of a guest got QUEUED from its own process, so it has seen no previous error.
-    if (isGuest && queue.rejection !== null) return abortedBecause(queue.rejection);
+    const { context, isProxy } = this.session;
+    // The client of a proxy got QUEUED from its own process, so it has seen no previous error.
+    if (isProxy && queue.rejection !== null) return abortedBecause(queue.rejection);
     if (queue.failed) return 'EXECABORT Transaction discarded because of previous errors.';
     const ofMember = refusalOfMember(context.node);
     if (ofMember !== null) return ofMember;

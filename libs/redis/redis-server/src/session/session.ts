@@ -77,7 +77,7 @@ export class Session implements Client, CoordinatorClient {
   readonly localAddress: string;
   readonly unixSocket: string | null;
   readonly portKind: PortKind;
-  readonly isGuest: boolean = false;
+  readonly isProxy: boolean = false;
   readonly createdMs: number;
   readonly attributes = new ClientAttributes();
   /** The client's user and permissions. */

@@ -64,7 +64,7 @@ export class DividedCall extends OrderedCall {
     channels.order.add(this);
     for (const { shard, commands, call } of this.#unsent) {
       call.isCachingGiven = tracking?.isCachingGiven === true;
-      // A guest in this process tracks nothing. So the keys are tracked here from before the read,
+      // A proxy in this process tracks nothing. So the keys are tracked here from before the read,
       // and their invalidations wait until the client has the values that they concern.
       if (tracking !== null && shard === network.index && !command.write) {
         if (network.isServing) {

@@ -5,7 +5,7 @@ import type { StreamId } from '@kiwi/datatypes';
 import { joinFeedSummaries } from '@kiwi/keyspace';
 import type { FeedSummary } from '@kiwi/keyspace';
 import { allShards } from '@kiwi/sharding';
-import { guestRequest } from '../guest/guest-protocol.ts';
+import { proxyRequest } from '../proxy/proxy-protocol.ts';
 import type { SpanningCall } from '../spanning-call.ts';
 
 const nothing = {
@@ -103,7 +103,7 @@ export class FeedParts {
     const { router, args } = this.#call;
     const request = JSON.stringify(pageArguments({ ...nothing, name: this.name, ...wanted }));
     const reply = await router.channels.ask(shard, 'read', [
-      guestRequest.feedPage,
+      proxyRequest.feedPage,
       request,
       ...args,
     ]);

@@ -12,7 +12,7 @@ import type { StreamId } from '@kiwi/datatypes';
 import { feedAddress } from '@kiwi/keyspace';
 import { encodedReply, shuttingDown, unblockedError } from '@kiwi/redis-server';
 import { allShards } from '@kiwi/sharding';
-import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
+import { encodeRequest, proxyRequest } from '../proxy/proxy-protocol.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 import { FeedParts, highestOf } from './feed-parts.ts';
 import { mergeRecords } from './merge-records.ts';
@@ -142,7 +142,7 @@ function news(call: SpanningCall, readings: readonly Reading[], waitMs: number):
   const { session, router, ending } = call;
   const { channels } = router;
   const wanted = readings.flatMap(({ feed, range }) => [feed.name, formatStreamId(range.after)]);
-  const request = encodeRequest(guestRequest.feedNews, ...wanted);
+  const request = encodeRequest(proxyRequest.feedNews, ...wanted);
   return new Promise((resolve) => {
     const end = (hasNews: boolean) => {
       cancel();

@@ -75,7 +75,7 @@ export class ForwardedCall extends OrderedCall {
   watchEpoch: number | null = null;
   /** The number of its ticket, or 0 without one. */
   sequence = 0;
-  /** The name of a pop at the guest that has it. Empty if that guest knows no names. */
+  /** The name of a pop at the proxy that has it. Empty if that proxy knows no names. */
   popName = '';
   /** Since when no member accepts it, in monotonic ms. */
   strandedSinceMs: number | null = null;

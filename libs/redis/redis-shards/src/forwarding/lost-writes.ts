@@ -5,31 +5,31 @@ import type { Fence } from '@kiwi/state-machine';
  * waits for it there. Each must be fenced before the client's next command runs anywhere else.
  */
 export class LostWrites {
-  /** Names the present guest. Null before its introduction. */
-  guest: Fence | null = null;
+  /** Names the present proxy. Null before its introduction. */
+  proxy: Fence | null = null;
   readonly #unfenced: Fence[] = [];
-  #isGuestHolding = false;
+  #isProxyHolding = false;
 
   /** The fence that must get into the log next. */
   get nextFence(): Fence | undefined {
     return this.#unfenced[0];
   }
 
-  /** Whether the present guest holds one. It keeps later commands behind it by itself. */
-  get isGuestHolding(): boolean {
-    return this.#isGuestHolding;
+  /** Whether the present proxy holds one. It keeps later commands behind it by itself. */
+  get isProxyHolding(): boolean {
+    return this.#isProxyHolding;
   }
 
   /** Whether any of them is not on this node. */
   isOutside(node: number): boolean {
-    if (this.#isGuestHolding && this.guest?.node !== node) return true;
+    if (this.#isProxyHolding && this.proxy?.node !== node) return true;
     return this.#unfenced.length > 0 && this.#unfenced.some((fence) => fence.node !== node);
   }
 
   add(fence: Fence): void {
-    const { node, incarnation, guest } = fence;
+    const { node, incarnation, proxy } = fence;
     const isSame = (one: Fence) =>
-      one.node === node && one.incarnation === incarnation && one.guest === guest;
+      one.node === node && one.incarnation === incarnation && one.proxy === proxy;
     if (!this.#unfenced.some(isSame)) this.#unfenced.push(fence);
   }
 
@@ -37,14 +37,14 @@ export class LostWrites {
     this.#unfenced.shift();
   }
 
-  /** The outcome of a write that the present guest has received is unknown. */
-  leftWithGuest(): void {
-    this.#isGuestHolding = this.guest !== null;
+  /** The outcome of a write that the present proxy has received is unknown. */
+  leftWithProxy(): void {
+    this.#isProxyHolding = this.proxy !== null;
   }
 
-  guestDropped(): void {
-    if (this.#isGuestHolding && this.guest !== null) this.add(this.guest);
-    this.#isGuestHolding = false;
-    this.guest = null;
+  proxyDropped(): void {
+    if (this.#isProxyHolding && this.proxy !== null) this.add(this.proxy);
+    this.#isProxyHolding = false;
+    this.proxy = null;
   }
 }

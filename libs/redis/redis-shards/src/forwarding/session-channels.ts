@@ -6,7 +6,7 @@ import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import type { SlotTable } from '@kiwi/sharding';
 import type { Fence, Incarnation } from '@kiwi/state-machine';
-import { encodeRequest, guestNotice, guestRequest, stateRequest } from '../guest/guest-protocol.ts';
+import { encodeRequest, proxyNotice, proxyRequest, stateRequest } from '../proxy/proxy-protocol.ts';
 import { slotsMoving } from '../replies.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ForwardedCall } from './forwarded-call.ts';
@@ -32,7 +32,7 @@ interface Retrier {
 
 /**
  * The channels of one client, one for each shard that it uses. A client that listens to messages
- * has a guest in every shard, because they may come from any of them.
+ * has a proxy in every shard, because they may come from any of them.
  */
 export class SessionChannels implements ChannelOwner {
   readonly network: ShardNetwork;
@@ -41,11 +41,11 @@ export class SessionChannels implements ChannelOwner {
   table: SlotTable;
   /** Takes the calls that are turned back, and hears when it may be time to send them again. */
   retries: Retrier | null = null;
-  /** The shard whose guest watches keys for the client, or null. */
+  /** The shard whose proxy watches keys for the client, or null. */
   watchingShard: number | null = null;
   /** Hears of a new record of a feed, or with null that a shard must be asked again. */
   onFeedNews: ((id: FeedId | null) => void) | null = null;
-  /** The shards without slots whose guests are being replaced, so that no message is lost. */
+  /** The shards without slots whose proxies are being replaced, so that no message is lost. */
   readonly attaching = new Set<number>();
   private isClosing = false;
   private readonly session: Session;
@@ -86,7 +86,7 @@ export class SessionChannels implements ChannelOwner {
     return this.stateChanges + this.session.access.version;
   }
 
-  /** The client's guests must get its state again. */
+  /** The client's proxies must get its state again. */
   stateChanged(): void {
     this.stateChanges++;
   }
@@ -97,7 +97,7 @@ export class SessionChannels implements ChannelOwner {
     return subscriptions.isActive || (tracking?.options.prefixes ?? null) !== null;
   }
 
-  /** The shards whose messages reach the client through a guest. */
+  /** The shards whose messages reach the client through a proxy. */
   get distantShards(): number[] {
     return allShards(this.network.count).filter((shard) => this.isDistant(shard));
   }
@@ -106,16 +106,16 @@ export class SessionChannels implements ChannelOwner {
     return this.session.publisher;
   }
 
-  /** Whether the messages of a shard reach the client through a guest. */
+  /** Whether the messages of a shard reach the client through a proxy. */
   isDistant(shard: number): boolean {
     return shard !== this.network.index || !this.network.isServing;
   }
 
-  /** Passes a question of the client's `Inbox` to its guest. Returns false if none can answer. */
+  /** Passes a question of the client's `Inbox` to its proxy. Returns false if none can answer. */
   askToReach(shard: number, route: string, position: number): boolean {
     const channel = this.channels[shard];
     if (channel?.isAccepted !== true) return false;
-    channel.tell(encodeRequest(guestRequest.reach, route, String(position)));
+    channel.tell(encodeRequest(proxyRequest.reach, route, String(position)));
     return true;
   }
 
@@ -157,7 +157,7 @@ export class SessionChannels implements ChannelOwner {
     const refusal = this.fenceRefusal;
     this.fenceRefusal = null;
     if (refusal !== null || this.order.length > 0) return refusal;
-    const call = new ForwardedCall('read', encodeRequest(guestRequest.confirm));
+    const call = new ForwardedCall('read', encodeRequest(proxyRequest.confirm));
     call.onReply = (reply) => {
       if (typeOf(reply) === '-') this.fenceRefusal = textOf(reply).slice(1, -2);
       call.reply = '';
@@ -200,8 +200,8 @@ export class SessionChannels implements ChannelOwner {
     return this.takeTable();
   }
 
-  replaceGuests(): void {
-    this.channels.forEach((channel) => channel.replaceGuest());
+  replaceProxies(): void {
+    this.channels.forEach((channel) => channel.replaceProxy());
   }
 
   /** This process has begun or ceased to serve its shard. */
@@ -211,8 +211,8 @@ export class SessionChannels implements ChannelOwner {
     this.noteOwnLostWrites();
     this.formerIncarnation = isServing ? null : { node, incarnation };
     this.memberChanged(index);
-    this.channels[index]?.replaceGuest();
-    if (this.needsGuest(index)) this.to(index).connect();
+    this.channels[index]?.replaceProxy();
+    if (this.needsProxy(index)) this.to(index).connect();
   }
 
   close(): void {
@@ -234,11 +234,11 @@ export class SessionChannels implements ChannelOwner {
     const { subscriptions } = this.session;
     if (!subscriptions.isActive || !this.isDistant(shard)) return [];
     return subscriptionKinds.map((kind) =>
-      encodeCommand([guestRequest.subscribe, kind, ...subscriptions.namesOf(kind)]),
+      encodeCommand([proxyRequest.subscribe, kind, ...subscriptions.namesOf(kind)]),
     );
   }
 
-  needsGuest(shard: number): boolean {
+  needsProxy(shard: number): boolean {
     if (shard >= this.network.count) return false;
     return shard === this.watchingShard || (this.isListening && this.isDistant(shard));
   }
@@ -247,14 +247,14 @@ export class SessionChannels implements ChannelOwner {
     const session = this.session;
     const { subscriptions } = session;
     const [kind, content] = [notice[0], notice.slice(1)];
-    if (kind === guestNotice.invalidation) this.invalidate(JSON.parse(content) as string[] | null);
-    else if (kind === guestNotice.feedNews) this.onFeedNews?.(JSON.parse(content) as FeedId | null);
-    else if (kind === guestNotice.published) this.publisher.adopt(content);
+    if (kind === proxyNotice.invalidation) this.invalidate(JSON.parse(content) as string[] | null);
+    else if (kind === proxyNotice.feedNews) this.onFeedNews?.(JSON.parse(content) as FeedId | null);
+    else if (kind === proxyNotice.published) this.publisher.adopt(content);
     else if (!this.isDistant(shard)) return;
-    else if (kind === guestNotice.stampedMessage) {
+    else if (kind === proxyNotice.stampedMessage) {
       const { message, stamp } = splitStamp(content);
       subscriptions.receive(message, stamp);
-    } else if (kind === guestNotice.reached) {
+    } else if (kind === proxyNotice.reached) {
       for (const [route, at] of decodePositions(content)) subscriptions.reached(route, at);
     } else if (content.startsWith('+')) session.push(content);
     else subscriptions.receive(content, null);
@@ -275,7 +275,7 @@ export class SessionChannels implements ChannelOwner {
     else if (hasPipelineEnded || session.reply.length > gatheredBytesMax) session.settled();
   }
 
-  /** Other errors are counted by the guest that writes them. */
+  /** Other errors are counted by the proxy that writes them. */
   gaveUp({ reply, place, isInDoubt }: ForwardedCall): void {
     if (isInDoubt) this.publisher.outcomeUnknown();
     if (typeof reply !== 'string' || !reply.startsWith('-') || place === null) return;
@@ -286,11 +286,11 @@ export class SessionChannels implements ChannelOwner {
     this.session.wait.whenSent(settle);
   }
 
-  popLost(shard: number, guest: Fence | null, name: string): void {
-    putBackLostPop(shard, guest, name, this.network, this.session.context);
+  popLost(shard: number, proxy: Fence | null, name: string): void {
+    putBackLostPop(shard, proxy, name, this.network, this.session.context);
   }
 
-  guestLost(shard: number): void {
+  proxyLost(shard: number): void {
     this.onFeedNews?.(null);
     if (this.isDistant(shard) && !this.attaching.has(shard)) this.memberChanged(shard);
     if (this.session.tracking !== null) this.invalidate(null);
@@ -307,7 +307,7 @@ export class SessionChannels implements ChannelOwner {
     if (!reply.hasUnknownOutcome) return;
     reply.hasUnknownOutcome = false;
     const { node, incarnation } = this.formerIncarnation ?? context.coordinator;
-    this.to(this.network.index).lostWrites.add({ node, incarnation, guest: 0 });
+    this.to(this.network.index).lostWrites.add({ node, incarnation, proxy: 0 });
   }
 
   /** An invalidation must not overtake a reply that it concerns. */

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { environmentOf, Publisher } from '@kiwi/redis-server';
 import type { StreamListener } from '@kiwi/sharding';
-import { encodeNotice, guestNotice, turnedBackReply } from '../guest/guest-protocol.ts';
+import { encodeNotice, proxyNotice, turnedBackReply } from '../proxy/proxy-protocol.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { ShardChannel } from './shard-channel.ts';
@@ -10,11 +10,11 @@ beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
 const ignore = () => undefined;
-const waiting = (request: string) => encodeNotice(guestNotice.waiting, request);
+const waiting = (request: string) => encodeNotice(proxyNotice.waiting, request);
 
 /**
  * A channel, and the member that it has opened a stream to last. Member n introduces itself at once
- * as guest 7, with 100 n writes. It also confirms fences, unless `fenceReply` is null.
+ * as proxy 7, with 100 n writes. It also confirms fences, unless `fenceReply` is null.
  */
 function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
   let member = 0;
@@ -46,10 +46,10 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
         stateVersion: 0,
         stateFor: () => '',
         subscriptionsFor: () => [],
-        needsGuest: () => false,
+        needsProxy: () => false,
       },
       publisher: new Publisher(() => '!label'),
-      ...{ notice: ignore, progressed: ignore, guestLost: ignore, gaveUp: ignore },
+      ...{ notice: ignore, progressed: ignore, proxyLost: ignore, gaveUp: ignore },
     },
     environmentOf(),
   );
@@ -125,7 +125,7 @@ it('a wait counts as withdrawn only if its shard has not served it first', async
   expect([served.reply, dropped.reply]).toEqual(['+element\r\n', '*-1\r\n']);
 });
 
-it('a wait that no guest has received is withdrawn at once', async () => {
+it('a wait that no proxy has received is withdrawn at once', async () => {
   const shard = channelTo(true);
   const call = new ForwardedCall('unrepeatable', 'A');
   call.waitBegan('A');
@@ -135,7 +135,7 @@ it('a wait that no guest has received is withdrawn at once', async () => {
   expect(shard.received()).toBe('');
 });
 
-it('a call that no guest has received is no wait yet, because its key may have elements', async () => {
+it('a call that no proxy has received is no wait yet, because its key may have elements', async () => {
   const shard = channelTo(true);
   const call = new ForwardedCall('unrepeatable', 'A');
   shard.channel.send(call);
@@ -147,10 +147,10 @@ it('a call that no guest has received is no wait yet, because its key may have e
 it.each([
   ['leaves', 'unrepeatable', true],
   ['is lost', 'read', false],
-] as const)('a call goes on if its guest %s before the wait begins', async (_, kind, isOrderly) => {
+] as const)('a call goes on if its proxy %s before the wait begins', async (_, kind, isOrderly) => {
   const shard = channelTo(true);
   const call = shard.send(kind, 'A');
-  shard.answer(encodeNotice(guestNotice.accepted));
+  shard.answer(encodeNotice(proxyNotice.accepted));
   const withdrawn = shard.channel.withdraw(call, '*-1\r\n');
   shard.close(isOrderly);
   expect([await withdrawn, shard.received()]).toEqual([false, 'A']);
@@ -182,7 +182,7 @@ it('a write waits for earlier reads that may have to be repeated', () => {
 
 it('without a ticket, neither a write nor a read before it is repeated', () => {
   const shard = channelTo(false);
-  shard.send('write', 'introduces the guest');
+  shard.send('write', 'introduces the proxy');
   shard.answer(':1\r\n');
   const calls = [shard.send('read', 'A'), shard.send('write', 'B'), shard.send('read', 'C')];
   shard.close(false);
@@ -220,7 +220,7 @@ it('a write after a long pause has a recent count', () => {
   expect(shard.received()).toMatch(/A@introduce $/);
 });
 
-it('nothing follows a lost write before the fence of its guest is in the log', () => {
+it('nothing follows a lost write before the fence of its proxy is in the log', () => {
   const shard = channelTo(false, null);
   shard.send('write', 'OLD');
   shard.close(false);
@@ -228,7 +228,7 @@ it('nothing follows a lost write before the fence of its guest is in the log', (
   expect(shard.received()).toBe('@fence 1 1 7 ');
 });
 
-it('a guest that has given up a write is fenced even if it leaves in order', () => {
+it('a proxy that has given up a write is fenced even if it leaves in order', () => {
   const shard = channelTo(false);
   shard.send('write', 'OLD');
   shard.answer('-INDETERMINATE No majority\r\n');
@@ -241,7 +241,7 @@ it('a guest that has given up a write is fenced even if it leaves in order', () 
   expect([shard.fences, shard.received()]).toEqual([['1 1 7'], 'NEW']);
 });
 
-it('a guest without a write in flight needs no fence', () => {
+it('a proxy without a write in flight needs no fence', () => {
   const shard = channelTo(false);
   shard.send('write', 'A');
   shard.answer(':1\r\n');

@@ -1,16 +1,16 @@
 /**
  * A channel takes the calls of one client to one shard, in order, and continues at another member
- * when its guest is lost.
+ * when its proxy is lost.
  *
  * Steps:
  *
- * 1. It opens a stream to the nearest voter, which makes a guest. Most reads go at once.
- * 2. Before the first write, the guest introduces itself: it tells its `Fence`, and how many
+ * 1. It opens a stream to the nearest voter, which makes a proxy. Most reads go at once.
+ * 2. Before the first write, the proxy introduces itself: it tells its `Fence`, and how many
  *    forwarded writes the shard has executed (`Receipts.serial`).
  * 3. Calls go out in a pipeline. A write to another machine carries a ticket.
  * 4. When the stream ends in order, the unanswered calls were not executed. When it breaks, the
  *    writes in flight are in doubt. Those without a ticket get `-INDETERMINATE`.
- * 5. If the old guest may still hold a write, the next guest first logs its fence.
+ * 5. If the old proxy may still hold a write, the next proxy first logs its fence.
  * 6. The unanswered calls go out again. A write in doubt has its old ticket, and the count that was
  *    known before its first attempt. What a pop in doubt has taken is put back (`lost-pop.ts`).
  *
@@ -21,7 +21,7 @@
  *
  * - A write runs at most once. An attempt that has not run before the fence never runs. One that
  *   has run has a receipt, and a shard that has dropped any receipt newer than the count refuses.
- * - A write never runs after a later call of its client. One guest keeps the order by itself, and
+ * - A write never runs after a later call of its client. One proxy keeps the order by itself, and
  *   another one gets no call before the fence is in the log.
  * - A read that is repeated never sees a later write of its client.
  * - `-CLUSTERDOWN` is never the reply to a write that may have run.
@@ -37,10 +37,10 @@ import { retryWindowMs } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
 import {
   encodeRequest,
-  guestNotice,
-  guestRequest,
+  proxyNotice,
+  proxyRequest,
   turnedBackReply,
-} from '../guest/guest-protocol.ts';
+} from '../proxy/proxy-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
 import { LostWrites } from './lost-writes.ts';
@@ -69,30 +69,30 @@ export interface ChannelOwner {
   /** Increases whenever `stateFor` may have changed. */
   readonly stateVersion: number;
   readonly publisher?: Publisher;
-  /** The request that brings a guest up to date. */
+  /** The request that brings a proxy up to date. */
   stateFor(shard: number): string;
-  /** The requests that give a new guest the client's subscriptions. */
+  /** The requests that give a new proxy the client's subscriptions. */
   subscriptionsFor(shard: number): readonly Buffer[];
-  /** Whether the client needs a guest even while it sends nothing. */
-  needsGuest(shard: number): boolean;
+  /** Whether the client needs a proxy even while it sends nothing. */
+  needsProxy(shard: number): boolean;
   notice(shard: number, notice: string): void;
   /** Calls may have got their replies. */
   progressed(channel: ShardChannel): void;
-  /** A guest is gone, with everything that it watched and tracked. */
-  guestLost(shard: number): void;
-  /** The pop with this name may have taken elements. `guest` is null if it is not lost itself. */
-  popLost?(shard: number, guest: Fence | null, name: string): void;
+  /** A proxy is gone, with everything that it watched and tracked. */
+  proxyLost(shard: number): void;
+  /** The pop with this name may have taken elements. `proxy` is null if it is not lost itself. */
+  popLost?(shard: number, proxy: Fence | null, name: string): void;
   /** A pop has its reply. `settle` hears whether the client gets it. */
   popAnswered?(settle: (isSent: boolean) => void): void;
   /** The call has not run, and must be routed again. */
   turnedBack?(shard: number, call: ForwardedCall): void;
-  /** The channel has answered a call itself, because no guest has. */
+  /** The channel has answered a call itself, because no proxy has. */
   gaveUp(call: ForwardedCall): void;
 }
 
 export class ShardChannel {
   readonly lostWrites = new LostWrites();
-  /** Increases with each guest. */
+  /** Increases with each proxy. */
   epoch = 0;
   /** What has arrived since the channel was last idle. */
   receivedBytes = 0;
@@ -101,7 +101,7 @@ export class ShardChannel {
   private readonly network: Members;
   private readonly owner: ChannelOwner;
   private readonly environment: Environment;
-  /** The calls without a reply. The present guest has received the first `sent` of them. */
+  /** The calls without a reply. The present proxy has received the first `sent` of them. */
   private readonly calls = new Queue<ForwardedCall>();
   private sent = 0;
   private sentReads = 0;
@@ -109,12 +109,12 @@ export class ShardChannel {
   private wideRead: ForwardedCall | null = null;
   /** `wide`: such a read was turned back, so the reads behind it have come too early. */
   private turnedBack: 'none' | 'some' | 'wide' = 'none';
-  /** The epoch that the present guest gives its commands. */
+  /** The epoch that the present proxy gives its commands. */
   private routedAt = 0;
   private leadingRepliesSeen = 0;
   private stream: ShardStream | null = null;
   private isRemote = false;
-  /** What the present guest has told in its introduction, and when. Null before that. */
+  /** What the present proxy has told in its introduction, and when. Null before that. */
   private introduction: Introduction | null = null;
   /** Takes the next reply, which belongs to an introduction or a fence. No call is in flight. */
   private onPrepared: ((line: string) => void) | null = null;
@@ -146,13 +146,13 @@ export class ShardChannel {
   }
 
   send(call: ForwardedCall): void {
-    if (this.isRemote && this.hasShorterPath()) this.dropGuest();
+    if (this.isRemote && this.hasShorterPath()) this.dropProxy();
     if (this.calls.length === 0) this.receivedBytes = 0;
     this.calls.push(call);
     this.connect();
   }
 
-  /** Sends a request without a reply to the present guest, if there is one. */
+  /** Sends a request without a reply to the present proxy, if there is one. */
   tell(request: string | Buffer): void {
     this.stream?.write(request);
   }
@@ -170,7 +170,7 @@ export class ShardChannel {
       }
       // The log does not learn that a read was turned back, so it would let the write pass.
       if (this.wideRead !== null && call.kind !== 'read') return;
-      // Before its guest is accepted it would count as not begun, and would begin again at a later
+      // Before its proxy is accepted it would count as not begun, and would begin again at a later
       // position.
       if (call.dependsOnStart && !this.isAccepted) return;
       // As a write, it does not make the next one wait for a round trip.
@@ -184,9 +184,9 @@ export class ShardChannel {
       if (call.kind !== 'read') this.sendPublisher(stream);
       if (hasTicket) stream.write(this.ticketFor(call));
       if (call.isPop) this.namePop(call, stream);
-      if (call.isCachingGiven) stream.write(encodeRequest(guestRequest.caching));
+      if (call.isCachingGiven) stream.write(encodeRequest(proxyRequest.caching));
       if (call.watchEpoch !== null && call.watchEpoch !== this.epoch) {
-        stream.write(encodeRequest(guestRequest.watchLost));
+        stream.write(encodeRequest(proxyRequest.watchLost));
       }
       stream.write(call.request);
       this.sent++;
@@ -200,8 +200,8 @@ export class ShardChannel {
     this.turnedBack = 'none';
   }
 
-  /** Lets the guest finish what it has begun, and continues with a new one. */
-  replaceGuest(): void {
+  /** Lets the proxy finish what it has begun, and continues with a new one. */
+  replaceProxy(): void {
     this.stream?.requestEnd();
   }
 
@@ -214,9 +214,9 @@ export class ShardChannel {
     if (call.onEnded !== null || (isUnsent && !call.hasWaited)) return Promise.resolve(false);
     call.replyIfDropped = reply;
     const ended = new Promise<boolean>((resolve) => (call.onEnded = resolve));
-    if (this.sent > 0 || this.awaited !== call) this.replaceGuest();
+    if (this.sent > 0 || this.awaited !== call) this.replaceProxy();
     else {
-      // No guest has the call, and the next one would let it wait again.
+      // No proxy has the call, and the next one would let it wait again.
       this.calls.shift();
       call.answer(reply);
       this.owner.progressed(this);
@@ -224,9 +224,9 @@ export class ShardChannel {
     return ended;
   }
 
-  /** Drops a guest that may hold a lost write, so that the next call waits for its fence. */
+  /** Drops a proxy that may hold a lost write, so that the next call waits for its fence. */
   leaveLostWrites(): void {
-    if (this.lostWrites.isGuestHolding) this.dropGuest();
+    if (this.lostWrites.isProxyHolding) this.dropProxy();
   }
 
   setPaused(isPaused: boolean): void {
@@ -234,16 +234,16 @@ export class ShardChannel {
     else this.stream?.resume();
   }
 
-  /** Drops the guest and all calls. Lost writes stay known, because RESET keeps the client. */
+  /** Drops the proxy and all calls. Lost writes stay known, because RESET keeps the client. */
   close(): void {
     this.cancelRetry?.();
     this.cancelRetry = null;
     const calls = this.calls.takeAll();
     for (const call of calls) call.onEnded?.(false);
     const inFlight = calls.slice(0, this.sent);
-    if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithGuest();
-    this.dropGuest();
-    // The guest puts back what it takes from now on, but a reply may be on its way.
+    if (inFlight.some(({ kind }) => kind !== 'read')) this.lostWrites.leftWithProxy();
+    this.dropProxy();
+    // The proxy puts back what it takes from now on, but a reply may be on its way.
     for (const { popName } of inFlight) {
       if (popName !== '') this.owner.popLost?.(this.shard, null, popName);
     }
@@ -256,7 +256,7 @@ export class ShardChannel {
   }
 
   private hasShorterPath(): boolean {
-    if (this.calls.length > 0 || this.owner.needsGuest(this.shard)) return false;
+    if (this.calls.length > 0 || this.owner.needsProxy(this.shard)) return false;
     return this.network.isNear(this.shard);
   }
 
@@ -295,16 +295,16 @@ export class ShardChannel {
     const fence = this.lostWrites.nextFence;
     if (fence === undefined) {
       this.onPrepared = (line) => this.introduced(line);
-      return stream.write(encodeRequest(guestRequest.introduce));
+      return stream.write(encodeRequest(proxyRequest.introduce));
     }
-    const fields = [fence.node, fence.incarnation, fence.guest].map(String);
+    const fields = [fence.node, fence.incarnation, fence.proxy].map(String);
     this.onPrepared = (line) => this.fenceAnswered(line);
-    stream.write(encodeRequest(guestRequest.fence, ...fields));
+    stream.write(encodeRequest(proxyRequest.fence, ...fields));
   }
 
   private introduced(line: string): void {
-    const [node = 0, incarnation = 0, guest = 0, serial = 0] = line.slice(1).split(' ').map(Number);
-    this.lostWrites.guest = { node, incarnation, guest };
+    const [node = 0, incarnation = 0, proxy = 0, serial = 0] = line.slice(1).split(' ').map(Number);
+    this.lostWrites.proxy = { node, incarnation, proxy };
     this.introduction = { serial, atMs: this.environment.clock.now() };
   }
 
@@ -326,7 +326,7 @@ export class ShardChannel {
   private sendEpoch(stream: ShardStream, { routedAt }: ForwardedCall): void {
     if (routedAt === null || routedAt === this.routedAt) return;
     this.routedAt = routedAt;
-    stream.write(encodeRequest(guestRequest.epoch, String(routedAt)));
+    stream.write(encodeRequest(proxyRequest.epoch, String(routedAt)));
   }
 
   private sendPublisher(stream: ShardStream): void {
@@ -334,7 +334,7 @@ export class ShardChannel {
     if (publisher === undefined) return;
     if (this.publisherVersion === publisher.version) return;
     this.publisherVersion = publisher.version;
-    stream.write(encodeRequest(guestRequest.publisher, publisher.before(''), publisher.label));
+    stream.write(encodeRequest(proxyRequest.publisher, publisher.before(''), publisher.label));
   }
 
   /** A name for this channel that no other one has. */
@@ -344,7 +344,7 @@ export class ShardChannel {
 
   private namePop(call: ForwardedCall, stream: ShardStream): void {
     call.popName = `${this.name}.${++this.lastPop}`;
-    stream.write(encodeRequest(guestRequest.pop, call.popName));
+    stream.write(encodeRequest(proxyRequest.pop, call.popName));
   }
 
   private ticketFor(call: ForwardedCall): string {
@@ -355,7 +355,7 @@ export class ShardChannel {
     }
     const retry = call.isInDoubt ? 1 : 0;
     const numbers = [call.sequence, this.answeredSequence + 1, retry, call.serialBefore];
-    return encodeRequest(guestRequest.ticket, this.name, ...numbers.map(String));
+    return encodeRequest(proxyRequest.ticket, this.name, ...numbers.map(String));
   }
 
   private received(reply: RawReply): void {
@@ -374,7 +374,7 @@ export class ShardChannel {
     if (call === this.wideRead) this.wideRead = null;
     if (call.kind === 'read') this.sentReads--;
     else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
-      this.lostWrites.leftWithGuest();
+      this.lostWrites.leftWithProxy();
       this.owner.publisher?.outcomeUnknown();
     }
     const isEarly = this.turnedBack === 'wide' && call.kind === 'read' && call.routedAt !== null;
@@ -408,8 +408,8 @@ export class ShardChannel {
   }
 
   private noticed(notice: string): void {
-    if (notice[0] === guestNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
-    if (notice !== guestNotice.accepted) return this.owner.notice(this.shard, notice);
+    if (notice[0] === proxyNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
+    if (notice !== proxyNotice.accepted) return this.owner.notice(this.shard, notice);
     this.isAccepted = true;
     this.attempt = 0;
   }
@@ -419,11 +419,11 @@ export class ShardChannel {
     const calls = this.calls.takeAll();
     const inFlight = isOrderly ? 0 : this.sent;
     const lastChange = calls.slice(0, inFlight).findLastIndex(({ kind }) => kind !== 'read');
-    if (lastChange >= 0) this.lostWrites.leftWithGuest();
+    if (lastChange >= 0) this.lostWrites.leftWithProxy();
     for (const [position, call] of calls.entries()) {
       if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
-      if (call.isInDoubt && call.popName !== '' && this.lostWrites.guest !== null)
-        this.owner.popLost?.(this.shard, this.lostWrites.guest, call.popName);
+      if (call.isInDoubt && call.popName !== '' && this.lostWrites.proxy !== null)
+        this.owner.popLost?.(this.shard, this.lostWrites.proxy, call.popName);
       if (this.isAccepted || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
       const mayHaveBegun = this.isAccepted && position < this.sent;
       if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
@@ -441,9 +441,9 @@ export class ShardChannel {
         this.owner.gaveUp(call);
       }
     }
-    this.dropGuest();
+    this.dropProxy();
     this.later(() => {
-      if (this.calls.length > 0 || this.owner.needsGuest(this.shard)) this.connect();
+      if (this.calls.length > 0 || this.owner.needsProxy(this.shard)) this.connect();
     });
     this.owner.progressed(this);
   }
@@ -459,11 +459,11 @@ export class ShardChannel {
     return mayRetry ? null : outcomeUnknown(this.shard);
   }
 
-  private dropGuest(): void {
-    // The guest must not report a pop as delivered while this side asks to put it back.
+  private dropProxy(): void {
+    // The proxy must not report a pop as delivered while this side asks to put it back.
     this.stream?.abort(this.sent > 0);
-    if (this.isAccepted) this.owner.guestLost(this.shard);
-    this.lostWrites.guestDropped();
+    if (this.isAccepted) this.owner.proxyLost(this.shard);
+    this.lostWrites.proxyDropped();
     this.stream = this.introduction = this.onPrepared = this.wideRead = null;
     this.isRemote = this.isAccepted = false;
     this.sent = this.sentReads = this.leadingRepliesSeen = 0;

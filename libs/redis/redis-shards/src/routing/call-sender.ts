@@ -8,13 +8,13 @@ import type { TransactionDivision } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import type { SessionChannels } from '../forwarding/session-channels.ts';
-import { guestRequest } from '../guest/guest-protocol.ts';
+import { proxyRequest } from '../proxy/proxy-protocol.ts';
 
-/** The connection commands that a guest can run for its client. */
+/** The connection commands that a proxy can run for its client. */
 const portable = /^(?:once|ping|echo|time|info|select|unwatch|s?publish|pubsub\|.*|ft\.\w+)$/;
 
-/** The error line for a transaction that no guest can run. Null for any other. */
-export function refusalOfGuest(commands: readonly QueuedCommand[]): string | null {
+/** The error line for a transaction that no proxy can run. Null for any other. */
+export function refusalOfProxy(commands: readonly QueuedCommand[]): string | null {
   const bound = commands.find(({ command }) => !command.data && !portable.test(command.info.name));
   if (bound === undefined) return null;
   return `CROSSSLOT This transaction runs in another shard, where '${bound.command.info.name}' has no effect. Send it outside MULTI`;
@@ -31,7 +31,7 @@ export class CallSender {
     this.channels = channels;
   }
 
-  /** Whether a command that may wait has gone to a guest. */
+  /** Whether a command that may wait has gone to a proxy. */
   get isBlocked(): boolean {
     return this.blocked !== null;
   }
@@ -122,7 +122,7 @@ function transactionCall(
   frames: readonly Buffer[],
   exec = encodeCommand(['EXEC']),
 ): ForwardedCall {
-  const request = [encodeCommand([guestRequest.begin]), ...frames, exec];
+  const request = [encodeCommand([proxyRequest.begin]), ...frames, exec];
   const call = new ForwardedCall(kind, Buffer.concat(request));
   call.leadingReplies = 1 + frames.length;
   return call;

@@ -7,7 +7,7 @@
  * 1. The command keeps its place among the replies, and the client's input waits.
  * 2. When no other call of the client is in flight, the connection takes a newer table.
  * 3. The commands go out again in their order, up to the first whose keys are still moving. They
- *    always go to guests, because their replies have places already.
+ *    always go to proxies, because their replies have places already.
  * 4. That repeats until none is left. A command gets an error after the time-out of a request,
  *    which starts again when the client gets an earlier reply.
  *
@@ -27,7 +27,7 @@ import type { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import { slotsMoving } from '../replies.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 import { spanningCommandOf } from '../spanning/spanning-commands.ts';
-import { refusalOfGuest } from './call-sender.ts';
+import { refusalOfProxy } from './call-sender.ts';
 import type { CallSender } from './call-sender.ts';
 import type { Place, Placement } from './placement.ts';
 import { closed, spanning } from './route.ts';
@@ -149,7 +149,7 @@ export class Retries implements TurnBacks {
   private add(request: Request, call: OrderedCall, shard: number | null): void {
     const { context, tracking } = this.session;
     call.turnedBackMs ??= context.clock.now();
-    // A guest in this process tracks no keys, and other invalidations may have come too early.
+    // A proxy in this process tracks no keys, and other invalidations may have come too early.
     if (tracking !== null) call.afterReply(() => this.session.tracking?.invalidate(null));
     if (this.returned.push({ ...request, call }) === 1)
       context.clock.atEndOfTurn(() => this.progressed());
@@ -202,7 +202,7 @@ export class Retries implements TurnBacks {
     if (isWatched) return noSlot;
     const waitedMs = context.clock.now() - Math.max(call.turnedBackMs ?? 0, this.progress.atMs);
     if (waitedMs > network.requestTimeoutMs) return slotsMoving;
-    if (isTransaction) return refusalOfGuest(commands) ?? placement.ofTransaction(commands, noSlot);
+    if (isTransaction) return refusalOfProxy(commands) ?? placement.ofTransaction(commands, noSlot);
     return first.command.data === null ? noSlot : placement.ofCall(first, db, false);
   }
 

@@ -6,7 +6,7 @@
  * 1. `place` finds the route: from the `Placement` of the command's keys, or from its name if it
  *    has none. All keys of pinned databases count as one slot of shard 0, at every port.
  * 2. A command for the shard of this process runs here, as on a node without shards.
- * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a guest runs it. A
+ * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a proxy runs it. A
  *    batch of independent keys, such as MGET, becomes one call for each of its shards
  *    (`division/`). A command for all shards runs alone, and asks each of them (`spanning/`).
  * 4. `Retries` sends a command again if its slot has moved meanwhile, or is frozen.
@@ -17,12 +17,12 @@
  * - Commands that run here come before all forwarded ones that have no reply yet. Their replies go
  *   straight to the client, so they cannot take a later place in `ReplyOrder`.
  * - Commands for one shard take effect in the client's order. So those for this process's shard
- *   are in flight either here or at a guest, never at both.
- * - A command that changes the connection's state waits for all earlier replies. Guests get the new
- *   state before the next call.
+ *   are in flight either here or at a proxy, never at both.
+ * - A command that changes the connection's state waits for all earlier replies. Proxies get the
+ *   new state before the next call.
  *
  * Detours: by the first invariant, a pipeline that mixes shards would stop at each command for this
- * process's shard. So after a command for another shard, the next `detours` of them go to a guest
+ * process's shard. So after a command for another shard, the next `detours` of them go to a proxy
  * in this same process, and so do further ones while replies are outstanding. A single command, a
  * blocking command and a client with tracking take no detour.
  */
@@ -66,7 +66,7 @@ import { TransactionRouter } from './transaction-router.ts';
 const textFrameBytesMax = 64 * 1024;
 const detours = 64;
 
-/** Connection commands that neither depend on earlier commands nor matter to guests. */
+/** Connection commands that neither depend on earlier commands nor matter to proxies. */
 const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
@@ -136,7 +136,7 @@ export class SessionRouter implements Destination {
       session.transactions.reject(route);
       return refused;
     }
-    // A guest must not overtake the commands that run in this process.
+    // A proxy must not overtake the commands that run in this process.
     if (route === later || (route === this.network.index && session.pending > 0)) {
       this.holdUntilAnswered();
       return later;
@@ -146,7 +146,7 @@ export class SessionRouter implements Destination {
 
   private routeOf(command: RegisteredCommand, args: readonly string[]): Route {
     const { transactions, isMonitor, once } = this.session;
-    // A monitor may not use keys, but a guest in this process would not know that it is one.
+    // A monitor may not use keys, but a proxy in this process would not know that it is one.
     if (isMonitor) return this.whenAnswered(here);
     const call = { command, args, once };
     const place = this.placement.ofCall(call, transactions.db, transactions.isOpen);
@@ -159,7 +159,7 @@ export class SessionRouter implements Destination {
     return mayBlock && route !== here ? this.whenAnswered(route) : route;
   }
 
-  /** @param mayDetour whether a guest in this process may run it in the client's place */
+  /** @param mayDetour whether a proxy in this process may run it in the client's place */
   routeTo(place: Place, mayDetour: boolean): Route {
     if (typeof place === 'string') return place;
     if (place === spanning || place === closed) return this.whenAnswered(place);
@@ -309,7 +309,7 @@ export class SessionRouter implements Destination {
     if (name === 'watch') return isOpen ? here : this.transactions.routeOfWatch(args);
     if (independent.has(name)) return here;
     if (isOfExtension(command.info)) return this.routeOfExtension(name);
-    // A guest knows whether a Redis is followed, but not the role of this process or its port.
+    // A proxy knows whether a Redis is followed, but not the role of this process or its port.
     const hasOwnRole = this.session.portKind === 'replica' || this.session.mode === 'redirect';
     if (name === 'role' && (hasOwnRole || isServing)) return this.whenAnswered(here);
     if (this.placement.spans(name)) {

@@ -6,13 +6,13 @@ import { commonSlot, noSlot, pinnedSlot, severalSlots } from '@kiwi/state-machin
 import { roleOf, TransactionDivision } from '../division/transaction-division.ts';
 import type { RoutedCall } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
-import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
-import { refusalOfGuest } from './call-sender.ts';
+import { encodeRequest, proxyRequest } from '../proxy/proxy-protocol.ts';
+import { refusalOfProxy } from './call-sender.ts';
 import { closed, crossPinned, crossSlot, watchLost } from './route.ts';
 import type { Route, ShardRoute } from './route.ts';
 import type { SessionRouter } from './session-router.ts';
 
-/** No guest has this epoch. */
+/** No proxy has this epoch. */
 const lost = -1;
 
 /**
@@ -26,7 +26,7 @@ export class TransactionRouter {
   #watchedSlot = noSlot;
   /** Where the watched keys were at the first WATCH; see {@link #whereabouts}. */
   #watchedAt = '';
-  /** The epoch of the guest that watches the keys. Null: this process watches them, or nobody. */
+  /** The epoch of the proxy that watches the keys. Null: this process watches them, or nobody. */
   #watchEpoch: number | null = null;
 
   constructor(session: Session, router: SessionRouter) {
@@ -64,7 +64,7 @@ export class TransactionRouter {
     if (own.length === 0 && !isWatched) return this.#routeOf(place, true);
     const route = router.whenAnswered(this.#routeOf(place, false));
     if (own.length > 0) router.channels.stateChanged();
-    return typeof route !== 'number' || route < 0 ? route : (refusalOfGuest(own) ?? route);
+    return typeof route !== 'number' || route < 0 ? route : (refusalOfProxy(own) ?? route);
   }
 
   /** This process watches these keys. */
@@ -108,7 +108,7 @@ export class TransactionRouter {
   unwatch(): void {
     const { channels } = this.#router;
     if (channels.watchingShard !== null) {
-      channels.to(channels.watchingShard).tell(encodeRequest(guestRequest.unwatch));
+      channels.to(channels.watchingShard).tell(encodeRequest(proxyRequest.unwatch));
     }
     channels.watchingShard = this.#watchEpoch = null;
     this.#watchedSlot = noSlot;
@@ -124,7 +124,7 @@ export class TransactionRouter {
     else if (route === closed) retries.hold(queue.commands, true);
     else {
       sender.transaction(route as number, queue.commands, this.#watchEpoch);
-      // EXEC ends the guest's watch.
+      // EXEC ends the proxy's watch.
       channels.watchingShard = null;
     }
     this.sent(queue);
@@ -168,7 +168,7 @@ export class TransactionRouter {
     return (isPinned ? [pinnedSlot] : keys.map(keySlot)).reduce(commonSlot, this.#watchedSlot);
   }
 
-  /** What a guest has begun to watch stays with guests. */
+  /** What a proxy has begun to watch stays with proxies. */
   #routeOf(slot: number, mayDetour: boolean): Route {
     const route = this.#router.routeTo(slot, mayDetour);
     if (route !== here || this.#watchEpoch === null) return route;

@@ -19,8 +19,8 @@ import {
 } from '@kiwi/sharding';
 import type { SlotRange, SlotRanges, SlotTable } from '@kiwi/sharding';
 import { refusalOfCrossing } from '@kiwi/state-machine';
-import { encodeRequest, guestRequest } from '../guest/guest-protocol.ts';
-import type { HeldShard } from '../guest/guest-protocol.ts';
+import { encodeRequest, proxyRequest } from '../proxy/proxy-protocol.ts';
+import type { HeldShard } from '../proxy/proxy-protocol.ts';
 import { isError, slotsMoving } from '../replies.ts';
 import { numberOf } from '../spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
@@ -45,7 +45,7 @@ async function readSlots(
 ): Promise<{ readonly covered: SlotRanges; readonly reply: string }> {
   // A shard that is as it was founded has no foreign keys, and turns back if it is not.
   const isNarrowed = channels.table.epochOf(shard) > 0;
-  const narrowing = isNarrowed ? [encodeCommand([guestRequest.slots, slotsText(wanted)])] : [];
+  const narrowing = isNarrowed ? [encodeCommand([proxyRequest.slots, slotsText(wanted)])] : [];
   const request = Buffer.concat([...narrowing, encodeCommand(args)]);
   const reply = await channels.askOnce(shard, 'read', request);
   if (reply === null) return { covered: [], reply: '' };
@@ -156,7 +156,7 @@ export const changeKeys: SpanningCommand = async (call) => {
   const { session, router } = call;
   const hold: Hold = { holder: `${session.id}:${session.context.clock.now()}`, shards: new Set() };
   const reply = await changeEachShard(call, hold);
-  const request = encodeRequest(guestRequest.resume, hold.holder);
+  const request = encodeRequest(proxyRequest.resume, hold.holder);
   for (const shard of hold.shards) router.channels.to(shard).tell(request);
   return reply;
 };
@@ -196,7 +196,7 @@ async function changeEachShard(call: SpanningCall, hold: Hold): Promise<string> 
 async function holdMoves({ router, command }: SpanningCall, { count }: SlotTable, hold: Hold) {
   const { channels, network } = router;
   const ask = (shard: number) =>
-    channels.ask(shard, 'read', [guestRequest.hold, hold.holder, command.info.name]);
+    channels.ask(shard, 'read', [proxyRequest.hold, hold.holder, command.info.name]);
   const replies = await Promise.all(allShards(count).map(ask));
   const failure = replies.find(isError);
   if (failure !== undefined) return network.count === count ? failure : null;

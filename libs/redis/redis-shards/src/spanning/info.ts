@@ -1,7 +1,7 @@
 import { encodedReply, sectionsNamed } from '@kiwi/redis-server';
 import { contentOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
-import { guestRequest } from '../guest/guest-protocol.ts';
+import { proxyRequest } from '../proxy/proxy-protocol.ts';
 import { isError } from '../replies.ts';
 import { figuresOf, hasTotals, withTotals } from '../totals/info-totals.ts';
 import { runHere, unlessLate } from '../spanning-call.ts';
@@ -41,10 +41,10 @@ export const info: SpanningCommand = async (call) => {
   return encodedReply(session.reply.protocol, (reply) => reply.verbatim('txt', text));
 };
 
-/** The client's own guests answer, because they have seen its writes. */
+/** The client's own proxies answer, because they have seen its writes. */
 async function sectionsOfShards({ session, router }: SpanningCall): Promise<string[]> {
   const askFor = (shard: number) =>
-    router.channels.ask(shard, 'read', [guestRequest.info, 'keyspace', 'replication']);
+    router.channels.ask(shard, 'read', [proxyRequest.info, 'keyspace', 'replication']);
   const replies = await Promise.all(
     allShards(router.network.count).map((shard) => unlessLate(session, askFor(shard))),
   );

@@ -2,7 +2,7 @@ import { nextSharedTimer } from '@kiwi/kernel';
 import { prepareTracking } from '@kiwi/redis-server';
 import type { SubscriptionKind } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { guestRequest } from '../guest/guest-protocol.ts';
+import { proxyRequest } from '../proxy/proxy-protocol.ts';
 import { isError } from '../replies.ts';
 import { runHere, unlessLate } from '../spanning-call.ts';
 import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
@@ -17,7 +17,7 @@ export const listen: SpanningCommand = async (call) => {
   const reply = runHere(call, await prepareTracking(call.session, call.args));
   if (call.session.closed) return reply;
   call.router.channels.stateChanged();
-  await call.session.output.holdMessagesDuring(tellGuests(call, null));
+  await call.session.output.holdMessagesDuring(tellProxies(call, null));
   return reply;
 };
 
@@ -28,7 +28,7 @@ export function subscribe(kind: SubscriptionKind): SpanningCommand {
     const reply = runHere(call);
     const accepted = call.session.subscriptions.namesOf(kind);
     const names = call.args.slice(1).filter((name) => accepted.has(name));
-    const told = tellGuests(call, [guestRequest.subscribe, kind, ...names]);
+    const told = tellProxies(call, [proxyRequest.subscribe, kind, ...names]);
     // No message may come before the confirmation.
     await call.session.output.holdMessagesDuring(told);
     return reply;
@@ -48,15 +48,15 @@ async function untilStarted({ session, router }: SpanningCall): Promise<void> {
   }
 }
 
-/** The guests stop first, so that no message follows the confirmation. */
+/** The proxies stop first, so that no message follows the confirmation. */
 export function unsubscribe(kind: SubscriptionKind): SpanningCommand {
   return async (call) => {
     const { session, router, args } = call;
     const names = args.length > 1 ? args.slice(1) : session.subscriptions.namesOf(kind);
-    const request = [guestRequest.unsubscribe, kind, ...names];
-    await tellGuests(call, request);
+    const request = [proxyRequest.unsubscribe, kind, ...names];
+    await tellProxies(call, request);
     session.flush();
-    // A guest that was replaced meanwhile has subscribed again.
+    // A proxy that was replaced meanwhile has subscribed again.
     const { channels } = router;
     for (const shard of channels.distantShards) channels.to(shard).tell(encodeCommand(request));
     return runHere(call);
@@ -64,17 +64,17 @@ export function unsubscribe(kind: SubscriptionKind): SpanningCommand {
 }
 
 /**
- * Resolves when the guest in each shard is up to date. One that is late catches up later. A new
+ * Resolves when the proxy in each shard is up to date. One that is late catches up later. A new
  * subscriber would miss its messages until then, so it waits as long as any request.
  */
-async function tellGuests(
+async function tellProxies(
   { session, router: { channels } }: SpanningCall,
   request: readonly string[] | null,
 ): Promise<void> {
   const confirmations = channels.distantShards.map(async (shard) => {
     if (request !== null) channels.to(shard).tell(encodeCommand(request));
-    const confirmation = channels.ask(shard, 'read', [guestRequest.confirm]);
-    if (request?.[0] !== guestRequest.subscribe) await unlessLate(session, confirmation);
+    const confirmation = channels.ask(shard, 'read', [proxyRequest.confirm]);
+    if (request?.[0] !== proxyRequest.subscribe) await unlessLate(session, confirmation);
     else if (isError(await confirmation)) session.subscriptions.missed();
   });
   await Promise.all(confirmations);

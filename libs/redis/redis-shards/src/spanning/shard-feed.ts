@@ -4,7 +4,7 @@ import { SourceConnection } from '@kiwi/redis-client';
 import type { Session } from '@kiwi/redis-server';
 import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import type { PinnedList, ShardStream } from '@kiwi/sharding';
-import { encodeRequest, stateRequest } from '../guest/guest-protocol.ts';
+import { encodeRequest, stateRequest } from '../proxy/proxy-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 
 /** The end of an RDB file: a mark and a checksum. */
@@ -40,7 +40,7 @@ export class ShardFeed {
       if (stream === undefined) break;
       const connection = new SourceConnection(duplexOf(stream, signal));
       stream.write(stateRequest(session, false));
-      // The notice that accepts the guest has two lines.
+      // The notice that accepts the proxy has two lines.
       if ((await connection.line().catch(() => null)) === null) continue;
       await connection.line();
       const feed = new ShardFeed(shard, connection);

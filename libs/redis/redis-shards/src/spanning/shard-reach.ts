@@ -6,7 +6,7 @@ import { allShards, allSlots, intersectionOf } from '@kiwi/sharding';
 import type { SlotRanges, SlotTable } from '@kiwi/sharding';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import type { SessionChannels } from '../forwarding/session-channels.ts';
-import { guestRequest } from '../guest/guest-protocol.ts';
+import { proxyRequest } from '../proxy/proxy-protocol.ts';
 import { isError, slotsMoving } from '../replies.ts';
 
 const clientLeft = new CommandError('ERR The client has left');
@@ -64,7 +64,7 @@ export class ShardReach {
    */
   async ask(shard: number, kind: CallKind, request: string): Promise<string | null> {
     this.#channels.takeTable();
-    const reply = await this.#send(shard, kind, [guestRequest.extension, request]);
+    const reply = await this.#send(shard, kind, [proxyRequest.extension, request]);
     return reply && reply.slice(reply.indexOf('\n') + 1, -2);
   }
 
@@ -75,7 +75,7 @@ export class ShardReach {
       const ownerOf = (key: string) => (table.pinned.includes(0) ? 0 : table.ownerOf(keySlot(key)));
       const shard = ownerOf(left[0] as string);
       const own = left.filter((key) => ownerOf(key) === shard);
-      const reply = await this.#send(shard, 'write', [guestRequest.unlink, ...own]);
+      const reply = await this.#send(shard, 'write', [proxyRequest.unlink, ...own]);
       if (reply === null) await this.awaitSlots(false);
       else [left, this.#stuckSinceMs] = [left.filter((key) => ownerOf(key) !== shard), null];
     }

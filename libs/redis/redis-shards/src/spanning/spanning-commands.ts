@@ -109,7 +109,7 @@ export function runSpanning(
   const unblock = (reason: UnblockReason) => {
     ending.reason = reason;
     ending.onEnd?.();
-    if (name.startsWith('wait')) router.channels.replaceGuests();
+    if (name.startsWith('wait')) router.channels.replaceProxies();
   };
   const mayWait = name.startsWith('wait') || mayBlock;
   session.replyLater(written, { unblock: mayWait ? unblock : null });

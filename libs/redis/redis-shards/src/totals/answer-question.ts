@@ -1,6 +1,6 @@
 import { clusterWideId, countRows, resetStatistics, serialsMax } from '@kiwi/redis-server';
 import type { Answerer, ServerContext, SlowCall } from '@kiwi/redis-server';
-import type { ShardedExtension } from '../guest/guest-protocol.ts';
+import type { ShardedExtension } from '../proxy/proxy-protocol.ts';
 import { figuresOf } from './info-totals.ts';
 
 /** What the processes of shards ask each other, besides the topics about clients. */

@@ -58,7 +58,7 @@ afterEach(async () => {
 });
 
 describe('CLIENT LIST', () => {
-  it('shows each client of each process once, with an id of its own, and no guest', async () => {
+  it('shows each client of each process once, with an id of its own, and no proxy', async () => {
     const others = [await connect(1, 'b'), await connect(2, 'c'), await connect(3, 'd')];
     for (const { run } of others) await run('DBSIZE');
     expect(await namesIn()).toEqual(['admin', 'b', 'c', 'd']);
@@ -235,7 +235,7 @@ describe('INFO', () => {
     }
   });
 
-  it('counts listening clients once, although they have a guest in each shard', async () => {
+  it('counts listening clients once, although they have a proxy in each shard', async () => {
     await (await connect(1)).run('CLIENT', 'TRACKING', 'ON', 'BCAST');
     await (await connect(2)).run('SUBSCRIBE', 'news');
     await (await connect(3)).run('MONITOR');

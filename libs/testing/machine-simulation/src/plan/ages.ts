@@ -26,7 +26,7 @@ const counters = {
   slotEpoch: { tenYears: perSecond(50), reach: 12 },
   reshardingSerial: { tenYears: perSecond(1), reach: 3 },
   mapVersion: { tenYears: perSecond(10), reach: 3 },
-  /** A process's numbers of waits, watchers, uploads, guests and tickets. */
+  /** A process's numbers of waits, watchers, uploads, proxies and tickets. */
   serial: { tenYears: perSecond(50_000), reach: 5 },
 } satisfies Record<string, CounterGrowth>;
 

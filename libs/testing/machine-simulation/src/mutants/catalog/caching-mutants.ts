@@ -19,7 +19,7 @@ export const cachingMutants: readonly Mutant[] = [
     ],
   },
   {
-    name: 'cache-survives-lost-guest',
+    name: 'cache-survives-lost-proxy',
     mistake: 'A client keeps its cache when the member that tracks its keys is lost.',
     scenario: caching.trackingProcessDies,
     file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',

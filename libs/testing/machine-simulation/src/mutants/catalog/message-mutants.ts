@@ -85,7 +85,7 @@ export const messageMutants: readonly Mutant[] = [
   },
   {
     name: 'forwarder-counts-subscribers',
-    mistake: 'A subscriber counts in a process without data, and also as a guest.',
+    mistake: 'A subscriber counts in a process without data, and also as a proxy.',
     scenario: members.subscriberAtLearner,
     file: census,
     find: 'member.isServing() ? (own[kind].of(name)?.size ?? 0) : 0',
@@ -116,7 +116,7 @@ export const messageMutants: readonly Mutant[] = [
     replace: 'true',
   },
   {
-    name: 'guest-not-asked',
+    name: 'proxy-not-asked',
     mistake: 'A subscriber gives up a message of another shard without asking for it.',
     scenario: messages.slowMessageOfOtherShard,
     file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
@@ -164,9 +164,9 @@ export const messageMutants: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'lost-guest-unnoticed',
+    name: 'lost-proxy-unnoticed',
     mistake: 'A subscriber stays connected while no member of a shard delivers to it.',
-    scenario: messages.lostGuest,
+    scenario: messages.lostProxy,
     file: 'libs/redis/redis-shards/src/forwarding/session-channels.ts',
     find: 'shard < this.network.count && !this.isClosing',
     replace: 'false',

@@ -37,7 +37,7 @@ export const reshardedReaderMutants: readonly Mutant[] = [
   },
   {
     name: 'listener-misses-new-shard',
-    mistake: 'A subscriber gets no guest in a new shard.',
+    mistake: 'A subscriber gets no proxy in a new shard.',
     scenario: readers.listenersOfChangingShards,
     file: 'libs/redis/redis-shards/src/listeners.ts',
     find: 'this.#pending.add({ session, channels, shard, call: null });',

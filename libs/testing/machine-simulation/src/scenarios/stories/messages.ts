@@ -155,7 +155,7 @@ export const skippedMessages: Scenario = {
 };
 
 /** So does one whose messages from another shard stop with that shard's process. */
-export const lostGuest: Scenario = {
+export const lostProxy: Scenario = {
   shards: 2,
   async story(stage, { follower }) {
     const expectTexts = await subscribe(stage, follower);

@@ -94,7 +94,7 @@ export const patientWriters: Workload = {
         // Only a write to the same key shows the order.
         if (call?.outcome.kind === 'unknown') await push();
       };
-      // A writer that has just reconnected has no guest yet, so it cannot lose a write there.
+      // A writer that has just reconnected has no proxy yet, so it cannot lose a write there.
       const { addresses } = stage.cluster;
       for (const address of [...addresses, ...addresses]) group.add(write, { address, patienceMs });
       return write;

@@ -18,7 +18,7 @@ afterEach(async () => {
   await shards.stop();
 });
 
-it('a client loses its connection with its evicted guest, unless it is exempt', async () => {
+it('a client loses its connection with its evicted proxy, unless it is exempt', async () => {
   const key = shards.keyOf(1);
   // These streams take any amount at once, so the reply must be long enough to be measured.
   await other.command('SETRANGE', key, '17000000', 'x');

@@ -4,28 +4,28 @@ import type { Connection, ConnectionListener, Session } from '@kiwi/redis-server
 import type { Forwarder } from '@kiwi/coordinator';
 import type { ShardStream } from '@kiwi/sharding';
 
-/** What a guest learns about its stream, besides what its session does. */
-export interface GuestListener {
+/** What a proxy learns about its stream, besides what its session does. */
+export interface ProxyListener {
   readonly endRequested: () => void;
   readonly closed: () => void;
 }
 
-/** The connection of a guest: a stream from the process of its client. */
-export class GuestConnection implements Connection {
-  /** The client's process tells the real address with `GuestState`. */
+/** The connection of a proxy: a stream from the process of its client. */
+export class ProxyConnection implements Connection {
+  /** The client's process tells the real address with `ProxyState`. */
   address = endpoint(undefined, undefined);
   readonly localAddress = this.address;
   readonly #stream: ShardStream;
   readonly #clock: Clock;
-  readonly #guest: GuestListener;
+  readonly #proxy: ProxyListener;
   #session: ConnectionListener | null = null;
   #cancelTimer: (() => void) | null = null;
   #isClosed = false;
 
-  constructor(stream: ShardStream, clock: Clock, guest: GuestListener) {
+  constructor(stream: ShardStream, clock: Clock, proxy: ProxyListener) {
     this.#stream = stream;
     this.#clock = clock;
-    this.#guest = guest;
+    this.#proxy = proxy;
   }
 
   get unsentBytes(): number {
@@ -38,7 +38,7 @@ export class GuestConnection implements Connection {
       data: (bytes) => session.received(bytes, false),
       drained: session.drained,
       closed: () => this.#close(),
-      endRequested: this.#guest.endRequested,
+      endRequested: this.#proxy.endRequested,
     });
   }
 
@@ -74,14 +74,14 @@ export class GuestConnection implements Connection {
     this.#isClosed = true;
     this.#cancelTimer?.();
     queueMicrotask(() => {
-      this.#guest.closed();
+      this.#proxy.closed();
       this.#session?.closed();
     });
   }
 }
 
-/** The process of a guest's client, as the guest's blocking commands see it. */
-export class GuestForwarder implements Forwarder {
+/** The process of a proxy's client, as the proxy's blocking commands see it. */
+export class ProxyForwarder implements Forwarder {
   readonly id: number;
   readonly dismiss: () => void;
   popName = '';

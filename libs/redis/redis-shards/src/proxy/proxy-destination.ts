@@ -16,14 +16,14 @@ import {
   resumeFrame,
 } from '@kiwi/state-machine';
 import type { Ticket } from '@kiwi/state-machine';
-import { turnedBackReply } from './guest-protocol.ts';
-import type { HeldShard } from './guest-protocol.ts';
+import { turnedBackReply } from './proxy-protocol.ts';
+import type { HeldShard } from './proxy-protocol.ts';
 
 /**
- * Runs the commands of a guest in this process. A write or transaction with a ticket runs only
+ * Runs the commands of a proxy in this process. A write or transaction with a ticket runs only
  * once, whichever members submit it.
  */
-export class GuestDestination extends LocalDestination {
+export class ProxyDestination extends LocalDestination {
   /** The ticket of the next write. It is null when the sender will never repeat that write. */
   private ticket: Ticket | null = null;
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
@@ -55,7 +55,7 @@ export class GuestDestination extends LocalDestination {
     this.narrowedTo = slots;
   }
 
-  /** Handles `guestRequest.hold`. */
+  /** Handles `proxyRequest.hold`. */
   holdMoves(holder: string, command = ''): void {
     const { session } = this;
     const { coordinator } = session.context;
@@ -68,12 +68,12 @@ export class GuestDestination extends LocalDestination {
     coordinator.commitFor(session, frame, write);
   }
 
-  /** Handles `guestRequest.resume`. If the frame is lost, the hold expires. */
+  /** Handles `proxyRequest.resume`. If the frame is lost, the hold expires. */
   resumeMoves(holder: string): void {
     this.session.context.coordinator.commit(resumeFrame.of({ holder })).catch(() => undefined);
   }
 
-  /** Handles `guestRequest.unlink`. */
+  /** Handles `proxyRequest.unlink`. */
   unlink(keys: readonly string[]): void {
     const { session } = this;
     const { coordinator, commands } = session.context;

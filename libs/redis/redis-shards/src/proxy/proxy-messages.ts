@@ -5,17 +5,17 @@ import {
   withStamp,
 } from '@kiwi/redis-server';
 import type { PubSubMessage, Session, Stamp } from '@kiwi/redis-server';
-import { encodeNotice, guestNotice } from './guest-protocol.ts';
+import { encodeNotice, proxyNotice } from './proxy-protocol.ts';
 
 /**
- * What a guest does for the order of messages. The `Publisher` and the `Inbox` that count are in
+ * What a proxy does for the order of messages. The `Publisher` and the `Inbox` that count are in
  * the client's process.
  */
-export class GuestMessages extends SessionSubscriptions {
+export class ProxyMessages extends SessionSubscriptions {
   declare readonly session: Session;
   #hasMissed = false;
 
-  /** The client's process notices that the guest is gone, and disconnects the client. */
+  /** The client's process notices that the proxy is gone, and disconnects the client. */
   override missed(): void {
     this.#hasMissed = true;
     this.session.context.clock.atEndOfTurn(() => this.session.abort());
@@ -25,12 +25,12 @@ export class GuestMessages extends SessionSubscriptions {
     if (this.#hasMissed) return;
     const encoded = message.encoded(this.session.reply.protocol);
     if (stamp === null) this.session.push(encoded);
-    else notify(this.session, guestNotice.stampedMessage, withStamp(stamp, encoded));
+    else notify(this.session, proxyNotice.stampedMessage, withStamp(stamp, encoded));
   }
 
   /** The notice must come before the reply, after which the client may publish elsewhere. */
   published(route: string, position: number): void {
-    this.session.output.sendAhead(encodeNotice(guestNotice.published, `${route}:${position}`));
+    this.session.output.sendAhead(encodeNotice(proxyNotice.published, `${route}:${position}`));
   }
 
   /** The first attempt of a write may have published. Its fence is applied, and so is that. */
@@ -39,18 +39,18 @@ export class GuestMessages extends SessionSubscriptions {
     this.published(pubsub.logRoute, coordinator.stateMachine.appliedIndex);
   }
 
-  /** Handles `guestRequest.reach`. */
+  /** Handles `proxyRequest.reach`. */
   reach(route: string, position: number): void {
     this.session.context.pubsub.waits.add(route, position, this.#reached);
   }
 
   readonly #reached = (route: string, position: number): void =>
-    notify(this.session, guestNotice.reached, `${route}:${position}`);
+    notify(this.session, proxyNotice.reached, `${route}:${position}`);
 }
 
-/** A guest has the label of its client, which may continue on another route. */
-export class GuestPublisher extends SessionPublisher {
-  declare protected readonly session: Session & { readonly subscriptions: GuestMessages };
+/** A proxy has the label of its client, which may continue on another route. */
+export class ProxyPublisher extends SessionPublisher {
+  declare protected readonly session: Session & { readonly subscriptions: ProxyMessages };
   plainLabel = '';
 
   override get label(): string {
@@ -62,9 +62,9 @@ export class GuestPublisher extends SessionPublisher {
   }
 }
 
-export class GuestTracking extends SessionTracking {
+export class ProxyTracking extends SessionTracking {
   protected override notify(keys: readonly string[] | null): void {
-    if (this.isActive) notify(this.session, guestNotice.invalidation, JSON.stringify(keys));
+    if (this.isActive) notify(this.session, proxyNotice.invalidation, JSON.stringify(keys));
   }
 }
 

@@ -7,16 +7,16 @@ import type { MemoryNode } from '@kiwi/coordinator/testing';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ShardStream, StreamListener } from '@kiwi/sharding';
 import { fenceArguments } from '@kiwi/state-machine';
-import { guestRequest } from './guest-protocol.ts';
-import { GuestSession } from './guest.ts';
+import { proxyRequest } from './proxy-protocol.ts';
+import { ProxySession } from './proxy-session.ts';
 
 let cluster: MemoryCluster;
 afterEach(() => cluster.stop());
 
 const ignore = () => undefined;
 
-/** A guest on this node that watches the key `k`. */
-async function watchingGuest({ coordinator, keyspace }: MemoryNode) {
+/** A proxy on this node that watches the key `k`. */
+async function watchingProxy({ coordinator, keyspace }: MemoryNode) {
   const node = { isMember: true, members: [], leader: null } as unknown as NodeView;
   const settings = { ...defaultSettings };
   const { context } = new RedisServer({
@@ -34,15 +34,15 @@ async function watchingGuest({ coordinator, keyspace }: MemoryNode) {
     listen: (next) => (listener = next),
     write: (bytes) => (client.received += String(bytes)),
   };
-  const session = new GuestSession(context, stream, ignore);
+  const session = new ProxySession(context, stream, ignore);
   const send = (...args: string[]) => listener?.data(encodeCommand(args));
   const fence = coordinator.fences.fenceOf(session);
   send('WATCH', 'k');
   await cluster.until(() => watches().every((count) => count === 1));
   const exec = (value: string): void => {
-    send(guestRequest.begin);
+    send(proxyRequest.begin);
     send('SET', 'k', value);
-    send(guestRequest.ticket, 'sender', '1', '1', '0', '0');
+    send(proxyRequest.ticket, 'sender', '1', '1', '0', '0');
     send('EXEC');
   };
   return { client, session, fence, exec };
@@ -53,7 +53,7 @@ const watches = () =>
 
 it.each([3, 1_500_000])('a forwarded EXEC of %d bytes runs under its watch', async (bytes) => {
   cluster = await MemoryCluster.start(3);
-  const { client, exec } = await watchingGuest(await cluster.follower());
+  const { client, exec } = await watchingProxy(await cluster.follower());
   exec('v'.repeat(bytes));
   await cluster.until(() => watches().every((count) => count === 0));
   await cluster.sleep(20);
@@ -65,7 +65,7 @@ it.each([3, 1_500_000])(
   async (bytes) => {
     cluster = await MemoryCluster.start(3);
     const [leader, lost] = [await cluster.leader(), await cluster.follower()];
-    const { session, fence, exec } = await watchingGuest(lost);
+    const { session, fence, exec } = await watchingProxy(lost);
     cluster.isolate(lost);
     exec('v'.repeat(bytes));
     await cluster.sleep(20);

@@ -6,41 +6,41 @@ import { parseSlots } from '@kiwi/sharding';
 import type { ShardStream } from '@kiwi/sharding';
 import { fenceArguments, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
-import { GuestConnection, GuestForwarder } from './guest-connection.ts';
-import { GuestDestination } from './guest-destination.ts';
-import { GuestFeeds } from './guest-feeds.ts';
-import { GuestMessages, GuestPublisher, GuestTracking, notify } from './guest-messages.ts';
-import { encodeNotice, guestNotice, guestRequest, withoutSlots } from './guest-protocol.ts';
-import type { GuestState, ShardedExtension } from './guest-protocol.ts';
+import { ProxyConnection, ProxyForwarder } from './proxy-connection.ts';
+import { ProxyDestination } from './proxy-destination.ts';
+import { ProxyFeeds } from './proxy-feeds.ts';
+import { ProxyMessages, ProxyPublisher, ProxyTracking, notify } from './proxy-messages.ts';
+import { encodeNotice, proxyNotice, proxyRequest, withoutSlots } from './proxy-protocol.ts';
+import type { ProxyState, ShardedExtension } from './proxy-protocol.ts';
 
 /** The session in this shard of a client that is connected to another process. */
-export class GuestSession extends Session {
-  override readonly isGuest = true;
-  declare readonly destination: GuestDestination;
-  override readonly resolver: GuestResolver = new GuestResolver(this);
-  override readonly wait: GuestWait = new GuestWait(this);
-  override readonly subscriptions: GuestMessages = new GuestMessages(this, this.context.pubsub);
-  override readonly publisher: GuestPublisher = new GuestPublisher(this);
-  readonly forwarder: GuestForwarder;
-  /** The id of its client. It is 0 until the first `guestRequest.state`. */
+export class ProxySession extends Session {
+  override readonly isProxy = true;
+  declare readonly destination: ProxyDestination;
+  override readonly resolver: ProxyResolver = new ProxyResolver(this);
+  override readonly wait: ProxyWait = new ProxyWait(this);
+  override readonly subscriptions: ProxyMessages = new ProxyMessages(this, this.context.pubsub);
+  override readonly publisher: ProxyPublisher = new ProxyPublisher(this);
+  readonly forwarder: ProxyForwarder;
+  /** The id of its client. It is 0 until the first `proxyRequest.state`. */
   clientId = 0;
   isEvicted = false;
   readonly #stream: ShardStream;
-  readonly #connection: GuestConnection;
+  readonly #connection: ProxyConnection;
   readonly #uncounted = { bytesIn: 0, bytesOut: 0 };
-  #feeds: GuestFeeds | null = null;
+  #feeds: ProxyFeeds | null = null;
 
   constructor(context: ServerContext, stream: ShardStream, onClosed: () => void) {
-    const connection = new GuestConnection(stream, context.clock, {
+    const connection = new ProxyConnection(stream, context.clock, {
       endRequested: () => this.dismiss(),
       closed: () => {
         this.#feeds?.stopListening();
         onClosed();
       },
     });
-    super(context, connection, { destinationOf: (guest) => new GuestDestination(guest) });
+    super(context, connection, { destinationOf: (proxy) => new ProxyDestination(proxy) });
     this.#stream = stream;
-    this.forwarder = new GuestForwarder(this, stream, () => this.dismiss());
+    this.forwarder = new ProxyForwarder(this, stream, () => this.dismiss());
     this.#connection = connection;
     this.attributes.countedShare = 'all';
     this.parser.authenticated = true;
@@ -49,7 +49,7 @@ export class GuestSession extends Session {
 
   /**
    * Answers what has begun and ends the stream. What has no reply by then was not executed, and
-   * goes to another member. Call it again while the guest is there: a wait may not have begun yet.
+   * goes to another member. Call it again while the proxy is there: a wait may not have begun yet.
    */
   dismiss(): void {
     if (this.isBlocked) this.context.coordinator.unblock(this, () => undefined);
@@ -57,76 +57,76 @@ export class GuestSession extends Session {
     this.end();
   }
 
-  /** Handles a `guestRequest`. Returns false for anything else. */
+  /** Handles a `proxyRequest`. Returns false for anything else. */
   handle([name, first = '', ...rest]: readonly string[]): false | void {
     switch (name) {
-      case guestRequest.ticket: {
+      case proxyRequest.ticket: {
         const [sequence = 0, firstAwaited = 0, retry, serialBefore = Infinity] = rest.map(Number);
         const ticket = { sender: first, sequence, firstAwaited, isRetry: retry === 1 };
         this.destination.setTicket(ticket, serialBefore);
         if (retry === 1) this.subscriptions.retried();
         return;
       }
-      case guestRequest.epoch:
+      case proxyRequest.epoch:
         return void (this.epoch = Number(first));
-      case guestRequest.slots:
+      case proxyRequest.slots:
         return this.destination.narrowTo(parseSlots(first) ?? []);
-      case guestRequest.hold:
+      case proxyRequest.hold:
         return this.destination.holdMoves(first, rest[0]);
-      case guestRequest.resume:
+      case proxyRequest.resume:
         return this.destination.resumeMoves(first);
-      case guestRequest.state:
-        return this.#assume(JSON.parse(first) as GuestState);
-      case guestRequest.subscribe:
+      case proxyRequest.state:
+        return this.#assume(JSON.parse(first) as ProxyState);
+      case proxyRequest.subscribe:
         for (const one of rest) this.subscriptions.add(first as SubscriptionKind, one);
         return;
-      case guestRequest.unsubscribe:
+      case proxyRequest.unsubscribe:
         for (const one of rest) this.subscriptions.remove(first as SubscriptionKind, one);
         return;
-      case guestRequest.publisher:
+      case proxyRequest.publisher:
         this.publisher.adopt(first);
         this.publisher.plainLabel = rest[0] ?? '';
         return;
-      case guestRequest.reach:
+      case proxyRequest.reach:
         return this.subscriptions.reach(first, Number(rest[0]));
-      case guestRequest.caching:
+      case proxyRequest.caching:
         return this.answer(() => {
           if (this.tracking !== null) this.tracking.isCachingGiven = true;
         });
-      case guestRequest.begin:
+      case proxyRequest.begin:
         return this.transactions.begin();
-      case guestRequest.unwatch:
+      case proxyRequest.unwatch:
         return this.transactions.reset();
-      case guestRequest.watchLost:
+      case proxyRequest.watchLost:
         return this.transactions.breakWatch();
-      case guestRequest.confirm:
+      case proxyRequest.confirm:
         return this.answer(() => {
           const { slots } = this.context.coordinator.stateMachine.slots;
           // A new shard gets the subscriptions that its clients have had for long; see `Listeners`.
           this.subscriptions.isConfirmedElsewhere = slots.length === 0;
           this.reply.simple(slots.length === 0 ? withoutSlots : 'OK');
         });
-      case guestRequest.info: {
+      case proxyRequest.info: {
         const sections = sectionsNamed([first, ...rest]);
         return this.answer(() => this.reply.bulk(infoText(this, sections)));
       }
-      case guestRequest.introduce:
+      case proxyRequest.introduce:
         return this.#introduce();
-      case guestRequest.fence: {
-        const [incarnation = 0, guest = 0] = rest.map(Number);
-        return this.#fence({ node: Number(first), incarnation, guest });
+      case proxyRequest.fence: {
+        const [incarnation = 0, proxy = 0] = rest.map(Number);
+        return this.#fence({ node: Number(first), incarnation, proxy });
       }
-      case guestRequest.pop:
+      case proxyRequest.pop:
         return void (this.forwarder.popName = first);
-      case guestRequest.putBack:
+      case proxyRequest.putBack:
         return this.context.coordinator.handOvers.putBackFor(this, first);
-      case guestRequest.feedPage:
-        return (this.#feeds ??= new GuestFeeds(this)).page(JSON.parse(first) as string[], rest);
-      case guestRequest.feedNews:
-        return (this.#feeds ??= new GuestFeeds(this)).listen([first, ...rest]);
-      case guestRequest.extension:
+      case proxyRequest.feedPage:
+        return (this.#feeds ??= new ProxyFeeds(this)).page(JSON.parse(first) as string[], rest);
+      case proxyRequest.feedNews:
+        return (this.#feeds ??= new ProxyFeeds(this)).listen([first, ...rest]);
+      case proxyRequest.extension:
         return (this.context.extension as ShardedExtension).answerProcess(this, first);
-      case guestRequest.unlink:
+      case proxyRequest.unlink:
         return this.destination.unlink([first, ...rest]);
       default:
         return false;
@@ -138,7 +138,7 @@ export class GuestSession extends Session {
     super.waitBegan(args);
     const request = encodeCommand(args).toString('latin1');
     // A pushed message could come after the reply, and would seem to belong to the next call.
-    this.reply.raw(encodeNotice(guestNotice.waiting, request));
+    this.reply.raw(encodeNotice(proxyNotice.waiting, request));
     this.context.clock.atEndOfTurn(() => this.flush());
   }
 
@@ -154,7 +154,7 @@ export class GuestSession extends Session {
   }
 
   override push(encoded: string): void {
-    notify(this, guestNotice.message, encoded);
+    notify(this, proxyNotice.message, encoded);
   }
 
   /** The client's process has counted the bytes. */
@@ -166,14 +166,14 @@ export class GuestSession extends Session {
     // The client's process has accepted the command.
   }
 
-  protected override createTracking(options: TrackingOptions): GuestTracking {
-    return new GuestTracking(this, options);
+  protected override createTracking(options: TrackingOptions): ProxyTracking {
+    return new ProxyTracking(this, options);
   }
 
   #introduce(): void {
     const { fences, stateMachine } = this.context.coordinator;
-    const { node, incarnation, guest } = fences.fenceOf(this);
-    const line = [node, incarnation, guest, stateMachine.receipts.serial].join(' ');
+    const { node, incarnation, proxy } = fences.fenceOf(this);
+    const line = [node, incarnation, proxy, stateMachine.receipts.serial].join(' ');
     this.answer(() => this.reply.simple(line));
   }
 
@@ -184,8 +184,8 @@ export class GuestSession extends Session {
     coordinator.write(this, coordinator.stateMachine.fence, args, 0, frame, 0, frame.length);
   }
 
-  #assume({ user, protocol, tracking, address, clientId, ...state }: GuestState): void {
-    if (this.clientId === 0) this.#stream.write(encodeNotice(guestNotice.accepted));
+  #assume({ user, protocol, tracking, address, clientId, ...state }: ProxyState): void {
+    if (this.clientId === 0) this.#stream.write(encodeNotice(proxyNotice.accepted));
     const { name, db, readOnly, noTouch, noEvict, countedShare } = state;
     this.#connection.address = address;
     Object.assign(this.attributes, { name, db, readOnly, noTouch, noEvict, countedShare });
@@ -198,8 +198,8 @@ export class GuestSession extends Session {
 }
 
 /** The client's process has undone the renaming of commands, and adds requests of its own. */
-class GuestResolver extends CommandResolver {
-  declare protected readonly session: GuestSession;
+class ProxyResolver extends CommandResolver {
+  declare protected readonly session: ProxySession;
 
   override withRealName(args: string[]): string[] {
     return args;
@@ -211,7 +211,7 @@ class GuestResolver extends CommandResolver {
 }
 
 /** The client's process decides whether its client must go to another node. */
-class GuestWait extends SessionWait {
+class ProxyWait extends SessionWait {
   override readonly holdsAtShutdown = (): boolean => false;
   override readonly dropsError = (): boolean => false;
 }

@@ -5,13 +5,13 @@ import type { Ownership } from '@kiwi/sharding';
 import { describedUser } from '@kiwi/state-machine';
 
 /**
- * A client's commands for another shard run in a session there, its guest. The stream between the
+ * A client's commands for another shard run in a session there, its proxy. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
  * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack`, `feedPage`,
  * `extension` and `unlink` have a reply.
  */
-export const guestRequest = {
-  /** `GuestState` as JSON. */
+export const proxyRequest = {
+  /** `ProxyState` as JSON. */
   state: '@state',
   /** The kind of subscription, then names. */
   subscribe: '@subscribe',
@@ -30,18 +30,18 @@ export const guestRequest = {
   caching: '@caching',
   begin: '@begin',
   unwatch: '@unwatch',
-  /** An earlier guest watched keys, so the next transaction must fail. */
+  /** An earlier proxy watched keys, so the next transaction must fail. */
   watchLost: '@watchLost',
   confirm: '@confirm',
   /** As INFO with these sections. It is a part of the client's INFO, so it counts as no command. */
   info: '@info',
-  /** Answers in one line with the fields of the guest's `Fence`, and `Receipts.serial`. */
+  /** Answers in one line with the fields of the proxy's `Fence`, and `Receipts.serial`. */
   introduce: '@introduce',
   /** The fields of a `Fence`. Answers when it is in the log. */
   fence: '@fence',
   /** The positions and the label of the client's `Publisher`. */
   publisher: '@publisher',
-  /** A route and a position, for which to send `guestNotice.reached`. */
+  /** A route and a position, for which to send `proxyNotice.reached`. */
   reach: '@reach',
   /** A name for the next blocking command. */
   pop: '@pop',
@@ -49,7 +49,7 @@ export const guestRequest = {
   putBack: '@putBack',
   /** A call of `feedPage` as JSON, and then the client's command, for the check of its user. */
   feedPage: '@feedPage',
-  /** Names of feeds, each with an id. One `guestNotice.feedNews` follows when any has more. */
+  /** Names of feeds, each with an id. One `proxyNotice.feedNews` follows when any has more. */
   feedNews: '@feedNews',
   /** A request for `ShardedExtension.answerProcess`. */
   extension: '@extension',
@@ -60,7 +60,7 @@ export const guestRequest = {
 /** What the extension of a server with shards has in addition. */
 export interface ShardedExtension extends Extension {
   /** Writes one reply to a request of `ShardReach.ask`: a bulk string or an error. */
-  answerProcess(guest: Session, request: string): void;
+  answerProcess(proxy: Session, request: string): void;
   /** Answers a question of the topic `extension`, which is for this very process. */
   answerDirectly(request: string): Promise<string>;
 }
@@ -72,8 +72,8 @@ export interface HeldShard {
   readonly canResume?: boolean;
 }
 
-/** What a guest takes over from the client's connection. */
-export interface GuestState {
+/** What a proxy takes over from the client's connection. */
+export interface ProxyState {
   readonly address: string;
   readonly name: string;
   /** The client's user, in the form of `describedUser`. */
@@ -89,10 +89,10 @@ export interface GuestState {
 }
 
 /**
- * What a guest sends besides replies. A notice has the form of a bulk string, with `@` for `$`. Its
+ * What a proxy sends besides replies. A notice has the form of a bulk string, with `@` for `$`. Its
  * first character is its kind.
  */
-export const guestNotice = {
+export const proxyNotice = {
   /** The shard is served here. */
   accepted: 'w',
   /** Bytes for a subscriber or monitor. */
@@ -124,13 +124,13 @@ export function encodeRequest(...args: readonly string[]): string {
 }
 
 /**
- * The request that gives a guest the state of its client's connection.
- * @param listens whether the guest reports changed keys
+ * The request that gives a proxy the state of its client's connection.
+ * @param listens whether the proxy reports changed keys
  */
 export function stateRequest(session: Session, listens: boolean): string {
   const { address, tracking } = session;
   const { name, db, readOnly, noTouch } = session.attributes;
-  const state: GuestState = {
+  const state: ProxyState = {
     ...{ address, name, db, readOnly, noTouch },
     user: describedUser(session.access.user),
     protocol: session.reply.protocol,
@@ -139,8 +139,8 @@ export function stateRequest(session: Session, listens: boolean): string {
     noEvict: !session.isEvictable,
     tracking: listens && tracking !== null ? tracking.options : null,
   };
-  return encodeRequest(guestRequest.state, JSON.stringify(state));
+  return encodeRequest(proxyRequest.state, JSON.stringify(state));
 }
 
-/** The reply to `guestRequest.confirm` in place of OK, while the guest's shard owns no slots. */
+/** The reply to `proxyRequest.confirm` in place of OK, while the proxy's shard owns no slots. */
 export const withoutSlots = 'EMPTY';

@@ -2,11 +2,11 @@ import { feedPage, raisesFeedClock } from '@kiwi/commands';
 import type { Feed } from '@kiwi/keyspace';
 import type { Session } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { notify } from './guest-messages.ts';
-import { guestNotice } from './guest-protocol.ts';
+import { notify } from './proxy-messages.ts';
+import { proxyNotice } from './proxy-protocol.ts';
 
-/** What a guest does for a client that reads a feed of all shards. */
-export class GuestFeeds {
+/** What a proxy does for a client that reads a feed of all shards. */
+export class ProxyFeeds {
   readonly #session: Session;
   #cancels: (() => void)[] = [];
 
@@ -14,7 +14,7 @@ export class GuestFeeds {
     this.#session = session;
   }
 
-  /** Handles `guestRequest.feedPage`. */
+  /** Handles `proxyRequest.feedPage`. */
   page(args: readonly string[], call: readonly string[]): void {
     const session = this.#session;
     const { commands, coordinator, keyspace } = session.context;
@@ -28,7 +28,7 @@ export class GuestFeeds {
     coordinator.write(session, feedPage, args, session.db, frame, 0, frame.length);
   }
 
-  /** Handles `guestRequest.feedNews`. */
+  /** Handles `proxyRequest.feedNews`. */
   listen(wanted: readonly string[]): void {
     const { context, closed } = this.#session;
     const { feeds } = context.keyspace;
@@ -56,6 +56,6 @@ export class GuestFeeds {
 
   #tell(feed: Feed | undefined): void {
     this.stopListening();
-    notify(this.#session, guestNotice.feedNews, JSON.stringify(feed?.newestId ?? null));
+    notify(this.#session, proxyNotice.feedNews, JSON.stringify(feed?.newestId ?? null));
   }
 }

@@ -2,7 +2,7 @@ import type { Clock } from '@kiwi/kernel';
 import { withShard } from '@kiwi/sharding';
 import { countFrame, intakeFrame } from '@kiwi/state-machine';
 import type { MemberComponents } from '../member-components.ts';
-import { Conductor } from './conductor.ts';
+import { ReshardingCoordinator } from './resharding-coordinator.ts';
 import { executeOrder, ForwardedOrders } from './forwarded-orders.ts';
 import { commitFrame, leaderHost } from './leader-host.ts';
 import type { ReshardingNode } from './leader-host.ts';
@@ -24,7 +24,7 @@ export class ClusterResharding {
   readonly #heavyBytes: number;
   #member: MemberComponents | null = null;
   /** Only a member of shard 0 has them. */
-  #leading: { readonly conductor: Conductor; readonly desk: PlanDesk } | null = null;
+  #leading: { readonly coordinator: ReshardingCoordinator; readonly desk: PlanDesk } | null = null;
   #summary = { serial: 0, dueMs: 0 };
 
   constructor(node: ReshardingNode, clock: Clock, heavyBytes: number) {
@@ -38,21 +38,21 @@ export class ClusterResharding {
     this.#member = member;
     this.#serve(member);
     if (this.#node.index !== 0) return;
-    const host = leaderHost(this.#node, member, this.#clock, () => conductor.waiting);
-    const conductor: Conductor = new Conductor(host);
-    conductor.onEnded = ({ phase, from, to, keys, startedMs, phaseMs }) => {
+    const host = leaderHost(this.#node, member, this.#clock, () => coordinator.waiting);
+    const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host);
+    coordinator.onEnded = ({ phase, from, to, keys, startedMs, phaseMs }) => {
       if (phase !== 'done') return;
       const durationMs = Math.round(phaseMs - startedMs);
       member.audit.record('resharding_finished', { from, to, keys, durationMs });
     };
-    this.#leading = { conductor, desk: new PlanDesk(host) };
+    this.#leading = { coordinator, desk: new PlanDesk(host) };
   }
 
   /** Call it ten times a second. */
   tick(): void {
     const desk = this.#desk;
     if (desk === null) return;
-    this.#leading?.conductor.tick();
+    this.#leading?.coordinator.tick();
     this.#publishSummary(desk);
   }
 

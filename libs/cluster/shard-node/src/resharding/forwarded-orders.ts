@@ -35,7 +35,7 @@ export class ForwardedOrders implements ReshardingPort {
     try {
       result = await this.#peers.callLeader(0, reshard, order, timeoutsMs[order.action]);
     } catch (cause) {
-      const text = `shard 0, which conducts the change, does not answer: ${messageOf(cause)}`;
+      const text = `shard 0, which coordinates the change, does not answer: ${messageOf(cause)}`;
       if (!isChange || !hasLeader) throw new ClusterError('no_leader', text, { cause });
       throw new ClusterError('indeterminate', `${text}; repeat the request`, { cause });
     }

@@ -10,7 +10,7 @@ describe.each([
     for (let calls = 0; ; calls++) {
       const cluster = await planned(from, to);
       const former = cluster.newLeader(calls);
-      await cluster.conduct(former, () => former.isPaused || !cluster.state.isRunning);
+      await cluster.coordinate(former, () => former.isPaused || !cluster.state.isRunning);
       if (!former.isPaused) return expect(calls).toBeGreaterThan(25);
       yield { cluster, former };
     }
@@ -18,15 +18,15 @@ describe.each([
 
   it('another leader ends the change after any step, and the former one does no harm', async () => {
     for await (const { cluster, former } of interrupted()) {
-      await cluster.conduct();
+      await cluster.coordinate();
       expectEven(cluster, to);
       // The former leader wakes up in the middle of the opposite change.
       await cluster.request({ shards: from });
       const leader = cluster.newLeader();
-      await cluster.conduct(leader, isIn(cluster, to < from ? 'founding' : 'ending'));
+      await cluster.coordinate(leader, isIn(cluster, to < from ? 'founding' : 'ending'));
       await cluster.time.advance(45);
       former.wake();
-      await cluster.conduct(leader);
+      await cluster.coordinate(leader);
       expectEven(cluster, from);
     }
   });
@@ -35,13 +35,13 @@ describe.each([
     for await (const { cluster, former } of interrupted()) {
       const leader = cluster.newLeader();
       await cluster.result(leader.desk.stop('operator'));
-      await cluster.conduct(leader);
+      await cluster.coordinate(leader);
       const { shares } = cluster;
       former.wake();
       await cluster.time.advance(1_000);
       expect(cluster.shares.filter(Boolean)).toEqual(shares.filter(Boolean));
       await cluster.request({ shards: 4 });
-      await cluster.conduct();
+      await cluster.coordinate();
       expectEven(cluster, 4);
     }
   });

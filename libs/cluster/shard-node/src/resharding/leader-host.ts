@@ -13,7 +13,7 @@ import type { ShardRoom } from '../room/shard-room.ts';
 import { callTimeoutMs } from '../shard-peers.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { AssessmentHost } from './assessment.ts';
-import type { ConductedShards } from './conductor-host.ts';
+import type { CoordinatedShards } from './coordinator-host.ts';
 import type { DeskHost } from './plan-desk.ts';
 import { countShards, listReplicas, setIntake, survey } from './resharding-calls.ts';
 import { exactSurveyMs } from './slot-survey.ts';
@@ -44,7 +44,7 @@ export async function commitFrame(
   await withTimeout(clock, callTimeoutMs, coordinator.commit(frame));
 }
 
-/** Connects the conductor and its desk to a member of shard 0, and to the other processes. */
+/** Connects the coordinator and its desk to a member of shard 0, and to the other processes. */
 export function leaderHost(
   node: ReshardingNode,
   member: MemberComponents,
@@ -72,7 +72,7 @@ export function leaderHost(
   };
 }
 
-function shardsOf(node: ReshardingNode, member: MemberComponents): ConductedShards {
+function shardsOf(node: ReshardingNode, member: MemberComponents): CoordinatedShards {
   const { peers, feedMoves, catalogCopies, copies } = node;
   return {
     stateOf: (shard) => peers.callLeader(shard, slotState, null),

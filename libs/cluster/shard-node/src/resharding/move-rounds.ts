@@ -11,7 +11,7 @@ import {
 import type { SlotRanges, Transfer } from '@kiwi/sharding';
 import { progressFrame } from '@kiwi/state-machine';
 import type { Plan } from '@kiwi/state-machine';
-import type { ConductorHost } from './conductor-host.ts';
+import type { ReshardingCoordinatorHost } from './coordinator-host.ts';
 import { checkSettled, learnStates } from './shard-states.ts';
 
 interface Outcome {
@@ -26,13 +26,13 @@ const pairOf = ({ from, to }: Transfer) => `${from}>${to}`;
 
 /** Moves the slots of a plan. Each round begins with what the shards say that they own. */
 export class MoveRounds {
-  readonly #host: ConductorHost;
+  readonly #host: ReshardingCoordinatorHost;
   /** The round in which a pair of shards has failed. It lets the others go first. */
   readonly #failedIn = new Map<string, number>();
   #round = 0;
   #slotsLeft = 0;
 
-  constructor(host: ConductorHost) {
+  constructor(host: ReshardingCoordinatorHost) {
     this.#host = host;
   }
 

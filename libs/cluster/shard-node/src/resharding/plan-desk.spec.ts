@@ -1,14 +1,14 @@
 import { describe, expect, it } from '@jest/globals';
 import { receiptsKeptMs } from '@kiwi/state-machine';
-import { ConductedCluster } from '../testing/conducted-cluster.ts';
+import { ReshardingCluster } from '../testing/resharding-cluster.ts';
 import { summaryOf } from './progress.ts';
 import { checkedRequest } from './resharding-routes.ts';
 
 /** The key `a` is in slot 15495, and `b` in slot 3300. */
 const heavyValue = 'x'.repeat(20_000);
 
-function filled(): ConductedCluster {
-  const cluster = new ConductedCluster(1);
+function filled(): ReshardingCluster {
+  const cluster = new ReshardingCluster(1);
   cluster.groups[0]?.log(...Array.from({ length: 200 }, (_, i) => `SET key${i} ${i}`));
   return cluster;
 }
@@ -20,12 +20,12 @@ it('a dry run names the transfers with their sizes, and changes nothing', async 
   expect(answer).toMatchObject({ state: 'planned', from: 1, transfers: [transfer], refusals: [] });
   expect(cluster.state.plan).toBeNull();
   await cluster.request({ shards: 2 });
-  await cluster.conduct();
+  await cluster.coordinate();
   expect(cluster.state.plan?.keys).toBe(answer.transfers[0]?.keys);
 });
 
 it('the present number changes nothing, and a repeated request joins the running change', async () => {
-  const cluster = new ConductedCluster(3);
+  const cluster = new ReshardingCluster(3);
   expect((await cluster.request({ shards: 3 })).state).toBe('unchanged');
   const { id } = await cluster.request({ shards: 4 });
   cluster.findings.machines = ['machine 2 does not answer'];
@@ -33,7 +33,7 @@ it('the present number changes nothing, and a repeated request joins the running
 });
 
 it('of two requests at the same time, one is told that the other has come first', async () => {
-  const cluster = new ConductedCluster(2);
+  const cluster = new ReshardingCluster(2);
   const requests = [3, 4].map((shards) => cluster.newLeader().desk.start({ shards }, ''));
   const results = await cluster.result(Promise.allSettled(requests));
   expect(results).toEqual(
@@ -47,7 +47,7 @@ it('of two requests at the same time, one is told that the other has come first'
 });
 
 describe('a refusal', () => {
-  const codesOf = async (cluster: ConductedCluster, request: object) => {
+  const codesOf = async (cluster: ReshardingCluster, request: object) => {
     const { refusals } = await cluster.request({ shards: 2, dry_run: true, ...request });
     return refusals.map(({ code }) => code);
   };
@@ -85,14 +85,14 @@ describe('a refusal', () => {
   });
 
   it('names a shard that does not answer, and a followed Redis', async () => {
-    const cluster = new ConductedCluster(3);
+    const cluster = new ReshardingCluster(3);
     cluster.down.add(2);
     cluster.groups[0]?.log('REPLICAOF redis 6379');
     expect(await codesOf(cluster, {})).toEqual(['machines', 'following']);
   });
 
   it('concerns only the heavy slots that must move', async () => {
-    const cluster = new ConductedCluster(3);
+    const cluster = new ReshardingCluster(3);
     cluster.groups[2]?.log(`SET a ${heavyValue}`);
     expect(await codesOf(cluster, { allow_divided: true })).toEqual(['heavy_slots']);
     expect(await codesOf(cluster, { force: true })).toEqual([]);
@@ -104,13 +104,13 @@ describe('a refusal', () => {
 });
 
 it('many tiny keys make a slot heavy too', async () => {
-  const cluster = new ConductedCluster(1);
+  const cluster = new ReshardingCluster(1);
   cluster.groups[0]?.log(...Array.from({ length: 60 }, (_, i) => `SET {a}${i} 1`));
   expect((await cluster.request({ shards: 2 })).heavy_slots).toMatchObject([{ slot: 15495 }]);
 });
 
 it('a plan names its longest pause, and force lets that slot move', async () => {
-  const cluster = new ConductedCluster(2);
+  const cluster = new ReshardingCluster(2);
   cluster.groups[1]?.log(`SET a ${'x'.repeat(8 * 2 ** 20)}`);
   const answer = await cluster.request({ shards: 1, force: true });
   expect(answer.longest_pause_ms).toBeCloseTo(512, -2);
@@ -122,7 +122,7 @@ it('the progress shows what has moved and what is left, also at a new leader', a
   const { transfers } = await cluster.request({ shards: 2 });
   const former = cluster.newLeader();
   expect(summaryOf(former.desk.view)).toMatchObject({ phase: 'preparing', slotsLeft: 8192 });
-  await cluster.conduct(former, () => (cluster.state.plan?.keys ?? 0) > 0);
+  await cluster.coordinate(former, () => (cluster.state.plan?.keys ?? 0) > 0);
   former.callsLeft = 0;
   const { change, shards } = await cluster.result(cluster.newLeader().desk.progress());
   expect(change).toMatchObject({ phase: 'moving', moved: { slots: 3000 }, left: { slots: 5192 } });
@@ -132,14 +132,14 @@ it('the progress shows what has moved and what is left, also at a new leader', a
 });
 
 it('the retirement is a phase of its own, which a stop does not end', async () => {
-  const cluster = new ConductedCluster(2);
+  const cluster = new ReshardingCluster(2);
   await cluster.request({ shards: 1 });
   const leader = cluster.newLeader();
-  await cluster.conduct(leader, () => cluster.state.plan?.phase === 'ending');
+  await cluster.coordinate(leader, () => cluster.state.plan?.phase === 'ending');
   const { change } = await cluster.result(leader.desk.stop(''));
   expect(change).toMatchObject({ phase: 'retiring', left: { slots: 0 }, waiting: null });
   expect(change?.left_ms).toBeCloseTo(receiptsKeptMs, -3);
-  await cluster.conduct(leader);
+  await cluster.coordinate(leader);
   expect(summaryOf(leader.desk.view)).toBeUndefined();
 });
 

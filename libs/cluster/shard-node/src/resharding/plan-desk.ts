@@ -6,7 +6,7 @@ import { phaseFrame, planFrame } from '@kiwi/state-machine';
 import type { EncodedFrame, Plan } from '@kiwi/state-machine';
 import { answerOf, assess, nothingFor } from './assessment.ts';
 import type { AssessmentHost } from './assessment.ts';
-import type { ConductorHost } from './conductor-host.ts';
+import type { ReshardingCoordinatorHost } from './coordinator-host.ts';
 import { plannedRangesOf } from './heavy-slots.ts';
 import { progressOf } from './progress.ts';
 import type { PlanView } from './progress.ts';
@@ -15,7 +15,7 @@ import { learnStates } from './shard-states.ts';
 
 const learningMs = 500;
 
-export interface DeskHost extends ConductorHost, AssessmentHost {
+export interface DeskHost extends ReshardingCoordinatorHost, AssessmentHost {
   /** Resolves when this member has applied all that is committed. */
   catchUp(): Promise<void>;
   waiting(): string | null;
@@ -23,7 +23,7 @@ export interface DeskHost extends ConductorHost, AssessmentHost {
   onStopped(plan: Plan, client: string): void;
 }
 
-/** Answers operators in the leader of shard 0. It logs their orders for the conductor. */
+/** Answers operators in the leader of shard 0. It logs their orders for the coordinator. */
 export class PlanDesk implements ReshardingPort {
   readonly #host: DeskHost;
 
@@ -85,7 +85,7 @@ export class PlanDesk implements ReshardingPort {
     const isStoppable = () =>
       state.isRunning && state.plan?.phase !== 'ending' && state.plan?.phase !== 'stopping';
     const id = state.plan?.id;
-    // The conductor may enter the next phase first.
+    // The coordinator may enter the next phase first.
     while (isStoppable()) {
       const { plan, serial } = state;
       if (plan === null || plan.id !== id) throw busy();

@@ -1,8 +1,8 @@
 import { messageOf } from '@kiwi/kernel';
 import { allShards } from '@kiwi/sharding';
-import type { ConductorHost } from './conductor-host.ts';
+import type { ReshardingCoordinatorHost } from './coordinator-host.ts';
 
-type Host = Pick<ConductorHost, 'slots' | 'shards'>;
+type Host = Pick<ReshardingCoordinatorHost, 'slots' | 'shards'>;
 
 export interface ShardStates {
   /** The shards with an open move, or with elements that they still have to return. */

@@ -1,13 +1,13 @@
 import { expect } from '@jest/globals';
-import { ConductedCluster } from './conducted-cluster.ts';
+import { ReshardingCluster } from './resharding-cluster.ts';
 
-export async function planned(from: number, to: number): Promise<ConductedCluster> {
-  const cluster = new ConductedCluster(from);
+export async function planned(from: number, to: number): Promise<ReshardingCluster> {
+  const cluster = new ReshardingCluster(from);
   expect((await cluster.request({ shards: to })).state).toBe('started');
   return cluster;
 }
 
-export function expectEven(cluster: ConductedCluster, count: number): void {
+export function expectEven(cluster: ReshardingCluster, count: number): void {
   const { faults, shares, state, groups } = cluster;
   expect(faults).toEqual([]);
   expect([state.plan?.phase, groups[0]?.slots.count]).toEqual(['done', count]);
@@ -17,5 +17,5 @@ export function expectEven(cluster: ConductedCluster, count: number): void {
   expect(groups.filter(({ machine }) => machine.resharding.takesSlots)).toEqual([]);
 }
 
-export const isIn = (cluster: ConductedCluster, phase: string) => () =>
+export const isIn = (cluster: ReshardingCluster, phase: string) => () =>
   cluster.state.plan?.phase === phase;

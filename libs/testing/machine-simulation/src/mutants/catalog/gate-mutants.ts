@@ -98,7 +98,7 @@ export const gateMutants: readonly Mutant[] = [
     name: 'gate-retired-with-receipts',
     mistake: 'An emptied shard is retired while retries still need its receipts.',
     scenario: turnedBack.doubtsAcrossMove,
-    file: 'libs/cluster/shard-node/src/resharding/conductor.ts',
+    file: 'libs/cluster/shard-node/src/resharding/resharding-coordinator.ts',
     find: '< receiptsKeptMs',
     replace: '< 0',
   },

@@ -6,7 +6,7 @@ import type { EncodedFrame, StateView } from '@kiwi/state-machine';
 import { ShardMember } from '@kiwi/state-machine/testing';
 import { KnownSlots } from '../moving/known-slots.ts';
 import type { MixedCalls } from '../resharding/assessment.ts';
-import { Conductor } from '../resharding/conductor.ts';
+import { ReshardingCoordinator } from '../resharding/resharding-coordinator.ts';
 import { PlanDesk } from '../resharding/plan-desk.ts';
 import type { DeskHost } from '../resharding/plan-desk.ts';
 import { surveySlots } from '../resharding/slot-survey.ts';
@@ -16,7 +16,7 @@ const slotsPerMove = 3_000;
 
 /** A member of shard 0 that believes that it leads. */
 export interface Leader {
-  readonly conductor: Conductor;
+  readonly coordinator: ReshardingCoordinator;
   readonly desk: PlanDesk;
   /** How many more calls it makes. The one after those hangs until {@link wake}. */
   callsLeft: number;
@@ -26,9 +26,9 @@ export interface Leader {
 
 /**
  * The real state machines of shards with one member each, and stand-ins for all else that a
- * conductor needs. The stand-ins note in `faults` what would harm a real cluster.
+ * coordinator needs. The stand-ins note in `faults` what would harm a real cluster.
  */
-export class ConductedCluster {
+export class ReshardingCluster {
   readonly time = new ManualClock();
   readonly groups: ShardMember[];
   readonly faults: string[] = [];
@@ -64,7 +64,7 @@ export class ConductedCluster {
     return this.groups.map(({ slots }) => slotCountOf(slots.slots));
   }
 
-  /** Starts a conductor that knows only the founding table. */
+  /** Starts a coordinator that knows only the founding table. */
   newLeader(callsLeft = Infinity): Leader {
     const { time } = this;
     const sleepers: (() => void)[] = [];
@@ -76,13 +76,13 @@ export class ConductedCluster {
       }
       return await action();
     };
-    const host = this.#hostOf(call, () => conductor.waiting);
-    const conductor: Conductor = new Conductor(host);
+    const host = this.#hostOf(call, () => coordinator.waiting);
+    const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host);
     const wake = () => {
       [leader.callsLeft, leader.isPaused] = [Infinity, false];
       for (const resolve of sleepers.splice(0)) resolve();
     };
-    const leader = { conductor, desk: new PlanDesk(host), callsLeft, isPaused: false, wake };
+    const leader = { coordinator, desk: new PlanDesk(host), callsLeft, isPaused: false, wake };
     return leader;
   }
 
@@ -99,9 +99,9 @@ export class ConductedCluster {
     return this.result(leader.desk.start(request, 'operator'));
   }
 
-  /** Lets a leader conduct until the condition holds, by default until the plan has ended. */
-  async conduct(leader = this.newLeader(), until = () => !this.state.isRunning): Promise<void> {
-    leader.conductor.tick();
+  /** Lets a leader coordinate until the condition holds, by default until the plan has ended. */
+  async coordinate(leader = this.newLeader(), until = () => !this.state.isRunning): Promise<void> {
+    leader.coordinator.tick();
     await this.time.until(until, 2 * receiptsKeptMs);
   }
 

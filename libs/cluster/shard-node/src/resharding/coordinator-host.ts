@@ -13,8 +13,8 @@ interface PlanLog {
   commit(frame: EncodedFrame): Promise<void>;
 }
 
-/** What the conductor asks of the leaders of the shards. Each call can be repeated. */
-export interface ConductedShards {
+/** What the coordinator asks of the leaders of the shards. Each call can be repeated. */
+export interface CoordinatedShards {
   stateOf(shard: number): Promise<{ readonly ownership: Ownership; readonly isBusy: boolean }>;
   /** Gives a new shard what all shards have, and an epoch above `after`. */
   seed(shard: number, count: number, after: number): Promise<void>;
@@ -23,11 +23,11 @@ export interface ConductedShards {
   move(transfer: Transfer, allowsPause: boolean): Promise<MovedSlots>;
 }
 
-export interface ConductorHost {
+export interface ReshardingCoordinatorHost {
   readonly clock: Clock;
   readonly log: PlanLog;
   readonly slots: { readonly table: SlotTable; learn(shard: number, ownership: Ownership): void };
-  readonly shards: ConductedShards;
+  readonly shards: CoordinatedShards;
   readonly groups: { found(count: number): Promise<void>; retire(count: number): Promise<void> };
   readonly feeds: {
     announce(): Promise<void>;

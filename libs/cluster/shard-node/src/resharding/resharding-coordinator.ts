@@ -2,7 +2,7 @@ import { messageOf, pause } from '@kiwi/kernel';
 import { allShards } from '@kiwi/sharding';
 import { inUseFrame, phaseFrame, receiptsKeptMs } from '@kiwi/state-machine';
 import type { Plan, PlanPhase } from '@kiwi/state-machine';
-import type { ConductorHost } from './conductor-host.ts';
+import type { ReshardingCoordinatorHost } from './coordinator-host.ts';
 import { MoveRounds } from './move-rounds.ts';
 import { about, checkSettled, learnStates } from './shard-states.ts';
 
@@ -25,16 +25,16 @@ interface Stage {
  * follows from replicated state and can be repeated, so any leader goes on where another has ended.
  * A former leader may take further steps, but the logs refuse those that could do harm.
  */
-export class Conductor {
+export class ReshardingCoordinator {
   /** Called in the leader that has ended a plan. */
   onEnded: (plan: Plan) => void = () => undefined;
-  readonly #host: ConductorHost;
+  readonly #host: ReshardingCoordinatorHost;
   #stage: Stage | null = null;
   #isActive = false;
   #progressMs = 0;
   #failure: string | null = null;
 
-  constructor(host: ConductorHost) {
+  constructor(host: ReshardingCoordinatorHost) {
     this.#host = host;
   }
 
@@ -48,14 +48,14 @@ export class Conductor {
 
   /** Call it a few times a second. */
   tick(): void {
-    if (!this.#isActive && this.#isDue) void this.#conduct();
+    if (!this.#isActive && this.#isDue) void this.#coordinate();
   }
 
   get #isDue(): boolean {
     return this.#host.log.state.isRunning && this.#host.log.isLeader();
   }
 
-  async #conduct(): Promise<void> {
+  async #coordinate(): Promise<void> {
     const { clock, log } = this.#host;
     this.#isActive = true;
     this.#progressed();

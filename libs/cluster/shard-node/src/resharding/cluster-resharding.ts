@@ -6,7 +6,7 @@ import { ReshardingCoordinator } from './resharding-coordinator.ts';
 import { executeOrder, ForwardedOrders } from './forwarded-orders.ts';
 import { commitFrame, leaderHost } from './leader-host.ts';
 import type { ReshardingNode } from './leader-host.ts';
-import { PlanDesk } from './plan-desk.ts';
+import { ReshardingAdmin } from './resharding-admin.ts';
 import { summaryOf } from './progress.ts';
 import { countShards, listReplicas, reshard, setIntake, survey } from './resharding-calls.ts';
 import type { ReshardingPort } from './resharding-routes.ts';
@@ -24,7 +24,10 @@ export class ClusterResharding {
   readonly #heavyBytes: number;
   #member: MemberComponents | null = null;
   /** Only a member of shard 0 has them. */
-  #leading: { readonly coordinator: ReshardingCoordinator; readonly desk: PlanDesk } | null = null;
+  #leading: {
+    readonly coordinator: ReshardingCoordinator;
+    readonly admin: ReshardingAdmin;
+  } | null = null;
   #summary = { serial: 0, dueMs: 0 };
 
   constructor(node: ReshardingNode, clock: Clock, heavyBytes: number) {
@@ -45,21 +48,21 @@ export class ClusterResharding {
       const durationMs = Math.round(phaseMs - startedMs);
       member.audit.record('resharding_finished', { from, to, keys, durationMs });
     };
-    this.#leading = { coordinator, desk: new PlanDesk(host) };
+    this.#leading = { coordinator, admin: new ReshardingAdmin(host) };
   }
 
   /** Call it ten times a second. */
   tick(): void {
-    const desk = this.#desk;
-    if (desk === null) return;
+    const admin = this.#admin;
+    if (admin === null) return;
     this.#leading?.coordinator.tick();
-    this.#publishSummary(desk);
+    this.#publishSummary(admin);
   }
 
   #serve(member: MemberComponents): void {
     const { peers } = this.#node;
     const { coordinator, keyspace, redis } = member;
-    peers.serve(reshard, (order) => executeOrder(this.#desk, order));
+    peers.serve(reshard, (order) => executeOrder(this.#admin, order));
     peers.serve(setIntake, async (intake) => {
       await commitFrame(member, this.#clock, intakeFrame.of(intake));
       if (coordinator.stateMachine.resharding.serial !== intake.serial)
@@ -76,12 +79,12 @@ export class ClusterResharding {
   }
 
   /** Null unless this process leads shard 0. */
-  get #desk(): PlanDesk | null {
-    return this.#member?.raft.role === 'leader' ? (this.#leading?.desk ?? null) : null;
+  get #admin(): ReshardingAdmin | null {
+    return this.#member?.raft.role === 'leader' ? (this.#leading?.admin ?? null) : null;
   }
 
   /** Enters the summary into the record of shard 0, once this leader has published that. */
-  #publishSummary(desk: PlanDesk): void {
+  #publishSummary(admin: ReshardingAdmin): void {
     const { raft, coordinator } = this.#present;
     const { serial, isRunning } = coordinator.stateMachine.resharding;
     const { peers } = this.#node;
@@ -91,7 +94,7 @@ export class ClusterResharding {
     if (serial === this.#summary.serial && nowMs < this.#summary.dueMs) return;
     if (record.term !== raft.status.term || record.leader !== coordinator.node) return;
     this.#summary = { serial, dueMs: nowMs + summaryEveryMs };
-    const resharding = summaryOf(desk.view);
+    const resharding = summaryOf(admin.view);
     if (JSON.stringify(resharding) === JSON.stringify(record.resharding)) return;
     peers.merge(withShard(peers.map, 0, { ...record, resharding, version: record.version + 1 }));
   }

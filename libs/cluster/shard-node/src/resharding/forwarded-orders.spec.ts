@@ -17,8 +17,8 @@ function ordersTo(leader: (request: unknown) => unknown): ForwardedOrders {
   return new ForwardedOrders(peers);
 }
 
-function ordersAt(desk: ReshardingPort | null): ForwardedOrders {
-  return ordersTo((order) => executeOrder(desk, order as ReshardOrder));
+function ordersAt(admin: ReshardingPort | null): ForwardedOrders {
+  return ordersTo((order) => executeOrder(admin, order as ReshardOrder));
 }
 
 it('a lost answer leaves the outcome of a change open, but not that of a question', async () => {

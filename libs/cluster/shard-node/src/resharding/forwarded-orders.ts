@@ -45,18 +45,18 @@ export class ForwardedOrders implements ReshardingPort {
   }
 }
 
-/** @param desk null unless this process leads shard 0 */
+/** @param admin null unless this process leads shard 0 */
 export async function executeOrder(
-  desk: ReshardingPort | null,
+  admin: ReshardingPort | null,
   { action, body, client }: ReshardOrder,
 ): Promise<ReshardResult> {
   try {
-    if (desk === null) throw new Error('its leader changes');
-    if (action === 'progress') return { body: await desk.progress(), error: null };
-    if (action === 'stop') return { body: await desk.stop(client), error: null };
-    return { body: await desk.start(checkedRequest(body), client), error: null };
+    if (admin === null) throw new Error('its leader changes');
+    if (action === 'progress') return { body: await admin.progress(), error: null };
+    if (action === 'stop') return { body: await admin.stop(client), error: null };
+    return { body: await admin.start(checkedRequest(body), client), error: null };
   } catch (error) {
-    // The desk says so itself if it may have logged something.
+    // The admin API says so itself if it may have logged something.
     const { reason, message } =
       error instanceof ClusterError
         ? error

@@ -34,7 +34,7 @@ describe.each([
   it('a stop after any step leaves a cluster that can go anywhere', async () => {
     for await (const { cluster, former } of interrupted()) {
       const leader = cluster.newLeader();
-      await cluster.result(leader.desk.stop('operator'));
+      await cluster.result(leader.admin.stop('operator'));
       await cluster.coordinate(leader);
       const { shares } = cluster;
       former.wake();

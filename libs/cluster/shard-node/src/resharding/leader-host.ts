@@ -14,7 +14,7 @@ import { callTimeoutMs } from '../shard-peers.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { AssessmentHost } from './assessment.ts';
 import type { CoordinatedShards } from './coordinator-host.ts';
-import type { DeskHost } from './plan-desk.ts';
+import type { ReshardingAdminHost } from './resharding-admin.ts';
 import { countShards, listReplicas, setIntake, survey } from './resharding-calls.ts';
 import { exactSurveyMs } from './slot-survey.ts';
 
@@ -44,13 +44,15 @@ export async function commitFrame(
   await withTimeout(clock, callTimeoutMs, coordinator.commit(frame));
 }
 
-/** Connects the coordinator and its desk to a member of shard 0, and to the other processes. */
+/**
+ * Connects the coordinator and its admin API to a member of shard 0, and to the other processes.
+ */
 export function leaderHost(
   node: ReshardingNode,
   member: MemberComponents,
   clock: Clock,
   waiting: () => string | null,
-): DeskHost {
+): ReshardingAdminHost {
   const { raft, coordinator, audit } = member;
   return {
     ...{ clock, waiting, slots: node.slots, groups: node.groups, feeds: node.feedMoves },

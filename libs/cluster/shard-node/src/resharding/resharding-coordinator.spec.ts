@@ -32,7 +32,7 @@ it('shard 0 has all keys after a stop at no slots, until another change begins',
   await cluster.coordinate(leader, isIn(cluster, 'moving'));
   leader.callsLeft = 0;
   expect(cluster.groups[0]?.slots.hasAllKeys).toBe(false);
-  await cluster.result(cluster.newLeader().desk.stop(''));
+  await cluster.result(cluster.newLeader().admin.stop(''));
   await cluster.coordinate();
   expect(cluster.groups[0]?.slots.stored()).toMatchObject({ count: 2, keepsAllSlots: true });
   await cluster.request({ shards: 2 });

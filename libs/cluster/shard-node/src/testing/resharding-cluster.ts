@@ -7,8 +7,8 @@ import { ShardMember } from '@kiwi/state-machine/testing';
 import { KnownSlots } from '../moving/known-slots.ts';
 import type { MixedCalls } from '../resharding/assessment.ts';
 import { ReshardingCoordinator } from '../resharding/resharding-coordinator.ts';
-import { PlanDesk } from '../resharding/plan-desk.ts';
-import type { DeskHost } from '../resharding/plan-desk.ts';
+import { ReshardingAdmin } from '../resharding/resharding-admin.ts';
+import type { ReshardingAdminHost } from '../resharding/resharding-admin.ts';
 import { surveySlots } from '../resharding/slot-survey.ts';
 
 const heavyBytes = 10_000;
@@ -17,7 +17,7 @@ const slotsPerMove = 3_000;
 /** A member of shard 0 that believes that it leads. */
 export interface Leader {
   readonly coordinator: ReshardingCoordinator;
-  readonly desk: PlanDesk;
+  readonly admin: ReshardingAdmin;
   /** How many more calls it makes. The one after those hangs until {@link wake}. */
   callsLeft: number;
   isPaused: boolean;
@@ -82,7 +82,13 @@ export class ReshardingCluster {
       [leader.callsLeft, leader.isPaused] = [Infinity, false];
       for (const resolve of sleepers.splice(0)) resolve();
     };
-    const leader = { coordinator, desk: new PlanDesk(host), callsLeft, isPaused: false, wake };
+    const leader = {
+      coordinator,
+      admin: new ReshardingAdmin(host),
+      callsLeft,
+      isPaused: false,
+      wake,
+    };
     return leader;
   }
 
@@ -96,7 +102,7 @@ export class ReshardingCluster {
   }
 
   request(request: ReshardRequest, leader = this.newLeader()) {
-    return this.result(leader.desk.start(request, 'operator'));
+    return this.result(leader.admin.start(request, 'operator'));
   }
 
   /** Lets a leader coordinate until the condition holds, by default until the plan has ended. */
@@ -112,7 +118,7 @@ export class ReshardingCluster {
     const clock = { now, wallClock: now, schedule, atEndOfTurn: () => undefined };
     const slots = new KnownSlots(SlotTable.founding(this.#foundingCount));
     const nothing = () => call(() => undefined);
-    const host: DeskHost = {
+    const host: ReshardingAdminHost = {
       ...{ clock, slots, waiting, catchUp: nothing, onStarted: now, onStopped: now },
       log: {
         ...{ state: this.state, isLeader: () => true, nowMs: now },

@@ -15,7 +15,7 @@ import { learnStates } from './shard-states.ts';
 
 const learningMs = 500;
 
-export interface DeskHost extends ReshardingCoordinatorHost, AssessmentHost {
+export interface ReshardingAdminHost extends ReshardingCoordinatorHost, AssessmentHost {
   /** Resolves when this member has applied all that is committed. */
   catchUp(): Promise<void>;
   waiting(): string | null;
@@ -24,10 +24,10 @@ export interface DeskHost extends ReshardingCoordinatorHost, AssessmentHost {
 }
 
 /** Answers operators in the leader of shard 0. It logs their orders for the coordinator. */
-export class PlanDesk implements ReshardingPort {
-  readonly #host: DeskHost;
+export class ReshardingAdmin implements ReshardingPort {
+  readonly #host: ReshardingAdminHost;
 
-  constructor(host: DeskHost) {
+  constructor(host: ReshardingAdminHost) {
     this.#host = host;
   }
 

@@ -34,7 +34,7 @@ it('the present number changes nothing, and a repeated request joins the running
 
 it('of two requests at the same time, one is told that the other has come first', async () => {
   const cluster = new ReshardingCluster(2);
-  const requests = [3, 4].map((shards) => cluster.newLeader().desk.start({ shards }, ''));
+  const requests = [3, 4].map((shards) => cluster.newLeader().admin.start({ shards }, ''));
   const results = await cluster.result(Promise.allSettled(requests));
   expect(results).toEqual(
     expect.arrayContaining([
@@ -121,10 +121,10 @@ it('the progress shows what has moved and what is left, also at a new leader', a
   const cluster = filled();
   const { transfers } = await cluster.request({ shards: 2 });
   const former = cluster.newLeader();
-  expect(summaryOf(former.desk.view)).toMatchObject({ phase: 'preparing', slotsLeft: 8192 });
+  expect(summaryOf(former.admin.view)).toMatchObject({ phase: 'preparing', slotsLeft: 8192 });
   await cluster.coordinate(former, () => (cluster.state.plan?.keys ?? 0) > 0);
   former.callsLeft = 0;
-  const { change, shards } = await cluster.result(cluster.newLeader().desk.progress());
+  const { change, shards } = await cluster.result(cluster.newLeader().admin.progress());
   expect(change).toMatchObject({ phase: 'moving', moved: { slots: 3000 }, left: { slots: 5192 } });
   expect((change?.moved.keys ?? 0) + (change?.left.keys ?? 0)).toBe(transfers[0]?.keys);
   expect(change?.left_ms).toBeGreaterThan(0);
@@ -136,11 +136,11 @@ it('the retirement is a phase of its own, which a stop does not end', async () =
   await cluster.request({ shards: 1 });
   const leader = cluster.newLeader();
   await cluster.coordinate(leader, () => cluster.state.plan?.phase === 'ending');
-  const { change } = await cluster.result(leader.desk.stop(''));
+  const { change } = await cluster.result(leader.admin.stop(''));
   expect(change).toMatchObject({ phase: 'retiring', left: { slots: 0 }, waiting: null });
   expect(change?.left_ms).toBeCloseTo(receiptsKeptMs, -3);
   await cluster.coordinate(leader);
-  expect(summaryOf(leader.desk.view)).toBeUndefined();
+  expect(summaryOf(leader.admin.view)).toBeUndefined();
 });
 
 it.each([

@@ -55,7 +55,7 @@ import type { NodeMemory } from './memory/own-room.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
 import { SlotGate } from './moves/slot-gate.ts';
 import { SlotMoves } from './moves/slot-moves.ts';
-import { Strays } from './moves/strays.ts';
+import { Requeues } from './moves/requeues.ts';
 import { Resharding } from './resharding/resharding.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
@@ -146,7 +146,7 @@ export class KiwiStateMachine implements StateMachine {
   /** Turns back the commands whose slots have left. */
   readonly gate: SlotGate;
   readonly moves: SlotMoves;
-  readonly strays = new Strays(this);
+  readonly requeues = new Requeues(this);
   readonly groups = new FoundedGroups();
   readonly skips = new SkippedCommands();
   /** The stream of effects that Redis replicas receive. */

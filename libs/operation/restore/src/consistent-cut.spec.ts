@@ -4,7 +4,7 @@ import {
   cancelFrame,
   forgetFrame,
   returnFrame,
-  strayFrame,
+  requeueFrame,
 } from '@kiwi/state-machine';
 import { BackedUpCluster, slotOf } from './testing/backed-up-cluster.ts';
 import { at, restoredKeys, restoredValues } from './testing/restored-keys.ts';
@@ -90,7 +90,7 @@ describe('A restore during a move', () => {
     const steps = [
       () => one.log(returnFrame.of({ args })),
       () => one.log(addressFrame.of({ to: 1, epoch: one.slots.epoch, after: two.slots.epoch })),
-      () => two.log(strayFrame.of({ from: 0, number: one.slots.epoch, args })),
+      () => two.log(requeueFrame.of({ from: 0, number: one.slots.epoch, args })),
       () => one.log(forgetFrame.of({ number: one.slots.epoch, after: two.slots.epoch })),
     ];
     const times = steps.map((step) => (step(), cluster.nowMs));

@@ -20,7 +20,7 @@ import type { Route } from './locate.ts';
 import type { RestorePoint } from './restore-point.ts';
 import { ShardCut } from './shard-cut.ts';
 import type { ShardLog } from './shard-log.ts';
-import { generationAt, settledSlots, unreturnedStrays } from './slot-state.ts';
+import { generationAt, settledSlots, undeliveredRequeues } from './slot-state.ts';
 import type { SlotState } from './slot-state.ts';
 import type { StoredCluster } from './stored-cluster.ts';
 
@@ -135,7 +135,7 @@ function located(cuts: readonly ShardCut[]): LocatedShard[] {
     route: matters ? route : { ...route, completeMs: Infinity, isShort: false },
     state,
     slots: settledSlots(log.group.index, states),
-    strays: unreturnedStrays(log.group.index, states),
+    strays: undeliveredRequeues(log.group.index, states),
   }));
 }
 

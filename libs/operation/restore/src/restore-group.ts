@@ -94,7 +94,7 @@ export async function restoreGroup(
       await other.files.close();
       await job.world.disk.removeAll(folder);
     }
-    for (const { strays } of job.shards) state.returnStrays(strays, slots);
+    for (const { strays } of job.shards) state.applyRequeues(strays, slots);
     job.feedMark ??= state.newFeedMark(job.world.random.bytes(4).readUInt32LE());
     state.restartFeeds(feeds, target, job.world.clock.wallClock(), job.feedMark);
     const { clusterId } = directory;

@@ -240,7 +240,7 @@ export class RestoredState {
   }
 
   /** Returns those elements to their keys that belong into these slots. */
-  returnStrays(strays: SlotState['strays'], slotsIn: SlotsIn): void {
+  applyRequeues(strays: SlotState['strays'], slotsIn: SlotsIn): void {
     const { commands, executor } = this.#stateMachine;
     for (const { db, args } of strays) {
       const command = commands.commandOf(args);

@@ -52,7 +52,7 @@ export function settledSlots(index: number, cut: Cut): SlotRanges {
 }
 
 /** The elements that a shard has yet to return, without those that have arrived elsewhere. */
-export function unreturnedStrays(index: number, cut: Cut): SlotState['strays'] {
+export function undeliveredRequeues(index: number, cut: Cut): SlotState['strays'] {
   return (cut.get(index) as SlotState).strays.filter(({ address }) => {
     if (address === null) return true;
     return (new Map(cut.get(address.to)?.returned).get(index) ?? 0) < address.number;

@@ -6,7 +6,10 @@ import { ownership, slotRange } from '../map-messages.ts';
 
 /** A member answers as soon as its epoch is above the given one, or after a second. */
 export const awaitSlots = rpc('awaitSlots', message({ epoch: integer }), ownership);
-/** A member answers after a read index. It is busy during a move, or with strays to return. */
+/**
+ * A member answers after a read index. It is busy during a move, or with pending requeues to
+ * return.
+ */
 export const slotState = rpc('slotState', empty, message({ ownership, isBusy: flag }));
 
 /** The leader of a shard moves some of these slots, for about a second. */
@@ -58,7 +61,7 @@ export const discardMove = rpc(
   ownership,
 );
 /** The receiver returns elements that a lost pop has taken from a key that has moved since. */
-export const receiveStray = rpc(
+export const receiveRequeue = rpc(
   'receiveStray',
   message({ ...move, db: integer, args: repeated(text) }),
   ownership,

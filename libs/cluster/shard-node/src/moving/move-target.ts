@@ -6,7 +6,7 @@ import {
   pieceFrame,
   scriptsFrame,
   sha1,
-  strayFrame,
+  requeueFrame,
 } from '@kiwi/state-machine';
 import type { EncodedFrame, StateView } from '@kiwi/state-machine';
 import type { ShardPeers } from '../shard-peers.ts';
@@ -74,5 +74,5 @@ export function serveTarget(peers: ShardPeers, target: MoveTarget): void {
       if (isOver) return ownership;
     }
   });
-  peers.serve(calls.receiveStray, ({ db, ...stray }) => commit(strayFrame.of(stray, db)));
+  peers.serve(calls.receiveRequeue, ({ db, ...requeue }) => commit(requeueFrame.of(requeue, db)));
 }

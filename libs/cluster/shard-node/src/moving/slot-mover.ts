@@ -22,7 +22,7 @@ import { firstMoveKeys, heavyBytes, nextMoveKeys, weightOf } from './move-pause.
 import type { SlotsSize } from './move-pause.ts';
 import { obstacleIn, untilExpired } from './move-target.ts';
 import { nextPieces, pieceBytes } from './next-pieces.ts';
-import { passOnStrays } from './pass-on-strays.ts';
+import { forwardRequeues } from './forward-requeues.ts';
 import { ScriptCopy } from './script-copy.ts';
 
 export interface MoveLimits {
@@ -215,7 +215,7 @@ export class SlotMover {
     return new Error(obstacleIn(this.#slots, 'the move was cancelled'));
   }
 
-  /** Ends the open move, and passes on the strays. */
+  /** Ends the open move, and passes on the pending requeues. */
   async #finish(): Promise<void> {
     const slots = this.#slots;
     await this.#dropping;
@@ -226,7 +226,7 @@ export class SlotMover {
     if (move !== null && move.phase !== 'frozen') {
       await this.#drop(move, await this.#tellTarget(move));
     }
-    await passOnStrays(this.#host, (frame) => this.#commit(frame));
+    await forwardRequeues(this.#host, (frame) => this.#commit(frame));
   }
 
   async #drop({ to, number }: OutgoingMove, target: Ownership, stepsPerEntry = 1): Promise<void> {

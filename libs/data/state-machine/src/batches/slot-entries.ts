@@ -15,10 +15,10 @@ const names = new Set(
 const nameBytesMax = Math.max(...[...names, putBackFrame.name].map(({ length }) => length));
 
 /**
- * Whether an entry can change the slots of a shard that has no open move and no stray, or the
+ * Whether an entry can change the slots of a shard that has no open move and no requeue, or the
  * groups of the cluster. It only looks for the names of frames, so a value may pass for one.
  *
- * @param epoch of the shard. Above 0, an element that is put back may become a stray.
+ * @param epoch of the shard. Above 0, an element that is put back may become a requeue.
  */
 export function mayChangeSlots(entry: Buffer, epoch: number): boolean {
   for (let at = entry.indexOf(prefix); at >= 0; at = entry.indexOf(prefix, at + 1)) {

@@ -1,4 +1,4 @@
-// `SlotMoves` and `Strays` explain these frames. All need the log feature `movingSlots`.
+// `SlotMoves` and `Requeues` explain these frames. All need the log feature `movingSlots`.
 import { anyNumber, flag, listOf, text, wholeNumber } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';
 import type { Place } from './frame-kind.ts';
@@ -101,24 +101,24 @@ export const resumeFrame = new FrameKind({
 export const returnFrame = new FrameKind({
   name: 'KIWI.RETURN',
   fields: { args: listOf(text, 1) },
-  apply: ({ strays }, { args }, { frame }) => strays.putBack(frame.db, args),
+  apply: ({ requeues }, { args }, { frame }) => requeues.putBack(frame.db, args),
 });
 
 export const addressFrame = new FrameKind({
   name: 'KIWI.ADDRESS',
   fields: { to: wholeNumber, epoch: wholeNumber, after: wholeNumber },
-  apply: ({ strays }, { to, epoch, after }) => strays.address(to, epoch, after),
+  apply: ({ requeues }, { to, epoch, after }) => requeues.address(to, epoch, after),
 });
 
-export const strayFrame = new FrameKind({
+export const requeueFrame = new FrameKind({
   name: 'KIWI.STRAY',
   fields: { ...move, args: listOf(text, 1) },
-  apply: ({ strays }, { from, number, args }, { frame }) =>
-    strays.receive(from, number, frame.db, args),
+  apply: ({ requeues }, { from, number, args }, { frame }) =>
+    requeues.receive(from, number, frame.db, args),
 });
 
 export const forgetFrame = new FrameKind({
   name: 'KIWI.FORGET',
   fields: { number: wholeNumber, after: wholeNumber },
-  apply: ({ strays }, { number, after }) => strays.forget(number, after),
+  apply: ({ requeues }, { number, after }) => requeues.forget(number, after),
 });

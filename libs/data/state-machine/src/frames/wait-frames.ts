@@ -68,10 +68,10 @@ export const deliveredFrame = new FrameKind({
 export const putBackFrame = new FrameKind({
   name: 'KIWI.PUTBACK',
   fields: { name: text },
-  apply({ taken, strays }, { name }) {
+  apply({ taken, requeues }, { name }) {
     // The elements may be delivered, or back already.
     const pop = taken.remove(name);
-    if (pop !== undefined) strays.putBack(pop.db, pop.putBack);
+    if (pop !== undefined) requeues.putBack(pop.db, pop.putBack);
   },
 });
 

@@ -10,7 +10,7 @@ import type { LoggedParameters } from '../logged-parameters.ts';
 import type { OwnedSlots } from '../moves/owned-slots.ts';
 import type { SlotGate } from '../moves/slot-gate.ts';
 import type { SlotMoves } from '../moves/slot-moves.ts';
-import type { Strays } from '../moves/strays.ts';
+import type { Requeues } from '../moves/requeues.ts';
 import type { Resharding } from '../resharding/resharding.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import type { Publication } from '../sessions/publication.ts';
@@ -40,7 +40,7 @@ export interface WritableState {
   readonly slots: OwnedSlots;
   readonly gate: SlotGate;
   readonly moves: SlotMoves;
-  readonly strays: Strays;
+  readonly requeues: Requeues;
   readonly resharding: Resharding;
   readonly effects: EffectStream;
   readonly feedCatalog: FeedCatalog;

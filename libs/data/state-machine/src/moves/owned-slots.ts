@@ -2,7 +2,13 @@ import type { Keyspace } from '@kiwi/keyspace';
 import { foundingOwnership, hasSlot, isInRange } from '@kiwi/sharding';
 import type { Ownership, PinnedList, Shard, SlotRange, SlotRanges } from '@kiwi/sharding';
 import { MoveHolds } from './move-holds.ts';
-import type { IncomingMove, OutgoingMove, SlotChange, StoredSlots, Stray } from './stored-slots.ts';
+import type {
+  IncomingMove,
+  OutgoingMove,
+  SlotChange,
+  StoredSlots,
+  PendingRequeue,
+} from './stored-slots.ts';
 
 /** It is part of the replicated behaviour. Older changes raise the floor. */
 const changesMax = 64;
@@ -26,8 +32,8 @@ export class OwnedSlots {
   outgoing: OutgoingMove | null = null;
   incoming: IncomingMove | null = null;
   readonly holds = new MoveHolds();
-  strays: readonly Stray[] = [];
-  /** For each other shard, the number of the last stray that it has sent here. */
+  strays: readonly PendingRequeue[] = [];
+  /** For each other shard, the number of the last requeue that it has sent here. */
   returned = new Map<number, number>();
   /** Called inside `apply` when keys may change elsewhere from now on. Null stands for any slot. */
   onReleased: (range: SlotRange | null) => void = () => undefined;

@@ -207,8 +207,8 @@ it('returns the elements of a lost pop once, in the shard that has their key by 
     frames.addressFrame.of({ to: 1, epoch: source.slots.epoch, after: target.slots.epoch }),
   );
   const number = source.slots.strays[0]?.address?.number ?? 0;
-  target.log(frames.strayFrame.of({ from: 0, number, args }));
-  target.log(frames.strayFrame.of({ from: 0, number, args }));
+  target.log(frames.requeueFrame.of({ from: 0, number, args }));
+  target.log(frames.requeueFrame.of({ from: 0, number, args }));
   source.log(frames.forgetFrame.of({ number, after: target.slots.epoch }));
   expect([isStored(source), source.slots.isBusy, target.read(`LLEN ${key}`)]).toEqual([
     false,

@@ -23,7 +23,7 @@ export interface IncomingMove extends SlotRange {
 }
 
 /** Elements that a lost pop has taken, and that must return to a key in another shard. */
-export interface Stray {
+export interface PendingRequeue {
   readonly db: number;
   /** The command that returns them. */
   readonly args: readonly string[];
@@ -60,6 +60,7 @@ export interface StoredSlots {
   readonly incoming: IncomingMove | null;
   readonly heldUntilMs: number;
   readonly holds?: readonly MoveHold[];
-  readonly strays: readonly Stray[];
+  /** The pending requeues, under the name that checkpoints store. */
+  readonly strays: readonly PendingRequeue[];
   readonly returned: readonly ShardEpoch[];
 }

@@ -110,7 +110,7 @@ function countsOf({ keyspace, coordinator }: NodeComponents): string {
     `${keys} keys, ${waiters.size} waits, ${taken.size} pops on their way, ` +
     `${watches.list().length} watches, ${uploads.totalBytes} bytes of uploads, receipt ${receipts.serial} ` +
     `${feedBytes} bytes of feeds at ${feeds.clock.stored().join('-')} ` +
-    `epoch ${slots.epoch} with ${slots.strays.length} strays, ` +
+    `epoch ${slots.epoch} with ${slots.strays.length} pending requeues, ` +
     `and the time ${keyspace.clock.appliedMs}`
   );
 }

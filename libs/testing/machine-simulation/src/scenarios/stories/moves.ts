@@ -120,10 +120,10 @@ export const twoLeadersPlanOneMove: Scenario = {
     const coordinator = former.server?.components.coordinator;
     assert.ok(coordinator !== undefined);
     const commit = coordinator.commit.bind(coordinator);
-    let [hasLateFreeze, strayCalls] = [false, 0];
+    let [hasLateFreeze, lateCalls] = [false, 0];
     for (const process of cluster.processes.filter(({ shard }) => shard === 1)) {
       interceptCalls(process, 'stagePieces', async (send) => {
-        if (process === former && !coordinator.isLeader) strayCalls++;
+        if (process === former && !coordinator.isLeader) lateCalls++;
         // The successor's move stays frozen until the former leader has seen it.
         while (!hasLateFreeze) await scheduler.sleep(10);
         return send();
@@ -141,7 +141,7 @@ export const twoLeadersPlanOneMove: Scenario = {
     };
     await frozen;
     await endMoves(stage);
-    assert.equal(strayCalls, 0, 'the former leader has sent pieces');
+    assert.equal(lateCalls, 0, 'the former leader has sent pieces');
     await expectMany(client);
   },
 };

@@ -3,21 +3,21 @@ import type { LoggedCommands } from '../entry/logged-commands.ts';
 import { slotOfCall } from '../shards/call-slot.ts';
 import type { OwnedSlots } from './owned-slots.ts';
 
-interface StraysHost {
+interface RequeuesHost {
   readonly slots: OwnedSlots;
   readonly executor: Executor;
   readonly commands: LoggedCommands;
 }
 
 /**
- * Returns what a pop has taken for a client that never got it. If the key has left this shard, or
- * is frozen, the elements wait here as a stray. The leader passes one stray on at a time: the log
- * gives it an address, that shard receives it once, and the log forgets it.
+ * Requeues what a pop has taken for a client that never got it. If the key has left this shard, or
+ * is frozen, the requeue stays pending. The leader forwards one at a time: it logs the target shard
+ * and a sequence number, that shard applies the requeue once, and the leader logs its removal.
  */
-export class Strays {
-  readonly #host: StraysHost;
+export class Requeues {
+  readonly #host: RequeuesHost;
 
-  constructor(host: StraysHost) {
+  constructor(host: RequeuesHost) {
     this.#host = host;
   }
 
@@ -31,7 +31,7 @@ export class Strays {
   }
 
   /**
-   * Decides where the first stray goes, which may be this very shard by now.
+   * Decides where the first requeue goes, which may be this very shard by now.
    * @param epoch this shard's own, for which that was decided
    * @param after an epoch of the receiver, so that a number is new to a shard with a former index
    */
@@ -55,7 +55,7 @@ export class Strays {
     this.putBack(db, args);
   }
 
-  /** @param after the epoch of the receiver once it had the stray */
+  /** @param after the epoch of the receiver once it had the requeue */
   forget(number: number, after: number): void {
     const { slots } = this.#host;
     const [first, ...rest] = slots.strays;

@@ -3,20 +3,20 @@ import { addressFrame, forgetFrame, slotOfCall } from '@kiwi/state-machine';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { KnownSlots } from './known-slots.ts';
-import { receiveStray } from './move-calls.ts';
+import { receiveRequeue } from './move-calls.ts';
 
-interface StrayHost {
+interface RequeueHost {
   readonly coordinator: Pick<Coordinator, 'stateMachine'>;
   readonly peers: Pick<ShardPeers, 'callLeader'>;
   readonly known: KnownSlots;
 }
 
 /**
- * Passes on the strays of a shard, up to the first whose owner is not known yet. A stale table only
- * costs a hop, because the receiver passes it on in turn.
+ * Passes on the pending requeues of a shard, up to the first whose owner is not known yet. A stale
+ * table only costs a hop, because the receiver passes it on in turn.
  */
-export async function passOnStrays(
-  { coordinator, known, peers }: StrayHost,
+export async function forwardRequeues(
+  { coordinator, known, peers }: RequeueHost,
   commit: (frame: EncodedFrame) => Promise<void>,
 ): Promise<void> {
   const { slots } = coordinator.stateMachine;
@@ -31,8 +31,8 @@ export async function passOnStrays(
     const [first] = slots.strays;
     if (!first?.address) continue;
     const { to, number } = first.address;
-    const stray = { from: slots.index, number, db: first.db, args: first.args };
-    const receiver = await peers.callLeader(to, receiveStray, stray);
+    const requeue = { from: slots.index, number, db: first.db, args: first.args };
+    const receiver = await peers.callLeader(to, receiveRequeue, requeue);
     await commit(forgetFrame.of({ number, after: receiver.epoch }));
   }
 }

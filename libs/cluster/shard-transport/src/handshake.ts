@@ -64,7 +64,7 @@ export async function shakeHands(
   const both = isDialing ? `${greeting}\n${answer}` : `${answer}\n${greeting}`;
   const proofs = own.secrets.map((key) => proofOf(key, `${isDialing} ${both}`).toString('hex'));
   const prove = () => socket.write(`${proofs.join(' ')}\n`);
-  // The dialer proves first, so that a stranger gets nothing to guess the secret from.
+  // The dialer proves first, so that a non-member gets nothing to guess the secret from.
   if (isDialing) prove();
   const given = (await readLine(socket)).split(' ').map((hex) => Buffer.from(hex, 'hex'));
   if (provenSecret(own.secrets, `${!isDialing} ${both}`, given) === null) {

@@ -94,7 +94,7 @@ export interface NodeStatus {
   /** Why this node has no leader, if that is more than a member that is down. */
   readonly waiting?: string;
   /** The members at whose addresses nodes of another cluster answer. Undefined without any. */
-  readonly strangers?: readonly number[];
+  readonly foreignPeers?: readonly number[];
   /** The members whose committed logs differ from this one at `index`. Undefined without any. */
   readonly forks?: readonly { readonly nodeId: number; readonly index: number }[];
   /** It is true if the settings would make this member a cluster of one after a lost disk. */

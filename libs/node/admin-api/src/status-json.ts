@@ -39,7 +39,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.removedIds?.length && { removed_ids: status.removedIds }),
     ...(status.rebuild !== undefined && { rebuild: status.rebuild }),
     ...(status.waiting !== undefined && { waiting: status.waiting }),
-    ...(status.strangers !== undefined && { other_cluster: status.strangers }),
+    ...(status.foreignPeers !== undefined && { other_cluster: status.foreignPeers }),
     ...(status.forks !== undefined && {
       forks: status.forks.map(({ nodeId, index }) => ({ node_id: nodeId, index })),
     }),

@@ -5,7 +5,7 @@ import type { RaftNode } from '@kiwi/raft-core';
 
 /** A faulty node repeats its messages, and must not fill the disk with log lines. */
 const refusalEveryMs = 1_000;
-const strangerEveryMs = 60_000;
+const warningEveryMs = 60_000;
 
 /** Writes Raft's events to the log, and changes of leader to the audit log. */
 export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): void {
@@ -44,15 +44,15 @@ export function logRaftEvents(raft: RaftNode, logger: Logger, audit: AuditLog): 
       logger.warn('message_refused', { from, message, reason });
     }
   });
-  let strangerMs = Number.NEGATIVE_INFINITY;
+  let otherClusterMs = Number.NEGATIVE_INFINITY;
   raft.on('otherCluster', ({ peer }) => {
-    if (systemClock.now() - strangerMs < strangerEveryMs) return;
-    strangerMs = systemClock.now();
+    if (systemClock.now() - otherClusterMs < warningEveryMs) return;
+    otherClusterMs = systemClock.now();
     logger.error('other_cluster', { peer });
   });
   let forkMs = Number.NEGATIVE_INFINITY;
   raft.on('fork', ({ peer, index }) => {
-    if (systemClock.now() - forkMs < strangerEveryMs) return;
+    if (systemClock.now() - forkMs < warningEveryMs) return;
     forkMs = systemClock.now();
     logger.error('two_histories', { peer, index });
   });

@@ -49,7 +49,7 @@ export interface MeasuredComponents {
   readonly health: PeerHealthMonitor;
   readonly persistence: PersistenceReport;
   readonly diskWatch?: DiskWatch;
-  readonly bootstrap?: Pick<Bootstrap, 'strangers'>;
+  readonly bootstrap?: Pick<Bootstrap, 'foreignPeers'>;
   readonly rebuild?: Pick<OwnRebuild, 'status' | 'replacements'>;
   readonly clocks: Clocks;
   readonly standbys?: Coordinator['standbys'];
@@ -127,7 +127,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       isVoter: voters.some(({ id }) => id === status.id) && status.role !== 'learner' && hasLog,
       rebuildReason: rebuild?.status.rebuild?.reason,
       rebuilds: rebuild?.replacements ?? 0,
-      strangers: [...new Set([...(bootstrap?.strangers ?? []), ...forked])],
+      foreignPeers: [...new Set([...(bootstrap?.foreignPeers ?? []), ...forked])],
       electionsStarted: this.#elections,
       leaderChanges: this.#leaderChanges,
       peers: status.membership.members

@@ -72,14 +72,14 @@ hidden byte i, e, granting, votes, rest, rival;
 #define counted(log) entry[log].record
 #endif
 
-#ifdef STRANGER_COUNTS_ITSELF
+#ifdef NEW_DIRECTORY_COUNTS_ITSELF
 #define electors(d) (counted(disk[d]) | only(d))
 #else
 #define electors(d) counted(disk[d])
 #endif
 #define wins(d, set) (has((set) & electors(d), d) && isQuorum(disk[d], (set) & electors(d)))
 
-#ifdef STRANGER_CONFIRMS_A_READ
+#ifdef NEW_DIRECTORY_CONFIRMS_A_READ
 #define confirmers ANY
 #else
 #define confirmers counted(last)
@@ -294,7 +294,7 @@ inline checkElectionWithout(absent) {
 #else
 #define isOfThisTerm(e) (e >= first)
 #endif
-#ifdef STRANGER_TAKES_AN_OFFER
+#ifdef NEW_DIRECTORY_TAKES_AN_OFFER
 #define takesOffers true
 #else
 #define takesOffers lists(mine, self)

@@ -32,7 +32,7 @@ type Transport = Pick<GrpcTransport, 'status' | 'firstDialerWithClusterId'>;
 const redialMs = defaultTiming.redialMaxMs + defaultTiming.dialTimeoutMs;
 
 /** A member of another cluster repeats its messages within this time. */
-const strangerMs = 10_000;
+const foreignPeerMs = 10_000;
 
 /**
  * Keeps a member with an empty data directory from beginning a cluster that exists already, and
@@ -43,7 +43,7 @@ export class Bootstrap {
   readonly #transport: Transport;
   readonly #startedMs: number;
   /** When each member last sent a message from another history than this node's. */
-  readonly #strangers = new Map<NodeId, number>();
+  readonly #foreignPeers = new Map<NodeId, number>();
   #raft: Pick<RaftNode, 'status'> | null = null;
   #hasSeenLeader = false;
 
@@ -67,31 +67,31 @@ export class Bootstrap {
     raft.on('leader', ({ leader }) => (this.#hasSeenLeader ||= leader !== null));
     raft.on('otherCluster', ({ peer }) => {
       if (raft.status.membership.members.some(({ id }) => id === peer))
-        this.#strangers.set(peer, this.#node.world.clock.now());
+        this.#foreignPeers.set(peer, this.#node.world.clock.now());
     });
   }
 
-  get status(): Pick<NodeStatus, 'directory' | 'waiting' | 'strangers' | 'bootstrapsAlone'> {
+  get status(): Pick<NodeStatus, 'directory' | 'waiting' | 'foreignPeers' | 'bootstrapsAlone'> {
     const { configuration, data, shard } = this.#node;
     const { members = [], directories } = this.#raft?.status.membership ?? {};
-    const [waiting, strangers] = [this.#waiting, this.strangers.map(Number)];
+    const [waiting, foreignPeers] = [this.#waiting, this.foreignPeers.map(Number)];
     const isAlone = (shard?.bootstrap ?? configuration).cluster.members.length === 1;
     const hasOthers = shard?.bootstrap.hasOtherMachines ?? members.length > 1;
     return {
       directory: { id: data.directoryId, isRecorded: directories !== undefined },
       ...(waiting !== null && { waiting }),
-      ...(strangers.length > 0 && { strangers }),
+      ...(foreignPeers.length > 0 && { foreignPeers }),
       ...(isAlone && hasOthers && { bootstrapsAlone: true }),
     };
   }
 
   /** The members that belong to another cluster. */
-  get strangers(): NodeId[] {
-    const sinceMs = this.#node.world.clock.now() - strangerMs;
+  get foreignPeers(): NodeId[] {
+    const sinceMs = this.#node.world.clock.now() - foreignPeerMs;
     return this.#transport.status.peers
       .filter(
         ({ id, isOtherCluster }) =>
-          isOtherCluster ?? (this.#strangers.get(id) ?? -Infinity) > sinceMs,
+          isOtherCluster ?? (this.#foreignPeers.get(id) ?? -Infinity) > sinceMs,
       )
       .map(({ id }) => id);
   }

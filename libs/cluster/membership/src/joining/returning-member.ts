@@ -133,8 +133,8 @@ export class ReturningMember {
   /** While a shard's group is being founded, a retired one may still answer at its addresses. */
   #isOtherGroup({ members }: NodeIdentity): boolean {
     const { raft, view } = this.#options;
-    const isStranger = ({ nodeId }: { nodeId: number }) => view.find(String(nodeId)) === null;
-    return raft.status.commitIndex === 0 && members.every(isStranger);
+    const isNonMember = ({ nodeId }: { nodeId: number }) => view.find(String(nodeId)) === null;
+    return raft.status.commitIndex === 0 && members.every(isNonMember);
   }
 
   /** The leader that any of the others follows, if it answers. */

@@ -58,9 +58,9 @@ async function obstacleOfMachine(
 async function obstacleOfShard(peers: ShardPeers, shard: number): Promise<string | null> {
   const isUnknown = (member: number) =>
     !peers.map.machines.some(({ id }) => id === machineOf(member));
-  const stranger = peers.recordOf(shard).members.find(({ id }) => isUnknown(id));
-  if (stranger !== undefined)
-    return `member ${stranger.id} of shard ${shard} is on no known machine; run "kiwi rebalance"`;
+  const unknown = peers.recordOf(shard).members.find(({ id }) => isUnknown(id));
+  if (unknown !== undefined)
+    return `member ${unknown.id} of shard ${shard} is on no known machine; run "kiwi rebalance"`;
   try {
     if ((await enabledFeaturesOf(peers, shard)).includes(feature)) return null;
     return `shard ${shard} has not enabled the features of this release yet; try again`;

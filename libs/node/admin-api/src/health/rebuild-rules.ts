@@ -31,7 +31,7 @@ export function rebuildFindings(view: Members): (Finding | null)[] {
   return view.members.flatMap((one) => [
     rebuildFinding(view, one),
     waitFinding(one),
-    strangerFinding(one),
+    foreignPeerFinding(one),
     aloneFinding(one),
   ]);
 }
@@ -64,13 +64,13 @@ function waitFinding(one: MemberView): Finding | null {
   return warning('member_waits', what, 'It serves no data.', advice);
 }
 
-function strangerFinding(one: MemberView): Finding | null {
-  const strangers = one.status?.other_cluster;
-  if (strangers === undefined) return null;
+function foreignPeerFinding(one: MemberView): Finding | null {
+  const foreignPeers = one.status?.other_cluster;
+  if (foreignPeers === undefined) return null;
   return {
     code: 'other_cluster',
     severity: 'critical',
-    what: `${nameOf(one)} finds another cluster at the address of member ${strangers.join(' and ')}.`,
+    what: `${nameOf(one)} finds another cluster at the address of member ${foreignPeers.join(' and ')}.`,
     why: 'Members that had lost their data may have bootstrapped it. Each side keeps its own data.',
     advice: 'See "Two clusters" in docs/operating/recovery.md.',
   };

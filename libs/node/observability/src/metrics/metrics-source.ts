@@ -29,7 +29,7 @@ export interface RaftSample {
   /** How many members this node has begun to rebuild as the leader. */
   readonly rebuilds?: number;
   /** The members that belong to another cluster. */
-  readonly strangers?: readonly string[];
+  readonly foreignPeers?: readonly string[];
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;

@@ -95,9 +95,9 @@ function memberTables(view: ClusterView): string {
 /** Why a member is being rebuilt, what it waits for, or why it refuses writes. */
 function noteOn(view: ClusterView, one: MemberView): string | null {
   const name = `Member ${one.member.node_id}`;
-  const { waiting, other_cluster: strangers } = one.status ?? {};
+  const { waiting, other_cluster: foreignPeers } = one.status ?? {};
   const rebuild = rebuildOf(view, one);
-  if (strangers) return `${name} finds another cluster at member ${strangers.join(' and ')}.`;
+  if (foreignPeers) return `${name} finds another cluster at member ${foreignPeers.join(' and ')}.`;
   if (waiting !== undefined) return `${name} has no leader: ${waiting}.`;
   if (!rebuild) return isLeader(view, one) ? (one.status?.memory_shortage ?? null) : null;
   const cause = causeOf(rebuild.reason);

@@ -17,7 +17,7 @@ interface Vote {
 
 /**
  * The point is stored in front of the vote. So every storage keeps it, and drops it atomically with
- * the entries that reach it. An earlier release reads a vote for a stranger, which is harmless.
+ * the entries that reach it. An earlier release reads a vote for a non-member, which is harmless.
  */
 export function encodeVote(votedFor: NodeId | null, rebuild: RebuildPoint | null): string | null {
   if (rebuild === null) return votedFor;

@@ -30,7 +30,7 @@ function vote(term: number): RaftMessage {
   return { type: 'vote', term, lastLogIndex: 1_000, lastLogTerm: term - 1, transfer: true };
 }
 
-describe('a stranger', () => {
+describe('a non-member', () => {
   it('changes nothing on a node with a leader', async () => {
     cluster = await new TestCluster(1).start();
     const { node } = await cluster.leader();

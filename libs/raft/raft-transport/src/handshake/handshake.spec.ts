@@ -7,20 +7,20 @@ import {
   untilConnected,
 } from '../testing/local-transports.ts';
 import type { LocalNode } from '../testing/local-transports.ts';
-import { Stranger } from '../testing/stranger.ts';
+import { RawPeer } from '../testing/raw-peer.ts';
 import { helloTo } from './handshake.ts';
 
 const local = new LocalTransports();
-const strangers: Stranger[] = [];
+const rawPeers: RawPeer[] = [];
 afterEach(async () => {
-  for (const stranger of strangers.splice(0)) stranger.close();
+  for (const rawPeer of rawPeers.splice(0)) rawPeer.close();
   await local.stopAll();
 });
 
-function strangerTo(node: LocalNode): Stranger {
-  const stranger = new Stranger(node.address);
-  strangers.push(stranger);
-  return stranger;
+function rawPeerTo(node: LocalNode): RawPeer {
+  const rawPeer = new RawPeer(node.address);
+  rawPeers.push(rawPeer);
+  return rawPeer;
 }
 
 const knows = (...accepted: readonly string[]): Partial<GrpcTransportOptions> => ({
@@ -86,24 +86,24 @@ describe('two nodes', () => {
   });
 });
 
-describe('a stranger', () => {
+describe('a non-member', () => {
   const self = { id: 'x', clusterId: '', address: 'x:1' };
   const nonce = Buffer.alloc(32, 7);
 
   test('gets no proof without giving one', async () => {
     const node = await local.start('a', knows('one'));
-    const stranger = strangerTo(node);
-    stranger.send({ hello: { ...helloTo('a', self), nonce } });
-    const { hello, proof } = await stranger.answer();
+    const rawPeer = rawPeerTo(node);
+    rawPeer.send({ hello: { ...helloTo('a', self), nonce } });
+    const { hello, proof } = await rawPeer.answer();
     expect([hello?.nonce?.length, proof]).toEqual([32, undefined]);
-    stranger.send({ proof: { macs: [Buffer.alloc(32)] } });
-    expect(await stranger.refusal()).toBe('node x has another secret');
+    rawPeer.send({ proof: { macs: [Buffer.alloc(32)] } });
+    expect(await rawPeer.refusal()).toBe('node x has another secret');
   });
 
   test('cannot use a recorded handshake again, nor the proof of the node itself', async () => {
     const node = await local.start('a', knows('one'));
     const recorded: Buffer[] = [];
-    const first = strangerTo(node);
+    const first = rawPeerTo(node);
     const hello = { ...helloTo('a', self), nonce };
     first.send({ hello });
     const answer = (await first.answer()).hello;
@@ -115,7 +115,7 @@ describe('a stranger', () => {
     recorded.push(Buffer.from(proof?.macs[0] ?? []));
     expect(recorded[1]).toHaveLength(32);
 
-    const second = strangerTo(node);
+    const second = rawPeerTo(node);
     second.send({ hello });
     await second.answer();
     second.send({ proof: { macs: recorded } });
@@ -124,41 +124,41 @@ describe('a stranger', () => {
 
   test('sends no message before the handshake', async () => {
     const node = await local.start('a', knows('one'));
-    const stranger = strangerTo(node);
-    stranger.send({ hello: { ...helloTo('a', self), nonce } }, { timeoutNow: { term: 1 } });
-    expect(await stranger.refusal()).toBe('node x has another secret');
+    const rawPeer = rawPeerTo(node);
+    rawPeer.send({ hello: { ...helloTo('a', self), nonce } }, { timeoutNow: { term: 1 } });
+    expect(await rawPeer.refusal()).toBe('node x has another secret');
     expect(node.handler.messages).toEqual([]);
   });
 
   test('is refused when the node does not listen to it', async () => {
     const node = await local.start('a', { accepts: (peer) => peer !== 'x' });
-    const stranger = strangerTo(node);
-    stranger.send({ hello: helloTo('a', self) });
-    expect(await stranger.refusal()).toBe('node x is not a member');
+    const rawPeer = rawPeerTo(node);
+    rawPeer.send({ hello: helloTo('a', self) });
+    expect(await rawPeer.refusal()).toBe('node x is not a member');
   });
 
   test('can send only a few kilobytes, even as an unfinished message', async () => {
     const node = await local.start('a');
-    const stranger = strangerTo(node);
-    stranger.send({ hello: { ...helloTo('a', self), address: 'x'.repeat(5_000) } });
-    expect(await stranger.refusal()).toMatch(/larger than max \(\d+ vs 4096\)/);
+    const rawPeer = rawPeerTo(node);
+    rawPeer.send({ hello: { ...helloTo('a', self), address: 'x'.repeat(5_000) } });
+    expect(await rawPeer.refusal()).toMatch(/larger than max \(\d+ vs 4096\)/);
   });
 
   test('has to finish its handshake soon', async () => {
     const node = await local.start('a', { timing: { silenceMaxMs: 50 } });
-    expect(await strangerTo(node).refusal()).toBe('no handshake within 50 ms');
+    expect(await rawPeerTo(node).refusal()).toBe('no handshake within 50 ms');
   });
 
   test('cannot shut members out with unfinished handshakes', async () => {
-    // No handshake runs out of time, so the strangers keep every place until they are displaced.
+    // No handshake runs out of time, so the non-members keep every place until they are displaced.
     const options = { ...knows('one'), timing: patientTiming };
     const [a, b] = [await local.start('a', options), await local.start('b', options)];
-    for (let i = 0; i < 300; i++) strangerTo(b);
-    const refused = () => strangers.filter(({ status }) => status !== null).length;
+    for (let i = 0; i < 300; i++) rawPeerTo(b);
+    const refused = () => rawPeers.filter(({ status }) => status !== null).length;
     await until(() => refused() === 300 - 256, 'all places to be taken');
     a.transport.setPeers([b]);
     await untilConnected(a.transport);
-    await until(() => refused() > 300 - 256, 'a stranger to make room');
+    await until(() => refused() > 300 - 256, 'a non-member to make room');
     expect(a.transport.status.peers[0]?.state).toBe('connected');
   });
 });

@@ -22,7 +22,7 @@ interface CallInternals<Message> {
  * so if it hides the stream, and it always ends the call.
  *
  * @returns a function that sets the maximum size of further messages. grpc-js has this limit only
- *   for a whole server, but strangers must not send as much as members.
+ *   for a whole server, but non-members must not send as much as members.
  */
 export function readCall<Message>(
   serverCall: EventEmitter,

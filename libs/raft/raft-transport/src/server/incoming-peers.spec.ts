@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { helloTo } from '../handshake/handshake.ts';
 import { until } from '../testing/local-transports.ts';
-import { Stranger } from '../testing/stranger.ts';
+import { RawPeer } from '../testing/raw-peer.ts';
 import { resolveSettings } from '../transport-options.ts';
 import type { RaftFrame } from '../wire/frames.ts';
 import { loadNodeServices } from '../wire/services.ts';
@@ -12,7 +12,7 @@ import type { IncomingCall } from './incoming-stream.ts';
 const server = new GrpcServer({ grpcBytesMax: 1024 * 1024 });
 afterEach(() => server.stop());
 
-test('ids that strangers invent are forgotten with their streams', async () => {
+test('ids that non-members invent are forgotten with their streams', async () => {
   const left: string[] = [];
   const ignore = (): void => undefined;
   const peers = new IncomingPeers(resolveSettings({ id: 'a', address: 'a:1' }), {
@@ -29,11 +29,11 @@ test('ids that strangers invent are forgotten with their streams', async () => {
   await server.start({ host: '127.0.0.1', port: 0 });
   const ids = Array.from({ length: 20 }, (_, i) => `invented ${i}`);
   for (const id of ids) {
-    const stranger = new Stranger(`127.0.0.1:${server.port}`);
-    stranger.send({ hello: helloTo('a', { id, clusterId: '', address: 'x:1' }) });
-    expect((await stranger.answer()).hello?.fromId).toBe('a');
+    const rawPeer = new RawPeer(`127.0.0.1:${server.port}`);
+    rawPeer.send({ hello: helloTo('a', { id, clusterId: '', address: 'x:1' }) });
+    expect((await rawPeer.answer()).hello?.fromId).toBe('a');
     expect(peers.sendRaft(id, { type: 'timeoutNow', term: 1 })).toBe(true);
-    stranger.close();
+    rawPeer.close();
   }
   await until(() => left.length === ids.length, 'the end of all streams');
   expect([...left].sort()).toEqual([...ids].sort());

@@ -62,7 +62,7 @@ export class MemberCalls {
   }
 
   async #call(address: string, request: MemberRequest): Promise<MemberReply> {
-    // Only a newcomer gives up, because a member may meet a stranger at a former peer's address.
+    // Only a newcomer gives up, because a member may meet a non-member at a former peer's address.
     const type = request.type === 'join' ? 'refused' : 'later';
     const otherSecret: MemberReply = { type, reason: anotherSecret };
     const { random, network } = this.#world;

@@ -72,7 +72,7 @@ async function planFor(options: RecoverOptions, survivor: NewMember, log: Stored
   return planForcedRestart(log, snapshot, survivor);
 }
 
-/** Only a leader that a majority has just confirmed tells a stranger that it is no member. */
+/** Only a leader that a majority has just confirmed tells a non-member that it is no member. */
 async function assertNoLeader(options: RecoverOptions, clusterId: string, plan: ForcedRestart) {
   const calls = new MemberCalls({ ...options, world: worldOf(options) });
   const addresses = plan.membership.members.map(({ address }) => address);

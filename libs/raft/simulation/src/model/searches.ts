@@ -78,9 +78,9 @@ export const mutantSearches: readonly Search[] = [
   mutant('unrecorded-founder-counts', 'noEntryLost', raft(oneWrite)),
   mutant('record-is-not-first', 'noEntryLost', raft({ TERMS: 1, ENTRIES: 2 })),
   mutant('replaced-without-demotion', 'noEntryLost', raft({ TERMS: 1, ENTRIES: 2 })),
-  mutant('stranger-counts-itself', 'noEntryLost', raft(oneWrite)),
-  mutant('stranger-takes-an-offer', 'noEntryLost', raft(oneWrite)),
-  mutant('stranger-confirms-a-read', 'noStaleRead', raft(oneWrite)),
+  mutant('new-directory-counts-itself', 'noEntryLost', raft(oneWrite)),
+  mutant('new-directory-takes-an-offer', 'noEntryLost', raft(oneWrite)),
+  mutant('new-directory-confirms-a-read', 'noStaleRead', raft(oneWrite)),
   mutant(
     'heartbeat-commits-an-unverified-log',
     'noEntryLost',

@@ -65,7 +65,7 @@ export const raftMetrics: readonly MetricDefinition[] = [
     type: 'gauge',
     help: 'Present and 1 for each member at whose address a node of another cluster, or with another history, answers.',
     labels: ['peer'],
-    read: ({ raft: { strangers = [] } }) => strangers.map((peer) => [[peer], 1]),
+    read: ({ raft: { foreignPeers = [] } }) => foreignPeers.map((peer) => [[peer], 1]),
   },
   {
     name: 'kiwi_raft_leader',

@@ -101,7 +101,7 @@ export const memberMutants: readonly Mutant[] = [
   {
     name: 'members-first-addresses-forgotten',
     mistake: 'A member that does not know the cluster id cannot move with the others.',
-    scenario: members.strangerMoves,
+    scenario: members.nonMemberMoves,
     file: 'libs/node/admin-api/src/cluster/membership-checks.ts',
     find: '[...membership.members, ...firstMembers]',
     replace: 'membership.members',

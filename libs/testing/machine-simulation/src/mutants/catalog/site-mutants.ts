@@ -80,7 +80,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-drill-supersedes',
     mistake: 'A drill stops the production cluster.',
-    scenario: stories.strangersStopNothing,
+    scenario: stories.otherClustersStopNothing,
     file: `${restore}/restore-backup.ts`,
     find: 'options.takeover !== undefined',
     replace: 'true',
@@ -88,7 +88,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-successor-unproven',
     mistake: 'Anybody who listens at the address of a standby can stop the cluster.',
-    scenario: stories.strangersStopNothing,
+    scenario: stories.otherClustersStopNothing,
     file: 'libs/cluster/membership/src/sites/successor-watch.ts',
     find: 'accepted.length > 0 &&',
     replace: 'false &&',

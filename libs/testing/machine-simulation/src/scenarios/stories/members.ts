@@ -236,7 +236,7 @@ export const joinByName: Scenario = {
 };
 
 /** A member that was cut off before the cluster had its id follows the move of the others late. */
-export const strangerMoves: Scenario = {
+export const nonMemberMoves: Scenario = {
   beforeStart(stage) {
     const stop = stage.cluster.onLog(({ event, process }) => {
       if (event !== 'log_features_enabled' || process === stage.cluster.leaderOf(0)) return;
@@ -245,8 +245,8 @@ export const strangerMoves: Scenario = {
     });
   },
   async story(stage, { leader, follower, third }) {
-    const isStranger = follower.server?.components.coordinator.stateMachine.cluster.id === '';
-    const [stranger, other] = isStranger ? [follower, third] : [third, follower];
+    const isNonMember = follower.server?.components.coordinator.stateMachine.cluster.id === '';
+    const [stranger, other] = isNonMember ? [follower, third] : [third, follower];
     const operator = new Operator(stage);
     // With seeds instead of members in its configuration, each keeps the first addresses.
     for (const machine of stage.cluster.machines) {

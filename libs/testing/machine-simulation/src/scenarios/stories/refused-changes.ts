@@ -9,7 +9,7 @@ import { clientAt, expectReply, neighbourOf } from '../cast.ts';
 import { growing, interceptCalls, moveUntil, movingCastOf, shrinking } from '../moving-cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
-const strangerHost = '10.0.3.1';
+const nonMemberHost = '10.0.3.1';
 
 async function expectRefusal(stage: Stage, request: ReshardRequest, reason: RegExp): Promise<void> {
   const { address } = stage.cluster.leaderOf(0) as SimulatedProcess;
@@ -27,7 +27,7 @@ async function expectRefusal(stage: Stage, request: ReshardRequest, reason: RegE
 /** Another program connects and sends a line. Resolves with what has become of it after a while. */
 async function greet(stage: Stage, { address }: SimulatedProcess, line: string) {
   const [host = '', port] = address.split(':');
-  const network = stage.network.attach(strangerHost, new EventLoop(stage.scheduler));
+  const network = stage.network.attach(nonMemberHost, new EventLoop(stage.scheduler));
   const socket = network.connect({ host, port: Number(port), tls: null });
   let answer = '';
   socket.on('data', (chunk: Buffer) => (answer += chunk.toString('latin1')));
@@ -54,7 +54,7 @@ export const replicaBeforeChange: Scenario = {
   ...shrinking,
   async story(stage, { leader }) {
     // A simulated disk has no scratch file for an RDB file, so no replica can really attach.
-    interceptCalls(leader, 'listReplicas', () => Promise.resolve([`${strangerHost}:6379`]));
+    interceptCalls(leader, 'listReplicas', () => Promise.resolve([`${nonMemberHost}:6379`]));
     await expectRefusal(stage, { shards: 1, force: true }, /replicas or exports/);
   },
 };
@@ -63,7 +63,7 @@ export const replicaBeforeChange: Scenario = {
 export const followingBeforeChange: Scenario = {
   ...shrinking,
   async story(stage, { leader }) {
-    await expectReply(await clientAt(stage, leader), `REPLICAOF ${strangerHost} 6379`, 'OK');
+    await expectReply(await clientAt(stage, leader), `REPLICAOF ${nonMemberHost} 6379`, 'OK');
     await expectRefusal(stage, { shards: 1, force: true }, /follows the Redis/);
   },
 };
@@ -78,7 +78,7 @@ export const spareProcessWhileFollowing: Scenario = {
       await clientAt(stage, neighbourOf(source)),
     ];
     for (const [words, role] of [
-      [`${strangerHost} 6379`, /replica/],
+      [`${nonMemberHost} 6379`, /replica/],
       ['NONE FORCE', /master/],
     ] as const) {
       await expectReply(operator, `REPLICAOF ${words}`, 'OK');
@@ -97,7 +97,7 @@ export const replicationDuringChange: Scenario = {
     await moveUntil(stage, 'ACTIVATE');
     const { answer } = await greet(stage, target, 'PSYNC ? -1\r\n');
     assert.match(answer, /^-NOMASTERLINK .*changing its shards/, 'a replica is not told to wait');
-    const { outcome } = await client.send(['REPLICAOF', strangerHost, '6379'], {
+    const { outcome } = await client.send(['REPLICAOF', nonMemberHost, '6379'], {
       expected: /^ERR /,
     });
     assert.match(JSON.stringify(outcome), /shards/, 'the cluster begins to follow');

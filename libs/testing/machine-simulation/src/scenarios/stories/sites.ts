@@ -80,7 +80,7 @@ export const failoverTakesNewestCopy: Scenario = {
 };
 
 /** Neither a drill nor a successor with another secret stops the main site. */
-export const strangersStopNothing: Scenario = {
+export const otherClustersStopNothing: Scenario = {
   machines: 1,
   async story(stage) {
     const sites = await Sites.create(stage);

@@ -53,8 +53,8 @@ export class Writers {
       if (rankOf(id) <= rankOf(records[i - 1]?.id ?? '0'))
         throw new Violation('feeds', `the id ${id} follows ${records[i - 1]?.id}`);
     }
-    const stranger = records.find(({ key }) => !this.keys.includes(key));
-    if (stranger !== undefined) throw wrongRecord('nobody changed this key', stranger);
+    const unknown = records.find(({ key }) => !this.keys.includes(key));
+    if (unknown !== undefined) throw wrongRecord('nobody changed this key', unknown);
     for (const key of this.keys) {
       const own = records.filter((record) => record.key === key);
       this.#checkValues(key, own);

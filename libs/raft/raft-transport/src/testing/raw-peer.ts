@@ -7,7 +7,7 @@ import { until } from './local-transports.ts';
 const { control } = loadNodeServices();
 
 /** For specs: a program that speaks the protocol, but follows none of its rules. */
-export class Stranger {
+export class RawPeer {
   /** What the node has answered. */
   readonly frames: RaftFrame[] = [];
   /** How the stream ended, or null while it is open. */

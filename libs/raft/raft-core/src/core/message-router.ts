@@ -83,7 +83,7 @@ export class MessageRouter {
       if ('expects' in message) this.#parts.election.peerKnows(from, message.expects);
       return true;
     }
-    if (finding.type === 'latecomer') {
+    if (finding.type === 'lateJoiner') {
       if (state.awaitLog(finding.index)) this.#parts.becomeFollower(state.term, state.leader);
       return true;
     }

@@ -13,7 +13,7 @@ export type Finding =
   /** This directory has acknowledged an entry that it lacks now. */
   | { readonly type: 'oldCopy'; readonly heldIndex: LogIndex }
   /** This directory is empty, and the cluster has a log that reaches this far. */
-  | { readonly type: 'latecomer'; readonly index: LogIndex };
+  | { readonly type: 'lateJoiner'; readonly index: LogIndex };
 
 export function findingOf(state: CoreState, message: RaftMessage): Finding | null {
   const knowsDirectories = state.config.ownDirectory !== undefined;
@@ -29,11 +29,11 @@ export function findingOf(state: CoreState, message: RaftMessage): Finding | nul
     return { type: 'oldCopy', heldIndex: expects.heldIndex };
   if (state.log.lastIndex > 0) return null;
   if (message.type === 'append' && message.commitIndex > 0)
-    return { type: 'latecomer', index: message.commitIndex };
-  if ((expects?.history?.commitIndex ?? 0) > 0) return { type: 'latecomer', index: 1 };
+    return { type: 'lateJoiner', index: message.commitIndex };
+  if ((expects?.history?.commitIndex ?? 0) > 0) return { type: 'lateJoiner', index: 1 };
   // A candidate's entries may never commit, so any entry will do.
   const isCandidate = message.type === 'preVote' || message.type === 'vote';
-  return isCandidate && message.lastLogIndex > 0 ? { type: 'latecomer', index: 1 } : null;
+  return isCandidate && message.lastLogIndex > 0 ? { type: 'lateJoiner', index: 1 } : null;
 }
 
 function originOf(message: RaftMessage): number | undefined {

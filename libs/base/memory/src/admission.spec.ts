@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { capacityOf, footprintOf, misfitOf, restartMisfitOf } from './admission.ts';
+import { capacityOf, footprintOf, memoryShortfallOf, restartShortfallOf } from './admission.ts';
 import type { Footprint, MachineSize } from './admission.ts';
 import { Ledger } from './ledger.ts';
 import { mebibyte } from './limits.ts';
@@ -24,35 +24,35 @@ function data(keys: number, { heap = 0, indexes = 0 } = {}): Footprint {
 }
 
 describe('a new member', () => {
-  const misfit = (size: MachineSize, footprint: Footprint, voters = [machine(2048)]) => {
+  const shortfall = (size: MachineSize, footprint: Footprint, voters = [machine(2048)]) => {
     const layoutOf = (one: MachineSize) => ({ size: one, members: [footprint] });
-    return misfitOf('it', layoutOf(size), voters.map(layoutOf));
+    return memoryShortfallOf('it', layoutOf(size), voters.map(layoutOf));
   };
 
   it('may be smaller than the others while the data fit', () => {
-    expect(misfit(machine(256), data(59))).toBeNull();
-    expect(misfit(machine(256), data(80))).toContain(
+    expect(shortfall(machine(256), data(59))).toBeNull();
+    expect(shortfall(machine(256), data(80))).toContain(
       '90 MiB of memory for data, and needs 110 MiB',
     );
   });
 
   it('needs a heap for large values', () => {
-    expect(misfit(machine(512), data(200, { heap: 200 }))).toContain('128 MiB of heap');
+    expect(shortfall(machine(512), data(200, { heap: 200 }))).toContain('128 MiB of heap');
   });
 
   it('joins an overfull cluster if it is about as large as the smallest voter', () => {
     const voters = [machine(2048), machine(1024)];
-    expect(misfit(machine(1020), data(650), voters)).toBeNull();
-    expect(misfit(machine(1000), data(650), voters)).not.toBeNull();
+    expect(shortfall(machine(1020), data(650), voters)).toBeNull();
+    expect(shortfall(machine(1000), data(650), voters)).not.toBeNull();
   });
 
   it('is not excused by a small voter with a budget', () => {
-    expect(misfit(machine(256), data(80), [machine(256, true)])).not.toBeNull();
+    expect(shortfall(machine(256), data(80), [machine(256, true)])).not.toBeNull();
   });
 
   it('needs memory only for the indexes if it has a budget', () => {
-    expect(misfit(machine(256, true), data(900, { heap: 400 }))).toBeNull();
-    expect(misfit(machine(256, true), data(900, { indexes: 70 }))).toContain('needs 100 MiB');
+    expect(shortfall(machine(256, true), data(900, { heap: 400 }))).toBeNull();
+    expect(shortfall(machine(256, true), data(900, { indexes: 70 }))).toContain('needs 100 MiB');
   });
 });
 
@@ -60,21 +60,23 @@ describe('a start with more processes', () => {
   const size = machine(1024);
 
   it('names the limit that it would leave', () => {
-    expect(restartMisfitOf('it', { size, processes: 4, members: [data(100)] })).toBeNull();
-    expect(restartMisfitOf('it', { size, processes: 4, members: [data(520)] })).toContain(
+    expect(restartShortfallOf('it', { size, processes: 4, members: [data(100)] })).toBeNull();
+    expect(restartShortfallOf('it', { size, processes: 4, members: [data(520)] })).toContain(
       'With cluster.shards = 4, it would have 269 MiB of memory for data, and needs 649 MiB.',
     );
   });
 
   it('goes by the largest shard while the shares are equal', () => {
     const layout = { size, processes: 3, members: [data(200), data(0)] };
-    expect(restartMisfitOf('it', layout)).toBeNull();
-    expect(restartMisfitOf('it', { ...layout, hasEqualShares: true })).toContain('needs 460 MiB');
+    expect(restartShortfallOf('it', layout)).toBeNull();
+    expect(restartShortfallOf('it', { ...layout, hasEqualShares: true })).toContain(
+      'needs 460 MiB',
+    );
   });
 
   it('is the way out for a node whose heap is full', () => {
     const members = [data(1030, { heap: 1030 })];
-    expect(restartMisfitOf('it', { size: machine(4096), processes: 2, members })).toBeNull();
+    expect(restartShortfallOf('it', { size: machine(4096), processes: 2, members })).toBeNull();
   });
 });
 

@@ -62,7 +62,7 @@ export function footprintOf({ data, accounts, feedBytes }: Ledger): Footprint {
  * Says why a machine would be full, with both sizes, or returns null. It may be as full as one of
  * the `present` ones, so that a full cluster or a cache can still replace a member.
  */
-export function misfitOf(who: string, planned: Layout, present: readonly Layout[] = []) {
+export function memoryShortfallOf(who: string, planned: Layout, present: readonly Layout[] = []) {
   const { limit, bytes, bytesMax, load } = tightestLimitOf(planned);
   const accepted = present.map((layout) => tightestLimitOf(layout).load * tolerance);
   if (load <= Math.max(1, ...accepted)) return null;
@@ -71,13 +71,13 @@ export function misfitOf(who: string, planned: Layout, present: readonly Layout[
 }
 
 /** The same for a start with more processes. The resharding that follows ends equal shares. */
-export function restartMisfitOf(who: string, planned: Layout): string | null {
+export function restartShortfallOf(who: string, planned: Layout): string | null {
   const subject = `With cluster.shards = ${planned.processes}, ${who}`;
   // The limits of each process stay as they are, however full it is.
   const size = { ...planned.size, processBytes: Infinity, heapBytes: Infinity };
   return (
-    misfitOf(subject, { ...planned, size, hasEqualShares: false }) ??
-    misfitOf(subject, { ...planned, size })
+    memoryShortfallOf(subject, { ...planned, size, hasEqualShares: false }) ??
+    memoryShortfallOf(subject, { ...planned, size })
   );
 }
 

@@ -1,10 +1,10 @@
 export {
   capacityOf,
   footprintOf,
-  misfitOf,
+  memoryShortfallOf,
   recentLogBytes,
   reserveShare,
-  restartMisfitOf,
+  restartShortfallOf,
 } from './admission.ts';
 export type { Footprint, Layout, MachineSize } from './admission.ts';
 export { consumers, indexOvershoot } from './consumers.ts';

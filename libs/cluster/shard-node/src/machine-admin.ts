@@ -16,7 +16,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { describe } from './describe.ts';
-import { rebalancingMisfit } from './room/machine-fit.ts';
+import { rebalancingShortfall } from './room/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
 import { checkStandbysAccepted, switchOver } from './sites/switchover.ts';
 
@@ -88,13 +88,13 @@ export class MachineAdmin {
     if (isNew && machine.joinedAsStandby === true) await checkStandbysAccepted(peers);
     // This waits for other machines, so it comes before the check against a second addition.
     const planned = withMachine(peers.map, { ...machine, version: Infinity });
-    const misfit = isNew ? await rebalancingMisfit(peers, planned, machine.id, size) : null;
+    const shortfall = isNew ? await rebalancingShortfall(peers, planned, machine.id, size) : null;
     const known = peers.map.machines.find(({ id }) => id === machine.id);
     if (known !== undefined && !(isNew ? isGone(peers.map, known) : known.isLeaving)) {
       const reason = `machine ${known.id} at ${memberOn(known, 0).address} is a member already`;
       throw new ClusterError('already_member', reason);
     }
-    if (misfit !== null) throw new ClusterError('refused', misfit);
+    if (shortfall !== null) throw new ClusterError('refused', shortfall);
     const joinedAsStandby = isNew ? machine.joinedAsStandby : known?.joinedAsStandby;
     const version = (known?.version ?? 0) + 1;
     const added = withMachine(peers.map, { ...machine, joinedAsStandby, version });

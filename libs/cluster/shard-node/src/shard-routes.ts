@@ -15,7 +15,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import { unfinishedAdoption } from './machine-admin.ts';
-import { rebalancingMisfit } from './room/machine-fit.ts';
+import { rebalancingShortfall } from './room/machine-fit.ts';
 import { takeStep } from './take-step.ts';
 import type { ShardPeers } from './shard-peers.ts';
 
@@ -85,8 +85,8 @@ async function takeNextStep(peers: ShardPeers): Promise<unknown> {
   if (step === null) return { state: 'balanced' };
   const { shard, type, member, replaced } = step;
   if (type === 'add' || type === 'promote') {
-    const misfit = await rebalancingMisfit(peers, peers.map, machineOf(member));
-    if (misfit !== null) throw new ClusterError('refused', misfit);
+    const shortfall = await rebalancingShortfall(peers, peers.map, machineOf(member));
+    if (shortfall !== null) throw new ClusterError('refused', shortfall);
   }
   try {
     const unfinished = unfinishedAdoption(peers.map);

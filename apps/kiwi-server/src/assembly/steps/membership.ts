@@ -53,7 +53,8 @@ export async function assembleMembership(
     found: () => founding.found(raft, () => lifecycle.dispatch({ type: 'founded' })),
     onTransferred: () => preference.transferred(),
     enabledFeatures: () => coordinator.stateMachine.features.list(),
-    misfitOf: (id, size) => comparison.objectionToNewMembers ?? consensus.sizes.misfitOf(id, size),
+    memoryShortfallOf: (id, size) =>
+      comparison.objectionToNewMembers ?? consensus.sizes.memoryShortfallOf(id, size),
     isHealthy: (id) => peers.peerWatch.monitor.health(id)?.state === 'healthy',
     lagMsOf: (id) => coordinator.standbys.lagMsOf(id),
     clusterId: () => transport.clusterId,

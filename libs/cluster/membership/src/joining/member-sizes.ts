@@ -1,5 +1,5 @@
 import type { Logger } from '@kiwi/kernel';
-import { footprintOf, misfitOf } from '@kiwi/memory';
+import { footprintOf, memoryShortfallOf } from '@kiwi/memory';
 import type { Layout, MachineSize, MemoryGuard } from '@kiwi/memory';
 import type { Announcements } from '../peers/announcements.ts';
 
@@ -32,14 +32,14 @@ export class MemberSizes {
   }
 
   /** Why this node would make the cluster full, or null. */
-  misfitOf(id: string, size = this.#sizeOf(id)): string | null {
+  memoryShortfallOf(id: string, size = this.#sizeOf(id)): string | null {
     const members = [footprintOf(this.#options.memory.ledger)];
-    return size && misfitOf(`node ${id}`, { size, members }, this.voters);
+    return size && memoryShortfallOf(`node ${id}`, { size, members }, this.voters);
   }
 
   /** The data may have outgrown a learner since it was added. */
   isFitToVote(id: string): boolean {
-    const reason = this.misfitOf(id);
+    const reason = this.memoryShortfallOf(id);
     if (reason === null) this.#postponed.delete(id);
     else if (!this.#postponed.has(id)) {
       this.#postponed.add(id);

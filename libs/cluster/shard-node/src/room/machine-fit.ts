@@ -1,4 +1,4 @@
-import { capacityOf, misfitOf, restartMisfitOf } from '@kiwi/memory';
+import { capacityOf, memoryShortfallOf, restartShortfallOf } from '@kiwi/memory';
 import type { Footprint, Layout, MachineSize } from '@kiwi/memory';
 import {
   isAsFounded,
@@ -23,7 +23,7 @@ const answerMs = 2_000;
  * Why a machine cannot hold the shards that rebalancing would give it, or null.
  * @param map may have a machine that the cluster has yet to add. Then `size` is needed too
  */
-export async function rebalancingMisfit(
+export async function rebalancingShortfall(
   peers: ShardPeers,
   map: ClusterMap,
   id: number,
@@ -38,7 +38,7 @@ export async function rebalancingMisfit(
     voters[shard] = [...(voters[shard] ?? []).filter((one) => one !== from), to];
   const planned = layoutOf(map, machine, own, footprints, voters);
   // Only a machine that is too small is worth the wait for those that are down.
-  if (misfitOf('', planned) === null) return null;
+  if (memoryShortfallOf('', planned) === null) return null;
   const sizes = await Promise.all(machines.map((one) => sizeOf(peers, one.id)));
   // A lost machine counts as the largest, so that an equal one may take over all its shards.
   const largest = sizes.reduce<MachineSize>(
@@ -46,7 +46,7 @@ export async function rebalancingMisfit(
     own,
   );
   const present = machines.map((one, i) => layoutOf(map, one, sizes[i] ?? largest, footprints));
-  return misfitOf(`machine ${id}`, planned, present);
+  return memoryShortfallOf(`machine ${id}`, planned, present);
 }
 
 /** A machine as it would be with so many processes, or null if its size is not known. */
@@ -57,8 +57,10 @@ export async function restartedLayout(peers: ShardPeers, id: number, processes: 
 
 /** Advises a restart with more processes and names the limit that it leaves, or says why not. */
 export function restartAdvice(advice: string, restarted: ReadonlyMap<string, Layout>): string {
-  const misfits = [...restarted].flatMap(([who, layout]) => restartMisfitOf(who, layout) ?? []);
-  if (misfits.length > 0 || restarted.size === 0) return misfits.join('. ') || advice;
+  const shortfalls = [...restarted].flatMap(
+    ([who, layout]) => restartShortfallOf(who, layout) ?? [],
+  );
+  if (shortfalls.length > 0 || restarted.size === 0) return shortfalls.join('. ') || advice;
   const limits = [...restarted.values()].map((one) =>
     capacityOf(one.size.memoryBytes, one.processes),
   );

@@ -13,7 +13,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { enabledFeaturesOf } from '../groups/obstacles.ts';
-import { rebalancingMisfit } from '../room/machine-fit.ts';
+import { rebalancingShortfall } from '../room/machine-fit.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
 /** A caller waits 15 seconds for the answer, and the checks and the announcement take time too. */
@@ -92,7 +92,9 @@ async function checkReady(peers: ShardPeers, planned: ClusterMap, voters: readon
     const text = `machine ${machineOf(late.id)} ${state} in shard ${shard}`;
     throw new ClusterError('change_in_progress', text);
   }
-  const misfits = await Promise.all(voters.map((id) => rebalancingMisfit(peers, peers.map, id)));
-  const misfit = misfits.find((one) => one !== null);
-  if (misfit !== undefined) throw new ClusterError('refused', misfit);
+  const shortfalls = await Promise.all(
+    voters.map((id) => rebalancingShortfall(peers, peers.map, id)),
+  );
+  const shortfall = shortfalls.find((one) => one !== null);
+  if (shortfall !== undefined) throw new ClusterError('refused', shortfall);
 }

@@ -28,7 +28,7 @@ export interface ClusterAdminOptions {
   /** The log features that a new member must support. Default: none. */
   readonly enabledFeatures?: () => readonly string[];
   /** Says why a node is too small for the data. A learner has told its size before. */
-  readonly misfitOf?: (id: string, size: NodeIdentity['size']) => string | null;
+  readonly memoryShortfallOf?: (id: string, size: NodeIdentity['size']) => string | null;
   /** Whether another member answers on time. Default: it does. */
   readonly isHealthy?: (id: string) => boolean;
   /** The lag of a standby. Default: none. */
@@ -232,8 +232,8 @@ export class ClusterAdmin {
   }
 
   #checkSize({ nodeId, size }: Pick<NodeIdentity, 'nodeId' | 'size'>): void {
-    const misfit = this.#options.misfitOf?.(String(nodeId), size) ?? null;
-    if (misfit !== null) throw new ClusterError('refused', misfit);
+    const shortfall = this.#options.memoryShortfallOf?.(String(nodeId), size) ?? null;
+    if (shortfall !== null) throw new ClusterError('refused', shortfall);
   }
 
   async #remove(nodeId: number): Promise<void> {

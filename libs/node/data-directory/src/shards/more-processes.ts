@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Configuration } from '@kiwi/cluster-config';
 import { ConfigError } from '@kiwi/kernel';
-import { restartMisfitOf } from '@kiwi/memory';
+import { restartShortfallOf } from '@kiwi/memory';
 import type { MachineSize } from '@kiwi/memory';
 import { foundingCountOf, isAsFounded, machineOf } from '@kiwi/sharding';
 import { exists } from '../disk/disk.ts';
@@ -35,8 +35,13 @@ export async function checkMoreProcesses(
     (directories ?? [dataDirectory]).map((directory) => readFootprint(directory, disk)),
   );
   const hasEqualShares = map !== undefined && isAsFounded(map);
-  const misfit = restartMisfitOf('this machine', { size, members, processes, hasEqualShares });
-  if (misfit === null) return;
-  const text = `${misfit}. Nothing has changed, and it still starts with cluster.shards = ${former}.`;
+  const shortfall = restartShortfallOf('this machine', {
+    size,
+    members,
+    processes,
+    hasEqualShares,
+  });
+  if (shortfall === null) return;
+  const text = `${shortfall}. Nothing has changed, and it still starts with cluster.shards = ${former}.`;
   throw new ConfigError('KIWI_MEMORY_EXCEEDED', text);
 }

@@ -65,7 +65,7 @@ describe('each mutant', () => {
 
   it('that does not match is refused', () => {
     const edit = { file: 'election.ts', find: 'no such text', replace: '' };
-    const misfit: Mutant = { name: 'misfit', origin: 'none', ...edit };
-    expect(() => mutatedFiles(misfit)).toThrow('0 times');
+    const shortfall: Mutant = { name: 'shortfall', origin: 'none', ...edit };
+    expect(() => mutatedFiles(shortfall)).toThrow('0 times');
   });
 });

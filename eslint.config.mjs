@@ -114,7 +114,7 @@ export default [
       'libs/node/listener/src/io-threads/**',
       'libs/node/listener/src/busy-probes/answer-busy-probes.ts',
       '**/{direct-writes,node-file-system,node-segment-disk,process-view,system-grpc}.ts',
-      'libs/raft/raft-transport/src/busy/{sign-thread,stall-watch,thread-sign-sender}.ts',
+      'libs/raft/raft-transport/src/busy/{busy-signal-thread,stall-watch,thread-signal-sender}.ts',
       // These name the real world as the default of an option.
       'libs/operation/backup/src/copy/backup.ts',
       '**/{segment-log-storage,transport-options}.ts',

@@ -13,7 +13,7 @@ export const threads = {
   'watchdog-thread': join(server, 'watchdog/watchdog-thread.js'),
   'compaction-thread': join(server, 'compaction/compaction-thread.js'),
   'io-thread': join(root, 'libs/node/listener/dist/io-threads/io-thread.js'),
-  'sign-thread': join(root, 'libs/raft/raft-transport/dist/busy/sign-thread.js'),
+  'busy-signal-thread': join(root, 'libs/raft/raft-transport/dist/busy/busy-signal-thread.js'),
 };
 
 /** Libraries read their version from their own package.json, which is not in the package. */

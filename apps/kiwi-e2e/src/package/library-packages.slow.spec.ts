@@ -98,7 +98,7 @@ describe('the libraries, installed from their tarballs', () => {
 
   it('contain the programs of their threads', async () => {
     const files = await project.files('node_modules/@kiwi/raft-transport/dist/busy');
-    expect(files).toContain('sign-thread.js');
+    expect(files).toContain('busy-signal-thread.js');
   });
 });
 

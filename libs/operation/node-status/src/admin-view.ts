@@ -56,8 +56,8 @@ interface AdminViewOptions {
   readonly memory: { readonly shortage: string | null };
   /** Says what else keeps a node that has caught up from being ready. */
   readonly obstacle?: () => string | null;
-  /** Counts the signs of members that a slow command blocks. */
-  readonly busySigns: () => number;
+  /** Counts the signals of members that a slow command blocks. */
+  readonly busySignals: () => number;
   readonly areWritesStuck: () => boolean;
   readonly differences: () => readonly Difference[];
   readonly indexes?: () => readonly IndexSample[];
@@ -260,8 +260,8 @@ export class AdminView implements AdminPort {
 
   /** Why the node cannot read, or null. A busy member delays the reads of all nodes alike. */
   async #readObstacle(): Promise<string | null> {
-    const { raft, busySigns, clock } = this.#options;
-    const signsBefore = busySigns();
+    const { raft, busySignals, clock } = this.#options;
+    const signalsBefore = busySignals();
     const asked = raft.readIndex().then(
       () => null,
       (error: Error) => error.message,
@@ -269,7 +269,7 @@ export class AdminView implements AdminPort {
     for (let look = 0; look < readinessLooks; look++) {
       const answer = await withTimeout(clock, readinessLookMs, asked).catch(() => undefined);
       if (answer !== undefined) return answer;
-      if (busySigns() !== signsBefore && raft.status.leader !== null) return null;
+      if (busySignals() !== signalsBefore && raft.status.leader !== null) return null;
     }
     return 'no read point was confirmed in time';
   }

@@ -1,5 +1,5 @@
 import type { NodeId, RaftMessage, Transport, TransportHandler } from '@kiwi/raft-core';
-import { BusyPeers, BusySigns } from './busy/busy-signs.ts';
+import { BusyPeers, BusySignals } from './busy/busy-signals.ts';
 import type { CloneCheck } from './handshake/handshake.ts';
 import { PeerLink } from './link/peer-link.ts';
 import { GrpcServer } from './server/grpc-server.ts';
@@ -58,7 +58,7 @@ export class GrpcTransport implements Transport {
   readonly #services: NodeServices;
   readonly #incoming: IncomingPeers;
   readonly #relay: PeerRelay;
-  readonly #busySigns: BusySigns | null;
+  readonly #busySignals: BusySignals | null;
   readonly #busyPeers = new BusyPeers((peer) => this.#peerBusy(peer));
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #peerStateListeners = new Set<PeerStateListener>();
@@ -71,7 +71,7 @@ export class GrpcTransport implements Transport {
    * streams end.
    */
   readonly #alive = new Set<NodeId>();
-  #busySignsReceived = 0;
+  #busySignalsReceived = 0;
   #firstDialerWithClusterId: NodeId | null = null;
   #handler: TransportHandler | null = null;
   #state: TransportStatus['state'] = 'new';
@@ -83,7 +83,8 @@ export class GrpcTransport implements Transport {
     this.#listen = options.listen ?? null;
     this.#services = loadNodeServices();
     const { busySigns } = this.#settings;
-    this.#busySigns = busySigns && new BusySigns(this.#settings, busySigns, this.#services.busy);
+    this.#busySignals =
+      busySigns && new BusySignals(this.#settings, busySigns, this.#services.busy);
     const events: IncomingPeersEvents = {
       arrived: (peer, clusterId) => {
         if (clusterId !== '') this.#firstDialerWithClusterId ??= peer;
@@ -131,9 +132,9 @@ export class GrpcTransport implements Transport {
     this.#addServices();
   }
 
-  /** How many signs have come from peers that a long computation blocks. */
-  get busySignsReceived(): number {
-    return this.#busySignsReceived;
+  /** How many signals have come from peers that a long computation blocks. */
+  get busySignalsReceived(): number {
+    return this.#busySignalsReceived;
   }
 
   get status(): TransportStatus {
@@ -295,7 +296,7 @@ export class GrpcTransport implements Transport {
     this.#incoming.stop();
     await Promise.all([...this.#links.values()].map((link) => link.close('stopping')));
     this.#links.clear();
-    await Promise.all([this.server.stop(), this.#busySigns?.stop()]);
+    await Promise.all([this.server.stop(), this.#busySignals?.stop()]);
   }
 
   #addServices(): void {
@@ -315,7 +316,7 @@ export class GrpcTransport implements Transport {
     const link: PeerLink = new PeerLink(peer, this.#settings, this.#services, {
       connected: (id) => {
         this.#alive.add(id);
-        const busyToken = this.#busySigns?.add(id, link.dialedAddress);
+        const busyToken = this.#busySignals?.add(id, link.dialedAddress);
         if (busyToken !== undefined) link.sendPeer({ busyToken }, frameOverheadBytes);
         this.#peerState(id, 'connected');
       },
@@ -342,13 +343,13 @@ export class GrpcTransport implements Transport {
   }
 
   #peerBusy(peer: NodeId): void {
-    this.#busySignsReceived++;
+    this.#busySignalsReceived++;
     this.#links.get(peer)?.peerBusy();
     this.#handler?.peerBusy?.(peer);
   }
 
   #peerState(peer: NodeId, state: PeerState): void {
-    if (state === 'disconnected') this.#busySigns?.remove(peer);
+    if (state === 'disconnected') this.#busySignals?.remove(peer);
     this.#relay.announce();
     for (const listener of this.#peerStateListeners) listener(peer, state);
   }

@@ -12,8 +12,11 @@ export type {
   GrpcEndpoint,
   GrpcNetwork,
   GrpcStream,
+  BusySignalSender,
   SignSender,
+  BusySignalSenderOptions,
   SignSenderOptions,
+  BusySignalTarget,
   SignTarget,
 } from './network/grpc-network.ts';
 export { systemGrpc } from './system-grpc.ts';
@@ -29,4 +32,4 @@ export type {
 export { findProtoFolder } from './wire/proto-folder.ts';
 export { loadServices, peerServiceName, raftServiceName } from './wire/services.ts';
 export { memberCredentials } from './network/member-credentials.ts';
-export type { BusySignOptions, MemberCertificate } from './busy/busy-signs.ts';
+export type { BusySignalOptions, BusySignOptions, MemberCertificate } from './busy/busy-signals.ts';

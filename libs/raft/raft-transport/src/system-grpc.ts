@@ -1,6 +1,6 @@
 import { Client, Metadata, Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ChannelCredentials, ChannelOptions, ServerOptions } from '@grpc/grpc-js';
-import { ThreadSignSender } from './busy/thread-sign-sender.ts';
+import { ThreadSignalSender } from './busy/thread-signal-sender.ts';
 import type { GrpcChannel, GrpcEndpoint, GrpcNetwork } from './network/grpc-network.ts';
 import { resolvedTarget } from './network/grpc-resolver.ts';
 
@@ -8,7 +8,7 @@ import { resolvedTarget } from './network/grpc-resolver.ts';
 export const systemGrpc: GrpcNetwork = {
   openChannel,
   createEndpoint,
-  startSignSender: (options) => new ThreadSignSender(options),
+  startSignSender: (options) => new ThreadSignalSender(options),
 };
 
 function openChannel(

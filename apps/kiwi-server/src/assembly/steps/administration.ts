@@ -153,7 +153,7 @@ function createAdminView(
     memory: coordinator.memory,
     standbys: coordinator.standbys,
     obstacle: () => components.redis.context.extension?.obstacle ?? null,
-    busySigns: () => components.transport.busySignsReceived,
+    busySignals: () => components.transport.busySignalsReceived,
     areWritesStuck: () => coordinator.areWritesStuck,
     differences: () => coordinator.comparison.differences,
     indexes: () => indexFigures(components.redis),

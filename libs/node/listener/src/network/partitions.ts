@@ -49,7 +49,7 @@ export class Partitions {
           return socket;
         },
         createEndpoint: (options) => grpc.createEndpoint(options),
-        // A long command blocks all nodes of the process, so nobody could receive a sign.
+        // A long command blocks all nodes of the process, so nobody could receive a signal.
         startSignSender: null,
       },
     };

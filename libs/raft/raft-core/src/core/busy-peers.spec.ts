@@ -13,7 +13,9 @@ function follower(more = {}): TestCore {
   return test;
 }
 
-/** Lets time pass in which the peer only gives signs. Returns how long this node kept its role. */
+/**
+ * Lets time pass in which the peer only gives signals. Returns how long this node kept its role.
+ */
 function whileBusy(test: TestCore, peer: NodeId, ms: number): number {
   const [startedMs, { role }] = [test.now, test.core];
   while (test.now - startedMs < ms && test.core.role === role) {
@@ -38,7 +40,7 @@ describe('a follower of a busy leader', () => {
     expect(whileBusy(follower(), 'b', 60_000)).toBe(5_900);
   });
 
-  it('campaigns an election time-out after the last sign', () => {
+  it('campaigns an election time-out after the last signal', () => {
     const test = follower();
     whileBusy(test, 'b', 3_000);
     test.elapse(60_000);

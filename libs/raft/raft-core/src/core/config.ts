@@ -84,9 +84,10 @@ export interface RaftConfig {
   readonly electionTimeoutMinMs: number;
   readonly electionTimeoutMaxMs: number;
   /**
-   * A peer that gives signs that it is busy counts as present for this long after its last message.
-   * A busy leader is not replaced, and a leader does not resign because its followers are busy. A
-   * sign confirms nothing: no entry, no read and no lease. Default 0: signs do not count.
+   * A peer that gives signals that it is busy counts as present for this long after its last
+   * message. A busy leader is not replaced, and a leader does not resign because its followers are
+   * busy. A signal confirms nothing: no entry, no read and no lease. Default 0: signals do not
+   * count.
    */
   readonly busyTimeoutMs?: number;
   /**

@@ -130,7 +130,7 @@ export class Election {
 
   /**
    * The leader is alive and busy. Waiting longer is always safe. The limit counts from its last
-   * message, because a sign does not tell whether its sender still leads.
+   * message, because a signal does not tell whether its sender still leads.
    */
   leaderBusy(peer: NodeId): void {
     const { now, config } = this.#state;

@@ -172,7 +172,7 @@ export class Heartbeats {
     this.#state.notify({ type: 'peerBusy', peer });
   }
 
-  /** Whether a majority has sent messages or signs within an election time-out. */
+  /** Whether a majority has sent messages or signals within an election time-out. */
   hasQuorumContact(): boolean {
     const { quorum, id, now, config } = this.#state;
     const since = now - config.electionTimeoutMinMs;

@@ -75,7 +75,7 @@ export class Progress {
   /** While it trails: number of messages that may be sent immediately before the next tick. */
   sendsLeft = 0;
   lastContact: MonotonicMs;
-  /** When it last gave a sign that it is busy. Only CheckQuorum counts that. */
+  /** When it last gave a signal that it is busy. Only CheckQuorum counts that. */
   busyAt: MonotonicMs = -Infinity;
   /** The highest heartbeat round that the peer has answered. */
   ackedRound = 0;

@@ -125,7 +125,7 @@ export class PeerLink {
     this.#dial();
   }
 
-  /** The peer has given a sign that it is busy, so its silence is no reason to redial. */
+  /** The peer has given a signal that it is busy, so its silence is no reason to redial. */
   peerBusy(): void {
     this.#connection?.peerBusy();
   }

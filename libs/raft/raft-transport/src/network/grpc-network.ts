@@ -26,8 +26,8 @@ export interface GrpcNetwork {
   /** @deprecated It is never called. */
   connect?(address: string): Duplex | null;
   createEndpoint(options: ServerOptions): GrpcEndpoint;
-  /** Null when nothing can give signs while the event loop is blocked. */
-  readonly startSignSender: ((options: SignSenderOptions) => SignSender) | null;
+  /** Null when nothing can give signals while the event loop is blocked. */
+  readonly startSignSender: ((options: BusySignalSenderOptions) => BusySignalSender) | null;
 }
 
 /** The dialing side of a connection. */
@@ -64,8 +64,8 @@ export interface GrpcEndpoint {
   stop(): void;
 }
 
-export interface SignSenderOptions {
-  /** The path of the gRPC method that receives signs. */
+export interface BusySignalSenderOptions {
+  /** The path of the gRPC method that receives signals. */
   readonly path: string;
   readonly intervalMs: number;
   readonly busyTimeoutMs: number;
@@ -74,14 +74,23 @@ export interface SignSenderOptions {
   readonly logger: Logger;
 }
 
-export interface SignTarget {
+export interface BusySignalTarget {
   readonly address: string;
   /** The encoded `BusySign`. */
   readonly message: Uint8Array;
 }
 
 /** Sends each target its message while a computation blocks the event loop. */
-export interface SignSender {
-  setTargets(targets: readonly SignTarget[]): void;
+export interface BusySignalSender {
+  setTargets(targets: readonly BusySignalTarget[]): void;
   stop(): Promise<void>;
 }
+
+/** @deprecated Use `BusySignalSender`. */
+export type SignSender = BusySignalSender;
+
+/** @deprecated Use `BusySignalSenderOptions`. */
+export type SignSenderOptions = BusySignalSenderOptions;
+
+/** @deprecated Use `BusySignalTarget`. */
+export type SignTarget = BusySignalTarget;

@@ -39,8 +39,8 @@ export class Consensus {
   isAlone = true;
   /** Whether the coordinator has stopped accepting operations. */
   isStopped = false;
-  /** Counts the signs of busy members that this node waits for. */
-  busySigns = 0;
+  /** Counts the signals of busy members that this node waits for. */
+  busySignals = 0;
   #raft: RaftNode | null = null;
   #voters: { of?: Membership; ids: readonly NodeId[] } = { ids: [] };
   #unwritable: Suspension | null = null;
@@ -58,7 +58,7 @@ export class Consensus {
     this.#raft = raft;
     raft.on('membership', ({ membership }) => (this.isAlone = membership.members.length <= 1));
     raft.on('suspended', ({ error }) => (this.#unwritable = new Suspension(error)));
-    raft.on('peerBusy', () => this.busySigns++);
+    raft.on('peerBusy', () => this.busySignals++);
     raft.on('resumed', () => (this.#unwritable = null));
   }
 

@@ -5,7 +5,7 @@ import type { TimeoutPolicyHost } from './timeout-policy.ts';
 /** A node with a leader and a batch in flight. */
 function node() {
   const state = { nowMs: 0, sequence: 0 };
-  const consensus = { leader: '1' as string | null, busySigns: 0 };
+  const consensus = { leader: '1' as string | null, busySignals: 0 };
   const writes = { idle: false };
   const stateMachine = { isPaused: false, origins: { lastSequence: () => state.sequence } };
   const timeoutPolicy = new TimeoutPolicy({
@@ -37,7 +37,7 @@ describe('the time limit of an operation', () => {
   it('does not count the time in which the leader is busy', () => {
     const { timeoutPolicy, consensus, run } = node();
     for (let i = 0; i < 100; i++) {
-      consensus.busySigns++;
+      consensus.busySignals++;
       run(200);
     }
     expect(timeoutPolicy.expiredArrivalMs(1_000)).toBe(-1_000);

@@ -7,8 +7,8 @@ import type { WriteLane } from '../lanes/write-lane.ts';
 const refreshMs = 100;
 /** A longer time between two calls means that this process was busy or paused. */
 const stallMs = 3 * refreshMs;
-/** A member counts as busy for this long after each of its signs. */
-const signLastsMs = 500;
+/** A member counts as busy for this long after each of its signals. */
+const signalLastsMs = 500;
 /** Delays prolong a wait by at most this time, so that every wait ends. */
 export const prolongedMsMax = 60_000;
 /** A lost batch is sent again after two seconds, so writes that wait longer have another cause. */
@@ -18,7 +18,7 @@ export interface TimeoutPolicyHost {
   /** The current run of this node. */
   readonly run: Incarnation;
   readonly clock: Clock;
-  readonly consensus: Pick<Consensus, 'leader' | 'busySigns'>;
+  readonly consensus: Pick<Consensus, 'leader' | 'busySignals'>;
   readonly stateMachine: Pick<StateView, 'origins' | 'isPaused'> & {
     readonly diskGate?: { readonly isWaiting: boolean };
   };
@@ -41,7 +41,7 @@ export class TimeoutPolicy {
   /** The newest one is first. */
   readonly #delays: Delay[] = [];
   #refreshedMs: number;
-  #busySigns = 0;
+  #busySignals = 0;
   /** Another member counts as busy until this time. */
   #peerBusyMs = -Infinity;
   #appliedSequence = 0;
@@ -110,9 +110,9 @@ export class TimeoutPolicy {
   #noteDelay(nowMs: number): void {
     const elapsedMs = nowMs - this.#refreshedMs;
     this.#refreshedMs = nowMs;
-    const { busySigns } = this.#host.consensus;
-    if (busySigns !== this.#busySigns) this.#peerBusyMs = nowMs + signLastsMs;
-    this.#busySigns = busySigns;
+    const { busySignals } = this.#host.consensus;
+    if (busySignals !== this.#busySignals) this.#peerBusyMs = nowMs + signalLastsMs;
+    this.#busySignals = busySignals;
     const isHeldUp =
       nowMs < this.#peerBusyMs || this.#host.stateMachine.diskGate?.isWaiting === true;
     if (isHeldUp) this.#delays.unshift({ endMs: nowMs, ms: elapsedMs });

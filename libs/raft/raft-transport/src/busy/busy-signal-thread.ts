@@ -1,15 +1,15 @@
-// The program of the thread that `ThreadSignSender` starts. It speaks gRPC with plain HTTP/2,
+// The program of the thread that `ThreadSignalSender` starts. It speaks gRPC with plain HTTP/2,
 // because grpc-js would cost every node its memory a second time.
 import { connect } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { parentPort, workerData } from 'node:worker_threads';
 import { dialOptions } from '@kiwi/kernel/names';
-import type { SignTarget } from '../network/grpc-network.ts';
+import type { BusySignalTarget } from '../network/grpc-network.ts';
 import { splitAddress } from '../network/split-address.ts';
-import type { MemberCertificate } from './busy-signs.ts';
+import type { MemberCertificate } from './busy-signals.ts';
 import { StallWatch } from './stall-watch.ts';
 
-export interface SignThreadData {
+export interface SignalThreadData {
   /** Its only element counts up once per interval while the main thread's event loop runs. */
   readonly pulses: Int32Array;
   readonly intervalMs: number;
@@ -19,13 +19,13 @@ export interface SignThreadData {
 }
 
 /** Each order replaces the one before it. */
-export interface SignThreadOrder {
-  readonly targets: readonly SignTarget[];
+export interface SignalThreadOrder {
+  readonly targets: readonly BusySignalTarget[];
   /** Null without TLS. */
   readonly certificate: MemberCertificate | null;
 }
 
-/** A peer may be busy itself. More signs than this would tell it nothing new. */
+/** A peer may be busy itself. More signals than this would tell it nothing new. */
 const unansweredMax = 4;
 const reconnectMs = 2_000;
 
@@ -34,11 +34,11 @@ interface Connection {
   unanswered: number;
 }
 
-const { pulses, intervalMs, busyTimeoutMs, path } = workerData as SignThreadData;
+const { pulses, intervalMs, busyTimeoutMs, path } = workerData as SignalThreadData;
 const watch = new StallWatch(busyTimeoutMs);
 /** Each address has a connection in advance, because a busy machine shakes hands too slowly. */
 const connections = new Map<string, Connection>();
-let order: SignThreadOrder = { targets: [], certificate: null };
+let order: SignalThreadOrder = { targets: [], certificate: null };
 
 parentPort?.on('message', follow);
 // A peer closes a connection that has been idle for a minute.
@@ -46,7 +46,7 @@ setInterval(() => follow(order), reconnectMs);
 // Between two looks, a running event loop pulses at least once.
 setInterval(look, 1.5 * intervalMs);
 
-function follow(next: SignThreadOrder): void {
+function follow(next: SignalThreadOrder): void {
   order = next;
   const wanted = new Set(order.targets.map(({ address }) => address));
   for (const [address, { session }] of connections) if (!wanted.has(address)) session.destroy();
@@ -55,10 +55,10 @@ function follow(next: SignThreadOrder): void {
 
 function look(): void {
   if (watch.observeNow(Atomics.load(pulses, 0)) !== 'busy') return;
-  for (const target of order.targets) sendSign(target);
+  for (const target of order.targets) sendSignal(target);
 }
 
-function sendSign({ address, message }: SignTarget): void {
+function sendSignal({ address, message }: BusySignalTarget): void {
   const connection = connections.get(address) ?? open(address);
   const { session } = connection;
   if (session.closed || session.destroyed || connection.unanswered >= unansweredMax) return;
@@ -86,7 +86,7 @@ function open(address: string): Connection {
   return connection;
 }
 
-/** A peer that gets no sign takes this node for silent, which is safe. */
+/** A peer that gets no signal takes this node for silent, which is safe. */
 function ignore(): void {
   return;
 }

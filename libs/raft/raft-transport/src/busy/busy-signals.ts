@@ -4,15 +4,17 @@ import { status as grpcStatus } from '@grpc/grpc-js';
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { Logger } from '@kiwi/kernel';
 import type { NodeId } from '@kiwi/raft-core';
-import type { GrpcNetwork, SignSender, SignTarget } from '../network/grpc-network.ts';
+import type { GrpcNetwork, BusySignalSender, BusySignalTarget } from '../network/grpc-network.ts';
 import type { BusySign } from '../wire/frames.ts';
 import type { NodeServices } from '../wire/services.ts';
 
 /** A certificate with its key, its authorities and the allowed algorithms. */
 export type MemberCertificate = SecureContextOptions;
 
-export interface BusySignOptions {
-  /** For how long one computation may block the event loop before the signs end. 0: no signs. */
+export interface BusySignalOptions {
+  /**
+   * For how long one computation may block the event loop before the signals end. 0: no signals.
+   */
   readonly busyTimeoutMs: number;
   /**
    * Needed if `credentials` are those of TLS, because another thread cannot use them. It returns
@@ -21,8 +23,8 @@ export interface BusySignOptions {
   readonly certificate?: () => MemberCertificate;
 }
 
-/** What the signs need from the settings of the transport. */
-interface SignSettings {
+/** What the signals need from the settings of the transport. */
+interface SignalSettings {
   readonly id: NodeId;
   readonly grpc: GrpcNetwork;
   readonly timing: { readonly pingIntervalMs: number };
@@ -36,20 +38,20 @@ const tokenBytes = 24;
  * Tells the peers that this node is alive while a long computation blocks its event loop. The
  * sender starts with the first peer.
  */
-export class BusySigns {
-  readonly #settings: SignSettings;
-  readonly #options: BusySignOptions;
+export class BusySignals {
+  readonly #settings: SignalSettings;
+  readonly #options: BusySignalOptions;
   readonly #method: NodeServices['busy'];
-  readonly #targets = new Map<NodeId, SignTarget>();
-  #sender: SignSender | undefined;
+  readonly #targets = new Map<NodeId, BusySignalTarget>();
+  #sender: BusySignalSender | undefined;
 
-  constructor(settings: SignSettings, options: BusySignOptions, method: NodeServices['busy']) {
+  constructor(settings: SignalSettings, options: BusySignalOptions, method: NodeServices['busy']) {
     this.#settings = settings;
     this.#options = options;
     this.#method = method;
   }
 
-  /** Returns the token that the peer must get over a stream of this node, to know its signs. */
+  /** Returns the token that the peer must get over a stream of this node, to know its signals. */
   add(peer: NodeId, address: string): Buffer {
     const { id, grpc, timing, logger, randomBytes } = this.#settings;
     const token = randomBytes(tokenBytes);
@@ -78,8 +80,8 @@ export class BusySigns {
 const tokenBytesMax = 64;
 
 /**
- * Receives the signs of busy peers. A sign comes over a connection without a handshake, so it must
- * show the token that its sender has given over one with a handshake.
+ * Receives the signals of busy peers. A signal comes over a connection without a handshake, so it
+ * must show the token that its sender has given over one with a handshake.
  */
 export class BusyPeers {
   readonly #tokens = new Map<NodeId, Buffer>();
@@ -109,3 +111,6 @@ export class BusyPeers {
     respond(null, {});
   };
 }
+
+/** @deprecated Use `BusySignalOptions`. */
+export type BusySignOptions = BusySignalOptions;

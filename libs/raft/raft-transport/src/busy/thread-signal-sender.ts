@@ -1,25 +1,31 @@
 import { Worker } from 'node:worker_threads';
 import { onSharedTimer, realClock } from '@kiwi/kernel';
 import type { Cancel } from '@kiwi/kernel';
-import type { SignSender, SignSenderOptions, SignTarget } from '../network/grpc-network.ts';
-import type { SignThreadData, SignThreadOrder } from './sign-thread.ts';
+import type {
+  BusySignalSender,
+  BusySignalSenderOptions,
+  BusySignalTarget,
+} from '../network/grpc-network.ts';
+import type { SignalThreadData, SignalThreadOrder } from './busy-signal-thread.ts';
 
 /** The thread's program lies beside this module, in the sources, the build and a bundle. */
 const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
-const program = new URL(`./sign-thread.${extension}`, import.meta.url);
+const program = new URL(`./busy-signal-thread.${extension}`, import.meta.url);
 
-/** Sends the signs from another thread, because nothing else runs while the event loop is busy. */
-export class ThreadSignSender implements SignSender {
-  readonly #certificate: SignSenderOptions['certificate'];
+/**
+ * Sends the signals from another thread, because nothing else runs while the event loop is busy.
+ */
+export class ThreadSignalSender implements BusySignalSender {
+  readonly #certificate: BusySignalSenderOptions['certificate'];
   /** It counts up while the event loop runs. */
   readonly #pulses = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #thread: Worker;
   readonly #stopPulses: Cancel;
-  #order: SignThreadOrder = { targets: [], certificate: null };
+  #order: SignalThreadOrder = { targets: [], certificate: null };
 
-  constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: SignSenderOptions) {
+  constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: BusySignalSenderOptions) {
     this.#certificate = certificate;
-    const workerData: SignThreadData = { pulses: this.#pulses, intervalMs, busyTimeoutMs, path };
+    const workerData: SignalThreadData = { pulses: this.#pulses, intervalMs, busyTimeoutMs, path };
     const resourceLimits = { maxYoungGenerationSizeMb: 1, codeRangeSizeMb: 64 };
     this.#thread = new Worker(program, { workerData, resourceLimits });
     // Without the thread, a long computation looks like a failure, which is safe.
@@ -28,7 +34,7 @@ export class ThreadSignSender implements SignSender {
     this.#stopPulses = onSharedTimer(realClock, intervalMs, () => this.#pulse());
   }
 
-  setTargets(targets: readonly SignTarget[]): void {
+  setTargets(targets: readonly BusySignalTarget[]): void {
     this.#order = { targets, certificate: this.#certificate() };
     this.#thread.postMessage(this.#order);
   }

@@ -13,7 +13,7 @@ afterEach(async () => {
 });
 
 describe('a peer whose event loop is blocked by a computation', () => {
-  it('stays connected and gives signs, which nobody else can give, until it is stopped', async () => {
+  it('stays connected and gives signals, which nobody else can give, until it is stopped', async () => {
     const node = await local.start('a', { timing: { pingIntervalMs: 50, silenceMaxMs: 1_500 } });
     child = new ChildNode('b', 0, { busyTimeoutMs: 60_000, timing: { pingIntervalMs: 50 } });
     await child.untilListening();
@@ -27,9 +27,9 @@ describe('a peer whose event loop is blocked by a computation', () => {
     node.transport.onPeerState((_, state) => states.push(state));
 
     child.order({ computeMs: 60_000 });
-    const signs = node.handler.busy.length;
+    const signals = node.handler.busy.length;
     // They take longer than the permitted silence.
-    await until(() => node.handler.busy.length > signs + 30, 'the signs');
+    await until(() => node.handler.busy.length > signals + 30, 'the signals');
     expect(new Set(node.handler.busy)).toEqual(new Set(['b']));
     expect(states).toEqual([]);
 
@@ -38,9 +38,9 @@ describe('a peer whose event loop is blocked by a computation', () => {
     const allSigns = node.handler.busy.length;
     const { path, requestSerialize, responseDeserialize } = loadNodeServices().busy;
     const stranger = new Client(node.address, credentials.createInsecure());
-    const sign = { fromId: 'b', token: Buffer.alloc(24) };
+    const signal = { fromId: 'b', token: Buffer.alloc(24) };
     const refusal = await new Promise((resolve) =>
-      stranger.makeUnaryRequest(path, requestSerialize, responseDeserialize, sign, resolve),
+      stranger.makeUnaryRequest(path, requestSerialize, responseDeserialize, signal, resolve),
     );
     stranger.close();
     expect(refusal).toMatchObject({ code: status.UNAUTHENTICATED });

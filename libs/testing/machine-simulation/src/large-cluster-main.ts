@@ -22,7 +22,7 @@ const violation = await violationOf({
   machines,
   shards: shards / 2,
   onLine: values.trace ? console.log : undefined,
-  story: (stage) => doubleShards(stage, console.log),
+  play: (stage) => doubleShards(stage, console.log),
 });
 console.log(violation ?? `machines=${machines} shards=${shards} violations=0`);
 process.exitCode = violation === null ? 0 : 1;

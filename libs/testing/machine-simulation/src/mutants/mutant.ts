@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { editedFiles } from '@kiwi/simulation';
 import type { Edit } from '@kiwi/simulation';
-import type { ReplicaStory } from '../replica/service/service.ts';
+import type { ReplicaScenario } from '../replica/service/service.ts';
 import type { Scenario } from '../scenarios/run-scenario.ts';
 
 /** The same path works from `src` and from `dist`. */
@@ -18,7 +18,7 @@ export interface Mutant extends Edit {
   /** Further edits that the mistake needs. */
   readonly also?: readonly Edit[];
   /** It passes on the real code and fails with this mistake. */
-  readonly scenario: Scenario | ReplicaStory;
+  readonly scenario: Scenario | ReplicaScenario;
 }
 
 export const editsOf = (mutant: Mutant): readonly Edit[] => [mutant, ...(mutant.also ?? [])];

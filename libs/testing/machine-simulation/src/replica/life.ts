@@ -14,18 +14,18 @@ type Troubled = <T>(work: Promise<T>) => Promise<T>;
 interface Episode {
   readonly name: string;
   readonly membersMin?: number;
-  readonly play: (service: Service, troubled: Troubled) => Promise<void>;
+  readonly exercise: (service: Service, troubled: Troubled) => Promise<void>;
 }
 
 const episodes: readonly Episode[] = [
-  { name: 'everyday', play: ({ scheduler }, troubled) => troubled(scheduler.sleep(1000)) },
-  { name: 'upgrade', play: (it, troubled) => troubled(changes.upgrade(it)) },
-  { name: 'new member', play: (it, troubled) => troubled(changes.grow(it)) },
-  { name: 'removal', membersMin: 2, play: (it, troubled) => troubled(changes.shrink(it)) },
-  { name: 'lost disk', membersMin: 3, play: (it, troubled) => troubled(changes.replaceDisk(it)) },
+  { name: 'everyday', exercise: ({ scheduler }, troubled) => troubled(scheduler.sleep(1000)) },
+  { name: 'upgrade', exercise: (it, troubled) => troubled(changes.upgrade(it)) },
+  { name: 'new member', exercise: (it, troubled) => troubled(changes.grow(it)) },
+  { name: 'removal', membersMin: 2, exercise: (it, troubled) => troubled(changes.shrink(it)) },
+  { name: 'lost disk', membersMin: 3, exercise: (it, troubled) => troubled(changes.replaceDisk(it)) },
   {
     name: 'new addresses',
-    play(service, troubled) {
+    exercise(service, troubled) {
       const { random, members } = service;
       const moved = random.shuffled(members).slice(random.pick([0, -1, -2]));
       return troubled(changes.move(service, moved, random.chance(0.3)));
@@ -34,7 +34,7 @@ const episodes: readonly Episode[] = [
   {
     name: 'divergence',
     membersMin: 3,
-    async play(service, troubled) {
+    async exercise(service, troubled) {
       const { random, setup, cast } = service;
       // A leader's snapshot could give its state a majority before the next comparison.
       const hasSnapshots = setup.snapshotLogBytes < defaultSetup.snapshotLogBytes;
@@ -47,10 +47,10 @@ const episodes: readonly Episode[] = [
   },
   {
     name: 'restore',
-    play: async (it, troubled) =>
+    exercise: async (it, troubled) =>
       restore(it, await troubled(backUp(it, it.random.pick(it.members)))),
   },
-  { name: 'recovery', membersMin: 2, play: (it) => recover(it, it.random.pick(it.members)) },
+  { name: 'recovery', membersMin: 2, exercise: (it) => recover(it, it.random.pick(it.members)) },
 ];
 
 export function drawSetup(random: SeededRandom): Setup {
@@ -90,12 +90,12 @@ export async function live(service: Service): Promise<void> {
   };
   for (let left = random.pick([1, 2, 2, 3]); left > 0; left--) {
     const { length } = service.members;
-    const { name, play } = random.pick(
+    const { name, exercise } = random.pick(
       episodes.filter(({ membersMin = 1 }) => length >= membersMin),
     );
     service.note('episode', name);
     service.reached(name);
-    await play(service, troubled);
+    await exercise(service, troubled);
   }
   callers.stop();
   for (const member of service.members)

@@ -1,14 +1,14 @@
 import { expect, it } from '@jest/globals';
-import * as calls from '../replica/stories/calls.ts';
-import * as machines from '../replica/stories/machines.ts';
-import * as recovery from '../replica/stories/recovery.ts';
-import { playReplicaStory, runReplicaSeed } from './run-replica.ts';
+import * as calls from '../replica/scenarios/calls.ts';
+import * as machines from '../replica/scenarios/machines.ts';
+import * as recovery from '../replica/scenarios/recovery.ts';
+import { playReplicaScenario, runReplicaSeed } from './run-replica.ts';
 
 const timeoutMs = 120_000;
 
 it.each(Object.entries({ ...calls, ...machines, ...recovery }))(
-  'replicas keep their promises in the story %s',
-  async (_, story) => expect(await playReplicaStory(story)).toBeNull(),
+  'replicas keep their promises in the scenario %s',
+  async (_, play) => expect(await playReplicaScenario(play)).toBeNull(),
   timeoutMs,
 );
 

@@ -2,7 +2,7 @@ import { SeededRandom } from '@kiwi/kernel/testing';
 import { ageFounder, watchingAges } from '../replica/aging.ts';
 import { drawSetup, live } from '../replica/life.ts';
 import { Service } from '../replica/service/service.ts';
-import type { ReplicaStory } from '../replica/service/service.ts';
+import type { ReplicaScenario } from '../replica/service/service.ts';
 import { within } from '../stage/waiting.ts';
 import { traceLine } from './create-stage.ts';
 import type { StageObservers } from './create-stage.ts';
@@ -13,20 +13,20 @@ const runMsMax = 600_000;
 /** Takes a service on `@kiwi/replica` through a life that the seed draws. */
 export function runReplicaSeed(seed: number, observers: StageObservers) {
   const random = new SeededRandom(seed);
-  return run({ ...drawSetup(random), play: live }, random, observers);
+  return run({ ...drawSetup(random), exercise: live }, random, observers);
 }
 
-/** Returns the broken promise, or null. The seed changes only the timing of a story. */
-export async function playReplicaStory(
-  story: ReplicaStory,
+/** Returns the broken promise, or null. The seed changes only the timing of a scenario. */
+export async function playReplicaScenario(
+  scenario: ReplicaScenario,
   observers: StageObservers = {},
   seed = 1,
 ): Promise<string | null> {
-  return (await run(story, new SeededRandom(seed), observers)).violation;
+  return (await run(scenario, new SeededRandom(seed), observers)).violation;
 }
 
 async function run(
-  { play, ...setup }: ReplicaStory,
+  { exercise, ...setup }: ReplicaScenario,
   random: SeededRandom,
   { onLine, onReached }: StageObservers,
 ) {
@@ -37,7 +37,7 @@ async function run(
   service.note('replica', JSON.stringify(setup));
   const main = async () => {
     await service.found((founder) => ageFounder(service, founder));
-    await watchingAges(service, () => play(service));
+    await watchingAges(service, () => exercise(service));
   };
   const violation = await violationIn(service, () => within(service, runMsMax, 'the run', main()));
   return { operations: service.history.operations, virtualMs: service.scheduler.now, violation };

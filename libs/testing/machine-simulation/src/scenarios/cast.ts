@@ -1,4 +1,4 @@
-// Who takes part in a story, and what happens to them.
+// Who takes part in a scenario, and what happens to them.
 import assert from 'node:assert/strict';
 import type { Cancel } from '@kiwi/kernel';
 import { SimulatedClient } from '../clients/simulated-client.ts';

@@ -12,7 +12,7 @@ interface Scene extends Stage {
 }
 
 /** Plays on one machine with two shards, and returns why its supervisor has killed processes. */
-function kills(story: (scene: Scene) => Promise<void>): Promise<unknown[]> {
+function kills(play: (scene: Scene) => Promise<void>): Promise<unknown[]> {
   return runScenario({ shards: 2, machines: 1 }, async (stage) => {
     const machine = stage.cluster.machines[0] as Machine;
     const processOf = (shard: number | null) =>
@@ -21,7 +21,7 @@ function kills(story: (scene: Scene) => Promise<void>): Promise<unknown[]> {
     stage.cluster.onLog(({ event, fields }) => {
       if (event === 'shard_process_hangs') reasons.push(fields['reason']);
     });
-    await story({ ...stage, machine, processOf });
+    await play({ ...stage, machine, processOf });
     return reasons;
   });
 }

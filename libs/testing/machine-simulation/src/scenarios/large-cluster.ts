@@ -1,4 +1,4 @@
-// A story for as many machines and shards as the simulator can hold.
+// A scenario for as many machines and shards as the simulator can hold.
 import assert from 'node:assert/strict';
 import { withClient } from '../clients/simulated-client.ts';
 import { checkMembersAgree } from '../run/members-agree.ts';

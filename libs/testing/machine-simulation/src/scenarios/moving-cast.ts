@@ -1,4 +1,4 @@
-// Who takes part in a story about one move, and how the story holds that move at a step.
+// Who takes part in a scenario about one move, and how the scenario holds that move at a step.
 import assert from 'node:assert/strict';
 import type { Cancel } from '@kiwi/kernel';
 import { replyOf } from '../clients/call.ts';
@@ -81,8 +81,8 @@ export async function expectReplies(calls: readonly Promise<Call>[], expected: r
 }
 
 /**
- * Lets the story decide what becomes of a process's control calls of one method. It can change the
- * answer, lose it, or send the request late.
+ * Lets the scenario decide what becomes of a process's control calls of one method. It can change
+ * the answer, lose it, or send the request late.
  */
 export function interceptCalls(
   { server }: SimulatedProcess,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { castOf, clientAt, expectReply, isolate } from './cast.ts';
 import { runScenario, violationOf } from './run-scenario.ts';
-import { sharedParameter } from './stories/parameters.ts';
+import { sharedParameter } from './cases/parameters.ts';
 
 describe('a cluster-wide parameter', () => {
   it.each([1, 2])(

@@ -56,10 +56,10 @@ async function restart(stage: Stage, machine: Machine, list: string): Promise<vo
   await stage.scheduler.sleep(1_000);
 }
 
-const withShards = (story: (stage: Stage) => Promise<void>) => () =>
+const withShards = (play: (stage: Stage) => Promise<void>) => () =>
   runScenario({ shards: 2 }, async (stage) => {
     await stage.scheduler.sleep(2_000);
-    await story(stage);
+    await play(stage);
   });
 
 describe('a cluster with two shards', () => {

@@ -1,4 +1,4 @@
-// What happens in the stories about moving slots.
+// What happens in the scenarios about moving slots.
 import type { MoveStep } from '../machines/slot-history.ts';
 import { Resharder } from '../operator/resharding.ts';
 import type { Stage } from '../stage/stage.ts';

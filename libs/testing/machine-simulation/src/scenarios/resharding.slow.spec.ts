@@ -25,10 +25,10 @@ async function post(stage: Stage, route: string, body: object): Promise<string> 
 const serversOf = ({ cluster }: Stage) => cluster.processes.filter(({ server }) => server !== null);
 
 /** The keys `a` and `d` begin in shard 1, and `b` in shard 0. */
-function withTwoShards(name: string, story: (stage: Stage) => Promise<void>): void {
+function withTwoShards(name: string, play: (stage: Stage) => Promise<void>): void {
   const settled = async (stage: Stage) => {
     await stage.scheduler.sleep(2_000);
-    await story(stage);
+    await play(stage);
   };
   it(name, () => runScenario({ machines: 1, shards: 2 }, settled), 120_000);
 }

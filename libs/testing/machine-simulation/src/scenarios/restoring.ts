@@ -1,4 +1,4 @@
-// What the stories about backups share.
+// What the scenarios about backups share.
 import assert from 'node:assert/strict';
 import type { SimulatedBackupStore } from '../backup/simulated-backup-store.ts';
 import type { Command } from '../clients/call.ts';

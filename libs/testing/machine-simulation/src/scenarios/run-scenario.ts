@@ -21,34 +21,34 @@ export interface ScenarioOptions {
   readonly moveLimits?: MoveLimits;
   /** The counters that do not begin as in a new cluster. */
   readonly ages?: Partial<Ages>;
-  /** Whether the story starts the machines itself. */
+  /** Whether the scenario starts the machines itself. */
   readonly startsMachines?: boolean;
   /** Receives the lines of the trace. */
   readonly onLine?: ((line: string) => void) | undefined;
 }
 
-/** A fixed story with its machines. The story throws if Kiwi breaks a promise. */
+/** A fixed scenario with its machines. The scenario throws if Kiwi breaks a promise. */
 export interface Scenario extends Omit<ScenarioOptions, 'startsMachines'> {
   /** What happens before the machines start. */
   readonly beforeStart?: (stage: Stage) => void;
   /** It begins when the cluster has settled. */
-  readonly story: (stage: Stage, cast: Cast) => Promise<void>;
+  readonly play: (stage: Stage, cast: Cast) => Promise<void>;
 }
 
-/** A mutant may keep a story waiting for ever. */
-const storyMsMax = 600_000;
+/** A mutant may keep a scenario waiting for ever. */
+const scenarioMsMax = 600_000;
 
 /**
- * Plays a fixed story on machines that serve, by default three. Unlike a seed, it stays the same
+ * Plays a fixed scenario on machines that serve, by default three. Unlike a seed, it stays the same
  * when the plans change.
  */
 export async function runScenario<T>(
   options: ScenarioOptions,
-  story: (stage: Stage) => Promise<T>,
+  play: (stage: Stage) => Promise<T>,
 ): Promise<T> {
   const stage = stageFor(options);
   try {
-    return await stage.scheduler.run(() => perform(stage, options, story));
+    return await stage.scheduler.run(() => perform(stage, options, play));
   } finally {
     for (const { loop } of stage.cluster.processes) loop.end();
   }
@@ -57,10 +57,10 @@ export async function runScenario<T>(
 /** Plays a scenario outside a spec. Returns the broken promise, or null. */
 export function violationOf(scenario: Scenario): Promise<string | null> {
   const stage = stageFor(scenario);
-  const story = async () => scenario.story(stage, await castOf(stage));
+  const play = async () => scenario.play(stage, await castOf(stage));
   return violationIn(stage, () => {
     scenario.beforeStart?.(stage);
-    return within(stage, storyMsMax, 'the story', perform(stage, {}, story));
+    return within(stage, scenarioMsMax, 'the scenario', perform(stage, {}, play));
   });
 }
 
@@ -100,9 +100,9 @@ function stageFor({
 async function perform<T>(
   stage: Stage,
   { startsMachines = false }: ScenarioOptions,
-  story: (stage: Stage) => Promise<T>,
+  play: (stage: Stage) => Promise<T>,
 ): Promise<T> {
-  if (startsMachines) return story(stage);
+  if (startsMachines) return play(stage);
   await startAtAge(stage);
-  return story(stage);
+  return play(stage);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { violationOf } from './run-scenario.ts';
-import { expiryListener } from './stories/script-counts.ts';
+import { expiryListener } from './cases/script-counts.ts';
 
 describe('an expiry listener as in Redisson', () => {
   it.each([

@@ -45,7 +45,7 @@ async function newMachine(stage: Stage, memoryBytes: number, settings = {}): Pro
 function onOneMachine(
   shards: number,
   bytes: number,
-  story: (stage: Stage) => Promise<void>,
+  play: (stage: Stage) => Promise<void>,
   settings = {},
 ) {
   return () =>
@@ -54,7 +54,7 @@ function onOneMachine(
       firstOf(stage).start();
       await untilServing(stage);
       await stage.scheduler.sleep(1_000);
-      await story(stage);
+      await play(stage);
     });
 }
 

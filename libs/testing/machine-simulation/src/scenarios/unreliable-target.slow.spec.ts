@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { inSoak } from '@kiwi/test-needs';
 import { violationOf } from './run-scenario.ts';
-import { unreliableTarget } from './stories/backup-targets.ts';
+import { unreliableTarget } from './cases/backup-targets.ts';
 
 const seeds = Array.from({ length: inSoak(60, 4) }, (_, i) => i + 1);
 

@@ -20,7 +20,7 @@ export interface Stage {
     /** From this time on, no client may get an error or lose its connection. It may be infinite. */
     calmFromMs: number;
   };
-  /** The alarms that a story causes on purpose. Any other ends the run. */
+  /** The alarms that a scenario causes on purpose. Any other ends the run. */
   readonly expectedAlarms: Set<string>;
   /** A generator of its own, so that a change to one workload does not change the others. */
   readonly random: SeededRandom;

@@ -1,4 +1,4 @@
-import * as age from '../../scenarios/stories/age.ts';
+import * as age from '../../scenarios/cases/age.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that only an old cluster meets. */

@@ -1,5 +1,5 @@
-import * as copies from '../../scenarios/stories/copies.ts';
-import * as restores from '../../scenarios/stories/restores.ts';
+import * as copies from '../../scenarios/cases/copies.ts';
+import * as restores from '../../scenarios/cases/restores.ts';
 import type { Mutant } from '../mutant.ts';
 
 const backup = 'libs/operation/backup/src';

@@ -1,4 +1,4 @@
-import * as targets from '../../scenarios/stories/backup-targets.ts';
+import * as targets from '../../scenarios/cases/backup-targets.ts';
 import type { Mutant } from '../mutant.ts';
 
 const backup = 'libs/operation/backup/src';

@@ -1,4 +1,4 @@
-import * as caching from '../../scenarios/stories/caching.ts';
+import * as caching from '../../scenarios/cases/caching.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that leave an outdated value in the cache of a client. */

@@ -1,5 +1,5 @@
-import * as groups from '../../scenarios/stories/changed-groups.ts';
-import * as refused from '../../scenarios/stories/refused-changes.ts';
+import * as groups from '../../scenarios/cases/changed-groups.ts';
+import * as refused from '../../scenarios/cases/refused-changes.ts';
 import type { Mutant } from '../mutant.ts';
 
 const assessmentFile = 'libs/cluster/shard-node/src/resharding/assessment.ts';

@@ -1,4 +1,4 @@
-import * as connections from '../../scenarios/stories/connections.ts';
+import * as connections from '../../scenarios/cases/connections.ts';
 import type { Mutant } from '../mutant.ts';
 
 const server = 'libs/redis/redis-server/src';

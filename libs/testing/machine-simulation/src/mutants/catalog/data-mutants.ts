@@ -1,7 +1,7 @@
-import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
-import * as room from '../../scenarios/stories/room.ts';
-import * as scripts from '../../scenarios/stories/scripts.ts';
-import * as writes from '../../scenarios/stories/writes.ts';
+import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
+import * as room from '../../scenarios/cases/room.ts';
+import * as scripts from '../../scenarios/cases/scripts.ts';
+import * as writes from '../../scenarios/cases/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes in JSON documents, Bloom filters, idempotent producers and the room for data. */

@@ -1,4 +1,4 @@
-import * as definitions from '../../scenarios/stories/definitions.ts';
+import * as definitions from '../../scenarios/cases/definitions.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes by which the functions or feeds of the shards differ. */

@@ -1,4 +1,4 @@
-import * as stories from '../../scenarios/stories/lost-directories.ts';
+import * as cases from '../../scenarios/cases/lost-directories.ts';
 import type { Mutant } from '../mutant.ts';
 
 const bootstrap = 'libs/cluster/membership/src/joining/bootstrap.ts';
@@ -9,7 +9,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-are-not-recorded',
     mistake: 'An empty directory votes for its member.',
-    scenario: stories.onlyCopyIsDown,
+    scenario: cases.onlyCopyIsDown,
     file: bootstrap,
     find: 'mayBootstrap: () => !this.#exists',
     replace: 'mayRecordDirectories: () => false, mayBootstrap: () => !this.#exists',
@@ -17,7 +17,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-of-two-bootstrap',
     mistake: 'Two empty founders start over, although all must agree.',
-    scenario: stories.twoFoundersAreEmpty,
+    scenario: cases.twoFoundersAreEmpty,
     file: bootstrap,
     find: 'bootstrap: configuration.cluster.bootstrap',
     replace: "bootstrap: 'majority'",
@@ -25,7 +25,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-forget-the-survivor',
     mistake: 'Empty founders start over beside a member that has the data.',
-    scenario: stories.emptyFoundersMeetTheThird,
+    scenario: cases.emptyFoundersMeetTheThird,
     file: bootstrap,
     find: "data.origin === 'lacking' || ",
     replace: '',
@@ -33,7 +33,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-hide-second-cluster',
     mistake: 'Nobody reports a second cluster.',
-    scenario: stories.secondCluster,
+    scenario: cases.secondCluster,
     file: 'libs/raft/raft-transport/src/link/peer-link.ts',
     find: 'return this.#lastProblem.startsWith(otherCluster);',
     replace: 'return false;',
@@ -41,7 +41,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-of-one-bootstrap',
     mistake: 'The first node of a cluster starts over at once.',
-    scenario: stories.onlyFounderIsEmpty,
+    scenario: cases.onlyFounderIsEmpty,
     file: bootstrap,
     find: '&& !this.#isListening ',
     replace: '',
@@ -49,7 +49,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-stay-old',
     mistake: 'A member stops at its old copy, and is not rebuilt.',
-    scenario: stories.oldCopyReturns,
+    scenario: cases.oldCopyReturns,
     file: rebuild,
     find: "this.#giveUp('old_copy');",
     replace: '',
@@ -57,7 +57,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-keep-wrong-layout',
     mistake: 'An emptied machine insists on the shards of its settings.',
-    scenario: stories.reshardedMachineIsEmpty,
+    scenario: cases.reshardedMachineIsEmpty,
     file: 'libs/cluster/shard-node/src/shard-node.ts',
     find: "tellSupervisor({ type: 'rejoin' });",
     replace: ';',
@@ -65,7 +65,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-ignore-the-map',
     mistake: 'A shard begins again although it has had a leader.',
-    scenario: stories.onlyReplicaIsEmpty,
+    scenario: cases.onlyReplicaIsEmpty,
     file: bootstrap,
     find: '|| isMapped ',
     replace: '',
@@ -73,7 +73,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'directories-skip-other-machines',
     mistake: 'A shard begins again before it has asked the other machines.',
-    scenario: stories.onlyReplicaIsEmpty,
+    scenario: cases.onlyReplicaIsEmpty,
     file: bootstrap,
     find: ' && this.#unheard.length === 0',
     replace: '',
@@ -81,7 +81,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'diverged-member-serves',
     mistake: 'A member that a quorum has outvoted goes on serving.',
-    scenario: stories.memberDiffersTwice,
+    scenario: cases.memberDiffersTwice,
     file: 'libs/operation/node-status/src/redis-node-view.ts',
     find: 'return refusesClients(this.#options.lifecycle.state);',
     replace: 'return false;',
@@ -89,7 +89,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'diverged-member-loops',
     mistake: 'A member is rebuilt again and again.',
-    scenario: stories.memberDiffersTwice,
+    scenario: cases.memberDiffersTwice,
     file: rebuild,
     find: 'Math.abs(sinceMs) < divergedPauseMs',
     replace: 'false',
@@ -97,7 +97,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'diverged-member-forgets',
     mistake: 'A restart makes a diverged member serve again.',
-    scenario: stories.memberDiffersTwice,
+    scenario: cases.memberDiffersTwice,
     file: rebuild,
     find: "?.stage === 'wanted') outvoted();",
     replace: "?.stage === 'wanted') void 0;",
@@ -105,7 +105,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'diverged-shard-serves',
     mistake: 'A machine sends its clients to its own diverged member.',
-    scenario: stories.shardMemberDiffers,
+    scenario: cases.shardMemberDiffers,
     file: 'libs/cluster/membership/src/lifecycle/step.ts',
     find: ' || refusesClients(state)',
     replace: '',
@@ -113,7 +113,7 @@ export const directoryMutants: readonly Mutant[] = [
   {
     name: 'diverged-members-go-together',
     mistake: 'Two members are rebuilt at the same time.',
-    scenario: stories.twoMembersDiffer,
+    scenario: cases.twoMembersDiffer,
     file: rebuild,
     find: 'onlyIfSpare: true',
     replace: 'onlyIfSpare: false',

@@ -1,5 +1,5 @@
-import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
-import * as disks from '../../scenarios/stories/disks.ts';
+import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
+import * as disks from '../../scenarios/cases/disks.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of members that keep their data on disk. */

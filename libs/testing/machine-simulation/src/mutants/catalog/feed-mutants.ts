@@ -1,4 +1,4 @@
-import * as feeds from '../../scenarios/stories/feeds.ts';
+import * as feeds from '../../scenarios/cases/feeds.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that mislead a reader of a feed. */

@@ -1,5 +1,5 @@
-import * as forwarding from '../../scenarios/stories/forwarding.ts';
-import * as members from '../../scenarios/stories/members.ts';
+import * as forwarding from '../../scenarios/cases/forwarding.ts';
+import * as members from '../../scenarios/cases/members.ts';
 import type { Mutant } from '../mutant.ts';
 
 const channel = 'libs/redis/redis-shards/src/forwarding/shard-channel.ts';

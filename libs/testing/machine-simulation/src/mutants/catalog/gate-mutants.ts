@@ -1,4 +1,4 @@
-import * as turnedBack from '../../scenarios/stories/turned-back.ts';
+import * as turnedBack from '../../scenarios/cases/turned-back.ts';
 import type { Mutant } from '../mutant.ts';
 
 const gateFile = 'libs/data/state-machine/src/moves/slot-gate.ts';

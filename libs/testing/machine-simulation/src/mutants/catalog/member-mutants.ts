@@ -1,7 +1,7 @@
-import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
-import * as members from '../../scenarios/stories/members.ts';
-import * as preference from '../../scenarios/stories/preference.ts';
-import * as zones from '../../scenarios/stories/zones.ts';
+import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
+import * as members from '../../scenarios/cases/members.ts';
+import * as preference from '../../scenarios/cases/preference.ts';
+import * as zones from '../../scenarios/cases/zones.ts';
 import type { Mutant } from '../mutant.ts';
 
 const clusterMap = 'libs/base/sharding/src/cluster-map.ts';

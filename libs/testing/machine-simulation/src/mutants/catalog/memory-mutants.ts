@@ -1,4 +1,4 @@
-import * as pressure from '../../scenarios/stories/pressure.ts';
+import * as pressure from '../../scenarios/cases/pressure.ts';
 import type { Mutant } from '../mutant.ts';
 
 const orderFile = 'libs/base/memory/src/pressure-order.ts';

@@ -1,7 +1,7 @@
-import * as catchingUp from '../../scenarios/stories/catching-up.ts';
-import * as members from '../../scenarios/stories/members.ts';
-import * as messages from '../../scenarios/stories/messages.ts';
-import * as counts from '../../scenarios/stories/script-counts.ts';
+import * as catchingUp from '../../scenarios/cases/catching-up.ts';
+import * as members from '../../scenarios/cases/members.ts';
+import * as messages from '../../scenarios/cases/messages.ts';
+import * as counts from '../../scenarios/cases/script-counts.ts';
 import type { Mutant } from '../mutant.ts';
 
 const server = 'libs/redis/redis-server/src';

@@ -1,5 +1,5 @@
-import * as moves from '../../scenarios/stories/moves.ts';
-import * as onDisk from '../../scenarios/stories/moves-on-disk.ts';
+import * as moves from '../../scenarios/cases/moves.ts';
+import * as onDisk from '../../scenarios/cases/moves-on-disk.ts';
 import type { Mutant } from '../mutant.ts';
 
 const movesFile = 'libs/data/state-machine/src/moves/slot-moves.ts';

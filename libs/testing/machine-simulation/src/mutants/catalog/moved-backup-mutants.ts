@@ -1,4 +1,4 @@
-import * as restores from '../../scenarios/stories/restored-moves.ts';
+import * as restores from '../../scenarios/cases/restored-moves.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes by which a restore gets a moment of a move wrong. */

@@ -1,4 +1,4 @@
-import * as clients from '../../scenarios/stories/moved-clients.ts';
+import * as clients from '../../scenarios/cases/moved-clients.ts';
 import type { Mutant } from '../mutant.ts';
 
 const movesFile = 'libs/data/state-machine/src/moves/slot-moves.ts';

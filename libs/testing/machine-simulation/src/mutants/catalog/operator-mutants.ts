@@ -1,5 +1,5 @@
-import * as clones from '../../scenarios/stories/clones.ts';
-import * as stories from '../../scenarios/stories/operator-faults.ts';
+import * as clones from '../../scenarios/cases/clones.ts';
+import * as cases from '../../scenarios/cases/operator-faults.ts';
 import type { Mutant } from '../mutant.ts';
 
 const bootstrap = 'libs/cluster/membership/src/joining/bootstrap.ts';
@@ -11,7 +11,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-founders-ignore-standbys',
     mistake: 'Emptied founders start over although a standby dials them.',
-    scenario: stories.emptyFoundersMeetStandbys,
+    scenario: cases.emptyFoundersMeetStandbys,
     file: bootstrap,
     find: 'if (this.#transport.firstDialerWithClusterId !== null) return true;',
     replace: '',
@@ -27,7 +27,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-standby-dials-late',
     mistake: 'A standby reaches emptied founders only after their election.',
-    scenario: stories.emptyFoundersMeetStandbys,
+    scenario: cases.emptyFoundersMeetStandbys,
     file: 'apps/kiwi-server/src/assembly/steps/transport.ts',
     find: 'if (!cluster.standby) return redialMaxMs;',
     replace: 'return redialMaxMs;',
@@ -35,7 +35,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-founders-do-not-listen',
     mistake: 'Emptied founders start over before a standby can dial them.',
-    scenario: stories.emptyFoundersAwaitStandbys,
+    scenario: cases.emptyFoundersAwaitStandbys,
     file: bootstrap,
     find: 'listenedMs < redialMs',
     replace: 'false',
@@ -43,7 +43,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-shards-do-not-listen',
     mistake: 'Emptied shards start over before a standby can dial them.',
-    scenario: stories.emptyShardsAwaitStandbys,
+    scenario: cases.emptyShardsAwaitStandbys,
     file: bootstrap,
     find: 'this.#needsAllFounders && ',
     replace: 'false && ',
@@ -51,7 +51,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-fence-ends-early',
     mistake: 'A site serves again if it returns after two failovers.',
-    scenario: stories.siteReturnsAfterTwoFailovers,
+    scenario: cases.siteReturnsAfterTwoFailovers,
     file: 'libs/node/data-directory/src/files/superseded.ts',
     find: '.slice(0, earlierDigestsMax)',
     replace: '.slice(0, 0)',
@@ -59,7 +59,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-old-copy-stays',
     mistake: 'An old copy fills the disk for good.',
-    scenario: stories.oldCopyMakesRoom,
+    scenario: cases.oldCopyMakesRoom,
     file: 'libs/cluster/membership/src/repair/damaged-start.ts',
     find: "if (reason === 'old_copy')",
     replace: 'if (false)',
@@ -67,7 +67,7 @@ export const operatorMutants: readonly Mutant[] = [
   {
     name: 'operator-folder-is-not-named',
     mistake: 'Doctor does not name the folder that fills the disk.',
-    scenario: stories.oldCopyMakesRoom,
+    scenario: cases.oldCopyMakesRoom,
     file: diskWatch,
     find: 'shortage && setAside.explain(shortage)',
     replace: 'shortage',

@@ -1,4 +1,4 @@
-import * as parameters from '../../scenarios/stories/parameters.ts';
+import * as parameters from '../../scenarios/cases/parameters.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that leave a node with other parameters than its cluster. */

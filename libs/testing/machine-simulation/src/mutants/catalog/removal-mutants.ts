@@ -1,4 +1,4 @@
-import { removedWatchers } from '../../scenarios/stories/removals.ts';
+import { removedWatchers } from '../../scenarios/cases/removals.ts';
 import type { Mutant } from '../mutant.ts';
 
 const frames = 'libs/data/state-machine/src/frames/cluster-frames.ts';

@@ -1,4 +1,4 @@
-import * as stories from '../../replica/stories/calls.ts';
+import * as cases from '../../replica/scenarios/calls.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes in the calls of `@kiwi/replica`. */
@@ -6,7 +6,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-batch-runs-again',
     mistake: 'A batch that two leaders have logged runs twice.',
-    scenario: stories.repeatedWrites,
+    scenario: cases.repeatedWrites,
     file: 'libs/raft/replica/src/state/progress.ts',
     find: "verdict !== 'next' || ",
     replace: '',
@@ -14,7 +14,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-request-runs-again',
     mistake: 'A request id is not recognized.',
-    scenario: stories.repeatedWrites,
+    scenario: cases.repeatedWrites,
     file: 'libs/raft/replica/src/state/replicated-state.ts',
     find: 'this.#receipts.find(id)',
     replace: 'null',
@@ -22,7 +22,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-abort-denies-effect',
     mistake: 'An abort reports a command as not run although it was sent.',
-    scenario: stories.abortedCalls,
+    scenario: cases.abortedCalls,
     file: 'libs/raft/replica/src/outbox.ts',
     find: 'if (batch.wasSent) {',
     replace: 'if (false) {',
@@ -30,7 +30,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-aborted-command-runs',
     mistake: 'A command that was reported as not run stays in its batch.',
-    scenario: stories.abortedCalls,
+    scenario: cases.abortedCalls,
     file: 'libs/raft/replica/src/outbox.ts',
     find: 'list.splice(position, 1)',
     replace: 'void list',
@@ -38,7 +38,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-abort-is-ignored',
     mistake: 'A call goes on waiting after its signal has aborted.',
-    scenario: stories.abortedCalls,
+    scenario: cases.abortedCalls,
     file: 'libs/raft/replica/src/abort.ts',
     find: 'if (!signal) return work;',
     replace: 'return work;',
@@ -46,7 +46,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-late-leave-fails',
     mistake: 'A removal that the member has asked for ends its process.',
-    scenario: stories.abortedLeave,
+    scenario: cases.abortedLeave,
     file: 'libs/raft/replica/src/membership.ts',
     find: 'this.#isLeaving ? null : ',
     replace: '',
@@ -54,7 +54,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-watch-misses-change',
     mistake: 'A change is lost while the consumer of a watch is busy.',
-    scenario: stories.watches,
+    scenario: cases.watches,
     file: 'libs/raft/replica/src/reads.ts',
     find: 'if (seen === this.#changes) ',
     replace: '',
@@ -62,7 +62,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-watch-repeats-answer',
     mistake: 'A watch yields an answer that has not changed.',
-    scenario: stories.watches,
+    scenario: cases.watches,
     file: 'libs/raft/replica/src/reads.ts',
     find: '!last?.equals(bytes)',
     replace: 'true',
@@ -70,7 +70,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-watch-goes-stale',
     mistake: 'A watch on a member that is cut off stays silent.',
-    scenario: stories.watches,
+    scenario: cases.watches,
     file: 'libs/raft/replica/src/reads.ts',
     find: 'hasChanged = seen !== this.#changes;',
     replace: 'hasChanged = true;',
@@ -78,7 +78,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-lag-is-hidden',
     mistake: 'A member reports committed entries as applied.',
-    scenario: stories.health,
+    scenario: cases.health,
     file: 'libs/raft/replica/src/health.ts',
     find: 'this.#ownHealth(), commitIndex, appliedIndex',
     replace: 'this.#ownHealth(), commitIndex, appliedIndex: commitIndex',
@@ -86,7 +86,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-election-comes-early',
     mistake: 'The election time-out does not reach Raft.',
-    scenario: stories.patientElections,
+    scenario: cases.patientElections,
     file: 'libs/raft/replica/src/open-replica.ts',
     find: '...timingOptions(settings),',
     replace: '...timingOptions({ ...settings, electionTimeoutMs: 1000 }),',
@@ -94,7 +94,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-job-ends-process',
     mistake: "The replica's errors in an aborted job are unhandled.",
-    scenario: stories.jobOutlastsLead,
+    scenario: cases.jobOutlastsLead,
     file: 'libs/raft/replica/src/leadership.ts',
     find: 'error instanceof ReplicaError',
     replace: '!signal.aborted',
@@ -102,7 +102,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'replica-job-stays-ended',
     mistake: 'A job that has timed out does not start again under the same leader.',
-    scenario: stories.jobTimesOutWhileLeading,
+    scenario: cases.jobTimesOutWhileLeading,
     file: 'libs/raft/replica/src/leadership.ts',
     find: 'void this.#run(job, true);',
     replace: '',
@@ -110,7 +110,7 @@ export const replicaCallMutants: readonly Mutant[] = [
   {
     name: 'suspended-voter-reads-before-replay',
     mistake: 'The only voter serves reads although a failing disk has cut its replay short.',
-    scenario: stories.restartOnFailingDisk,
+    scenario: cases.restartOnFailingDisk,
     file: 'libs/raft/raft-core/src/node/suspended-reads.ts',
     find: 'this.#lastIndexAtStart = core.lastIndex;',
     replace: 'this.#lastIndexAtStart = 0;',

@@ -1,4 +1,4 @@
-import * as stories from '../../replica/stories/machines.ts';
+import * as cases from '../../replica/scenarios/machines.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes in the versions and comparisons of a replica's machine. */
@@ -6,7 +6,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-upgrade-comes-early',
     mistake: 'The leader upgrades without a member that is down.',
-    scenario: stories.upgradeByLog,
+    scenario: cases.upgradeByLog,
     file: 'libs/raft/replica/src/agreement/agreement.ts',
     find: '({ id }) => reports.get(id)?.version ?? 1)',
     replace: '({ id }) => reports.get(id)?.version ?? Infinity)',
@@ -14,7 +14,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-replay-uses-new-version',
     mistake: 'Old entries replay with the newest version.',
-    scenario: stories.upgradeByLog,
+    scenario: cases.upgradeByLog,
     file: 'libs/raft/replica/src/state/memory-store.ts',
     find: 'this.#machine.apply(',
     replace: 'this.#newest.apply(',
@@ -22,7 +22,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-new-command-comes-early',
     mistake: 'A new kind of command reaches the old version.',
-    scenario: stories.upgradeByLog,
+    scenario: cases.upgradeByLog,
     file: 'libs/raft/replica/src/state/replicated-state.ts',
     find: 'checkCommand(this.#machine, this.version,',
     replace: 'checkCommand(this.#machine, this.newestVersion,',
@@ -30,7 +30,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-snapshot-loses-version',
     mistake: 'A restored member goes on with the first version.',
-    scenario: stories.upgradeBySnapshot,
+    scenario: cases.upgradeBySnapshot,
     file: 'libs/raft/replica/src/state/replicated-state.ts',
     find: 'this.#store.use(progress.version);',
     replace: '',
@@ -38,7 +38,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-outdated-learner-votes',
     mistake: 'A learner whose program is too old becomes a voter.',
-    scenario: stories.outdatedNewcomer,
+    scenario: cases.outdatedNewcomer,
     file: 'libs/raft/replica/src/agreement/agreement.ts',
     find: '>= needed',
     replace: '>= 1',
@@ -46,7 +46,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-states-are-not-compared',
     mistake: 'The digest ignores the state.',
-    scenario: stories.outvotedLeader,
+    scenario: cases.outvotedLeader,
     file: 'libs/raft/replica/src/state/memory-store.ts',
     find: 'digester.quick(this.#state)',
     replace: '0',
@@ -54,7 +54,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-outvoted-member-serves',
     mistake: 'A member that differs from the majority answers requests.',
-    scenario: stories.outvotedLeader,
+    scenario: cases.outvotedLeader,
     file: 'libs/raft/replica/src/agreement/agreement.ts',
     find: '!state.verdict?.outvoted.includes(nodeId)',
     replace: 'true',
@@ -62,7 +62,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-outvoted-member-leads',
     mistake: 'An outvoted leader keeps the lead.',
-    scenario: stories.outvotedLeader,
+    scenario: cases.outvotedLeader,
     file: 'libs/raft/replica/src/agreement/agreement.ts',
     find: 'this.#handOver();',
     replace: ';',
@@ -70,7 +70,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-results-are-not-compared',
     mistake: 'The digest ignores the results.',
-    scenario: stories.differentResults,
+    scenario: cases.differentResults,
     file: 'libs/raft/replica/src/state/replicated-state.ts',
     find: 'this.#results.add(result);',
     replace: '',
@@ -78,7 +78,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-minority-outvotes',
     mistake: 'A group that is no majority stops the others.',
-    scenario: stories.noMajorityAgrees,
+    scenario: cases.noMajorityAgrees,
     file: 'libs/raft/replica/src/agreement/verdict.ts',
     find: '> voters.length',
     replace: '> 0',
@@ -86,7 +86,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-false-alarm',
     mistake: 'A member compares results of which a snapshot has skipped some.',
-    scenario: stories.equalAfterSnapshot,
+    scenario: cases.equalAfterSnapshot,
     file: 'libs/raft/replica/src/state/results-digest.ts',
     find: 'this.#digest = null;',
     replace: '',
@@ -94,7 +94,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-reducer-is-silent',
     mistake: 'An apply that returns a new state gets no warning.',
-    scenario: stories.mistakesInApply,
+    scenario: cases.mistakesInApply,
     file: 'libs/raft/replica/src/state/replicated-state.ts',
     find: 'this.#store.doubtResult?.(result)',
     replace: 'null',
@@ -102,7 +102,7 @@ export const replicaMachineMutants: readonly Mutant[] = [
   {
     name: 'replica-apply-submits',
     mistake: 'An apply may submit after its first await.',
-    scenario: stories.mistakesInApply,
+    scenario: cases.mistakesInApply,
     file: 'libs/raft/replica/src/state/apply-scope.ts',
     find: "if (this.#phase !== 'awaiting') ",
     replace: '',

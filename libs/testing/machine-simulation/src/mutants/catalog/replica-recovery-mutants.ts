@@ -1,4 +1,4 @@
-import * as stories from '../../replica/stories/recovery.ts';
+import * as cases from '../../replica/scenarios/recovery.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes in the disaster recovery of `@kiwi/replica`. */
@@ -6,7 +6,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-backup-lags',
     mistake: 'A backup lacks the writes that its member has not heard of.',
-    scenario: stories.backupOfLaggard,
+    scenario: cases.backupOfLaggard,
     file: 'libs/raft/replica/src/recovery/backup.ts',
     find: 'await catchUp(parts, signal);',
     replace: '',
@@ -14,7 +14,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-backup-is-not-synced',
     mistake: 'A loss of power damages a finished backup.',
-    scenario: stories.backupOfLaggard,
+    scenario: cases.backupOfLaggard,
     file: 'libs/raft/replica/src/recovery/backup-file.ts',
     find: 'await file.sync();',
     replace: '',
@@ -22,7 +22,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-recovery-keeps-cluster-id',
     mistake: 'Old members can talk to a recovered cluster.',
-    scenario: stories.lastSurvivor,
+    scenario: cases.lastSurvivor,
     file: 'libs/raft/replica/src/recovery/recover-cluster.ts',
     find: 'randomUuid(world.random)',
     replace: 'clusterId',
@@ -30,7 +30,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-recovery-splits-cluster',
     mistake: 'A member is recovered while its cluster has a leader.',
-    scenario: stories.lastSurvivor,
+    scenario: cases.lastSurvivor,
     file: 'libs/raft/replica/src/recovery/recover-cluster.ts',
     find: 'await assertNoLeader(options, clusterId, plan);',
     replace: '',
@@ -38,7 +38,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-hides-second-history',
     mistake: 'Nobody reports that old copies have begun a second history.',
-    scenario: stories.secondHistory,
+    scenario: cases.secondHistory,
     file: 'libs/raft/replica/src/running-replica.ts',
     find: 'watchForks(parts);',
     replace: '',
@@ -46,7 +46,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-removes-former-at-once',
     mistake: 'A missing mount and one failure stop the cluster for good.',
-    scenario: stories.volumeReturns,
+    scenario: cases.volumeReturns,
     file: 'libs/raft/replica/src/open-replica.ts',
     find: 'takesFormerId: true',
     replace: 'takesFormerId: false',
@@ -54,7 +54,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-trusts-old-copy',
     mistake: 'A member votes with an old copy of its directory.',
-    scenario: stories.oldCopy,
+    scenario: cases.oldCopy,
     file: 'libs/raft/replica/src/open-replica.ts',
     find: 'state.observer?.doAllKnowDirectories ?? false',
     replace: 'false',
@@ -62,7 +62,7 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
   {
     name: 'replica-moved-members-stay-apart',
     mistake: 'Members dial only the addresses in their logs.',
-    scenario: stories.allMove,
+    scenario: cases.allMove,
     file: 'libs/raft/replica/src/members/addresses.ts',
     find: 'transport.alsoDial(id, address)',
     replace: 'return',

@@ -1,4 +1,4 @@
-import * as readers from '../../scenarios/stories/resharded-readers.ts';
+import * as readers from '../../scenarios/cases/resharded-readers.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes by which a change of shards hides something from a reader or a subscriber. */

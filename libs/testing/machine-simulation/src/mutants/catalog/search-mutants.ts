@@ -1,4 +1,4 @@
-import * as search from '../../scenarios/stories/search.ts';
+import * as search from '../../scenarios/cases/search.ts';
 import type { Mutant } from '../mutant.ts';
 
 const source = 'libs/redis/redis-search/src';

@@ -1,5 +1,5 @@
-import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
-import * as writes from '../../scenarios/stories/writes.ts';
+import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
+import * as writes from '../../scenarios/cases/writes.ts';
 import type { Mutant } from '../mutant.ts';
 
 const features = 'libs/redis/coordinator/src/cluster/log-features.ts';

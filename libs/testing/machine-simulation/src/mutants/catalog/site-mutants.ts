@@ -1,4 +1,4 @@
-import * as stories from '../../scenarios/stories/sites.ts';
+import * as cases from '../../scenarios/cases/sites.ts';
 import type { Mutant } from '../mutant.ts';
 
 const restore = 'libs/operation/restore/src';
@@ -8,7 +8,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-join-promotes',
     mistake: 'A standby is promoted once it has caught up.',
-    scenario: stories.standbysStayLearners,
+    scenario: cases.standbysStayLearners,
     file: 'libs/node/admin-api/src/cluster/cluster-admin.ts',
     find: 'promote && !isStandby',
     replace: 'promote',
@@ -16,7 +16,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-rebuild-promotes',
     mistake: 'A standby is promoted once it is rebuilt.',
-    scenario: stories.standbysStayLearners,
+    scenario: cases.standbysStayLearners,
     file: 'libs/raft/raft-core/src/core/membership/planned-change.ts',
     find: "rebuild.includes(id) && known.role === 'voter'",
     replace: 'rebuild.includes(id)',
@@ -24,7 +24,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-is-listed',
     mistake: 'Clients of the main site are told about standbys.',
-    scenario: stories.standbysStayLearners,
+    scenario: cases.standbysStayLearners,
     file: 'libs/redis/redis-server/src/node-view.ts',
     find: 'isAtStandby || !isStandby',
     replace: 'true',
@@ -32,7 +32,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-is-rebalanced',
     mistake: 'Rebalancing takes a standby machine for any other.',
-    scenario: stories.shardsSwitchOver,
+    scenario: cases.shardsSwitchOver,
     file: 'libs/base/sharding/src/cluster-map.ts',
     find: 'id === machine && joinedAsStandby === true',
     replace: 'false',
@@ -40,7 +40,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-switches-blindly',
     mistake: 'A switchover begins although the new voters do not answer.',
-    scenario: stories.switchoverWaitsForStandby,
+    scenario: cases.switchoverWaitsForStandby,
     file: 'libs/node/admin-api/src/cluster/switchover.ts',
     find: 'promote.length + demote.length > 0 ? wanted : []',
     replace: '[]',
@@ -48,7 +48,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-wait-for-earlier-entry',
     mistake: 'WAIT behind a pipelined write looks at the entry before that write.',
-    scenario: stories.waitNeedsBothSites,
+    scenario: cases.waitNeedsBothSites,
     file: 'libs/redis/redis-server/src/commands/replication/wait.ts',
     find: 'coordinator.executedIndex',
     replace: 'coordinator.stateMachine.appliedIndex',
@@ -56,7 +56,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-wait-counts-one-site',
     mistake: 'WAIT at a standby is content with the three voters.',
-    scenario: stories.waitNeedsBothSites,
+    scenario: cases.waitNeedsBothSites,
     file: 'libs/redis/coordinator/src/cluster/replication-progress.ts',
     find: 'sitesOf(holders).size === sitesOf(all).size',
     replace: 'true',
@@ -64,7 +64,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-oldest-copy',
     mistake: 'A failover takes a standby that is behind the others.',
-    scenario: stories.failoverTakesNewestCopy,
+    scenario: cases.failoverTakesNewestCopy,
     file: `${restore}/newest-copies.ts`,
     find: 'lastOf(b).index - lastOf(a).index',
     replace: 'lastOf(a).index - lastOf(b).index',
@@ -72,7 +72,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-serves-after-restart',
     mistake: 'A superseded member forgets that at its next start.',
-    scenario: stories.failoverTakesNewestCopy,
+    scenario: cases.failoverTakesNewestCopy,
     file: 'libs/node/data-directory/src/files/superseded.ts',
     find: 'if (successor !== null) throw',
     replace: 'if (false) throw',
@@ -80,7 +80,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-drill-supersedes',
     mistake: 'A drill stops the production cluster.',
-    scenario: stories.otherClustersStopNothing,
+    scenario: cases.otherClustersStopNothing,
     file: `${restore}/restore-backup.ts`,
     find: 'options.takeover !== undefined',
     replace: 'true',
@@ -88,7 +88,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-successor-unproven',
     mistake: 'Anybody who listens at the address of a standby can stop the cluster.',
-    scenario: stories.otherClustersStopNothing,
+    scenario: cases.otherClustersStopNothing,
     file: 'libs/cluster/membership/src/sites/successor-watch.ts',
     find: 'accepted.length > 0 &&',
     replace: 'false &&',
@@ -96,7 +96,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-new-shard-lacks-standby',
     mistake: 'Slots move to a shard that has no standby.',
-    scenario: stories.newShardHasStandby,
+    scenario: cases.newShardHasStandby,
     file: 'libs/cluster/shard-node/src/groups/shard-groups.ts',
     find: 'await this.#giveStandbys(allShards(count));',
     replace: '',
@@ -104,7 +104,7 @@ export const siteMutants: readonly Mutant[] = [
   {
     name: 'site-failover-drops-writes',
     mistake: 'A failover silently leaves out a shard that shard 0 does not know yet.',
-    scenario: stories.failoverDuringMove,
+    scenario: cases.failoverDuringMove,
     file: `${restore}/takeover.ts`,
     find: 'logs.length > 1 ? logs : []',
     replace: '[]',

@@ -1,4 +1,4 @@
-import * as slowness from '../../scenarios/stories/slowness.ts';
+import * as slowness from '../../scenarios/cases/slowness.ts';
 import type { Mutant } from '../mutant.ts';
 
 const hangWatch = 'libs/node/process-limits/src/hang-watch.ts';

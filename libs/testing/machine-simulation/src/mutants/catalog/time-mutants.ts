@@ -1,5 +1,5 @@
-import * as cleanup from '../../scenarios/stories/cleanup.ts';
-import * as time from '../../scenarios/stories/time.ts';
+import * as cleanup from '../../scenarios/cases/cleanup.ts';
+import * as time from '../../scenarios/cases/time.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of keys with a time to live. */

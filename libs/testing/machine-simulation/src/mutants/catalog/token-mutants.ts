@@ -1,4 +1,4 @@
-import * as tokens from '../../scenarios/stories/tokens.ts';
+import * as tokens from '../../scenarios/cases/tokens.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of ONCE. */

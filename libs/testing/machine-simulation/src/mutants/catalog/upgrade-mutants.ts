@@ -1,4 +1,4 @@
-import * as stories from '../../scenarios/stories/upgrades.ts';
+import * as cases from '../../scenarios/cases/upgrades.ts';
 import type { Mutant } from '../mutant.ts';
 
 const features = 'libs/redis/coordinator/src/cluster/log-features.ts';
@@ -8,7 +8,7 @@ export const upgradeMutants: readonly Mutant[] = [
   {
     name: 'upgrade-ignores-own-hold',
     mistake: 'A leader enables the features that it holds itself.',
-    scenario: stories.oneMachineHolds,
+    scenario: cases.oneMachineHolds,
     file: features,
     find: 'isFinalizing || hold?.isManual !== true',
     replace: 'true',
@@ -16,7 +16,7 @@ export const upgradeMutants: readonly Mutant[] = [
   {
     name: 'upgrade-ignores-other-holds',
     mistake: 'A leader enables the features that a follower holds.',
-    scenario: stories.oneMachineHolds,
+    scenario: cases.oneMachineHolds,
     file: features,
     find: '(isFinalizing && hold?.heldBy(id)',
     replace: '(hold?.heldBy(id)',
@@ -24,7 +24,7 @@ export const upgradeMutants: readonly Mutant[] = [
   {
     name: 'upgrade-is-final-in-new-shard',
     mistake: 'A new shard begins with an entry that the previous release cannot read.',
-    scenario: stories.newShardIsHeld,
+    scenario: cases.newShardIsHeld,
     file: features,
     find: 'this.#host.hold?.isFirstGroup() === true',
     replace: 'true',
@@ -32,7 +32,7 @@ export const upgradeMutants: readonly Mutant[] = [
   {
     name: 'upgrade-is-held-in-new-cluster',
     mistake: 'A new cluster lacks the features of its release.',
-    scenario: stories.newClusterIsNotHeld,
+    scenario: cases.newClusterIsNotHeld,
     file: features,
     find: 'this.#host.hold?.isFirstGroup() === true',
     replace: 'false',
@@ -40,7 +40,7 @@ export const upgradeMutants: readonly Mutant[] = [
   {
     name: 'upgrade-stays-half-final',
     mistake: 'A shard goes on holding after shard 0 has finalized.',
-    scenario: stories.finalizingIsInterrupted,
+    scenario: cases.finalizingIsInterrupted,
     file: features,
     find: 'this.#host.hold?.isLifted() === true',
     replace: 'false',

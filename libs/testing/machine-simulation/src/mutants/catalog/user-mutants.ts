@@ -1,4 +1,4 @@
-import * as users from '../../scenarios/stories/users.ts';
+import * as users from '../../scenarios/cases/users.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes that let a node decide by outdated users. */

@@ -1,4 +1,4 @@
-import * as stories from '../../scenarios/stories/restored-volumes.ts';
+import * as cases from '../../scenarios/cases/restored-volumes.ts';
 import type { Mutant } from '../mutant.ts';
 
 const core = 'libs/raft/raft-core/src/core';
@@ -9,7 +9,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-nobody-greets',
     mistake: 'A member tells what it knows only when it campaigns.',
-    scenario: stories.snapshotsStartTogether,
+    scenario: cases.snapshotsStartTogether,
     file: `${core}/raft-core.ts`,
     find: 'this.#greetings.tick();',
     replace: 'void 0;',
@@ -17,7 +17,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-standby-is-silent',
     mistake: 'A standby keeps to itself that the voters are old copies.',
-    scenario: stories.standbyKnowsBetter,
+    scenario: cases.standbyKnowsBetter,
     file: `${core}/raft-core.ts`,
     find: 'if (state.leader === null || this.#election.isLeaderSilent)',
     replace: "if (state.leader === null && state.role !== 'learner')",
@@ -25,7 +25,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-known-commit-ignored',
     mistake: 'Old copies elect a leader that lacks what a peer has committed.',
-    scenario: stories.copiesLackTheLastWrites,
+    scenario: cases.copiesLackTheLastWrites,
     file: `${core}/election.ts`,
     find: 'if (this.#knownCommit === null) return false;',
     replace: 'return false;',
@@ -33,7 +33,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-commit-index-not-stored',
     mistake: 'A member forgets that its last write was committed.',
-    scenario: stories.copiesLackTheLastWrites,
+    scenario: cases.copiesLackTheLastWrites,
     file: `${core}/raft-core.ts`,
     find: 'this.#commitRecord.tick();',
     replace: '',
@@ -41,7 +41,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-fork-unnoticed',
     mistake: 'A full sync replaces the only copy of acknowledged writes.',
-    scenario: stories.intactMemberStartsLast,
+    scenario: cases.intactMemberStartsLast,
     file: `${core}/directories/directory-checks.ts`,
     find: "if (index !== null) return { type: 'fork', index };",
     replace: '',
@@ -49,7 +49,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-only-terms-compared',
     mistake: 'A fork goes unnoticed if both histories have the same terms.',
-    scenario: stories.intactShardsStartLast,
+    scenario: cases.intactShardsStartLast,
     file: `${core}/directories/directory-keeper.ts`,
     find: 'const id = 1 + Math.floor(random.next() * 2 ** 48);',
     replace: 'const id = 1;',
@@ -57,7 +57,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-forked-member-takes-commands',
     mistake: 'A member goes on taking commands although the leader contradicts its history.',
-    scenario: stories.intactMemberStartsLast,
+    scenario: cases.intactMemberStartsLast,
     file: 'libs/cluster/membership/src/lifecycle/member-state.ts',
     find: " || state.data === 'forked'",
     replace: '',
@@ -65,7 +65,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-doctor-misses-lost-quorum',
     mistake: 'The doctor names no way out for two old copies.',
-    scenario: stories.oldCopiesBesideTheLeader,
+    scenario: cases.oldCopiesBesideTheLeader,
     file: `${health}/lost-data-rules.ts`,
     find: 'if (rebuild) return rebuild.obstacle === null;',
     replace: 'if (rebuild) return false;',
@@ -73,7 +73,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-former-taken-for-empty',
     mistake: 'The doctor advises a recovery that loses the writes beneath the mounts.',
-    scenario: stories.rebootsWithoutMounts,
+    scenario: cases.rebootsWithoutMounts,
     file: `${health}/cluster-view.ts`,
     find: "hasLog(one) ? 'former_directory' : 'empty_directory'",
     replace: "'empty_directory'",
@@ -81,7 +81,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-doctor-hides-later-directory',
     mistake: 'The same advice with shards.',
-    scenario: stories.shardsRebootWithoutMounts,
+    scenario: cases.shardsRebootWithoutMounts,
     file: `${health}/lost-data-rules.ts`,
     find: 'if (former.length > 0) {',
     replace: 'if (false) {',
@@ -89,7 +89,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-demoted-at-once',
     mistake: 'A voter loses its vote before its new directory has caught up.',
-    scenario: stories.volumeReturnsDuringFullSync,
+    scenario: cases.volumeReturnsDuringFullSync,
     file: `${core}/directories/directory-keeper.ts`,
     find: 'lost.filter((id) => this.#hasReplacementCaughtUp(id))',
     replace: 'lost',
@@ -97,7 +97,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-caught-up-too-early',
     mistake: 'The full sync of a shard counts as done when it has begun.',
-    scenario: stories.volumeOfShardsReturns,
+    scenario: cases.volumeOfShardsReturns,
     file: `${core}/directories/directory-keeper.ts`,
     find: 'if (!progress || progress.matchIndex < heldIndex) return false;',
     replace: 'if (progress) return true;',
@@ -105,7 +105,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-swapped-unnoticed',
     mistake: 'A member starts empty on the volume of another.',
-    scenario: stories.volumesAreSwapped,
+    scenario: cases.volumesAreSwapped,
     file: 'libs/node/data-directory/src/settling/settle-data.ts',
     find: 'await checkOwnVolume(configuration, siblings, disk, logger);',
     replace: '',
@@ -113,7 +113,7 @@ export const volumeMutants: readonly Mutant[] = [
   {
     name: 'volumes-empty-shard-restored',
     mistake: 'A recovery takes a shard that waits to be rebuilt for one without keys.',
-    scenario: stories.emptyShardsAreNotRestored,
+    scenario: cases.emptyShardsAreNotRestored,
     file: 'libs/operation/restore/src/locate-shards.ts',
     find: 'withoutEmptyLogs(await open(backup))',
     replace: 'await open(backup)',

@@ -1,5 +1,5 @@
-import * as checkpoints from '../../scenarios/stories/checkpoints.ts';
-import * as waiting from '../../scenarios/stories/waiting.ts';
+import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
+import * as waiting from '../../scenarios/cases/waiting.ts';
 import type { Mutant } from '../mutant.ts';
 
 /** Mistakes of commands that wait. */

@@ -1,5 +1,5 @@
 // The entry point of the script that `bundle` builds.
-import { playReplicaStory } from '../../run/run-replica.ts';
+import { playReplicaScenario } from '../../run/run-replica.ts';
 import { runSeed } from '../../run/run-seed.ts';
 import type { SeedOptions } from '../../run/run-seed.ts';
 import { violationOf } from '../../scenarios/run-scenario.ts';
@@ -21,6 +21,7 @@ export async function runTrial(trial: Trial): Promise<Verdict> {
   if ('seed' in trial) return { violation: (await runSeed(trial.seed, trial)).violation, trace };
   const { scenario } = allMutants.find(({ name }) => name === trial.scenarioOf) as Mutant;
   const onLine = trial.isTracing ? (line: string) => void trace.push(line) : undefined;
-  if ('play' in scenario) return { violation: await playReplicaStory(scenario, { onLine }), trace };
+  if ('exercise' in scenario)
+    return { violation: await playReplicaScenario(scenario, { onLine }), trace };
   return { violation: await violationOf({ ...scenario, onLine }), trace };
 }

@@ -10,9 +10,9 @@ import { Member } from './member.ts';
 import { defaultSetup } from './setup.ts';
 import type { ReplicaStage, Setup } from './setup.ts';
 
-export interface ReplicaStory extends Partial<Setup> {
+export interface ReplicaScenario extends Partial<Setup> {
   /** It begins when all members are ready, and throws if the library breaks a promise. */
-  readonly play: (service: Service) => Promise<void>;
+  readonly exercise: (service: Service) => Promise<void>;
 }
 
 /** The members of a replicated journal, and everything around them. */

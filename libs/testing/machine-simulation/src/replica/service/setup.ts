@@ -1,7 +1,7 @@
 import type { Ages } from '../../plan/ages.ts';
 import type { BasicStage, Stage } from '../../stage/stage.ts';
 
-/** The shape of a run. Stories begin with this one. */
+/** The shape of a run. Scenarios begin with this one. */
 export const defaultSetup = {
   members: 3,
   isOnDisk: false,

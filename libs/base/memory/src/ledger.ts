@@ -124,7 +124,7 @@ export class Ledger {
   }
 
   /** What the data leave below the ceiling for replies and queries. Small ones always fit. */
-  get workingRoom(): MemoryCapacity {
+  get workingCapacity(): MemoryCapacity {
     const { heapBytes, totalBytes } = this.ceiling;
     return {
       heapBytes: Math.max(workingBytesMin, heapBytes - this.data.heapBytes),

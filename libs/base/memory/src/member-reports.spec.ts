@@ -13,7 +13,11 @@ describe('a leader with data on disk, beside a voter whose heap is full', () => 
     return (atMs: number, contentBytes: number, capacity: MemoryCapacity | null = smallHeap) => {
       data.contentBytes = contentBytes;
       const pressure = capacity === null ? 'none' : 'full';
-      reports.add('2', { pressure, capacity, cause: '', fullDisk: null, room: undefined }, atMs);
+      reports.add(
+        '2',
+        { pressure, capacity, cause: '', fullDisk: null, headroom: undefined },
+        atMs,
+      );
       reports.review(['2'], atMs);
       return contentBytes - reports.excess('memory');
     };

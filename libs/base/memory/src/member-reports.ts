@@ -46,13 +46,13 @@ export class MemberReports {
     const last = this.get(member);
     const named = report.capacity ? { ...report.capacity, atMs } : last?.named;
     const { contentBytes } = this.#ledger.data;
-    const room = report.room ?? last?.room;
+    const headroom = report.headroom ?? last?.headroom;
     // Writers that outpace eviction would otherwise raise its target with every report.
     const wasFull = last && lacksMemory(last.capacity) && atMs - last.atMs <= validMs.complaint;
     const tooLargeBytes = Math.min(contentBytes, wasFull ? last.tooLargeBytes : Infinity);
     this.#entries.set(member, {
       ...report,
-      room,
+      headroom,
       member,
       atMs,
       contentBytes,
@@ -76,13 +76,13 @@ export class MemberReports {
   }
 
   /** The room of a member with its data in memory, once it has applied what this node has. */
-  freeBytesOf({ member, room, contentBytes, atMs }: Entry, feedBytes: number, nowMs: number) {
-    if (room === undefined) return Infinity;
+  freeBytesOf({ member, headroom, contentBytes, atMs }: Entry, feedBytes: number, nowMs: number) {
+    if (headroom === undefined) return Infinity;
     const { data } = this.#ledger;
     const freeBytes =
       data.disk === null
-        ? feedBytes + this.#ledger.freeUnder(room.ceiling)
-        : feedBytes + room.freeBytes - Math.max(0, data.contentBytes - contentBytes);
+        ? feedBytes + this.#ledger.freeUnder(headroom.ceiling)
+        : feedBytes + headroom.freeBytes - Math.max(0, data.contentBytes - contentBytes);
     if (freeBytes >= 1 || nowMs - atMs <= validMs.size) return freeBytes;
     this.#entries.delete(member);
     return Infinity;

@@ -30,7 +30,7 @@ function start(settings: Partial<MemorySettings> = {}) {
       },
       hasExpiryBacklog: () => world.hasExpiryBacklog,
       canTrimFeeds: () => feeds.bytes > 0,
-      setFeedRoom: () => steps.push('trim'),
+      setFeedCapacity: () => steps.push('trim'),
       followPolicy: () => undefined,
       evict(excess) {
         if (world.sample === 'found') steps.push(`evict ${excess / mebibyte}`);

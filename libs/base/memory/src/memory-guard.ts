@@ -11,7 +11,7 @@ import { RealHeap } from './real-heap.ts';
 import type { HeapFacts } from './real-heap.ts';
 
 /** Reports are repeated, because messages may be lost. */
-const repeatMs = { complaint: 500, room: 5_000 };
+const repeatMs = { complaint: 500, headroom: 5_000 };
 const limits = ['maxmemory', 'heap', 'memory'] as const;
 
 /** The line starts with the text of Redis, because clients compare it. */
@@ -107,8 +107,9 @@ export class MemoryGuard {
     const { ledger } = this;
     for (const limit of limits) {
       const keysGiveWay = ledger.evicts || (limit !== 'maxmemory' && ledger.data.disk !== null);
-      const room = keysGiveWay ? ledger.dataBytesMax(limit) : ledger.freeForKeys(limit);
-      if (bytes > room) return outOfMemory(this.#causeAt(limit, ` for ${Math.ceil(bytes)} bytes`));
+      const headroom = keysGiveWay ? ledger.dataBytesMax(limit) : ledger.freeForKeys(limit);
+      if (bytes > headroom)
+        return outOfMemory(this.#causeAt(limit, ` for ${Math.ceil(bytes)} bytes`));
     }
     return null;
   }
@@ -204,19 +205,19 @@ export class MemoryGuard {
     const isComplaint = pressure !== 'none' || fullDisk !== null;
     const { ceiling, commandBytes: freeBytes } = ledger;
     const isOnDisk = ledger.data.disk !== null;
-    const room = { ceiling, freeBytes, isOnDisk };
+    const headroom = { ceiling, freeBytes, isOnDisk };
     const ageMs = this.#host.now() - this.#sentMs;
     const isDue =
       pressure !== this.#sent.pressure ||
       fullDisk !== this.#sent.fullDisk ||
       (isComplaint && ageMs >= repeatMs.complaint) ||
-      ageMs >= repeatMs.room ||
-      !isNear(freeBytes, this.#sent.room?.freeBytes ?? 0);
+      ageMs >= repeatMs.headroom ||
+      !isNear(freeBytes, this.#sent.headroom?.freeBytes ?? 0);
     if (!isDue) return;
     // The leader must not evict keys for a member whose memory does not depend on them.
     const own = isOnDisk ? unlimitedCapacity : ledger.dataCapacity;
     const capacity = !isLeader && (isOver || fullDisk !== null) ? own : null;
-    const report = { pressure, cause, fullDisk, capacity, room };
+    const report = { pressure, cause, fullDisk, capacity, headroom };
     if (!this.#host.send(encodeReport(report))) return;
     this.#sent = report;
     this.#sentMs = this.#host.now();

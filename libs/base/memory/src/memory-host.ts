@@ -16,7 +16,7 @@ export interface MemoryHost {
   readonly hasExpiryBacklog: () => boolean;
   readonly canTrimFeeds: () => boolean;
   /** Sets `feeds.roomBytes` through a log entry, which may be lost. */
-  readonly setFeedRoom: (bytes: number) => void;
+  readonly setFeedCapacity: (bytes: number) => void;
   /** Keeps the record of accesses that the eviction policy needs. */
   readonly followPolicy: (settings: MemorySettings) => void;
   /** If it finds keys, it logs their eviction, and calls back when that is applied or lost. */

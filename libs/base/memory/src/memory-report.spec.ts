@@ -7,10 +7,10 @@ const calm = {
   cause: '',
   fullDisk: null,
   capacity: null,
-  room: undefined,
+  headroom: undefined,
 } as const;
 const size = { heapBytes: 1, totalBytes: 2 };
-const room = { ceiling: size, freeBytes: 2, isOnDisk: true };
+const headroom = { ceiling: size, freeBytes: 2, isOnDisk: true };
 const full = { ...calm, pressure: 'full', capacity: size } as const;
 const [one, two, infinite] = ['000000000000f03f', '0000000000000040', '000000000000f07f'];
 
@@ -19,7 +19,7 @@ it.each<[string, MemoryReport]>([
   ['01', { ...calm, pressure: 'backpressure' }],
   [`02${one}${two}`, full],
   [`02${infinite}${infinite}37`, { ...calm, fullDisk: '7' }],
-  [`80${one}${two}${two}${one}00`, { ...calm, room }],
+  [`80${one}${two}${two}${one}00`, { ...calm, headroom }],
 ])('reads and writes %s as release 1.2 does', (hex, report) => {
   expect(encodeReport(report).toString('hex')).toBe(hex);
   expect(decodeReport(Buffer.from(hex, 'hex'))).toEqual(report);
@@ -30,6 +30,6 @@ it('drops a cause that would break an error line', () => {
 });
 
 it('takes no figures from a report that is cut short', () => {
-  const bytes = encodeReport({ ...full, room });
+  const bytes = encodeReport({ ...full, headroom });
   for (let end = 0; end < 33; end++) expect(decodeReport(bytes.subarray(0, end))).toEqual(calm);
 });

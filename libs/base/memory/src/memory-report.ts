@@ -15,21 +15,30 @@ export interface MemoryReport {
   /** A full member that is not the leader tells how much data it can hold. */
   readonly capacity: MemoryCapacity | null;
   /** What commands may take on the sender. */
-  readonly room: { ceiling: MemoryCapacity; freeBytes: number; isOnDisk: boolean } | undefined;
+  readonly headroom: { ceiling: MemoryCapacity; freeBytes: number; isOnDisk: boolean } | undefined;
 }
 
 /** A room comes first, as this byte and four doubles. */
-const roomMark = 0x80;
+const capacityMark = 0x80;
 const roomLength = 33;
 /** The pressure may be followed by two doubles, and then by a full disk's member or a cause. */
 const textOffset = 17;
 
-export function encodeReport({ pressure, cause, fullDisk, capacity, room }: MemoryReport): Buffer {
+export function encodeReport({
+  pressure,
+  cause,
+  fullDisk,
+  capacity,
+  headroom,
+}: MemoryReport): Buffer {
   const mark = pressures.indexOf(fullDisk === null ? pressure : 'full');
   const text = Buffer.from(fullDisk ?? cause);
   const isShort = capacity === null && text.length === 0;
   const parts = [isShort ? Buffer.of(mark) : part(mark, capacity ?? unlimitedCapacity), text];
-  if (room) parts.unshift(part(roomMark, room.ceiling, room.freeBytes, Number(room.isOnDisk)));
+  if (headroom)
+    parts.unshift(
+      part(capacityMark, headroom.ceiling, headroom.freeBytes, Number(headroom.isOnDisk)),
+    );
   return Buffer.concat(parts);
 }
 
@@ -41,11 +50,11 @@ function part(mark: number, { heapBytes, totalBytes }: MemoryCapacity, ...more: 
 
 export function decodeReport(payload: Uint8Array): MemoryReport {
   const bytes = Buffer.from(payload);
-  const start = bytes[0] === roomMark ? roomLength : 0;
+  const start = bytes[0] === capacityMark ? roomLength : 0;
   const double = (at: number) => (at + 8 <= bytes.length ? bytes.readDoubleLE(at) : NaN);
   const areValid = (...offsets: number[]) => !offsets.map(double).some(Number.isNaN);
   const capacityAt = (at: number) => ({ heapBytes: double(at), totalBytes: double(at + 8) });
-  const room = { ceiling: capacityAt(1), freeBytes: double(17), isOnDisk: double(25) === 1 };
+  const headroom = { ceiling: capacityAt(1), freeBytes: double(17), isOnDisk: double(25) === 1 };
   const text = bytes.toString('latin1', start + textOffset);
   const isDisk = /^\d{1,10}$/.test(text);
   return {
@@ -54,7 +63,7 @@ export function decodeReport(payload: Uint8Array): MemoryReport {
     cause: /^Member [ -~]{1,300}$/.test(text) ? text : '',
     fullDisk: isDisk ? text : null,
     capacity: !isDisk && areValid(start + 1, start + 9) ? capacityAt(start + 1) : null,
-    room: start > 0 && areValid(1, 9, 17, 25) ? room : undefined,
+    headroom: start > 0 && areValid(1, 9, 17, 25) ? headroom : undefined,
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Usage } from './account.ts';
-import { FeedRoom } from './feed-room.ts';
+import { FeedCapacity } from './feed-capacity.ts';
 import type { Ledger } from './ledger.ts';
 import { mebibyte } from './limits.ts';
 import type { MemoryLimit } from './limits.ts';
@@ -28,7 +28,7 @@ export class PressureOrder {
   readonly #host: MemoryHost;
   readonly #ledger: Ledger;
   readonly #members: MemberReports;
-  readonly #feeds: FeedRoom;
+  readonly #feeds: FeedCapacity;
   #isEvicting = false;
   readonly #evicted = () => void (this.#isEvicting = false);
 
@@ -36,7 +36,7 @@ export class PressureOrder {
     this.#host = host;
     this.#ledger = ledger;
     this.#members = members;
-    this.#feeds = new FeedRoom(host, ledger, members);
+    this.#feeds = new FeedCapacity(host, ledger, members);
   }
 
   limitOutput(): Usage {

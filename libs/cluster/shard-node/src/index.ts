@@ -16,6 +16,6 @@ export type { MixedCalls } from '@kiwi/redis-shards';
 export { ClusterPinning } from './pinning/cluster-pinning.ts';
 export { openMixedCalls } from './pinning/open-mixed-calls.ts';
 export { pinningRoutes } from './pinning/pinning-routes.ts';
-export type { MemoryClaims } from './room/machine-memory.ts';
+export type { MemoryClaims } from './capacity/machine-memory.ts';
 export type { MoveLimits } from './moving/slot-mover.ts';
 export { tickMs, untilOutdated, watchForLostData } from './member-watches.ts';

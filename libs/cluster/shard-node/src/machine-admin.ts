@@ -16,7 +16,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { describe } from './describe.ts';
-import { rebalancingShortfall } from './room/machine-fit.ts';
+import { rebalancingShortfall } from './capacity/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
 import { checkStandbysAccepted, switchOver } from './sites/switchover.ts';
 

@@ -1,7 +1,7 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
 import type { MachineFile } from '@kiwi/data-directory';
 import type { ClusterMap } from '@kiwi/sharding';
-import type { MemoryClaims } from './room/machine-memory.ts';
+import type { MemoryClaims } from './capacity/machine-memory.ts';
 
 /** The first message to the process of a shard. Unlike flags, it is in no process list. */
 export interface StartMessage {

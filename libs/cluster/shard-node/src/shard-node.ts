@@ -49,8 +49,8 @@ import { SlotService } from './moving/slot-service.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
 import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
-import { MachineMemory } from './room/machine-memory.ts';
-import { memoryUser, roomOf, ShardRoom } from './room/shard-room.ts';
+import { MachineMemory } from './capacity/machine-memory.ts';
+import { memoryUser, roomOf, ShardCapacity } from './capacity/shard-capacity.ts';
 import { ClusterResharding } from './resharding/cluster-resharding.ts';
 import { ShardPeers } from './shard-peers.ts';
 import { UsersCopy } from './users-copy.ts';
@@ -83,7 +83,7 @@ export class ShardNode implements ShardNetwork {
   readonly catalogCopies: CatalogCopies;
   readonly #moves: SlotService;
   readonly memory: MachineMemory;
-  readonly room: ShardRoom;
+  readonly capacity: ShardCapacity;
   readonly admin: MachineAdmin;
   readonly resharding: ClusterResharding;
   readonly machineReadiness: MachineReadiness;
@@ -201,7 +201,7 @@ export class ShardNode implements ShardNetwork {
       clock,
       memoryUser(() => this.#member?.components),
     );
-    this.room = new ShardRoom(shard, this.peers, clock, (bytes) =>
+    this.capacity = new ShardCapacity(shard, this.peers, clock, (bytes) =>
       roomOf(this.#components, this.memory, bytes),
     );
   }

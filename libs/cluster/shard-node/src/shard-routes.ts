@@ -15,7 +15,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import { unfinishedAdoption } from './machine-admin.ts';
-import { rebalancingShortfall } from './room/machine-fit.ts';
+import { rebalancingShortfall } from './capacity/machine-fit.ts';
 import { takeStep } from './take-step.ts';
 import type { ShardPeers } from './shard-peers.ts';
 

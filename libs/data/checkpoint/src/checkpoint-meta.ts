@@ -23,7 +23,7 @@ import type {
   StoredFollowing,
   StoredReceipts,
   StoredResharding,
-  StoredRoom,
+  StoredCapacity,
   StoredScript,
   StoredSlots,
   StoredState,
@@ -263,7 +263,7 @@ function decodeFields(value: Fields): CheckpointMeta {
     lineage: decodeLineage(value['lineage']),
     skipped,
     groups: decodeGroups(value['groups']),
-    room: decodeRoom(value['room']),
+    room: decodeCapacity(value['room']),
     effects: decodeEffects(value['effects']),
     following: following === null ? null : decodeFollowing(following),
     resharding: decodeResharding(value['resharding']),
@@ -349,7 +349,7 @@ function decodeParameters(value: unknown = []): StoredState['parameters'] {
   throw corrupt('has no valid parameters');
 }
 
-function decodeRoom(value: unknown): StoredRoom | null {
+function decodeCapacity(value: unknown): StoredCapacity | null {
   if (value === undefined) return null;
   const { sharedBytes, commandBytes, totalBytes, unnamedBytes, keys } = isObject(value)
     ? value
@@ -359,7 +359,7 @@ function decodeRoom(value: unknown): StoredRoom | null {
     typeof one['key'] === 'string' &&
     ['db', 'formerBytes', 'bytes', 'totalBytes'].every((field) => isIndex(one[field]));
   const hasFigures = [sharedBytes, commandBytes, totalBytes, unnamedBytes].every(isIndex);
-  if (hasFigures && Array.isArray(keys) && keys.every(isKey)) return value as StoredRoom;
+  if (hasFigures && Array.isArray(keys) && keys.every(isKey)) return value as StoredCapacity;
   throw corrupt('has no valid reservations of memory');
 }
 

@@ -9,7 +9,7 @@ import { genericCommands } from './generic/generic-commands.ts';
 import { geoCommands } from './geo/geo-commands.ts';
 import { hashCommands } from './hash/hash-commands.ts';
 import { jsonCommands } from './json/json-commands.ts';
-import { askingForRoom } from './limits/growing-commands.ts';
+import { reservingMemory } from './limits/growing-commands.ts';
 import { listCommands } from './list/list-commands.ts';
 import { hyperloglogCommands } from './hyperloglog/hyperloglog-commands.ts';
 import { setCommands } from './set/set-commands.ts';
@@ -41,5 +41,5 @@ export const dataCommands: readonly DataCommand[] = [
   .map(withFormerKeys)
   .map(upToThirdRevision)
   .map(inFirstRevision)
-  .map(askingForRoom)
+  .map(reservingMemory)
   .map(heldUntilItsRevision);

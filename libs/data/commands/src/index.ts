@@ -71,13 +71,13 @@ export { leaveOut, leaveOutCall, replicatedCommands } from './replicated/replica
 export { copyOf } from './generic/keys/rename-and-copy.ts';
 export {
   harmlessBytes,
-  noRoom,
-  noRoomMidway,
+  insufficientMemory,
+  outOfMemoryMidway,
   reservedBytesOf,
   runWithRoom,
   WorkingMemory,
 } from './limits/reserving.ts';
-export type { Room } from './table/room.ts';
+export type { CommandCapacity } from './table/capacity.ts';
 export { obeysSizeLimits, replyBytesMax, replyTooLarge } from './limits/size-budget.ts';
 export { refusalOfSize, refusalOnArrival } from './size-refusal.ts';
 export { isIndexedType } from './table/value-types.ts';

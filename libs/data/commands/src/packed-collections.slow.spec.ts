@@ -41,8 +41,8 @@ function expectPackedForm({ db }: CommandRunner, model: CommandRunner, key: stri
   if (db.peek(key) === undefined || db.heapMemoryOf(key) > 0) return;
   const wanted = Buffer.alloc(packedLengthOf(value)) as Latin1Buffer;
   packValue(value, wanted, 0);
-  const { bytes, valueStart, room } = db.contents.cursor;
-  expect(bytes.toString('hex', valueStart, valueStart + room)).toBe(wanted.toString('hex'));
+  const { bytes, valueStart, capacity } = db.contents.cursor;
+  expect(bytes.toString('hex', valueStart, valueStart + capacity)).toBe(wanted.toString('hex'));
 }
 
 function loaded(source: MemoryCheckpoint | MemoryRuns, nowMs: number) {

@@ -318,7 +318,7 @@ export class DatabaseReader {
    */
   lookupLength(key: string, type: ValueType): number | null {
     if (!this.touch(key)) return 0;
-    if (type === 'string' && this.table.cursor.kind === textKind) return this.table.cursor.room;
+    if (type === 'string' && this.table.cursor.kind === textKind) return this.table.cursor.capacity;
     const unloaded = storedOf(this.table)?.unloadedValue ?? null;
     if (unloaded !== null) {
       if (typeWithTag(unloaded.tag) !== type) return null;

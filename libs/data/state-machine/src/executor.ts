@@ -1,5 +1,11 @@
 import { CommandError, defaultEncodingLimits, refusalOfSize, runWithRoom } from '@kiwi/commands';
-import type { Blocking, CommandContext, DataCommand, EncodingLimits, Room } from '@kiwi/commands';
+import type {
+  Blocking,
+  CommandContext,
+  DataCommand,
+  EncodingLimits,
+  CommandCapacity,
+} from '@kiwi/commands';
 import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
@@ -13,10 +19,10 @@ import { isEngineLimit } from './faults/apply-error.ts';
 import { ApplyPosition } from './faults/apply-position.ts';
 import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { likelyFirstKey } from './first-key.ts';
-import { LoggedRoom } from './memory/logged-room.ts';
-import { ownRoom, unlimitedMemory } from './memory/own-room.ts';
-import type { NodeMemory } from './memory/own-room.ts';
-import { ReplyRoom } from './memory/reply-room.ts';
+import { LoggedCapacity } from './memory/logged-capacity.ts';
+import { ownCapacity, unlimitedMemory } from './memory/own-capacity.ts';
+import type { NodeMemory } from './memory/own-capacity.ts';
+import { ReplyCapacity } from './memory/reply-capacity.ts';
 import { PendingReplies } from './pending-replies.ts';
 import type { ScriptWork } from './script-work.ts';
 
@@ -101,9 +107,9 @@ export class Executor {
   private readonly checks: Checks;
   private readonly scriptWork: ScriptWork | null;
   /** The memory that logged commands may take. */
-  readonly room: LoggedRoom;
-  readonly replyRoom: ReplyRoom;
-  private readonly ownRoom: Room;
+  readonly capacity: LoggedCapacity;
+  readonly replyCapacity: ReplyCapacity;
+  private readonly ownCapacity: CommandCapacity;
   readonly position = new ApplyPosition();
   readonly time: CommandTime;
   // Only the executor changes these three. Each command reads some, so they have no getters.
@@ -134,10 +140,10 @@ export class Executor {
     this.checks = options.checks ?? noChecks;
     this.scriptWork = options.scriptWork ?? null;
     this.onFault = options.onFault ?? (() => undefined);
-    this.replyRoom = new ReplyRoom(() => memory.unsentReplies());
-    this.ownRoom = ownRoom(memory, this.replyRoom);
-    this.room = new LoggedRoom(keyspace);
-    this.pending = new PendingReplies(keyspace, this.replyRoom);
+    this.replyCapacity = new ReplyCapacity(() => memory.unsentReplies());
+    this.ownCapacity = ownCapacity(memory, this.replyCapacity);
+    this.capacity = new LoggedCapacity(keyspace);
+    this.pending = new PendingReplies(keyspace, this.replyCapacity);
     const db = keyspace.databases[0];
     if (db === undefined) throw new Error('a keyspace has at least one database');
     const random = () => this.random.next();
@@ -152,7 +158,7 @@ export class Executor {
       effects: null,
       isReplyKept: false,
       isRepeating: false,
-      room: this.ownRoom,
+      capacity: this.ownCapacity,
     };
   }
 
@@ -394,7 +400,7 @@ export class Executor {
   private turnTo(logged: boolean): void {
     this.isLogged = logged;
     this.random = logged ? this.entryRandom : this.readRandom;
-    this.context.room = logged ? this.room : this.ownRoom;
+    this.context.capacity = logged ? this.capacity : this.ownCapacity;
   }
 
   /** @param kept the reply if anybody keeps it. A handler that throws leaves nothing in it. */
@@ -419,7 +425,8 @@ export class Executor {
         if (this.isLogged) pending.writeBegins(limited, this.replyMark);
         else pending.readBegins(limited, this.replyMark, command, args, context.db);
       }
-      if (this.keyspace.hasSizeLimits || this.room.exceedsMaxmemory) this.checkSize(command, args);
+      if (this.keyspace.hasSizeLimits || this.capacity.exceedsMaxmemory)
+        this.checkSize(command, args);
       runWithRoom(command, context, args, reply);
       this.feedRecorder?.commandEnded(this.wait === null);
       if (limited !== null) {
@@ -488,7 +495,8 @@ export class Executor {
     const context = this.context;
     const refusal = this.keyspace.hasSizeLimits ? refusalOfSize(context, command, args) : null;
     if (refusal !== null) throw new CommandError(refusal);
-    if (this.room.exceedsMaxmemory && !this.isInTransaction) this.room.admit(command, context);
+    if (this.capacity.exceedsMaxmemory && !this.isInTransaction)
+      this.capacity.admit(command, context);
   }
 
   /**

@@ -14,7 +14,7 @@ export {
 export type { BatchOrigin } from './entry/batch-header.ts';
 export {
   encodeClockEntry,
-  encodeRoomEntry,
+  encodeCapacityEntry,
   encodeScriptEntry,
   encodeFeaturesEntry,
   isFeaturesEntry,
@@ -104,16 +104,16 @@ export { lineageTermsMax } from './lineage.ts';
 export type { CommandTerm } from './lineage.ts';
 export type { DigestCursor, DigestedState, DigestStep } from './digest/digest-step.ts';
 export { prefetchCommand } from './disk/entry-prefetcher.ts';
-export type { RoomMeasurement } from './entry/control-entries.ts';
-export { unlimitedBytes } from './memory/logged-room.ts';
-export type { StoredRoom } from './memory/logged-room.ts';
+export type { CapacityMeasurement } from './entry/control-entries.ts';
+export { unlimitedBytes } from './memory/logged-capacity.ts';
+export type { StoredCapacity } from './memory/logged-capacity.ts';
 export { narrowedRead } from './moves/narrowed-read.ts';
 export type { OutgoingMove, StoredSlots } from './moves/stored-slots.ts';
 export { errorOfOutcome } from './indexes/catalog-outcome.ts';
 export type { CatalogOutcome } from './indexes/catalog-outcome.ts';
 export { catalogLimits, isStoredCatalog } from './indexes/stored-catalog.ts';
 export type { StoredCatalog, StoredIndex } from './indexes/stored-catalog.ts';
-export type { NodeMemory } from './memory/own-room.ts';
+export type { NodeMemory } from './memory/own-capacity.ts';
 export { areStoredSubscribers, byKind, subscriptionKinds } from './sessions/logged-subscribers.ts';
 export type {
   ByKind,

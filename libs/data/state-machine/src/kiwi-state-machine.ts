@@ -23,12 +23,12 @@ import {
 import {
   isClockEntry,
   isFeaturesEntry,
-  isRoomEntry,
+  isCapacityEntry,
   isScriptEntry,
   isSkipEntry,
   readClockEntry,
   readFeaturesEntry,
-  readRoomEntry,
+  readCapacityEntry,
   readScriptEntry,
   readSkipEntry,
 } from './entry/control-entries.ts';
@@ -51,7 +51,7 @@ import { IndexCatalog } from './indexes/index-catalog.ts';
 import { AppliedSequences } from './applied-sequences.ts';
 import { Lineage } from './lineage.ts';
 import { LoggedParameters } from './logged-parameters.ts';
-import type { NodeMemory } from './memory/own-room.ts';
+import type { NodeMemory } from './memory/own-capacity.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
 import { SlotGate } from './moves/slot-gate.ts';
 import { SlotMoves } from './moves/slot-moves.ts';
@@ -234,7 +234,7 @@ export class KiwiStateMachine implements StateMachine {
     }
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
-    this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.room, this.slots);
+    this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.capacity, this.slots);
     this.#connectFeeds();
     this.followed = new FollowedData({
       ...sources,
@@ -311,7 +311,7 @@ export class KiwiStateMachine implements StateMachine {
       effects: this.effects.stored(),
       resharding: this.resharding.stored(),
       receipts: this.receipts.stored(),
-      room: this.executor.room.stored(),
+      room: this.executor.capacity.stored(),
       taken: this.taken.stored(),
       libraryChanges: this.scripts?.functions.changes.stored() ?? null,
       feedCatalog: this.feedCatalog.stored(),
@@ -353,7 +353,7 @@ export class KiwiStateMachine implements StateMachine {
       effects: () => this.#restoreEffects(state.effects),
       resharding: () => this.resharding.replaceWith(state.resharding),
       receipts: () => this.receipts.replaceWith(state.receipts),
-      room: () => this.executor.room.replaceWith(state.room),
+      room: () => this.executor.capacity.replaceWith(state.room),
       taken: () => this.taken.replaceWith(state.taken),
       libraryChanges: () => this.scripts?.functions.changes.replaceWith(state.libraryChanges),
       feedCatalog: () => this.feedCatalog.replaceWith(state.feedCatalog),
@@ -386,7 +386,7 @@ export class KiwiStateMachine implements StateMachine {
         const data = asBuffer(entry.data);
         position.stepBegins();
         this.scripts?.entryBegins(entry.index);
-        this.executor.room.entryBegins();
+        this.executor.capacity.entryBegins();
         if (isScriptEntry(data)) this.#steerScript(readScriptEntry(data), entryTimeMs(data));
         else this.#entries.add(entry);
         if (this.keyspace.revision >= revision.eighth) this.lineage.add(entry);
@@ -430,8 +430,8 @@ export class KiwiStateMachine implements StateMachine {
       this.skips.confirm(readSkipEntry(data));
       return null;
     }
-    if (isRoomEntry(data)) {
-      this.executor.room.measured(readRoomEntry(data));
+    if (isCapacityEntry(data)) {
+      this.executor.capacity.measured(readCapacityEntry(data));
       return null;
     }
     if (isSubscribersEntry(data)) {

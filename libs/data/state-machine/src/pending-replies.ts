@@ -2,7 +2,7 @@ import {
   firstKeyOf,
   harmlessBytes,
   isIndexedType,
-  noRoomMidway,
+  outOfMemoryMidway,
   replyBytesMax,
   replyTooLarge,
 } from '@kiwi/commands';
@@ -11,7 +11,7 @@ import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Database, Keyspace } from '@kiwi/keyspace';
 import type { ReplyLimit } from '@kiwi/resp-protocol';
 import type { RewindableReply } from './executor.ts';
-import type { ReplyRoom } from './memory/reply-room.ts';
+import type { ReplyCapacity } from './memory/reply-capacity.ts';
 
 /** A connection may always gather this much, so clients that do not read stop no others. */
 const shortBytes = 16 * 1024;
@@ -25,7 +25,7 @@ const lostReply = `INDETERMINATE The command has run, but its reply was dropped,
  */
 export class PendingReplies implements ReplyLimit {
   private readonly keyspace: Keyspace;
-  private readonly room: ReplyRoom;
+  private readonly capacity: ReplyCapacity;
   private reply!: RewindableReply;
   private mark = 0;
   /** The length of the output that the room has counted. */
@@ -36,13 +36,13 @@ export class PendingReplies implements ReplyLimit {
   private db!: Database;
   private isLost = false;
 
-  constructor(keyspace: Keyspace, room: ReplyRoom) {
+  constructor(keyspace: Keyspace, capacity: ReplyCapacity) {
     this.keyspace = keyspace;
-    this.room = room;
+    this.capacity = capacity;
   }
 
   get allowsSharing(): boolean {
-    return this.keyspace.disk === null && !this.room.isCrowded;
+    return this.keyspace.disk === null && !this.capacity.isCrowded;
   }
 
   /** A read is about to write its reply from this mark on. It fails if that is too much. */
@@ -78,7 +78,7 @@ export class PendingReplies implements ReplyLimit {
     if (length > shortBytes && reply.isAbandoned === true) return reply.rewind(0);
     // A long value has been checked beforehand. It may exceed the room, so that one always fits.
     const isUnchecked = length > shortBytes && length - this.mark <= harmlessBytes;
-    if (isUnchecked && this.read !== null && this.room.isUsedUp()) throw noRoomMidway;
+    if (isUnchecked && this.read !== null && this.capacity.isUsedUp()) throw outOfMemoryMidway;
     this.count(length);
   }
 
@@ -97,11 +97,11 @@ export class PendingReplies implements ReplyLimit {
     if (this.isLost) return this.reply.rewind(this.mark);
     this.count(length);
     if (this.reply.isAbandoned === true) {
-      if (this.read !== null) throw noRoomMidway;
+      if (this.read !== null) throw outOfMemoryMidway;
       return this.reply.rewind(0);
     }
-    if (this.room.isUsedUp()) {
-      if (this.read !== null) throw noRoomMidway;
+    if (this.capacity.isUsedUp()) {
+      if (this.read !== null) throw outOfMemoryMidway;
       if (length > 2 * wholeValueBytesMax) return this.lose();
     }
     const bytesMax = this.bytesMax;
@@ -117,7 +117,7 @@ export class PendingReplies implements ReplyLimit {
 
   private count(length: number): void {
     if (length <= this.counted) return;
-    this.room.spend(length - this.counted);
+    this.capacity.spend(length - this.counted);
     this.counted = length;
   }
 

@@ -19,9 +19,9 @@ export type Applier = Pick<
 export type Reader = View<Executor, 'read' | 'readTogether' | 'takeBack' | 'forgetRead'> &
   View<Executor, 'beginReads' | 'nowMs' | 'tickWanted' | 'isPaused' | 'expect' | 'warm'> &
   View<Executor, 'position' | 'messagesAfter'> &
-  View<Executor, 'observe' | 'useEncodingLimits' | 'replyRoom'> & {
+  View<Executor, 'observe' | 'useEncodingLimits' | 'replyCapacity'> & {
     readonly time: View<Executor['time'], 'nextLocal'>;
-    readonly room: Figures<Executor['room'], 'left' | 'reservedSince'>;
+    readonly capacity: Figures<Executor['capacity'], 'left' | 'reservedSince'>;
   };
 
 /** Shows the numbers, texts and flags of a part, and these of its other members. */

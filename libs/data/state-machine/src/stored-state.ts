@@ -9,7 +9,7 @@ import type { StoredFollowing } from './following/followed-redis.ts';
 import type { StoredCatalog } from './indexes/stored-catalog.ts';
 import type { CommandTerm } from './lineage.ts';
 import type { ParameterChange } from './logged-parameters.ts';
-import type { StoredRoom } from './memory/logged-room.ts';
+import type { StoredCapacity } from './memory/logged-capacity.ts';
 import type { StoredSlots } from './moves/stored-slots.ts';
 import type { StoredResharding } from './resharding/plan.ts';
 import type { StoredLibraryChanges } from './scripts/library-changes.ts';
@@ -61,7 +61,7 @@ export interface StoredState {
   readonly receipts: StoredReceipts | null;
   readonly taken: StoredTaken | null;
   /** Null until a leader has logged how much memory is free. */
-  readonly room: StoredRoom | null;
+  readonly room: StoredCapacity | null;
   /** Null until a library changes under the sixth revision. */
   readonly libraryChanges: StoredLibraryChanges | null;
   /** The same for the definitions of feeds. */

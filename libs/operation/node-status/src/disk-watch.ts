@@ -72,7 +72,7 @@ export class DiskWatch {
     const { freeBytes } = this;
     if (freeBytes === null) return null;
     const needs = this.#checkpointNeeds;
-    if (needs !== null) return Math.max(0, freeBytes - checkpointRoom(needs));
+    if (needs !== null) return Math.max(0, freeBytes - checkpointSpace(needs));
     return Math.min(freeBytes, this.#space?.spareBytes ?? freeBytes);
   }
 
@@ -182,13 +182,13 @@ export function diskShortage(needs: CheckpointNeeds): string | null {
   const { backlog, failure, freeBytes } = needs;
   if (failure !== null && backlog >= backlogMax) return `checkpoints fail: ${failure}`;
   if (freeBytes === null) return null;
-  const neededBytes = checkpointRoom(needs);
+  const neededBytes = checkpointSpace(needs);
   return freeBytes < neededBytes
     ? `${freeBytes} bytes are free, and the next checkpoint may need ${neededBytes}`
     : null;
 }
 
-function checkpointRoom({ dirtyBytes, checkpointBytes }: CheckpointNeeds): number {
+function checkpointSpace({ dirtyBytes, checkpointBytes }: CheckpointNeeds): number {
   const mergedBytes = Math.min(checkpointBytes, lastMergeBytes + mergedPerChanged * dirtyBytes);
   return Math.ceil(2 * dirtyBytes + mergedBytes);
 }

@@ -45,7 +45,7 @@ export class CheckpointWriter {
     this.#checkOpen();
     const entry = this.#pages.put(key, data);
     this.#replace(key, entry);
-    return this.#pages.room() ?? undefined;
+    return this.#pages.backpressure() ?? undefined;
   }
 
   /**

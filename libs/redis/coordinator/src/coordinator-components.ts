@@ -73,7 +73,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   const naming = new ClusterNaming(batching);
   const enabling = new FeatureEnabling(batching);
   const skipping = new CommandSkipping(batching);
-  const { memory, roomLogging } = guardOfNode(batching);
+  const { memory, capacityLogging } = guardOfNode(batching);
   const longScripts = new LongScripts({ ...batching, memory });
   const longReads = new LongReads(batching);
   const fences = new Fences(batching);
@@ -90,12 +90,12 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
     ...foundation,
     digestFrom: (from) => digestStep({ keyspace: options.keyspace, scripts, users, catalog }, from),
   });
-  lanes.link.beforeAppend(() => roomLogging.beforeBatch());
+  lanes.link.beforeAppend(() => capacityLogging.beforeBatch());
   lanes.link.aroundScripts({
     prepare: () => subscribers.beforeScript(),
     appended: (batch) => scriptsInFlight.appended(batch),
   });
-  return { ...features, forgetting, timeOuts, comparison, roomLogging };
+  return { ...features, forgetting, timeOuts, comparison, capacityLogging };
 }
 
 function foundationOf(

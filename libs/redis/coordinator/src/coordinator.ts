@@ -434,7 +434,7 @@ export class Coordinator implements LocalBatches {
     consensus.leader = leader;
     link.leaderChanged();
     this.#components.enabling.leaderChanged();
-    this.#components.roomLogging.leaderChanged();
+    this.#components.capacityLogging.leaderChanged();
     this.subscribers.leaderChanged();
     this.scriptsInFlight.leaderChanged();
     this.memory.leaderChanged();

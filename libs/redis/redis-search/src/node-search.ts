@@ -61,12 +61,12 @@ class NodeSearch implements SearchParts, ShardedExtension {
     this.#context = context;
     this.#upkeep = new Upkeep(context, slices);
     this.calls = new Calls(clock, slices, () => {
-      const { workingRoom, droppable, accounts } = coordinator.memory.ledger;
+      const { workingCapacity, droppable, accounts } = coordinator.memory.ledger;
       // Clients that do not read must not take the whole room from the queries of others.
       const left = (room: number, unread: number) => room - Math.min(unread, room / 2);
       return Math.min(
-        left(workingRoom.heapBytes, accounts.cursors.heapBytes),
-        left(workingRoom.totalBytes, droppable.bytes),
+        left(workingCapacity.heapBytes, accounts.cursors.heapBytes),
+        left(workingCapacity.totalBytes, droppable.bytes),
       );
     });
     const snapshots = (this.#snapshots = new Snapshots(context));

@@ -52,7 +52,7 @@ export class MemberSizes {
     const { nodeId, size: own, announcements, memory } = this.#options;
     const size = id === nodeId ? own : announcements.sizeOf(id);
     // Its data may have moved to disk since its start.
-    const isOnDisk = memory.members.get(id)?.room?.isOnDisk === true;
+    const isOnDisk = memory.members.get(id)?.headroom?.isOnDisk === true;
     return size && { ...size, hasBudget: size.hasBudget || isOnDisk };
   }
 }

@@ -3,7 +3,7 @@ import { allShards, machineOf, machinesOf, processCountOf } from '@kiwi/sharding
 import type { Machine } from '@kiwi/sharding';
 import type { LogFeature } from '@kiwi/state-machine';
 import { describe } from '../describe.ts';
-import { restartAdvice, restartedLayout } from '../room/machine-fit.ts';
+import { restartAdvice, restartedLayout } from '../capacity/machine-fit.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
 const feature: LogFeature = 'movingSlots';

@@ -16,7 +16,7 @@ interface MoveTarget {
   /** @throws Error unless this process serves its shard */
   coordinator(): Pick<Coordinator, 'stateMachine' | 'commit' | 'expiry'>;
   /** Says why the shard cannot take so many more bytes, or returns null. */
-  refusalOfRoom(bytes: number): Promise<string | null>;
+  refusalOfCapacity(bytes: number): Promise<string | null>;
 }
 
 /** Why a step of a move has just failed: the command that holds moves back, if there is one. */
@@ -42,7 +42,7 @@ export function serveTarget(peers: ShardPeers, target: MoveTarget): void {
 
   peers.serve(calls.offerMove, async ({ bytes, listsScripts }) => {
     await untilExpired(target.coordinator());
-    const refusal = await target.refusalOfRoom(bytes);
+    const refusal = await target.refusalOfCapacity(bytes);
     if (refusal !== null) throw new Error(refusal);
     const { slots, resharding, scripts } = target.coordinator().stateMachine;
     if (!resharding.takesSlots) throw new Error(`shard ${slots.index} takes no slots`);

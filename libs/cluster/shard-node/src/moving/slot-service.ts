@@ -16,7 +16,7 @@ interface Process {
   readonly isServing: boolean;
   readonly slots: KnownSlots;
   readonly peers: ShardPeers;
-  readonly room: { refusalOf(bytes: number): Promise<string | null> };
+  readonly capacity: { refusalOf(bytes: number): Promise<string | null> };
 }
 
 /** What a process does for moves: as their source, as their target, and for its clients. */
@@ -33,7 +33,7 @@ export class SlotService {
     this.news = new SlotNews(slots, peers, clock);
     serveTarget(peers, {
       coordinator: () => this.#serving.coordinator,
-      refusalOfRoom: (bytes) => process.room.refusalOf(bytes),
+      refusalOfCapacity: (bytes) => process.capacity.refusalOf(bytes),
     });
     peers.serve(awaitSlots, ({ epoch }) =>
       this.news.ownershipAfter(epoch, this.#serving.coordinator.stateMachine.slots),

@@ -70,10 +70,10 @@ export async function assess(
       : [],
   );
   const isReachable = machines.length === 0 && silent.length === 0;
-  const room = isReachable ? await host.forecast(sized.transfers) : null;
+  const capacity = isReachable ? await host.forecast(sized.transfers) : null;
   const refusals = [
     ...refusalsOf('machines', machines.length > 0 ? machines : silent),
-    ...(room === null ? [] : roomRefusals(room, request)),
+    ...(capacity === null ? [] : capacityRefusals(capacity, request)),
     ...refusalsOf('following', followingTexts(host.followed())),
     ...refusalsOf('replicas', replicaTexts(replicas)),
     ...refusalsOf('heavy_slots', heavyTexts(heavy.filter((slot) => !mayPause(slot, request)))),
@@ -150,12 +150,14 @@ function callsText(calls: readonly ReshardMixedCall[]): string {
   return `${commands}; database ${databases}`;
 }
 
-function roomRefusals(room: Forecast, { force }: ReshardRequest): ReshardRefusal[] {
-  const unknown = `The free memory of ${listed(room.unanswered)} is unknown. Repeat the command when all processes answer.`;
-  const evictions = room.evictions.map((text) => `${text} With --force, it evicts keys instead.`);
+function capacityRefusals(capacity: Forecast, { force }: ReshardRequest): ReshardRefusal[] {
+  const unknown = `The free memory of ${listed(capacity.unanswered)} is unknown. Repeat the command when all processes answer.`;
+  const evictions = capacity.evictions.map(
+    (text) => `${text} With --force, it evicts keys instead.`,
+  );
   return [
-    ...refusalsOf('machines', room.unanswered.length === 0 ? [] : [unknown]),
-    ...refusalsOf('room', room.obstacles),
+    ...refusalsOf('machines', capacity.unanswered.length === 0 ? [] : [unknown]),
+    ...refusalsOf('room', capacity.obstacles),
     ...refusalsOf('evictions', force === true ? [] : evictions),
   ];
 }

@@ -9,7 +9,7 @@ import type { ShardGroups } from '../groups/shard-groups.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { KnownSlots } from '../moving/known-slots.ts';
 import { moveSlots, slotState } from '../moving/move-calls.ts';
-import type { ShardRoom } from '../room/shard-room.ts';
+import type { ShardCapacity } from '../capacity/shard-capacity.ts';
 import { callTimeoutMs } from '../shard-peers.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { AssessmentHost } from './assessment.ts';
@@ -27,7 +27,7 @@ export interface ReshardingNode {
   readonly feedMoves: FeedMoves;
   readonly catalogCopies: CatalogCopies;
   readonly copies: ShardCopies;
-  readonly room: ShardRoom;
+  readonly capacity: ShardCapacity;
 }
 
 /** A source answers after a second or two. If the call ends first, it goes on by itself. */
@@ -106,7 +106,7 @@ function findingsOf(node: ReshardingNode, member: MemberComponents): AssessmentH
     },
     followed: () => followed.state && `${followed.state.host}:${followed.state.port}`,
     machineObstacles: (count) => node.groups.obstacles(count),
-    forecast: (transfers) => node.room.forecast(transfers),
+    forecast: (transfers) => node.capacity.forecast(transfers),
     async replicas() {
       // A process that does not answer is among the obstacles of the machines.
       return (await peers.gather(listReplicas, null)).answers.flatMap(({ response }) => response);

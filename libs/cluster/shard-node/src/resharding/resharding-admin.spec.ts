@@ -73,13 +73,17 @@ describe('a refusal', () => {
     expect(await codesOf(cluster, { force: true })).toEqual([]);
     expect(await codesOf(cluster, { allow_divided: true })).toEqual([]);
     calls.push({ database: 0, command: 'exec', refused: 1, divided: 1 });
-    cluster.findings.room.evictions = ['No memory.'];
+    cluster.findings.capacity.evictions = ['No memory.'];
     expect(await codesOf(cluster, { allow_divided: true })).toEqual(['evictions', 'mixed_calls']);
   });
 
   it('for too little room can be overridden only where keys are evicted', async () => {
     const cluster = filled();
-    cluster.findings.room = { obstacles: ['No disk.'], evictions: ['No memory.'], unanswered: [] };
+    cluster.findings.capacity = {
+      obstacles: ['No disk.'],
+      evictions: ['No memory.'],
+      unanswered: [],
+    };
     expect(await codesOf(cluster, {})).toEqual(['room', 'evictions']);
     expect(await codesOf(cluster, { force: true })).toEqual(['room']);
   });

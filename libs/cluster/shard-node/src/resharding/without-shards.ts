@@ -2,7 +2,7 @@ import type { Keyspace } from '@kiwi/keyspace';
 import type { MemberSizes } from '@kiwi/membership';
 import type { Membership } from '@kiwi/raft-core';
 import { machineIdMax, SlotTable } from '@kiwi/sharding';
-import { restartAdvice } from '../room/machine-fit.ts';
+import { restartAdvice } from '../capacity/machine-fit.ts';
 import { answerOf, mixedPart, mixedRefusals, nothingFor } from './assessment.ts';
 import type { AssessmentHost } from './assessment.ts';
 import { shareOf } from './progress.ts';

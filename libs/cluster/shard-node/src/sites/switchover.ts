@@ -13,7 +13,7 @@ import {
 } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
 import { enabledFeaturesOf } from '../groups/obstacles.ts';
-import { rebalancingShortfall } from '../room/machine-fit.ts';
+import { rebalancingShortfall } from '../capacity/machine-fit.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 
 /** A caller waits 15 seconds for the answer, and the checks and the announcement take time too. */

@@ -37,7 +37,7 @@ export class ReshardingCluster {
   readonly findings = {
     heavy: [] as SlotRanges,
     machines: [] as string[],
-    room: { obstacles: [] as string[], evictions: [] as string[], unanswered: [] },
+    capacity: { obstacles: [] as string[], evictions: [] as string[], unanswered: [] },
     mixed: { calls: [], unanswered: [], countedForMs: 0, obstacles: [] } as MixedCalls,
   };
   /** Whether the answers to moves are lost. */
@@ -157,7 +157,7 @@ export class ReshardingCluster {
       followed: () => this.#group(0).machine.followed.state?.host ?? null,
       machineObstacles: async () => findings.machines,
       mixedCalls: async () => findings.mixed,
-      forecast: async () => findings.room,
+      forecast: async () => findings.capacity,
       feedsWithGroups: async () => [],
       replicas: async () => [],
     };

@@ -58,7 +58,11 @@ export const bitop = bitmapCommand({
     // Only NOT fills the gaps of a sparse string. The last chunk takes its full size.
     const filled = operation === 'NOT' ? length : Math.min(length, filledBytes);
     if (length > 0)
-      context.room?.reserve(db, key, chunkedBytes(length, filled + Math.min(length, chunkBytes)));
+      context.capacity?.reserve(
+        db,
+        key,
+        chunkedBytes(length, filled + Math.min(length, chunkBytes)),
+      );
     const value = sources.every(({ isHeld }) => isHeld)
       ? combined(operation, heldValues(sources), length)
       : folded(operation, sources, length);

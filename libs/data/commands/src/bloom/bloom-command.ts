@@ -110,11 +110,11 @@ export const stepsOfAllLayers = bloomLayersMax * stepsPerLayer;
 export function grownFor(layout: BloomLayout, items: number): BloomLayout {
   const { capacity, count } = layout.layers.at(-1) as BloomLayer;
   let grown = layout;
-  for (let room = Math.max(0, capacity - count); room < items;) {
+  for (let available = Math.max(0, capacity - count); available < items;) {
     const next = nextBloomLayer(grown);
     if (next === null) break;
     grown = { expansion: layout.expansion, layers: [...grown.layers, next] };
-    room += next.capacity;
+    available += next.capacity;
   }
   return grown;
 }

@@ -72,13 +72,13 @@ export const swapdb: DataCommand = {
   work: 'constant',
   wholeDatabases: 'named',
   databasesOf: (args) => args.slice(1),
-  handler: ({ keyspace, room }, args, reply) => {
+  handler: ({ keyspace, capacity }, args, reply) => {
     const [, firstText = '', secondText = ''] = args;
     // As in Redis, both must be numbers before either is checked against the existing databases.
     const first = databaseIndex(firstText, invalidFirst, invalidFirst);
     const second = databaseIndex(secondText, invalidSecond, invalidSecond);
     keyspace.swap(databaseAt(keyspace, first).index, databaseAt(keyspace, second).index);
-    room?.swap(first, second);
+    capacity?.swap(first, second);
     reply.ok();
   },
 };

@@ -50,7 +50,7 @@ export const jsonGet = jsonCommand({
     });
     const valueBytes = bytesOfAll(results);
     checkReplyValues(valueBytes);
-    if (layout !== null || valueBytes > harmlessBytes) work.memory.limitToRoom();
+    if (layout !== null || valueBytes > harmlessBytes) work.memory.limitToCapacity();
     const result = results.length === 1 ? (results[0] as JsonNode) : byPath(texts, results);
     reply.bulk(work.memory.writing((bytesMax) => formatJson(result, layout, bytesMax)));
   },
@@ -81,7 +81,7 @@ export const jsonMget = jsonCommand({
       checkNamesOperator(context, args.at(-1) as string, result);
       if (result === undefined || (valueBytes += jsonBytesOf(result)) > jsonBytesMax) return null;
       const start = texts.length;
-      texts.bytesMax = Math.min(replyBytesMax, memory.limitToRoom());
+      texts.bytesMax = Math.min(replyBytesMax, memory.limitToCapacity());
       memory.writing(() => appendJson(texts, result));
       return texts.length - start;
     });

@@ -11,7 +11,7 @@ import {
 } from '@kiwi/datatypes';
 import type { JsonNode } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
-import { harmlessBytes, noRoom, noRoomMidway } from '../limits/reserving.ts';
+import { harmlessBytes, insufficientMemory, outOfMemoryMidway } from '../limits/reserving.ts';
 import { mebibytes } from '../limits/size-budget.ts';
 import { valueTooLarge } from '../limits/growth-checks.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -68,7 +68,7 @@ export class JsonMemory {
   private readonly isLimited: boolean;
   private readonly context: CommandContext;
   private freeBytes = harmlessBytes;
-  /** The longest text for which there is memory, once {@link limitToRoom} has been called. */
+  /** The longest text for which there is memory, once {@link limitToCapacity} has been called. */
   private textBytesMax: number | null = null;
   private parsedBytes = 0;
   private documentBytes = 0;
@@ -123,7 +123,7 @@ export class JsonMemory {
       this.grownBytes += growth;
     }
     checkJsonLimits(root);
-    if (growth > 0) this.context.room?.reserve(this.context.db, key, growth);
+    if (growth > 0) this.context.capacity?.reserve(this.context.db, key, growth);
   }
 
   /** Must be called before values go into a reply one by one, because a path can repeat them. */
@@ -137,10 +137,10 @@ export class JsonMemory {
    * Call it for each document of a reply that can be much longer than they are. Returns the limit
    * of the reply, which leaves room for the largest of them.
    */
-  limitToRoom(): number {
-    const { keyspace, room } = this.context;
+  limitToCapacity(): number {
+    const { keyspace, capacity } = this.context;
     if (!this.isLimited || keyspace.revision < revision.seventh) return Infinity;
-    this.textBytesMax ??= Math.max(harmlessBytes, room?.freeBytes ?? Infinity);
+    this.textBytesMax ??= Math.max(harmlessBytes, capacity?.freeBytes ?? Infinity);
     return (this.textBytesMax = Math.max(this.textBytesMax, this.documentBytes));
   }
 
@@ -151,7 +151,7 @@ export class JsonMemory {
       return write(Math.min(this.replyBytesMax, textBytesMax));
     } catch (error) {
       if (!this.isLimited || !(error instanceof JsonSizeError)) throw error;
-      throw textBytesMax < wholeValueBytesMax ? noRoom : replyTooLong;
+      throw textBytesMax < wholeValueBytesMax ? insufficientMemory : replyTooLong;
     }
   }
 
@@ -163,10 +163,11 @@ export class JsonMemory {
   private expect(count: number): void {
     this.expectWithinLimit(count);
     if (this.heldBytes + count <= this.freeBytes) return;
-    const { room } = this.context;
+    const { capacity } = this.context;
     // The command cannot begin again, so feeds give way at once.
-    while (room?.fits(this.heldBytes + count) === false) if (!room.trimFeeds()) throw noRoomMidway;
-    this.freeBytes = room?.freeBytes ?? Infinity;
+    while (capacity?.fits(this.heldBytes + count) === false)
+      if (!capacity.trimFeeds()) throw outOfMemoryMidway;
+    this.freeBytes = capacity?.freeBytes ?? Infinity;
   }
 
   private expectWithinLimit(count: number): void {
@@ -174,8 +175,8 @@ export class JsonMemory {
     if (count > this.bytesLeft) throw tooMuchMemory;
     if (this.hasMadeRoom) return;
     this.hasMadeRoom = true;
-    const room = wholeValueBytesMax - othersBytesMax - this.documentBytes;
-    if (room > 0) this.context.keyspace.disk?.makeRoom(room);
+    const capacity = wholeValueBytesMax - othersBytesMax - this.documentBytes;
+    if (capacity > 0) this.context.keyspace.disk?.makeRoom(capacity);
   }
 }
 

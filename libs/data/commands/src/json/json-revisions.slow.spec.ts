@@ -5,7 +5,7 @@ import type { Revision } from '@kiwi/keyspace';
 import { dataCommands } from '../data-commands.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext, DataCommand } from '../table/command.ts';
-import type { Room } from '../table/room.ts';
+import type { CommandCapacity } from '../table/capacity.ts';
 import { RecordingReply } from '../testing/recording-reply.ts';
 import { CommandRunner } from '../testing/run.ts';
 
@@ -236,7 +236,7 @@ describe('the memory of a command', () => {
 });
 
 describe('on a full node', () => {
-  const room = { freeBytes: 2e6, fits: (bytes: number) => bytes <= 2e6 } as Room;
+  const capacity = { freeBytes: 2e6, fits: (bytes: number) => bytes <= 2e6 } as CommandCapacity;
   const document = arrayOf(3, megabyte);
 
   it.each<[string, string[]]>([
@@ -244,13 +244,13 @@ describe('on a full node', () => {
     ['overlapping paths', ['JSON.GET', 'k', '$', '$[*]', '$..*']],
     ['many keys', ['JSON.MGET', 'k', 'k', 'k', '$']],
   ])('a reply that grows through %s needs free memory, from the seventh revision', (_, args) => {
-    const replyIn = (rules: Revision) => serverWith(document, rules, { room }).run(...args);
+    const replyIn = (rules: Revision) => serverWith(document, rules, { capacity }).run(...args);
     expect(replyIn(revision.seventh)).toEqual(error('OOM the command needs more memory'));
     expect(String(replyIn(revision.sixth)).length).toBeGreaterThan(5e6);
   });
 
   it('a stored document can still be read', () => {
-    const server = serverWith(document, revision.seventh, { room });
+    const server = serverWith(document, revision.seventh, { capacity });
     expect(server.call('GET')).toBe(document);
     expect(server.run('JSON.MGET', 'missing', 'k', '.')).toEqual([null, document]);
   });

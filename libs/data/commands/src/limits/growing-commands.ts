@@ -1,5 +1,5 @@
 import type { DataCommand } from '../table/command.ts';
-import { noRoom } from './reserving.ts';
+import { insufficientMemory } from './reserving.ts';
 
 /**
  * These writes lack the flag `denyoom`, as in Redis, but each call can add a little: a consumer, a
@@ -13,14 +13,14 @@ const slowlyGrowing = new Set([
 ]);
 
 /** Lets a write ask for room before its handler runs, if its declaration says enough. */
-export function askingForRoom(command: DataCommand): DataCommand {
+export function reservingMemory(command: DataCommand): DataCommand {
   const { name, demandOf, flags, handler } = command;
   if (demandOf !== undefined && flags.includes('write')) {
     return {
       ...command,
       handler(context, args, reply) {
         const { bytes } = demandOf(context.db, args);
-        if (bytes > 0) context.room?.reserve(context.db, args[1] as string, bytes);
+        if (bytes > 0) context.capacity?.reserve(context.db, args[1] as string, bytes);
         handler(context, args, reply);
       },
     };
@@ -29,9 +29,9 @@ export function askingForRoom(command: DataCommand): DataCommand {
   return {
     ...command,
     handler(context, args, reply) {
-      const { room, blocking, isRepeating } = context;
-      const isUsedUp = room?.fits(1) === false;
-      if (isUsedUp && blocking?.isRetry !== true && isRepeating !== true) throw noRoom;
+      const { capacity, blocking, isRepeating } = context;
+      const isUsedUp = capacity?.fits(1) === false;
+      if (isUsedUp && blocking?.isRetry !== true && isRepeating !== true) throw insufficientMemory;
       handler(context, args, reply);
     },
   };

@@ -18,12 +18,12 @@ const openEndsBytesMax = 8192;
 /** What a script pays for `Room.reclaim`. */
 const reclaimingUnits = 20_000;
 
-export const noRoom = new CommandError(
+export const insufficientMemory = new CommandError(
   'OOM the command needs more memory than is free. Use fewer or smaller keys, or delete some first.',
 );
 
 /** The same error for a command that may have begun its reply, so that it must not run again. */
-export const noRoomMidway = new CommandError(noRoom.message);
+export const outOfMemoryMidway = new CommandError(insufficientMemory.message);
 
 /** About the memory of a value. It follows from the content, so it is the same on every member. */
 export function reservedBytesOf(value: ReadonlyValue | undefined): number {
@@ -37,8 +37,8 @@ export function reservedBytesOf(value: ReadonlyValue | undefined): number {
 }
 
 /** Throws unless a command may hold so much while it runs. Call it before any change or reply. */
-export function needMemory({ room }: CommandContext, bytes: number, isOnHeap = true): void {
-  if (bytes > harmlessBytes && room?.fits(bytes, isOnHeap) === false) throw noRoom;
+export function needMemory({ capacity }: CommandContext, bytes: number, isOnHeap = true): void {
+  if (bytes > harmlessBytes && capacity?.fits(bytes, isOnHeap) === false) throw insufficientMemory;
 }
 
 /** Works like {@link needMemory} for a command that learns its need piece by piece. */
@@ -53,18 +53,18 @@ export class WorkingMemory {
 
   hold(bytes: number): void {
     if ((this.#bytes += bytes) <= this.#bytesMax) return;
-    this.#bytesMax = this.#context.room?.freeBytes ?? Infinity;
+    this.#bytesMax = this.#context.capacity?.freeBytes ?? Infinity;
     needMemory(this.#context, this.#bytes);
   }
 }
 
 /** Reserves the memory of a result that is about to replace a key of the selected database. */
 export function reserveResult(
-  { db, room }: CommandContext,
+  { db, capacity }: CommandContext,
   key: string,
   value: ReadonlyValue,
 ): void {
-  room?.reserve(db, key, reservedBytesOf(value));
+  capacity?.reserve(db, key, reservedBytesOf(value));
 }
 
 /**
@@ -84,40 +84,40 @@ export function runWithRoom(
     if (addsArguments) reserveArguments(command, context, args);
     command.handler(context, args, reply);
   } catch (error) {
-    if (error !== noRoom) throw error;
+    if (error !== insufficientMemory) throw error;
     runAgain(command, context, args, reply, addsArguments);
   } finally {
-    context.room?.commandEnded?.();
+    context.capacity?.commandEnded?.();
   }
 }
 
 function runAgain(
   ...[command, context, args, reply, addsArguments]: Parameters<typeof runWithRoom>
 ): void {
-  const { room } = context;
+  const { capacity } = context;
   if (context.unpaidWork !== undefined) context.unpaidWork += reclaimingUnits;
-  let hasMore = room?.reclaim() === true;
-  for (; hasMore || room?.trimFeeds() === true; hasMore = false) {
+  let hasMore = capacity?.reclaim() === true;
+  for (; hasMore || capacity?.trimFeeds() === true; hasMore = false) {
     try {
       if (addsArguments === true) reserveArguments(command, context, args);
       return command.handler(context, args, reply);
     } catch (error) {
-      if (error !== noRoom) throw error;
+      if (error !== insufficientMemory) throw error;
       // Only the reservations of this attempt come back.
-      room?.reclaim();
+      capacity?.reclaim();
     }
   }
-  throw noRoom;
+  throw insufficientMemory;
 }
 
 function reserveArguments(
   command: DataCommand,
-  { db, keyspace, room }: CommandContext,
+  { db, keyspace, capacity }: CommandContext,
   args: readonly string[],
 ): void {
   let bytes = 0;
   for (let i = 1; i < args.length; i++) bytes += (args[i] as string).length + stringOverheadBytes;
-  if (room?.scriptWrites(bytes) !== true) return;
+  if (capacity?.scriptWrites(bytes) !== true) return;
   const keys = keysOf(keyedIn(keyspace.revision, command), args);
-  for (const key of keys) room.reserve(db, key, bytes / keys.length);
+  for (const key of keys) capacity.reserve(db, key, bytes / keys.length);
 }

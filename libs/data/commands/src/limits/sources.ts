@@ -33,14 +33,14 @@ export function sourcesAt<Value>(
   keys: readonly string[],
   kind: SourceKind<Value>,
 ): Source<Value>[] {
-  let room = keyspace.disk === null ? Infinity : keyspace.disk.cachedHeapBytesMax * heldShare;
+  let capacity = keyspace.disk === null ? Infinity : keyspace.disk.cachedHeapBytesMax * heldShare;
   return keys.map((key) => {
     const found = db.lookup(key);
     const value = kind.from(found);
     const size = kind.sizeOf(value);
     const bytes = bytesOf(found);
-    if (bytes > room) return reloaded(db, key, size, kind);
-    room -= bytes;
+    if (bytes > capacity) return reloaded(db, key, size, kind);
+    capacity -= bytes;
     return { key, size, isHeld: true, value: () => value };
   });
 }

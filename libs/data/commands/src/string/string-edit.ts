@@ -30,7 +30,7 @@ export class StringEdit implements ByteTarget {
    * @param chunks how many chunks the command writes to. Each may be a gap so far.
    */
   constructor(
-    { db, room }: CommandContext,
+    { db, capacity }: CommandContext,
     key: string,
     old: ByteString,
     bytesMin: number,
@@ -51,10 +51,10 @@ export class StringEdit implements ByteTarget {
     let text = '';
     if (this.length > plainStringBytesMax) {
       if (!this.#isInPlace) text = sliceOf(old, 0, old.length);
-      room?.reserve(db, key, chunkedBytes(growth, Math.min(this.length, chunks * chunkBytes)));
+      capacity?.reserve(db, key, chunkedBytes(growth, Math.min(this.length, chunks * chunkBytes)));
     } else {
       copyString(old, 0, this.length, scratch, 0);
-      if (growth > 0) room?.reserve(db, key, growth);
+      if (growth > 0) capacity?.reserve(db, key, growth);
       if (!this.#isInPlace) return;
     }
     this.#chunked = this.#isInPlace ? chunkedAt(db, key) : new ChunkedString(text);

@@ -4,7 +4,7 @@ import type { Effects } from './effects.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 import type { Fieldsets } from './fieldsets.ts';
 import type { LogFeature } from './log-features.ts';
-import type { Room } from './room.ts';
+import type { CommandCapacity } from './capacity.ts';
 
 /** Redis's command flags, as COMMAND reports them. */
 export type CommandFlag =
@@ -237,7 +237,7 @@ export interface CommandContext {
   /** In a script, a command adds here the units of work that only its run shows. */
   unpaidWork?: number;
   /** A command that can take far more memory than its arguments asks it first, if it is set. */
-  room?: Room | undefined;
+  capacity?: CommandCapacity | undefined;
 }
 
 /** The condition for running a waiting command again after one of its keys has changed. */

@@ -329,11 +329,11 @@ function addInline(
 }
 
 /** Adds a key, and points the cursor of its table at it. */
-function addKey(part: SlotPart, key: string, room: number, deadlineMs: number): void {
+function addKey(part: SlotPart, key: string, capacity: number, deadlineMs: number): void {
   const { table, index } = part.slot;
   const hash = keyHash(key, table.hashSeed);
   if (part.find(key, hash) >= 0) throw new MalformedPage('a key comes twice');
-  part.add(key, hash, room, deadlineMs, deadlineMs);
+  part.add(key, hash, capacity, deadlineMs, deadlineMs);
   table.counts.add(index, 1, deadlineMs);
   table.memory.keyAdded(key);
 }

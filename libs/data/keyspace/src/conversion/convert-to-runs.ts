@@ -174,8 +174,8 @@ class TableBuilder implements TableSummary {
     let bytes = parts * loadedPartBytes;
     for (let number = 0; number < parts; number++) {
       const part = await value.bytesOf(number);
-      const room = this.#parts.put(partPlace(id, number), partKey(id, number), part.length);
-      room.bytes.set(part, room.from);
+      const capacity = this.#parts.put(partPlace(id, number), partKey(id, number), part.length);
+      capacity.bytes.set(part, capacity.from);
       bytes += part.length;
       await written();
     }

@@ -74,7 +74,7 @@ export class ChangedKeys {
   /** Must be called before the key at the table's cursor changes. */
   willChange(slotIndex: number, key: string, hash: number): void {
     const { cursor } = this.#table;
-    this.#formerBytes = key.length + cursor.room;
+    this.#formerBytes = key.length + cursor.capacity;
     if (slotIndex === this.recordedSlots) this.#large.early.abandon(cursor.heapValue);
     if (cursor.has(changedFlag) || slotIndex >= this.recordedSlots) return;
     cursor.setFlag(changedFlag, true);
@@ -164,7 +164,7 @@ export class ChangedKeys {
   }
 
   #recordAtCursor(): KeyRecord {
-    const { kind, deadlineMs, bytes, view, valueStart, room } = this.#table.cursor;
-    return this.#record.set(kind, deadlineMs, bytes, valueStart, valueStart + room, view);
+    const { kind, deadlineMs, bytes, view, valueStart, capacity } = this.#table.cursor;
+    return this.#record.set(kind, deadlineMs, bytes, valueStart, valueStart + capacity, view);
   }
 }

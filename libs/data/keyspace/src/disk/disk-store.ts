@@ -266,9 +266,11 @@ export class DiskStore {
   }
 
   /** Busy values leave half of the room to the other keys, and exceed it by what else they need. */
-  #withBusy(room: number): number {
+  #withBusy(capacity: number): number {
     const { bytes } = this.busy;
-    return bytes === 0 ? room : Math.max(room, bytes + Math.max(room / 2, busyKeysBytes));
+    return bytes === 0
+      ? capacity
+      : Math.max(capacity, bytes + Math.max(capacity / 2, busyKeysBytes));
   }
 }
 

@@ -200,8 +200,8 @@ export class StoredTable {
   get unloadedValue(): LargeReference | null {
     const { cursor } = this.table;
     if (cursor.kind !== storedKind) return null;
-    const { bytes, valueStart, room } = cursor;
-    return readLargeReference(bytes, valueStart, valueStart + room);
+    const { bytes, valueStart, capacity } = cursor;
+    return readLargeReference(bytes, valueStart, valueStart + capacity);
   }
 
   /** Loads that value. Other keys may leave memory first. */
@@ -301,12 +301,12 @@ export class StoredTable {
     }
     const { table } = this;
     const slot = table.slotForWrite(slotIndex);
-    const room = record.to - record.from;
-    slot.add(key, hash, room, record.deadlineMs, record.firstDeadlineMs);
-    table.cursor.copy(record.kind, viewOf(record.bytes), record.from, room);
+    const capacity = record.to - record.from;
+    slot.add(key, hash, capacity, record.deadlineMs, record.firstDeadlineMs);
+    table.cursor.copy(record.kind, viewOf(record.bytes), record.from, capacity);
     table.memory.keyAdded(key);
     slot.grow();
-    this.disk.admitted(key.length + room);
+    this.disk.admitted(key.length + capacity);
     this.disk.statistics.loadedKeys++;
     return table.seekInMemory(slotIndex, key, hash);
   }

@@ -14,8 +14,8 @@ import {
   hasFlag,
   inlineKeyMax,
   isOnHeap,
-  keyRoom,
-  keyRoomFor,
+  keyCapacity,
+  keyCapacityFor,
   keyStart,
   kindAt,
   longKey,
@@ -84,12 +84,12 @@ export class Entries extends Arena {
   }
 
   /** Writes the header and the key of a new entry. Returns its offset in the head. */
-  create(key: string, flags: number, room: number): number {
+  create(key: string, flags: number, capacity: number): number {
     const prefix = prefixBytes(flags);
-    const at = this.allocate(prefix + keyRoomFor(key) + room);
+    const at = this.allocate(prefix + keyCapacityFor(key) + capacity);
     const bytes = this.bytes[this.head.number] as Latin1Buffer;
     const isLong = key.length > inlineKeyMax;
-    writeHeader(bytes, at, flags, isLong ? longKey : key.length, room);
+    writeHeader(bytes, at, flags, isLong ? longKey : key.length, capacity);
     if (isLong) writeReference(bytes, at + prefix, this.heap.add(key));
     else writeText(bytes, at + prefix, key);
     return at;
@@ -100,23 +100,23 @@ export class Entries extends Arena {
    * key, its rank, its first deadline if it had and has one, and `keptBytes` of its value. Returns
    * its offset.
    */
-  move(slab: number, at: number, flags: number, room: number, keptBytes: number): number {
+  move(slab: number, at: number, flags: number, capacity: number, keptBytes: number): number {
     const bytes = this.bytes[slab] as Latin1Buffer;
     const before = bytes[at] as number;
     const length = entryEnd(bytes, at) - at;
     const prefix = prefixBytes(flags);
-    const newLength = prefix + keyRoom(bytes, at) + room;
+    const newLength = prefix + keyCapacity(bytes, at) + capacity;
     if (flags === before && this.resize(slab, at, length, newLength)) {
-      writeHeader(bytes, at, flags, bytes[at + 1] as number, room);
+      writeHeader(bytes, at, flags, bytes[at + 1] as number, capacity);
       return at;
     }
     const to = this.allocate(newLength);
     const head = this.head.number;
     const source = this.views[slab] as DataView;
     const target = this.views[head] as DataView;
-    writeHeader(this.bytes[head] as Latin1Buffer, to, flags, bytes[at + 1] as number, room);
+    writeHeader(this.bytes[head] as Latin1Buffer, to, flags, bytes[at + 1] as number, capacity);
     const rank = (flags & rankFlag) === 0 ? 0 : rankBytes;
-    const copied = rank + keyRoom(bytes, at) + keptBytes;
+    const copied = rank + keyCapacity(bytes, at) + keptBytes;
     copyBytes(source, keyStart(bytes, at) - rank, target, to + prefix - rank, copied);
     if ((before & flags & anyDeadlineFlag) !== 0) {
       copyBytes(source, at + deadlineOffset, target, to + deadlineOffset, firstDeadlineBytes);
@@ -132,10 +132,10 @@ export class Entries extends Arena {
    * Returns false if it did nothing. No sweep stands within that gap, because a sweep leaves no
    * entry behind.
    */
-  resizeInPlace(slab: number, at: number, room: number): boolean {
+  resizeInPlace(slab: number, at: number, capacity: number): boolean {
     const bytes = this.bytes[slab] as Latin1Buffer;
     const end = entryEnd(bytes, at);
-    const newEnd = valueStart(bytes, at) + room;
+    const newEnd = valueStart(bytes, at) + capacity;
     let gapEnd = end;
     let slabGrowth = 0;
     // What remains of the gap needs a header.
@@ -150,7 +150,7 @@ export class Entries extends Arena {
     if (gapEnd - newEnd > gapBytesMax) return false;
     if (gapEnd > newEnd)
       writeHeader(bytes, newEnd, tombstoneFlag, 0, gapEnd - newEnd - entryHeaderBytes);
-    writeHeader(bytes, at, bytes[at] as number, bytes[at + 1] as number, room);
+    writeHeader(bytes, at, bytes[at] as number, bytes[at + 1] as number, capacity);
     this.grown(slab, newEnd - end - slabGrowth);
     return true;
   }
@@ -198,10 +198,10 @@ function writeHeader(
   at: number,
   flags: number,
   keyLength: number,
-  room: number,
+  capacity: number,
 ): void {
   bytes[at] = flags;
   bytes[at + 1] = keyLength;
-  bytes[at + 2] = room;
-  bytes[at + 3] = room >> 8;
+  bytes[at + 2] = capacity;
+  bytes[at + 3] = capacity >> 8;
 }

@@ -71,7 +71,7 @@ export class EntryCursor {
   }
 
   /** The bytes of the value in the entry. */
-  get room(): number {
+  get capacity(): number {
     return valueLength(this.bytes, this.at);
   }
 
@@ -112,18 +112,18 @@ export class EntryCursor {
    * Replaces a text or a number with one of the same kind and length, if the entry has no first
    * deadline. Returns false if it did nothing. This is the most common write.
    */
-  overwrite(kind: number, room: number, value: Value): boolean {
+  overwrite(kind: number, capacity: number, value: Value): boolean {
     const { bytes, at } = this;
     if (((bytes[at] as number) & (kindMask | anyDeadlineFlag)) !== kind) return false;
-    if (room !== valueLength(bytes, at) || isOnHeap(kind)) return false;
+    if (capacity !== valueLength(bytes, at) || isOnHeap(kind)) return false;
     if (kind === textKind) writeText(bytes, valueStart(bytes, at), value as string);
     else this.view.setFloat64(valueStart(bytes, at), value as number, true);
     return true;
   }
 
   /** Replaces the value. With `packedKind`, the value is a collection that packs into `room`. */
-  write(kind: number, room: number, value: Value): void {
-    const start = this.prepare(kind, room);
+  write(kind: number, capacity: number, value: Value): void {
+    const start = this.prepare(kind, capacity);
     const { bytes } = this;
     if (kind === textKind) writeText(bytes, start, value as string);
     else if (kind === numberKind) bytes.writeDoubleLE(value as number, start);
@@ -144,7 +144,7 @@ export class EntryCursor {
     const hasAnyDeadline = firstDeadlineMs !== Infinity;
     if (hadAnyDeadline !== hasAnyDeadline) {
       if (hadAnyDeadline) expiries.remove(this.slab, this.at);
-      this.move((this.bytes[this.at] as number) ^ anyDeadlineFlag, this.room, this.room);
+      this.move((this.bytes[this.at] as number) ^ anyDeadlineFlag, this.capacity, this.capacity);
     }
     if (!hasAnyDeadline) return;
     if (!hadAnyDeadline) return this.startDeadline(deadlineMs, firstDeadlineMs);
@@ -161,25 +161,25 @@ export class EntryCursor {
 
   /** Moves the entry to the newest slab. */
   relocate(): void {
-    this.move(this.bytes[this.at] as number, this.room, this.room);
+    this.move(this.bytes[this.at] as number, this.capacity, this.capacity);
   }
 
   /** Works like {@link relocate}, and leaves a gap for `Entries.resizeInPlace` behind the entry. */
-  relocateWithGap(room = this.room): void {
-    const share = Math.floor(room * spareShare);
+  relocateWithGap(capacity = this.capacity): void {
+    const share = Math.floor(capacity * spareShare);
     const spare = share < entryHeaderBytes ? 0 : share;
-    this.move(this.bytes[this.at] as number, room + spare, Math.min(room, this.room));
-    this.entries.resizeInPlace(this.slab, this.at, room);
+    this.move(this.bytes[this.at] as number, capacity + spare, Math.min(capacity, this.capacity));
+    this.entries.resizeInPlace(this.slab, this.at, capacity);
   }
 
   /** Drops the value and makes room for another one. Returns its offset. */
-  private prepare(kind: number, room: number): number {
+  private prepare(kind: number, capacity: number): number {
     this.entries.watcherOf(this.slab, this.at)?.willLoseValue();
     let { bytes } = this;
     const flags = bytes[this.at] as number;
     if (isOnHeap(flags & kindMask)) this.entries.heap.remove(readReference(bytes, this.valueStart));
-    if (room !== valueLength(bytes, this.at)) {
-      this.move(flags, room, 0);
+    if (capacity !== valueLength(bytes, this.at)) {
+      this.move(flags, capacity, 0);
       bytes = this.bytes;
     }
     bytes[this.at] = (flags & ~kindMask) | kind;
@@ -190,9 +190,9 @@ export class EntryCursor {
     this.view.setFloat64(this.at + deadlineOffset, deadlineMs, true);
   }
 
-  private move(flags: number, room: number, keptBytes: number): void {
+  private move(flags: number, capacity: number, keptBytes: number): void {
     const { entries, words, bucket } = this;
-    this.at = entries.move(this.slab, this.at, flags, room, keptBytes);
+    this.at = entries.move(this.slab, this.at, flags, capacity, keptBytes);
     this.slab = entries.head.number;
     words[bucket] = highWord(words[bucket] as number, this.slab);
     words[bucket + 1] = lowWord(this.slab, this.at);

@@ -76,13 +76,13 @@ export function valueLength(bytes: Latin1Buffer, at: number): number {
 }
 
 /** The bytes of the key in the entry. */
-export function keyRoom(bytes: Latin1Buffer, at: number): number {
+export function keyCapacity(bytes: Latin1Buffer, at: number): number {
   const length = bytes[at + 1] as number;
   return length === longKey ? referenceBytes : length;
 }
 
 /** The bytes that a key would take in its entry. */
-export function keyRoomFor(key: string): number {
+export function keyCapacityFor(key: string): number {
   return key.length > inlineKeyMax ? referenceBytes : key.length;
 }
 
@@ -98,7 +98,7 @@ export function keyStart(bytes: Latin1Buffer, at: number): number {
 
 /** The offset of the value. */
 export function valueStart(bytes: Latin1Buffer, at: number): number {
-  return keyStart(bytes, at) + keyRoom(bytes, at);
+  return keyStart(bytes, at) + keyCapacity(bytes, at);
 }
 
 /** The end of the entry. */

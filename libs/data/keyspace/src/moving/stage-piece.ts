@@ -103,7 +103,7 @@ class Staging {
       kind: kindAt(bytes, at),
       view,
       from: valueStart(bytes, at),
-      room: valueLength(bytes, at),
+      capacity: valueLength(bytes, at),
     };
     this.#table.addCopy(this.#slot, key, this.#hash, value, deadlineMs);
     this.#added();

@@ -254,15 +254,15 @@ function* keysOfTable(database: number, keys: Section, parts: StoredParts): Gene
   let [nextPlace, nextKey] = [0, ''];
   for (;;) {
     const batch: StoredKey[] = [];
-    let room = batchBytes;
+    let capacity = batchBytes;
     keys.scan(nextPlace, nextKey, (found) => {
       const { kind, deadlineMs, bytes, from, to, large } = record.read(found);
       const { key } = found;
       const value = large === null ? readInline(kind, bytes, from, to) : parts.valueOf(large);
       batch.push({ database, key, deadlineMs: deadlineMs === Infinity ? null : deadlineMs, value });
       nextPlace = found.place;
-      room -= keyBytes + key.length + to - from;
-      return room > 0;
+      capacity -= keyBytes + key.length + to - from;
+      return capacity > 0;
     });
     const last = batch.at(-1);
     if (last === undefined) return;

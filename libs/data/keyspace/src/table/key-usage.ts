@@ -3,7 +3,7 @@ import {
   firstDeadlineBytes,
   entryHeaderBytes,
   formerInlineTextMax,
-  keyRoomFor,
+  keyCapacityFor,
   numberBytes,
   referenceBytes,
 } from '../entries/entry.ts';
@@ -53,11 +53,12 @@ function valueUsage(value: ReadonlyValue): number {
 }
 
 function formerUsage(key: string, value: ReadonlyValue, hasDeadline: boolean): number {
-  let room = typeof value === 'number' ? numberBytes : referenceBytes;
+  let capacity = typeof value === 'number' ? numberBytes : referenceBytes;
   let onHeap = heapKeyBytes(key);
-  if (typeof value === 'string' && value.length <= formerInlineTextMax) room = value.length;
+  if (typeof value === 'string' && value.length <= formerInlineTextMax) capacity = value.length;
   else if (typeof value !== 'number') onHeap += nominalValueBytes(value);
-  const entry = (entryHeaderBytes + keyRoomFor(key) + room) * (1 + formerFreeShare) + bucketBytes;
+  const entry =
+    (entryHeaderBytes + keyCapacityFor(key) + capacity) * (1 + formerFreeShare) + bucketBytes;
   return Math.round(entry + onHeap + (hasDeadline ? formerDeadlineBytes : 0));
 }
 

@@ -81,13 +81,14 @@ export class LentEntry implements EntryWatcher, PackedStore {
     this.slab = -1;
   }
 
-  resize(room: number): void {
+  resize(capacity: number): void {
     const { table, slab, at } = this;
     const formerRoom = valueLength(table.entries.bytes[slab] as Latin1Buffer, at);
-    if (table.entries.resizeInPlace(slab, at, room)) return table.memory.took(room - formerRoom);
+    if (table.entries.resizeInPlace(slab, at, capacity))
+      return table.memory.took(capacity - formerRoom);
     table.seekInMemory(this.slotIndex, this.key, this.hash);
-    table.cursor.relocateWithGap(room);
-    table.memory.took(room);
+    table.cursor.relocateWithGap(capacity);
+    table.memory.took(capacity);
   }
 
   keepAsObject(collection: Collection): void {

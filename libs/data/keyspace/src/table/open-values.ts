@@ -121,7 +121,7 @@ export class OpenValues {
     }
     this.table.slotForWrite(slotIndex).partOf(key).mayUseHeap = true;
     largest.note(slotIndex, key, collection.countedBytes);
-    if (cursor.room === referenceBytes) cursor.setKind(heapKind);
+    if (cursor.capacity === referenceBytes) cursor.setKind(heapKind);
     else cursor.write(heapKind, referenceBytes, collection);
   }
 }

@@ -14,7 +14,7 @@ export function canResizeString({ cursor, tracker }: Table, length: number): boo
 /** Replaces that string, after `Table.willChange`. If it must move, it gets a gap to grow into. */
 export function writeResizedString({ cursor, entries, memory }: Table, value: ByteRange): void {
   const { length } = value;
-  const growth = length - cursor.room;
+  const growth = length - cursor.capacity;
   const hasStayed = entries.resizeInPlace(cursor.slab, cursor.at, length);
   if (!hasStayed) cursor.relocateWithGap(length);
   memory.took(hasStayed ? growth : length);

@@ -92,7 +92,13 @@ export class SlotPart extends EntryHashTable implements Part {
   }
 
   /** Adds a key that does not exist, and points the cursor at it. The caller writes the value. */
-  add(key: string, hash: number, room: number, deadlineMs: number, firstDeadlineMs: number): void {
+  add(
+    key: string,
+    hash: number,
+    capacity: number,
+    deadlineMs: number,
+    firstDeadlineMs: number,
+  ): void {
     const { table } = this.slot;
     const { entries, cursor } = table;
     const isRanked = !table.tracker.isCompact;
@@ -100,7 +106,7 @@ export class SlotPart extends EntryHashTable implements Part {
       (firstDeadlineMs === Infinity ? 0 : anyDeadlineFlag) |
       (isRanked ? rankFlag : 0) |
       (this.undo?.isComplete === false ? changedFlag : 0);
-    const at = entries.create(key, flags, room);
+    const at = entries.create(key, flags, capacity);
     const slab = entries.head.number;
     const bucket = this.addBucket(highWord(hash, slab), lowWord(slab, at));
     cursor.pointAt(this.words, bucket);

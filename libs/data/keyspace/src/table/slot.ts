@@ -49,10 +49,16 @@ export class Slot implements PartOwner {
   /**
    * Works like `SlotPart.add`, and tells the tracker. Call {@link grow} once the value is written.
    */
-  add(key: string, hash: number, room: number, deadlineMs: number, firstDeadlineMs: number): void {
+  add(
+    key: string,
+    hash: number,
+    capacity: number,
+    deadlineMs: number,
+    firstDeadlineMs: number,
+  ): void {
     const part = this.partOf(key);
     this.touch(part);
-    part.add(key, hash, room, deadlineMs, firstDeadlineMs);
+    part.add(key, hash, capacity, deadlineMs, firstDeadlineMs);
     if (this.several !== null) this.total++;
   }
 

@@ -56,7 +56,7 @@ interface InlineValue {
   readonly kind: number;
   readonly view: DataView;
   readonly from: number;
-  readonly room: number;
+  readonly capacity: number;
 }
 
 /** Shared slots and access times of tables without keys. Never written to. */
@@ -153,9 +153,9 @@ export class Table {
   add(slotIndex: number, key: string, hash: number, value: Value, deadlineMs: number): void {
     const slot = this.slotForWrite(slotIndex);
     const kind = this.kindOf(value);
-    const room = roomFor(value, kind);
-    slot.add(key, hash, room, deadlineMs, Math.min(deadlineMs, firstFieldDeadline(value)));
-    this.cursor.write(kind, room, value);
+    const capacity = roomFor(value, kind);
+    slot.add(key, hash, capacity, deadlineMs, Math.min(deadlineMs, firstFieldDeadline(value)));
+    this.cursor.write(kind, capacity, value);
     this.counts.add(slotIndex, 1, deadlineMs);
     this.memory.keyAdded(key);
     if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
@@ -171,10 +171,10 @@ export class Table {
     value: InlineValue,
     deadlineMs: number,
   ): void {
-    const { kind, view, from, room } = value;
+    const { kind, view, from, capacity } = value;
     const slot = this.slotForWrite(slotIndex);
-    slot.add(key, hash, room, deadlineMs, deadlineMs);
-    this.cursor.copy(kind, view, from, room);
+    slot.add(key, hash, capacity, deadlineMs, deadlineMs);
+    this.cursor.copy(kind, view, from, capacity);
     this.counts.add(slotIndex, 1, deadlineMs);
     this.memory.keyAdded(key);
     this.stored?.added(slotIndex, key, hash);
@@ -185,12 +185,12 @@ export class Table {
   replace(slotIndex: number, key: string, hash: number, value: Value, deadlineMs: number): void {
     const { cursor } = this;
     const kind = this.kindOf(value);
-    const room = roomFor(value, kind);
+    const capacity = roomFor(value, kind);
     this.willChange(slotIndex, key, hash);
-    if (deadlineMs === Infinity && cursor.overwrite(kind, room, value)) return;
-    if (kind !== cursor.kind || room !== cursor.room) this.moveBehind();
+    if (deadlineMs === Infinity && cursor.overwrite(kind, capacity, value)) return;
+    if (kind !== cursor.kind || capacity !== cursor.capacity) this.moveBehind();
     this.memory.valueRemoved(cursor.heapValue);
-    cursor.write(kind, room, value);
+    cursor.write(kind, capacity, value);
     this.changeDeadlines(deadlineMs, firstFieldDeadline(value));
     if (isOnHeap(kind)) this.putOnHeap(slotIndex, key, hash, value as string | Collection, kind);
   }
@@ -220,7 +220,7 @@ export class Table {
     if (kind === packedKind) {
       collection.trackBy(tracker);
       this.memory.valueAdded(collection);
-      cursor.write(openKind, cursor.room, collection);
+      cursor.write(openKind, cursor.capacity, collection);
       this.open.add(slotIndex, key, hash);
     } else if (kind === heapKind) {
       if (tracker.cutEpoch !== 0) this.freezeIfDue(slotIndex, key, collection);

@@ -24,15 +24,15 @@ export class Overflow {
   add(number: number, records: Latin1Buffer): boolean {
     const rooms = new Map<number, number>();
     for (let at = 0; at < records.length;) {
-      const room = readInt32(records, at + roomAt);
-      rooms.set(at, room);
+      const capacity = readInt32(records, at + roomAt);
+      rooms.set(at, capacity);
       writeInt32(records, at + roomAt, checksumAt(records, at));
-      at += headBytes + readInt32(records, at + keyLengthAt) + room;
+      at += headBytes + readInt32(records, at + keyLengthAt) + capacity;
     }
     try {
       (this.#file ??= this.#open()).write(records, this.#end);
     } catch {
-      for (const [at, room] of rooms) writeInt32(records, at + roomAt, room);
+      for (const [at, capacity] of rooms) writeInt32(records, at + roomAt, capacity);
       return false;
     }
     this.#positions.set(number, this.#end);

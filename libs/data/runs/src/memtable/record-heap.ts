@@ -75,14 +75,14 @@ export class RecordHeap {
   }
 
   /** Stores a key with room for a value, and returns its address. */
-  add(key: Position, length: number, room = Math.max(length, 0)): number {
+  add(key: Position, length: number, capacity = Math.max(length, 0)): number {
     const { keyLength } = key;
-    const address = this.#reserve(headBytes + keyLength + room);
+    const address = this.#reserve(headBytes + keyLength + capacity);
     const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer;
     const at = offsetOf(address);
     writeInt32(chunk, at + keyLengthAt, keyLength);
     writeInt32(chunk, at + lengthAt, length);
-    writeInt32(chunk, at + roomAt, room);
+    writeInt32(chunk, at + roomAt, capacity);
     copyBytes(key.bytes, key.keyFrom, key.from, chunk, at + headBytes);
     return address;
   }
@@ -92,9 +92,9 @@ export class RecordHeap {
     const chunk = this.#chunks[chunkOf(address)] as Latin1Buffer | null;
     if (chunk === null) return this.add(key, length);
     const at = offsetOf(address);
-    const room = readInt32(chunk, at + roomAt);
-    const isAlone = headBytes + key.keyLength + room > sharedBytesMax;
-    if (length <= room && !(isAlone && room > 2 * length + sharedBytesMax / 2)) {
+    const capacity = readInt32(chunk, at + roomAt);
+    const isAlone = headBytes + key.keyLength + capacity > sharedBytesMax;
+    if (length <= capacity && !(isAlone && capacity > 2 * length + sharedBytesMax / 2)) {
       writeInt32(chunk, at + lengthAt, length);
       return address;
     }
@@ -104,7 +104,7 @@ export class RecordHeap {
       this.#chunks[chunkOf(address)] = noBytes;
     }
     // A value that has grown tends to grow again, and each move leaves its old room unused.
-    const spare = length > room && room > 0 ? Math.min(length >> 2, sharedBytesMax) : 0;
+    const spare = length > capacity && capacity > 0 ? Math.min(length >> 2, sharedBytesMax) : 0;
     return this.add(key, length, Math.max(length, 0) + spare);
   }
 

@@ -12,7 +12,7 @@ export interface StoredRecord {
 }
 
 /** The room for a value. The caller fills all of it before the next call on the store. */
-export interface Room {
+export interface CommandCapacity {
   readonly bytes: Latin1Buffer;
   readonly from: number;
 }

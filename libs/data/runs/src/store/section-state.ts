@@ -8,7 +8,12 @@ import type { ReadMode } from '../reading/page-reader.ts';
 import type { Outcome } from '../reading/run-lookup.ts';
 import { Merger } from '../records/merger.ts';
 import { compare, positionOf } from '../records/record-view.ts';
-import type { Position, RecordView, Room, StoredRecord } from '../records/record-view.ts';
+import type {
+  Position,
+  RecordView,
+  CommandCapacity,
+  StoredRecord,
+} from '../records/record-view.ts';
 import type { PlaceRange } from '../writing/discarded-ranges.ts';
 import type { StoreCore } from './store-core.ts';
 
@@ -78,7 +83,13 @@ export class SectionState {
     this.frozen = new Memtable(core.memory);
   }
 
-  put(memtable: Memtable, place: number, key: string, length: number, formerBytes = 0): Room {
+  put(
+    memtable: Memtable,
+    place: number,
+    key: string,
+    length: number,
+    formerBytes = 0,
+  ): CommandCapacity {
     const { probe, view, counters } = this.#core;
     const target = probe.at(place, key);
     memtable.put(target, length, view, formerBytes);

@@ -2,7 +2,7 @@ import { PageMiss } from '../errors.ts';
 import type { ReadMode } from '../reading/page-reader.ts';
 import { noEnd } from '../reading/run-cursor.ts';
 import { positionOf, RecordView } from '../records/record-view.ts';
-import type { Room, StoredRecord } from '../records/record-view.ts';
+import type { CommandCapacity, StoredRecord } from '../records/record-view.ts';
 import type { SectionState } from './section-state.ts';
 import type { StoreCore } from './store-core.ts';
 
@@ -37,7 +37,7 @@ export class Section {
    *
    * @param formerBytes about the size of the record that this one replaces. Merges go by it.
    */
-  put(place: number, key: string, length: number, formerBytes = 0): Room {
+  put(place: number, key: string, length: number, formerBytes = 0): CommandCapacity {
     const state = this.#state;
     return state.put(state.active, place, key, length, formerBytes);
   }

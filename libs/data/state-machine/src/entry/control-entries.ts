@@ -118,22 +118,22 @@ export function readSkipEntry(entry: Uint8Array): string {
 }
 
 /**
- * An entry that tells the free memory; see `LoggedRoom`. It has the layout of a batch without
+ * An entry that tells the free memory; see `LoggedCapacity`. It has the layout of a batch without
  * commands and origin, and needs the fifth revision. The leader appends it on its own.
  *
  *     offset  bytes  field
  *          8      8  timestamp, Unix ms, float64
- *         16     24  the first three figures of `RoomMeasurement`, float64
+ *         16     24  the first three figures of `CapacityMeasurement`, float64
  *         40      8  the other two, float32, or -1 for none
  */
-const kindRoom = 6;
+const kindCapacity = 6;
 
-export interface RoomMeasurement {
+export interface CapacityMeasurement {
   /** What all results together may take, on the members that keep their data in memory. */
   readonly sharedBytes: number;
   /** What one command may hold, on the members whose results move to disk. */
   readonly commandBytes: number;
-  /** `LoggedRoom.totalBytes` at the time of the measurement. */
+  /** `LoggedCapacity.totalBytes` at the time of the measurement. */
   readonly totalBytes: number;
   /** A new limit for the records of all feeds together. */
   readonly feedBytes?: number | undefined;
@@ -142,24 +142,26 @@ export interface RoomMeasurement {
 }
 
 /** @param nowMs the leader's clock */
-export function encodeRoomEntry(room: RoomMeasurement, nowMs: number): Buffer {
+export function encodeCapacityEntry(capacity: CapacityMeasurement, nowMs: number): Buffer {
   const entry = Buffer.alloc(batchHeaderBytes);
   entry[0] = formatVersion;
-  entry[1] = kindRoom;
+  entry[1] = kindCapacity;
   entry.writeDoubleLE(nowMs, 8);
-  entry.writeDoubleLE(room.sharedBytes, 16);
-  entry.writeDoubleLE(room.commandBytes, 24);
-  entry.writeDoubleLE(room.totalBytes, 32);
-  entry.writeFloatLE(room.feedBytes ?? -1, 40);
-  entry.writeFloatLE(room.allowedBytes ?? -1, 44);
+  entry.writeDoubleLE(capacity.sharedBytes, 16);
+  entry.writeDoubleLE(capacity.commandBytes, 24);
+  entry.writeDoubleLE(capacity.totalBytes, 32);
+  entry.writeFloatLE(capacity.feedBytes ?? -1, 40);
+  entry.writeFloatLE(capacity.allowedBytes ?? -1, 44);
   return entry;
 }
 
-export function isRoomEntry(entry: Buffer): boolean {
-  return entry[1] === kindRoom && entry[0] === formatVersion && entry.length === batchHeaderBytes;
+export function isCapacityEntry(entry: Buffer): boolean {
+  return (
+    entry[1] === kindCapacity && entry[0] === formatVersion && entry.length === batchHeaderBytes
+  );
 }
 
-export function readRoomEntry(entry: Buffer): RoomMeasurement {
+export function readCapacityEntry(entry: Buffer): CapacityMeasurement {
   const [feedBytes, allowedBytes] = [entry.readFloatLE(40), entry.readFloatLE(44)];
   return {
     sharedBytes: entry.readDoubleLE(16),

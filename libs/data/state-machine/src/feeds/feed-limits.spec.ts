@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { onDisk } from '@kiwi/keyspace/testing';
 import { loadLua } from '@kiwi/scripting/node';
-import { encodeRoomEntry } from '../entry/control-entries.ts';
+import { encodeCapacityEntry } from '../entry/control-entries.ts';
 import { FeedMember } from '../testing/feed-member.ts';
 
 let member: FeedMember;
@@ -47,7 +47,9 @@ describe('FEED ALTER', () => {
 it('the largest feed gives way when all have too little room, also after a restart', () => {
   const { machine, keyspace } = member;
   member.apply('FEED CREATE quiet PREFIX q', `SET q ${'x'.repeat(3000)}`);
-  member.applyEntry(encodeRoomEntry({ ...machine.executor.room.left, feedBytes: 10_000 }, 0));
+  member.applyEntry(
+    encodeCapacityEntry({ ...machine.executor.capacity.left, feedBytes: 10_000 }, 0),
+  );
   const saved = machine.save();
   keyspace.feeds.replaceWith(null);
   machine.load(machine.appliedIndex, saved);

@@ -1,5 +1,5 @@
 import { feedValueOf, fieldDeadlinesOf } from '@kiwi/commands';
-import type { Room } from '@kiwi/commands';
+import type { CommandCapacity } from '@kiwi/commands';
 import { recordBytes, revision } from '@kiwi/keyspace';
 import type {
   Database,
@@ -47,7 +47,7 @@ const valueBytesPerWork = 16;
  */
 export class FeedRecorder implements KeyObserver {
   readonly #keyspace: Keyspace;
-  readonly #room: Room;
+  readonly #capacity: CommandCapacity;
   readonly #shard: OwnShard;
   #changed: ChangedKey[] = [];
   #bytesUntilSorting = bytesBeforeSorting;
@@ -59,9 +59,9 @@ export class FeedRecorder implements KeyObserver {
   #reset: number[] = [];
   #unpaidWork = 0;
 
-  constructor(keyspace: Keyspace, room: Room, shard: OwnShard) {
+  constructor(keyspace: Keyspace, capacity: CommandCapacity, shard: OwnShard) {
     this.#shard = shard;
-    this.#room = room;
+    this.#capacity = capacity;
     this.#keyspace = keyspace;
   }
 
@@ -146,7 +146,7 @@ export class FeedRecorder implements KeyObserver {
     if (this.#changed.push(changed) === 1) this.#bytesUntilSorting = bytesBeforeSorting;
     if ((this.#bytesUntilSorting -= changeBytes + changed.key.length) > 0) return;
     this.#changed = distinct(this.#changed);
-    this.#keepWithin(Math.max(gatheredBytesMin, this.#room.freeBytes * gatheredShare));
+    this.#keepWithin(Math.max(gatheredBytesMin, this.#capacity.freeBytes * gatheredShare));
     this.#bytesUntilSorting = bytesBeforeSorting + bytesOf(this.#changed);
   }
 

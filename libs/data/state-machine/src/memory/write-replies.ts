@@ -9,6 +9,6 @@ export const droppedReply =
  * refuse most such calls before they change anything. A reply may have elements that nobody else
  * has now, so this last guard never drops one that their limit allows.
  */
-export function writeReplyBytesMax({ room }: CommandContext): number {
-  return Math.max(2 * wholeValueBytesMax, room?.freeBytes ?? Infinity);
+export function writeReplyBytesMax({ capacity }: CommandContext): number {
+  return Math.max(2 * wholeValueBytesMax, capacity?.freeBytes ?? Infinity);
 }

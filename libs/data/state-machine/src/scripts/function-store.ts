@@ -28,7 +28,7 @@ const nameBytesUsual = 256;
 const libraryBytes = 1200;
 const functionBytes = 240;
 
-const noRoom = new CommandError(
+const insufficientMemory = new CommandError(
   'OOM function libraries may use 128 MiB together. Delete some with FUNCTION DELETE.',
 );
 
@@ -126,7 +126,8 @@ export class FunctionStore {
     const stored = storedLibrary(name, source, library);
     const replaced = this.#libraries.get(name);
     const growth = bytesOf(stored) - (replaced === undefined ? 0 : bytesOf(replaced));
-    if (isLimited && growth > 0 && this.memoryBytes + growth > librariesBytesMax) throw noRoom;
+    if (isLimited && growth > 0 && this.memoryBytes + growth > librariesBytesMax)
+      throw insufficientMemory;
     this.#libraries.set(name, stored);
     this.changes.note(name);
     return name;

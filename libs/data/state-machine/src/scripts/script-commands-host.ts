@@ -18,7 +18,7 @@ import type { ScriptHost, ScriptReply } from '@kiwi/scripting';
 import { timeReply } from '../command-time.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
-import { outOfMemory } from '../memory/logged-room.ts';
+import { outOfMemory } from '../memory/logged-capacity.ts';
 import { droppedReply, writeReplyBytesMax } from '../memory/write-replies.ts';
 import type { Publication } from '../sessions/publication.ts';
 import { refusalInShard } from '../shards/call-slot.ts';
@@ -86,7 +86,7 @@ export class ScriptCommandsHost implements ScriptHost {
 
   constructor(options: ScriptCommandsOptions) {
     this.#options = options;
-    const { db, keyspace, nowMs, random, room, effects = null } = options.context;
+    const { db, keyspace, nowMs, random, capacity, effects = null } = options.context;
     // OBJECT ENCODING uses this node's limits, and commands never block inside a script.
     this.#context = {
       db,
@@ -99,7 +99,7 @@ export class ScriptCommandsHost implements ScriptHost {
       isRepeating: keyspace.revision >= revision.fourth && options.context.isRepeating === true,
       unpaidWork: 0,
       effects,
-      room,
+      capacity,
     };
   }
 

@@ -15,7 +15,7 @@ import { ScriptWork } from '../script-work.ts';
 import { LoggedSubscribers } from '../sessions/logged-subscribers.ts';
 import type { SubscriberCounts } from '../sessions/logged-subscribers.ts';
 import type { Publication } from '../sessions/publication.ts';
-import { outOfMemory } from '../memory/logged-room.ts';
+import { outOfMemory } from '../memory/logged-capacity.ts';
 import type { ScriptSlots } from '../shards/call-slot.ts';
 import { CallableCommands } from './callable-commands.ts';
 import { CompiledScripts } from './compiled-scripts.ts';

@@ -1,7 +1,7 @@
 import {
   conditionsHold,
   execGuard,
-  noRoomMidway,
+  outOfMemoryMidway,
   obeysSizeLimits,
   replyTooLarge,
 } from '@kiwi/commands';
@@ -39,7 +39,7 @@ class InnerLimit implements ReplyLimit {
     const context = this.#context;
     if (this.#command.flags.includes('readonly') && this.#command.runsScript !== true) {
       if (obeysSizeLimits(context) && length > wholeValueBytesMax) throw tooLarge;
-      if (length > (context.room?.freeBytes ?? Infinity)) throw noRoomMidway;
+      if (length > (context.capacity?.freeBytes ?? Infinity)) throw outOfMemoryMidway;
       return;
     }
     // A write must run to its end.

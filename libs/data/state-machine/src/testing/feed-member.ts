@@ -8,7 +8,7 @@ import type { WasmModule } from '@kiwi/scripting';
 import type { Shard } from '@kiwi/sharding';
 import { encodeScriptEntry } from '../entry/control-entries.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
-import { unlimitedMemory } from '../memory/own-room.ts';
+import { unlimitedMemory } from '../memory/own-capacity.ts';
 import { ScriptEngine } from '../scripts/script-engine.ts';
 import { entryOf } from './faulty-member.ts';
 import { batchEntry } from './random-commands.ts';

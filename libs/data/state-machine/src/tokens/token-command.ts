@@ -67,7 +67,8 @@ class TokenRunner {
     this.#inner.protocol = protocolIn(header);
     const hasRun = this.#runAlike(context, args, lengths !== undefined);
     const output = this.#inner.take();
-    if (hasRun) recordReply(context, this.#host.executor.room, args[1] as string, header, output);
+    if (hasRun)
+      recordReply(context, this.#host.executor.capacity, args[1] as string, header, output);
     writeEncoded(reply, output);
   }
 

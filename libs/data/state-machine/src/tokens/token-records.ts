@@ -5,7 +5,7 @@
 import { CommandError } from '@kiwi/commands';
 import type { CommandContext } from '@kiwi/commands';
 import { digestBytes, protocolIn, ttlSecondsIn } from '../entry/token-frame.ts';
-import type { LoggedRoom } from '../memory/logged-room.ts';
+import type { LoggedCapacity } from '../memory/logged-capacity.ts';
 import { droppedReply } from '../memory/write-replies.ts';
 
 // Logs replay with these figures, so a change needs a new revision.
@@ -45,7 +45,7 @@ export function recordedReply(context: CommandContext, key: string, header: stri
 /** @param output what `ReplyEncoder.take` has returned */
 export function recordReply(
   { keyspace, db, nowMs }: CommandContext,
-  room: LoggedRoom,
+  capacity: LoggedCapacity,
   key: string,
   header: string,
   output: string | readonly string[],
@@ -55,7 +55,7 @@ export function recordReply(
   if (keyspace.resting === null && records.firstDeadline() <= nowMs) records.deleteFirstExpiring();
   const isText = typeof output === 'string';
   const bytes = isText ? output.length : output.reduce((sum, { length }) => sum + length, 0);
-  const fits = bytes <= freeReplyBytes || (bytes <= replyBytesMax && room.take(bytes));
+  const fits = bytes <= freeReplyBytes || (bytes <= replyBytesMax && capacity.take(bytes));
   const reply = !fits ? '' : isText ? output : output.join('');
   records.putUntil(key, header.slice(0, replyAt) + reply, nowMs + 1000 * ttlSecondsIn(header));
 }

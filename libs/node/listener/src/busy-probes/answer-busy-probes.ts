@@ -121,7 +121,7 @@ class StandIn {
       clearTimeout(timer);
       this.#connections--;
     });
-    if (++this.#connections > Atomics.load(this.#cells, cell.room)) socket.destroy();
+    if (++this.#connections > Atomics.load(this.#cells, cell.connectionsLeft)) socket.destroy();
   }
 
   /** Only good news is repeated. Anything else waits for the main thread, which has the reason. */

@@ -28,7 +28,7 @@ export interface BusyProbesOptions {
   readonly listeners: readonly SystemListener[];
   readonly busyTimeoutMs: number;
   /** Returns how many more connections the node accepts. */
-  readonly room: () => number;
+  readonly connectionsLeft: () => number;
   readonly clock: Clock;
 }
 
@@ -81,7 +81,7 @@ export class BusyProbes {
 
   #pulse(send: SendHandle): void {
     Atomics.add(this.#cells, cell.pulses, 1);
-    this.#store(cell.room, Math.min(this.#options.room(), 2 ** 31 - 1));
+    this.#store(cell.connectionsLeft, Math.min(this.#options.connectionsLeft(), 2 ** 31 - 1));
     const takeovers = Atomics.load(this.#cells, cell.takeovers);
     if (takeovers === this.#suppliedTakeovers) return;
     // Only closing a duplicate ends its listening, so each takeover uses up one.

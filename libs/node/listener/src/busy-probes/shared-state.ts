@@ -8,7 +8,7 @@ export const cell = {
   isHealthy: 1,
   isReady: 2,
   /** How many more connections the node has descriptors for. */
-  room: 3,
+  connectionsLeft: 3,
   /** It counts the times that the other thread has begun to accept connections. */
   takeovers: 4,
   /** It is 1 while the other thread accepts connections. */

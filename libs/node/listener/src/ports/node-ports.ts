@@ -141,7 +141,7 @@ export class NodePorts {
       probed,
       listeners: this.#main.system,
       busyTimeoutMs: this.#configuration.cluster.busyTimeoutMs,
-      room: () => this.#room,
+      connectionsLeft: () => this.#connectionsLeft,
       clock: this.#world.clock,
     });
     this.#busyProbes.add(probes);
@@ -313,7 +313,7 @@ export class NodePorts {
   #limited(accept: Handler): (socket: ClientSocket) => void {
     const { pendingConnections } = this.#components.redis.context;
     return (socket) => {
-      if (this.#room <= 0) {
+      if (this.#connectionsLeft <= 0) {
         pendingConnections.cut(socket);
         return;
       }
@@ -323,7 +323,7 @@ export class NodePorts {
   }
 
   /** How many more connections the node accepts. */
-  get #room(): number {
+  get #connectionsLeft(): number {
     const { maxclients } = this.#components.redis.context.settings;
     return maxclients + spareConnections - this.#connections;
   }

@@ -39,7 +39,7 @@ export class WriteQueue {
   }
 
   /** null if there is room. */
-  room(): Promise<void> | null {
+  backpressure(): Promise<void> | null {
     if (this.#failure !== null) return Promise.reject(this.#failure.error);
     if (this.#waitingBytes <= this.#bytesMax) return null;
     return new Promise((resolve, reject) => this.#roomWaiters.push({ resolve, reject }));

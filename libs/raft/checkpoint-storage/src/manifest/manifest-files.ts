@@ -130,7 +130,7 @@ async function writeUnfinished(core: StorageCore, manifest: Manifest): Promise<s
       file.append(piece);
       if (file.bytes < turnEnd) continue;
       turnEnd = file.bytes + bytesPerTurn;
-      await (queue.room() ?? core.nextTurn());
+      await (queue.backpressure() ?? core.nextTurn());
     }
     file.finish();
     await queue.drained();

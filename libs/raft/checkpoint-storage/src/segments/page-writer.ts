@@ -77,8 +77,8 @@ export class PageWriter {
   }
 
   /** null if there is room for the next page. Rejects if a write failed. */
-  room(): Promise<void> | null {
-    return this.#queue.room();
+  backpressure(): Promise<void> | null {
+    return this.#queue.backpressure();
   }
 
   /** Resolves with the segments when they are durable. */

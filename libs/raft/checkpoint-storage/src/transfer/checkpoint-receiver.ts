@@ -58,7 +58,7 @@ export class CheckpointReceiver {
     this.#checkOpen();
     try {
       this.#feeder.push(chunk);
-      await this.#writer.room();
+      await this.#writer.backpressure();
     } catch (error) {
       await this.abort();
       throw error instanceof UnreadableBytes ? streamError(error.message) : error;

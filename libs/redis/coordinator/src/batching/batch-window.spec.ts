@@ -77,7 +77,9 @@ describe('a batch in a cluster', () => {
 
   test('stays open while too many batches are in flight', () => {
     const window = windowOf(3);
-    expect(decide(window, { logged: 100, hasRoom: false, inFlight: 400 })).toBe('noRoom');
+    expect(decide(window, { logged: 100, hasRoom: false, inFlight: 400 })).toBe(
+      'insufficientMemory',
+    );
     expect(decide(window, { logged: 100, inFlight: 300 })).toBe('growing');
   });
 });

@@ -47,9 +47,10 @@ export interface Traffic {
  * - `closes`: everything collected leaves.
  * - `growing`: everything stays open, because more operations are arriving.
  * - `delayed`: the batch for the log stays, so that more operations can join it. Reads leave.
- * - `noRoom`: the batch for the log stays, because enough batches are in flight. Reads leave.
+ * - `insufficientMemory`: the batch for the log stays, because enough batches are in flight. Reads
+ *   leave.
  */
-export type BatchDecision = 'closes' | 'growing' | 'delayed' | 'noRoom';
+export type BatchDecision = 'closes' | 'growing' | 'delayed' | 'insufficientMemory';
 
 export interface BatchWindowHost {
   readonly clock: Clock;
@@ -136,7 +137,7 @@ export class BatchWindow {
     if (unlogged > 0) this.#reads.left(unlogged, isOneClient, nowMs);
     if (isDelayed) return 'delayed';
     if (logged > 0) this.#writes.left(logged, isOneClient, (this.#leftMs = nowMs));
-    return hasRoom ? 'closes' : 'noRoom';
+    return hasRoom ? 'closes' : 'insufficientMemory';
   }
 
   #isGrowing(leaving: number, isBusy: boolean, nowMs: number): boolean {

@@ -4,8 +4,8 @@ import { BatchBuilder, AppliedSequences } from '@kiwi/state-machine';
 import { LeaderIntake } from './leader-intake.ts';
 
 /** A leader that takes `room` batches and then is overloaded. */
-function leader(room = Infinity): RaftNode {
-  let left = room;
+function leader(capacity = Infinity): RaftNode {
+  let left = capacity;
   const offer = (): 'accepted' | 'overloaded' => (left-- > 0 ? 'accepted' : 'overloaded');
   return { offer } as unknown as RaftNode;
 }

@@ -6,10 +6,10 @@ import type { Host } from '../cluster/host.ts';
 import { peerMessage } from '../messages/catalog.ts';
 import { EvictionChoice, evictThroughLog } from './eviction-choice.ts';
 import type { LoggedEvictionHost } from './eviction-choice.ts';
-import { RoomLogging } from './room-logging.ts';
-import type { RoomLoggingHost } from './room-logging.ts';
+import { CapacityLogging } from './capacity-logging.ts';
+import type { CapacityLoggingHost } from './capacity-logging.ts';
 
-interface GuardedNode extends RoomLoggingHost, LoggedEvictionHost, Host<'peers'> {
+interface GuardedNode extends CapacityLoggingHost, LoggedEvictionHost, Host<'peers'> {
   readonly keyspace: Keyspace;
   readonly random: () => number;
 }
@@ -38,7 +38,7 @@ export function guardOfNode(host: GuardedNode) {
     },
     hasExpiryBacklog: () => host.expiry.hasBacklog,
     canTrimFeeds: () => keyspace.feeds.list.length > 0 && keyspace.revision >= revision.fifth,
-    setFeedRoom: (bytes) => roomLogging.setFeedRoom(bytes),
+    setFeedCapacity: (bytes) => capacityLogging.setFeedCapacity(bytes),
     followPolicy(settings) {
       const kind = accessKindOf(settings.maxmemoryPolicy);
       if (kind !== tracked) keyspace.trackAccess(kind, settings, random);
@@ -52,8 +52,8 @@ export function guardOfNode(host: GuardedNode) {
       return 'found';
     },
   });
-  const roomLogging = new RoomLogging(host, memory);
-  return { memory, roomLogging };
+  const capacityLogging = new CapacityLogging(host, memory);
+  return { memory, capacityLogging };
 }
 
 /** The state machine exists before the guard, but runs no read until then. */
@@ -62,8 +62,8 @@ export function memoryOfReads(guard: () => MemoryGuard): NodeMemory {
     freeBytes: () => guard().ledger.commandBytes,
     unsentReplies() {
       const { bytes, heapBytes } = guard().limitOutput();
-      const room = guard().ledger.workingRoom;
-      return { bytes, heapBytes, bytesMax: room.totalBytes, heapBytesMax: room.heapBytes };
+      const capacity = guard().ledger.workingCapacity;
+      return { bytes, heapBytes, bytesMax: capacity.totalBytes, heapBytesMax: capacity.heapBytes };
     },
   };
 }

@@ -13,7 +13,7 @@ const lookMs = 10;
 
 export const stopping = new CommandError('TRYAGAIN This node is stopping');
 const stoppedMidway = new CommandError('INDETERMINATE This node has stopped during the command');
-const noRoom = new CommandError(
+const insufficientMemory = new CommandError(
   'OOM The results of the running queries do not fit into the memory of this node. Ask for fewer rows or fields',
 );
 const tooLongInMulti = new CommandError(
@@ -77,7 +77,7 @@ export class Calls {
       call.heldBytes = earlierBytes + bytes;
       const others = [...this.#runs].filter((run) => run.call !== call);
       if (call.heldBytes + sumOf(others, (run) => run.call.heldBytes) > this.#roomBytes())
-        throw noRoom;
+        throw insufficientMemory;
     };
   }
 

@@ -1,4 +1,4 @@
-import { noRoomMidway } from '@kiwi/commands';
+import { outOfMemoryMidway } from '@kiwi/commands';
 import type { Steps } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
@@ -12,13 +12,13 @@ const shortBytes = 16 * 1024;
  * against the memory for unread replies.
  */
 export function* encoded({ session }: Request, write: (reply: ReplySink) => Steps): Steps<Reply> {
-  const room = session.context.coordinator.stateMachine.executor.replyRoom;
+  const room = session.context.coordinator.stateMachine.executor.replyCapacity;
   const encoder = new ReplyEncoder();
   let counted = 0;
   const check = (length: number): void => {
     room.spend(length - counted);
     counted = length;
-    if (length > shortBytes && room.isUsedUp()) throw noRoomMidway;
+    if (length > shortBytes && room.isUsedUp()) throw outOfMemoryMidway;
   };
   encoder.protocol = session.reply.protocol;
   encoder.limit = { check };

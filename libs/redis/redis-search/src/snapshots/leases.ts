@@ -15,7 +15,7 @@ export const cursorLost = (reason: string): CommandError =>
 const snapshotLost = cursorLost(
   'its documents are gone: their node ran short of memory or restarted, or database 0 was replaced',
 );
-const noRoom = new CommandError(
+const insufficientMemory = new CommandError(
   'OOM The cursors of this node have no room for the keys of this result. Narrow the query',
 );
 
@@ -50,7 +50,7 @@ export class Leases {
   *grant(snapshot: Snapshot, keys: readonly string[], load: CellLoader): Steps<PlacedLease> {
     const { clock, random, shards } = this.#context;
     yield* snapshot.narrowTo(keys);
-    if (snapshot.isEnded) throw noRoom;
+    if (snapshot.isEnded) throw insufficientMemory;
     const id = newId(random, this.#byId);
     this.#byId.set(id, { snapshot, load, usedMs: clock.now() });
     return { id, holder: shards && { machine: shards.machine, shard: shards.index } };

@@ -5,7 +5,7 @@
  * 2. Above the limit, it disconnects clients that have stopped reading, and those whose messages
  *    pile up, because nothing slows a publisher down.
  * 3. Replies that are being read may go beyond the limit, up to the working memory. There
- *    `ReplyRoom` refuses long reads, so clients that are behind go shortly before that.
+ *    `ReplyCapacity` refuses long reads, so clients that are behind go shortly before that.
  * 4. Nothing holds back the replies of commands that are in the log already. So a long pipeline of
  *    them goes at a third of the working memory, and any backlog far beyond all of it.
  *
@@ -147,7 +147,7 @@ export class ClientEviction {
   }
 
   #keepLimit(usage: Usage, limitBytes: number): void {
-    const { totalBytes, heapBytes } = this.#host.memory.ledger.workingRoom;
+    const { totalBytes, heapBytes } = this.#host.memory.ledger.workingCapacity;
     const behind = usage.clients
       .filter(isBehind)
       .sort((a, b) => unreadBytesOf(b) - unreadBytesOf(a));

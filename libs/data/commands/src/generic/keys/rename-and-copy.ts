@@ -30,7 +30,7 @@ function sourceAndTarget(targetFlag: KeyFlag): readonly KeySpec[] {
  * the value. Throws when the source does not exist.
  */
 function renameKey(
-  { db, room }: CommandContext,
+  { db, capacity }: CommandContext,
   source: string,
   target: string,
   replace: boolean,
@@ -38,7 +38,7 @@ function renameKey(
   if (!db.has(source)) throw noSuchKey;
   if (source === target) return replace;
   if (!replace && db.has(target)) return false;
-  room?.move(db, source, db, target);
+  capacity?.move(db, source, db, target);
   const former = db.typeForEvents(target);
   // Delete the old target first, so that the key counts as new.
   db.delete(target);
@@ -93,13 +93,13 @@ export const move: DataCommand = genericCommand({
   summary: 'Moves a key to another database. Only with REPLACE may a key of that name exist there.',
   databasesOf: (args) => args.slice(2, 3),
   sizeCheck: holdingAll,
-  handler: ({ db, keyspace, room, effects }, args, reply) => {
+  handler: ({ db, keyspace, capacity, effects }, args, reply) => {
     const key = args[1] as string;
     const mayReplace = usesExtraWord(keyspace, move, args);
     const target = databaseArgument(keyspace, args[2] as string);
     if (target === db) throw sameObject;
     if (!db.has(key) || (!mayReplace && target.has(key))) return reply.integer(0);
-    room?.move(db, key, target, key);
+    capacity?.move(db, key, target, key);
     const former = mayReplace ? target.typeForEvents(key) : undefined;
     if (mayReplace) target.delete(key);
     moveKey(db, key, target, key);
@@ -151,14 +151,14 @@ export const copy = genericCommand({
   databasesOf: (args) => args.filter((_, i) => i > 3 && args[i - 1]?.toLowerCase() === 'db'),
   sizeCheck: holdingAll,
   transfer: 'copy',
-  handler: ({ db, keyspace, room }, args, reply) => {
+  handler: ({ db, keyspace, capacity }, args, reply) => {
     const source = args[1] as string;
     const key = args[2] as string;
     const { target, replace } = copyOptions(keyspace, db, args);
     if (target === db && source === key) throw sameObject;
     const value = db.lookup(source);
     if (value === undefined || (!replace && target.has(key))) return reply.integer(0);
-    room?.reserve(target, key, reservedBytesOf(value));
+    capacity?.reserve(target, key, reservedBytesOf(value));
     // The lookup of the target may have moved the source out of memory.
     const copied = copyOf(db.peek(source) as ReadonlyValue);
     const deadlineMs = db.deadline(source);

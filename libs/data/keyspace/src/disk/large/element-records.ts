@@ -62,15 +62,16 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
 
   put(area: Area, number: number, key: string, content: RecordBytes, formerBytes = 0): void {
     const { bytes, from, to } = content;
-    const room = this.#section.put(
+    const capacity = this.#section.put(
       this.#placeOf(area, number),
       this.#keyOf(number, key),
       to - from,
       formerBytes,
     );
     // A call of `copy` takes as long as this loop for a few dozen bytes.
-    if (to - from > 32) bytes.copy(room.bytes, room.from, from, to);
-    else for (let i = from; i < to; i++) room.bytes[room.from + i - from] = bytes[i] as number;
+    if (to - from > 32) bytes.copy(capacity.bytes, capacity.from, from, to);
+    else
+      for (let i = from; i < to; i++) capacity.bytes[capacity.from + i - from] = bytes[i] as number;
   }
 
   delete(area: Area, number: number, key: string, formerBytes = 0): void {
@@ -134,14 +135,14 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
   copyTo(target: ElementRecords): void {
     this.releaseAll();
     for (const area of Object.values(areas)) {
-      for (let [number, key, room] = [0, '', 0]; room <= 0;) {
+      for (let [number, key, capacity] = [0, '', 0]; capacity <= 0;) {
         const batch: [number, string, RecordBytes][] = [];
-        room = batchBytes;
+        capacity = batchBytes;
         const visit = (at: number, name: string, { bytes, from, to }: RecordBytes) => {
           const own = Buffer.from(bytes.subarray(from, to)) as typeof bytes;
           batch.push([at, name, { bytes: own, from: 0, to: own.length }]);
           [number, key] = [at, `${name}\0`];
-          return (room -= 200 + name.length + own.length) > 0;
+          return (capacity -= 200 + name.length + own.length) > 0;
         };
         this.scan(area, number, visit, key);
         for (const [at, name, content] of batch) target.put(area, at, name, content);

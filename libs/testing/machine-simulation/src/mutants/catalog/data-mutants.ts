@@ -1,5 +1,5 @@
 import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
-import * as room from '../../scenarios/cases/room.ts';
+import * as room from '../../scenarios/cases/capacity.ts';
 import * as scripts from '../../scenarios/cases/scripts.ts';
 import * as writes from '../../scenarios/cases/writes.ts';
 import type { Mutant } from '../mutant.ts';
@@ -50,7 +50,7 @@ export const dataMutants: readonly Mutant[] = [
     name: 'reserve-ignores-earlier-results',
     mistake: 'Each result may take all the memory that was free before its entry.',
     scenario: room.copiesForSmallMember,
-    file: 'libs/data/state-machine/src/memory/logged-room.ts',
+    file: 'libs/data/state-machine/src/memory/logged-capacity.ts',
     find: 'this.#sharedBytes - this.#unnamedBytes - this.#namedBytes',
     replace: 'this.#sharedBytes',
   },

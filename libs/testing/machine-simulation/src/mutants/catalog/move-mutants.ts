@@ -132,7 +132,7 @@ export const moveMutants: readonly Mutant[] = [
     name: 'move-halves-memory',
     mistake: 'An empty shard takes half of the memory from a full one.',
     scenario: moves.memoryFollowsKeys,
-    file: 'libs/cluster/shard-node/src/room/machine-memory.ts',
+    file: 'libs/cluster/shard-node/src/capacity/machine-memory.ts',
     find: 'return table.highestEpoch === 0 && map.shards.length === foundingCountOf(map);',
     replace: 'return true;',
   },

@@ -1,13 +1,13 @@
 import type { Clock } from '@kiwi/kernel';
 import { footprintOf, reserveShare, wholeBytes } from '@kiwi/memory';
 import { machineOf } from '@kiwi/sharding';
-import type { MemberRoom } from './member-room.ts';
+import type { MemberCapacity } from './member-capacity.ts';
 import type { MemberComponents } from '../member-components.ts';
 import type { ShardPeers } from '../shard-peers.ts';
 import type { MachineMemory, MemoryUser } from './machine-memory.ts';
-import { measureRoom } from './member-room.ts';
-import { askAll, forecastRoom } from './room-forecast.ts';
-import type { Member, RoomForecast, SizedTransfer } from './room-forecast.ts';
+import { measureCapacity } from './member-capacity.ts';
+import { askAll, forecastCapacity } from './capacity-forecast.ts';
+import type { Member, CapacityForecast, SizedTransfer } from './capacity-forecast.ts';
 import { processName, shortageOf } from './shortage.ts';
 
 /** The answers of the members serve all moves of this long, as far as their room goes. */
@@ -20,27 +20,27 @@ const fairShareMin = 0.9;
 type Peers = Pick<ShardPeers, 'own' | 'map' | 'serve' | 'call'>;
 
 /** Finds out whether shards have room for the keys that are to come. */
-export class ShardRoom {
+export class ShardCapacity {
   readonly #index: number;
   readonly #peers: Peers;
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #ownRoom: (bytes: number) => MemberRoom;
+  readonly #ownCapacity: (bytes: number) => MemberCapacity;
   #answers: readonly Member[] = [];
   #askedMs = -Infinity;
   #takenBytes = 0;
 
-  /** @param ownRoom see {@link roomOf} */
+  /** @param ownCapacity see {@link roomOf} */
   constructor(
     index: number,
     peers: Peers,
     clock: Pick<Clock, 'now'>,
-    ownRoom: (bytes: number) => MemberRoom,
+    ownCapacity: (bytes: number) => MemberCapacity,
   ) {
     this.#index = index;
     this.#peers = peers;
     this.#clock = clock;
-    this.#ownRoom = ownRoom;
-    peers.serve(measureRoom, ({ bytes }) => ownRoom(bytes));
+    this.#ownCapacity = ownCapacity;
+    peers.serve(measureCapacity, ({ bytes }) => ownCapacity(bytes));
   }
 
   /**
@@ -57,13 +57,13 @@ export class ShardRoom {
   }
 
   /** Says beforehand whether these transfers fit. Their targets need not be founded yet. */
-  forecast(transfers: readonly SizedTransfer[]): Promise<RoomForecast> {
-    return forecastRoom(this.#peers.map, transfers, (...place) => this.#ask(...place, 0));
+  forecast(transfers: readonly SizedTransfer[]): Promise<CapacityForecast> {
+    return forecastCapacity(this.#peers.map, transfers, (...place) => this.#ask(...place, 0));
   }
 
   #shortage(bytes: number): string | null {
     const shortages = (bytes === 0 ? [] : this.#answers).flatMap(
-      (one) => shortageOf(processName(one), one.room, this.#takenBytes + bytes) ?? [],
+      (one) => shortageOf(processName(one), one.capacity, this.#takenBytes + bytes) ?? [],
     );
     return shortages[0] ?? null;
   }
@@ -81,8 +81,8 @@ export class ShardRoom {
 
   async #ask(machine: number, shard: number, bytes: number, timeoutMs?: number) {
     const peers = this.#peers;
-    if (machine === peers.own.id && shard === this.#index) return this.#ownRoom(bytes);
-    return peers.call({ machine, shard }, measureRoom, { bytes }, timeoutMs);
+    if (machine === peers.own.id && shard === this.#index) return this.#ownCapacity(bytes);
+    return peers.call({ machine, shard }, measureCapacity, { bytes }, timeoutMs);
   }
 }
 
@@ -91,7 +91,7 @@ export function roomOf(
   { coordinator, redis, capacity, diskWatch }: MemberComponents,
   machine: MachineMemory,
   bytes: number,
-): MemberRoom {
+): MemberCapacity {
   const { keyspace, settings } = redis.context;
   const { ledger, refusal } = coordinator.memory;
   const usedBytes = ledger.heldBytes;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import type { MemberRoom } from './member-room.ts';
+import type { MemberCapacity } from './member-capacity.ts';
 import { foundedMap, VirtualMachines } from '../testing/virtual-machines.ts';
-import { forecastRoom } from './room-forecast.ts';
-import { ShardRoom } from './shard-room.ts';
+import { forecastCapacity } from './capacity-forecast.ts';
+import { ShardCapacity } from './shard-capacity.ts';
 
-const roomy: MemberRoom = {
+const roomy: MemberCapacity = {
   ...{ shareBytes: 1000, processBytes: 1000, machineBytes: 1000, heapBytes: 1000 },
   ...{ allowedBytes: null, diskBytes: 2000, dataBytes: 800, heapDataBytes: 0 },
   ...{ isOnDisk: false, evicts: false, hasFairShare: false, headroomBytes: 1 },
@@ -13,12 +13,12 @@ const roomy: MemberRoom = {
 
 /** Machine 1 asks. Machine 2 has the given room, and machine 3 is down unless it has one too. */
 function clusterWith(
-  second: Partial<MemberRoom>,
-  third: MemberRoom | null = roomy,
+  second: Partial<MemberCapacity>,
+  third: MemberCapacity | null = roomy,
   map = foundedMap,
 ) {
   const machines = new VirtualMachines();
-  const room = new ShardRoom(0, machines.start(1, map), machines.clock, () => roomy);
+  const capacity = new ShardCapacity(0, machines.start(1, map), machines.clock, () => roomy);
   machines.hosts.set('127.0.0.1', () => roomy);
   machines.hosts.set('m2', () => ({ ...roomy, ...second }));
   if (third !== null) machines.hosts.set('m3', () => third);
@@ -28,9 +28,9 @@ function clusterWith(
   };
   return {
     machines,
-    refusalOf: (bytes: number, ms = 10) => settled(room.refusalOf(bytes), ms),
+    refusalOf: (bytes: number, ms = 10) => settled(capacity.refusalOf(bytes), ms),
     forecast: (...transfers: [from: number, to: number, bytes: number][]) =>
-      settled(room.forecast(transfers.map(([from, to, bytes]) => ({ from, to, bytes }))), 4000),
+      settled(capacity.forecast(transfers.map(([from, to, bytes]) => ({ from, to, bytes }))), 4000),
   };
 }
 
@@ -42,16 +42,18 @@ describe('the room for a move', () => {
     [{ diskBytes: 199, evicts: true }, '199B left on its disk, and needs 200B'],
     [{ shareBytes: 0, evicts: true }, '0B left of memory'],
     [{ allowedBytes: 0, evicts: true, dataBytes: 99 }, '0B left below maxmemory'],
-  ])('is missing if one member has %j', async (room, reason) => {
-    expect(await clusterWith(room).refusalOf(100)).toContain(`Shard 0 on machine 2 has ${reason}`);
+  ])('is missing if one member has %j', async (capacity, reason) => {
+    expect(await clusterWith(capacity).refusalOf(100)).toContain(
+      `Shard 0 on machine 2 has ${reason}`,
+    );
   });
 
   it.each([
     { shareBytes: 0, heapBytes: 0, isOnDisk: true },
     { allowedBytes: 0, evicts: true },
     { shareBytes: 0, evicts: true, hasFairShare: true },
-  ])('is made by a member with %j', async (room) => {
-    expect(await clusterWith(room).refusalOf(100)).toBeNull();
+  ])('is made by a member with %j', async (capacity) => {
+    expect(await clusterWith(capacity).refusalOf(100)).toBeNull();
   });
 
   it('is measured again only when the last answers are used up or old', async () => {
@@ -74,8 +76,8 @@ describe('the forecast of room', () => {
     [{ machineBytes: 0, headroomBytes: 900 }, '0B left of memory, and needs 900B'],
     [{ machineBytes: 29, headroomBytes: 30 }, '29B left of memory, and needs 30B'],
     [{ machineBytes: 0 }, '0B left of memory'],
-  ])('refuses moves within a full machine with %j', async (room, reason) => {
-    const { obstacles } = await clusterWith(room).forecast([0, 1, 400]);
+  ])('refuses moves within a full machine with %j', async (capacity, reason) => {
+    const { obstacles } = await clusterWith(capacity).forecast([0, 1, 400]);
     expect(obstacles).toEqual([expect.stringContaining(`Machine 2 has ${reason}`)]);
   });
 
@@ -110,7 +112,7 @@ describe('the forecast of room', () => {
   it('goes by the shard that has least to spare on the disk of a machine', async () => {
     const ask = async (machine: number, shard: number) =>
       machine === 2 && shard === 0 ? { ...roomy, diskBytes: 0 } : roomy;
-    const { obstacles } = await forecastRoom(foundedMap, [{ from: 0, to: 1, bytes: 400 }], ask);
+    const { obstacles } = await forecastCapacity(foundedMap, [{ from: 0, to: 1, bytes: 400 }], ask);
     expect(obstacles).toEqual([expect.stringContaining('Machine 2 has 0B left on its disk')]);
   });
 

@@ -1,11 +1,11 @@
 import { beforeEach, expect, it } from '@jest/globals';
-import { noRoom } from '@kiwi/commands';
+import { insufficientMemory } from '@kiwi/commands';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
 import { FeedMember } from '../testing/feed-member.ts';
 
 const bytesMax = 4_000_000;
-const refusedLength = noRoom.message.length + 3;
+const refusedLength = insufficientMemory.message.length + 3;
 let member: FeedMember;
 let unread: ReplyEncoder[];
 

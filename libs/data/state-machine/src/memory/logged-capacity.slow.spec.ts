@@ -1,22 +1,22 @@
 import { describe, expect, it } from '@jest/globals';
-import { noRoom } from '@kiwi/commands';
+import { insufficientMemory } from '@kiwi/commands';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
-import { encodeRoomEntry } from '../entry/control-entries.ts';
+import { encodeCapacityEntry } from '../entry/control-entries.ts';
 import { tokenArguments } from '../entry/token-frame.ts';
 import { onceArguments } from '../shards/once-frame.ts';
 import { FeedMember } from '../testing/feed-member.ts';
-import { unlimitedBytes } from './logged-room.ts';
-import type { StoredRoom } from './logged-room.ts';
+import { unlimitedBytes } from './logged-capacity.ts';
+import type { StoredCapacity } from './logged-capacity.ts';
 import { droppedReply } from './write-replies.ts';
 
 const mebibyte = 1024 * 1024;
-const refused = `-${noRoom.message}\r\n`;
+const refused = `-${insufficientMemory.message}\r\n`;
 const range = <T>(length: number, make: (i: number) => T) =>
   Array.from({ length }, (_, i) => make(i));
 
 class Member extends FeedMember {
-  readonly room = this.machine.executor.room;
+  readonly capacity = this.machine.executor.capacity;
 
   /** Its sources have so many elements. */
   constructor(size = 500) {
@@ -27,8 +27,12 @@ class Member extends FeedMember {
     this.run(['SET', 'text', 'x'.repeat(40 * size)]);
   }
 
-  measure(sharedBytes: number, totalBytes = this.room.totalBytes, commandBytes = unlimitedBytes) {
-    this.applyEntry(encodeRoomEntry({ sharedBytes, commandBytes, totalBytes }, this.nowMs));
+  measure(
+    sharedBytes: number,
+    totalBytes = this.capacity.totalBytes,
+    commandBytes = unlimitedBytes,
+  ) {
+    this.applyEntry(encodeCapacityEntry({ sharedBytes, commandBytes, totalBytes }, this.nowMs));
     return this;
   }
 
@@ -99,7 +103,7 @@ describe('results between two measurements', () => {
     const member = new Member(10).measure(roomBytes);
     expect(member.rounds('COPY text r#; DEL r#', 2_000)).toBe(2_000);
     expect(member.rounds('COPY text r#', 2_000)).toBeLessThan(roomBytes / 400);
-    expect(member.room.stored()?.keys).toHaveLength(256);
+    expect(member.capacity.stored()?.keys).toHaveLength(256);
   });
 
   it('stay reserved until a measurement has seen them', () => {
@@ -112,12 +116,14 @@ describe('results between two measurements', () => {
   it('are the same after a checkpoint', () => {
     const [first, second] = [new Member().measure(roomBytes), new Member()];
     second.rounds('COPY z a#', first.rounds('COPY z a#'));
-    second.room.replaceWith(JSON.parse(JSON.stringify(first.room.stored())) as StoredRoom);
+    second.capacity.replaceWith(
+      JSON.parse(JSON.stringify(first.capacity.stored())) as StoredCapacity,
+    );
     for (const member of [first, second]) {
       member.run('DEL a0 a1');
       expect(member.rounds('COPY z b#')).toBe(2);
     }
-    expect(second.room.stored()).toEqual(first.room.stored());
+    expect(second.capacity.stored()).toEqual(first.capacity.stored());
   });
 
   it('do not add up where they move to disk', () => {
@@ -129,8 +135,8 @@ describe('results between two measurements', () => {
       new Member()
         .measure(mebibyte)
         .script(`local v = ('x'):rep(1e5) for i = 1, 150 do redis.call(${call}) end return 1`);
-    expect(loop(`'COPY', 'z', 'r' .. i`)).toContain(noRoom.message);
-    expect(loop(`'SET', 'r' .. i, v`)).toContain(noRoom.message);
+    expect(loop(`'COPY', 'z', 'r' .. i`)).toContain(insufficientMemory.message);
+    expect(loop(`'SET', 'r' .. i, v`)).toContain(insufficientMemory.message);
     expect(loop(`'COPY', 'z', 'r', 'REPLACE'`)).toBe(':1\r\n');
     expect(loop(`'SET', 'r', v`)).toBe(':1\r\n');
   });
@@ -139,8 +145,10 @@ describe('results between two measurements', () => {
 describe('maxmemory', () => {
   function limited(): Member {
     const member = new Member();
-    member.applyEntry(encodeRoomEntry({ ...member.room.left, allowedBytes: 50_000 }, 0));
-    member.room.replaceWith(JSON.parse(JSON.stringify(member.room.stored())) as StoredRoom);
+    member.applyEntry(encodeCapacityEntry({ ...member.capacity.left, allowedBytes: 50_000 }, 0));
+    member.capacity.replaceWith(
+      JSON.parse(JSON.stringify(member.capacity.stored())) as StoredCapacity,
+    );
     return member;
   }
 
@@ -166,7 +174,7 @@ it('a blocking command gets the room of a deleted result', () => {
   const args = 'BZMPOP 0 1 z MIN COUNT 10000'.split(' ');
   const { executor, commands } = member.machine;
   const grants = { grant: () => 10_000, took: () => undefined };
-  expect(member.room.freeBytes).toBeLessThan(2_000_000);
+  expect(member.capacity.freeBytes).toBeLessThan(2_000_000);
   executor.runBlocking(commands.commandOf(args), args, 0, null, false, grants);
   expect(member.read('EXISTS z')).toBe(':0\r\n');
 });
@@ -201,8 +209,8 @@ describe('a feed', () => {
   it.each([
     [3, 0],
     [100, 6001],
-  ])('with %d MiB of room keeps %d records of a huge step', (room, count) => {
-    const member = new Member().measure(room * mebibyte);
+  ])('with %d MiB of room keeps %d records of a huge step', (capacity, count) => {
+    const member = new Member().measure(capacity * mebibyte);
     member.apply('FEED CREATE f PREFIX k', 'FEED CREATE quiet PREFIX q', 'SET k 1');
     const id = member.records('f')[0]?.id;
     const loop = `for i = 1, 6000 do redis.call('SET', ('k'):rep(800) .. i, 1) end`;

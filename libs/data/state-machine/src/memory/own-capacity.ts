@@ -1,5 +1,5 @@
-import type { Room } from '@kiwi/commands';
-import type { ReplyRoom, UnsentReplies } from './reply-room.ts';
+import type { CommandCapacity } from '@kiwi/commands';
+import type { ReplyCapacity, UnsentReplies } from './reply-capacity.ts';
 
 /** The memory of this node. No logged result depends on it. */
 export interface NodeMemory {
@@ -15,7 +15,7 @@ export const unlimitedMemory: NodeMemory = {
 };
 
 /** The room of a read. It runs on one node and stores nothing, so that node's figure decides. */
-export function ownRoom(memory: NodeMemory, replies: ReplyRoom): Room {
+export function ownCapacity(memory: NodeMemory, replies: ReplyCapacity): CommandCapacity {
   const nothing = (): void => undefined;
   return {
     get freeBytes() {

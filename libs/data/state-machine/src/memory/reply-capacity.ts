@@ -20,7 +20,7 @@ const stepBytesMax = 16 * 1024 * 1024;
  * The memory for the replies of all connections of a node. A measurement visits each connection,
  * so the next one waits until the replies since then could matter.
  */
-export class ReplyRoom {
+export class ReplyCapacity {
   /** Whether replies must take as little of the heap as they can. */
   isCrowded = false;
   #isUsedUp = false;

@@ -7,11 +7,11 @@
  * counts only as far as that key is still larger than before. A temporary key can therefore be
  * written any number of times. Other deletions count from the leader's next measurement on.
  */
-import { CommandError, noRoom, reservedBytesOf } from '@kiwi/commands';
-import type { CommandContext, DataCommand, Room } from '@kiwi/commands';
+import { CommandError, insufficientMemory, reservedBytesOf } from '@kiwi/commands';
+import type { CommandContext, DataCommand, CommandCapacity } from '@kiwi/commands';
 import { unshared } from '@kiwi/datatypes';
 import type { Database, Keyspace } from '@kiwi/keyspace';
-import type { RoomMeasurement } from '../entry/control-entries.ts';
+import type { CapacityMeasurement } from '../entry/control-entries.ts';
 
 /** Stands for no limit. Unlike Infinity, it survives JSON. */
 export const unlimitedBytes = Number.MAX_SAFE_INTEGER;
@@ -33,16 +33,16 @@ interface ReservedKey {
   /** The smallest size that the key had before one of its reservations. */
   readonly formerBytes: number;
   readonly bytes: number;
-  /** `LoggedRoom.totalBytes` after its last reservation. */
+  /** `LoggedCapacity.totalBytes` after its last reservation. */
   readonly totalBytes: number;
 }
 
-export interface StoredRoom extends RoomMeasurement {
+export interface StoredCapacity extends CapacityMeasurement {
   readonly unnamedBytes: number;
   readonly keys: readonly ReservedKey[];
 }
 
-export class LoggedRoom implements Room {
+export class LoggedCapacity implements CommandCapacity {
   readonly #keyspace: Keyspace;
   #sharedBytes = unlimitedBytes;
   #commandBytes = unlimitedBytes;
@@ -82,8 +82,8 @@ export class LoggedRoom implements Room {
    * Refuses the reservations of the next command if its node would have refused it, had the earlier
    * ones run by then. Other writes go on, because they may return what a lost client has popped.
    */
-  admit({ flags }: DataCommand, { room, isRepeating }: CommandContext): void {
-    if (room !== this || isRepeating === true || !flags.includes('denyoom')) return;
+  admit({ flags }: DataCommand, { capacity, isRepeating }: CommandContext): void {
+    if (capacity !== this || isRepeating === true || !flags.includes('denyoom')) return;
     this.reclaim();
     this.#isRefusing = this.exceedsMaxmemory;
   }
@@ -94,7 +94,7 @@ export class LoggedRoom implements Room {
   }
 
   /** What is left of the last measurement. */
-  get left(): RoomMeasurement {
+  get left(): CapacityMeasurement {
     const allowedBytes = this.#allowedBytes;
     const sharedBytes = Math.max(0, this.#leftBytes);
     return {
@@ -117,7 +117,7 @@ export class LoggedRoom implements Room {
     totalBytes,
     feedBytes,
     allowedBytes,
-  }: RoomMeasurement): void {
+  }: CapacityMeasurement): void {
     const { feeds } = this.#keyspace;
     if (feedBytes !== undefined && feeds.list.length > 0) feeds.roomBytes = feedBytes;
     this.#sharedBytes = sharedBytes;
@@ -136,7 +136,7 @@ export class LoggedRoom implements Room {
     const bytes = Math.ceil(wantedBytes);
     if (bytes > this.#leftBytes - this.#feedBytes) {
       this.#wantedBytes = bytes;
-      throw noRoom;
+      throw insufficientMemory;
     }
     this.#totalBytes = (this.#totalBytes + bytes) % totalModulus;
     if (this.#unnamedBytes + bytes <= this.#tightestBytes * unnamedShare)
@@ -200,7 +200,7 @@ export class LoggedRoom implements Room {
   }
 
   /** Null until the first limit. */
-  stored(): StoredRoom | null {
+  stored(): StoredCapacity | null {
     if (
       Math.min(this.#commandBytes, this.#tightestBytes) === unlimitedBytes &&
       this.#totalBytes === 0
@@ -210,7 +210,7 @@ export class LoggedRoom implements Room {
     return { ...this.left, sharedBytes: this.#sharedBytes, unnamedBytes: this.#unnamedBytes, keys };
   }
 
-  replaceWith(stored: StoredRoom | null): void {
+  replaceWith(stored: StoredCapacity | null): void {
     this.#sharedBytes = stored?.sharedBytes ?? unlimitedBytes;
     this.#commandBytes = stored?.commandBytes ?? unlimitedBytes;
     this.#allowedBytes = stored?.allowedBytes;

@@ -1,5 +1,5 @@
 import { humanBytes } from '@kiwi/redis-server';
-import type { MemberRoom } from './member-room.ts';
+import type { MemberCapacity } from './member-capacity.ts';
 
 const onDisk = 'keep the data on disk with storage.memory_bytes';
 const limits = {
@@ -24,14 +24,14 @@ export function lack(who: string, limit: keyof typeof limits, free: number | nul
 }
 
 /** Why a member cannot take so many bytes now, or null. */
-export function shortageOf(who: string, room: MemberRoom, bytes: number): string | null {
+export function shortageOf(who: string, capacity: MemberCapacity, bytes: number): string | null {
   // A cache is always full, and makes room by itself.
-  const added = room.evicts && bytes <= room.dataBytes ? 0 : bytes;
+  const added = capacity.evicts && bytes <= capacity.dataBytes ? 0 : bytes;
   const ofAny =
-    lack(who, 'disk', room.diskBytes, bytes * diskBytesPerByte) ??
-    lack(who, 'maxmemory', room.allowedBytes, added);
-  if (ofAny !== null || room.isOnDisk) return ofAny;
+    lack(who, 'disk', capacity.diskBytes, bytes * diskBytesPerByte) ??
+    lack(who, 'maxmemory', capacity.allowedBytes, added);
+  if (ofAny !== null || capacity.isOnDisk) return ofAny;
   // Below its fair share, it gets more memory soon, and need not evict.
-  const ofShare = lack(who, 'memory', room.shareBytes, room.hasFairShare ? added : bytes);
-  return lack(who, 'heap', room.heapBytes, added) ?? ofShare;
+  const ofShare = lack(who, 'memory', capacity.shareBytes, capacity.hasFairShare ? added : bytes);
+  return lack(who, 'heap', capacity.heapBytes, added) ?? ofShare;
 }

@@ -1,13 +1,13 @@
 import { isNear, wholeBytes } from '@kiwi/memory';
 import type { MemoryGuard } from '@kiwi/memory';
-import { encodeRoomEntry, unlimitedBytes } from '@kiwi/state-machine';
-import type { RoomMeasurement } from '@kiwi/state-machine';
+import { encodeCapacityEntry, unlimitedBytes } from '@kiwi/state-machine';
+import type { CapacityMeasurement } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 
 /** For this long, a new leader raises no figure while it lacks a report. */
 const graceMs = 1_000;
 
-export interface RoomLoggingHost extends Host<'clock' | 'stateMachine' | 'consensus'> {
+export interface CapacityLoggingHost extends Host<'clock' | 'stateMachine' | 'consensus'> {
   /** The leader's clock. */
   readonly clocks: { now(): number };
   readonly openBatches: { requestTick(atLeastMs: number): void };
@@ -15,20 +15,20 @@ export interface RoomLoggingHost extends Host<'clock' | 'stateMachine' | 'consen
 }
 
 /**
- * Tells apply how much memory the smallest voter has left; see `LoggedRoom`. Members report to
+ * Tells apply how much memory the smallest voter has left; see `LoggedCapacity`. Members report to
  * each other. The leader appends an entry only ahead of a batch, so the entry needs no sync of its
  * own, and an idle cluster writes nothing.
  */
-export class RoomLogging {
-  readonly #host: RoomLoggingHost;
+export class CapacityLogging {
+  readonly #host: CapacityLoggingHost;
   readonly #memory: MemoryGuard;
   /** The last measurement that this node has appended since it leads. */
-  #appended: RoomMeasurement | null = null;
+  #appended: CapacityMeasurement | null = null;
   /** The limit for the feeds that the next entry sets. */
   #feedBytes: number | undefined;
   #leaderSinceMs = 0;
 
-  constructor(host: RoomLoggingHost, memory: MemoryGuard) {
+  constructor(host: CapacityLoggingHost, memory: MemoryGuard) {
     this.#host = host;
     this.#memory = memory;
   }
@@ -41,7 +41,7 @@ export class RoomLogging {
   }
 
   /** Logs a limit for the feeds ahead of a batch, which then trims them. */
-  setFeedRoom(bytes: number): void {
+  setFeedCapacity(bytes: number): void {
     if (this.#host.consensus.suspension !== null) return;
     this.#feedBytes = bytes;
     this.#host.openBatches.requestTick(0);
@@ -51,7 +51,7 @@ export class RoomLogging {
   beforeBatch(): void {
     if (!this.#host.stateMachine.features.has('fifthRevision')) return;
     const { clocks, consensus, stateMachine } = this.#host;
-    const { room } = stateMachine.executor;
+    const { capacity } = stateMachine.executor;
     const now = this.#measure();
     const last = this.#appended;
     // Entries of the last leader may still be unapplied, so a new one always logs its limits.
@@ -60,23 +60,23 @@ export class RoomLogging {
         ? Math.min(
             now.sharedBytes,
             now.commandBytes,
-            room.freeBytes,
+            capacity.freeBytes,
             allowedOf(now),
-            allowedOf(room.left),
+            allowedOf(capacity.left),
           ) === unlimitedBytes
         : isNear(now.commandBytes, last.commandBytes) &&
-          isNear(allowedOf(now), allowedOf(last), room.reservedSince(last.totalBytes)) &&
-          isNear(now.sharedBytes, last.sharedBytes, room.reservedSince(last.totalBytes));
+          isNear(allowedOf(now), allowedOf(last), capacity.reservedSince(last.totalBytes)) &&
+          isNear(now.sharedBytes, last.sharedBytes, capacity.reservedSince(last.totalBytes));
     if (isKnown && now.feedBytes === undefined) return;
-    if (consensus.raft.offer([encodeRoomEntry(now, clocks.now())]) !== 'accepted') return;
+    if (consensus.raft.offer([encodeCapacityEntry(now, clocks.now())]) !== 'accepted') return;
     this.#feedBytes = undefined;
     this.#appended = now;
   }
 
-  #measure(): RoomMeasurement {
+  #measure(): CapacityMeasurement {
     const { clock, consensus, stateMachine } = this.#host;
     const { ledger, members } = this.#memory;
-    const { room } = stateMachine.executor;
+    const { capacity } = stateMachine.executor;
     const nowMs = clock.now();
     // Apply subtracts the records itself, because it can trim them for a command.
     const { feeds, disk } = ledger.data;
@@ -85,12 +85,13 @@ export class RoomLogging {
     let commandBytes = disk === null ? Infinity : ledger.commandBytes;
     for (const id of consensus.otherVoters) {
       const report = members.get(id);
-      if (report?.room?.isOnDisk) commandBytes = Math.min(commandBytes, report.room.freeBytes);
-      else if (report?.room !== undefined) {
+      if (report?.headroom?.isOnDisk)
+        commandBytes = Math.min(commandBytes, report.headroom.freeBytes);
+      else if (report?.headroom !== undefined) {
         sharedBytes = Math.min(sharedBytes, members.freeBytesOf(report, feedBytes, nowMs));
       } else if (nowMs - this.#leaderSinceMs < graceMs) {
-        sharedBytes = Math.min(sharedBytes, room.left.sharedBytes);
-        commandBytes = Math.min(commandBytes, room.left.commandBytes);
+        sharedBytes = Math.min(sharedBytes, capacity.left.sharedBytes);
+        commandBytes = Math.min(commandBytes, capacity.left.commandBytes);
       }
     }
     const freeBytes = ledger.evicts ? Infinity : ledger.freeForKeys('maxmemory');
@@ -101,12 +102,12 @@ export class RoomLogging {
       sharedBytes: wholeBytes(sharedBytes),
       commandBytes: wholeBytes(commandBytes),
       allowedBytes: allowedBytes < unlimitedBytes / 2 ? wholeBytes(allowedBytes) : undefined,
-      totalBytes: room.totalBytes,
+      totalBytes: capacity.totalBytes,
       feedBytes: this.#feedBytes,
     };
   }
 }
 
-function allowedOf({ allowedBytes = unlimitedBytes }: RoomMeasurement): number {
+function allowedOf({ allowedBytes = unlimitedBytes }: CapacityMeasurement): number {
   return allowedBytes;
 }

@@ -11,7 +11,7 @@ import {
 import type { ClusterMap, Machine } from '@kiwi/sharding';
 import { describe } from '../describe.ts';
 import type { ShardPeers } from '../shard-peers.ts';
-import { measureRoom } from './member-room.ts';
+import { measureCapacity } from './member-capacity.ts';
 
 // A process that does not answer names no size and causes no refusal.
 
@@ -91,7 +91,8 @@ function holdersOf(map: ClusterMap): number[][] {
 }
 
 function footprintsOf(peers: ShardPeers): Promise<(Footprint | undefined)[]> {
-  const ask = async (shard: number) => (await peers.callLeader(shard, measureRoom, look)).footprint;
+  const ask = async (shard: number) =>
+    (await peers.callLeader(shard, measureCapacity, look)).footprint;
   return Promise.all(peers.map.shards.map((_, shard) => ask(shard).catch(() => undefined)));
 }
 

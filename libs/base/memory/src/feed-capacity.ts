@@ -21,7 +21,7 @@ const reportMs = 500;
  * Makes feeds give way to keys. The leader logs how much room they have, and apply keeps them
  * within it. So neither a burst of writes nor a replay of the log can outrun the trimming.
  */
-export class FeedRoom {
+export class FeedCapacity {
   /** The memory that the feeds are about to free, as the last `check` has found. */
   surplusBytes = 0;
   readonly #host: MemoryHost;
@@ -61,7 +61,7 @@ export class FeedRoom {
     }
     // The entry holds a float32.
     this.#logged = { bytes: Math.fround(Math.floor(available * margin)), atMs: now() };
-    this.#host.setFeedRoom(this.#logged.bytes);
+    this.#host.setFeedCapacity(this.#logged.bytes);
   }
 
   /** Whether trimming makes up for this excess, or has just done so. */

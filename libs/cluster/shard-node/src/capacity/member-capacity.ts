@@ -10,7 +10,7 @@ const footprint = message<Footprint>({
 });
 
 /** The receiver says how much more data it can take. It asks its machine for the given bytes. */
-export const measureRoom = rpc(
+export const measureCapacity = rpc(
   'measureRoom',
   message({ bytes: integer }),
   message({
@@ -29,4 +29,4 @@ export const measureRoom = rpc(
     footprint,
   }),
 );
-export type MemberRoom = ValueOf<typeof measureRoom.response>;
+export type MemberCapacity = ValueOf<typeof measureCapacity.response>;

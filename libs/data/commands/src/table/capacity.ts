@@ -4,14 +4,14 @@ import type { Database } from '@kiwi/keyspace';
  * The memory that commands may still take. For a logged command it is replicated state, so all
  * figures that are given to it must follow from content alone. A read has the room of its node.
  */
-export interface Room {
+export interface CommandCapacity {
   /** What one command may hold while it runs. */
   readonly freeBytes: number;
-  /** Whether the running command may hold so much. If not, it must throw `noRoom`. */
+  /** Whether the running command may hold so much. If not, it must throw `insufficientMemory`. */
   fits(bytes: number, isOnHeap?: boolean): boolean;
   /**
    * Reserves what a key is about to gain or to be replaced with. It may look up that key.
-   * @throws noRoom, so call it before any change and any reply
+   * @throws insufficientMemory, so call it before any change and any reply
    */
   reserve(db: Database, key: string, bytes: number): void;
   /** Counts the arguments of a script's write. Returns whether they need a reservation. */

@@ -2,7 +2,7 @@ import { sumOf } from '@kiwi/kernel';
 import { recentLogBytes } from '@kiwi/memory';
 import { foundersFor, machineOf } from '@kiwi/sharding';
 import type { ClusterMap } from '@kiwi/sharding';
-import type { MemberRoom } from './member-room.ts';
+import type { MemberCapacity } from './member-capacity.ts';
 import { lack, processName } from './shortage.ts';
 
 /** Keys that one shard will give to another, with about the memory that they take. */
@@ -12,7 +12,7 @@ export interface SizedTransfer {
   readonly bytes: number;
 }
 
-export interface RoomForecast {
+export interface CapacityForecast {
   /** Why the transfers cannot end, in whole sentences that say what to do. */
   readonly obstacles: readonly string[];
   /** The same for limits that make a shard evict keys instead. */
@@ -28,23 +28,26 @@ export interface RoomForecast {
 const diskBytesPerByte = 3 / 2;
 
 /** Rejects if the process does not answer. */
-type AskRoom = (machine: number, shard: number) => Promise<MemberRoom>;
+type AskCapacity = (machine: number, shard: number) => Promise<MemberCapacity>;
 
 type Place = Readonly<Record<'machine' | 'shard', number>>;
-export type Member = Place & { readonly room: MemberRoom };
+export type Member = Place & { readonly capacity: MemberCapacity };
 
 /** Returns the processes that answer. */
-export async function askAll(places: readonly Place[], ask: AskRoom): Promise<Member[]> {
-  const asked = places.map(async (one) => ({ ...one, room: await ask(one.machine, one.shard) }));
+export async function askAll(places: readonly Place[], ask: AskCapacity): Promise<Member[]> {
+  const asked = places.map(async (one) => ({
+    ...one,
+    capacity: await ask(one.machine, one.shard),
+  }));
   return (await Promise.allSettled(asked)).flatMap((one) => ('value' in one ? [one.value] : []));
 }
 
 /** Says whether all members and their machines can hold what these transfers bring them. */
-export async function forecastRoom(
+export async function forecastCapacity(
   map: ClusterMap,
   transfers: readonly SizedTransfer[],
-  ask: AskRoom,
-): Promise<RoomForecast> {
+  ask: AskCapacity,
+): Promise<CapacityForecast> {
   const places = placesOf(map, transfers);
   const members = await askAll(places, ask);
   const [obstacles, evictions]: [string[], string[]] = [[], []];
@@ -59,17 +62,19 @@ export async function forecastRoom(
       ),
     );
   const heapShareOf = (from: number) => {
-    const room = members.find(({ shard, room }) => shard === from && !room.isOnDisk)?.room;
-    return room === undefined ? 0 : room.heapDataBytes / Math.max(1, room.dataBytes);
+    const capacity = members.find(
+      ({ shard, capacity }) => shard === from && !capacity.isOnDisk,
+    )?.capacity;
+    return capacity === undefined ? 0 : capacity.heapDataBytes / Math.max(1, capacity.dataBytes);
   };
-  for (const { machine, shard, room } of members) {
+  for (const { machine, shard, capacity } of members) {
     const who = processName({ machine, shard });
-    note(lack(who, 'maxmemory', room.allowedBytes, gainOf(shard)), room.evicts);
-    if (room.isOnDisk) continue;
-    note(lack(who, 'memory', room.processBytes, gainOf(shard)), room.evicts);
-    note(lack(who, 'heap', room.heapBytes, gainOf(shard, heapShareOf)), room.evicts);
+    note(lack(who, 'maxmemory', capacity.allowedBytes, gainOf(shard)), capacity.evicts);
+    if (capacity.isOnDisk) continue;
+    note(lack(who, 'memory', capacity.processBytes, gainOf(shard)), capacity.evicts);
+    note(lack(who, 'heap', capacity.heapBytes, gainOf(shard, heapShareOf)), capacity.evicts);
   }
-  for (const [machine, room] of new Map(members.map((one) => [one.machine, one.room]))) {
+  for (const [machine, capacity] of new Map(members.map((one) => [one.machine, one.capacity]))) {
     const who = `Machine ${machine}`;
     const isHere = (one: Place) => one.machine === machine;
     const shards = places.filter(isHere).map(({ shard }) => shard);
@@ -78,10 +83,11 @@ export async function forecastRoom(
     // Even keys that stay on their machine need room to move, and fill the log of a new shard.
     const logOf = (shard: number) =>
       map.shards[shard] ? 0 : Math.min(gainOf(shard), recentLogBytes);
-    const bytes = sumOf(shards.map((one) => gainOf(one) + logOf(one))) + room.headroomBytes;
-    if (!room.isOnDisk) note(lack(who, 'memory', room.machineBytes, bytes), room.evicts);
+    const bytes = sumOf(shards.map((one) => gainOf(one) + logOf(one))) + capacity.headroomBytes;
+    if (!capacity.isOnDisk)
+      note(lack(who, 'memory', capacity.machineBytes, bytes), capacity.evicts);
     // Each shard keeps room on the shared disk for its own data, so the fullest one counts.
-    const spare = members.filter(isHere).map((one) => one.room.diskBytes ?? Infinity);
+    const spare = members.filter(isHere).map((one) => one.capacity.diskBytes ?? Infinity);
     note(lack(who, 'disk', Math.min(...spare), arriving * diskBytesPerByte));
   }
   const answered = new Set(members.map(processName));

@@ -28,7 +28,8 @@ it('the frames of an earlier phase have no effect', () => {
   enter('done', serial);
   shard.log(frames.inUseFrame.of({ serial, count: 4, after: 9 }));
   shard.log(frames.intakeFrame.of({ serial, isOpen: true }));
-  expect({ ...shard.machine.save(), origins: [] }).toEqual({ ...before, origins: [] });
+  const ofEachEntry = { origins: [], lineage: [] };
+  expect({ ...shard.machine.save(), ...ofEachEntry }).toEqual({ ...before, ...ofEachEntry });
 });
 
 it('a plan counts the moves that were in flight at its stop, and none of an earlier plan', () => {

@@ -35,6 +35,37 @@ const outsideImports = {
   patterns: [{ regex: '^node:(fs|timers|os|v8|perf_hooks|worker_threads|child_process)', message }],
 };
 
+const restrictedSyntax = [
+  {
+    selector:
+      'MemberExpression[object.name=/^(describe|it|test)$/][property.name=/^(skip|only|todo)$/]',
+    message: 'Only `needs` of @kiwi/test-needs skips tests, so that each run lists them.',
+  },
+  {
+    selector:
+      ':matches(Program, ExportNamedDeclaration) > VariableDeclaration > VariableDeclarator[id.name="module"]',
+    message: '`npx jest` compiles to CommonJS, where this name is taken.',
+  },
+  {
+    selector:
+      'ImportDeclaration[source.value="@jest/globals"] ~ * AwaitExpression:not(:function *)',
+    message: '`npx jest` compiles to CommonJS, so a spec awaits only in a test or a hook.',
+  },
+  {
+    selector: 'SpreadElement > ObjectExpression',
+    message: 'Write the properties in place. The spread of a literal only saves lines.',
+  },
+  {
+    selector:
+      ':matches(VariableDeclarator, AssignmentExpression):has(> ArrayPattern) > ArrayExpression:not(:has(> SpreadElement))',
+    message: 'Write one statement for each variable.',
+  },
+];
+const spreadOfArrayLiteral = {
+  selector: 'SpreadElement > ArrayExpression',
+  message: 'Write the elements in place. The spread of a literal only saves lines.',
+};
+
 export default [
   ...nx.configs['flat/base'],
   ...nx.configs['flat/typescript'],
@@ -65,25 +96,19 @@ export default [
       ],
       'no-restricted-exports': ['error', { restrictDefaultExports: { direct: true, named: true } }],
       '@typescript-eslint/no-explicit-any': 'error',
-      'no-restricted-syntax': [
-        'error',
-        {
-          selector:
-            'MemberExpression[object.name=/^(describe|it|test)$/][property.name=/^(skip|only|todo)$/]',
-          message: 'Only `needs` of @kiwi/test-needs skips tests, so that each run lists them.',
-        },
-        {
-          selector:
-            ':matches(Program, ExportNamedDeclaration) > VariableDeclaration > VariableDeclarator[id.name="module"]',
-          message: '`npx jest` compiles to CommonJS, where this name is taken.',
-        },
-        {
-          selector:
-            'ImportDeclaration[source.value="@jest/globals"] ~ * AwaitExpression:not(:function *)',
-          message: '`npx jest` compiles to CommonJS, so a spec awaits only in a test or a hook.',
-        },
-      ],
+      'no-restricted-syntax': ['error', ...restrictedSyntax, spreadOfArrayLiteral],
     },
+  },
+  {
+    // Here, a spread array is one row of test data, or one statement of a WebAssembly program.
+    files: [
+      '**/*.spec.ts',
+      '**/testing/**/*.ts',
+      'apps/kiwi-e2e/**/*.ts',
+      'libs/data/search/src/vectors/*kernels.ts',
+      'libs/data/scripting/src/{wasm,lua}/*.ts',
+    ],
+    rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax] },
   },
   {
     files: ['**/*.{ts,mjs,cjs}'],

@@ -13,7 +13,11 @@ export function publishedManifest(manifest) {
   const needed = Object.entries(manifest.dependencies ?? {});
   const own = Object.fromEntries(needed.filter(([dependency]) => isOwn(dependency)));
   return {
-    ...{ name, version, description, type, license },
+    name,
+    version,
+    description,
+    type,
+    license,
     engines: rootManifest.engines,
     sideEffects: false,
     exports: mapValues(manifest.exports, publishedTarget),

@@ -1,7 +1,9 @@
 import { grouped } from '../bench/common/program.mjs';
 
-const [width, height] = [720, 270];
-const [left, right] = [92, 700];
+const width = 720;
+const height = 270;
+const left = 92;
+const right = 700;
 const lanes = { top: 58, step: 24, height: 19 };
 const plot = { top: 140, bottom: 212 };
 const colours = { text: '#1f2328', faint: '#59636e', leader: '#2f7d4f', kill: '#cf222e' };

@@ -106,12 +106,16 @@ class Messages {
   /** @type {(schema: Schema, name: string, declaration: string) => string} */
   field(schema, name, declaration) {
     const notes = [];
-    let [value, label] = [schema, ''];
+    let value = schema;
+    let label = '';
     for (; isWrapper(value); value = value.wrapped) {
       notes.push(value.type === 'nullable' ? 'It can be null.' : 'It can be missing.');
       label = 'optional ';
     }
-    if (value.type === 'array') [value, label] = [value.item, 'repeated '];
+    if (value.type === 'array') {
+      value = value.item;
+      label = 'repeated ';
+    }
     if (value.type === 'picklist') notes.push(`It is one of ${value.options.join(', ')}.`);
     const comment = notes.length > 0 ? ` // ${notes.join(' ')}` : '';
     return `  ${label}${this.typeOf(value, name)} ${declaration}${comment}`;

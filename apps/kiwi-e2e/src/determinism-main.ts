@@ -16,7 +16,8 @@ const { values } = parseArgs({
     arm64: { type: 'boolean', default: false },
   },
 });
-const [calls, seed] = [Number(values.calls), Number(values.seed)];
+const calls = Number(values.calls);
+const seed = Number(values.seed);
 if (!(Number.isSafeInteger(calls) && calls > 0 && Number.isSafeInteger(seed))) {
   throw new RangeError('--calls and --seed must be whole numbers');
 }

@@ -27,7 +27,8 @@ export async function agedNode(store, place, hours) {
   await store.history.remove(`checkpoints/${names.at(-1)}`);
   const record = { format: 1, clusterId: 'old', files: [] };
   await store.history.write(`checkpoints/${names.at(-2)}`, Buffer.from(JSON.stringify(record)));
-  const [target, endpoint] = ['s3://bucket', store.endpoint];
+  const target = 's3://bucket';
+  const endpoint = store.endpoint;
   await kiwi('restore', target, `--endpoint=${endpoint}`, `--data-dir=${directory}`);
   // A backup tells the id of the new cluster.
   store.history = new AgedTarget({ clusterId: '', hours: 0, endMs: 0 });

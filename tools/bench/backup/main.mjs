@@ -59,7 +59,8 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
 async function measure(store, place, options, cleanup) {
   const [port] = await freePorts(1);
   const flags = [
-    ...['--backup-target=s3://bucket', `--backup-endpoint=${store.endpoint}`],
+    '--backup-target=s3://bucket',
+    `--backup-endpoint=${store.endpoint}`,
     `--backup-keep-days=${options['keep-days']}`,
     ...options.nodeFlags,
   ];
@@ -69,14 +70,19 @@ async function measure(store, place, options, cleanup) {
   store.requests.length = 0;
   await server.start();
   // A node that has just started pauses beside any backup, which would hide shorter pauses.
-  let [pinger, startPauseMs] = [new Pinger(port), 0];
+  let pinger = new Pinger(port);
+  let startPauseMs = 0;
   for (let i = 0; i < options.checkpoints; i++) {
     await request(port, ['SET', `key:${i}`, 'value']);
     await kiwi('backup', `--address=127.0.0.1:${port}`);
-    if (i === 0) [startPauseMs, pinger] = [await pinger.stop(), new Pinger(port)];
+    if (i === 0) {
+      startPauseMs = await pinger.stop();
+      pinger = new Pinger(port);
+    }
     await pause(100);
   }
-  const [pauseMs, peakMib] = [await pinger.stop(), server.memory().highest / mib];
+  const pauseMs = await pinger.stop();
+  const peakMib = server.memory().highest / mib;
   await server.stop();
   const requests = store.requests.splice(0).length;
   const target = ['s3://bucket', `--endpoint=${store.endpoint}`];

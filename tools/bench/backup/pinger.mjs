@@ -21,7 +21,8 @@ export class Pinger {
 }
 
 if (!isMainThread) {
-  let [longestMs, sentMs] = [0, 0];
+  let longestMs = 0;
+  let sentMs = 0;
   const socket = connect({ host: '127.0.0.1', port: workerData, noDelay: true });
   const send = () => {
     sentMs = performance.now();

@@ -23,7 +23,8 @@ export class Jobs {
   async run(count) {
     const worker = this.#worker;
     const recorder = new Recorder();
-    let [added, completed] = [0, 0];
+    let added = 0;
+    let completed = 0;
     const done = new Promise((resolve, reject) => {
       worker.on('completed', (job) => {
         recorder.record(performance.now() - (Date.now() - job.timestamp));

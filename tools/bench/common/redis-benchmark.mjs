@@ -10,8 +10,21 @@ import { spawn } from 'node:child_process';
 export async function runBenchmark(load, flags = []) {
   const { port, command, depth, requests, clients, valueBytes, keys } = load;
   const output = await outputOf('redis-benchmark', [
-    ...['-h', '127.0.0.1', '-p', port, '-n', requests, '-c', clients],
-    ...['-P', depth, '-d', valueBytes, '-r', keys, ...flags],
+    '-h',
+    '127.0.0.1',
+    '-p',
+    port,
+    '-n',
+    requests,
+    '-c',
+    clients,
+    '-P',
+    depth,
+    '-d',
+    valueBytes,
+    '-r',
+    keys,
+    ...flags,
     ...(Array.isArray(command) ? command : ['-t', command]),
   ]);
   return { count: requests, ...parseFigures(output) };

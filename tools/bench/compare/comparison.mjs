@@ -43,7 +43,8 @@ export function comparisonOptions(defaults) {
  */
 export async function runComparison(build, rivals, program) {
   const { options } = program;
-  const [own, others] = [sideOf(build), rivals.map(sideOf)];
+  const own = sideOf(build);
+  const others = rivals.map(sideOf);
   const sides = [own, ...others];
   for (const side of sides) {
     if (side.build === null) continue;

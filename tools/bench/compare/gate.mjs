@@ -8,7 +8,11 @@ import { failuresOf } from './verdict.mjs';
 
 /** All everyday loads would leave time for too few rounds. */
 const gatedLoads = [
-  ...['set', 'set-no-pipeline', 'get', 'lrange-100', 'limiter'],
+  'set',
+  'set-no-pipeline',
+  'get',
+  'lrange-100',
+  'limiter',
   ...Object.keys(loads).filter((name) => !(name in everydayLoads) && !loads[name]?.needs),
 ];
 

@@ -100,7 +100,8 @@ function transaction() {
  * @type {import('./clients.mjs').Draw}
  */
 const delivery = (client, serial) => {
-  const [key, id] = [keyOf(client), `${serial}-1`];
+  const key = keyOf(client);
+  const id = `${serial}-1`;
   return [
     frame('XADD', key, 'MAXLEN', '~', '1000', id, ...event),
     frame('XREADGROUP', 'GROUP', 'workers', 'one', 'COUNT', '1', 'STREAMS', key, '>'),

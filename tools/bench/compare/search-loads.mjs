@@ -21,8 +21,16 @@ const tag = () => `t${randomBelow(100)}`;
 
 /** @param {number} n */
 const write = (n) => [
-  ...['HSET', keyOf(n), 'text', times(12, word).join(' ')],
-  ...['tag', tag(), 'rank', `${randomBelow(count)}`, 'vector', vector()],
+  'HSET',
+  keyOf(n),
+  'text',
+  times(12, word).join(' '),
+  'tag',
+  tag(),
+  'rank',
+  `${randomBelow(count)}`,
+  'vector',
+  vector(),
 ];
 
 /** @type {import('./data.mjs').Data} */

@@ -100,7 +100,8 @@ describe('the gate', () => {
   });
 
   it('does not pass with one round, or without a load that both builds have run', () => {
-    const [get, set] = [new Map([['get', equal()]]), new Map([['set', equal()]])];
+    const get = new Map([['get', equal()]]);
+    const set = new Map([['set', equal()]]);
     expect(failuresOf(compare([get], [get]))).toHaveLength(1);
     expect(failuresOf(compare([get, get], [set, set]))).toHaveLength(1);
   });

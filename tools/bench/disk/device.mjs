@@ -26,7 +26,8 @@ export async function measureReads(load) {
 
 function readsOfDevice(path) {
   const { dev } = statSync(path);
-  const [major, minor] = [(dev >> 8) & 0xfff, (dev & 0xff) | ((dev >> 12) & 0xfff00)];
+  const major = (dev >> 8) & 0xfff;
+  const minor = (dev & 0xff) | ((dev >> 12) & 0xfff00);
   const line = new RegExp(`^\\s*${major}\\s+${minor} \\S+ (\\d+)`, 'm');
   const found = line.exec(readFileSync('/proc/diskstats', 'utf8'));
   return found === null ? null : Number(found[1]);
@@ -69,7 +70,8 @@ function medianRead(argsOf, seconds) {
 }
 
 async function rateOfReads(argsOf, seconds) {
-  const [isOver, beginMs] = [after(seconds), performance.now()];
+  const isOver = after(seconds);
+  const beginMs = performance.now();
   let count = 0;
   const reader = (_, slot) =>
     new Promise((resolve, reject) => {

@@ -52,7 +52,8 @@ async function fillInParts(server, dataset, report = () => undefined) {
   const figures = [];
   let present = null;
   for (let part = 1; part <= parts; part++) {
-    const [next, beginMs] = [dataset.scaled(part / parts), performance.now()];
+    const next = dataset.scaled(part / parts);
+    const beginMs = performance.now();
     const [peak] = await peaksDuring([server], () => next.fill(server.port, present));
     const rate = (1000 * dataset.keys) / parts / (performance.now() - beginMs);
     figures.push({ rate, peak });

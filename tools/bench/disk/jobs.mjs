@@ -83,8 +83,10 @@ async function measureSingleJobs(trial, count) {
 /** Checks that the jobs come whole and in order, and that none is lost. Returns their rate. */
 function drain({ port }, count, isOver) {
   return withClient(port, async (client) => {
-    const [size, beginMs] = [await client.zcard(key), performance.now()];
-    let [taken, lastTime] = [0, 0];
+    const size = await client.zcard(key);
+    const beginMs = performance.now();
+    let taken = 0;
+    let lastTime = 0;
     const check = (job) => {
       const n = numberIn(job);
       // The single jobs have random times.

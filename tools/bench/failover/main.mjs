@@ -61,7 +61,9 @@ async function measure(nodes, round, intervalMs) {
   nodes.onLine(() => undefined);
   await Promise.all(writers.map((writer) => writer.finish(10_000)));
   return {
-    ...{ killed, firstMs: first - killedAt, bothMs: Math.max(...all) - killedAt },
+    killed,
+    firstMs: first - killedAt,
+    bothMs: Math.max(...all) - killedAt,
     noticedMs: since(killedAt, elections.begun),
     leaderMs: since(killedAt, elections.won),
     ballots: elections.ballots,
@@ -88,7 +90,9 @@ function report({ name: build, rounds }, aimMs) {
   const line = (name, figure) => {
     const values = rounds.map((round) => round[figure]).filter((value) => value !== null);
     if (values.length === 0) return `${name.padEnd(44)}unknown`;
-    const [min, mid, max] = [Math.min(...values), median(values), Math.max(...values)];
+    const min = Math.min(...values);
+    const mid = median(values);
+    const max = Math.max(...values);
     return `${name.padEnd(44)}min ${ms(min)}  median ${ms(mid)}  max ${ms(max)}`;
   };
   const faults = rounds.flatMap((round) => round.faults);

@@ -33,7 +33,8 @@ async function readerOf(client, key) {
 
 /** The time from the sending of a write until a waiting reader has it. */
 export async function wakeUp(connect, hasFeed, seconds) {
-  const [writer, reader] = [connect(), connect()];
+  const writer = connect();
+  const reader = connect();
   const wait = hasFeed ? await readerOf(reader, '__feed__:f') : () => reader.blpop('list', 0);
   const times = [];
   for (const isOver = after(seconds); !isOver();) {

@@ -1,7 +1,10 @@
 import { grouped } from '../common/program.mjs';
 
-const [width, right, top] = [720, 640, 44];
-const [barHeight, gap] = [12, 10];
+const width = 720;
+const right = 640;
+const top = 44;
+const barHeight = 12;
+const gap = 10;
 /** These colours are legible on a light and on a dark page. */
 const grey = '#7d8590';
 export const colours = { green: '#3f9d4f', lightGreen: '#9bcf8f', red: '#d1493f', blue: '#6a8fc7' };

@@ -48,8 +48,10 @@ function methodOf({ commit, date, cores, cpu, node }) {
 
 /** Replaces what stands between `<!-- name -->` and `<!-- /name -->`. */
 function withBlock(markdown, name, text) {
-  const [begin, end] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
-  const [from, to] = [markdown.indexOf(begin), markdown.indexOf(end)];
+  const begin = `<!-- ${name} -->`;
+  const end = `<!-- /${name} -->`;
+  const from = markdown.indexOf(begin);
+  const to = markdown.indexOf(end);
   if (from < 0 || to < from) throw new Error(`${page} lacks ${begin} or ${end}.`);
   return `${markdown.slice(0, from)}${begin}\n\n${text}\n${markdown.slice(to)}`;
 }

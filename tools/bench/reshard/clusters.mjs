@@ -77,11 +77,20 @@ async function redisCluster(name, program, directory, cleanup, migrate) {
   const version = /v=([\d.]+)/.exec(versionOf(program) ?? '')?.[1];
   if (version === undefined) throw new Error(`There is no ${program} on the PATH.`);
   const all = await freePorts(8);
-  const [ports, busPorts] = [all.slice(0, 4), all.slice(4)];
+  const ports = all.slice(0, 4);
+  const busPorts = all.slice(4);
   const servers = ports.map((port, i) =>
     Server.program(program, port, join(directory, String(i)), [
-      ...['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'],
-      ...['--cluster-enabled', 'yes', '--cluster-port', String(busPorts[i])],
+      '--save',
+      '',
+      '--appendonly',
+      'yes',
+      '--appendfsync',
+      'always',
+      '--cluster-enabled',
+      'yes',
+      '--cluster-port',
+      String(busPorts[i]),
     ]),
   );
   const stop = () => Promise.all(servers.map((server) => server.kill()));

@@ -38,7 +38,11 @@ export function knnOf(index, vector, stride) {
     '2',
     'q',
     vector,
-    ...['NOCONTENT', 'SORTBY', 'd', 'DIALECT', '2'],
+    'NOCONTENT',
+    'SORTBY',
+    'd',
+    'DIALECT',
+    '2',
   ];
 }
 

@@ -29,7 +29,8 @@ const loads = [
 ];
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
-  const [certificate, key] = [join(directory, 'certificate'), join(directory, 'key')];
+  const certificate = join(directory, 'certificate');
+  const key = join(directory, 'key');
   const subject = ['-subj', '/CN=localhost', '-nodes', '-out', certificate, '-keyout', key];
   execFileSync('openssl', ['req', '-x509', ...subject], { stdio: 'ignore' });
   const tls = [`--tls-certificate=${certificate}`, `--tls-key=${key}`, '--tls-clients=allowed'];

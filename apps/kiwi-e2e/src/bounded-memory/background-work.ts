@@ -102,7 +102,8 @@ async function evict(node: KiwiProcess): Promise<void> {
 /** A new member receives all data in a snapshot, compares them, and leaves again. */
 async function catchUp(first: KiwiProcess, heap: number, flags: readonly string[]): Promise<void> {
   const cluster = await KiwiCluster.prepared(1, flags);
-  const [late, address] = [cluster.node(0), `127.0.0.1:${first.port}`];
+  const late = cluster.node(0);
+  const address = `127.0.0.1:${first.port}`;
   const restartBoth = async (digestMs: number): Promise<void> => {
     const both = ['--cluster-enabled=true', `--cluster-digest-interval-ms=${digestMs}`];
     await Promise.all([first.kill(), late.kill()]);

@@ -11,8 +11,15 @@ function compressedPayload(bytes: number): string {
     Buffer.from(`80${length.toString(16).padStart(8, '0')}`, 'hex').toString('latin1');
   const value = `\xc3${lengthOf(lzf.length)}${lengthOf(1 + 264 * repeats)}${lzf}`;
   return payloadOf({
-    ...{ kind: 'key', database: 0, key: '', deadlineMs: null, idleSeconds: null, frequency: null },
-    ...{ type: 0, value: Buffer.from(value, 'latin1'), offset: 0 },
+    kind: 'key',
+    database: 0,
+    key: '',
+    deadlineMs: null,
+    idleSeconds: null,
+    frequency: null,
+    type: 0,
+    value: Buffer.from(value, 'latin1'),
+    offset: 0,
   }).toString('latin1');
 }
 

@@ -113,7 +113,8 @@ async function runTrials(
   if (all.length === 0) return [];
   const title = `${type}, heap ${heap}`;
   const cluster = await KiwiCluster.prepared(1, hasBudget ? smallNodeFlags : plainNodeFlags);
-  const [node, saved] = [cluster.node(0), `${cluster.directory}-saved`];
+  const node = cluster.node(0);
+  const saved = `${cluster.directory}-saved`;
   const failures: string[] = [];
   const cleanUp = (): void => {
     node.signal('SIGKILL');

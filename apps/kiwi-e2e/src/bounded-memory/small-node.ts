@@ -78,7 +78,8 @@ export function send(node: KiwiProcess, db: number, commands: readonly Command[]
   const selected = '+OK\r\n'.length;
   return new Promise((resolve, reject) => {
     const socket = connect(node.port, '127.0.0.1');
-    let [head, tail] = ['', ''];
+    let head = '';
+    let tail = '';
     socket.setTimeout(patienceMs, () => {
       reject(new Error('the node does not answer'));
       socket.destroy();
@@ -106,7 +107,8 @@ export function copyData(from: string, to: string): void {
   rmSync(to, { recursive: true, force: true });
   mkdirSync(to);
   for (const entry of readdirSync(from, { withFileTypes: true })) {
-    const [source, target] = [join(from, entry.name), join(to, entry.name)];
+    const source = join(from, entry.name);
+    const target = join(to, entry.name);
     if (entry.isDirectory()) copyData(source, target);
     else if (basename(from) === 'checkpoint' && entry.name.endsWith('.seg'))
       linkSync(source, target);

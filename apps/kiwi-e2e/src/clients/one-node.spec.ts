@@ -63,7 +63,8 @@ describe.each(allDrivers)('$name on one node', (driver) => {
   });
 
   it('subscribes', async () => {
-    const [subscriber, publisher] = [await connect(), await connect()];
+    const subscriber = await connect();
+    const publisher = await connect();
     const received: string[] = [];
     await subscriber.subscribe('news', (message) => received.push(message));
     await publisher.call('PUBLISH', 'news', 'first');
@@ -90,7 +91,8 @@ describe.each(allDrivers)('$name on one node', (driver) => {
     const client = await connect();
     await client.call('XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM');
     const read = ['BLOCK', '5000', 'COUNT', '2', 'STREAMS', 's', '>'];
-    const [crashing, other] = [await connect(), await connect()];
+    const crashing = await connect();
+    const other = await connect();
     const first = crashing.call('XREADGROUP', 'GROUP', 'g', 'crashing', ...read);
     for (let i = 0; i < 5; i++) await client.call('XADD', 's', `${i + 1}-1`, 'job', String(i));
     await first;

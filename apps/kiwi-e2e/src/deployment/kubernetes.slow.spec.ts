@@ -17,7 +17,8 @@ const withKubernetes =
     ? needs(describe, 'helm', 'gcc', 'etcd', 'kubectl', 'kube-apiserver', 'kube-controller-manager')
     : needsThat(describe, false, 'LD_PRELOAD');
 const password = 'a-password';
-const [formerSecret, nextSecret] = ['a-secret-for-the-members', 'the-secret-after-a-rotation'];
+const formerSecret = 'a-secret-for-the-members';
+const nextSecret = 'the-secret-after-a-rotation';
 /** The first step may have to build the previous release. */
 const stepMs = 1_500_000;
 
@@ -105,7 +106,8 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
   }
 
   beforeAll(async () => {
-    [plane, pods] = [new ControlPlane(), new LocalPods()];
+    plane = new ControlPlane();
+    pods = new LocalPods();
     await Promise.all([plane.start(), pods.prepare({ kiwi: 5, restored: 4, second: 3 })]);
     pods.addImage('registry.example/kiwi:present', serverProgram);
     kubelet = new StandInKubelet(plane, pods);
@@ -193,12 +195,10 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       const keys = [...acknowledged];
       await until('a backup', () => kubelet.kiwi('kiwi-1', 'backup'));
       const values = {
-        ...{
-          shards: 2,
-          auth: { existingSecret: 'kiwi' },
-          backup: {},
-          restore: { from: '/source' },
-        },
+        shards: 2,
+        auth: { existingSecret: 'kiwi' },
+        backup: {},
+        restore: { from: '/source' },
         extraVolumes: [{ name: 'source', persistentVolumeClaim: { claimName: 'backup' } }],
         extraVolumeMounts: [{ name: 'source', mountPath: '/source' }],
       };

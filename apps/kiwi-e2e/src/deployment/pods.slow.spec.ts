@@ -43,8 +43,11 @@ withPods('The pods of the Helm chart', () => {
       auth: { existingSecret: 'logins', passwordKey: 'a', clusterSecretKey: 'b' },
       backup: { existingClaim: 'shared', keepDays: 0, keySecret: 'keys' },
       settings: {
-        ...{ maxclients: 1_000_000, masteruser: 'a$$b', 'server-grpc-reflection': false },
-        ...{ 'kiwi-cluster-discovery': false, 'pinned-databases': [1, 2] },
+        maxclients: 1_000_000,
+        masteruser: 'a$$b',
+        'server-grpc-reflection': false,
+        'kiwi-cluster-discovery': false,
+        'pinned-databases': [1, 2],
         'cluster-finalize-upgrades': 'manual',
       },
       hostNames: ['console.example'],

@@ -29,7 +29,8 @@ export class StandInKubelet {
   #isClosed = false;
 
   constructor(plane: ControlPlane, pods: LocalPods) {
-    [this.#plane, this.#pods] = [plane, pods];
+    this.#plane = plane;
+    this.#pods = pods;
     this.#loop = this.#run();
   }
 

@@ -125,7 +125,8 @@ export function* scriptEntries(seed: number): Generator<Entry> {
   }
   const next = (): readonly string[] => {
     if (!dice.chance(shortCalls)) return dice.chance(newScripts) ? draw() : dice.pick(others);
-    const [key, argument] = [`key:${dice.integer(0, 99)}`, String(dice.integer(0, 9))];
+    const key = `key:${dice.integer(0, 99)}`;
+    const argument = String(dice.integer(0, 9));
     return ['EVALSHA', sha1(dice.pick(shortScripts)), '1', key, argument];
   };
   let timestampMs = firstMs;

@@ -61,7 +61,8 @@ function costOf({ sample, command }: Kind) {
     machine.apply([{ index, term: 1, kind: 'command', data }]);
     return { total: keyspace.memoryBytes / sample, heap: keyspace.heapBytes / sample };
   };
-  const [first, second] = [addSample(1), addSample(2)];
+  const first = addSample(1);
+  const second = addSample(2);
   return { bytes: second.total - first.total, heapBytes: Math.max(0, second.heap - first.heap) };
 }
 

@@ -105,7 +105,8 @@ describe('a member of a cluster', () => {
   });
 
   it('replaces a damaged checkpoint without the flag, and keeps what it has acknowledged', async () => {
-    const [absent, other] = [cluster.node(0), cluster.node(1)];
+    const absent = cluster.node(0);
+    const other = cluster.node(1);
     await victim.start();
     await command(victim, 'SAVE');
     // The read makes it apply all that the checkpoint of the victim holds.

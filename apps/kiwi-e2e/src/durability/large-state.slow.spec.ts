@@ -67,7 +67,8 @@ it('17,000 scripts of 4 kB survive a restart, a full sync and a restore', async 
 if (inSoak(true, false))
   it('users whose JSON has over 64 MiB reach every shard, also after a restore', async () => {
     const users = Array.from({ length: 12 }, (_, i) => `user${i} on >secret ~`.padEnd(1e6, '\x01'));
-    const [file, backup] = [join(folder, 'users.acl'), join(folder, 'backup')];
+    const file = join(folder, 'users.acl');
+    const backup = join(folder, 'backup');
     await writeFile(file, users.map((user) => `user ${user} +@all\n`).join(''));
     await mkdir(backup);
     const flags = [`--aclfile=${file}`, `--backup-target=${backup}`];

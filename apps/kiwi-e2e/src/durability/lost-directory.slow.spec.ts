@@ -73,7 +73,8 @@ it('rebuilds a member that starts from an old copy, and says why', async () => {
 
 it('gives its shards back to an emptied machine whose settings name only one', async () => {
   cluster = await KiwiCluster.start(3, ['--shards=2', secretFlag]);
-  const [first, victim] = [cluster.node(0), cluster.node(2)];
+  const first = cluster.node(0);
+  const victim = cluster.node(2);
   await ask(first, 'MSET', '{a}', '1', '{b}', '2');
   await loseDirectory(cluster, victim);
   victim.launch(['--shards=1']);

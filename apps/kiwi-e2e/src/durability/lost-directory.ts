@@ -48,7 +48,9 @@ export async function expectOnlyCopyIsAwaited(
   cluster: KiwiCluster,
   control = directly,
 ): Promise<void> {
-  const [keeper, loser, absent] = [cluster.node(0), cluster.node(1), cluster.node(2)];
+  const keeper = cluster.node(0);
+  const loser = cluster.node(1);
+  const absent = cluster.node(2);
   await control.kill(absent);
   const write = async () => (await ask(keeper, 'SET', key, 'kept')) === 'OK';
   await waitUntil('two members acknowledge a write', write, 60_000);

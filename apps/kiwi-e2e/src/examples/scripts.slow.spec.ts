@@ -10,7 +10,8 @@ const workTimeoutMs = 60_000;
 
 it('lets Redlock with one address hold every lock alone while the leader is killed', async () => {
   const cluster = await KiwiCluster.start(3);
-  const [leader, followers] = [await cluster.leader(), await cluster.followers()];
+  const leader = await cluster.leader();
+  const followers = await cluster.followers();
   const args = ['report', '100'];
   const holders = followers.map(
     ({ port }) => new ExampleProcess('lock/redlock.mjs', port, { args }),

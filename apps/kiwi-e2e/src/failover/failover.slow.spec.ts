@@ -95,7 +95,8 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
     await Promise.all(followers.map((node) => node.kill()));
     const reply = client.command('SET', 'majority', 'no');
     const read = client.command('GET', 'majority');
-    const [write, value] = [await reply, await read];
+    const write = await reply;
+    const value = await read;
     expect(write.type === 'error' && /^(INDETERMINATE|CLUSTERDOWN) /.test(write.line)).toBe(true);
     expect(value.type === 'error' && /^CLUSTERDOWN /.test(value.line)).toBe(true);
     await Promise.all(followers.map((node) => node.start()));

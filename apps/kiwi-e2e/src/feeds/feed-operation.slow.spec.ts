@@ -65,7 +65,8 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
   it('keeps its records and groups through a checkpoint and kill -9', async () => {
     await kiwi('SAVE');
     await run(kiwi, 'DEL k0');
-    const [entries, { groups }] = [await entriesOf(kiwi), await infoOf(kiwi)];
+    const entries = await entriesOf(kiwi);
+    const { groups } = await infoOf(kiwi);
     expect(entries).toHaveLength(301);
     await cluster.kill();
     kiwi = await launch(cluster);

@@ -39,7 +39,8 @@ const wordsOf = (line: string) =>
     .split(' ');
 
 function start(id: number, line: string, flags: readonly string[]) {
-  const [cwd, port] = [join(parent, String(id)), ports[id - 1] as number];
+  const cwd = join(parent, String(id));
+  const port = ports[id - 1] as number;
   mkdirSync(cwd, { recursive: true });
   const env = line === alone ? {} : { KIWI_CLUSTER_SECRET: 'the-secret-of-all-three-nodes' };
   const own = [`--port=${port}`, '--server-cluster-port=0', '--server-replica-port=0', ...flags];
@@ -52,7 +53,8 @@ function start(id: number, line: string, flags: readonly string[]) {
     stream.on('data', (chunk) => (output += chunk));
   const ended = once(child, 'close').then(() => output);
   return {
-    ...{ port, ended },
+    port,
+    ended,
     /** Waits until the node replies to a command with this. */
     replies: (command: string, expected: string) =>
       waitUntil(
@@ -102,7 +104,8 @@ it.each([
       await node.replies('MSET c 3 d 4', 'OK');
       expect(await ask(node, 'MGET', 'a', 'b', 'c', 'd')).toEqual(['1', '2', '3', '4']);
     }
-    let [attempt, output] = [0, ''];
+    let attempt = 0;
+    let output = '';
     await waitUntil(
       () => output,
       async () => {

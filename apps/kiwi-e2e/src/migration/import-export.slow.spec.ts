@@ -50,7 +50,8 @@ async function addLargeValues(client: RespClient): Promise<void> {
 it('an import that ends within a large value leaves none of it, and can be resumed', async () => {
   await addLargeValues(kiwi);
   const digest = await digestOf(kiwi);
-  const [whole, cut] = [join(folder, 'whole.rdb'), join(folder, 'cut.rdb')];
+  const whole = join(folder, 'whole.rdb');
+  const cut = join(folder, 'cut.rdb');
   expect(await run('export', whole)).toMatchObject({ code: 0 });
   await writeFile(cut, (await readFile(whole)).subarray(0, 9_700_000));
   await kiwi.command('FLUSHALL');

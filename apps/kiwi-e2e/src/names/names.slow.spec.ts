@@ -86,7 +86,8 @@ withResolver('members with names', () => {
 
   /** The certificate names no address, so a dial must check the name that has led to it. */
   async function tlsFlags(): Promise<string[]> {
-    const [certificate, key] = [join(directory, 'crt'), join(directory, 'key')];
+    const certificate = join(directory, 'crt');
+    const key = join(directory, 'key');
     await runProgram('openssl', [
       ...'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=kiwi'.split(' '),
       ...['-addext', 'subjectAltName=DNS:members,DNS:kiwi-1,DNS:kiwi-2'],

@@ -48,7 +48,10 @@ export class TestNames {
 
   /** The format is that of RFC 1035 and RFC 2782. */
   #answer(query: Buffer): Buffer {
-    const [isAnswer, nameInQuestion, srv, internet] = [0x8180, 0xc00c, 33, 1];
+    const isAnswer = 0x8180;
+    const nameInQuestion = 0xc00c;
+    const srv = 33;
+    const internet = 1;
     const question = query.subarray(12, query.indexOf(0, 12) + 5);
     const records = this.targets.flatMap(({ host, port }) => {
       const labels = [...host.split('.'), ''].map((one) => String.fromCharCode(one.length) + one);

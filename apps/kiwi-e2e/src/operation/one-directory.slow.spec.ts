@@ -15,7 +15,8 @@ import {
 } from '@kiwi/test-cluster';
 
 const locked = { code: 'KIWI_STORAGE_LOCKED' };
-let [parent, data] = ['', ''];
+let parent = '';
+let data = '';
 
 beforeEach(() => {
   parent = mkdtempSync(join(tmpdir(), 'kiwi-one-'));

@@ -108,7 +108,8 @@ it('doctor and status name a cluster that refuses writes at maxmemory', async ()
 it('a subscriber gets every message through a stall, and beyond the buffer all or a closed connection', async () => {
   await start(3, 0, '', '--enable-debug-command=local');
   const leader = cluster.nodes.indexOf(await cluster.leader());
-  const [publisher, subscriber] = [await connect(leader), await connect((leader + 1) % 3)];
+  const publisher = await connect(leader);
+  const subscriber = await connect((leader + 1) % 3);
   const stalled = cluster.node((leader + 1) % 3);
   await publisher.command('CONFIG', 'SET', 'client-output-buffer-limit', 'pubsub 1gb 0 0');
   await subscriber.command('SUBSCRIBE', 'news');

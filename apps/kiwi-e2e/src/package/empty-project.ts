@@ -47,8 +47,13 @@ export class EmptyProject {
    */
   async compile(...files: readonly string[]): Promise<void> {
     const compilerOptions = {
-      ...{ target: 'es2023', lib: ['es2023'], module: 'nodenext', strict: true },
-      ...{ skipLibCheck: false, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true },
+      target: 'es2023',
+      lib: ['es2023'],
+      module: 'nodenext',
+      strict: true,
+      skipLibCheck: false,
+      exactOptionalPropertyTypes: true,
+      noUncheckedIndexedAccess: true,
       types: ['node'],
       typeRoots: [join(root, 'node_modules', '@types')],
     };

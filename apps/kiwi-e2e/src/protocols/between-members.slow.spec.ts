@@ -40,7 +40,10 @@ function readAsHttp2(connections: readonly Buffer[]): { requests: Request[]; err
 
 /** They answer the settings and pings of the real server, which this one has not sent. */
 function withoutAcknowledgements(bytes: Buffer): Buffer {
-  const [prefaceBytes, headerBytes, settings, ping] = [24, 9, 4, 6];
+  const prefaceBytes = 24;
+  const headerBytes = 9;
+  const settings = 4;
+  const ping = 6;
   const kept = [bytes.subarray(0, prefaceBytes)];
   for (let at = prefaceBytes; at + headerBytes <= bytes.length;) {
     const frame = bytes.subarray(at, at + headerBytes + bytes.readUIntBE(at, 3));

@@ -61,7 +61,8 @@ class Owner {
 
   #hash(key: string): Exchange[] {
     const hash = this.#hashes.get(key) ?? new Map<string, string>();
-    const [field, value] = [`field${this.#random.below(8)}`, this.#element()];
+    const field = `field${this.#random.below(8)}`;
+    const value = this.#element();
     const exchanges: Exchange[] = [
       [['HGETALL', key], array([...hash].flat())],
       [['HSET', key, field, value], hash.has(field) ? ':0\r\n' : ':1\r\n'],
@@ -129,7 +130,8 @@ needs(describe, 'openssl')('beside slow readers, TLS, overwrites and compaction'
 
       const run = async (number: number): Promise<void> => {
         const name = `client${number}`;
-        const [owner, pace] = [new Owner(name, seeds.fork()), seeds.fork()];
+        const owner = new Owner(name, seeds.fork());
+        const pace = seeds.fork();
         const address = { host: '127.0.0.1', port: cluster.node(number % nodes).port };
         const socket = number % 2 === 0 ? connect(address) : connectTls({ ...address, ca });
         const hasUnreadOutput = async () =>

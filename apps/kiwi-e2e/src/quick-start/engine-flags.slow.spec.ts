@@ -29,7 +29,8 @@ it('refuses writes in time when Node.js overrides the size of the heap', async (
     : `--max-old-space-size=120 --require ${script('pretence.cjs', pretence)}`;
   node.variables = { NODE_OPTIONS };
   await node.start();
-  let [reply, count]: [unknown, number] = ['OK', 0];
+  let reply: unknown = 'OK';
+  let count = 0;
   while (reply === 'OK' && count < 1_000) {
     reply = await ask(node, 'SET', `key:${count++}`, 'x'.repeat(200_000));
   }

@@ -79,7 +79,8 @@ describe('search on three nodes', () => {
   it(
     'moves to another Kiwi by a file, by an import and by REPLICAOF',
     async () => {
-      const [target, file] = [other.node(0), join(other.directory, 'export.rdb')];
+      const target = other.node(0);
+      const file = join(other.directory, 'export.rdb');
       await say(node, 'FT.SYNUPDATE users g admiral');
       await say(node, 'FT.SUGADD names Grace 1');
       const hasArrived = async () => {

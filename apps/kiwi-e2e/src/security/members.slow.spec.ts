@@ -13,7 +13,8 @@ import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 const secret = 'the first secret of this cluster'.replaceAll(' ', '-');
 const nextSecret = 'the next secret of this cluster'.replaceAll(' ', '-');
 /** Kinds of `peerMessage` in @kiwi/coordinator. */
-const [batchKind, announcedKind] = [1, 4];
+const batchKind = 1;
+const announcedKind = 4;
 
 let cluster: KiwiCluster;
 let directory = '';
@@ -43,8 +44,11 @@ async function intruder(id: string, node: KiwiProcess, accepted: string[]): Prom
 const isConnected = ({ status }: GrpcTransport): boolean => status.peers[0]?.state === 'connected';
 
 const farVote: RaftMessage = {
-  ...{ type: 'vote', term: Number.MAX_SAFE_INTEGER, transfer: true },
-  ...{ lastLogIndex: 1_000_000, lastLogTerm: 1_000_000 },
+  type: 'vote',
+  term: Number.MAX_SAFE_INTEGER,
+  transfer: true,
+  lastLogIndex: 1_000_000,
+  lastLogTerm: 1_000_000,
 };
 
 function batchOf(node: number, sequence: number, ...args: string[]): Buffer {

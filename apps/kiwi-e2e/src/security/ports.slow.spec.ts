@@ -8,7 +8,8 @@ const withSecondAddress = needsSystem(describe, 'the address 127.0.0.2');
 
 withSecondAddress('a node with a port for each protocol', () => {
   let cluster: KiwiCluster;
-  let [raftPort, adminPort] = [0, 0];
+  let raftPort = 0;
+  let adminPort = 0;
   beforeAll(async () => {
     [raftPort = 0, adminPort = 0] = await freePorts(2);
     const flags = [`--server-raft-port=${raftPort}`, `--server-admin-port=${adminPort}`];

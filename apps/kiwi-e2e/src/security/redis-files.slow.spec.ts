@@ -135,7 +135,8 @@ describe('An ACL file', () => {
 needs(it, 'openssl')('the directives about TLS are in force', async () => {
   const [port = 0] = await freePorts(1);
   const authority = new CertificateAuthority(directory);
-  const [own, client] = [authority.issue('node'), authority.issue('client')];
+  const own = authority.issue('node');
+  const client = authority.issue('client');
   const encrypted = ['-aes256', '-passout', 'pass:phrase', '-out', path('secret.key')];
   execFileSync('openssl', ['pkey', '-in', own.key, ...encrypted]);
   const lines = [

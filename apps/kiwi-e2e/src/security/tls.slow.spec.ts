@@ -106,7 +106,8 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
       return count;
     })();
     const term = async () => /raft_term:\d+/.exec(await client.info('raft'))?.[0];
-    const [termBefore, serialBefore] = [await term(), await serial(0)];
+    const termBefore = await term();
+    const serialBefore = await serial(0);
     authority.issue('node');
     for (const index of [0, 1, 2]) {
       const isNew = async () => (await serial(index)) !== serialBefore;

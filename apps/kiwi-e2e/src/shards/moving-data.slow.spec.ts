@@ -77,7 +77,8 @@ afterAll(async () => {
 });
 
 it('export and import cover all shards', async () => {
-  const [before, file] = [await contentOf(kiwi), join(directory, 'all.rdb')];
+  const before = await contentOf(kiwi);
+  const file = join(directory, 'all.rdb');
   expect(await operate(cluster.node(0), 'export', file)).toContain('Exported 60 keys');
   await kiwi.pipeline(['FLUSHALL'], ['FUNCTION', 'FLUSH']);
   await operate(cluster.node(0), 'import', file);
@@ -110,7 +111,8 @@ it('a restore keeps the pinned databases through one shard, or pins others', asy
   await operate(cluster.node(0), 'backup');
   const restore = async (from: string, to: string, ...flags: string[]) =>
     (await runKiwi('restore', from, `--data-dir=${to}`, ...flags)).output;
-  const [backup, one] = [join(directory, 'backup'), join(directory, 'one')];
+  const backup = join(directory, 'backup');
+  const one = join(directory, 'one');
   await restore(backup, one, '--shards=1');
   for (const [from, pinned, ...flags] of [
     [one, '2'],

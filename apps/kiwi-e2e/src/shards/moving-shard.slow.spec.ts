@@ -44,7 +44,8 @@ it('kiwi doctor and a dry run say that a new machine has nothing yet', async () 
 
 it('connections keep their state while their shard leaves and returns', async () => {
   const open = (shard = 0) => connections.open(first.port + shard);
-  const [client, watcher] = [await open(), await open()];
+  const client = await open();
+  const watcher = await open();
   const waiters = [await open(0), await open(1)];
   const readers = [await open(0), await open(1)];
   const subscribe = async () => {

@@ -216,7 +216,8 @@ describe('all shards are covered by', () => {
   });
 
   it.each([[[]], [['BCAST']]])('client-side caching %j', async (options) => {
-    const [reader, listener] = [await connect(1), await connect(1)];
+    const reader = await connect(1);
+    const listener = await connect(1);
     const id = String(await listener('CLIENT', 'ID'));
     await listener('SUBSCRIBE', '__redis__:invalidate');
     await reader('CLIENT', 'TRACKING', 'ON', 'REDIRECT', id, ...options);

@@ -63,7 +63,8 @@ export class TwoSites {
   async failOver(): Promise<KiwiProcess> {
     await Promise.all(this.standbys.map((node) => node.kill()));
     const [{ port }] = this.standbys as [KiwiProcess];
-    const [directory, members] = [join(this.directory, 'new'), `4:127.0.0.1:${port}`];
+    const directory = join(this.directory, 'new');
+    const members = `4:127.0.0.1:${port}`;
     await outputOf(
       ...['restore', ...[4, 5, 6].map((id) => join(this.directory, `node-${id}`)), '--supersede'],
       ...[`--members=${members}`, `--data-dir=${directory}${this.#shards > 1 ? '' : '/node-4'}`],

@@ -171,7 +171,9 @@ export class KiwiServer {
    * clients' connections stay open.
    */
   async replaceBy(configuration: Configuration): Promise<KiwiServer> {
-    const [old, world, logger] = [this.#components, this.#world, this.#logger];
+    const old = this.#components;
+    const world = this.#world;
+    const logger = this.#logger;
     const data = await openData(configuration, world, logger, () =>
       findCluster(configuration, logger, world),
     );

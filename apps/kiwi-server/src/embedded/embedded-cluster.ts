@@ -26,7 +26,10 @@ export async function embeddedCluster(plan: Plan): Promise<KiwiCluster> {
 
   const { url, host, port } = find(1);
   return {
-    ...{ url, host, port, nodes },
+    url,
+    host,
+    port,
+    nodes,
     async leader() {
       if (closed !== null) throw closedError();
       const [leader] = await thread.request({ action: 'leader', cluster });

@@ -92,7 +92,8 @@ function nodeLogger(log: CommonOptions['log'], configuration: Configuration): Lo
  * Systems give higher ports to outgoing connections, and one of those could take the port of a
  * killed node before it restarts.
  */
-const [lowest, highest] = [12_000, 32_000];
+const lowest = 12_000;
+const highest = 32_000;
 const portAttemptsMax = 1_000;
 
 /** Returns different ports on which nobody listens at the moment. */

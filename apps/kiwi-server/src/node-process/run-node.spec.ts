@@ -16,8 +16,10 @@ function event<T>(): [Promise<T>, (value: T) => void] {
 }
 
 it.each([true, false])('reports readiness only if the replay ends: %s', async (isReplayed) => {
-  const [[loaded, load], [stopSignal, stop]] = [event<void>(), event<string>()];
-  const [[serving, onServing], [never]] = [event<KiwiServer>(), event<never>()];
+  const [loaded, load] = event<void>();
+  const [stopSignal, stop] = event<string>();
+  const [serving, onServing] = event<KiwiServer>();
+  const [never] = event<never>();
   const start = { origin: 'own', hasShards: false, isReplacement: false } as const;
   const lifecycle = new MemberLifecycle(initialState(start));
   const components = { redis: { finishJobs: jest.fn() } };
@@ -25,8 +27,11 @@ it.each([true, false])('reports readiness only if the replay ends: %s', async (i
   jest.spyOn(KiwiServer, 'start').mockResolvedValue(server);
   const reportReady = jest.fn();
   const world = {
-    ...{ disk: realWorld().disk, clock: { schedule: jest.fn() } },
-    ...{ stopSignal, onServing, reportReady },
+    disk: realWorld().disk,
+    clock: { schedule: jest.fn() },
+    stopSignal,
+    onServing,
+    reportReady,
     watchLoading: () => ({ exceeded: never, stop: jest.fn() }),
   } as unknown as ProcessWorld;
   const configuration = parseConfig({ env: {}, argv: ['--data-dir=no-such-directory'] });

@@ -28,7 +28,8 @@ function look(): void {
   ({ index } = position);
   if (progress !== null && progress === before) stayed();
   else if (stuckMs > 0) {
-    [stuckMs, reportAtMs] = [0, firstReportMs];
+    stuckMs = 0;
+    reportAtMs = firstReportMs;
     attempt(() => rmSync(noteFile, { force: true }));
   }
   setTimeout(look, idleMs < busyMs ? busyLookMs : idleLookMs);

@@ -79,6 +79,7 @@ export function memberOn({ id, host, port }: Place, shard: number): MemberAddres
 export function withoutAutomaticPorts(configuration: Configuration): Configuration {
   const { server } = configuration;
   const asked = (one: ExtraPort): ExtraPort => (one.isAutomatic ? { ...one, port: 0 } : one);
-  const [clusterPort, replicaPort] = [asked(server.clusterPort), asked(server.replicaPort)];
+  const clusterPort = asked(server.clusterPort);
+  const replicaPort = asked(server.replicaPort);
   return { ...configuration, server: { ...server, clusterPort, replicaPort } };
 }

@@ -66,7 +66,8 @@ export function memoryShortfallOf(who: string, planned: Layout, present: readonl
   const { limit, bytes, bytesMax, load } = tightestLimitOf(planned);
   const accepted = present.map((layout) => tightestLimitOf(layout).load * tolerance);
   if (load <= Math.max(1, ...accepted)) return null;
-  const [has, needs] = [Math.round(bytesMax / mebibyte), Math.ceil(bytes / mebibyte)];
+  const has = Math.round(bytesMax / mebibyte);
+  const needs = Math.ceil(bytes / mebibyte);
   return `${who} would have ${has} MiB of ${limit} for data, and needs ${needs} MiB. Give it more ${limit}, delete keys, or start it with storage.memory_bytes (docs/operating/sizing.md)`;
 }
 

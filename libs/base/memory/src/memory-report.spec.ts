@@ -12,7 +12,9 @@ const calm = {
 const size = { heapBytes: 1, totalBytes: 2 };
 const headroom = { ceiling: size, freeBytes: 2, isOnDisk: true };
 const full = { ...calm, pressure: 'full', capacity: size } as const;
-const [one, two, infinite] = ['000000000000f03f', '0000000000000040', '000000000000f07f'];
+const one = '000000000000f03f';
+const two = '0000000000000040';
+const infinite = '000000000000f07f';
 
 it.each<[string, MemoryReport]>([
   ['00', calm],

@@ -1,7 +1,8 @@
 import { ReplyBuffer } from './reply-buffer.ts';
 import { writeLineEnd, writeNumberLine, writeText } from './reply-bytes.ts';
 
-const [star, dollar] = [0x2a, 0x24];
+const star = 0x2a;
+const dollar = 0x24;
 const slabBytes = 32 * 1024;
 /** The line before an argument and the end of its own line take less than this. */
 const framingBytes = 16;

@@ -9,8 +9,10 @@ it.each([
 ])('copyBytes keeps every bit of %s, and touches nothing else', (_, pattern) => {
   const source = Buffer.alloc(620, pattern, 'hex');
   for (let length = 0; length <= 600; length++) {
-    const [from, to] = [length % 11, length % 7];
-    const [target, expected] = [Buffer.alloc(620, '.'), Buffer.alloc(620, '.')];
+    const from = length % 11;
+    const to = length % 7;
+    const target = Buffer.alloc(620, '.');
+    const expected = Buffer.alloc(620, '.');
     source.copy(expected, to, from, from + length);
     copyBytes(new DataView(source.buffer), from, new DataView(target.buffer), to, length);
     expect(target.toString('hex')).toBe(expected.toString('hex'));

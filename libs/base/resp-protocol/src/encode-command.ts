@@ -1,4 +1,8 @@
-const [star, dollar, zero, carriageReturn, lineFeed] = [0x2a, 0x24, 0x30, 0x0d, 0x0a];
+const star = 0x2a;
+const dollar = 0x24;
+const zero = 0x30;
+const carriageReturn = 0x0d;
+const lineFeed = 0x0a;
 
 /** Up to this length, a loop copies a text faster than a call into Node.js does. */
 const loopBytesMax = 32;

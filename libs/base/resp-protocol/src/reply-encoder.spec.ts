@@ -173,7 +173,8 @@ describe('replies without strings', () => {
     source.forEach((_, i) => (source[i] = i * 7));
     const view = new DataView(source.buffer, 3);
     for (const length of [...new Array(1100).keys(), 300_000]) {
-      const [from, to] = [length % 7, (length % 7) + length];
+      const from = length % 7;
+      const to = (length % 7) + length;
       expect(encoded((reply) => reply.bulkBytes(view, from, to))).toBe(
         `$${length}\r\n${source.toString('latin1', from, to)}\r\n`,
       );

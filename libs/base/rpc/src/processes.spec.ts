@@ -13,7 +13,8 @@ let cluster: MemoryProcess[];
 let first: MemoryProcess;
 let requests: unknown[];
 beforeEach(() => {
-  [cluster, requests] = [[], []];
+  cluster = [];
+  requests = [];
   first = new MemoryProcess({ machine: 1, shard: 0 }, cluster);
   for (const shard of [0, 1]) new MemoryProcess({ machine: 2, shard }, cluster);
   first.serve(count, (request) => requests.push(request));

@@ -16,10 +16,8 @@ it('a later term wins over any version of an earlier one', () => {
 
 it('two machines that change a record at the same time end with the same one', () => {
   const machine = { ...(map.machines[0] as Machine), version: 1 };
-  const [one, other] = [
-    withMachine(map, { ...machine, zone: 'z' }),
-    withMachine(map, { ...machine, isLeaving: true }),
-  ];
+  const one = withMachine(map, { ...machine, zone: 'z' });
+  const other = withMachine(map, { ...machine, isLeaving: true });
   expect(mergeMaps(one, other)).toEqual(mergeMaps(other, one));
 });
 

@@ -36,12 +36,16 @@ export class Placement {
     shards: readonly number[] = allShards(this.voters.length),
     targets: readonly number[] = [...this.#machines.keys()],
   ): Move | null {
-    let [best, bestGain]: [Move | null, number] = [null, 0];
+    let best: Move | null = null;
+    let bestGain = 0;
     for (const shard of shards) {
       for (const from of [null, ...(this.voters[shard] ?? [])]) {
         for (const to of targets) {
           const gain = this.#gainOf({ shard, from, to });
-          if (gain > bestGain) [best, bestGain] = [{ shard, from, to }, gain];
+          if (gain > bestGain) {
+            best = { shard, from, to };
+            bestGain = gain;
+          }
         }
       }
     }

@@ -4,8 +4,14 @@ import { nextStep, obstacleOf } from './rebalancing.ts';
 import type { RebalancingStep } from './rebalancing.ts';
 
 const machine = (id: number) => ({
-  ...{ id, host: `10.0.0.${id}`, port: 7379, clientHost: `10.0.0.${id}`, clientPort: 7379 },
-  ...{ zone: '', isLeaving: false, version: 0 },
+  id,
+  host: `10.0.0.${id}`,
+  port: 7379,
+  clientHost: `10.0.0.${id}`,
+  clientPort: 7379,
+  zone: '',
+  isLeaving: false,
+  version: 0,
 });
 
 describe('a step that was planned from a map', () => {

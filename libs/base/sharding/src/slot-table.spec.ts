@@ -12,7 +12,8 @@ function claim(epoch: number, owned: string, rest: Partial<Ownership> = {}): Own
 
 describe('sets of slots', () => {
   it('have one text each', () => {
-    const [one, other] = [slots('0-9,20-29'), slots('5-19,16383')];
+    const one = slots('0-9,20-29');
+    const other = slots('5-19,16383');
     const results = [unionOf(one, other), intersectionOf(one, other), differenceOf(one, other)];
     expect(results.map(slotsText)).toEqual(['0-29,16383', '5-9', '0-4,20-29']);
   });
@@ -26,7 +27,8 @@ describe('a table of slots', () => {
   const founded = SlotTable.founding(2);
 
   it('believes the newer of two claims, whichever it hears first', () => {
-    const [stale, newer] = [claim(3, '0-8191'), claim(5, '100,8192-16383')];
+    const stale = claim(3, '0-8191');
+    const newer = claim(5, '100,8192-16383');
     for (const table of [
       founded.with(0, stale).with(1, newer),
       founded.with(1, newer).with(0, stale),

@@ -1,7 +1,8 @@
 /** Emits WebAssembly modules (WebAssembly Core Specification, chapter 5, "Binary Format"). */
 
 /** The value types. All parameters and results here are `i32`. */
-const [i32, v128] = [0x7f, 0x7b];
+const i32 = 0x7f;
+const v128 = 0x7b;
 
 /** A function type: numbers of `i32` parameters and results. */
 interface Signature {
@@ -113,7 +114,14 @@ export function encodeModule(parts: ModuleParts): Uint8Array<ArrayBuffer> {
     return [...unsigned(body.length), ...body];
   });
   return Uint8Array.from([
-    ...[0x00, 0x61, 0x73, 0x6d, 0x01, 0x00, 0x00, 0x00],
+    0x00,
+    0x61,
+    0x73,
+    0x6d,
+    0x01,
+    0x00,
+    0x00,
+    0x00,
     ...section(sections.types, vector(signatures.map(functionType))),
     ...section(sections.imports, vector([...importedMemory, ...importedFunctions])),
     ...section(sections.functions, vector(functions.map((_, i) => unsigned(imports.length + i)))),

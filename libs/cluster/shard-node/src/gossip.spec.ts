@@ -19,7 +19,9 @@ function elect(peers: ShardPeers, term: number): void {
 }
 
 it('changes that come together reach the others at once, in one exchange', async () => {
-  const [one, two, three] = [machines.start(1), machines.start(2), machines.start(3)];
+  const one = machines.start(1);
+  const two = machines.start(2);
+  const three = machines.start(3);
   gossip(one);
   await machines.time.advance(100);
   machines.calls.length = 0;
@@ -41,7 +43,8 @@ it('a machine with the same map is asked every third second, unless its link has
 });
 
 it('a silent machine delays no other, has one call in flight, and catches up', async () => {
-  const [one, two] = [machines.start(1), machines.start(2)];
+  const one = machines.start(1);
+  const two = machines.start(2);
   gossip(one);
   elect(one, 1);
   await machines.time.advance(20);

@@ -14,7 +14,10 @@ class LeadingRaft {
   readonly role = 'leader';
   readonly handOversMs: number[] = [];
   readonly status = {
-    ...{ id: '1', term: 1, lastIndex: 10, commitIndex: 10 },
+    id: '1',
+    term: 1,
+    lastIndex: 10,
+    commitIndex: 10,
     membership: { members: voters(1, 2, 3), outgoing: [], removed: [] as string[] },
     peers: ['2', '3'].map((id) => ({ id, matchIndex: 10 })),
   };

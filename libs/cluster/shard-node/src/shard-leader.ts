@@ -114,7 +114,8 @@ export class ShardLeader {
    * learns so from them, and does not switch back.
    */
   async #switchOver(step: RebalancingStep): Promise<void> {
-    const [{ raft }, peers] = [this.#components, this.#peers];
+    const { raft } = this.#components;
+    const peers = this.#peers;
     const { switchover } = peers.map;
     const staying = this.#checkMembers(step).filter(({ id }) => !peers.isAtStandby(id));
     const machines = staying.map(({ id }) => machineOf(id));
@@ -186,8 +187,11 @@ export class ShardLeader {
     if (known === undefined || (known.generation ?? 0) !== generationOf(Number(id))) return false;
     const record = {
       ...known,
-      ...{ term, leader: Number(id), members: this.#members(status) },
-      ...{ removed: removedOf(membership), ownership: this.#ownership(known.ownership) },
+      term,
+      leader: Number(id),
+      members: this.#members(status),
+      removed: removedOf(membership),
+      ownership: this.#ownership(known.ownership),
     };
     if (JSON.stringify(record) !== JSON.stringify(known)) {
       peers.merge(withShard(peers.map, this.#shard, { ...record, version: known.version + 1 }));
@@ -239,8 +243,10 @@ export class ShardLeader {
     const { map } = this.#peers;
     const nowMs = this.#clock.now();
     const leaders = map.shards.map(({ term }) => term).join();
-    if (leaders !== this.#leaders)
-      [this.#leaders, this.#stableFromMs] = [leaders, nowMs + stableMs];
+    if (leaders !== this.#leaders) {
+      this.#leaders = leaders;
+      this.#stableFromMs = nowMs + stableMs;
+    }
     if (nowMs < this.#stableFromMs) return;
     const handOver = nextHandOver(map, this.#components.preference.preferred);
     const isOwn = handOver?.shard === this.#shard;

@@ -86,7 +86,8 @@ export class UsersCopy implements SharedUsers {
       if (index < this.#index) return null;
       // Another answer has changed the copy meanwhile.
       if (users === null && digest !== this.#digest) return this.refresh();
-      [this.#index, this.#digest] = [index, digest];
+      this.#index = index;
+      this.#digest = digest;
       this.isFollowing = answer.isFollowing;
       this.subscribedBytes = answer.subscribedBytes;
       this.isFinalized = newLogFeatures.every((one) => answer.enabledFeatures?.includes(one));

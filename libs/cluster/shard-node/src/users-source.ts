@@ -56,7 +56,9 @@ export function serveUsers(
     users.onChanged = () => digests.delete(users);
     const { copy, isEnabled } = parameterLogOf(coordinator);
     return {
-      ...{ index, digest, users: digest === knownDigest ? null : users.list() },
+      index,
+      digest,
+      users: digest === knownDigest ? null : users.list(),
       parameters: isEnabled ? copy.list : undefined,
       isFollowing: followed.isFollowing,
       subscribedBytes: redis.context.pubsub.census.loggedBytes,

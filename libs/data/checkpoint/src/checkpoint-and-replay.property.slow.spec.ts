@@ -220,7 +220,10 @@ function replicatedSessions({ origins, watches, waiters, uploads }: KiwiStateMac
 
 describe('A checkpoint and the entries after it', () => {
   it('give the same state as all entries', async () => {
-    let [loaded, loadedOnDisk, waited, uploadedBytes] = [0, 0, 0, 0];
+    let loaded = 0;
+    let loadedOnDisk = 0;
+    let waited = 0;
+    let uploadedBytes = 0;
     const steps = fc.array(step, { maxLength: 60, size: 'max' });
     await fc.assert(
       fc.asyncProperty(steps, async (steps) => {

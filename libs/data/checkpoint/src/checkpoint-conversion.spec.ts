@@ -60,7 +60,8 @@ describe('A checkpoint of parts that exceeds the budget', () => {
   });
 
   it('replaces the runs of a member that receives it, but only as a whole', async () => {
-    const [leader, member] = [await saved('new', 9, null), await saved('old', 5, 0)];
+    const leader = await saved('new', 9, null);
+    const member = await saved('old', 5, 0);
     member.files.failNext('commit');
     await expect(transfer(leader.node, member.node)).rejects.toThrow('No space');
     expect(snapshotOf(member.node.keyspace)).toBe(member.content);

@@ -108,7 +108,8 @@ export class CheckpointLoader {
       status.pageLoaded(bytes);
       this.#tellProgress(progress);
     };
-    const [settings, revision] = [keyspace.diskSettings, revisionOf(features)];
+    const settings = keyspace.diskSettings;
+    const revision = revisionOf(features);
     try {
       await convertCheckpoint({ ...conversion, uploads, revision, settings, onRead });
     } catch (error) {

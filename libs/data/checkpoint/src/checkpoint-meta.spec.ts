@@ -19,8 +19,12 @@ const anyParts = fc.record({
   waiters: fc.array(
     fc
       .record({
-        ...{ node: count, incarnation: count, id: count, db: fc.nat(15) },
-        ...{ keys: fc.array(fc.string()), args: fc.array(fc.string({ unit: 'binary' })) },
+        node: count,
+        incarnation: count,
+        id: count,
+        db: fc.nat(15),
+        keys: fc.array(fc.string()),
+        args: fc.array(fc.string({ unit: 'binary' })),
         reservation: fc.option(
           fc.record(
             {
@@ -43,8 +47,13 @@ const anyParts = fc.record({
     serial: count,
     pops: fc.array(
       fc.record({
-        ...{ node: count, incarnation: count, forwarder: count, serial: count, db: fc.nat(15) },
-        ...{ name: fc.string(), putBack: fc.array(fc.string({ unit: 'binary' })) },
+        node: count,
+        incarnation: count,
+        forwarder: count,
+        serial: count,
+        db: fc.nat(15),
+        name: fc.string(),
+        putBack: fc.array(fc.string({ unit: 'binary' })),
       }),
     ),
   }),
@@ -61,9 +70,16 @@ const anyParts = fc.record({
   features: fc.subarray([...logFeatures]),
   following: fc.option(
     fc.record({
-      ...{ host: fc.string(), port: fc.nat(65535), link: fc.string(), isLinked: fc.boolean() },
-      ...{ fault: fc.string(), data: fc.constantFrom('none', 'partial', 'complete') },
-      ...{ replicationId: fc.string(), offset: count, database: fc.nat(15), heardMs: count },
+      host: fc.string(),
+      port: fc.nat(65535),
+      link: fc.string(),
+      isLinked: fc.boolean(),
+      fault: fc.string(),
+      data: fc.constantFrom('none', 'partial', 'complete'),
+      replicationId: fc.string(),
+      offset: count,
+      database: fc.nat(15),
+      heardMs: count,
       leftOut: fc.option(fc.array(fc.tuple(fc.nat(15), fc.option(fc.string()), fc.string())), {
         nil: undefined,
       }),
@@ -74,14 +90,20 @@ const anyParts = fc.record({
   ),
   watches: fc.array(
     fc.record({
-      ...{ node: count, incarnation: count, watcher: count, broken: fc.boolean() },
+      node: count,
+      incarnation: count,
+      watcher: count,
+      broken: fc.boolean(),
       keys: fc.array(fc.tuple(fc.nat(15), fc.string({ unit: 'binary' }), fc.boolean())),
     }),
   ),
   uploads: fc.array(
     fc.record({
-      ...{ node: count, incarnation: count, upload: count },
-      ...{ totalBytes: fc.integer({ min: 1000, max: 2 ** 29 }), receivedBytes: fc.nat(1000) },
+      node: count,
+      incarnation: count,
+      upload: count,
+      totalBytes: fc.integer({ min: 1000, max: 2 ** 29 }),
+      receivedBytes: fc.nat(1000),
     }),
   ),
 });

@@ -134,7 +134,11 @@ function fieldsOf(meta: CheckpointMeta): Fields {
   const unlessEmpty = <Part extends { length: number }>(part: Part) =>
     part.length > 0 ? part : null;
   const uploads = meta.uploads.map(({ node, incarnation, upload, totalBytes, receivedBytes }) => [
-    ...[node, incarnation, upload, totalBytes, receivedBytes],
+    node,
+    incarnation,
+    upload,
+    totalBytes,
+    receivedBytes,
   ]);
   const fields: Record<keyof StoredState, unknown> & Record<string, unknown> = {
     // These two fields are the same in all versions.
@@ -145,10 +149,19 @@ function fieldsOf(meta: CheckpointMeta): Fields {
     membership: { index: membership.index, data: Buffer.from(membership.data).toString('base64') },
     origins: meta.origins.map(({ node, incarnation, sequence }) => [node, incarnation, sequence]),
     watches: meta.watches.map(({ node, incarnation, watcher, broken, keys }) => [
-      ...[node, incarnation, watcher, broken, keys],
+      node,
+      incarnation,
+      watcher,
+      broken,
+      keys,
     ]),
     waiters: meta.waiters.map(({ node, incarnation, id, db, keys, args, ...rest }) => [
-      ...[node, incarnation, id, db, keys, args],
+      node,
+      incarnation,
+      id,
+      db,
+      keys,
+      args,
       ...(Object.keys(rest).length > 0 ? [rest] : []),
     ]),
     subscribers: unlessEmpty(meta.subscribers),
@@ -480,7 +493,12 @@ function decodeWaiter(value: unknown): StoredWaiter {
   const { name = '', forwarder = 0, reservation } = rest;
   if (typeof name !== 'string' || !isIndex(forwarder)) throw corrupt('has no client that waits');
   return {
-    ...{ node, incarnation, id, db, keys, args },
+    node,
+    incarnation,
+    id,
+    db,
+    keys,
+    args,
     ...(name !== '' && { name, forwarder }),
     ...(reservation !== undefined && { reservation: decodeReservation(reservation) }),
   };
@@ -550,8 +568,16 @@ function decodeFollowing(value: unknown): StoredFollowing {
   }
   const [hostName = '', linkId = '', reason = '', id = ''] = texts;
   return {
-    ...{ host: hostName, port, link: linkId, isLinked, fault: reason },
-    ...{ data: extent, replicationId: id, offset, database, heardMs },
+    host: hostName,
+    port,
+    link: linkId,
+    isLinked,
+    fault: reason,
+    data: extent,
+    replicationId: id,
+    offset,
+    database,
+    heardMs,
     ...(loss !== undefined && { loss: decodeLoss(loss) }),
     ...(leftOut !== undefined && { leftOut: decodeLeftOut(leftOut) }),
   };

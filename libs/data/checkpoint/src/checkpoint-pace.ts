@@ -75,7 +75,10 @@ export class CheckpointPace {
     const { changes, lookups } = this.#keyspace;
     const uses = changes + lookups.hits + lookups.misses;
     const nowMs = this.#pacing.clock.now();
-    if (uses !== this.#uses) [this.#uses, this.#usedMs] = [uses, nowMs];
+    if (uses !== this.#uses) {
+      this.#uses = uses;
+      this.#usedMs = nowMs;
+    }
     return nowMs - this.#usedMs < unusedMs;
   }
 }

@@ -152,7 +152,8 @@ export class CheckpointSchedule {
     if (this.#changes > 0 && nowMs - this.#changedMs < recountMs) return;
     const { changes } = this.#keyspace;
     if (changes === this.#changes) return;
-    [this.#changes, this.#changedMs] = [changes, nowMs];
+    this.#changes = changes;
+    this.#changedMs = nowMs;
     const { contentBytes } = this.#keyspace;
     this.#peakBytes = Math.max(this.#peakBytes, contentBytes);
     this.#attemptPeakBytes = Math.max(this.#attemptPeakBytes, contentBytes);

@@ -125,7 +125,8 @@ describe('CheckpointStore', () => {
       expect(node.store.status).toMatchObject({ saves: 2, failures: 1, lastSaveFailed: null });
       const restarted = new CheckpointedNode(new MemoryCheckpointFiles(files));
       expect(await restarted.finish(restarted.store.open())).toMatchObject({ index: 3 });
-      const [database, original] = [restarted.keyspace.databases[0], node.keyspace.databases[0]];
+      const database = restarted.keyspace.databases[0];
+      const original = node.keyspace.databases[0];
       for (const key of original?.keys() ?? []) {
         expect(database?.lookup(key)).toBe(original?.lookup(key));
       }

@@ -183,7 +183,8 @@ export class CheckpointStore implements SnapshotStore {
     await cut.committed(slices);
     const durationMs = this.status.saved();
     const bytes = this.#files.current?.bytes ?? 0;
-    const [{ written }, { index }] = [output, snapshot];
+    const { written } = output;
+    const { index } = snapshot;
     this.#logger.info('checkpoint_saved', { index, pages: written.pages, bytes, durationMs });
     await this.#markForRewriting(written.bytes, slices);
   }

@@ -67,7 +67,8 @@ describe.each([
   });
 
   it('replace those of a peer', async () => {
-    const [{ node }, { node: peer, files }] = [await saved(budget), await saved(later)];
+    const { node } = await saved(budget);
+    const { node: peer, files } = await saved(later);
     node.stateMachine.watches.release(run, 1);
     await save(node, 2);
     const reader = (await node.store.read()) as SnapshotReader;
@@ -105,7 +106,8 @@ describe('The pages of lists', () => {
 
   it('hold the state at the start of their checkpoint', async () => {
     const { files, node } = await saved();
-    const [before, saving] = [node.stateMachine.save(), node.store.save(meta(2))];
+    const before = node.stateMachine.save();
+    const saving = node.store.save(meta(2));
     watch(node, 1, 'later');
     node.stateMachine.watches.release(run, 2);
     await node.finish(saving);

@@ -38,7 +38,8 @@ export class ListPages {
     for (const [list, items] of lists) {
       let number = 0;
       for (const data of valuePages(items)) {
-        const [key, digest] = [nameOf(list, number++), digestOf(data)];
+        const key = nameOf(list, number++);
+        const digest = digestOf(data);
         digests.set(key, digest);
         if (this.#written.get(key) !== digest) await output.put(key, data);
         if (slices.over) await slices.yield();

@@ -12,7 +12,8 @@ const contentOf = (runner: CommandRunner) =>
 
 /** The model never settles, so its collections stay objects and never lie in the arena. */
 function twins(seed: number) {
-  const [runner, model] = [new CommandRunner(dataCommands), new CommandRunner(dataCommands)];
+  const runner = new CommandRunner(dataCommands);
+  const model = new CommandRunner(dataCommands);
   model.isWithinEntry = true;
   const next = collectionCommands(seed);
   const run = (steps: number) => {
@@ -60,7 +61,8 @@ describe('collections that change in the arena equal objects in replies and pack
       const { runner, model, run } = twins(seed);
       const checkpoint = new MemoryCheckpoint();
       for (let round = 0; round < 8; round++) {
-        const [atCut, nowMs] = [contentOf(model), model.nowMs];
+        const atCut = contentOf(model);
+        const nowMs = model.nowMs;
         const cut = runner.keyspace.beginCut();
         run(200);
         checkpoint.write(cut);

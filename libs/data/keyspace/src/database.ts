@@ -291,7 +291,9 @@ export class Database extends DatabaseReader {
 
   /** Exchanges all keys with another database in O(1). */
   swapContents(other: Database): void {
-    [this.table, other.table] = [other.table, this.table];
+    const own = this.table;
+    this.table = other.table;
+    other.table = own;
     this.table.tracker.hasNewTables = true;
     this.changeCounter.add(1);
   }

@@ -117,7 +117,8 @@ export class EvictionCandidates {
     this.isSearching = false;
     for (const db of databases) {
       const work = Math.max(sweepWorkMin, (sweepWork * weightOf(db, wanted)) / totalWeight);
-      let [met, added] = [0, 0];
+      let met = 0;
+      let added = 0;
       const passed = this.sweepOf(db).step(wanted, work, (key) => {
         const candidate = { db: db.index, key, score: this.scoreOf(db, key) };
         if (!this.mayGo(candidate)) return true;

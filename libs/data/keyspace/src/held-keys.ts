@@ -101,7 +101,8 @@ function* recordedKeys(
   const section = disk.records.section(sectionsOf(table.pages.id).keys);
   const start = slotPlace(slotIndex);
   const record = new KeyRecord();
-  let [nextPlace, nextKey] = [from, ''];
+  let nextPlace = from;
+  let nextKey = '';
   for (let hasMore = true; hasMore;) {
     const keys: RecordedKey[] = [];
     let size = 0;
@@ -114,7 +115,8 @@ function* recordedKeys(
       const own = Buffer.from(bytes.subarray(at, to)) as typeof bytes;
       const value = large === null ? readInline(kind, own, 0, own.length) : null;
       keys.push({ key: found.key, place, deadlineMs, value });
-      [nextPlace, nextKey] = [place, `${found.key}\0`];
+      nextPlace = place;
+      nextKey = `${found.key}\0`;
       size += own.length;
       hasMore = keys.length === batchKeys || size >= batchBytes;
       return !hasMore;

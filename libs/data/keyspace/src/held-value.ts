@@ -36,7 +36,8 @@ export function heldValue(
   isCached = false,
   isBorrowed = false,
 ): HeldValue | null {
-  const [slot, hash] = [keySlot(key), keyHash(key, table.hashSeed)];
+  const slot = keySlot(key);
+  const hash = keyHash(key, table.hashSeed);
   const stored = storedOf(table);
   const passes = stored !== null && !isCached;
   const wasInMemory = passes ? table.seekInMemory(slot, key, hash) : table.seek(slot, key, hash);

@@ -31,7 +31,8 @@ describe.each([null, 0])('with the budget %s, tokens', (budget) => {
   });
 
   it('move with their slot, unless their database is pinned', async () => {
-    const [source, target] = [await memberWithTokens(), new MovingMember(budget)];
+    const source = await memberWithTokens();
+    const target = new MovingMember(budget);
     source.keyspace.unmovedDatabases = [15];
     for (const piece of slotPieces(source.keyspace, everySlot)) stagePiece(target.keyspace, piece);
     dropSlots(source.keyspace, everySlot);

@@ -235,7 +235,8 @@ function next(calls: Generator<Call>): Call {
 
 describe('three state machines with the same entries', () => {
   it.each([1, 2, 3, 4, seedWithFeeds])('are the same at every step (seed %i)', (seed) => {
-    const [applies, answers] = [new Member(), new Member()];
+    const applies = new Member();
+    const answers = new Member();
     const reads = randomCalls(seed + 500);
     const log: Entry[] = [];
     const source = logOf(seed, applies);

@@ -60,12 +60,14 @@ class Member {
 function resizing(random: SeededRandom): string[] {
   const of = <T>(...items: T[]): T => items[Math.floor(random.next() * items.length)] as T;
   const count = of(1, 1, 3, 20, 70, 130, 600, 1500);
-  const [from, width] = [of(0, 0, 0, 2, 15, 100, 500), of(0, 0, 0, 6, 40, 300)];
+  const from = of(0, 0, 0, 2, 15, 100, 500);
+  const width = of(0, 0, 0, 6, 40, 300);
   const numbers = Array.from({ length: count }, (_, i) => String(from + i));
   const names = numbers.map((name) => name.padStart(width, 'x'));
   const pairs = (first: string[], second: string[]) =>
     first.flatMap((a, i) => [a, second[i] ?? '']);
-  const [key, n] = [of('', '2'), String(count)];
+  const key = of('', '2');
+  const n = String(count);
   const [list, hash, set, zset, stream, text] = types.map((type) => `{t}${type}${key}`) as Six;
   return of(
     [of('RPUSH', 'LPUSH'), list, ...names],
@@ -122,7 +124,8 @@ function probesOf(key: string): string[][] {
 /** The first command whose replies differ, or null. */
 function firstDifference(seed: number): string | null {
   const random = new SeededRandom(seed);
-  const [steady, restarting] = [new Member(), new Member()];
+  const steady = new Member();
+  const restarting = new Member();
   const commands = randomCommands(seed, 100).flatMap((args) => [args, resizing(random)]);
   for (const [step, args] of commands.entries()) {
     const key = args.find((arg) => arg.startsWith('{t}')) ?? args[1] ?? '';

@@ -105,11 +105,13 @@ export class CachedFile {
 
   /** Returns the function that completes the sync. It need not cover writes that come later. */
   beginSync(): () => void {
-    const [writes, size] = [this.#writes, this.#size];
+    const writes = this.#writes;
+    const size = this.#size;
     return () => {
       for (const [number, { write, from, to }] of this.#dirty) {
         if (write > writes) continue;
-        const [cached, old] = [this.#cached.get(number) as Buffer, this.#durable.get(number)];
+        const cached = this.#cached.get(number) as Buffer;
+        const old = this.#durable.get(number);
         const page = to - from === pageBytes ? cached : Buffer.from(old ?? zeroPage);
         if (page !== cached) cached.copy(page, from, from, to);
         this.#spare = old;
@@ -151,8 +153,10 @@ export class CachedFile {
 
   #dirtyPage(number: number, start: number, end: number): Buffer {
     const { blockBytes } = this.#geometry;
-    const [from, to] = [start - (start % blockBytes), Math.ceil(end / blockBytes) * blockBytes];
-    const [cached, dirt] = [this.#cached.get(number), this.#dirty.get(number)];
+    const from = start - (start % blockBytes);
+    const to = Math.ceil(end / blockBytes) * blockBytes;
+    const cached = this.#cached.get(number);
+    const dirt = this.#dirty.get(number);
     if (cached !== undefined && dirt !== undefined) {
       dirt.from = Math.min(dirt.from, from);
       dirt.to = Math.max(dirt.to, to);

@@ -96,7 +96,8 @@ export class FileTree {
   }
 
   rename(from: string, to: string): void {
-    const [entry, replaced] = [this.find(from), this.find(to)];
+    const entry = this.find(from);
+    const replaced = this.find(to);
     if (entry === undefined) throw systemError('ENOENT', from);
     if (entry === replaced) return;
     if (replaced instanceof Folder) {

@@ -30,7 +30,8 @@ function bytesLeftAfter(value: unknown, bytes: number): number {
  */
 export function boundedJson(value: unknown, bytesMax: number): Buffer | null {
   const pieces: Buffer[] = [];
-  let [text, bytes] = ['', 0];
+  let text = '';
+  let bytes = 0;
   const flush = (): boolean => {
     const piece = Buffer.from(text);
     pieces.push(piece);

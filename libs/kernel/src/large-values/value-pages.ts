@@ -12,8 +12,16 @@
  * Numbers are little-endian. Checkpoints store this encoding, so the tags never change.
  */
 const tags = {
-  ...{ null: 0, false: 1, true: 2, number: 3, latin1: 4, utf16: 5 },
-  ...{ open: 6, endList: 7, endObject: 8, endString: 9 },
+  null: 0,
+  false: 1,
+  true: 2,
+  number: 3,
+  latin1: 4,
+  utf16: 5,
+  open: 6,
+  endList: 7,
+  endObject: 8,
+  endString: 9,
 } as const;
 
 /** A page ends with the token that reaches this size. It takes about a millisecond at most. */
@@ -39,7 +47,8 @@ export function* valuePages(value: unknown): Generator<Buffer, void, undefined> 
   do {
     if (at >= pageBytes) {
       yield page.subarray(0, at);
-      [page, at] = [Buffer.allocUnsafe(page.length), 0];
+      page = Buffer.allocUnsafe(page.length);
+      at = 0;
     }
     const parent = open.at(-1);
     if (parent !== undefined && parent.next === parent.items.length) {
@@ -128,7 +137,8 @@ export class ValueReader {
   }
 
   #end(tag: number): void {
-    const [items, parent] = [this.#items, this.#outer.pop()];
+    const items = this.#items;
+    const parent = this.#outer.pop();
     if (parent === undefined || tag > tags.endString) throw new Error(`tag ${tag} is misplaced`);
     this.#items = parent;
     // An array that has grown by `push` has room for 17 items, and its copy has none to spare.

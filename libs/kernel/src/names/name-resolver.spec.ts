@@ -12,7 +12,10 @@ let changes: string[];
 let reply: [delayMs: number, result: string];
 
 beforeEach(() => {
-  [clock, asked, changes, reply] = [new ManualClock(), [], [], [1, '10.0.0.1']];
+  clock = new ManualClock();
+  asked = [];
+  changes = [];
+  reply = [1, '10.0.0.1'];
   const addresses = async (name: string) => {
     const [delayMs, result] = reply;
     asked.push(name);

@@ -140,8 +140,12 @@ export class NameResolver {
 /** The map keeps the order of use, so the name that was needed longest ago leaves first. */
 function entryOf<Answer>(entries: Map<string, Entry<Answer>>, name: string): Entry<Answer> {
   const entry = entries.get(name) ?? {
-    ...{ name, answer: null, inFlight: null, trouble: null },
-    ...{ endedAtMs: -Infinity, freshUntilMs: -Infinity },
+    name,
+    answer: null,
+    inFlight: null,
+    trouble: null,
+    endedAtMs: -Infinity,
+    freshUntilMs: -Infinity,
   };
   entries.delete(name);
   entries.set(name, entry);

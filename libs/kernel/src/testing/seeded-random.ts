@@ -98,7 +98,9 @@ export class SeededRandom {
     const result = items.slice();
     for (let last = result.length - 1; last > 0; last -= 1) {
       const other = this.integer(0, last);
-      [result[last], result[other]] = [result[other] as T, result[last] as T];
+      const drawn = result[other] as T;
+      result[other] = result[last] as T;
+      result[last] = drawn;
     }
     return result;
   }

@@ -15,7 +15,8 @@ describe('repeat', () => {
 
 describe('pause', () => {
   it('ends early and leaves no timer when its signal aborts', async () => {
-    const [clock, controller] = [new ManualClock(), new AbortController()];
+    const clock = new ManualClock();
+    const controller = new AbortController();
     const paused = pause(clock, 10, controller.signal);
     controller.abort();
     await Promise.all([paused, pause(clock, 10, controller.signal)]);

@@ -54,8 +54,13 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.indexes !== undefined && {
       indexes: status.indexes.map(
         ({ name, state, progress, documents, failures, bytes, fault }) => ({
-          ...{ name, state, backfill_ratio: progress, documents },
-          ...{ unindexed_documents: failures, bytes, fault },
+          name,
+          state,
+          backfill_ratio: progress,
+          documents,
+          unindexed_documents: failures,
+          bytes,
+          fault,
         }),
       ),
     }),

@@ -12,7 +12,8 @@ function idleProcess(data = 100, limit = Infinity) {
     limitBytes: () => limit * mebibyte,
     times: () => ({ ...times }),
     collect: () => {
-      [state.freed, state.garbage] = [state.freed + state.garbage, 0];
+      state.freed = state.freed + state.garbage;
+      state.garbage = 0;
       state.collections++;
     },
     trim: () => void (state.freed = 0),

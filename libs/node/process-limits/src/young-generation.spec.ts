@@ -3,7 +3,8 @@ import { YoungGeneration } from './young-generation.ts';
 
 /** The collections within 20 seconds. */
 function collections(mebibytes: number, busyShare: number): number {
-  let [nowMs, count] = [0, 0];
+  let nowMs = 0;
+  let count = 0;
   const young = new YoungGeneration({
     bytes: () => mebibytes * 1024 * 1024,
     times: () => ({ nowMs, busyMs: nowMs * busyShare }),

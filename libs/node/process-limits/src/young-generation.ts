@@ -27,7 +27,8 @@ export class YoungGeneration {
 
   /** Call it about once a second. */
   shrinkWhenIdle(): void {
-    const [last, times] = [this.#last, this.#host.times()];
+    const last = this.#last;
+    const times = this.#host.times();
     const elapsedMs = times.nowMs - last.nowMs;
     if (elapsedMs < intervalMs) return;
     this.#last = times;

@@ -61,8 +61,10 @@ export interface BackupTarget {
 
 /** A target that passes everything on to another one, with a prefix before each path. */
 export function derivedTarget(target: BackupTarget, prefix = ''): BackupTarget {
-  const [page, lastPage] = [target.page?.bind(target), target.lastPage?.bind(target)];
-  const [has, reorganize] = [target.has?.bind(target), target.reorganize?.bind(target)];
+  const page = target.page?.bind(target);
+  const lastPage = target.lastPage?.bind(target);
+  const has = target.has?.bind(target);
+  const reorganize = target.reorganize?.bind(target);
   return {
     name: target.name,
     gzip: target.gzip,

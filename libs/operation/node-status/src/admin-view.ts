@@ -93,7 +93,8 @@ export class AdminView implements AdminPort {
 
   status(): NodeStatus {
     const { nodeId, view, shard, clustered, clock, diskWatch, names } = this.#options;
-    const [lookups, { shortage }] = [names.troubles, this.#options.memory];
+    const lookups = names.troubles;
+    const { shortage } = this.#options.memory;
     const indexes = this.#options.indexes?.() ?? [];
     const raft = this.#options.raft.status;
     const commitTerm = this.#options.raft.termAt(raft.commitIndex);

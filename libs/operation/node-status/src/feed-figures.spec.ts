@@ -4,7 +4,9 @@ import { FeedFigures } from './feed-figures.ts';
 
 let feeds: Keyspace['feeds'];
 let figures: FeedFigures;
-let [isPaused, nowMs, stepMs] = [false, 0, 0];
+let isPaused = false;
+let nowMs = 0;
+let stepMs = 0;
 
 function create(name: string, groups: readonly string[] = []): void {
   const limits = { valueBytesMax: 9, bytesMax: 999, ageMaxSeconds: 0, ttlSeconds: 0 };
@@ -13,7 +15,9 @@ function create(name: string, groups: readonly string[] = []): void {
 const names = () => figures.sample().map(({ name }) => name);
 
 beforeEach(() => {
-  [isPaused, nowMs, stepMs] = [false, 0, 0];
+  isPaused = false;
+  nowMs = 0;
+  stepMs = 0;
   ({ feeds } = new Keyspace());
   figures = new FeedFigures({ feeds, isPaused: () => isPaused }, { now: () => (nowMs += stepMs) });
 });

@@ -80,7 +80,8 @@ export class RedisNodeView implements NodeView {
 
   get members(): readonly MemberView[] {
     const { announcements, clock, raft, transport, view, announced } = this.#options;
-    const [nowMs, wallMs] = [clock.now(), clock.wallClock()];
+    const nowMs = clock.now();
+    const wallMs = clock.wallClock();
     const { peers } = raft.status;
     const links = transport.status.peers;
     return view.members.map((member) => {

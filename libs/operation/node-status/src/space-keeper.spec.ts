@@ -6,7 +6,9 @@ import { SpaceKeeper } from './space-keeper.ts';
 function node() {
   const state = { roomBytes: 0, isDispensable: false, nowMs: 0 };
   const reserve = {
-    ...{ wholeBytes: 80, startBytes: 40, bytes: 80 },
+    wholeBytes: 80,
+    startBytes: 40,
+    bytes: 80,
     roomBytes: () => state.roomBytes,
     hold: async (bytes: number): Promise<void> => void (reserve.bytes = bytes),
   };
@@ -22,7 +24,11 @@ function node() {
   const save = jest.fn(() => Promise.reject(new Error('ENOSPC')));
   const hurry = jest.fn();
   const keeper = new SpaceKeeper({
-    ...{ reserve, keyspace, checkpoints, save, hurry },
+    reserve,
+    keyspace,
+    checkpoints,
+    save,
+    hurry,
     files: { pagesToRewrite: () => [] },
     isDispensable: async () => state.isDispensable,
     onChange: () => undefined,

@@ -121,9 +121,13 @@ export class SpaceKeeper {
 
   #judge(roomBytes: number): void {
     const { reserve, keyspace, checkpoints, files, now } = this.#options;
-    if (checkpoints.saves !== this.#saves)
-      [this.#saves, this.#unsavedBytes] = [checkpoints.saves, 0];
-    const [unsavedBytes, dataBytes, keptBytes] = [this.#logBytes, this.#dataBytes, this.#keptBytes];
+    if (checkpoints.saves !== this.#saves) {
+      this.#saves = checkpoints.saves;
+      this.#unsavedBytes = 0;
+    }
+    const unsavedBytes = this.#logBytes;
+    const dataBytes = this.#dataBytes;
+    const keptBytes = this.#keptBytes;
     const marginBytes = reserve.wholeBytes * marginShare;
     const isSaving = checkpoints.savingSinceMs !== null;
     // A checkpoint in progress uses the room that was kept for it.

@@ -7,7 +7,8 @@ import { locate } from './locate.ts';
 import type { RestorePoint } from './restore-point.ts';
 
 const hours = 3 * 365 * 24;
-const [lastIndex, endMs] = [hours * 3600, 1_800_000_000_000];
+const lastIndex = hours * 3600;
+const endMs = 1_800_000_000_000;
 const flushIndex = lastIndex - 1000;
 const at = (index: number): RestorePoint => ({
   type: 'time',

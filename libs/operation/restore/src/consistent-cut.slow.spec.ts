@@ -23,7 +23,8 @@ class RandomHistory {
   }
 
   async go(): Promise<void> {
-    const [cluster, random] = [this.#cluster, this.#random];
+    const cluster = this.#cluster;
+    const random = this.#random;
     const { shards, foundingCount } = cluster;
     if (shards.length < 4 && random.chance(0.3)) return this.#skew(await cluster.grow());
     if (shards.length === foundingCount || random.chance(0.7)) {

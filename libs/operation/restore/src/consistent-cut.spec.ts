@@ -12,7 +12,8 @@ import { at, restoredKeys, restoredValues } from './testing/restored-keys.ts';
 /** The first shard has `b` and `c`, and the second has `a`. */
 async function twoShards() {
   const cluster = await BackedUpCluster.found(2);
-  const [one, two] = [cluster.shard(0), cluster.shard(1)];
+  const one = cluster.shard(0);
+  const two = cluster.shard(1);
   one.log('SET b 0', 'SET c 0');
   two.log('SET a 0');
   return { cluster, one, two };

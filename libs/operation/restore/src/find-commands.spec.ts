@@ -13,7 +13,10 @@ function entryAt(index: number): Entry {
 
 it('finds every command although one piece of the log lies within another', async () => {
   const piece = (firstIndex: number, lastIndex: number) => ({
-    ...{ firstIndex, lastIndex, term: 1, timeMs: lastIndex },
+    firstIndex,
+    lastIndex,
+    term: 1,
+    timeMs: lastIndex,
   });
   const log = [piece(1, 1), piece(1, 7), piece(2, 4), piece(8, 9)];
   const source: Partial<RestoreSource> = {

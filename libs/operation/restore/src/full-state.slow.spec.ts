@@ -34,11 +34,17 @@ async function withNode(
   budget: number | null,
   use: (store: CheckpointStore, member: ShardMember, files: CheckpointStorage) => unknown,
 ) {
-  const [member, files] = [new ShardMember(loadLua, { index: 0, count: 1 }), await filesOf(name)];
+  const member = new ShardMember(loadLua, { index: 0, count: 1 });
+  const files = await filesOf(name);
   if (budget !== null) member.keyspace.diskSettings = onDisk(budget);
   const store = new CheckpointStore({
-    ...{ files, release, keyspace: member.keyspace, stateMachine: member.machine },
-    ...{ now: realClock.now, wallClock: realClock.wallClock, nextTurn: () => setImmediate() },
+    files,
+    release,
+    keyspace: member.keyspace,
+    stateMachine: member.machine,
+    now: realClock.now,
+    wallClock: realClock.wallClock,
+    nextTurn: () => setImmediate(),
     onReplaced: () => undefined,
   });
   try {

@@ -19,7 +19,10 @@ import { clusterOf } from './testing/cluster-of.ts';
 
 /** Each entry is from the millisecond of its index. */
 const piece = (firstIndex: number, lastIndex: number) => ({
-  ...{ firstIndex, lastIndex, term: 1, timeMs: lastIndex },
+  firstIndex,
+  lastIndex,
+  term: 1,
+  timeMs: lastIndex,
 });
 const checkpoint = (index: number) => ({ index, term: 1, timeMs: index });
 
@@ -37,7 +40,9 @@ function sourceOf(catalog: {
     progress: null,
     entriesOf: async ({ firstIndex, lastIndex }): Promise<readonly Entry[]> =>
       Array.from({ length: lastIndex - firstIndex + 1 }, (_, i) => firstIndex + i).map((index) => ({
-        ...{ index, term: 1, kind: 'command' },
+        index,
+        term: 1,
+        kind: 'command',
         data: encodeClockEntry(index),
       })),
   };
@@ -160,7 +165,8 @@ it.each(['FLUSHALL', '13:0'])(
 );
 
 it('--before cuts the other shards at the time of the first copy', async () => {
-  const [del, set] = [encodeCommand(['DEL', 'k']), encodeCommand(['SET', 'other', '1'])];
+  const del = encodeCommand(['DEL', 'k']);
+  const set = encodeCommand(['SET', 'other', '1']);
   const resent = sourceWith([1, 2, 2].map((sequence) => [sequence, del]));
   const other = sourceWith([1, 2, 3].map((sequence) => [sequence, set]));
   const [, shard] = await locateShards(
@@ -197,7 +203,8 @@ it.each(['DEL k', '13:0'])('--before %s undoes the first copy of a ticket', asyn
 });
 
 it('--before takes the command that ran last, not the one that was repeated last', async () => {
-  const [first, again] = [forwarded(1, false, 'DEL k'), forwarded(1, true, 'DEL k')];
+  const first = forwarded(1, false, 'DEL k');
+  const again = forwarded(1, true, 'DEL k');
   expect(await undoneIndex(logOf(first, encodeCommand(['DEL', 'k']), again), 'DEL k')).toBe(12);
 });
 

@@ -89,7 +89,9 @@ export class NodeDataReader implements RestoreSource {
         checkpoints: [{ index, term, timeMs }],
         log: listedLog(pieces),
         node: {
-          ...{ directory, last: { term: lastTerm, index: last }, membership: memberships.at(-1) },
+          directory,
+          last: { term: lastTerm, index: last },
+          membership: memberships.at(-1),
           isDiverged: rebuild?.reason === 'differs' && rebuild.stage !== 'begun',
         },
       });

@@ -81,7 +81,8 @@ it('replays, drops and copies slots within a budget, and notices damaged runs', 
     await state.replay(source, { log: [], cut: (entries) => entries });
     return { state, files };
   };
-  const [one, other] = [await replayed('a', 0), await replayed('b', 0)];
+  const one = await replayed('a', 0);
+  const other = await replayed('b', 0);
   expect(one.state.keyspace.memoryBytes).toBeLessThan(one.state.keyspace.contentBytes);
   expect(one.files.current?.number).toBeGreaterThan(1);
   await one.state.keepSlots(() => [{ first: 0, last: 8191 }]);

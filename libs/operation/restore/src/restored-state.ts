@@ -161,7 +161,8 @@ export class RestoredState {
   ): Promise<void> {
     await this.#verifyRuns();
     const snapshot = await this.#store.open();
-    [this.#index, this.#term] = [snapshot?.index ?? 0, snapshot?.term ?? 0];
+    this.#index = snapshot?.index ?? 0;
+    this.#term = snapshot?.term ?? 0;
     if (checkpoint !== undefined && checkpoint.index !== this.#index) {
       const what = `The checkpoint of entry ${checkpoint.index} has the data of entry ${this.#index}.`;
       throw new StorageError('KIWI_BACKUP_DAMAGED', what);
@@ -335,7 +336,8 @@ export class RestoredState {
       this.#run = { index: entry.index, timeMs: entryTimeMs(entry.data), before: this.#outline };
     }
     machine.apply([entry]);
-    [this.#index, this.#term] = [entry.index, entry.term];
+    this.#index = entry.index;
+    this.#term = entry.term;
     if (onStep === null || machine.isPaused || this.#outline === this.#run.before) return;
     onStep({ index: this.#run.index, timeMs: this.#run.timeMs, state: this.slotState });
   }

@@ -13,7 +13,10 @@ const frozenEpoch = 1;
 function forwarded(isRetry: boolean, call: string): EncodedFrame {
   const args = onceArguments({
     ticket: { sender: 'client', sequence: 1, firstAwaited: 1, isRetry },
-    ...{ serialSeen: 0, protocol: 2, calls: [call.split(' ')], transaction: null },
+    serialSeen: 0,
+    protocol: 2,
+    calls: [call.split(' ')],
+    transaction: null,
   });
   return { command: null, args, db: 0, frame: encodeCommand(args) };
 }
@@ -21,7 +24,8 @@ function forwarded(isRetry: boolean, call: string): EncodedFrame {
 /** The key `b` has moved from the first shard to the second. The key `c` has stayed. */
 async function afterMove() {
   const cluster = await BackedUpCluster.found(2);
-  const [one, two] = [cluster.shard(0), cluster.shard(1)];
+  const one = cluster.shard(0);
+  const two = cluster.shard(1);
   one.log('SET b 1', 'SET c 1');
   one.moveKey(two, 'b');
   const before = async (words: string) => {

@@ -27,7 +27,9 @@ afterEach(() => rm(directory, { recursive: true }));
 async function manifestWith(sequence: number, receipts: CheckpointMeta['receipts'] = null) {
   const storage = await CheckpointStorage.open({ directory, release });
   const { record: meta } = encodeCheckpointMeta({
-    ...{ ...emptyState, release, receipts },
+    ...emptyState,
+    release,
+    receipts,
     snapshot: foundingSnapshot(10, 1, [{ id: '1', address: '' }]),
     origins: [{ node: 1, incarnation: 1, sequence }],
   });
@@ -62,7 +64,10 @@ const other = ['SET', 'other', '1'];
 const fence = fenceArguments({ node: 1, incarnation: 1, proxy: 0 });
 const forwarded = onceArguments({
   ticket: { sender: 's', sequence: 3, firstAwaited: 1, isRetry: false },
-  ...{ serialSeen: 0, protocol: 2, calls: [del], transaction: null },
+  serialSeen: 0,
+  protocol: 2,
+  calls: [del],
+  transaction: null,
 });
 const resent: readonly Batch[] = [
   [1, 6, del],

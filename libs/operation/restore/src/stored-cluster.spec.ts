@@ -107,7 +107,9 @@ describe('A cluster that grows and shrinks', () => {
 
   it('goes back to a retired group if the backup of its heir ends before the move', async () => {
     const cluster = await BackedUpCluster.found(3);
-    const [one, two, three] = [cluster.shard(0), cluster.shard(1), cluster.shard(2)];
+    const one = cluster.shard(0);
+    const two = cluster.shard(1);
+    const three = cluster.shard(2);
     three.log('SET a old');
     await two.copy();
     expect([...three.move(two, slotsOf({ index: 2, count: 3 }))]).toContain('DROP');

@@ -16,7 +16,9 @@ const hour = 3600;
 /** A backup that begins at second 0. Its entries, from 1 on, have the given seconds. */
 function backupOf(seconds: readonly number[], pieceSize = 2, progress: Progress | null = null) {
   const entries = seconds.map((second, i): Entry => ({
-    ...{ index: i + 1, term: 1, kind: 'command' },
+    index: i + 1,
+    term: 1,
+    kind: 'command',
     data: encodeClockEntry(ms(second)),
   }));
   const log: StoredLogPiece[] = [];

@@ -43,12 +43,15 @@ export async function endOf(source: RestoreSource): Promise<Reading> {
 export async function passagesOf(source: RestoreSource, timeMs: number): Promise<Passages> {
   const readings = await readingsAround(source, timeMs);
   const passages: Passage[] = [];
-  let [before, highestMs, setBackMs] = [beginning, -Infinity, 0];
+  let before = beginning;
+  let highestMs = -Infinity;
+  let setBackMs = 0;
   let isEarlier = true;
   for (const reading of readings) {
     if (isEarlier && reading.timeMs > timeMs) {
       passages.push({ before, after: reading });
-      [isEarlier, highestMs] = [false, reading.timeMs];
+      isEarlier = false;
+      highestMs = reading.timeMs;
     } else if (!isEarlier && reading.timeMs <= timeMs && isSetBack(highestMs, reading)) {
       isEarlier = true;
       setBackMs = Math.max(setBackMs, before.timeMs - reading.timeMs);

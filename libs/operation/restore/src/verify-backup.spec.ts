@@ -5,7 +5,8 @@ import { verifyBackup } from './verify-backup.ts';
 /** Each shard has one checkpoint with data, and three pieces of log after it. */
 async function backedUp(shards: number): Promise<BackedUpCluster> {
   const cluster = await BackedUpCluster.found(shards);
-  const [first, last] = [cluster.shard(0), cluster.shard(shards - 1)];
+  const first = cluster.shard(0);
+  const last = cluster.shard(shards - 1);
   first.log('SET b saved');
   last.log('SET a saved');
   for (const shard of cluster.shards) await shard.checkpoint();

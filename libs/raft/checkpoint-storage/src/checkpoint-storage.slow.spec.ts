@@ -248,7 +248,8 @@ describe('Checkpoints on the real file system', () => {
 
     it('cannot be used after it or the storage is closed', async () => {
       await writeCheckpoint(storage, '1', { a: '1' });
-      const [closed, open] = [storage.read(), storage.read()];
+      const closed = storage.read();
+      const open = storage.read();
       await closed?.close();
       await expect(closed?.next(10)).rejects.toMatchObject({ code: 'KIWI_STORAGE_NOT_OPEN' });
       await storage.close();

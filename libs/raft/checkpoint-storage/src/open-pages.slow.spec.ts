@@ -212,7 +212,8 @@ describe('Open pages', () => {
     const { fileSystem, counts } = counting(new SimulatedDisk().process());
     const storage = await open(fileSystem, { openFilesMax: 8 });
     await writeCheckpoint(storage, 'm', filling(100));
-    const [one, other] = [storage.openPages(), storage.openPages()];
+    const one = storage.openPages();
+    const other = storage.openPages();
     for (const view of [one, other, one]) textOf(view, 'p0');
     expect(counts).toMatchObject({ opened: 1, reads: 3 });
     const reads = Array.from(one.names(), async (page) =>
@@ -287,10 +288,8 @@ describe('a large page', () => {
         return { readSync, read: file.read.bind(file), closeSync: () => file.closeSync() };
       },
     });
-    const [sender, receiver] = [
-      await open(new SimulatedDisk().process(), limits),
-      await open(fileSystem, limits),
-    ];
+    const sender = await open(new SimulatedDisk().process(), limits);
+    const receiver = await open(fileSystem, limits);
     await writeCheckpoint(sender, 'meta', content);
     await (await send(sender, receiver)).commit();
     expect(contentOf(receiver.openPages())).toEqual(content);

@@ -68,7 +68,8 @@ describe.each(logEngines)('An aged log %s', (_, create) => {
       expect(first.stateMachine.all).toEqual(written);
       await stopAll();
 
-      const [a, b] = [await start('a', founded), await start('b')];
+      const a = await start('a', founded);
+      const b = await start('b');
       await a.node.waitForLeader();
       await a.node.readIndex();
       await a.node.changeMembership({ addLearners: [{ id: 'b', address: 'b' }] });

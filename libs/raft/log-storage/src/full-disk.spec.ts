@@ -107,7 +107,10 @@ needsThat(describe, disk !== null, 'the right to mount a tmpfs').each(logEngines
     it('frees a compacted prefix with less free space than its live entries take', async () => {
       const fileBytes = mebibyte / 4;
       const options = {
-        ...{ directory, reclaimBytesMin: mebibyte, spareBytesMax: 0, segmentBytesMax: fileBytes },
+        directory,
+        reclaimBytesMin: mebibyte,
+        spareBytesMax: 0,
+        segmentBytesMax: fileBytes,
         tuning: { writeBufferBytes: fileBytes, fileBytesMax: fileBytes },
       };
       const storage = create(options);

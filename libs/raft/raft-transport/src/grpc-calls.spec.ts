@@ -28,8 +28,13 @@ async function open({ isPlainServer = false, compression = compressionAlgorithms
   const viaGrpc = { written: 0, read: 0 };
   const server = new GrpcServer({ grpcBytesMax: 1_000_000, reflection: false });
   const method = {
-    ...{ path, requestStream: true, requestSerialize: encode, requestDeserialize: decode },
-    ...{ responseStream: true, responseSerialize: encode, responseDeserialize: decode },
+    path,
+    requestStream: true,
+    requestSerialize: encode,
+    requestDeserialize: decode,
+    responseStream: true,
+    responseSerialize: encode,
+    responseDeserialize: decode,
   };
   const serve = (served: ServerDuplexStream<Batch, Batch>) => {
     if (isPlainServer) served.on('data', receive);

@@ -73,7 +73,11 @@ async function openMember(
     const transport = newTransport(settings, identity);
     const { stateMachine, snapshots } = machineOptions(settings, state);
     const node = new RaftNode({
-      ...{ id: identity.nodeId, members: [], storage, transport, trailingPeers: true },
+      id: identity.nodeId,
+      members: [],
+      storage,
+      transport,
+      trailingPeers: true,
       ownDirectory: { id: directoryId },
       mayRecordDirectories: () => state.observer?.doAllKnowDirectories ?? false,
       isFitToVote: (learner) => state.observer?.isFitToVote(learner) ?? false,
@@ -115,7 +119,12 @@ async function join(nodeId: string, settings: Settings, calls: MemberCalls): Pro
 function newTransport(settings: Settings, { nodeId, clusterId }: Identity): GrpcTransport {
   const { address, listen, logger, secret, tls } = settings;
   return settings.world.newTransport({
-    ...{ id: nodeId, clusterId, address, listen, logger, reflection: false },
+    id: nodeId,
+    clusterId,
+    address,
+    listen,
+    logger,
+    reflection: false,
     limits: { requestBytesMax: 4096 },
     // A closed connection starts an election, so the transport must be as patient as Raft.
     timing: {

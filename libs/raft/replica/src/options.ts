@@ -51,8 +51,21 @@ export interface ReplicaOptions extends MemberOptions {
 }
 
 const optionNames = [
-  ...['id', 'directory', 'address', 'machine', 'join', 'listen', 'secret', 'tls', 'timeoutMs'],
-  ...['directStreams', 'requestIdMs', 'snapshotLogBytes', 'signal', 'logger', 'electionTimeoutMs'],
+  'id',
+  'directory',
+  'address',
+  'machine',
+  'join',
+  'listen',
+  'secret',
+  'tls',
+  'timeoutMs',
+  'directStreams',
+  'requestIdMs',
+  'snapshotLogBytes',
+  'signal',
+  'logger',
+  'electionTimeoutMs',
 ];
 
 export type Settings = ReturnType<typeof settingsOf>;

@@ -11,7 +11,11 @@ function follower(hasLeader = true) {
   const clock = Object.assign(new ManualClock(), { atEndOfTurn: setImmediate });
   const sent: LoggedBatch[] = [];
   const outbox = new Outbox({
-    ...{ session: 's', timeoutMs: 1000, clock, appliedIndex: () => 0, isLeader: () => false },
+    session: 's',
+    timeoutMs: 1000,
+    clock,
+    appliedIndex: () => 0,
+    isLeader: () => false,
     send: (data) => hasLeader && sent.push(decodeBatch(data)) > 0,
     decodeResult: ([byte]) => byte,
   });

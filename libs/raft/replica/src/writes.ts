@@ -21,7 +21,10 @@ export class Writes {
     const { clock, random, serialsFrom } = settings.world;
     this.session = random.bytes(12).toString('base64');
     this.outbox = new Outbox({
-      ...{ session: this.session, timeoutMs: settings.timeoutMs, clock, serialsFrom },
+      session: this.session,
+      timeoutMs: settings.timeoutMs,
+      clock,
+      serialsFrom,
       appliedIndex: () => state.index,
       isLeader: () => node.role === 'leader',
       send: (data) => this.#send(data),

@@ -140,13 +140,15 @@ function foundationOf(
     clocks,
     cutPressure: () => cutPressure(keyspace.disk),
   });
-  const [distance, standbys] = [new Distance(shared), new Standbys(shared)];
+  const distance = new Distance(shared);
+  const standbys = new Standbys(shared);
   return { ...shared, applier, progress, clocks, flow, distance, standbys };
 }
 
 /** The timers of the components end when the coordinator stops. */
 function ownClockOf({ clock, wallClock, atEndOfTurn }: CoordinatorOptions) {
-  const [now, schedule] = [clock.now.bind(clock), clock.schedule.bind(clock)];
+  const now = clock.now.bind(clock);
+  const schedule = clock.schedule.bind(clock);
   return stoppableClock({ now, schedule, wallClock, atEndOfTurn });
 }
 

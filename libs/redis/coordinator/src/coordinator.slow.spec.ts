@@ -70,7 +70,8 @@ describe('a single coordinator', () => {
     await start(1);
     const leader = await cluster.leader();
     const readPoints = jest.spyOn(leader.raft, 'readIndex');
-    const [mixed, reading] = [cluster.client(leader), cluster.client(leader)];
+    const mixed = cluster.client(leader);
+    const reading = cluster.client(leader);
     for (const command of [
       ['GET', 'a'],
       ['PING'],

@@ -122,7 +122,10 @@ async function provideValues(pair: Pair, program: RedisProgram): Promise<void> {
   await pair.ask('FUNCTION', 'LOAD', library);
   const later = Math.round(Date.now() / 1000) + 900;
   const values = {
-    ...{ later, laterMs: 1000 * later, library, target: target.port },
+    later,
+    laterMs: 1000 * later,
+    library,
+    target: target.port,
     script: "redis.call('APPEND', KEYS[1], redis.call('TIME')[2])",
     dump: await pair.ask('DUMP', 's'),
     digest: await pair.ask('DIGEST', 's'),
@@ -137,7 +140,8 @@ async function clusterPair(program: RedisProgram): Promise<Pair> {
   const { port } = probe.address() as AddressInfo;
   await new Promise((resolve) => probe.close(resolve));
   const pair = await Pair.start(program, {
-    ...{ 'cluster-enabled': 'yes', 'cluster-port': String(port) },
+    'cluster-enabled': 'yes',
+    'cluster-port': String(port),
     'cluster-require-full-coverage': 'no',
   });
   await pair.ask('CLUSTER', 'ADDSLOTSRANGE', '0', '16383');

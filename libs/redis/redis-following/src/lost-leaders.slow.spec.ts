@@ -35,7 +35,10 @@ describeWithRedis('Members that lose their leader', () => {
           ...environmentOf(),
           dial: openSocket,
           shards: null,
-          ...{ coordinator, logger: silentLogger, settings: defaultSettings, tls: () => ({}) },
+          coordinator,
+          logger: silentLogger,
+          settings: defaultSettings,
+          tls: () => ({}),
         }),
     );
     for (const upstream of upstreams) upstream.start();

@@ -136,7 +136,9 @@ describeWithRedis('with a Redis', () => {
   let source: RespClient;
   beforeAll(async () => {
     redis = await OracleServer.start({
-      ...{ requirepass: 'secret', databases: '20', 'repl-diskless-sync-delay': '0' },
+      requirepass: 'secret',
+      databases: '20',
+      'repl-diskless-sync-delay': '0',
     });
     source = await RespClient.connect({ port: redis.port });
     await source.command('AUTH', 'secret');

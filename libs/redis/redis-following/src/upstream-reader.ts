@@ -113,7 +113,9 @@ export class UpstreamReader {
     }
     this.#indexes.clear();
     return loadSnapshot(connection, this.#pieces(connection, 0), {
-      ...{ commands: this.#commands, indexes: this.#indexes, logger: this.#options.logger },
+      commands: this.#commands,
+      indexes: this.#indexes,
+      logger: this.#options.logger,
       askForIndexes: () => this.#askForIndexes(endpoint),
     });
   }
@@ -156,7 +158,11 @@ export class UpstreamReader {
   #pieces(connection: SourceConnection, offset: number): PieceQueue {
     const { coordinator, clock } = this.#options;
     return new PieceQueue({
-      ...{ coordinator, clock, link: this.#id, offset, signal: this.#signal },
+      coordinator,
+      clock,
+      link: this.#id,
+      offset,
+      signal: this.#signal,
       onLost: (reason) => {
         this.#failure = reason;
         connection.close(reason);

@@ -127,15 +127,14 @@ export class ClusterParameters {
   }
 
   #overrideOf({ name: parameter, show }: StoredParameter): Override | null {
-    const [value, configured = value] = [
-      show(this.#settings),
-      this.configured.stated.get(parameter),
-    ];
+    const value = show(this.#settings);
+    const configured = this.configured.stated.get(parameter) ?? value;
     return configured === value ? null : { parameter, value, configured };
   }
 
   #report(parameter: StoredParameter): void {
-    const [override, value] = [this.#overrideOf(parameter), parameter.show(this.#settings)];
+    const override = this.#overrideOf(parameter);
+    const value = parameter.show(this.#settings);
     if (override !== null) this.#logger.warn('configured_parameter_overridden', { ...override });
     else this.#logger.info('cluster_parameter_applied', { parameter: parameter.name, value });
   }

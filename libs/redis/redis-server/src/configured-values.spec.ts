@@ -8,7 +8,10 @@ import { configuredSettings, parameterRules } from './settings.ts';
 let log: LoggedParameters;
 let records: Map<number, string>;
 
-beforeEach(() => void ([log, records] = [new LoggedParameters(), new Map()]));
+beforeEach(() => {
+  log = new LoggedParameters();
+  records = new Map();
+});
 
 const set = (value: string) => log.change({ name: 'timeout', value });
 const logged = () => log.list.find(({ name }) => name === 'timeout')?.value ?? null;

@@ -33,7 +33,9 @@ export class ConfiguredValues {
 
   /** @param record has the stated values of the last start */
   constructor(settings: ServerSettings, record: UserFile | null, logger: Logger) {
-    [this.settings, this.#record, this.#logger] = [{ ...settings }, record, logger];
+    this.settings = { ...settings };
+    this.#record = record;
+    this.#logger = logger;
     for (const name of settings.statedParameters.keys()) {
       this.stated.set(name, (clusterParameterOf(name) as StoredParameter).show(settings));
     }
@@ -54,7 +56,8 @@ export class ConfiguredValues {
   /** What must be appended to a log with these parameters. */
   changesTo(logged: readonly ParameterChange[]): ParameterChange[] {
     return [...this.#edits].flatMap(([name, value]) => {
-      const [key, shown] = [editPrefix + name, JSON.stringify(value)];
+      const key = editPrefix + name;
+      const shown = JSON.stringify(value);
       const last = valueIn(logged, key) ?? '0';
       const serial = Number.parseInt(last);
       // Another node has brought this edit, so a CONFIG SET may be newer.

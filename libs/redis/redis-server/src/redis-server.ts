@@ -229,7 +229,14 @@ export class RedisServer {
     predecessor?.clientEviction.moveTo(evicting);
     const clientEviction = predecessor?.clientEviction ?? new ClientEviction(evicting);
     const memory = new ServerMemory({
-      ...{ keyspace, coordinator, sessions, backlog, process, pubsub, tracking, logger },
+      keyspace,
+      coordinator,
+      sessions,
+      backlog,
+      process,
+      pubsub,
+      tracking,
+      logger,
       unread: clientEviction.unread,
       held: predecessor?.memory.held ?? { transactions: 0, watches: 0 },
       diskSettingsOf: options.diskSettingsOf ?? null,

@@ -33,7 +33,8 @@ const next = async () => plainReply(await listener.receive());
 beforeEach(async () => {
   shards = await MemoryShards.start(2);
   routing = shards.server(0).redis.context.shards?.routing as ShardSessions;
-  [listener, writer] = [await shards.server(0).connect(), await shards.server(1).connect()];
+  listener = await shards.server(0).connect();
+  writer = await shards.server(1).connect();
   key = shards.keyOf(1);
   learnCount(1);
 });

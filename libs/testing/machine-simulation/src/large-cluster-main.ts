@@ -12,10 +12,8 @@ const { values } = parseArgs({
     trace: { type: 'boolean', default: false },
   },
 });
-const [machines, shards] = [
-  wholeNumber('machines', values.machines),
-  wholeNumber('shards', values.shards),
-];
+const machines = wholeNumber('machines', values.machines);
+const shards = wholeNumber('shards', values.shards);
 if (machines === 0 || shards === 0 || shards % 2 === 1)
   throw new RangeError('--machines must be at least 1, and --shards an even number from 2 on');
 const violation = await violationOf({

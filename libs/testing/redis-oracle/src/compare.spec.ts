@@ -33,7 +33,8 @@ describe('sameReply', () => {
   it('accepts a HyperLogLog with an unknown count for one with a known count', () => {
     const reply = (count: string, registers = '\x7f\xff') =>
       `$18\r\nHYLL\x01\0\0\0${count}${registers}\r\n`;
-    const [known, unknown] = ['\x07\0\0\0\0\0\0\0', '\0\0\0\0\0\0\0\x80'];
+    const known = '\x07\0\0\0\0\0\0\0';
+    const unknown = '\0\0\0\0\0\0\0\x80';
     expect(sameReply(['GET', 'a'], reply(known), reply(unknown))).toBe(true);
     expect(sameReply(['GET', 'a'], reply(unknown), reply(known))).toBe(false);
     expect(sameReply(['GET', 'a'], reply(known), reply(unknown, '\x7f\xfe'))).toBe(false);

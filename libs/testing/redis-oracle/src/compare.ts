@@ -97,7 +97,8 @@ function near(a: Reply, b: Reply, tolerance: number): boolean {
 }
 
 function nearTimes(a: Reply, b: Reply, tolerance: number): boolean {
-  const [one, other] = [timedReply(a, b), timedReply(b)];
+  const one = timedReply(a, b);
+  const other = timedReply(b);
   if (asText(one.rest) !== asText(other.rest)) return false;
   return one.times.every((time, i) => Math.abs(time - (other.times[i] ?? NaN)) <= tolerance);
 }

@@ -103,7 +103,8 @@ async function comparePart(
     [expected, actual].map((subject) => Promise.all(part.map((command) => subject.raw(command)))),
   );
   return part.flatMap((command, i) => {
-    const [reply, other] = [theirs?.[i] ?? '', ours?.[i] ?? ''];
+    const reply = theirs?.[i] ?? '';
+    const other = ours?.[i] ?? '';
     return sameReply(command, reply, other, expected.release)
       ? []
       : [{ command, expected: reply, actual: other }];

@@ -103,7 +103,9 @@ it('goes on serving if all differ, and says so', async () => {
 
 const first: InMemory = { ...inMemory(0), check: (amount) => amount > 0 };
 const second: InMemory = {
-  ...{ version: 2, previous: first, initial: () => ({ n: 0, waiting: [] }) },
+  version: 2,
+  previous: first,
+  initial: () => ({ n: 0, waiting: [] }),
   migrate: (state) => ({ ...state, waiting: [] }),
   apply: (state, amount) => state.waiting?.push(amount),
 };

@@ -45,7 +45,8 @@ class UpgradeRun {
 
   constructor(stage: Stage, previous: string) {
     const { cluster, nemesis } = stage;
-    [this.#stage, this.#previous] = [stage, previous];
+    this.#stage = stage;
+    this.#previous = previous;
     this.#backup = join(cluster.directory, 'backup');
     mkdirSync(this.#backup);
     for (const node of cluster.nodes) node.program = previous;

@@ -8,7 +8,10 @@ export interface Preset extends Partial<Plan> {
 /** Each is also an Nx target. */
 export const presets: Readonly<Record<string, Preset>> = {
   crash: {
-    ...{ faults: ['crash'], rounds: 200, readySeconds: 60, split: withFreshClusters },
+    faults: ['crash'],
+    rounds: 200,
+    readySeconds: 60,
+    split: withFreshClusters,
     // Short timeouts make rounds short. With tiny limits, a few hundred milliseconds of load are
     // enough for a checkpoint, and for compacting the log beyond an absent node. Slow transfers
     // give faults time to hit in the middle of them.
@@ -38,14 +41,25 @@ export const presets: Readonly<Record<string, Preset>> = {
     serverFlags: ['--checkpoint-log-bytes=100000', '--checkpoint-trailing-bytes=20000'],
   },
   fill: {
-    ...{ workloads: ['fill'], seed: 1, runs: 200, rounds: 2, downMs: 0, readySeconds: 300 },
+    workloads: ['fill'],
+    seed: 1,
+    runs: 200,
+    rounds: 2,
+    downMs: 0,
+    readySeconds: 300,
     serverFlags: [],
   },
   cache: { workloads: ['cache'], faults: [], rounds: 0, nodes: 1, serverFlags: [] },
   follow: { workloads: ['follow'], rounds: 10, downMs: 0, readySeconds: 60, serverFlags: [] },
   once: {
-    ...{ workloads: ['once'], during: 'reshard', shards: [2, 1], keys: 100_000 },
-    ...{ roundsBefore: 9, rounds: 11, downMs: 0, readySeconds: 120 },
+    workloads: ['once'],
+    during: 'reshard',
+    shards: [2, 1],
+    keys: 100_000,
+    roundsBefore: 9,
+    rounds: 11,
+    downMs: 0,
+    readySeconds: 120,
     serverFlags: ['--checkpoint-log-bytes=1048576'],
   },
   rebalance: { during: 'rebalance', downMs: 0, readySeconds: 60 },
@@ -63,7 +77,10 @@ export const presets: Readonly<Record<string, Preset>> = {
   },
   growth: { during: 'growth', serverFlags: [] },
   upgrade: {
-    ...{ during: 'upgrade', faults: [], rounds: 0, readySeconds: 60 },
+    during: 'upgrade',
+    faults: [],
+    rounds: 0,
+    readySeconds: 60,
     // With the settings of `crash`, the node with its data on disk would fall ever further behind.
     serverFlags: [
       '--checkpoint-log-bytes=1048576',

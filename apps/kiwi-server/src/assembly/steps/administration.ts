@@ -90,7 +90,9 @@ export async function assembleAdministration(
     clock: world.clock,
     port: adminView,
     routes: [
-      ...[...console.routes, ...upgrade.routes, settingsRoute(redis)],
+      ...console.routes,
+      ...upgrade.routes,
+      settingsRoute(redis),
       ...pinningRoutes(pinning),
       ...reshardingRoutes(shard?.resharding.port ?? withoutShards(components, pinning)),
       ...(shard === null
@@ -110,7 +112,11 @@ function attachMetrics(
   const { raft, coordinator, redis, peerWatch, persistence, secrets, certificates } = components;
   const { diskWatch, bootstrap, rebuild } = components;
   metrics.attach({
-    ...{ raft, persistence, diskWatch, bootstrap, rebuild },
+    raft,
+    persistence,
+    diskWatch,
+    bootstrap,
+    rebuild,
     server: redis,
     health: peerWatch.monitor,
     clocks: coordinator.clocks,
@@ -139,7 +145,13 @@ function createAdminView(
     shard,
     lifecycle,
     health: peerWatch.monitor,
-    ...{ persistence, diskWatch, preference, bootstrap, rebuild, upgrade, announcements },
+    persistence,
+    diskWatch,
+    preference,
+    bootstrap,
+    rebuild,
+    upgrade,
+    announcements,
     names: world.network.names,
     backup,
     metrics: new KiwiMetrics({

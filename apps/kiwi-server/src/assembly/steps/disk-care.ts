@@ -28,7 +28,13 @@ export function assembleDiskCare(
     return space && space.bytes - space.usedBytes;
   };
   const repair = new SelfRepair({
-    ...{ nodeId, raft, data, remote, freeBytes, clock, logger },
+    nodeId,
+    raft,
+    data,
+    remote,
+    freeBytes,
+    clock,
+    logger,
     lifecycle,
     peers: () => view.members.filter(({ id }) => id !== nodeId).map(({ address }) => address),
     clusterId: () => transport.clusterId,
@@ -38,14 +44,21 @@ export function assembleDiskCare(
   const watched = { keyspace, coordinator, files, checkpoints: persistence };
   return {
     diskWatch: new DiskWatch({
-      ...{ ...watched, data, repair, freeBytes, clock, logger },
+      ...watched,
+      data,
+      repair,
+      freeBytes,
+      clock,
+      logger,
       setAside: new SetAsideSpace(configuration.machineDirectory, world, logger),
       save: () => raft.snapshot({ evenIfCurrent: true }),
       hurry: () => persistence.hurry(),
       isDispensable: () => hasMajorityWithSpace(view, remote),
     }),
     donor: new CheckpointDonor({
-      ...{ raft, files, clock },
+      raft,
+      files,
+      clock,
       isDamaged: () => repair.damage !== null || coordinator.comparison.abstains(),
       newId: () => randomUuid(world.random),
     }),

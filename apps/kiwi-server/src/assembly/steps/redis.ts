@@ -40,7 +40,8 @@ export async function assembleRedis(
   membership: MembershipComponents,
 ): Promise<RedisComponents> {
   const { configuration, world, logger, shard, audit, memory } = node;
-  const [{ certificates }, { machineDirectory }] = [peers, configuration];
+  const { certificates } = peers;
+  const { machineDirectory } = configuration;
   const { keyspace, coordinator, persistence } = consensus;
   const shutdown = { save: true };
   const scratchPath = join(configuration.dataDirectory, dataFiles.scratch);

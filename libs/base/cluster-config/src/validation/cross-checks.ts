@@ -18,7 +18,8 @@ export function checkRelations(merged: MergedSettings): void {
   atMost(merged, electionMin, electionMax);
   atMost(merged, 'raft.entry_bytes_max', 'raft.inflight_bytes_max');
   atMost(merged, 'raft.inflight_bytes_max', 'raft.uncommitted_bytes_max');
-  const [raftPort, adminPort] = ['server.raft_port', 'server.admin_port'];
+  const raftPort = 'server.raft_port';
+  const adminPort = 'server.admin_port';
   if (merged.sound(raftPort, adminPort) && merged.integer(raftPort) !== 0) {
     const taken = merged.integer(raftPort) === merged.integer(adminPort);
     if (taken) merged.refuse(adminPort, `a port other than ${merged.quote(raftPort)}`);
@@ -32,7 +33,8 @@ function atMost(merged: MergedSettings, smaller: string, larger: string): void {
 
 /** A standalone node has no peers that have its data. Without this check it would start empty. */
 export function checkRecovery(merged: MergedSettings): void {
-  const [recover, enabled] = ['cluster.recover_from_peers', 'cluster.enabled'];
+  const recover = 'cluster.recover_from_peers';
+  const enabled = 'cluster.enabled';
   if (!merged.sound(recover, enabled)) return;
   if (!merged.boolean(recover) || merged.boolean(enabled)) return;
   merged.refuse(
@@ -44,7 +46,8 @@ export function checkRecovery(merged: MergedSettings): void {
 
 /** With both, nobody could say which of them counts. */
 export function checkSecret(merged: MergedSettings): void {
-  const [secret, file] = ['cluster.secret', 'cluster.secret_file'];
+  const secret = 'cluster.secret';
+  const file = 'cluster.secret_file';
   if (!merged.sound(secret, file)) return;
   if (merged.string(secret) === '' || merged.string(file) === '') return;
   merged.refuse(file, `nothing when ${secret} is set`);
@@ -57,7 +60,8 @@ export function checkSecret(merged: MergedSettings): void {
  * `cluster.node_id`: for example the file's port when `--node-id` names another member.
  */
 export function checkOwnPort(merged: MergedSettings, own: MemberAddress): void {
-  const [port, raftPort] = ['server.port', 'server.raft_port'];
+  const port = 'server.port';
+  const raftPort = 'server.raft_port';
   const announcePort = 'cluster.announce_port';
   if (!merged.sound(port, raftPort, announcePort)) return;
   const listensOn = [port, raftPort, announcePort].map((path) => merged.integer(path));
@@ -101,7 +105,8 @@ export function checkBackup(merged: MergedSettings): void {
   }
 }
 
-const [users, renamed] = ['server.users', 'server.renamed_commands'];
+const users = 'server.users';
+const renamed = 'server.renamed_commands';
 
 /** The line that Redis and Valkey write for a default user that nobody has changed. */
 const openDefault = /^default on (sanitize-payload |nopass )+~\* (&\* )?(alldbs )?\+@all$/;

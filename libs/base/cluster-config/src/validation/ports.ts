@@ -5,8 +5,11 @@ import { isWeaker } from '../sources/findings.ts';
 import type { Findings } from '../sources/findings.ts';
 import type { MergedSettings } from './merged-settings.ts';
 
-const [port, tlsPort, tcp] = ['server.port', 'tls.port', 'server.tcp'];
-const [clients, asked] = ['tls.clients', 'tls.client_certificates'];
+const port = 'server.port';
+const tlsPort = 'tls.port';
+const tcp = 'server.tcp';
+const clients = 'tls.clients';
+const asked = 'tls.client_certificates';
 
 /** Decides where the node listens. It opens nothing that the same settings close in Redis. */
 export function checkListeners(merged: MergedSettings, findings: Findings): void {
@@ -82,11 +85,17 @@ function checkBothPorts(merged: MergedSettings, findings: Findings): void {
   }
 }
 
-const [clusterPort, replicaPort] = ['server.cluster_port', 'server.replica_port'];
-const [mainPort, shards] = ['server.port', 'cluster.shards'];
+const clusterPort = 'server.cluster_port';
+const replicaPort = 'server.replica_port';
+const mainPort = 'server.port';
+const shards = 'cluster.shards';
 const ownPorts = [
-  ...[mainPort, 'server.raft_port', 'server.admin_port', 'tls.port'],
-  ...[clusterPort, replicaPort],
+  mainPort,
+  'server.raft_port',
+  'server.admin_port',
+  'tls.port',
+  clusterPort,
+  replicaPort,
 ];
 const automatic = -1;
 const portMax = 65_535;
@@ -119,7 +128,8 @@ export function extraPortsOf(
   merged: MergedSettings,
   members: readonly MemberAddress[],
 ): Pick<ServerConfiguration, 'clusterPort' | 'replicaPort'> {
-  const [port, count] = [merged.integer(mainPort), merged.integer(shards)];
+  const port = merged.integer(mainPort);
+  const count = merged.integer(shards);
   const own = members.find(({ id }) => id === merged.integer('cluster.node_id'));
   const ofHost = members.filter(({ host }) => host === own?.host).map((member) => member.port);
   const named = [...ownPorts.map((path) => merged.integer(path)), ...ofHost].filter((n) => n > 0);

@@ -3,7 +3,9 @@ import type { MemberAddress } from '../member-address.ts';
 import type { MergedSettings } from './merged-settings.ts';
 import type { ClusterConfiguration } from '../configuration.ts';
 
-const [shards, zones, pinned] = ['cluster.shards', 'cluster.zones', 'cluster.pinned_databases'];
+const shards = 'cluster.shards';
+const zones = 'cluster.zones';
+const pinned = 'cluster.pinned_databases';
 const zoneSyntax = /^(\d+):\s*(\S.{0,63})$/;
 const portMax = 65_535;
 

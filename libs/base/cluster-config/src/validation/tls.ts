@@ -1,7 +1,9 @@
 import type { TlsConfiguration } from '../configuration.ts';
 import type { MergedSettings } from './merged-settings.ts';
 
-const [clients, asked, members] = ['tls.clients', 'tls.client_certificates', 'tls.members'];
+const clients = 'tls.clients';
+const asked = 'tls.client_certificates';
+const members = 'tls.members';
 const versions = ['TLSv1.2', 'TLSv1.3'] as const;
 
 /** Checks that every demand on TLS can be met, and sets what follows from one. */

@@ -4,7 +4,10 @@ import type { Machine } from '../cluster-map.ts';
 export function machinesUpTo(count: number, zones = 0): Machine[] {
   return Array.from({ length: count }, (_, i) => ({
     id: i + 1,
-    ...{ host: `m${i + 1}`, port: 7379, clientHost: `m${i + 1}`, clientPort: 7379 },
+    host: `m${i + 1}`,
+    port: 7379,
+    clientHost: `m${i + 1}`,
+    clientPort: 7379,
     zone: zones === 0 ? '' : `zone ${i % zones}`,
     isLeaving: false,
     version: 0,

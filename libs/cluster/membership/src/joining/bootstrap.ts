@@ -74,7 +74,8 @@ export class Bootstrap {
   get status(): Pick<NodeStatus, 'directory' | 'waiting' | 'foreignPeers' | 'bootstrapsAlone'> {
     const { configuration, data, shard } = this.#node;
     const { members = [], directories } = this.#raft?.status.membership ?? {};
-    const [waiting, foreignPeers] = [this.#waiting, this.foreignPeers.map(Number)];
+    const waiting = this.#waiting;
+    const foreignPeers = this.foreignPeers.map(Number);
     const isAlone = (shard?.bootstrap ?? configuration).cluster.members.length === 1;
     const hasOthers = shard?.bootstrap.hasOtherMachines ?? members.length > 1;
     return {

@@ -25,7 +25,8 @@ async function identify(address: string) {
 
 /** Starts a joiner whose requests fail with these errors, and then succeed. */
 function started(status: ReturnType<typeof statusOf>, ...errors: ClusterError[]) {
-  const [clock, raft] = [new ManualClock(), { status }];
+  const clock = new ManualClock();
+  const raft = { status };
   let requests = 0;
   const ask = () => {
     const error = errors[requests++];
@@ -76,7 +77,8 @@ describe('a joining node with several addresses', () => {
       if (address === 'isolated:1') throw lost;
       return null;
     };
-    const [clock, raft] = [new ManualClock(), { status: statusOf([]) }];
+    const clock = new ManualClock();
+    const raft = { status: statusOf([]) };
     await new ClusterJoiner({ ...common, raft, remote: { ask, identify }, clock }).join(seeds);
     return asked;
   }

@@ -61,7 +61,9 @@ describe('a member that no leader contacts', () => {
         return Promise.resolve(null);
       },
     };
-    [announced, dialed, seeds] = [new Map(), [], ['seed:1']];
+    announced = new Map();
+    dialed = [];
+    seeds = ['seed:1'];
     const link = { roundTripMs: null, pendingBytes: 0 };
     const transport = {
       clusterId: 'own',

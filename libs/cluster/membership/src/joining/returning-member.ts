@@ -214,7 +214,8 @@ export class ReturningMember {
   async #tryIdentify(address: string): Promise<NodeIdentity | null> {
     const { remote, transport } = this.#options;
     const identity = await remote.identify(address).catch(() => null);
-    const [own, other] = [transport.clusterId, identity?.clusterId];
+    const own = transport.clusterId;
+    const other = identity?.clusterId;
     return own && other && own !== other ? null : identity;
   }
 

@@ -14,11 +14,23 @@ function pair({ ofFollower = [1], ofLeader = [1] } = {}) {
   const member = (id: string, role: string, preferred: number[]) => {
     const members = ['1', '2', '3'].map((one) => ({ id: one, role: 'voter' }));
     const facts = {
-      ...{ id, role, leader: '2', term: 1, commitIndex: 5, persistedIndex: 5 },
-      ...{ membership: { members }, isImpaired: false, state: 'healthy', sinceMs: 0, readMs: 1 },
+      id,
+      role,
+      leader: '2',
+      term: 1,
+      commitIndex: 5,
+      persistedIndex: 5,
+      membership: { members },
+      isImpaired: false,
+      state: 'healthy',
+      sinceMs: 0,
+      readMs: 1,
     };
     const preference = new LeaderPreference({
-      ...{ preferred, nameOf: Number, clock, logger: silentLogger },
+      preferred,
+      nameOf: Number,
+      clock,
+      logger: silentLogger,
       raft: {
         status: facts,
         on: () => undefined,
@@ -39,7 +51,8 @@ function pair({ ofFollower = [1], ofLeader = [1] } = {}) {
     preference.start();
     return { facts, preference };
   };
-  const [follower, leader] = [member('1', 'follower', ofFollower), member('2', 'leader', ofLeader)];
+  const follower = member('1', 'follower', ofFollower);
+  const leader = member('2', 'leader', ofLeader);
   const obstacle = () => leader.preference.status.leaderPreference?.obstacle;
   return { clock, transfers, follower, leader, obstacle };
 }

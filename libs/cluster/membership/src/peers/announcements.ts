@@ -44,9 +44,14 @@ export const machineSize = message<MachineSize>({
 });
 
 const announcement = message<Announcement>({
-  ...{ host: text, port, replicaPort: orMissing(port), release: orMissing(text) },
-  ...{ logFeatures: orMissing(repeated(text)), heldFeatures: orMissing(repeated(text)) },
-  ...{ size: orMissing(machineSize), expectsShards: orMissing(flag) },
+  host: text,
+  port,
+  replicaPort: orMissing(port),
+  release: orMissing(text),
+  logFeatures: orMissing(repeated(text)),
+  heldFeatures: orMissing(repeated(text)),
+  size: orMissing(machineSize),
+  expectsShards: orMissing(flag),
 });
 
 export type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
@@ -83,8 +88,12 @@ export class Announcements {
     transport.onPeerState((peer, state) => {
       if (state !== 'connected') return;
       const sent: Announcement = {
-        ...{ ...own, release: ownRelease, logFeatures: offered, heldFeatures },
-        ...{ replicaPort: this.replicaPort, expectsShards: this.hasShards(peer) },
+        ...own,
+        release: ownRelease,
+        logFeatures: offered,
+        heldFeatures,
+        replicaPort: this.replicaPort,
+        expectsShards: this.hasShards(peer),
       };
       transport.sendPeer(peer, ...peerMessage.announced.of(sent));
     });

@@ -3,7 +3,8 @@ import { requestRebuild } from './request-rebuild.ts';
 
 /** The follower at `two` lags behind the leader at `one`. */
 function cluster(keepsLeading: boolean): Parameters<typeof requestRebuild>[0] {
-  let [index, isLeader] = [5, true];
+  let index = 5;
+  let isLeader = true;
   return {
     identify(address) {
       const isSelf = address === 'one';
@@ -14,7 +15,10 @@ function cluster(keepsLeading: boolean): Parameters<typeof requestRebuild>[0] {
       });
     },
     execute(address) {
-      if (address === 'one') [index, isLeader] = [7, keepsLeading];
+      if (address === 'one') {
+        index = 7;
+        isLeader = keepsLeading;
+      }
       return Promise.resolve(null);
     },
   };

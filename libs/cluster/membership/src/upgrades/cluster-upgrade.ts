@@ -46,7 +46,9 @@ export class ClusterUpgrade {
   #isStopped = false;
 
   constructor(host: UpgradeHost, coordinator: Coordinator, processes: Processes) {
-    [this.#host, this.#coordinator, this.#processes] = [host, coordinator, processes];
+    this.#host = host;
+    this.#coordinator = coordinator;
+    this.#processes = processes;
     const isManual = host.configuration.cluster.finalizeUpgrades === 'manual';
     processes.serve(upgrade, async ({ finalize }) => {
       if (finalize) coordinator.finalizeUpgrade();
@@ -142,7 +144,9 @@ export class ClusterUpgrade {
     });
     const isFinalized = shards.length > 0 && shards.every((one) => one === true);
     return {
-      ...{ release: ownRelease, previous_release: previousRelease, is_finalized: isFinalized },
+      release: ownRelease,
+      previous_release: previousRelease,
+      is_finalized: isFinalized,
       can_roll_back: shards.includes(true) ? false : shards.includes(null) ? null : true,
       held_features: isFinalized ? [] : newLogFeatures,
       nodes,

@@ -50,7 +50,8 @@ export async function forecastCapacity(
 ): Promise<CapacityForecast> {
   const places = placesOf(map, transfers);
   const members = await askAll(places, ask);
-  const [obstacles, evictions]: [string[], string[]] = [[], []];
+  const obstacles: string[] = [];
+  const evictions: string[] = [];
   const note = (text: string | null, evicts = false) => {
     if (text !== null) (evicts ? evictions : obstacles).push(text);
   };

@@ -15,11 +15,16 @@ export const measureCapacity = rpc(
   message({ bytes: integer }),
   message({
     /** What is free in its share of the machine, its process, the whole machine, and its heap. */
-    ...{ shareBytes: integer, processBytes: integer, machineBytes: integer, heapBytes: integer },
+    shareBytes: integer,
+    processBytes: integer,
+    machineBytes: integer,
+    heapBytes: integer,
     /** What `maxmemory` and the disk leave. Each is null without a known limit. */
-    ...{ allowedBytes: orNull(integer), diskBytes: orNull(integer) },
+    allowedBytes: orNull(integer),
+    diskBytes: orNull(integer),
     /** The memory of its keys if all were loaded, and the part of that on the heap. */
-    ...{ dataBytes: integer, heapDataBytes: integer },
+    dataBytes: integer,
+    heapDataBytes: integer,
     isOnDisk: flag,
     evicts: flag,
     /** Whether it uses about as much memory as its slots entitle it to. */

@@ -5,9 +5,18 @@ import { forecastCapacity } from './capacity-forecast.ts';
 import { ShardCapacity } from './shard-capacity.ts';
 
 const roomy: MemberCapacity = {
-  ...{ shareBytes: 1000, processBytes: 1000, machineBytes: 1000, heapBytes: 1000 },
-  ...{ allowedBytes: null, diskBytes: 2000, dataBytes: 800, heapDataBytes: 0 },
-  ...{ isOnDisk: false, evicts: false, hasFairShare: false, headroomBytes: 1 },
+  shareBytes: 1000,
+  processBytes: 1000,
+  machineBytes: 1000,
+  heapBytes: 1000,
+  allowedBytes: null,
+  diskBytes: 2000,
+  dataBytes: 800,
+  heapDataBytes: 0,
+  isOnDisk: false,
+  evicts: false,
+  hasFairShare: false,
+  headroomBytes: 1,
   footprint: { baseBytes: 0, keyBytes: 0, residentBytes: 0, heapBytes: 0 },
 };
 

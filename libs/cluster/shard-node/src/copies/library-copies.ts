@@ -58,7 +58,8 @@ export class LibraryCopies implements CopiedKind {
     if (since >= changes.version) return;
     // A new shard also lacks the libraries from before the first version.
     const { sources, ...head } = changes.copy(libraries, since === 0 && !hasSlots ? null : since);
-    const [all, lengths] = [sources.join(''), sources.map(({ length }) => length)];
+    const all = sources.join('');
+    const lengths = sources.map(({ length }) => length);
     for (let offset = 0; offset === 0 || offset < all.length; offset += pieceBytes) {
       const text = all.slice(offset, offset + pieceBytes);
       const { version } = await send({ ...head, lengths, offset, text });

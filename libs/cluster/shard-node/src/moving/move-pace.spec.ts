@@ -23,7 +23,8 @@ async function shareWith(resting: Clients, moving: Clients, periods = 15): Promi
   let share = NaN;
   for (let left = periods; left > 0; left--) {
     const startMs = clock.now();
-    [clients, share] = [resting, NaN];
+    clients = resting;
+    share = NaN;
     await clock.advance(1);
     void pace.burst(async (endMs) => {
       const burstMs = endMs - clock.now();
@@ -39,7 +40,8 @@ async function shareWith(resting: Clients, moving: Clients, periods = 15): Promi
 beforeEach(() => {
   clock = new ManualClock();
   pace = new MovePace(clock, count);
-  [load, countedMs] = [{ commands: 0, waitedMs: 0 }, 0];
+  load = { commands: 0, waitedMs: 0 };
+  countedMs = 0;
 });
 
 // prettier-ignore

@@ -71,7 +71,8 @@ export class MovePace {
   }
 
   get #share(): number {
-    const [rests, bursts] = [this.#rests, this.#bursts];
+    const rests = this.#rests;
+    const bursts = this.#bursts;
     if (rests.ms === 0) return firstShare;
     // The latency lacks the waits in sockets and for frozen slots. Those show as a lower rate.
     const expected = (rests.commands * bursts.ms) / rests.ms;
@@ -83,7 +84,8 @@ export class MovePace {
 
   /** What has happened since the last call. CONFIG RESETSTAT may have lowered the totals. */
   #sample(): Sample {
-    const [last, now] = [this.#last, { ...this.#load(), ms: this.#clock.now() }];
+    const last = this.#last;
+    const now = { ...this.#load(), ms: this.#clock.now() };
     this.#last = now;
     return sampleOf((name) => Math.max(0, now[name] - last[name]));
   }

@@ -53,7 +53,8 @@ export function serveTarget(peers: ShardPeers, target: MoveTarget): void {
   peers.serve(calls.adoptScripts, (scripts) => commit(scriptsFrame.of(scripts)));
   peers.serve(calls.stagePieces, async ({ contents, index, isLast, ...move }) => {
     const { slots } = target.coordinator().stateMachine;
-    let [staged, obstacle] = [0, 'the target has refused the keys'];
+    let staged = 0;
+    let obstacle = 'the target has refused the keys';
     const onOutcome = (isStaged: boolean): void => {
       if (isStaged) staged++;
       else obstacle = obstacleIn(slots, obstacle);

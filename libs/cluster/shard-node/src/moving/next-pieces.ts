@@ -9,7 +9,8 @@ const filledCallBytes = (piecesPerCall - 1) * pieceBytes;
  */
 export function nextPieces(pieces: Iterator<string, void>, sentCount: number) {
   const contents: string[] = [];
-  let [isLast, bytes] = [false, 0];
+  let isLast = false;
+  let bytes = 0;
   const countMax = () => Math.max(piecesPerCall, bytes < filledCallBytes ? sentCount / 2 : 0);
   while (!isLast && contents.length < countMax()) {
     const next = pieces.next();

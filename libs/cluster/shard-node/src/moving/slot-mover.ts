@@ -156,11 +156,15 @@ export class SlotMover {
     const offer = { bytes, listsScripts: !scripts.hasBegun };
     const consent = await peers.callLeader(to, offerMove, offer);
     await scripts.begin(consent);
-    const [basis, { epoch }] = [consent.ownership.epoch, this.#slots];
+    const basis = consent.ownership.epoch;
+    const { epoch } = this.#slots;
     // A former leader may plan the same move. Only one may copy it, since their pieces differ.
-    let [isOwn, obstacle] = [false, 'a client has held back the move'];
-    const onOutcome = (is: boolean) =>
-      ([isOwn, obstacle] = [is, obstacleIn(this.#slots, obstacle)]);
+    let isOwn = false;
+    let obstacle = 'a client has held back the move';
+    const onOutcome = (is: boolean) => {
+      isOwn = is;
+      obstacle = obstacleIn(this.#slots, obstacle);
+    };
     await this.#commit(freezeFrame.of({ to, basis, epoch, ...range }, 0, onOutcome));
     const move = this.#slots.outgoing;
     if (!isOwn || move?.basis !== basis || move.to !== to) throw new Error(obstacle);

@@ -39,7 +39,8 @@ export function mixedCallReport(
   const obstacles = new Set<string>();
   const sinceMs = new Map<number, number>();
   for (const { process, response } of answers) {
-    const [id, { counts, configured }] = [process.machine, response];
+    const id = process.machine;
+    const { counts, configured } = response;
     for (const count of counts) if (breaksWith(count, pinned)) addCount(sums, count);
     // A process without counts keeps no file, and so forgets since when its machine has counted.
     sinceMs.set(id, Math.min(response.sinceMs, sinceMs.get(id) ?? Infinity));
@@ -52,7 +53,11 @@ export function mixedCallReport(
   }
   const calls = [...sums.values()].map(
     ({ database, command, refused, divided, lastMs, scope }) => ({
-      ...{ database, command, refused, divided, lastMs },
+      database,
+      command,
+      refused,
+      divided,
+      lastMs,
       isCuredByPinning: scope === 'slots',
     }),
   );

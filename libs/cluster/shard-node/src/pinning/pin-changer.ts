@@ -114,7 +114,8 @@ export class PinChanger {
           logger.warn('pinning_failed', { reason });
         this.#reason = reason;
         await this.#host.announce();
-        [this.#finishing, this.#retryAtMs] = [null, clock.now() + retryMs];
+        this.#finishing = null;
+        this.#retryAtMs = clock.now() + retryMs;
         return failure;
       }));
   }

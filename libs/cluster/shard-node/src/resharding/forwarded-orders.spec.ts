@@ -23,7 +23,8 @@ function ordersAt(admin: ReshardingPort | null): ForwardedOrders {
 
 it('a lost answer leaves the outcome of a change open, but not that of a question', async () => {
   const orders = ordersTo(() => Promise.reject(new Error('it did not answer in time')));
-  const [open, failed] = [{ reason: 'indeterminate' }, { reason: 'no_leader' }];
+  const open = { reason: 'indeterminate' };
+  const failed = { reason: 'no_leader' };
   await expect(orders.start({ shards: 4 }, '')).rejects.toMatchObject(open);
   await expect(orders.stop('')).rejects.toMatchObject(open);
   await expect(orders.start({ shards: 4, dry_run: true }, '')).rejects.toMatchObject(failed);

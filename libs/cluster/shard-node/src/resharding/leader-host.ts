@@ -55,7 +55,11 @@ export function leaderHost(
 ): ReshardingAdminHost {
   const { raft, coordinator, audit } = member;
   return {
-    ...{ clock, waiting, slots: node.slots, groups: node.groups, feeds: node.feedMoves },
+    clock,
+    waiting,
+    slots: node.slots,
+    groups: node.groups,
+    feeds: node.feedMoves,
     ...findingsOf(node, member),
     shards: shardsOf(node, member),
     log: {

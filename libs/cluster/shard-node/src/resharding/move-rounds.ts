@@ -59,7 +59,8 @@ export class MoveRounds {
     this.#round++;
     const moves = parallelTransfers(possible).map((transfer) => this.#move(transfer, plan));
     const outcomes = await Promise.all(moves);
-    const [keys, bytes] = [sumOf(outcomes, (one) => one.keys), sumOf(outcomes, (one) => one.bytes)];
+    const keys = sumOf(outcomes, (one) => one.keys);
+    const bytes = sumOf(outcomes, (one) => one.bytes);
     const heavy = differenceOf(unionOf(...outcomes.map((one) => one.heavy)), plan.heavy);
     if (keys > 0 || heavy.length > 0) {
       await log.commit(progressFrame.of({ serial, keys, bytes, heavy }));

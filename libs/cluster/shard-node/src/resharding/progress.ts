@@ -86,11 +86,18 @@ function changeOf(plan: Plan, left: ReshardAmount, { table, waiting, nowMs }: Pl
     leftMs = Math.round(movingMs * ratio);
   }
   return {
-    ...{ id, phase, from, to, allow_pause: plan.allowsPause, started_ms: startedMs },
+    id,
+    phase,
+    from,
+    to,
+    allow_pause: plan.allowsPause,
+    started_ms: startedMs,
     elapsed_ms: Math.max(0, Math.round((hasEnded ? phaseMs : nowMs) - startedMs)),
-    ...{ moved, left },
+    moved,
+    left,
     per_second: hasRate ? amountOf((name) => Math.round((moved[name] * 1000) / movingMs)) : null,
-    ...{ left_ms: leftMs === null ? null : Math.round(leftMs), waiting },
+    left_ms: leftMs === null ? null : Math.round(leftMs),
+    waiting,
   };
 }
 

@@ -25,14 +25,17 @@ export async function surveySlots(
   const heavy: Survey['heavy'][number][] = [];
   const unreached: number[] = [];
   for (const { ranges } of sets) {
-    let [keys, bytes] = [0, 0];
+    let keys = 0;
+    let bytes = 0;
     for (const { first, last } of ranges) {
       let slot = first;
       while (slot <= last && clock.now() < endMs) {
         const step = await measureStep(keyspace, { first: slot, last }, heavyBytes);
         // Only a step of one slot exceeds its limit.
         if (weightOf(step) > heavyBytes) heavy.push({ slot, keys: step.keys, bytes: step.bytes });
-        [keys, bytes, slot] = [keys + step.keys, bytes + step.bytes, step.last + 1];
+        keys = keys + step.keys;
+        bytes = bytes + step.bytes;
+        slot = step.last + 1;
         await pause(clock, 0);
       }
       const unseen = keysIn(keyspace, { first: slot, last });

@@ -79,7 +79,8 @@ export class ReshardingCluster {
     const host = this.#hostOf(call, () => coordinator.waiting);
     const coordinator: ReshardingCoordinator = new ReshardingCoordinator(host);
     const wake = () => {
-      [leader.callsLeft, leader.isPaused] = [Infinity, false];
+      leader.callsLeft = Infinity;
+      leader.isPaused = false;
       for (const resolve of sleepers.splice(0)) resolve();
     };
     const leader = {
@@ -119,9 +120,16 @@ export class ReshardingCluster {
     const slots = new KnownSlots(SlotTable.founding(this.#foundingCount));
     const nothing = () => call(() => undefined);
     const host: ReshardingAdminHost = {
-      ...{ clock, slots, waiting, catchUp: nothing, onStarted: now, onStopped: now },
+      clock,
+      slots,
+      waiting,
+      catchUp: nothing,
+      onStarted: now,
+      onStopped: now,
       log: {
-        ...{ state: this.state, isLeader: () => true, nowMs: now },
+        state: this.state,
+        isLeader: () => true,
+        nowMs: now,
         commit: (frame) => call(() => this.#log(0, frame)),
       },
       shards: {
@@ -150,7 +158,8 @@ export class ReshardingCluster {
       },
       feeds: {
         announce: () => call(() => void (this.#announcedCount = this.#group(0).slots.count)),
-        ...{ raiseClocks: nothing, leaveFloors: nothing },
+        raiseClocks: nothing,
+        leaveFloors: nothing,
       },
       survey: (shard, request) =>
         call(() => surveySlots(this.#group(shard).keyspace, request, heavyBytes, clock)),
@@ -193,7 +202,8 @@ export class ReshardingCluster {
   }
 
   #move({ from, to, slots }: Transfer, allowsPause: boolean) {
-    const [source, target] = [this.#group(from), this.#group(to)];
+    const source = this.#group(from);
+    const target = this.#group(to);
     if (!target.machine.resharding.takesSlots) throw new Error('it takes no slots');
     if (!this.#seeded.has(target) || to >= this.#announcedCount) {
       this.faults.push(`shard ${to} gets slots too early`);

@@ -74,7 +74,8 @@ function keysUsedBy(runner: CommandRunner, { group }: CommandInfo, args: readonl
     runner.db.delete(key);
     create(runner, group, key);
   }
-  const [touched, changed] = [new Set<string>(), new Set<string>()];
+  const touched = new Set<string>();
+  const changed = new Set<string>();
   // Every access to a key first asks for its slot.
   const warmer = runner.db['expected'];
   const slotOf = warmer.slotOf.bind(warmer);

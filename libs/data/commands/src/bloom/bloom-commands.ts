@@ -6,6 +6,15 @@ import { bfLoadchunk, bfScandump } from './bf-scandump.ts';
 
 /** The commands of Redis's group "bf". */
 export const bloomCommands: readonly DataCommand[] = [
-  ...[bfAdd, bfCard, bfDebug, bfExists, bfInfo, bfInsert],
-  ...[bfLoadchunk, bfMadd, bfMexists, bfReserve, bfScandump],
+  bfAdd,
+  bfCard,
+  bfDebug,
+  bfExists,
+  bfInfo,
+  bfInsert,
+  bfLoadchunk,
+  bfMadd,
+  bfMexists,
+  bfReserve,
+  bfScandump,
 ];

@@ -125,7 +125,8 @@ function encodePage(feed: Feed, request: PageRequest, keyspace: Keyspace): strin
     at = index.writeUInt32LE(bytes, at);
   }
   const summary = wantsSummary ? summarizeFeed(feed) : undefined;
-  const [{ position }, mark] = [keyspace.feeds.clock, markOf(keyspace)];
+  const { position } = keyspace.feeds.clock;
+  const mark = markOf(keyspace);
   const parts = feed.part === null ? 1 : keyspace.feeds.partCount();
   const head = { position, floor: feed.wholeFloor, mark, parts, hasMore, summary, indexBytes: at };
   return `${JSON.stringify(head)}\n${index.toString('latin1')}${textOf(records.take())}`;

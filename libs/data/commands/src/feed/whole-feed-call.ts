@@ -26,7 +26,8 @@ export interface FeedRange {
 /** Reads a call of XRANGE or XREVRANGE. It throws the errors of these commands. */
 export function feedRangeOf(args: readonly string[], isReverse: boolean): FeedRange {
   const start = args[isReverse ? 3 : 2] as string;
-  const [after, needsMark] = [idBeforeRange(start), isWholeId(start)];
+  const after = idBeforeRange(start);
+  const needsMark = isWholeId(start);
   const upTo = intervalEnd(args[isReverse ? 2 : 3] as string);
   return { key: args[1] as string, after, needsMark, upTo, count: countOption(args, 4), isReverse };
 }
@@ -39,7 +40,8 @@ export function feedReadOf(args: readonly string[]) {
   const ranges = ids.map((text, i): FeedRange => {
     if (text === '>') throw newOnlyInGroups;
     const after = text === '$' || text === '+' ? text : idArgument(text);
-    const [key, needsMark] = [keys[i] as string, isWholeId(text)];
+    const key = keys[i] as string;
+    const needsMark = isWholeId(text);
     return { key, after, needsMark, upTo: streamIdMax, count, isReverse: false };
   });
   return { ranges, blockMs, limit: new ReadLimit(request) };

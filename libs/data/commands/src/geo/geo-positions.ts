@@ -61,7 +61,8 @@ export const geodist = geoCommand({
     const unit = args.length === 5 ? unitArgument(unitText) : 1;
     if (args.length > 5) throw syntaxError;
     const set = sortedSetAt(db, key);
-    const [from, to] = [set?.scoreOf(first), set?.scoreOf(second)];
+    const from = set?.scoreOf(first);
+    const to = set?.scoreOf(second);
     if (from === undefined || to === undefined) return reply.null();
     writeDistance(reply, distanceBetween(positionOfScore(from), positionOfScore(to)) / unit);
   },

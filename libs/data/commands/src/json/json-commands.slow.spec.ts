@@ -268,7 +268,9 @@ describe('a large document', () => {
       random.pick([1, 0.5, 'a\n', [{}], 's'.repeat(random.below(9000)), Array(200).fill('text')]);
     const step = (): void => {
       const { list, map } = model;
-      const [at, name, next] = [random.below(list.length), `m${random.below(400)}`, value()];
+      const at = random.below(list.length);
+      const name = `m${random.below(400)}`;
+      const next = value();
       const kind = random.below(100);
       if (kind < 15) {
         const added = [next, ...Array.from({ length: random.pick([0, 3, 900]) }, (_, i) => i)];
@@ -307,7 +309,8 @@ describe('a large document', () => {
       checkpoint.loadInto(loaded);
       expect(String(loaded.databases[0]?.lookup('k') as JsonValue) === atCut).toBe(true);
 
-      const [held, fresh] = [runner.db.lookup('k'), JsonValue.parse(JSON.stringify(model))];
+      const held = runner.db.lookup('k');
+      const fresh = JsonValue.parse(JSON.stringify(model));
       expect(call('GET') === JSON.stringify(model)).toBe(true);
       expect((held as JsonValue).memoryBytes).toBe(fresh.memoryBytes);
       expect(pagesOf(held as JsonValue) === pagesOf(fresh)).toBe(true);

@@ -24,7 +24,12 @@ function serverWith(json: string, rules: Revision, more: Partial<CommandContext>
   const effects: (readonly string[])[] = [];
   const replaceAll = (commands: readonly (readonly string[])[]) => void effects.push(...commands);
   const context: CommandContext = {
-    ...{ db, keyspace, nowMs, encodingLimits, random: () => 0, blocking: null },
+    db,
+    keyspace,
+    nowMs,
+    encodingLimits,
+    random: () => 0,
+    blocking: null,
     effects: { replaceAll, replace: (...commands) => replaceAll(commands) },
     ...more,
   };
@@ -50,7 +55,8 @@ function outcomeOf(json: string, line: string, rules: Revision, isRepeating = fa
 }
 
 describe('the fourth revision', () => {
-  const [twoTo63, uint64Max] = ['9223372036854775808', '18446744073709551615'];
+  const twoTo63 = '9223372036854775808';
+  const uint64Max = '18446744073709551615';
 
   it.each<[string, string, unknown, string, unknown, string]>([
     [

@@ -26,7 +26,8 @@ function merged(target: JsonNode, patch: JsonNode, work: JsonWork): JsonNode {
   if (!(patch instanceof JsonObject)) return patch;
   let result = target instanceof JsonObject ? target : emptyObject;
   for (let i = 0; i < patch.size; i++) {
-    const [name, value] = [patch.nameAt(i), patch.valueAt(i)];
+    const name = patch.nameAt(i);
+    const value = patch.valueAt(i);
     const position = positionOf(result, name, work);
     work.charge(position < 0 || value === null ? units.resizing : units.replacement);
     if (value === null) result = position < 0 ? result : result.without(position);

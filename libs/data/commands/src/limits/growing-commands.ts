@@ -7,9 +7,18 @@ import { insufficientMemory } from './reserving.ts';
  * until they have used up its working memory too.
  */
 const slowlyGrowing = new Set([
-  ...['hgetex', 'rename', 'renamenx', 'smove'],
-  ...['xautoclaim', 'xcfgset', 'xclaim', 'xnack', 'xreadgroup'],
-  ...['json.numincrby', 'json.nummultby', 'json.numpowby'],
+  'hgetex',
+  'rename',
+  'renamenx',
+  'smove',
+  'xautoclaim',
+  'xcfgset',
+  'xclaim',
+  'xnack',
+  'xreadgroup',
+  'json.numincrby',
+  'json.nummultby',
+  'json.numpowby',
 ]);
 
 /** Lets a write ask for room before its handler runs, if its declaration says enough. */

@@ -64,10 +64,8 @@ function moveElements(context: CommandContext, move: MultiMove, count: number, r
   const targetList = existing ?? new ListValue();
   for (const element of elements) push(targetList, to, element);
   if (existing === undefined) db.putKeepingTtl(target, targetList);
-  const [pushName, popName] = [
-    to === 'left' ? 'lpush' : 'rpush',
-    from === 'left' ? 'lpop' : 'rpop',
-  ];
+  const pushName = to === 'left' ? 'lpush' : 'rpush';
+  const popName = from === 'left' ? 'lpop' : 'rpop';
   db.notify('l', pushName, target);
   db.notify('l', popName, source);
   if (isEmptied && db.delete(source)) db.notify('g', 'del', source);

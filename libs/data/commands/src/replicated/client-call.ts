@@ -6,8 +6,15 @@ import { isExpiryUnit } from '../string/extended-options.ts';
 /** The number of arguments of each option of XADD and XTRIM, without the sign of a threshold. */
 const optionLengths: ReadonlyMap<string, number> = new Map(
   Object.entries({
-    ...{ nomkstream: 1, maxlen: 2, minid: 2, limit: 2 },
-    ...{ keepref: 1, delref: 1, acked: 1, idmpauto: 2, idmp: 3 },
+    nomkstream: 1,
+    maxlen: 2,
+    minid: 2,
+    limit: 2,
+    keepref: 1,
+    delref: 1,
+    acked: 1,
+    idmpauto: 2,
+    idmp: 3,
   }),
 );
 

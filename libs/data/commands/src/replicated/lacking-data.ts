@@ -25,7 +25,9 @@ const searchIndexes: LackingType = {
 };
 
 const ofModule = (what: string, plural: string, module: string, commands: RegExp): LackingType => ({
-  ...{ what, plural, commands },
+  what,
+  plural,
+  commands,
   modules: [module],
 });
 

@@ -124,9 +124,11 @@ export class LeftOutKeys {
   }
 
   #swap(one: number, other: number): void {
-    const [first, second] = [this.#databases[one], this.#databases[other]];
+    const first = this.#databases[one];
+    const second = this.#databases[other];
     if (first === undefined || second === undefined) return;
-    [this.#databases[one], this.#databases[other]] = [second, first];
+    this.#databases[one] = second;
+    this.#databases[other] = first;
   }
 
   #add(db: number, key: string, what: string): void {

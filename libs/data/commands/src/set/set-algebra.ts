@@ -179,7 +179,8 @@ function* siftedInBatches(
     batch.push(member);
     if ((bytes += member.length + stringOverheadBytes) < batchBytes) continue;
     yield* sift(batch);
-    [batch, bytes] = [[], 0];
+    batch = [];
+    bytes = 0;
   }
   yield* sift(batch);
 }

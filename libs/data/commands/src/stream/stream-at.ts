@@ -45,7 +45,8 @@ export function groupAt(
   const stream = streamAt(db, key);
   const group = stream?.group(name);
   if (stream !== undefined && group !== undefined) return { stream, group };
-  const [keyText, groupText] = [cString(key), cString(name)];
+  const keyText = cString(key);
+  const groupText = cString(name);
   throw new CommandError(`NOGROUP No such key '${keyText}' or consumer group '${groupText}'`);
 }
 

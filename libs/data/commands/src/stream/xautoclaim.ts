@@ -100,7 +100,8 @@ function* idleIds(
   { minIdleMs, start, count }: Claim,
 ): Generator<StreamId, void, undefined> {
   const group = (db.peek(key) as StreamValue).group(groupName) as ConsumerGroup;
-  let [attempts, left] = [count * attemptsPerCount, count];
+  let attempts = count * attemptsPerCount;
+  let left = count;
   for (let at = group.pendingFrom(start); at !== null; at = group.pendingAfter(at)) {
     if (attempts-- === 0 || left === 0) return;
     const entry = group.pendingAt(at);

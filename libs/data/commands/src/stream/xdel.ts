@@ -64,7 +64,9 @@ export class References implements TrimFilter {
   /** What has happened to the groups, as commands of Redis 7.0. */
   effects(key: string): (readonly string[])[] {
     return Array.from(this.acknowledged, ([{ name }, ids]) => [
-      ...['XACK', key, name],
+      'XACK',
+      key,
+      name,
       ...ids.map(formatStreamId),
     ]);
   }

@@ -87,7 +87,8 @@ export class LongestCommonSubsequence {
   }
 
   #dropsA(i: number, j: number): boolean {
-    const [aLength, bLength] = [this.#a.length, this.#b.length];
+    const aLength = this.#a.length;
+    const bLength = this.#b.length;
     const cell = aLength < bLength ? j * aLength + i : i * bLength + j;
     return ((this.#dropsOfA[cell >> 3] as number) & (1 << (cell & 7))) !== 0;
   }

@@ -98,9 +98,8 @@ function matchClass(pattern: string, from: number, code: number, ignoreCase: boo
 }
 
 function inRange(first: number, last: number, code: number, ignoreCase: boolean): boolean {
-  let start = signed(first);
-  let end = signed(last);
-  if (start > end) [start, end] = [end, start];
+  const start = Math.min(signed(first), signed(last));
+  const end = Math.max(signed(first), signed(last));
   if (!ignoreCase) return start <= signed(code) && signed(code) <= end;
   return lower(start) <= lower(signed(code)) && lower(signed(code)) <= lower(end);
 }

@@ -50,8 +50,14 @@ const stepsOf = <Step>(step: fc.Arbitrary<Step>) => fc.array(step, { maxLength: 
 it('LMOVEM and BLMOVEM move what the documentation says, and keep TTLs', () => {
   const end = fc.constantFrom('LEFT', 'RIGHT');
   const step = fc.record({
-    ...{ source: key, target: key, from: end, to: end, count, added: fc.nat(150) },
-    ...{ amount: fc.constantFrom('', 'COUNT', 'EXACTLY'), order: fc.constantFrom('OBO', 'BULK') },
+    source: key,
+    target: key,
+    from: end,
+    to: end,
+    count,
+    added: fc.nat(150),
+    amount: fc.constantFrom('', 'COUNT', 'EXACTLY'),
+    order: fc.constantFrom('OBO', 'BULK'),
     blocks: fc.boolean(),
   });
   fc.assert(
@@ -104,7 +110,8 @@ it('the ZMOVE family moves members with their scores', () => {
       const pair = new Pair();
       const model = { a: new Map<string, number>(), b: new Map<string, number>() };
       for (const { source, target, added, min, max, way, ...one } of steps) {
-        const [from, to] = [model[source], model[target]];
+        const from = model[source];
+        const to = model[target];
         for (const [name, x] of added) pair.run('ZADD', source, String(x), name);
         for (const [name, x] of added) from.set(name, x);
         const option = one.count === null ? [] : ['COUNT', String(one.count)];

@@ -35,7 +35,8 @@ export function collectionCommands(seed: number): () => string[] {
   const below = (limit: number) => Math.floor(random.next() * limit);
   const pick = <T>(choices: readonly T[]) => choices[below(choices.length)] as T;
   const names = [4, 40, 220, 900][seed % 4] as number;
-  const [integerShare, oddShare] = [pick([0, 0.5, 0.999, 1]), pick([0, 0.002, 0.05])];
+  const integerShare = pick([0, 0.5, 0.999, 1]);
+  const oddShare = pick([0, 0.002, 0.05]);
   const element = () => {
     const n = below(names);
     if (random.next() < oddShare) return '\xff'.repeat(pick(lengths));

@@ -56,7 +56,9 @@ function unrolled(stepBytes: number, code: (offset: number) => number[][]): numb
 /** x86-64 has one instruction for the ones of a word, and none for those of a vector. */
 function counting(): wasm.FunctionBody {
   const { add, advance, get, i64, isBefore, repeat, set } = wasm;
-  const [length, at, ones] = [0, 1, 2];
+  const length = 0;
+  const at = 1;
+  const ones = 2;
   const loop = repeat(
     get(ones),
     unrolled(8, (offset) => [get(at), i64.load(offset), i64.countOnes, i64.wrap, add]),
@@ -69,7 +71,11 @@ function counting(): wasm.FunctionBody {
 
 function combining(instruction: number[]): wasm.FunctionBody {
   const { advance, get, isBefore, repeat, v128 } = wasm;
-  const [target, a, b, length, done] = [0, 1, 2, 3, 4];
+  const target = 0;
+  const a = 1;
+  const b = 2;
+  const length = 3;
+  const done = 4;
   const code = repeat(
     unrolled(16, (offset) => [
       get(target),

@@ -22,9 +22,16 @@ export function sextetFunctions(): Record<keyof SextetKernels, wasm.FunctionBody
 
 function choosingLarger(): wasm.FunctionBody {
   const { advance, get, i8x16, i32x4, isBefore, repeat, set, v128 } = wasm;
-  const [target, a, b, length, done, ofA, ofB, spread, gather, masks] = [
-    0, 1, 2, 3, 4, 5, 6, 7, 8, 9,
-  ];
+  const target = 0;
+  const a = 1;
+  const b = 2;
+  const length = 3;
+  const done = 4;
+  const ofA = 5;
+  const ofB = 6;
+  const spread = 7;
+  const gather = 8;
+  const masks = 9;
   const bytes = (byteAt: (i: number) => number) =>
     i8x16.constant(Array.from({ length: 16 }, (_, i) => byteAt(i) & 0xff));
   const code = [
@@ -51,7 +58,10 @@ function choosingLarger(): wasm.FunctionBody {
 
 function tallying(): wasm.FunctionBody {
   const { add, and, constant, get, load, set, shiftLeft, shiftRight, store, tee } = wasm;
-  const [at, end, offsets, counter] = [0, 1, 2, 3];
+  const at = 0;
+  const end = 1;
+  const offsets = 2;
+  const counter = 3;
   const code = wasm.repeat(
     [get(at), load(), constant(2), shiftLeft, set(offsets)].flat(),
     ...shifts.flatMap((shift, n) => [

@@ -39,7 +39,8 @@ describe('a Bloom filter', () => {
       const item = `${n}`.repeat(n % 9);
       const first = whole(murmurHash64(item, 0x5bd1e995, 0xc6a4a793));
       const step = whole(murmurHash64(item, Number(first % 2n ** 32n), Number(first >> 32n)));
-      const [i, bits] = [n * 200, 4e9 - 13_333_328 * n];
+      const i = n * 200;
+      const bits = 4e9 - 13_333_328 * n;
       const expected = BigInt.asUintN(64, first + BigInt(i) * step) % BigInt(bits);
       expect(new BloomProbes(item).at(i, bits)).toBe(Number(expected));
     }

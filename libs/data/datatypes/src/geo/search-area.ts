@@ -20,7 +20,9 @@ export interface Polygon {
 
 export function polygonOf(vertices: readonly Position[]): Polygon {
   const bounds = { west: Infinity, east: -Infinity, south: Infinity, north: -Infinity };
-  let [x, y, z] = [0, 0, 0];
+  let x = 0;
+  let y = 0;
+  let z = 0;
   for (const { longitude, latitude } of vertices) {
     bounds.west = Math.min(bounds.west, longitude);
     bounds.east = Math.max(bounds.east, longitude);
@@ -56,7 +58,8 @@ function isInPolygon({ vertices, bounds }: Polygon, { longitude, latitude }: Pos
 function degreesOf(x: number, y: number): number {
   const length = Math.sqrt(x * x + y * y);
   if (length === 0) return 0;
-  const [across, up] = [Math.abs(x) / length, Math.abs(y) / length];
+  const across = Math.abs(x) / length;
+  const up = Math.abs(y) / length;
   const angle = up <= across ? arcSine(up) : Math.PI / 2 - arcSine(across);
   return toDegrees((y < 0 ? -1 : 1) * (x < 0 ? Math.PI - angle : angle));
 }
@@ -138,7 +141,8 @@ function middleCell(shape: SearchShape, box: CellBounds): Cell {
 
 function coversWithNeighbours(cell: Cell, box: CellBounds): boolean {
   const { west, east, south, north } = boundsOf(cell);
-  const [width, height] = [east - west, north - south];
+  const width = east - west;
+  const height = north - south;
   return (
     west - width <= box.west &&
     east + width >= box.east &&

@@ -3,7 +3,8 @@ import { ScoreTree } from '../sorted-set/score-tree.ts';
 import { DueCounts } from './due-counts.ts';
 
 it('visits a due field once, however often it is asked', () => {
-  const [deadlines, counts] = [new ScoreTree({ contentOf: () => [] }), new DueCounts()];
+  const deadlines = new ScoreTree({ contentOf: () => [] });
+  const counts = new DueCounts();
   for (let i = 1; i <= 1000; i++) deadlines.set(`f${i}`, i);
   const visits = jest.spyOn(deadlines, 'forRange');
   for (const timeMs of [900, 900, 910]) {

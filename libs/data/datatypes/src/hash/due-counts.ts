@@ -32,7 +32,8 @@ export class DueCounts {
     const counts = this.counts.slice();
     const count = (field: string) => addToPart(counts, hash32(field), Math.sign(to - from));
     if (from !== to) deadlines.forRange(Math.min(from, to), Math.abs(to - from), count);
-    [this.counts, this.timeMs] = [counts, timeMs];
+    this.counts = counts;
+    this.timeMs = timeMs;
     counts.forEach((due, bits) => addToPart(sizes, bits, -due));
   }
 }

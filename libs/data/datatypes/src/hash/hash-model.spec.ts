@@ -96,7 +96,8 @@ it('a hash agrees with a map of values and deadlines, and announces its changes'
         );
         expect(seen.size).toBe(visible.length);
         expect(seen.entriesAt([0, 1].slice(0, seen.size))).toEqual([...seen.entries()].slice(0, 2));
-        const [entries, last] = [[...seen.entries()], seen.size - 1];
+        const entries = [...seen.entries()];
+        const last = seen.size - 1;
         if (last > 0) {
           expect(seen.entriesAt([last >> 1, last])).toEqual([entries[last >> 1], entries[last]]);
         }

@@ -5,7 +5,8 @@ import type { TreeNode } from './tree-node.ts';
 import { TreeNodes } from './tree-nodes.ts';
 
 /** A leaf below this fill joins a neighbour, if both together stay below the second. */
-const [sparseFill, joinedFillMax] = [1 / 4, 3 / 4];
+const sparseFill = 1 / 4;
+const joinedFillMax = 3 / 4;
 
 /** An entry of a node, and the entries that lead to it from the root. */
 interface Path {
@@ -45,7 +46,9 @@ export class ElementTree {
   }
 
   restore(next: () => number): void {
-    [this.root, this.size, this.nodes.lastNumber] = [next(), next(), next()];
+    this.root = next();
+    this.size = next();
+    this.nodes.lastNumber = next();
   }
 
   /** The element at an existing position. */
@@ -129,7 +132,8 @@ export class ElementTree {
   private pathTo(position: number): Path {
     let node = this.descend();
     let parent: Path | null = null;
-    let [rest, size] = [position, this.size];
+    let rest = position;
+    let size = this.size;
     while (node.isBranch) {
       const { counts } = node;
       let slot = counts.length - 1;
@@ -194,7 +198,8 @@ export class ElementTree {
   /** Between leaves it is as short as it can be, so that a branch has many children. */
   private separatorOf(lower: TreeNode, upper: TreeNode): [score: number, text: string] {
     if (!this.isSorted) return [0, ''];
-    const [score, text] = [upper.scores[0] as number, upper.texts[0] as string];
+    const score = upper.scores[0] as number;
+    const text = upper.texts[0] as string;
     if (upper.isBranch) return [score, text];
     if (lower.scores.at(-1) !== score) return [score, ''];
     const last = lower.texts.at(-1) as string;

@@ -51,7 +51,8 @@ export class HashParts {
   }
 
   restore(next: () => number): void {
-    [this.size, this.lastRank] = [next(), next()];
+    this.size = next();
+    this.lastRank = next();
     this.sizes.restore(next);
   }
 
@@ -96,7 +97,8 @@ export class HashParts {
   /** Works like `PartitionedMap.entriesAt`. */
   entriesAt(positions: readonly number[]): NameEntry[] {
     const found: NameEntry[] = [];
-    let [part, start] = [0, 0];
+    let part = 0;
+    let start = 0;
     this.sizes.forRange(0, this.count, (_, size) => {
       let listed: Listed[] | undefined;
       while ((positions[found.length] ?? Infinity) < start + size) {

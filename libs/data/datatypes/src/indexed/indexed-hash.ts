@@ -205,7 +205,9 @@ export class IndexedHash extends IndexedValue implements ReadonlyHashValue {
 
   protected restore(next: () => number): void {
     this.peaks.raiseTo(next(), next());
-    [this.lengths, this.textBytes, this.firstDeadline] = [next(), next(), next()];
+    this.lengths = next();
+    this.textBytes = next();
+    this.firstDeadline = next();
     this.order.restore(next);
     this.deadlines.restore(next);
   }

@@ -141,7 +141,8 @@ export class IndexedSortedSet extends IndexedValue implements ReadonlySortedSetV
   clone(): SortedSetValue {
     const leaves: ScoreLeaf[] = [];
     for (let from = 0; from < this.size; from += copiedPerLeaf) {
-      const [members, scores]: [string[], number[]] = [[], []];
+      const members: string[] = [];
+      const scores: number[] = [];
       this.forRange(from, copiedPerLeaf, (member, score) => {
         members.push(member);
         scores.push(score);

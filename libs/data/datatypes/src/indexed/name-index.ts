@@ -130,7 +130,8 @@ export class NameIndex {
   /** The first `limit` entries with a cursor in `[from, end)`; see `pageEnd`. */
   page(from: number, limit: number, end = cursorEnd): Page<NameEntry> {
     const entries: NameEntry[] = [];
-    let [last, isCut] = [0, false];
+    let last = 0;
+    let isCut = false;
     if (from >= end) return { next: end, entries };
     this.scan(from, (entry, cursor) => {
       if (cursor >= end) return false;

@@ -5,9 +5,11 @@ import { numberBytesMax, RecordReader, RecordWriter } from './record-bytes.ts';
 /** A node splits beyond this size, so that its record fits into one block of a disk. */
 const recordBytesMax = 4000;
 /** About what an entry takes in a record beyond its text. */
-const [leafEntryBytes, branchEntryBytes] = [10, 16];
+const leafEntryBytes = 10;
+const branchEntryBytes = 16;
 /** The memory of an empty node, and of an entry beyond its text. */
-const [nodeBytes, entryBytes] = [300, 48];
+const nodeBytes = 300;
+const entryBytes = 48;
 
 /** The tree that a node belongs to. */
 export interface NodeOwner {

@@ -3,9 +3,19 @@ import { jsonDepthMax } from './json-limits.ts';
 import { indexBytesOf } from './json-node.ts';
 import { WholeFloat } from './json-number.ts';
 
-const [quote, backslash, colon, comma, dot] = [0x22, 0x5c, 0x3a, 0x2c, 0x2e];
-const [openArray, closeArray, openObject, closeObject] = [0x5b, 0x5d, 0x7b, 0x7d];
-const [blank, zero, nine, letterU] = [0x20, 0x30, 0x39, 0x75];
+const quote = 0x22;
+const backslash = 0x5c;
+const colon = 0x3a;
+const comma = 0x2c;
+const dot = 0x2e;
+const openArray = 0x5b;
+const closeArray = 0x5d;
+const openObject = 0x7b;
+const closeObject = 0x7d;
+const blank = 0x20;
+const zero = 0x30;
+const nine = 0x39;
+const letterU = 0x75;
 const [shortBytes, longBytes, wholeFloatBytes] = [0, 0.5, new WholeFloat(0)].map(bytesOf) as [
   number,
   number,

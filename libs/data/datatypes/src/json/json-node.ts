@@ -195,7 +195,8 @@ function indexOf(names: readonly string[]): NameIndex {
 
 /** The number of elements of an ascending array that are less than `key`. */
 function countBelow<Key extends string | number>(sorted: JsonArray, key: Key): number {
-  let [low, high] = [0, sorted.size];
+  let low = 0;
+  let high = sorted.size;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((sorted.valueAt(middle) as Key) < key) low = middle + 1;

@@ -11,7 +11,11 @@ import type { JsonNumber } from './json-number.ts';
 import { escapeByte, escapedBytes } from './json-string.ts';
 import { TextBuilder } from './text-builder.ts';
 
-const [quote, backslash, minus, zero, nine] = [0x22, 0x5c, 0x2d, 0x30, 0x39];
+const quote = 0x22;
+const backslash = 0x5c;
+const minus = 0x2d;
+const zero = 0x30;
+const nine = 0x39;
 /** No integer of 64 bits has more characters. */
 const integerLengthMax = 20;
 /** Up to this many names and values, a search for a repeated name is faster than a map. */
@@ -245,7 +249,8 @@ class JsonParser {
 
   private error(problem: string, at = this.at): JsonError {
     const end = Math.min(at + 1, this.text.length);
-    let [line, lineStart] = [1, 0];
+    let line = 1;
+    let lineStart = 0;
     for (let i = 0; i < end; i++) {
       if (this.text[i] !== '\n') continue;
       line++;

@@ -208,7 +208,8 @@ describe('ListValue', () => {
 it('a list that replies read often equals one that nobody reads, also in its memory', () => {
   const change = fc.tuple(fc.nat(5), fc.nat(), fc.constantFrom(1, 30, 200, 9000));
   const property = fc.property(fc.array(change, { minLength: 30 }), (changes) => {
-    const [read, unread] = [new ListValue(), new ListValue()];
+    const read = new ListValue();
+    const unread = new ListValue();
     for (const [way, n, length] of changes) {
       const element = String(n).padEnd(length);
       for (const list of [read, unread]) {

@@ -223,7 +223,9 @@ describe.each(families)('packed %s', (_, family) => {
       packsEvery: fc.constantFrom(1, 1, 7, 90),
     });
     const property = fc.property(run, ({ seed, steps, packsEvery, ...style }) => {
-      const [ofValue, ofTwin, random] = [randomOf(seed), randomOf(seed), randomOf(seed + 1)];
+      const ofValue = randomOf(seed);
+      const ofTwin = randomOf(seed);
+      const random = randomOf(seed + 1);
       const twin = family.create();
       let value = family.create();
       const viewOf = (it: PackableValue) => printed([family.view(it), packedUsageBytes(it)]);

@@ -13,10 +13,14 @@ const seq = fc.constantFrom(0, 10, Number.MAX_SAFE_INTEGER, 2n ** 64n - 1n);
 it('a cursor writes the entries that were added, also between changes of several streams', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), seq, fields), { size: 'medium' }), (entries) => {
-      const [one, other] = [new StreamValue(), new StreamValue()];
-      const [reply, expected] = [new ReplyEncoder(), new ReplyEncoder()];
+      const one = new StreamValue();
+      const other = new StreamValue();
+      const reply = new ReplyEncoder();
+      const expected = new ReplyEncoder();
       for (const [i, [isOther, seq, pairs]] of entries.entries()) {
-        const [stream, id, texts] = [isOther ? other : one, { ms: 1e12 + i, seq }, pairs.flat()];
+        const stream = isOther ? other : one;
+        const id = { ms: 1e12 + i, seq };
+        const texts = pairs.flat();
         stream.append(id, texts, 0);
         const cursor = stream.entries(streamIdMin, streamIdMax, true);
         cursor.next();

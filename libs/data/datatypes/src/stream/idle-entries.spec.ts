@@ -21,7 +21,8 @@ it.each([1, 2, 3])('finds the entries that a sorted list has first (seed %i)', (
     else group.deliver(id, consumer, timeMs);
     if (action !== 0) model.set(id.ms, timeMs);
     if (step % 40 !== 0) continue;
-    const [nowMs, minIdleMs] = [random.below(100), random.below(110)];
+    const nowMs = random.below(100);
+    const minIdleMs = random.below(110);
     const search = { nowMs, minIdleMs, exists: ({ ms }: { ms: unknown }) => Number(ms) % 7 > 0 };
     const isIdle = (time: number) => Math.abs(nowMs - Math.max(0, time)) >= minIdleMs;
     const existing = [...model].filter(([ms]) => search.exists({ ms }));

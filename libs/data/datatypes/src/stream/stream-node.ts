@@ -201,7 +201,8 @@ export class StreamNode extends PagedLeaf implements StreamPart {
   remove({ starts }: NodeIndex, position: number): void {
     this.loadForChange();
     const { text } = this;
-    const [start, end] = [starts[position] as number, starts[position + 1] as number];
+    const start = starts[position] as number;
+    const end = starts[position + 1] as number;
     this.text = rejoined(text.slice(0, start), text.slice(end));
     this.live--;
   }

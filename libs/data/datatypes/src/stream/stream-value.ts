@@ -360,7 +360,8 @@ export class StreamValue implements PageableValue {
       this.takeHeader(part.header);
       part.header = null;
     }
-    const [group, producers] = [this.groupList.at(-1), this.knownProducers];
+    const group = this.groupList.at(-1);
+    const producers = this.knownProducers;
     if (part instanceof StreamNode) this.log.appendNode(part);
     else if (part instanceof GroupPart) {
       this.checkGroup(part);

@@ -7,7 +7,9 @@ const beyondAscii = /[\x80-\xff]/;
 const letters =
   /[A-Za-z]+|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g;
 
-const [capitalSigma, finalSigma, smallSigma] = [0x3a3, 0x3c2, 0x3c3];
+const capitalSigma = 0x3a3;
+const finalSigma = 0x3c2;
+const smallSigma = 0x3c3;
 
 interface Cases {
   readonly small: ReadonlyMap<string, string>;
@@ -22,7 +24,8 @@ function buildCases(): Cases {
   const small = new Map([[bytesOf(finalSigma), bytesOf(smallSigma)]]);
   const capital = new Map([[bytesOf(finalSigma), bytesOf(capitalSigma)]]);
   for (const pair of letterPairs()) {
-    const [upper, lower] = [bytesOf(pair[0]), bytesOf(pair[1])];
+    const upper = bytesOf(pair[0]);
+    const lower = bytesOf(pair[1]);
     small.set(upper, lower);
     // Signs such as the ohm's come after the letter whose small form they share.
     if (!capital.has(lower)) capital.set(lower, upper);

@@ -41,7 +41,8 @@ it('equals a naive scan after random changes', () => {
   });
   const changes = fc.array(change, { maxLength: 600, size: 'max' });
   const property = fc.property(changes, fc.array(query, { minLength: 15 }), (steps, queries) => {
-    const [dictionary, model] = [new SuggestionDictionary(), new Map<string, number>()];
+    const dictionary = new SuggestionDictionary();
+    const model = new Map<string, number>();
     for (const [text, score] of steps) {
       if (score === null) {
         model.delete(text);

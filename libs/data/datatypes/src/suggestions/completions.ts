@@ -66,7 +66,8 @@ function variantsOf(dictionary: ReadonlySuggestionDictionary, prefix: string) {
     tries++;
   };
   for (let at = 0; at < prefix.length; at = endOfCharacter(prefix, at)) {
-    const [head, tail] = [prefix.slice(0, at), prefix.slice(endOfCharacter(prefix, at))];
+    const head = prefix.slice(0, at);
+    const tail = prefix.slice(endOfCharacter(prefix, at));
     add(head + tail);
     // The prefix without its last character covers every other edit there.
     if (tail === '') break;

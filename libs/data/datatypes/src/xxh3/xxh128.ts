@@ -41,7 +41,10 @@ function flip(secretAt: number): bigint {
 
 function upTo3(input: DataView, length: number): Hash128 {
   const word = Buffer.of(
-    ...[input.getUint8(length - 1), length, input.getUint8(0), input.getUint8(length >> 1)],
+    input.getUint8(length - 1),
+    length,
+    input.getUint8(0),
+    input.getUint8(length >> 1),
   );
   const swapped = word.readUInt32BE();
   const rotated = ((swapped << 13) | (swapped >>> 19)) >>> 0;
@@ -82,7 +85,8 @@ function upTo240(input: DataView, length: number): Hash128 {
     for (let i = (length - 1) >> 5; i >= 0; i--) mix32(16 * i, length - 16 * (i + 1), 32 * i);
   } else {
     for (let at = 0; at < 128; at += 32) mix32(at, at + 16, at);
-    [low, high] = [avalanche(low), avalanche(high)];
+    low = avalanche(low);
+    high = avalanche(high);
     for (let at = 128; at + 32 <= length; at += 32) mix32(at, at + 16, at - 125);
     mix32(length - 16, length - 32, 103);
   }

@@ -79,7 +79,10 @@ export class AccessTable {
 
   /** Records a new key; `keyCount` includes it. */
   added(key: string, nowMs: number, keyCount: number): void {
-    if (!this.hasTime) [this.epochMs, this.hasTime] = [this.epochMs + nowMs, nowMs > 0];
+    if (!this.hasTime) {
+      this.epochMs = this.epochMs + nowMs;
+      this.hasTime = nowMs > 0;
+    }
     if (keyCount > this.cells.length * keysPerCellMax) this.grow();
     const { cells } = this;
     const cell = hash32(key) & (cells.length - 1);

@@ -292,7 +292,10 @@ function largestAbove(
     const bytes = bytesOf(stored);
     total += bytes;
     const spareBytes = stored.isStuck ? 0 : bytes - stored.large.busyBytes;
-    if (spareBytes > largestBytes) [largest, largestBytes] = [stored, spareBytes];
+    if (spareBytes > largestBytes) {
+      largest = stored;
+      largestBytes = spareBytes;
+    }
   }
   return total > limit ? largest : null;
 }

@@ -12,7 +12,8 @@ import { MemoryRuns, onDisk } from '../testing/memory-runs.ts';
 const keys = Array.from({ length: 1000 }, (_, i) => `key${i}`).sort(
   (a, b) => keySlot(a) - keySlot(b),
 );
-const [first, last] = [keys[0] as string, keys.at(-1) as string];
+const first = keys[0] as string;
+const last = keys.at(-1) as string;
 
 /** Hashes, and a long list under the first key. With a budget, that list has moved. */
 function filled(hasBudget: boolean, rules: Revision = revision.fourth) {
@@ -34,7 +35,8 @@ function filled(hasBudget: boolean, rules: Revision = revision.fourth) {
 }
 
 async function reopened(keyspace: Keyspace): Promise<Keyspace> {
-  const [runs, opened] = [new MemoryRuns(), new Keyspace()];
+  const runs = new MemoryRuns();
+  const opened = new Keyspace();
   await runs.save(keyspace);
   runs.loadInto(opened);
   return opened;
@@ -58,7 +60,8 @@ describe('the move to disk', () => {
   });
 
   it('keeps a list that is renamed to a key that has not moved yet', async () => {
-    const [moving, plain] = [filled(true), filled(false)];
+    const moving = filled(true);
+    const plain = filled(false);
     for (const { keyspace, db } of [moving, plain]) {
       db.put(last, db.take(first) ?? '');
       keyspace.settle();

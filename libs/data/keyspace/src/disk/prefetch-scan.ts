@@ -25,7 +25,8 @@ export function prefetchScan(
     records.isBlocking = false;
     try {
       section.scan(place, key, (record) => {
-        [place, key] = [record.place, `${record.key}\0`];
+        place = record.place;
+        key = `${record.key}\0`;
         bytesLeft -= key.length + record.to - record.from;
         return visit(record) && bytesLeft > 0;
       });

@@ -73,8 +73,10 @@ export class StoredDeadlines {
   /** Must be called when a key with a first deadline leaves memory. */
   unloaded(key: string, firstDeadlineMs: number, deadlineMs: number): void {
     const name = deadlineKey(key, firstDeadlineMs, deadlineMs);
-    if (this.#isBeforeNext(firstDeadlineMs, name))
-      [this.nextMs, this.#nextName] = [firstDeadlineMs, name];
+    if (this.#isBeforeNext(firstDeadlineMs, name)) {
+      this.nextMs = firstDeadlineMs;
+      this.#nextName = name;
+    }
   }
 
   put(key: string, firstDeadlineMs: number, deadlineMs: number): void {

@@ -234,7 +234,8 @@ export class StoredTable {
   *keysByPlace(slotIndex: number, from: number): Generator<ListedKey, void, undefined> {
     this.disk.writeChanges();
     const start = slotPlace(slotIndex);
-    let [nextPlace, nextKey] = [from, ''];
+    let nextPlace = from;
+    let nextKey = '';
     for (let wanted = firstListedKeys; ; wanted = Math.min(2 * wanted, listedKeysMax)) {
       const keys: ListedKey[] = [];
       this.#keys.scan(start + nextPlace, nextKey, (record) => {
@@ -245,7 +246,8 @@ export class StoredTable {
       yield* keys;
       const last = keys[wanted - 1];
       if (last === undefined) return;
-      [nextPlace, nextKey] = [last.place, `${last.key}\0`];
+      nextPlace = last.place;
+      nextKey = `${last.key}\0`;
     }
   }
 
@@ -289,7 +291,8 @@ export class StoredTable {
 
   /** Points the cursor at a key if it exists. No other key leaves memory, and no hit counts. */
   #seek(key: string): void {
-    const [slotIndex, hash] = [keySlot(key), keyHash(key, this.table.hashSeed)];
+    const slotIndex = keySlot(key);
+    const hash = keyHash(key, this.table.hashSeed);
     if (!this.table.seekInMemory(slotIndex, key, hash)) this.#read(slotIndex, key, hash);
   }
 

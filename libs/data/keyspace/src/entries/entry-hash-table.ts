@@ -167,7 +167,10 @@ export abstract class EntryHashTable {
 
   private allocate(buckets: number): void {
     if (buckets === 0) {
-      [this.slab, this.words, this.base, this.shift] = [-1, noBuckets.words, 0, 31];
+      this.slab = -1;
+      this.words = noBuckets.words;
+      this.base = 0;
+      this.shift = 31;
       return;
     }
     const { tables } = this;

@@ -121,7 +121,9 @@ export class FeedClock {
   }
 
   replaceWith([ms, step]: StoredFeedClock): void {
-    [this.#ms, this.#step, this.#place] = [ms, step, 0];
+    this.#ms = ms;
+    this.#step = step;
+    this.#place = 0;
   }
 
   #nextStep(): void {

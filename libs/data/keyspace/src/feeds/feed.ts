@@ -85,7 +85,8 @@ export class Feed {
 
   /** The floor for a reader of the whole feed, who also needs the parts that are gone. */
   get wholeFloor(): StreamId {
-    const [{ floor }, left] = [this, this.#leftUpTo];
+    const { floor } = this;
+    const left = this.#leftUpTo;
     return left !== undefined && compareStreamIds(left, floor) > 0 ? left : floor;
   }
 

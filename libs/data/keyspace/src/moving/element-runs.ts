@@ -77,11 +77,9 @@ export const setRuns: ValueRuns<Of<'set'>> = {
     ),
 
   add(reader, begun) {
-    const [integerEntries, entries, elementBytes] = [
-      reader.integer(),
-      reader.integer(),
-      reader.integer(),
-    ];
+    const integerEntries = reader.integer();
+    const entries = reader.integer();
+    const elementBytes = reader.integer();
     const set = begun ?? SetValue.unpacked('', 0, false, { integerEntries, entries, elementBytes });
     for (let left = reader.integer(); left > 0; left--) mustBeNew(set.add(reader.string()));
     return set;
@@ -101,7 +99,8 @@ export const sortedSetRuns: ValueRuns<Of<'zset'>> = {
     const peaks = { entries: reader.integer(), elementBytes: reader.integer() };
     const set = begun ?? SortedSetValue.unpacked('', 0, peaks);
     for (let left = reader.integer(); left > 0; left--) {
-      const [member, score] = [reader.string(), reader.double()];
+      const member = reader.string();
+      const score = reader.double();
       if (Number.isNaN(score)) throw new MalformedPage('a score is not a number');
       mustBeNew(set.set(member, score));
     }
@@ -146,12 +145,16 @@ export const hashRuns: ValueRuns<Of<'hash'>> = {
   },
 
   add(reader, begun) {
-    const [entries, elementBytes, parts] = [reader.integer(), reader.integer(), reader.integer()];
+    const entries = reader.integer();
+    const elementBytes = reader.integer();
+    const parts = reader.integer();
     const hash = begun ?? new HashValue();
     if (begun === undefined) hash.peaks.raiseTo(entries, elementBytes);
     hash.extendTo(parts);
     for (let left = reader.integer(); left > 0; left--) {
-      const [field, text, deadlineMs] = [reader.string(), reader.string(), reader.double()];
+      const field = reader.string();
+      const text = reader.string();
+      const deadlineMs = reader.double();
       mustBeNew(hash.set(field, text));
       if (deadlineMs !== Infinity) hash.setDeadline(field, whole(deadlineMs));
     }
@@ -161,7 +164,8 @@ export const hashRuns: ValueRuns<Of<'hash'>> = {
 
 function fieldsOf(hash: Of<'hash'>, part: number, from: number, runBytes: number): Item[][] {
   const fields: Item[][] = [];
-  let [position, bytes] = [0, 0];
+  let position = 0;
+  let bytes = 0;
   for (const entry of hash.entriesOfPart(part)) {
     if (position++ < from) continue;
     const [field, text] = entry;

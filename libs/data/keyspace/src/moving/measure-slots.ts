@@ -26,9 +26,11 @@ export function measureSlots(
   const tables = keyspace.movedDatabases
     .map(({ contents }) => contents)
     .filter(({ counts }) => counts.keys > 0);
-  let [keys, bytes] = [0, 0];
+  let keys = 0;
+  let bytes = 0;
   for (let slot = first; slot <= last; slot++) {
-    let [slotKeys, slotBytes] = [0, 0];
+    let slotKeys = 0;
+    let slotBytes = 0;
     for (const { counts } of tables) slotKeys += counts.inSlot(slot);
     if (slot > first && keys + slotKeys > keysMax) return { last: slot - 1, keys, bytes };
     for (const table of tables) slotBytes += slotFigures(table, slot).bytes;

@@ -60,7 +60,9 @@ describe('the pieces of slots', () => {
 
   it('keep the order and the peaks that a history has left', () => {
     const source = memberWith((db) => {
-      const [hash, set, scores] = [new HashValue(), new SetValue(), new SortedSetValue()];
+      const hash = new HashValue();
+      const set = new SetValue();
+      const scores = new SortedSetValue();
       for (const i of numbers(3000)) hash.set(`f${i}`, 'v');
       for (const i of numbers(2100)) hash.delete(`f${i}`);
       for (const member of ['word', ...numbers(300).toReversed()]) set.add(String(member));
@@ -113,7 +115,8 @@ describe('the pieces of slots', () => {
     (type) => {
       const [value, add] = large[type]();
       for (const i of numbers(3000)) add(String(i).padEnd(1000));
-      const [source, target] = [memberWith((db) => db.put('large', value), 0), new MovingMember(0)];
+      const source = memberWith((db) => db.put('large', value), 0);
+      const target = new MovingMember(0);
       for (const piece of slotPieces(source.keyspace, everySlot)) {
         stagePiece(target.keyspace, piece);
         for (const { keyspace } of [source, target]) {

@@ -84,7 +84,8 @@ export function readPiece(text: string): Piece {
   const reader = new PageReader(Buffer.from(text, 'latin1'));
   const version = reader.byte();
   if (version !== pageVersion) throw new UnknownFormat(`it has the unknown version ${version}`);
-  const [ending, database] = [reader.byte(), reader.byte()];
+  const ending = reader.byte();
+  const database = reader.byte();
   let pieces = 0;
   for (let i = 0; i < 4; i++) pieces += reader.byte() * 256 ** i;
   const key = reader.string();

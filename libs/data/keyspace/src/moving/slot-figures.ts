@@ -30,7 +30,10 @@ const workPerRecord = 8;
 export function slotFigures(table: Table, slot: number): SlotFigures {
   const { entries, counts } = table;
   if (counts.inSlot(slot) === 0) return nothing;
-  let [keys, bytes, expiring, largest] = [0, 0, 0, 0];
+  let keys = 0;
+  let bytes = 0;
+  let expiring = 0;
+  let largest = 0;
   const count = (keyBytes: number, deadlineMs: number): void => {
     keys++;
     bytes += keyBytes;

@@ -127,7 +127,8 @@ class SlotItems implements SlotVisitor {
     const { page } = writer;
     const { type, tag } = codecOf(current());
     const itemBytes = writer.pieceBytes * itemShare;
-    let [items, end] = [0, -Infinity];
+    let items = 0;
+    let end = -Infinity;
     for (const run of runsOf(type).split(current, itemBytes)) {
       if (writer.writtenBytes >= end) {
         if (items > 0) {

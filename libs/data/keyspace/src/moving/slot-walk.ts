@@ -51,17 +51,22 @@ function* walkRecords(
   const { disk } = storedOf(table) as StoredTable;
   const record = new KeyRecord();
   const end = slotPlace(slotIndex + 1);
-  let [place, key] = [slotPlace(slotIndex) + from, ''];
+  let place = slotPlace(slotIndex) + from;
+  let key = '';
   for (let hasMore = true; hasMore;) {
     disk.writeChanges();
-    let [keys, bytes] = [0, 0];
+    let keys = 0;
+    let bytes = 0;
     hasMore = false;
     disk.records.section(sectionsOf(table.pages.id).keys).scan(place, key, (found) => {
       if (found.place >= end) return false;
       visitor.record(found.key, record.read(found));
       bytes += found.key.length + found.to - found.from;
       hasMore = ++keys === stepKeys || bytes >= stepBytes;
-      if (hasMore) [place, key] = [found.place, `${found.key}\0`];
+      if (hasMore) {
+        place = found.place;
+        key = `${found.key}\0`;
+      }
       return !hasMore;
     });
     yield;

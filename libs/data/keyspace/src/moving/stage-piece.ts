@@ -54,7 +54,8 @@ class Staging {
     const bytes = this.#collect(piece);
     let items = 0;
     if (bytes !== null) {
-      const [reader, view] = [new PageReader(bytes), viewOf(bytes)];
+      const reader = new PageReader(bytes);
+      const view = viewOf(bytes);
       for (; !reader.isAtEnd; items++) this.#stageItem(reader, view);
     }
     this.#database.recountChanges(this.#database.changes, Math.max(1, items));

@@ -58,7 +58,8 @@ function filled(keyspace = new Keyspace()): Keyspace {
   for (let i = 0; i < 1500; i++) first.putUntil(`{a}${i}`, 'x'.repeat(2000), 9_000_000 - i);
   other.put('long text', 'y'.repeat(400_000));
   other.put('small hash', hashOf(3));
-  const [list, hash] = [new ListValue(), hashOf(3000)];
+  const list = new ListValue();
+  const hash = hashOf(3000);
   for (let i = 0; i < 3000; i++) list.pushFirst(`element:${i}`);
   hash.setDeadline('field:7', 4_000_000);
   other.put('large hash', hash);
@@ -120,7 +121,9 @@ describe('The keys of a checkpoint', () => {
 describe('A checkpoint of parts', () => {
   it('becomes indexed values part by part, if its revision has them', async () => {
     const keyspace = new Keyspace();
-    const [hash, set, zset] = [new HashValue(), new SetValue(), new SortedSetValue()];
+    const hash = new HashValue();
+    const set = new SetValue();
+    const zset = new SortedSetValue();
     for (let i = 0; i < 9000; i++) {
       const name = `name ${(i * 7919) % 9001}`;
       hash.set(name, `${i}`);
@@ -130,7 +133,8 @@ describe('A checkpoint of parts', () => {
     }
     for (const value of [hash, set, zset]) keyspace.databases[0]?.put(value.type, value);
     const from = { ...asParts(keyspace), revision: newestRevision };
-    const [pages, converted] = [new Pages(), new Keyspace()];
+    const pages = new Pages();
+    const converted = new Keyspace();
     const pace = { ...unpaced, run: async <T>(steps: Steps<T>) => finish(steps) };
     const header = await convertToRuns(from, pages, pace, onDisk(0));
     converted.replaceWith(openRuns(header, pages, converted));
@@ -153,7 +157,8 @@ describe('A checkpoint of parts', () => {
     const converted = new Keyspace();
     converted.diskSettings = onDisk(0);
     converted.replaceWith(openRuns(header, pages, converted));
-    const [moved, parts] = [new Keyspace(), new MemoryCheckpoint()];
+    const moved = new Keyspace();
+    const parts = new MemoryCheckpoint();
     parts.write(filled().beginCut());
     parts.loadInto(moved);
     await asRuns(moved);
@@ -172,7 +177,8 @@ describe('A checkpoint of parts', () => {
 
   it('keeps a long list and a long stream, which it copies part by part', async () => {
     const source = new Keyspace();
-    const [list, stream] = [new ListValue(), new StreamValue()];
+    const list = new ListValue();
+    const stream = new StreamValue();
     for (let i = 1; i <= 1500; i++) {
       list.pushFirst(String(i).repeat(300));
       stream.append({ ms: i, seq: 0 }, ['field', String(i).repeat(300)], 0);

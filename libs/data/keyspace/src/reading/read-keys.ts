@@ -251,7 +251,8 @@ async function* keysOfRuns({ tables, catalog }: RunsHeader, pages: NamedPages): 
 
 function* keysOfTable(database: number, keys: Section, parts: StoredParts): Generator<StoredKey[]> {
   const record = new KeyRecord();
-  let [nextPlace, nextKey] = [0, ''];
+  let nextPlace = 0;
+  let nextKey = '';
   for (;;) {
     const batch: StoredKey[] = [];
     let capacity = batchBytes;

@@ -72,7 +72,10 @@ async function walkStream(value: LargeValue): Promise<WalkedStream> {
   let length = 0;
   for (let i = 0; i < value.partCount; i++) {
     const part = (await value.part(i)) as StreamPart;
-    if (i === 0) [noEntries.header, part.header] = [part.header, null];
+    if (i === 0) {
+      noEntries.header = part.header;
+      part.header = null;
+    }
     if (part instanceof StreamNode) {
       // The size of a node includes its deleted entries.
       chain.add(part, part.live);
@@ -98,7 +101,9 @@ function renumber(parts: readonly StreamPart[]): void {
   }
 }
 
-const [isLeaf, isFilled, isNamed] = [1, 2, 4];
+const isLeaf = 1;
+const isFilled = 2;
+const isNamed = 4;
 
 /** The order of leaves. It takes a few bytes for each part. */
 class Chain<L extends Leaf> {

@@ -77,7 +77,8 @@ export class KeySweep {
 
   #listRecords({ isExpiring }: WantedKeys): number {
     const from = this.#place;
-    let [seen, lastPlace] = [0, from];
+    let seen = 0;
+    let lastPlace = from;
     // A damaged block throws, and the next step then goes on behind its slot.
     this.#place = cursorEnd;
     for (const { key, place, deadlineMs } of keysByPlace(this.#table, this.#slot, from)) {

@@ -45,7 +45,8 @@ describe('packed lists that change in place', () => {
     const { changes } = db;
     let done = 0;
     for (let step = 0; step < 10_000; step++) {
-      const [n, isFirst] = [below(models.length), below(2) === 0];
+      const n = below(models.length);
+      const isFirst = below(2) === 0;
       const model = models[n] as string[];
       const element = String.fromCharCode(below(256)).repeat(lengths[below(lengths.length)] ?? 0);
       const isPush = below(2) === 0;

@@ -9,13 +9,17 @@ import { MemoryCheckpoint, snapshotOf } from '../testing/memory-checkpoint.ts';
 it.each([revision.second, newestRevision])(
   'at revision %i, putGrowing equals putKeepingTtl, and leaves a checkpoint its content',
   (rules) => {
-    const [keyspace, model, loaded] = [new Keyspace(1), new Keyspace(1), new Keyspace(1)];
+    const keyspace = new Keyspace(1);
+    const model = new Keyspace(1);
+    const loaded = new Keyspace(1);
     keyspace.revision = model.revision = loaded.revision = rules;
     const [db, modelDb] = [keyspace.databases[0], model.databases[0]] as [Database, Database];
-    const [random, checkpoint] = [new SeededRandom(1), new MemoryCheckpoint()];
+    const random = new SeededRandom(1);
+    const checkpoint = new MemoryCheckpoint();
     const below = (limit: number) => Math.floor(random.next() * limit);
     for (let round = 0; round < 20; round++) {
-      const [before, cut] = [snapshotOf(keyspace), keyspace.beginCut()];
+      const before = snapshotOf(keyspace);
+      const cut = keyspace.beginCut();
       for (let i = 0; i < 200; i++) {
         const key = `{t}${below(10)}`;
         const length = below(50) === 0 ? below(20_000) : 60 * round + below(9);

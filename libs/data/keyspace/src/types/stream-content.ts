@@ -107,7 +107,8 @@ function textOf({ ms, seq }: StreamId): string {
 }
 
 function idAt(cursor: ContentCursor, at: number): StreamId | undefined {
-  const [ms, seq] = [cursor[at], cursor[at + 1]];
+  const ms = cursor[at];
+  const seq = cursor[at + 1];
   return ms === undefined || seq === undefined ? undefined : { ms: uint(ms), seq: uint(seq) };
 }
 

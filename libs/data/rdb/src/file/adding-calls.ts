@@ -14,7 +14,10 @@ export function addingCalls(key: string, value: ReadonlyValue): string[][] {
   let call: string[] = [];
   let room = 0;
   const add = (name: string, ...words: string[]) => {
-    if (room <= 0) [call, room] = [[name, key], callBytes];
+    if (room <= 0) {
+      call = [name, key];
+      room = callBytes;
+    }
     if (call.length === 2) calls.push(call);
     call.push(...words);
     for (const { length } of words) room -= length + wordBytes;

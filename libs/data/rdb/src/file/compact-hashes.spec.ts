@@ -51,7 +51,8 @@ describe('A compact hash of Redis 8.10', () => {
   it('becomes an ordinary hash, from a file and from each form of payload', () => {
     fc.assert(
       fc.property(hash, (fields) => {
-        const [names, values] = [fields.map(([name]) => name), fields.map(([, value]) => value)];
+        const names = fields.map(([name]) => name);
+        const values = fields.map(([, value]) => value);
         const packed = writeListpack(['300', ...values]);
         expect(hashesIn(names, 30, 'a', packed, 32, 'b', 300, ...values)).toEqual([fields, fields]);
         for (const head of [

@@ -113,7 +113,8 @@ function floatText(float: number, type: FloatType): string {
 
 /** A float of IEEE 754 with five bits for the exponent and ten for the fraction. */
 function halfFloat(bits: number): number {
-  const [exponent, fraction] = [(bits >>> 10) & 0x1f, bits & 0x3ff];
+  const exponent = (bits >>> 10) & 0x1f;
+  const fraction = bits & 0x3ff;
   if (exponent === 0x1f) return NaN;
   const steps = exponent === 0 ? fraction : (0x400 + fraction) * (1 << (exponent - 1));
   return (bits >= 0x8000 ? -steps : steps) / (1 << 24);

@@ -117,8 +117,10 @@ export class Summary {
     const guess = ((place - separator.place) / (lastPlace - separator.place)) * blocks;
     let low = Math.max(0, Math.min(guess | 0, blocks - 1) - guessedBlocks);
     let high = Math.min(low + 2 * guessedBlocks, blocks - 1);
-    if (low > 0 && view.getFloat64(8 * low, true) >= place) [low, high] = [0, blocks - 1];
-    else if (view.getFloat64(8 * high, true) <= place) high = blocks - 1;
+    if (low > 0 && view.getFloat64(8 * low, true) >= place) {
+      low = 0;
+      high = blocks - 1;
+    } else if (view.getFloat64(8 * high, true) <= place) high = blocks - 1;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       const first = view.getFloat64(8 * middle, true);

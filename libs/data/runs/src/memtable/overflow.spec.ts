@@ -33,10 +33,13 @@ function start(refuses = () => false) {
   const store = new RecordStore();
   const files: MemoryScratch[] = [];
   store.overflowTo(() => files[files.push(new MemoryScratch(refuses)) - 1] as ScratchFile, 10_000);
-  const [section, model, random] = [store.section('s'), new Model(), seeded(1)];
+  const section = store.section('s');
+  const model = new Model();
+  const random = seeded(1);
   const change = (count: number): void => {
     for (let i = 0; i < count; i++) {
-      const [place, key] = [random(40), `key ${random(10)}`];
+      const place = random(40);
+      const key = `key ${random(10)}`;
       const length = random(20) === 0 ? 70_000 : random(3000);
       const value = random(5) === 0 ? null : String(i).padEnd(length, key);
       expect(valueOf(section.get(place, key)) === model.get('s', place, key)).toBe(true);

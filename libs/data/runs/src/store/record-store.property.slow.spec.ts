@@ -186,7 +186,10 @@ class Trial {
     deepStrictEqual(reopened.pageNames().sort(), [...next.pages.keys()].sort());
     deepStrictEqual(this.#store.pageNames().sort(), [...next.pages.keys()].sort());
     if (fate < 6) await this.#compare(reopened, frozen);
-    if (fate === 3) [this.#store, this.#model] = [reopened, frozen];
+    if (fate === 3) {
+      this.#store = reopened;
+      this.#model = frozen;
+    }
   }
 
   async #compare(store: RecordStore, model: Model): Promise<void> {

@@ -163,8 +163,11 @@ export class SectionState {
   }
 
   freeze(): void {
-    [this.active, this.frozen] = [this.frozen, this.active];
-    [this.discards, this.frozenDiscards] = [[], this.discards];
+    const formerActive = this.active;
+    this.active = this.frozen;
+    this.frozen = formerActive;
+    this.frozenDiscards = this.discards;
+    this.discards = [];
   }
 
   /** Undoes `freeze`. It costs as much as the writes since then. */
@@ -173,7 +176,9 @@ export class SectionState {
     if (this.frozen.isEmpty) return;
     this.frozen.absorb(this.active);
     this.active.release();
-    [this.active, this.frozen] = [this.frozen, this.active];
+    const formerActive = this.active;
+    this.active = this.frozen;
+    this.frozen = formerActive;
   }
 
   #merger(

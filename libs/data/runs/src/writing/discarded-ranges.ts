@@ -71,7 +71,8 @@ export class DiscardedRanges {
   /** The end of the last range that does not begin after a place. */
   #endOfLastFrom(place: number): number {
     const ranges = this.ranges;
-    let [low, high] = [0, ranges.length];
+    let low = 0;
+    let high = ranges.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((ranges[middle] as PlaceRange)[0] <= place) low = middle + 1;

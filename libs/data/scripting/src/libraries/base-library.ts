@@ -21,7 +21,8 @@ function digitOf(code: number): number {
 
 /** As C's `strtoul` with 64 bits, in linear time. Null unless only spaces follow the number. */
 function parseInBase(text: string, base: number): number | null {
-  let [at, end] = [0, text.length];
+  let at = 0;
+  let end = text.length;
   while (isSpace(text.charCodeAt(at))) at++;
   while (end > at && isSpace(text.charCodeAt(end - 1))) end--;
   const isNegative = text[at] === '-';

@@ -19,8 +19,17 @@ const nativeAlignment = 8;
 
 /** Bytes of the native types on 64-bit Linux. */
 const sizes: Readonly<Record<string, number>> = {
-  ...{ b: 1, B: 1, h: 2, H: 2, l: 8, L: 8, T: 8 },
-  ...{ f: 4, d: 8, x: 1, c: 1 },
+  b: 1,
+  B: 1,
+  h: 2,
+  H: 2,
+  l: 8,
+  L: 8,
+  T: 8,
+  f: 4,
+  d: 8,
+  x: 1,
+  c: 1,
 };
 
 const isDigit = (code: number): boolean => code >= 48 && code <= 57;

@@ -63,7 +63,8 @@ const nanAsKey = (into: number, local: number): Insertion => ({
   code: whenNan(get(local), nan, set(local)),
 });
 
-const [format, formatted] = [get(1), get(2)];
+const format = get(1);
+const formatted = get(2);
 
 /** Lets the host decide where this Lua would differ from that of Redis, or between processors. */
 export const corrections: readonly Insertion[] = [

@@ -68,7 +68,8 @@ const chargeRound = (cost: number): number[] =>
     [...constant(loopCreditUsed), ...call(luaFunctions.exit)],
     loopCreditAddress,
   );
-const [byteRound, otherRound] = [chargeRound(1), chargeRound(4)];
+const byteRound = chargeRound(1);
+const otherRound = chargeRound(4);
 
 /**
  * Every other loop of the module pays for each round: those of the compiler, the collector, the

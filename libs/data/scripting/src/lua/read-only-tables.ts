@@ -7,7 +7,8 @@ export const readOnlyError = 'Attempt to modify a readonly table';
 /** The one bit of an object's marks that the garbage collector neither uses nor clears. */
 export const readOnlyMark = 0x80;
 
-const [state, table] = [0, 1];
+const state = 0;
+const table = 1;
 
 const refuseWrite = [
   ...[get(table), loadByte(markedAt), constant(readOnlyMark), and],

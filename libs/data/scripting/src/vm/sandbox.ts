@@ -100,14 +100,25 @@ export class Sandbox implements LuaContext {
     this.redis = new RedisLibrary(this, redisVersion);
     const string = this.#string;
     const libraries: readonly LuaLibrary[] = [
-      ...[this.redis, this.#json, this.#math, string],
-      ...[new MsgpackLibrary(this), new StructLibrary(this), tableLibrary(this), bitLibrary(this)],
+      this.redis,
+      this.#json,
+      this.#math,
+      string,
+      new MsgpackLibrary(this),
+      new StructLibrary(this),
+      tableLibrary(this),
+      bitLibrary(this),
     ];
     const globals = baseFunctions(this);
     const onError: HostFunction = (state) => describeError(this.machine, state);
     const functions = [
-      ...[...libraries.flatMap(functionsOf), ...string.hidden, ...Object.values(globals)],
-      ...[...this.registration.functions, this.onUndefined, onError, this.#laterGlobals.clock],
+      ...libraries.flatMap(functionsOf),
+      ...string.hidden,
+      ...Object.values(globals),
+      ...this.registration.functions,
+      this.onUndefined,
+      onError,
+      this.#laterGlobals.clock,
       this.#json.arraySetting,
     ];
     this.#newMachine = () => {

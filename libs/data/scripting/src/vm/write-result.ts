@@ -105,7 +105,8 @@ function writeTable(
   } else if (has('verbatim_string', luaType.table)) {
     machine.getField(state, -1, 'format');
     machine.getField(state, -2, 'string');
-    const [format, text] = [machine.text(state, -2), machine.text(state, -1)];
+    const format = machine.text(state, -2);
+    const text = machine.text(state, -1);
     api.lua_settop(state, -4);
     hold(context, (format?.length ?? 0) + (text?.length ?? 0));
     // RESP3 counts on three characters. With fewer, the client would read into the next reply.

@@ -50,14 +50,20 @@ export const arenaHeaderBytes = freeListsAt + 4 * classCount;
 
 const pageShift = 16;
 
-const [creditUsed, cannotGrow, sizeClass, take, release, reallocate] = [0, 1, 2, 3, 4, 5];
+const creditUsed = 0;
+const cannotGrow = 1;
+const sizeClass = 2;
+const take = 3;
+const release = 4;
+const reallocate = 5;
 
 /**
  * The module for an arena that starts at `arena`. It exports `alloc`, and imports `host.creditUsed`
  * and `host.cannotGrow`. The latter must throw, because the script would go on elsewhere.
  */
 export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
-  const [size, bits] = [0, 1];
+  const size = 0;
+  const bits = 1;
   /** (size) -> class: four times the bit length of the size, and its two bits after the first. */
   const sizeClassCode = [
     ...[get(size), constant(7), add, constant(-8), and, tee(size)],
@@ -65,7 +71,10 @@ export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
     ...[constant(32), get(size), countLeadingZeros, subtract, tee(bits), constant(2), shiftLeft],
     ...[get(size), get(bits), constant(3), subtract, shiftRight, add, constant(4), subtract],
   ];
-  const [list, block, end, kind] = [1, 2, 3, 4];
+  const list = 1;
+  const block = 2;
+  const end = 3;
+  const kind = 4;
   /** (size) -> address, 0 at the limit. */
   const takeCode = [
     takeCredit(get(size), call(creditUsed)),
@@ -97,7 +106,10 @@ export function encodeAllocator(arena: number): Uint8Array<ArrayBuffer> {
     ],
     ...[get(0), get(2), load(), store(), get(2), get(0), store()],
   ];
-  const [oldBlock, oldSize, newSize, newBlock] = [1, 2, 3, 4];
+  const oldBlock = 1;
+  const oldSize = 2;
+  const newSize = 3;
+  const newBlock = 4;
   /** (user data, old address, old size, new size) -> address */
   const reallocateCode = [
     ...[get(newSize), isZero],

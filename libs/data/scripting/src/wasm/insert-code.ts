@@ -1,7 +1,8 @@
 import { loop, readUnsigned, unsigned } from '@kiwi/wasm';
 
 const branchTable = 0x0e;
-const [singleConstant, doubleConstant] = [0x43, 0x44];
+const singleConstant = 0x43;
+const doubleConstant = 0x44;
 const lastOpcode = 0xc4;
 
 const integerCounts = Uint8Array.from({ length: lastOpcode + 1 }, (_, code) => integersAfter(code));
@@ -126,7 +127,8 @@ function positionsOf(at: Insertion['at'], body: Uint8Array): number[] {
 
 /** @throws Error unless the bytes have the pattern exactly once */
 export function onlyPositionOf(pattern: readonly number[], bytes: Uint8Array): number {
-  const [all, wanted] = [Buffer.from(bytes), Buffer.from(pattern)];
+  const all = Buffer.from(bytes);
+  const wanted = Buffer.from(pattern);
   const position = all.indexOf(wanted);
   if (position !== -1 && position === all.lastIndexOf(wanted)) return position;
   throw new Error(`the module does not have the code ${wanted.toString('hex')} exactly once`);

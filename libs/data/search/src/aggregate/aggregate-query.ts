@@ -110,7 +110,8 @@ export class AggregateQuery implements Query {
   }
 
   *partial(content: ShardContent, statistics: TermStatistics | null): Steps<ShardResult> {
-    const [selection, deferral] = [this.#selection, this.#deferral];
+    const selection = this.#selection;
+    const deferral = this.#deferral;
     const shard = { ...content, isPaged: this.cursor !== null };
     if (selection.query.knn === null) {
       return yield* scanRows(selection, this.#plan, this.#rowPlan, shard, statistics, deferral);

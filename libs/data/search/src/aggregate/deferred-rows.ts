@@ -65,7 +65,8 @@ export class Deferral {
   }
 
   *keysIn(rows: readonly Row[]): Steps<Map<number, string[]>> {
-    const [keys, budget] = [new Map<number, string[]>(), new Budget()];
+    const keys = new Map<number, string[]>();
+    const budget = new Budget();
     for (const row of rows) {
       if (budget.isDueAfter(1)) yield;
       const id = row[this.#leaseCell];
@@ -79,10 +80,12 @@ export class Deferral {
   /** It fills copies, so that the cursor does not grow with each page. */
   *completed(rows: readonly Row[], loaded: LoadedCells = new Map()): Steps<Row[]> {
     const next = new Map([...loaded].map(([id, cells]) => [id, cells.values()]));
-    const [copies, budget] = [[] as Row[], new Budget()];
+    const copies = [] as Row[];
+    const budget = new Budget();
     for (const row of rows) {
       if (budget.isDueAfter(row.length)) yield;
-      const [id, copy] = [row[this.#leaseCell], [...row]];
+      const id = row[this.#leaseCell];
+      const copy = [...row];
       copies.push(copy);
       if (typeof id !== 'number') continue;
       const cells = next.get(id)?.next().value?.[0];

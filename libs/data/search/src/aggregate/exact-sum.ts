@@ -52,7 +52,8 @@ export function roundedSum({ parts, largeParts, infinite }: ExactSum): number {
 }
 
 function addPart(parts: number[], number: number): void {
-  let [carried, kept] = [number, 0];
+  let carried = number;
+  let kept = 0;
   for (const part of parts) {
     const sum = carried + part;
     const fromPart = sum - carried;

@@ -44,7 +44,8 @@ function stepOf(args: QueryArguments): Step | null {
   if (args.accept('SORTBY')) return sortStep(args);
   if (args.accept('FILTER')) return { kind: 'filter', expression: args.textOf('FILTER') };
   if (args.accept('LIMIT')) {
-    const [offset, count] = [args.countOf('LIMIT'), args.countOf('LIMIT')];
+    const offset = args.countOf('LIMIT');
+    const count = args.countOf('LIMIT');
     if (offset === 0 || count > 0) return { kind: 'limit', offset, count };
     throw new CommandError('ERR the offset of LIMIT must be 0 if its count is 0');
   }
@@ -69,7 +70,8 @@ function groupStep(args: QueryArguments): Step {
     if (calls.length === groupFieldsMax) {
       throw new CommandError(`ERR GROUPBY may have up to ${groupFieldsMax} reducers`);
     }
-    const [keyword, text] = [args.keyword(), args.textOf('REDUCE')];
+    const keyword = args.keyword();
+    const text = args.textOf('REDUCE');
     const reducer = keyword || text;
     const list = args.listOf(`REDUCE ${quoted(reducer)}`);
     const name = args.accept('AS') ? args.textOf('AS') : generatedName(reducer, list);

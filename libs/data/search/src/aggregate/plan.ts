@@ -209,7 +209,8 @@ class PlanBuilder {
   }
 
   #close(collector: Collector): void {
-    const [steps, setsTotal] = [this.#steps, this.#setsTotal];
+    const steps = this.#steps;
+    const setsTotal = this.#setsTotal;
     this.#segments.push({ steps, collector, width: this.#scope.width, setsTotal });
     this.#earlyCells ??= new Set(this.#documents.usedCells);
     this.#steps = [];

@@ -195,7 +195,8 @@ export function quantile(cell: number, share: number): Reducer<number[]> {
 }
 
 // The reducers below keep rows of their own: the place, a value, and what to sort by.
-const [valueCell, orderCell] = [firstFreeCell, firstFreeCell + 1];
+const valueCell = firstFreeCell;
+const orderCell = firstFreeCell + 1;
 
 function ofFirstRows(
   count: number,

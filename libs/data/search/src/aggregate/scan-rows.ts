@@ -68,7 +68,8 @@ export function* scanRows(
     }
     // Documents may be large, so each passes through before the next is loaded.
     for (let next = lacking.pop(); next !== undefined; next = lacking.pop()) {
-      const [rows, { bytes }] = [[next.row], budget];
+      const rows = [next.row];
+      const { bytes } = budget;
       yield* loadRows(rows, next.loads, prefetched, budget);
       budget.hold(bytes - budget.bytes);
       yield* feed(segment, state, rows, budget);

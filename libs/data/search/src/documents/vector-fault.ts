@@ -42,7 +42,9 @@ export function faultOfQueryVector(field: VectorFieldDefinition, bytes: string):
   const fault = faultOfBytes(field, bytes);
   const bits = exponentBits[elementType];
   if (fault !== null || bits === null) return fault;
-  const [high, low, size] = [bits >>> 8, bits & 0xff, elementBytes[elementType]];
+  const high = bits >>> 8;
+  const low = bits & 0xff;
+  const size = elementBytes[elementType];
   for (let at = size - 1; at < bytes.length; at += size) {
     if ((bytes.charCodeAt(at) & high) === high && (bytes.charCodeAt(at - 1) & low) === low) {
       return 'the vector has a number that is infinite or NaN';

@@ -46,7 +46,8 @@ export function* explanationOf(
 }
 
 function described(node: QueryNode, definition: IndexDefinition): Block | string {
-  const [title, items] = [typeNames[node.kind], childrenOf(node)];
+  const title = typeNames[node.kind];
+  const items = childrenOf(node);
   switch (node.kind) {
     case 'all':
     case 'none':

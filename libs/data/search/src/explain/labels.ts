@@ -36,7 +36,8 @@ export function termOf(node: QueryNode, definition: IndexDefinition): string | n
     case 'tag':
       return [...node.tags, ...node.patterns.map(patternText)].join(' | ');
     case 'numeric': {
-      const [from, to] = [node.excludesMin ? '<' : '<=', node.excludesMax ? '<' : '<='];
+      const from = node.excludesMin ? '<' : '<=';
+      const to = node.excludesMax ? '<' : '<=';
       return `${boundText(node.min)} ${from} ${field} ${to} ${boundText(node.max)}`;
     }
     case 'geo':

@@ -36,7 +36,8 @@ function geoDistance(args: readonly Value[]): number {
       ? value.split(/ ?, ?| /, 3).map((text) => parseDouble(text) ?? NaN)
       : [numberOf(value) ?? NaN],
   );
-  const [from, to] = [placeAt(numbers, 0), placeAt(numbers, 2)];
+  const from = placeAt(numbers, 0);
+  const to = placeAt(numbers, 2);
   if (numbers.length !== 4 || from === null || to === null) return NaN;
   return Math.round(100 * distanceBetween(from, to)) / 100;
 }

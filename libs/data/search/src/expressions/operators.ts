@@ -69,6 +69,7 @@ function orderOf(a: Value, b: Value, name: string): number {
   if (a === null || b === null) return Number(b === null) - Number(a === null);
   if (typeof a !== 'number' && typeof b !== 'number') return compareCells(a, b);
   const user = `the operator ${name}`;
-  const [left, right] = [expectNumber(a, user), expectNumber(b, user)];
+  const left = expectNumber(a, user);
+  const right = expectNumber(b, user);
   return left === right ? 0 : left - right;
 }

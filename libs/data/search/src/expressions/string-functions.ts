@@ -72,7 +72,8 @@ function substring(text: string, offset: number, count: number): string {
 
 function format(pattern: string, values: readonly Value[], effort: Effort): string {
   effort.spend(characterEffort * pattern.length);
-  let [next, bytes] = [0, 0];
+  let next = 0;
+  let bytes = 0;
   const text = pattern.replace(/%[^]?/g, (mark) => {
     if (mark !== '%s' && mark !== '%%') throw new CommandError('ERR format knows only %s and %%');
     const value = mark === '%%' ? '%' : values[next++];
@@ -93,11 +94,13 @@ function textOf(value: Value, user: string): string | null {
 /** Splits at each of the separators, trims the pieces, and leaves out the empty ones. */
 function split(text: string, separators: string, stripped: string, effort: Effort): string[] {
   effort.spend(characterEffort * (text.length + separators.length + stripped.length));
-  const [isSeparator, isStripped] = [new Set(separators), new Set(stripped)];
+  const isSeparator = new Set(separators);
+  const isStripped = new Set(stripped);
   const pieces: string[] = [];
   for (let from = 0, to = 0; from < text.length; from = ++to) {
     while (to < text.length && !isSeparator.has(text.charAt(to))) to++;
-    let [start, end] = [from, to];
+    let start = from;
+    let end = to;
     while (start < end && isStripped.has(text.charAt(start))) start++;
     while (start < end && isStripped.has(text.charAt(end - 1))) end--;
     if (start < end) pieces.push(effort.counted(unshared(text.slice(start, end))) as string);

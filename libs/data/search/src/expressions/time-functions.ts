@@ -33,7 +33,8 @@ export const timeFunctions: Readonly<Record<string, ScalarFunction>> = {
     return date === null || text === '' ? null : formatTime(date, text);
   }),
   parsetime: scalarFunction(2, 2, ([time, format], effort) => {
-    const [text, pattern] = [expectString(time, 'parsetime'), expectString(format, 'parsetime')];
+    const text = expectString(time, 'parsetime');
+    const pattern = expectString(format, 'parsetime');
     effort.spend(formatEffort * pattern.length);
     return parseTime(text, pattern);
   }),
@@ -146,7 +147,8 @@ function names(part: 'month' | null, list: readonly string[]): Reader {
 }
 
 function zoneSeconds(text: string): number {
-  const [hours, minutes] = [text.slice(1, 3), text.slice(3).replace(':', '')];
+  const hours = text.slice(1, 3);
+  const minutes = text.slice(3).replace(':', '');
   return (text.startsWith('-') ? -60 : 60) * (60 * Number(hours) + Number(minutes));
 }
 

@@ -44,7 +44,8 @@ function compile(definition: IndexDefinition, text: string): Filter {
   );
   const sources = names.slice(1).map((name) => sourceNamed(definition, name));
   return (key, value) => {
-    const [budget, effort] = [new Budget(), new Effort()];
+    const budget = new Budget();
+    const effort = new Effort();
     const row: Cell[] = [key];
     try {
       for (const source of sources) {

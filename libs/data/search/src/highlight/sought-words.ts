@@ -52,7 +52,9 @@ export class SoughtWords {
   }
 
   *mark(text: string, { language, isStemmed }: Analysis, budget: Budget): Steps<MarkedText> {
-    const [starts, ends, marks]: [number[], number[], Mark[]] = [[], [], []];
+    const starts: number[] = [];
+    const ends: number[] = [];
+    const marks: Mark[] = [];
     const stems = isStemmed && this.#stems.size > 0 ? this.#stems : null;
     const work = 300 + (stems === null ? 0 : stemWorkOf(language));
     for (const cursor = new WordCursor(text, language); cursor.advance();) {

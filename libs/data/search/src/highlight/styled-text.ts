@@ -49,7 +49,8 @@ class Writer {
     let at = from;
     for (; tags !== undefined && this.#nextMark < marks.length; this.#nextMark++) {
       const { first, last } = marks[this.#nextMark] as Mark;
-      const [start, end] = [starts[first] as number, ends[last] as number];
+      const start = starts[first] as number;
+      const end = ends[last] as number;
       if (end > to) break;
       if (this.#budget.isDueAfter(4)) yield;
       if (start < from) continue;

@@ -176,7 +176,8 @@ function vectorOf(
   if (parameter === undefined && /^\$\w+$/.test(vector)) {
     throw new CommandError(`ERR No such parameter ${quoted(vector.slice(1))}`);
   }
-  const [blob, bytes] = [parameter ?? vector, vectorBytesOf(field)];
+  const blob = parameter ?? vector;
+  const bytes = vectorBytesOf(field);
   if (blob.length !== bytes) {
     throw new CommandError(`ERR the vector of VSIM has ${blob.length} bytes, and not ${bytes}`);
   }

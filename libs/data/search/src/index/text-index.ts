@@ -54,7 +54,10 @@ export class TextIndex {
   *add(document: number, { values, language }: Document, pace: Pace): Steps {
     const foreign = this.isStemmed ? this.stems.addDocument(document, language) : 0;
     let weightedLength = 0;
-    let [length, runs, peak, written] = [0, 0, 0, 0];
+    let length = 0;
+    let runs = 0;
+    let peak = 0;
+    let written = 0;
     for (const field of this.fields) {
       const positions = (values[field] as TextValue | null)?.positions ?? [];
       length += positions.length;

@@ -1,6 +1,7 @@
 import type { Pattern } from './query-tree.ts';
 
-const [anyCharacter, anyText] = [-1, -2];
+const anyCharacter = -1;
+const anyText = -2;
 
 /** A test of words or tags. It keeps working memory, so one caller uses it at a time. */
 export function matcherOf(pattern: Pattern): (word: string) => boolean {
@@ -43,11 +44,16 @@ function wildcardMatcher(text: string): (word: string) => boolean {
   }
   return (word) => {
     // Only the last star is tried again, because it can take whatever an earlier one could.
-    let [step, at, stepAfterStar, endOfStar] = [0, 0, -1, 0];
+    let step = 0;
+    let at = 0;
+    let stepAfterStar = -1;
+    let endOfStar = 0;
     while (at < word.length) {
       const wanted = steps[step++];
-      if (wanted === anyText) [stepAfterStar, endOfStar] = [step, at];
-      else if (wanted === anyCharacter) at = endOfCharacter(word, at);
+      if (wanted === anyText) {
+        stepAfterStar = step;
+        endOfStar = at;
+      } else if (wanted === anyCharacter) at = endOfCharacter(word, at);
       else if (wanted === word.charCodeAt(at)) at++;
       else if (stepAfterStar < 0) return false;
       else {

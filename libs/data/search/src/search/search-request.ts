@@ -39,8 +39,12 @@ export function parseSearch(definition: IndexDefinition, list: readonly string[]
   const text = args.textOf('FT.SEARCH');
   const options = new CommonOptions();
   const filters: QueryNode[] = [];
-  let [offset, count] = [0, 10];
-  let [hasContent, withScores, withPayloads, withSortKeys] = [true, false, false, false];
+  let offset = 0;
+  let count = 10;
+  let hasContent = true;
+  let withScores = false;
+  let withPayloads = false;
+  let withSortKeys = false;
   let returned: NamedField[] | null = null;
   let keys: string[] | null = null;
   let sortBy: SortBy | null = null;
@@ -48,8 +52,10 @@ export function parseSearch(definition: IndexDefinition, list: readonly string[]
   const highlighted = () => (highlights ??= new HighlightOptions(definition));
   while (args.hasMore) {
     if (options.read(args)) continue;
-    if (args.accept('LIMIT')) [offset, count] = [args.countOf('LIMIT'), args.countOf('LIMIT')];
-    else if (args.accept('RETURN')) returned = withReturned(returned, args);
+    if (args.accept('LIMIT')) {
+      offset = args.countOf('LIMIT');
+      count = args.countOf('LIMIT');
+    } else if (args.accept('RETURN')) returned = withReturned(returned, args);
     else if (args.accept('SORTBY')) sortBy = sortByOf(args, sortBy);
     else if (args.accept('NOCONTENT')) hasContent = false;
     else if (args.accept('WITHSCORES')) withScores = true;

@@ -49,7 +49,8 @@ export function* collectShapes(
   const other = unpacked(sought);
   run.pace.spend(unpackingFactor * sought.length);
   for (const document of near.documents.subarray(0, near.size)) {
-    const [start, length] = [4 * shapes.open(document), shapes.lengthOf(document)];
+    const start = 4 * shapes.open(document);
+    const length = shapes.lengthOf(document);
     const own = unpacked(shapes.page.bytes, start, start + length);
     if (run.pace.isDue(unpackingFactor * length)) yield;
     if (yield* relates(own, relation, other, run.pace)) into.add(document);

@@ -52,8 +52,10 @@ export function* statisticsOf(
 }
 
 export function* sumOfStatistics(parts: readonly TermStatistics[]): Steps<TermStatistics> {
-  const [terms, pace] = [new Map<string, [string, number]>(), new Pace()];
-  let [documents, words] = [0, 0];
+  const terms = new Map<string, [string, number]>();
+  const pace = new Pace();
+  let documents = 0;
+  let words = 0;
   for (const part of parts) {
     documents += part.documents;
     words += part.words;

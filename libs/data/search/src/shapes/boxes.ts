@@ -45,7 +45,9 @@ export function boxesMeet(a: Box, b: Box): boolean {
 
 /** Whether a box may meet the plane through the origin that has this normal. */
 export function meetsPlane(box: Box, normal: Point): boolean {
-  let [lowest, highest, size] = [0, 0, 1];
+  let lowest = 0;
+  let highest = 0;
+  let size = 1;
   for (let axis = 0; axis < 3; axis++) {
     const first = (normal[axis] as number) * (box[axis] as number);
     const second = (normal[axis] as number) * (box[axis + 3] as number);

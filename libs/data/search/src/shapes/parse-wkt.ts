@@ -6,7 +6,8 @@ import type { Point } from './points.ts';
 import type { Work } from './ring.ts';
 
 /** Within this range, no product of coordinates overflows or underflows, so all tests are exact. */
-const [magnitudeMin, magnitudeMax] = [1e-50, 1e50];
+const magnitudeMin = 1e-50;
+const magnitudeMax = 1e50;
 
 const blanks = /[ \t\r\n]*/y;
 const number = /[+-]?(?:\d{1,99}(?:\.\d{0,99})?|\.\d{1,99})(?:e[+-]?\d{1,3})?(?![\w.+-])/iy;

@@ -45,12 +45,14 @@ export class Ring {
   *isSimple(work: Work): Steps<boolean> {
     yield* this.#buildTree(work);
     for (let edge = 0; edge < this.points.length; edge++) {
-      const [a, b] = [this.at(edge), this.at(edge + 1)];
+      const a = this.at(edge);
+      const b = this.at(edge + 1);
       const near = this.#edgesNear(a, b);
       for (const other of near) {
         if (work.isDue(edgeWork)) yield;
         if (other === edge) continue;
-        const [c, d] = [this.at(other), this.at(other + 1)];
+        const c = this.at(other);
+        const d = this.at(other + 1);
         if (isOnEdge(a, b, c) || (b !== c && a !== d && edgesCross(a, b, c, d))) return false;
       }
     }
@@ -66,7 +68,8 @@ export class Ring {
     const { box } = this.#tree as Span;
     let found = 0;
     for (const edge of outline.#edges((it) => boxesMeet(it, box))) {
-      const [a, b] = [outline.at(edge), outline.at(edge + 1)];
+      const a = outline.at(edge);
+      const b = outline.at(edge + 1);
       for (const own of this.#edgesNear(a, b)) {
         if (edgesCross(a, b, this.at(own), this.at(own + 1)))
           return lies.inside | lies.outside | lies.on;
@@ -80,7 +83,8 @@ export class Ring {
 
   /** Where the edge from `a` to `b` goes after it has touched an edge of this ring, or else 0. */
   #departure(edge: number, a: Point, b: Point): number {
-    const [c, d] = [this.at(edge), this.at(edge + 1)];
+    const c = this.at(edge);
+    const d = this.at(edge + 1);
     const isAtCorner = isSame(a, c) || isOnEdge(a, b, c);
     const isMidway = !isSame(a, c) && isOnEdge(c, d, a);
     if (!isAtCorner && !isMidway) return 0;
@@ -102,7 +106,8 @@ export class Ring {
     const normal = cross(direction, horizon);
     let isInside = false;
     for (const edge of this.#edges((box) => meetsPlane(box, normal))) {
-      const [c, d] = [this.at(edge), this.at(edge + 1)];
+      const c = this.at(edge);
+      const d = this.at(edge + 1);
       if (isOnEdge(c, d, point)) return lies.on;
       const isAbove = sideOf(point, horizon, c) > 0;
       const passes = isAbove !== sideOf(point, horizon, d) > 0;
@@ -161,7 +166,8 @@ export class Ring {
     while (spans.length > 1) {
       const joined: Span[] = [];
       for (let at = 0; at < spans.length; at += 2) {
-        const [a, b] = [spans[at] as Span, spans[at + 1]];
+        const a = spans[at] as Span;
+        const b = spans[at + 1];
         joined.push(
           b === undefined
             ? a

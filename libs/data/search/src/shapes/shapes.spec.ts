@@ -17,7 +17,8 @@ const read = (text: string, coordinates: System) =>
   finish(readShape(text, { coordinates }, new Pace()));
 
 function relationsOf(first: string, second: string, system: System): string {
-  const [a, b] = [read(first, system), read(second, system)];
+  const a = read(first, system);
+  const b = read(second, system);
   if (!packedMeets(a, 0, boxOfPacked(b))) return 'DISJOINT';
   return relations
     .filter((it) => finish(relates(unpacked(a), it, unpacked(b), new Pace())))
@@ -25,7 +26,8 @@ function relationsOf(first: string, second: string, system: System): string {
 }
 
 const polygon = (points: string) => `POLYGON((${points},${points.split(',')[0]}))`;
-const [within, equal] = ['WITHIN INTERSECTS', 'WITHIN CONTAINS INTERSECTS'];
+const within = 'WITHIN INTERSECTS';
+const equal = 'WITHIN CONTAINS INTERSECTS';
 
 /** Every other point lies at this share of the radius. */
 function star(length: number, share: number): string {
@@ -42,7 +44,8 @@ describe('the relations of shapes', () => {
     const dice = new Dice(1);
     const seen = new Set<string>();
     for (let round = 0; round < 2000; round++) {
-      const [a, b] = [randomShape(dice), randomShape(dice)];
+      const a = randomShape(dice);
+      const b = randomShape(dice);
       const expected = relations.filter((it) => naivelyRelates(a, it, b)).join(' ');
       expect(`${a} ${relationsOf(a, b, 'FLAT')} ${b}`).toBe(`${a} ${expected} ${b}`);
       seen.add(expected);
@@ -53,22 +56,20 @@ describe('the relations of shapes', () => {
   it('stay when a plane is projected onto any part of the sphere from its middle', () => {
     const dice = new Dice(2);
     for (let round = 0; round < 500; round++) {
-      const [tilt, turn, scale] = [
-        dice.below(628) / 100,
-        dice.below(360),
-        dice.pick([1e-6, 0.05, 2]),
-      ];
+      const tilt = dice.below(628) / 100;
+      const turn = dice.below(360);
+      const scale = dice.pick([1e-6, 0.05, 2]);
       const projected = (x: number, y: number) => {
-        const [east, north] = [scale * (x - 4), scale * (y - 4)];
-        const [out, up] = [
-          Math.cos(tilt) - north * Math.sin(tilt),
-          Math.sin(tilt) + north * Math.cos(tilt),
-        ];
+        const east = scale * (x - 4);
+        const north = scale * (y - 4);
+        const out = Math.cos(tilt) - north * Math.sin(tilt);
+        const up = Math.sin(tilt) + north * Math.cos(tilt);
         const longitude = ((Math.atan2(east, out) * 180) / Math.PI + 360 + turn) % 360;
         return [longitude - 180, (Math.atan2(up, Math.hypot(east, out)) * 180) / Math.PI] as const;
       };
       // The projection rounds, so no rings may touch: neither those of two shapes, nor two holes.
-      const [a, b] = [randomShape(dice), randomShape(dice)];
+      const a = randomShape(dice);
+      const b = randomShape(dice);
       if ([a, b].some((text) => text.split('),').length > 2)) continue;
       const aside = (x: number, y: number) => [x + 0.3, y + 0.1] as const;
       expect(

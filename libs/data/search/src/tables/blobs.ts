@@ -154,7 +154,10 @@ export class Blobs {
       const to = this.openCell(shelf, cell);
       this.cells.set(source.words[from] as number, cell);
       if (shift > 0) copyWords(source.words, from, this.page.words, to, cellWords);
-      else [pages[cell], pages[last]] = [source, this.page];
+      else {
+        pages[cell] = source;
+        pages[last] = this.page;
+      }
     }
     // Half a page stays free, so that a shelf at the end of a page does not allocate at each turn.
     const wanted = last + ((1 << shift) >>> 1);

@@ -45,7 +45,10 @@ export class OrderedPairs {
       moveTail(leaf, kept, upper);
       if (upper.size === 0) this.insert(number + 1, upper, value, id);
       else this.insert(number + 1, upper, upper.values[0] as number, upper.ids[0] as number);
-      if (at > kept || upper.size === 0) [leaf, at] = [upper, at - kept];
+      if (at > kept || upper.size === 0) {
+        leaf = upper;
+        at = at - kept;
+      }
     }
     leaf.values.copyWithin(at + 1, at, leaf.size);
     leaf.ids.copyWithin(at + 1, at, leaf.size);
@@ -77,7 +80,8 @@ export class OrderedPairs {
   /** About how many values lie in a range. */
   estimate(min: number, max: number): number {
     if (this.leaves.length === 0 || min > max) return 0;
-    const [first, last] = [this.leafOf(min, 0), this.leafOf(max, Infinity)];
+    const first = this.leafOf(min, 0);
+    const last = this.leafOf(max, Infinity);
     const from = placeOf(this.leaves[first] as Leaf, min, 0);
     const to = placeOf(this.leaves[last] as Leaf, max, Infinity);
     if (first === last) return to - from;
@@ -90,7 +94,10 @@ export class OrderedPairs {
       const number = this.leafOf(value, id);
       let leaf = this.leaves[number];
       let from = placeOf(leaf as Leaf, value, id);
-      if (from === leaf?.size) [leaf, from] = [this.leaves[number + 1], 0];
+      if (from === leaf?.size) {
+        leaf = this.leaves[number + 1];
+        from = 0;
+      }
       if (leaf === undefined) return;
       const { values, ids, size } = leaf;
       const to = placeOf(leaf, max, Infinity);

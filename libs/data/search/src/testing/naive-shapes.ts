@@ -32,12 +32,10 @@ export function movedShape(text: string, move: (x: number, y: number) => Pair): 
 }
 
 export function randomShape(dice: Dice): string {
-  const [right, up, isMirrored, isTurned] = [
-    dice.below(3),
-    dice.below(3),
-    dice.oneIn(2),
-    dice.oneIn(2),
-  ];
+  const right = dice.below(3);
+  const up = dice.below(3);
+  const isMirrored = dice.oneIn(2);
+  const isTurned = dice.oneIn(2);
   return movedShape(dice.pick(patterns), (x, y) => {
     const height = up + (isMirrored ? 6 - y : y);
     return isTurned ? [height, right + x] : [right + x, height];
@@ -49,7 +47,8 @@ export const relations = ['WITHIN', 'CONTAINS', 'INTERSECTS', 'DISJOINT'] as con
 /** The relation of two results of `randomShape`. */
 export function naivelyRelates(first: string, relation: Relation, second: string): boolean {
   if (relation === 'CONTAINS') return naivelyRelates(second, 'WITHIN', first);
-  const [a, b] = [samplesOf(first), samplesOf(second)];
+  const a = samplesOf(first);
+  const b = samplesOf(second);
   if (relation === 'WITHIN') return (a.all & ~b.all) === 0n && (a.inner & b.inner) !== 0n;
   return ((a.all & b.all) === 0n) === (relation === 'DISJOINT');
 }
@@ -67,7 +66,8 @@ function samplesOf(text: string) {
   });
   for (let x = 0, bit = 1n; x <= gridSize; x += 1 / samplesPerUnit) {
     for (let y = 0; y <= gridSize; y += 1 / samplesPerUnit, bit <<= 1n) {
-      let [isOn, isIn] = [false, false];
+      let isOn = false;
+      let isIn = false;
       for (const [ax, ay, bx, by] of edges) {
         isOn ||=
           (ax - x) * (by - y) === (ay - y) * (bx - x) &&

@@ -22,7 +22,9 @@ export function checkRandomHistory(seed: number, size: HistorySize): number {
   const index = new ModelledIndex(sampleDefinition, size.shards);
   const keys = Array.from({ length: size.keys }, (_, i) => (i === 0 ? '' : `key:${i}`));
   const burst = Math.ceil(size.keys / 10);
-  let [isFilled, asked, found] = [false, 0, 0];
+  let isFilled = false;
+  let asked = 0;
+  let found = 0;
 
   function* write(): Steps {
     for (const key of keys) yield* index.write(key, randomValue(dice));

@@ -81,7 +81,8 @@ describe('the bit scan', () => {
     for (let document = 5000; document < 7500; document++) second.remove(document);
     for (let round = 0; round < 20; round++) {
       const from = vector();
-      [first.loads, second.loads] = [0, 0];
+      first.loads = 0;
+      second.loads = 0;
       expect(second.nearest(second.query(from), 10)).toEqual(first.nearest(first.query(from), 10));
       expect(second.loads).toBe(first.loads);
     }
@@ -89,7 +90,8 @@ describe('the bit scan', () => {
 
   it('keeps all ties, also at its cut, and finds zero vectors', () => {
     const vector = source(50, 0.7, 0);
-    const [model, twin] = [filled('COSINE', vector), vector()];
+    const model = filled('COSINE', vector);
+    const twin = vector();
     for (let document = 4000; document < 4300; document++) model.add(document, twin);
     expect(model.nearest(model.query(twin), 1)).toHaveLength(300);
     const opposite = filled('COSINE', source(50, 0.7, 3));
@@ -101,7 +103,8 @@ describe('the bit scan', () => {
 
   it('counts a document with many near vectors once', () => {
     const vector = source(50, 0.7, 0);
-    const [model, near] = [filled('L2', vector), vector()];
+    const model = filled('L2', vector);
+    const near = vector();
     model.add(
       4000,
       ...Array.from({ length: 400 }, (_, at) => near.map((value) => value + at / 1e4)),
@@ -121,7 +124,8 @@ describe('the bit scan', () => {
   });
 
   it('asks for a centre from 10,000 vectors on, and stays exact with an unusable one', () => {
-    const [model, vector] = [new ModelledField(hnsw('IP'), 1 << 20), source(1, 1, 0)];
+    const model = new ModelledField(hnsw('IP'), 1 << 20);
+    const vector = source(1, 1, 0);
     for (let document = 0; document < 9999; document++) model.add(document, vector());
     expect(model.field.wantsCentre).toBe(false);
     model.add(9999, vector());
@@ -147,7 +151,8 @@ describe('the rotation', () => {
   it.each([64, 96, 32_768])('keeps the products of %d dimensions around its centre', (width) => {
     const next = noise(width);
     const centre = Float64Array.from({ length: width }, next);
-    const [rotation, other] = [new Rotation(centre), new Rotation(new Float64Array(64))];
+    const rotation = new Rotation(centre);
+    const other = new Rotation(new Float64Array(64));
     const [a, b] = [0, 1].map(() => {
       const integers = Int8Array.from({ length: width }, () => 40 * next());
       const plain = centre.map((middle, at) => (integers[at] as number) / 32 - middle);

@@ -15,7 +15,8 @@ export interface ByteCopy {
 }
 
 /** Within these magnitudes, no float of a scan overflows or loses its precision. */
-const [smallest, largest] = [1e-15, 1e15];
+const smallest = 1e-15;
+const largest = 1e15;
 
 const largestByte = 127;
 

@@ -12,7 +12,8 @@ function* sampleOf(rows: Rows, dimensions: number): Steps<{ mean: Float64Array; 
   const sums = new Float64Array(dimensions);
   const effort = new Effort();
   const stride = Math.max(1, Math.floor(rows.size / vectorsForCentre));
-  let [count, squares] = [0, 0];
+  let count = 0;
+  let squares = 0;
   for (let row = 0; row < rows.size; row += stride, count++) {
     const { integers, scale } = readRow(rows.segmentOf(row), row);
     for (let at = 0; at < dimensions; at++) {

@@ -55,7 +55,8 @@ function cosine(a: Float64Array, b: Float64Array): number {
     return product / Math.sqrt(squaresOfA * squaresOfB);
   }
   if (!areFinite(a, b)) return NaN;
-  const [unitA, unitB] = [Float64Array.from(a), Float64Array.from(b)];
+  const unitA = Float64Array.from(a);
+  const unitB = Float64Array.from(b);
   return normalize(unitA) && normalize(unitB) ? cosine(unitA, unitB) : 0;
 }
 

@@ -42,7 +42,8 @@ class ShortFloat {
   }
 }
 
-const [float16, bfloat16] = [new ShortFloat(10), new ShortFloat(7)];
+const float16 = new ShortFloat(10);
+const bfloat16 = new ShortFloat(7);
 
 interface Elements {
   readonly bytes: number;

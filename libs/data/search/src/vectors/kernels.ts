@@ -38,7 +38,9 @@ export const dimensionsPerRound = 32;
 export const rowsPerBlock = 16;
 
 /** The places of three floats behind a row's bytes. They are those of a `ByteCopy`. */
-export const [scaleWord, normWord, errorWord] = [0, 1, 2];
+export const scaleWord = 0;
+export const normWord = 1;
+export const errorWord = 2;
 
 /**
  * A row is far if `a * scale * product + (b * norm + c) * norm + (d * error + e) * error` is above
@@ -77,8 +79,17 @@ export interface Kernels {
 const quarters = [0, 1, 2, 3];
 
 function compare(): FunctionBody {
-  const [list, end, rows, near, query, width] = [0, 1, 2, 3, 4, 5];
-  const [row, rowEnd, at, product, sum] = [6, 7, 8, 9, 10];
+  const list = 0;
+  const end = 1;
+  const rows = 2;
+  const near = 3;
+  const query = 4;
+  const width = 5;
+  const row = 6;
+  const rowEnd = 7;
+  const at = 8;
+  const product = 9;
+  const sum = 10;
   const partOfProduct = (quarter: number): number[] =>
     [
       ...[get(row), v128.loadSignedBytes(8 * quarter)],
@@ -110,8 +121,19 @@ function compare(): FunctionBody {
 }
 
 function estimate(): FunctionBody {
-  const [block, end, record, query, width, table, left, mask] = [0, 1, 2, 3, 4, 5, 6, 7];
-  const [nibble, bits, sum, low, high] = [8, 9, 10, 11, 12];
+  const block = 0;
+  const end = 1;
+  const record = 2;
+  const query = 3;
+  const width = 4;
+  const table = 5;
+  const left = 6;
+  const mask = 7;
+  const nibble = 8;
+  const bits = 9;
+  const sum = 10;
+  const low = 11;
+  const high = 12;
   const lookUp = (quarter: number): number[][] => [
     ...[get(block), v128.load(16 * quarter), set(bits)],
     ...[get(table), v128.load(16 + 32 * quarter), get(bits), get(nibble), v128.and, i8x16.swizzle],

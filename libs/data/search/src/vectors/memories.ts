@@ -32,7 +32,8 @@ export function plainMemory(bytes: number, headerBytes: number): Memory {
   if (stage === undefined || stage.buffer.byteLength < bytes) stage = ownMemory(2 * bytes);
   const { kernels } = stage;
   const buffer = new ArrayBuffer(bytes);
-  const [own, staged] = [new Int8Array(buffer), new Int8Array(stage.buffer)];
+  const own = new Int8Array(buffer);
+  const staged = new Int8Array(stage.buffer);
   const show = (start: number, end: number): void => staged.set(own.subarray(start, end), start);
   const takeBack = (start: number, end: number): void =>
     own.set(staged.subarray(start, end), start);
@@ -41,7 +42,8 @@ export function plainMemory(bytes: number, headerBytes: number): Memory {
     kernels: {
       compare(list, end, rows, near, query, width) {
         const offsets = new Int32Array(buffer, list, (end - list) / 4);
-        let [first, last] = [bytes, 0];
+        let first = bytes;
+        let last = 0;
         for (let at = 0; at < offsets.length; at++) {
           first = Math.min(first, offsets[at] as number);
           last = Math.max(last, offsets[at] as number);

@@ -40,10 +40,17 @@ export interface RotationKernels {
   signs(start: number, end: number, bits: number, sums: number): void;
 }
 
-const [start, end] = [0, 1];
+const start = 0;
+const end = 1;
 
 function subtract(): FunctionBody {
-  const [centre, sums, scale, middle, rest, squares, along] = [2, 3, 4, 5, 6, 7, 8];
+  const centre = 2;
+  const sums = 3;
+  const scale = 4;
+  const middle = 5;
+  const rest = 6;
+  const squares = 7;
+  const along = 8;
   const addTo = (sum: number, factor: number): number[] =>
     [get(rest), get(factor), f32x4.multiply, get(sum), f32x4.add, set(sum)].flat();
   const code = [
@@ -60,7 +67,13 @@ function subtract(): FunctionBody {
 }
 
 function transform(): FunctionBody {
-  const [factors, at, other, stride, offset, a, b] = [2, 3, 4, 5, 6, 7, 8];
+  const factors = 2;
+  const at = 3;
+  const other = 4;
+  const stride = 5;
+  const offset = 6;
+  const a = 7;
+  const b = 8;
   /** The sums and differences of pairs of lanes within one vector. */
   const withinLanes = (partners: number[], signs: number[]): number[] =>
     [
@@ -92,7 +105,10 @@ function transform(): FunctionBody {
 }
 
 function signs(): FunctionBody {
-  const [bits, sums, numbers, sum] = [2, 3, 4, 5];
+  const bits = 2;
+  const sums = 3;
+  const numbers = 4;
+  const sum = 5;
   const fourSigns = (offset: number): number[] =>
     [
       ...[get(start), v128.load(offset), tee(numbers), f32x4.magnitude, get(sum), f32x4.add],

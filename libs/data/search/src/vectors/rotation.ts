@@ -82,7 +82,8 @@ export class Rotation {
     const workspace = this.#workspace;
     const { kernels, floats } = workspace;
     const numbers = this.#numbers;
-    const [end, bytes] = [numbersAt + numbers.byteLength, 4 * this.#length];
+    const end = numbersAt + numbers.byteLength;
+    const bytes = 4 * this.#length;
     if (workspace.constants !== this.#constants) floats.set(this.#constants, constantsAt / 4);
     workspace.constants = this.#constants;
     numbers.set(integers);

@@ -43,7 +43,8 @@ describe('the exact scan', () => {
   it('finds what a plain scan finds, for every type, metric and magnitude', () => {
     fc.assert(
       fc.property(cases, ({ shape, seed, style, changes, count, passing }) => {
-        const [next, sizes] = [noise(seed), magnitudes[shape.elementType]];
+        const next = noise(seed);
+        const sizes = magnitudes[shape.elementType];
         const elements = {
           mixed: next,
           plain: next,
@@ -71,7 +72,8 @@ describe('the exact scan', () => {
   });
 
   it.each(metrics)('loads few originals beyond the winners, with %s', (metric) => {
-    const [model, next] = [new ModelledField(flat(metric, 96), 1 << 16), noise(1)];
+    const model = new ModelledField(flat(metric, 96), 1 << 16);
+    const next = noise(1);
     for (let document = 0; document < 2000; document++) {
       model.add(document, Array.from({ length: 96 }, next));
     }
@@ -81,7 +83,8 @@ describe('the exact scan', () => {
   });
 
   it('announces each original before it loads it, so that those on disk block nobody', () => {
-    const [model, next] = [new ModelledField(flat('L2', 8)), noise(3)];
+    const model = new ModelledField(flat('L2', 8));
+    const next = noise(3);
     for (let document = 0; document < 500; document++) {
       model.add(document, Array.from({ length: 8 }, next));
     }
@@ -106,12 +109,14 @@ describe('the exact scan', () => {
   });
 
   it('misses nothing while other documents go and come between its steps', () => {
-    const [model, next] = [new ModelledField(flat('L2', 2), 1 << 16), noise(2)];
+    const model = new ModelledField(flat('L2', 2), 1 << 16);
+    const next = noise(2);
     for (let document = 0; document < 45_000; document++) model.add(document, [next(), next()]);
     const query = model.query([0, 0], (document) => document % 2 === 0);
     const expected = model.plainNearest(query, 300);
     const steps = model.field.nearest(query, 300);
-    let [step, gone] = [steps.next(), 1];
+    let step = steps.next();
+    let gone = 1;
     for (; step.done !== true; step = steps.next()) {
       for (const end = gone + 30_000; gone < end; gone += 2) model.remove(gone);
       model.add(100_000 + gone, [0, 0]);

@@ -97,7 +97,8 @@ class ScannedField implements VectorField {
     const found = yield* new VectorSearch(this.#shape, this.#rows, this.#decoder, query).exactly(
       goal,
     );
-    const [byNumber, effort] = [new Heap(), new Effort()];
+    const byNumber = new Heap();
+    const effort = new Effort();
     for (const [at, { document }] of found.entries()) {
       byNumber.push(document, at);
       if (effort.isStepOver(heapWork)) yield;

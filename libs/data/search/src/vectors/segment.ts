@@ -3,7 +3,8 @@ import type { Kernels } from './kernels.ts';
 import { ownMemory, plainMemory } from './memories.ts';
 
 /** The most rows that one call of `compare` gets, and the most blocks for one of `estimate`. */
-export const [rowsPerCall, blocksPerCall] = [128, 32];
+export const rowsPerCall = 128;
+export const blocksPerCall = 32;
 
 /** The addresses of what the kernels read and write. A fixed list names consecutive rows. */
 export const listAt = 0;
@@ -132,7 +133,8 @@ export class Segment {
     const start = source.rowAt(from);
     this.bytes.set(source.bytes.subarray(start, start + rowBytes), this.rowAt(to));
     if (blockBytes === 0) return;
-    const [bitsTo, bitsFrom] = [this.bitsAt(to), source.bitsAt(from)];
+    const bitsTo = this.bitsAt(to);
+    const bitsFrom = source.bitsAt(from);
     for (let at = 0; at < 2 * width; at += rowsPerBlock) {
       this.bytes[bitsTo + at] = source.bytes[bitsFrom + at] as number;
     }

@@ -32,10 +32,8 @@ it.each([
 });
 
 it('a script is not missed behind other calls, or in arguments that are cut off', () => {
-  const [write, script] = [
-    ['INCR', 'k'],
-    ['EVAL', 's', '0'],
-  ];
+  const write = ['INCR', 'k'];
+  const script = ['EVAL', 's', '0'];
   expect(mayRun(withTicket(write, script))).toBe(true);
   expect(mayRun(withToken([...write, ...script], { lengths: [2, 3] }))).toBe(true);
   expect(mayRun(withTicket(withToken(script)).slice(0, 5))).toBe(true);

@@ -21,6 +21,9 @@ function digestKey({ key, value, deadlineMs }: HeldKey, db: number, hash: Conten
   for (let page: ContentCursor | null = [], pass = 0; page !== null;) {
     hash.beginPage(pass++, key, `${db} ${typeOf(value)} ${deadlineMs} ${page.join()}`);
     const following: ContentCursor | null = visitContent(value, page, hash);
-    if (!hash.needsAnotherPass) [page, pass] = [following, 0];
+    if (!hash.needsAnotherPass) {
+      page = following;
+      pass = 0;
+    }
   }
 }

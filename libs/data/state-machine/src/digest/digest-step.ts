@@ -188,7 +188,10 @@ function digestKey(
     else later.wantsShortPages = hash.wantsShortPages;
     const following: ContentCursor | null = visitContent(value, page, later ?? hash);
     pass += later?.addTo(hash) ?? 1;
-    if (!hash.needsAnotherPass) [page, pass] = [following, 0];
+    if (!hash.needsAnotherPass) {
+      page = following;
+      pass = 0;
+    }
     if (page === null) return null;
     if (hash.work >= workPerStep) return { type, page, pass };
   }

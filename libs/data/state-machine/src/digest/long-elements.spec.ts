@@ -6,7 +6,8 @@ import type { Keyspace } from '@kiwi/keyspace';
 import { MemoryRuns, onDisk } from '@kiwi/keyspace/testing';
 import { areaCount, digestStep, startOf } from './digest-step.ts';
 
-const [count, elementBytes] = [30, 140_000];
+const count = 30;
+const elementBytes = 140_000;
 
 function* roundOf(keyspace: Keyspace) {
   for (let from = startOf(0); from.area < areaCount;) {

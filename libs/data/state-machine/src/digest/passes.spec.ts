@@ -28,7 +28,8 @@ it('passes in one visit give the result of a visit for each', () => {
         show(apart);
       } while (apart.needsAnotherPass && apart.work < workLeft);
 
-      const [passes, together] = [new Passes(first, workLeft, 'key'), new ContentHash()];
+      const passes = new Passes(first, workLeft, 'key');
+      const together = new ContentHash();
       show(passes);
       expect(passes.addTo(together)).toBe(count);
       expect(resultOf(together)).toEqual(resultOf(apart));

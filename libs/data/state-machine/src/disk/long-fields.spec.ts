@@ -51,7 +51,8 @@ it.each([
   ['HGETALL h', 5],
 ])('%s on a hash in pieces reads up to %i long values', async (line, count) => {
   const fields = ['a', 'b', 'c', 'd', 'e'];
-  const [runner, inMemory] = [runnerWith([...fields, 'due']), runnerWith(fields)];
+  const runner = runnerWith([...fields, 'due']);
+  const inMemory = runnerWith(fields);
   const { keyspace } = runner;
   keyspace.diskSettings = onDisk(0);
   runner.run(...'HPEXPIRE h 1 FIELDS 1 due'.split(' '));

@@ -36,7 +36,8 @@ describe.each([
   it.each([read, `${add} k 0 0`, 'DEL k', 'RENAME k o;RENAME o k', `FLUSHDB;${add} k 0 0`])(
     'is right after %s in between',
     async (lines) => {
-      const [moving, plain] = [filled(true), filled(false)];
+      const moving = filled(true);
+      const plain = filled(false);
       expect(moving.keyspace.disk?.isMoving).toBe(true);
       for (const args of lines.split(';').map((line) => line.split(' '))) {
         expect(moving.run(...args)).toEqual(plain.run(...args));

@@ -19,7 +19,9 @@ class FullMember extends FaultyMember {
   constructor(...lacking: LogFeature[]) {
     super(loadLua);
     this.machine.features.replaceWith(logFeatures.filter((feature) => !lacking.includes(feature)));
-    const [zset, list, stream] = [new SortedSetValue(), new ListValue(), new StreamValue()];
+    const zset = new SortedSetValue();
+    const list = new ListValue();
+    const stream = new StreamValue();
     for (const [i, member] of large.entries()) {
       zset.set(member, i);
       list.pushLast(text);

@@ -72,7 +72,8 @@ const kindScript = 3;
  */
 export type ScriptOrder = 'continue' | 'stop' | number;
 
-const [continues, stops] = [0, -1];
+const continues = 0;
+const stops = -1;
 
 /** @param nowMs the leader's clock */
 export function encodeScriptEntry(order: ScriptOrder, nowMs: number): Buffer {
@@ -162,7 +163,8 @@ export function isCapacityEntry(entry: Buffer): boolean {
 }
 
 export function readCapacityEntry(entry: Buffer): CapacityMeasurement {
-  const [feedBytes, allowedBytes] = [entry.readFloatLE(40), entry.readFloatLE(44)];
+  const feedBytes = entry.readFloatLE(40);
+  const allowedBytes = entry.readFloatLE(44);
   return {
     sharedBytes: entry.readDoubleLE(16),
     commandBytes: entry.readDoubleLE(24),

@@ -31,7 +31,8 @@ export class LoggedCommands {
     if (name === this.#lastName) return true;
     const command = this.#table.find(name);
     if (command === undefined || command.subcommands !== undefined) return false;
-    [this.#last, this.#lastName] = [command, name];
+    this.#last = command;
+    this.#lastName = name;
     return true;
   }
 

@@ -1,7 +1,11 @@
 // A second thread loads this file, so it imports nothing.
 
 /** The cells of the shared memory. The name of the command follows them. */
-const [stepAt, indexAt, seedAt, numberAt, cellCount] = [0, 1, 2, 3, 4];
+const stepAt = 0;
+const indexAt = 1;
+const seedAt = 2;
+const numberAt = 3;
+const cellCount = 4;
 const nameBytesMax = 32;
 
 /** The expiry of a field counts as a command with this name. */

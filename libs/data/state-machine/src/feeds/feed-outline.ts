@@ -34,7 +34,9 @@ function outlineFeed(feed: Feed): FeedOutline {
     !feed.hasRecordsAfter(lastId) &&
     compareStreamIds(lastId, feed.floor) >= 0;
   return {
-    ...{ definition, floor: feedIdOf(feed.wholeFloor), lastId: feedIdOf(stream.lastId) },
+    definition,
+    floor: feedIdOf(feed.wholeFloor),
+    lastId: feedIdOf(stream.lastId),
     finishedGroups: namesOf(stream.groups.filter(isFinished)),
     otherGroups: namesOf(stream.groups.filter((group) => !isFinished(group))),
   };

@@ -27,8 +27,13 @@ describe('the records of a feed', () => {
     member.apply('SET k1 a PX 500', 'SET other b', { db: 1, args: ['SET', 'k1', 'c'] }, 'DEL k1');
     expect(member.records('f')).toEqual([
       {
-        ...{ id: '1800000000000-1', op: 'set', key: 'k1', type: 'string' },
-        ...{ deadline: '1800000000500', value: 'a', rest: '0' },
+        id: '1800000000000-1',
+        op: 'set',
+        key: 'k1',
+        type: 'string',
+        deadline: '1800000000500',
+        value: 'a',
+        rest: '0',
       },
       { id: '1800000000000-1000000001', op: 'del', key: 'k1', rest: '0' },
     ]);
@@ -145,7 +150,8 @@ describe('a feed that is trimmed', () => {
 
   it('refuses a reader below its floor, and gives one at the floor the next record', () => {
     member.apply('FEED CREATE f MAXBYTES 100', 'SET k 1', 'SET k 2', 'SET k 3');
-    const [at, next] = [floor(), member.records('f')[0]?.id ?? ''];
+    const at = floor();
+    const next = member.records('f')[0]?.id ?? '';
     const trimmed = `-TRIMMED ${at} is the floor of the feed, and older records are gone\r\n`;
     expect(member.read(`XREAD STREAMS __feed__:f ${shifted(at, -1)}`)).toBe(trimmed);
     expect(member.read(`XRANGE __feed__:f ${at} +`)).toBe(trimmed);

@@ -126,7 +126,10 @@ export class FeedRecorder implements KeyObserver {
 
   /** Forgets a step that will not end. */
   clear(): void {
-    [this.#changed, this.#opened, this.#reset, this.#overrun] = [[], [], [], []];
+    this.#changed = [];
+    this.#opened = [];
+    this.#reset = [];
+    this.#overrun = [];
   }
 
   #isCovered(db: number, key: string): boolean {
@@ -190,7 +193,8 @@ export class FeedRecorder implements KeyObserver {
     };
     const resets = this.#reset.map((db): Change => ({ db, key: '', event: 'reset' }));
     const keys = distinct(this.#changed).filter(({ hasExpired }) => hasExpired !== true);
-    [this.#changed, this.#reset] = [[], []];
+    this.#changed = [];
+    this.#reset = [];
     return resets.concat(keys.map(changeOf));
   }
 

@@ -52,7 +52,8 @@ it.each(seeds)('members write the same records, from which the data follow (%i)'
     FeedMember,
   ];
   const members = [steady, restarting, cold];
-  const [checkpoint, runs] = [new MemoryCheckpoint(), new MemoryRuns()];
+  const checkpoint = new MemoryCheckpoint();
+  const runs = new MemoryRuns();
   const copy = new Copy();
   cold.keyspace.diskSettings = onDisk(0);
   for (const member of members) {
@@ -62,7 +63,8 @@ it.each(seeds)('members write the same records, from which the data follow (%i)'
     );
   }
   for (let entry = 1; entry <= 200; entry++) {
-    const [commands, ms] = [randomCommands(random, 1), random.below(200)];
+    const commands = randomCommands(random, 1);
+    const ms = random.below(200);
     for (const member of members) {
       member.nowMs += ms;
       member.apply(...commands);
@@ -88,7 +90,8 @@ it.each(seeds)('members write the same records, from which the data follow (%i)'
 function denseCalls(random: SeededRandom): string[][] {
   const calls = [1, 2, 3, 4].flatMap(() => randomGroupCommands(random.below(2 ** 31), 80));
   return calls.flatMap((args) => {
-    const [key = '', field = '', ms] = [args[1], args[2], String(1 + random.below(8))];
+    const [, key = '', field = ''] = args;
+    const ms = String(1 + random.below(8));
     if (!random.chance(0.2)) return [args];
     const deadline = ['HPEXPIRE', key, ms, 'FIELDS', '3', field, 'f', 'g'];
     return [args, random.chance(0.3) ? ['PEXPIRE', key, ms] : deadline];
@@ -97,7 +100,8 @@ function denseCalls(random: SeededRandom): string[][] {
 
 it.each(seeds)('every change has a record, and a refused command none (%i)', (seed) => {
   const random = new SeededRandom(seed);
-  const [member, copy] = [new FeedMember(loadLua), new Copy()];
+  const member = new FeedMember(loadLua);
+  const copy = new Copy();
   const { commands, executor } = member.machine;
   member.apply(`FEED CREATE all VALUES ${valueBytesMax}`);
   for (const args of denseCalls(random)) {

@@ -80,7 +80,11 @@ export class FollowedRedis {
   begin(host: string, port: number): void {
     const loss = this.#state?.loss;
     this.#change({
-      ...{ ...(this.#state ?? nothingYet), host, port, link: '', isLinked: false },
+      ...(this.#state ?? nothingYet),
+      host,
+      port,
+      link: '',
+      isLinked: false,
       ...(loss !== undefined && { loss: { ...loss, isHalted: false } }),
     });
   }

@@ -110,7 +110,8 @@ it('deletes partial data when the cluster becomes independent', () => {
 });
 
 it('knows the keys that were left out on every member, also after a checkpoint', () => {
-  const [member, restarted] = [following(), following()];
+  const member = following();
+  const restarted = following();
   for (const { machine } of [member, restarted]) machine.features.enable(logFeatures);
   member.follow('a', 100, 110, leaveOutCall({ what: 'array', keys: ['k'] }).join(' '));
   restarted.machine.followed.following.replaceWith(member.machine.followed.following.stored());

@@ -12,7 +12,9 @@ function sample<Values, Outcome>(line: string, kind: FrameKind<Values, Outcome>,
   return { line, args, values, frame: kind.of(values).frame, read: kind.read(args) };
 }
 
-const [id, link, replicationId] = [7, 'l', 'r'];
+const id = 7;
+const link = 'l';
+const replicationId = 'r';
 const run = { node: 1, incarnation: 2 };
 
 it.each([
@@ -45,7 +47,12 @@ it.each([
   sample('PIN founding 0 3', all.pinFrame, { isFounding: true, databases: [0, 3] }),
   sample('PIN always 1', all.pinFrame, { isFounding: false, databases: [1] }),
   sample('PLAN 1 2 3 pause 4 5-6', all.planFrame, {
-    ...{ serial: 1, from: 2, to: 3, allowsPause: true, slots: 4, heavy: [{ first: 5, last: 6 }] },
+    serial: 1,
+    from: 2,
+    to: 3,
+    allowsPause: true,
+    slots: 4,
+    heavy: [{ first: 5, last: 6 }],
   }),
   sample('PHASE 1 moving', all.phaseFrame, { serial: 1, phase: 'moving' }),
   sample('INUSE 1 2 3', all.inUseFrame, { serial: 1, count: 2, after: 3 }),

@@ -37,8 +37,12 @@ export const freezeFrame = new FrameKind({
 export const pieceFrame = new FrameKind({
   name: 'KIWI.PIECE',
   fields: {
-    ...{ ...move, basis: wholeNumber, index: wholeNumber, ...range },
-    ...{ isLast: flag('last', 'more'), content: text },
+    ...move,
+    basis: wholeNumber,
+    index: wholeNumber,
+    ...range,
+    isLast: flag('last', 'more'),
+    content: text,
   },
   apply: ({ moves }, piece, { tell }: Place<boolean>) => tell(moves.stage(piece)),
 });

@@ -114,7 +114,8 @@ describe('results between two measurements', () => {
   });
 
   it('are the same after a checkpoint', () => {
-    const [first, second] = [new Member().measure(roomBytes), new Member()];
+    const first = new Member().measure(roomBytes);
+    const second = new Member();
     second.rounds('COPY z a#', first.rounds('COPY z a#'));
     second.capacity.replaceWith(
       JSON.parse(JSON.stringify(first.capacity.stored())) as StoredCapacity,
@@ -228,7 +229,9 @@ describe('without any room', () => {
     member.run(
       onceArguments({
         ticket: { sender, sequence: 1, firstAwaited: 1, isRetry: false },
-        ...{ serialSeen: member.machine.receipts.serial, protocol: 2, calls },
+        serialSeen: member.machine.receipts.serial,
+        protocol: 2,
+        calls,
         transaction: { node: 1, incarnation: 1, watcher: null },
       }),
     );

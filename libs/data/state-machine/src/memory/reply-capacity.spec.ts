@@ -10,7 +10,8 @@ let member: FeedMember;
 let unread: ReplyEncoder[];
 
 beforeEach(() => {
-  [member, unread] = [new FeedMember(loadLua), []];
+  member = new FeedMember(loadLua);
+  unread = [];
   member.apply(`SET k ${'x'.repeat(100_000)}`, `SET huge ${'x'.repeat(2 * bytesMax)}`);
   member.memory.unsentReplies = () => {
     const bytes = unread.reduce((sum, { length }) => sum + length, 0);
@@ -20,7 +21,8 @@ beforeEach(() => {
 
 /** The length of the reply to a new client that does not read it. */
 function ask(line: string, isLogged = false): number {
-  const [args, reply] = [line.split(' '), new ReplyEncoder()];
+  const args = line.split(' ');
+  const reply = new ReplyEncoder();
   unread.push(reply);
   member.machine.executor.runFor(member.machine.commands.commandOf(args), args, 0, reply, isLogged);
   return reply.length;

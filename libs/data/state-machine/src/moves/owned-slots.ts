@@ -176,8 +176,17 @@ export class OwnedSlots {
     const { untilMs: heldUntilMs, named: holds } = this.holds;
     if (epoch === 0 && heldUntilMs === 0 && holds.length === 0 && !this.isBusy) return null;
     return {
-      ...{ epoch, slots, count, floor, outgoing, incoming, heldUntilMs, strays },
-      ...{ changes: this.#changes, follows: [...this.follows], returned: [...this.returned] },
+      epoch,
+      slots,
+      count,
+      floor,
+      outgoing,
+      incoming,
+      heldUntilMs,
+      strays,
+      changes: this.#changes,
+      follows: [...this.follows],
+      returned: [...this.returned],
       ...(holds.length > 0 && { holds }),
       ...(this.keepsAllSlots && { keepsAllSlots: true }),
     };

@@ -8,7 +8,8 @@ import type { EncodedFrame } from '../frames/frame-source.ts';
 import { ShardMember } from '../testing/shard-member.ts';
 
 /** Both keys are in the first of two shards. */
-const [key, neighbour] = ['b', 'c'];
+const key = 'b';
+const neighbour = 'c';
 const range = { first: keySlot(key), last: keySlot(key) };
 const none = '$-1\r\n';
 const bulk = (text: string) => `$${text.length}\r\n${text}\r\n`;

@@ -7,7 +7,8 @@ it('a flood of new scripts evicts an idle script and keeps a busy one', () => {
   const vm = new ScriptVm({ module: loadLua(), redisVersion: '7.2.4' });
   const scripts = new CompiledScripts(() => vm);
   const use = (source: string) => scripts.get(scripts.shaOf(source), source, 5);
-  const [busy, idle] = [use('return "busy"'), use('return "idle"')];
+  const busy = use('return "busy"');
+  const idle = use('return "idle"');
   for (let i = 0; i < 1500; i++) {
     use(`return ${i}`);
     expect(use(busy.source) === busy).toBe(true);

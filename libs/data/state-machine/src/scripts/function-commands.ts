@@ -257,7 +257,8 @@ function restore(
       'ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.',
     );
   }
-  const [rules, memory] = [context.keyspace.revision, new WorkingMemory(context)];
+  const rules = context.keyspace.revision;
+  const memory = new WorkingMemory(context);
   const sources = readFunctionPayload(args[2] as string, (bytes) => memory.hold(bytes));
   if (sources === null) throw new CommandError('ERR DUMP payload version or checksum are wrong');
   functions.atomically(() => {

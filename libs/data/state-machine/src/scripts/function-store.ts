@@ -201,7 +201,8 @@ export class FunctionStore {
 
   /** Makes several changes, or none if one of them fails. */
   atomically(change: () => void): void {
-    const [before, changes] = [new NameMap(this.#libraries), this.changes.stored()];
+    const before = new NameMap(this.#libraries);
+    const changes = this.changes.stored();
     try {
       change();
     } catch (error) {

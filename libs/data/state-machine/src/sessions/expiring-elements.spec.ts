@@ -8,7 +8,8 @@ import { stampBatch } from '../entry/batch-header.ts';
 import { blockFrame, takeFrame, unblockFrame } from '../frames/all-frames.ts';
 import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 
-const [waitingNode, writingNode] = [1, 2];
+const waitingNode = 1;
+const writingNode = 2;
 
 /** Clients wait at one node, which never shows that it is alive unless it sends a batch. */
 class Log {

@@ -58,7 +58,8 @@ describe('Uploads', () => {
   it('of several nodes and commands do not interfere', () => {
     const member = new Member();
     const append = encodeCommand(['APPEND', 'large', 'ab'.repeat(1000)]);
-    const [first, second] = [partsOf(1, append, 300), partsOf(1, set, 500)];
+    const first = partsOf(1, append, 300);
+    const second = partsOf(1, set, 500);
     for (let i = 0; i < first.length; i++) {
       member.apply(first.slice(i, i + 1), { node: 1 });
       member.apply(second.slice(i, i + 1), { node: 2 });
@@ -93,7 +94,8 @@ describe('Uploads', () => {
   });
 
   it('stay whole on their own node when a snapshot has replaced the state', () => {
-    const [own, leader] = [new Member().machine.uploads, new Member().machine.uploads];
+    const own = new Member().machine.uploads;
+    const leader = new Member().machine.uploads;
     const run = { node: 1, incarnation: 1 };
     leader.add(run, 1, set.length, 0, set.subarray(0, 1000));
     own.replaceWith(leader.list());

@@ -94,7 +94,11 @@ export class Uploads {
     const incarnations = [...this.#incarnations].sort(([a], [b]) => a - b);
     return incarnations.flatMap(([node, { incarnation, uploads }]) =>
       Array.from(uploads, ([upload, { bytes, receivedBytes }]) => ({
-        ...{ node, incarnation, upload, bytes, receivedBytes },
+        node,
+        incarnation,
+        upload,
+        bytes,
+        receivedBytes,
       })),
     );
   }

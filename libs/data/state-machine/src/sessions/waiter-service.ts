@@ -195,7 +195,9 @@ export class WaiterService {
   #runAgain(waiter: Waiter, isPresent: boolean, order: number): boolean {
     const { id, name = '', db, args } = waiter;
     const { commands, executor } = this.#host;
-    const [waiters, grants, local] = [this.#waiters, this.#grants, this.#localOf(waiter)];
+    const waiters = this.#waiters;
+    const grants = this.#grants;
+    const local = this.#localOf(waiter);
     const ready = waiters.mark();
     const reply = local?.replyOf(id) ?? null;
     grants.begin(db, isPresent, order);

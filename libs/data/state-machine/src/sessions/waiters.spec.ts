@@ -35,7 +35,8 @@ describe('waiting commands', () => {
   };
 
   it('are served by key in order of change, and for each key in order of arrival', () => {
-    const [first, second] = [waitFor('a', 'b'), waitFor('b')];
+    const first = waitFor('a', 'b');
+    const second = waitFor('b');
     db(0).putKeepingTtl('b', 'v');
     db(0).putKeepingTtl('other', 'v');
     db(0).putKeepingTtl('a', 'v');

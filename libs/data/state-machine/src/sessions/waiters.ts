@@ -260,7 +260,12 @@ export class Waiters implements KeyObserver {
       .flatMap(({ waiters }) => [...waiters.values()])
       .sort((a, b) => a.order - b.order)
       .map(({ node, incarnation, forwarder = 0, id, name = '', db, keys, args, reservation }) => ({
-        ...{ node, incarnation, id, db, keys, args },
+        node,
+        incarnation,
+        id,
+        db,
+        keys,
+        args,
         ...(name !== '' && { name, forwarder }),
         ...(reservation !== undefined && { reservation }),
       }));

@@ -125,7 +125,8 @@ export function refusalOfCrossing(
 ): string | null {
   const databases = databasesOf(db, command, args);
   if (databases.length === 0) return null;
-  const [inside, outside] = [databases.find(isIn(pinned)), databases.find(isIn(pinned, false))];
+  const inside = databases.find(isIn(pinned));
+  const outside = databases.find(isIn(pinned, false));
   if (inside === undefined || outside === undefined) return null;
   return `CROSSSLOT Database ${inside} is pinned to shard 0 and database ${outside} is not, so '${command.name}' cannot go from one to the other`;
 }

@@ -16,7 +16,10 @@ function member() {
     const reply = new ReplyEncoder();
     const args = onceArguments({
       ticket: { sender: 'a', sequence: 1, firstAwaited: 1, isRetry: false, ...ticket },
-      ...{ serialSeen: receipts.serial, protocol: 2, calls: [['INCR', 'n']], transaction: null },
+      serialSeen: receipts.serial,
+      protocol: 2,
+      calls: [['INCR', 'n']],
+      transaction: null,
       ...request,
     });
     executor.runFor(once, args, 0, reply, true);
@@ -52,7 +55,8 @@ it('a transaction whose watch was lost keeps its first reply, or fails if it nev
 });
 
 it('a member that comes from a checkpoint skips the same writes, without their replies', () => {
-  const [first, second] = [member(), member()];
+  const first = member();
+  const second = member();
   first.increment({});
   second.receipts.replaceWith(JSON.parse(JSON.stringify(first.receipts.stored())));
   expect(second.increment({})).toMatch(/^-INDETERMINATE/);

@@ -5,7 +5,8 @@ import { EnabledFeatures } from '../enabled-features.ts';
 import { PinnedDatabases } from './pinned-databases.ts';
 
 function emptyState() {
-  const [keyspace, cluster] = [new Keyspace(), new ClusterIdentity()];
+  const keyspace = new Keyspace();
+  const cluster = new ClusterIdentity();
   const features = new EnabledFeatures(keyspace);
   return { keyspace, cluster, features, pinned: new PinnedDatabases(keyspace, cluster, features) };
 }

@@ -5,10 +5,13 @@ import { checkAcceptsStandbys, planSwitchover } from './switchover.ts';
 
 /** Member 3 is being rebuilt, and 4 to 6 are standbys. */
 const status: ConsensusNode['status'] = {
-  ...{ id: '1', leader: '1' },
+  id: '1',
+  leader: '1',
   membership: {
     members: [1, 2, 3, 4, 5, 6].map((id) => ({
-      ...{ id: String(id), address: `host:${id}`, promote: id === 3 },
+      id: String(id),
+      address: `host:${id}`,
+      promote: id === 3,
       role: id < 3 ? 'voter' : 'learner',
     })),
     outgoing: [],

@@ -142,7 +142,9 @@ function callerOf(call: ServerUnaryCall<unknown, object>): AdminCaller {
 function identityMessage(port: AdminPort): object {
   const { nodeId, version, commitIndex, commitTerm, directory } = port.status();
   const identity = {
-    ...{ nodeId, version, members: port.members().map(memberMessage) },
+    nodeId,
+    version,
+    members: port.members().map(memberMessage),
     ...(directory && { directoryId: directory.id, recordsDirectories: directory.isRecorded }),
   };
   if (commitTerm === undefined) return identity;

@@ -224,8 +224,10 @@ describe('kiwi doctor', () => {
       cluster(3, {
         2: {
           metrics: {
-            ...{ kiwi_keyspace_bytes: 95, kiwi_keyspace_max_bytes: 100 },
-            ...{ kiwi_keyspace_heap_bytes: 48, kiwi_keyspace_heap_max_bytes: 50 },
+            kiwi_keyspace_bytes: 95,
+            kiwi_keyspace_max_bytes: 100,
+            kiwi_keyspace_heap_bytes: 48,
+            kiwi_keyspace_heap_max_bytes: 50,
           },
         },
       }),

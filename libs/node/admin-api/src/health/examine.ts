@@ -52,7 +52,8 @@ export function quorumOf({
   readonly hasLeader: boolean;
 }) {
   const voters = processes.filter(({ role }) => role === 'voter');
-  const [total, alive] = [voters.length, voters.filter(({ isAlive }) => isAlive).length];
+  const total = voters.length;
+  const alive = voters.filter(({ isAlive }) => isAlive).length;
   const spare = alive - Math.floor(total / 2) - 1;
   const state =
     spare < 0 ? 'no_majority' : !hasLeader ? 'no_leader' : alive < total ? 'degraded' : 'ok';

@@ -18,7 +18,9 @@ import { standbyFindings } from './standby-rules.ts';
 export function groupHealth(view: ClusterView, nowMs: number): GroupHealth {
   const { status, members } = view;
   return {
-    ...{ shard: 0, isInUse: true, hasLeader: status.leader_id !== null },
+    shard: 0,
+    isInUse: true,
+    hasLeader: status.leader_id !== null,
     processes: members.map((one) => ({
       machine: one.member.node_id,
       role: one.member.is_standby ? 'standby' : one.member.role,

@@ -59,7 +59,8 @@ export function memberFindings(one: MemberView, lag: number | null): readonly Fi
     warn('clock_wrong', what, why, 'Synchronize the clocks of all members with NTP.');
   }
   for (const { code, used, limit, what, why, advice } of resources) {
-    const [part, whole] = [one.metrics?.get(used), one.metrics?.get(limit)];
+    const part = one.metrics?.get(used);
+    const whole = one.metrics?.get(limit);
     if (part === undefined || !whole || part / whole < usedShareMax) continue;
     if (findings.some((finding) => finding.code === code)) continue;
     warn(code, what(Math.round((100 * part) / whole)), why, advice);

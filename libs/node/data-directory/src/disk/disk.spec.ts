@@ -52,7 +52,8 @@ describe.each([
     const file = await disk.open(at('a'));
     await disk.removeAll(at('a'));
     for (let i = 0; i < 200; i++) {
-      const [position, target] = [below(520), Buffer.alloc(below(80))];
+      const position = below(520);
+      const target = Buffer.alloc(below(80));
       const expected = content.subarray(position, position + target.length);
       expect(target.subarray(0, await file.read(target, position))).toEqual(expected);
     }

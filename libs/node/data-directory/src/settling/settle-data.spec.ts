@@ -14,7 +14,8 @@ import { writeMachineFile } from '../shards/machine-file.ts';
 import { openMachine } from '../shards/open-machine.ts';
 import { settleData } from './settle-data.ts';
 
-let [parent, data] = ['', ''];
+let parent = '';
+let data = '';
 beforeEach(() => {
   parent = mkdtempSync(join(tmpdir(), 'kiwi-settle-'));
   data = join(parent, 'data');

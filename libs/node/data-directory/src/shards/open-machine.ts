@@ -141,7 +141,8 @@ function withOwnMachine(map: ClusterMap, configuration: Configuration): ClusterM
   if (known === undefined) return map;
   const present = {
     ...ownMachine(configuration),
-    ...{ isLeaving: known.isLeaving, version: known.version },
+    isLeaving: known.isLeaving,
+    version: known.version,
     joinedAsStandby: known.joinedAsStandby,
     processes: shards === foundingCountOf(map) ? undefined : shards,
   };

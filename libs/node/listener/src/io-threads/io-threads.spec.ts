@@ -69,7 +69,8 @@ it('gives each client its own bytes, while descriptors are closed and reused', a
 }, 60_000);
 
 it('holds back a client that is not read, and counts the output of one that does not read', async () => {
-  const [[flooding, unread], [stalled, waiting]] = [await pair(), await pair()];
+  const [flooding, unread] = await pair();
+  const [stalled, waiting] = await pair();
   const bytes = Buffer.alloc(50_000_000);
   flooding.write(bytes);
   waiting.write(bytes);

@@ -6,8 +6,10 @@ import { createRing, messageBytesMax, RingReader, RingWriter } from './ring.ts';
 it.each([0, 2 ** 31 - 2 ** 20, -(2 ** 20)])(
   'delivers every message once and in order, also when it is full, from position %i',
   async (position) => {
-    const [random, ring] = [new SeededRandom(101), createRing()];
-    const [sent, received] = [[] as string[], [] as string[]];
+    const random = new SeededRandom(101);
+    const ring = createRing();
+    const sent = [] as string[];
+    const received = [] as string[];
     const describe = (kind: number, id: number, bytes: Buffer) =>
       [kind, id, bytes.length, bytes.at(0), bytes.at(-1)].join();
     new Int32Array(ring).fill(position);
@@ -17,7 +19,8 @@ it.each([0, 2 ** 31 - 2 ** 20, -(2 ** 20)])(
     let wasFull = false;
     for (let id = -1_000; id < 1_000; id++) {
       const length = random.pick([0, 1, 8, random.integer(0, messageBytesMax), messageBytesMax]);
-      const [kind, bytes] = [random.integer(1, 8), scratch.subarray(0, length).fill(id)];
+      const kind = random.integer(1, 8);
+      const bytes = scratch.subarray(0, length).fill(id);
       sent.push(describe(kind, id, bytes));
       writer.send(kind, id, scratch, length);
       wasFull ||= writer.isFull;

@@ -9,7 +9,9 @@ const noBytes = Buffer.alloc(0);
 /** A message of this kind fills the end of the ring. */
 const padding = 0;
 /** Each position has a cache line of its own. They count bytes, and wrap around as int32. */
-const [written, read, positionBytes] = [0, 16, 128];
+const written = 0;
+const read = 16;
+const positionBytes = 128;
 
 /** TypeScript declares it only for ES2024. */
 const { waitAsync } = Atomics as unknown as {
@@ -129,7 +131,8 @@ export class RingReader extends RingEnd {
     for (const end = Atomics.load(this.positions, written); this.position !== end;) {
       const start = (this.position & (capacity - 1)) + headerBytes;
       const word = this.words[start / 4 - 1] as number;
-      const [kind, length] = [word >>> 24, word & 0xffffff];
+      const kind = word >>> 24;
+      const length = word & 0xffffff;
       const bytes = length === 0 ? noBytes : this.bytes.subarray(start, start + length);
       if (kind !== padding) this.#receive(kind, this.words[start / 4 - 2] as number, bytes);
       this.position = (this.position + sizeOf(length)) | 0;

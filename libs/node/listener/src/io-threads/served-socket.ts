@@ -41,7 +41,8 @@ export class ServedSocket {
 
   /** Carries out an order of the main thread. Its bytes are lent. */
   obey(kind: number, bytes: Buffer): void {
-    const [socket, connection] = [this.#socket, this.#connection];
+    const socket = this.#socket;
+    const connection = this.#connection;
     if (kind === order.write) {
       const sent = connection?.tryWrite(bytes, bytes.length) ?? bytes.length;
       if (sent < bytes.length) socket.write(Buffer.from(bytes.subarray(sent)));

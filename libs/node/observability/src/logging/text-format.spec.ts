@@ -22,7 +22,8 @@ describe('the readable log line', () => {
     const name = '\u001b\u007f\u009b\u2028\u202eü';
     const fields = { component: name, name, list: [name], error: new Error(`\nat ${name}`) };
     const record = { level: 'warn', event: name, fields, timeMs } as const;
-    const [text, json] = [renderText(record, false), renderJson(record)];
+    const text = renderText(record, false);
+    const json = renderJson(record);
     expect(text).toContain('name="\\u001b\\u007f\\u009b\\u2028\\u202eü"');
     expect(text + json).not.toMatch(/[\u007f-\u009f\u2028\u202e]/);
     expect(JSON.parse(json)).toMatchObject({ name });

@@ -10,7 +10,8 @@ import { AgedTarget } from '../testing/aged-target.ts';
 import { TestNode, timeOfIndex } from '../testing/test-node.ts';
 import { Backup } from './backup.ts';
 
-const [day, year] = [24, 365 * 24];
+const day = 24;
+const year = 365 * 24;
 
 let folder: string;
 beforeEach(async () => {
@@ -25,7 +26,11 @@ function leaderAfter(hours: number, keepDays: number, aheadMs = 0) {
   source.firstIndex = target.lastIndex + 1;
   const clock = () => timeOfIndex(source.lastIndex);
   const backup = new Backup({
-    ...{ source, target, keepDays, intervalMs: 1, release: '1.3.0' },
+    source,
+    target,
+    keepDays,
+    intervalMs: 1,
+    release: '1.3.0',
     wallClock: () => clock() + aheadMs,
     monotonicClock: clock,
   });

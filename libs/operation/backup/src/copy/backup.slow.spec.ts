@@ -130,7 +130,8 @@ describe('A backup', () => {
   });
 
   it('is continued by the next leader without a gap', async () => {
-    const [a, b] = [node('a'), node('b')];
+    const a = node('a');
+    const b = node('b');
     a.write('a', 'b');
     const first = backupOf(a);
     await first.now();
@@ -150,7 +151,8 @@ describe('A backup', () => {
 
   it('warns of a stop that comes before the cluster has an id', async () => {
     const warn = jest.fn();
-    const [source, target] = [node('a', ''), new DirectoryTarget(place)];
+    const source = node('a', '');
+    const target = new DirectoryTarget(place);
     const settings = { intervalMs: 10, keepDays: 0, release: '1.0.0', wallClock: () => clockMs };
     await new Backup({ source, target, ...settings, logger: { ...silentLogger, warn } }).stop();
     expect(warn).toHaveBeenCalledWith('backup_incomplete', expect.anything());
@@ -308,7 +310,8 @@ describe('A backup whose checkpoint failed while the clock was ahead', () => {
     clockMs += dayMs;
     backup.start();
     await until(() => backup.status.failures > 0);
-    [clockMs, elapsedMs] = [clockMs - dayMs + 60_000, 60_000];
+    clockMs = clockMs - dayMs + 60_000;
+    elapsedMs = 60_000;
     const lastRound = rounds.calls.length + 2;
     await until(() => rounds.calls.length >= lastRound);
     const attempts = save.mock.calls.length;

@@ -88,14 +88,16 @@ export class Inventory {
     oldestIndex: LogIndex,
   ): Promise<TargetContents> {
     this.forgetBefore(oldestIndex);
-    const [target, all] = [this.#target, this.#checkpoints];
+    const target = this.#target;
+    const all = this.#checkpoints;
     const names = await readableOf(target, checkpointFolder, all.map(checkpointName));
     const isListed = (one: StoredCheckpoint) => names.has(checkpointName(one));
     for (const piece of await readableOf(target, dataFolder, this.#lostPieces.keys())) {
       this.#lostPieces.delete(piece);
     }
     const listed = all.filter(isListed);
-    const [newest, next] = [all.at(-1), listed.find(({ index }) => index > this.#patrolIndex)];
+    const newest = all.at(-1);
+    const next = listed.find(({ index }) => index > this.#patrolIndex);
     this.#patrolIndex = next?.index ?? 0;
     let isComplete = false;
     for (const one of new Set([listed[0], next, listed.at(-1)])) {

@@ -90,7 +90,8 @@ export class LogInventory {
 
 /** Adds the entries of the readable pieces. */
 function addRuns(ranges: IndexRanges, page: readonly ListedFile[]): void {
-  let [from, to] = [0, -1];
+  let from = 0;
+  let to = -1;
   for (const { firstIndex, lastIndex } of logPiecesIn(page.filter((file) => !file.isArchived))) {
     if (firstIndex > to + 1) {
       ranges.add(from, to);

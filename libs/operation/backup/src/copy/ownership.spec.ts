@@ -66,7 +66,8 @@ describe('A copy of a cluster', () => {
 
   it('is refused although it has reached the same term as the original', async () => {
     await backupOf(original).stop();
-    const [next, copy] = [restarted(original), restarted(original)];
+    const next = restarted(original);
+    const copy = restarted(original);
     next.write('paid');
     await backupOf(next).stop();
     await writeAndCompact(copy, 'staging', 'more');
@@ -91,14 +92,16 @@ describe('A copy of a cluster', () => {
 
   it('that starts together with the original loses to whichever writes first', async () => {
     await backupOf(original).stop();
-    const [first, second] = [restarted(original), restarted(original)];
+    const first = restarted(original);
+    const second = restarted(original);
     await backupOf(first).stop();
     await expect(backupOf(second).now()).rejects.toMatchObject(foreign);
   });
 
   it('may use a target that was emptied', async () => {
     await backupOf(original).stop();
-    const [first, second] = [restarted(original), backupOf(restarted(original))];
+    const first = restarted(original);
+    const second = backupOf(restarted(original));
     await backupOf(first).stop();
     await expect(second.now()).rejects.toMatchObject(foreign);
     await rm(join(folder, 'backup'), { recursive: true });
@@ -140,7 +143,8 @@ describe('Files of a copy that get into the target', () => {
   async function mixed(own: string[], others: string[]) {
     await backupOf(original).stop();
     await cp(join(folder, 'backup'), join(folder, 'other'), { recursive: true });
-    const [next, copy] = [restarted(original), restarted(original)];
+    const next = restarted(original);
+    const copy = restarted(original);
     const backup = backupOf(next);
     next.write(...own);
     await backup.now();
@@ -162,7 +166,8 @@ describe('Files of a copy that get into the target', () => {
   it('are not restored in place of those of the original, even if they reach further', async () => {
     await backupOf(original).stop();
     await cp(join(folder, 'backup'), join(folder, 'other'), { recursive: true });
-    const [next, copy] = [restarted(original), restarted(original)];
+    const next = restarted(original);
+    const copy = restarted(original);
     next.write('paid');
     await backupOf(next).stop();
     copy.write('one', 'two');

@@ -69,7 +69,9 @@ export class Retention {
   oldestIndexOf(checkpoints: readonly StoredCheckpoint[], nowMs: number): LogIndex {
     if (this.#keepMs === Infinity) return 0;
     const madeMs = new Map<LogIndex, number>();
-    let [provenAgeMs, laterMs, oldestIndex] = [0, nowMs, 0];
+    let provenAgeMs = 0;
+    let laterMs = nowMs;
+    let oldestIndex = 0;
     for (const { index, timeMs } of checkpoints.toReversed()) {
       provenAgeMs = Math.max(
         provenAgeMs + this.#provenGap(timeMs, laterMs),
@@ -111,7 +113,8 @@ export class Retention {
 
   /** Adds up the short gaps after a checkpoint, until they suffice. */
   async #provenAgeOf(checkpoint: StoredCheckpoint, nowMs: number): Promise<number> {
-    let [ageMs, earlierMs] = [0, checkpoint.timeMs];
+    let ageMs = 0;
+    let earlierMs = checkpoint.timeMs;
     const after = checkpointName(checkpoint);
     for await (const page of pagesOf(this.#target, checkpointFolder, { after })) {
       for (const { timeMs } of checkpointsIn(page)) {

@@ -12,7 +12,8 @@ import { DirectoryTarget } from '../target/directory-target.ts';
 import { TestNode, timeOfIndex } from '../testing/test-node.ts';
 import { withEncryption } from './encrypted-target.ts';
 
-const [oldKey, newKey] = ['ab'.repeat(32), Buffer.alloc(32, 7).toString('base64')];
+const oldKey = 'ab'.repeat(32);
+const newKey = Buffer.alloc(32, 7).toString('base64');
 let folder: string;
 let plain: BackupTarget;
 let source: TestNode;
@@ -60,7 +61,8 @@ it('restores with the key, and shows neither content nor its digest without', as
   await backupTo(target).now();
   expect(await readAll(target)).toEqual(['marker']);
   for (const path of await storedPaths()) {
-    const [stored, content] = [await plain.read(path), (await target.read(path)) as Buffer];
+    const stored = await plain.read(path);
+    const content = (await target.read(path)) as Buffer;
     expect(stored?.includes(content.subarray(0, 10))).toBe(false);
     expect(path).not.toContain(createHash('sha256').update(content).digest('hex'));
   }

@@ -33,7 +33,8 @@ export async function withEncryption(
     ...derivedTarget(target),
     keys,
     write(path, bytes, mode) {
-      const [key, salt] = [keys.current, random.bytes(headerBytes - saltAt)];
+      const key = keys.current;
+      const salt = random.bytes(headerBytes - saltAt);
       const cipher = createCipheriv('aes-256-gcm', key.derive('files', salt), nonce);
       cipher.setAAD(Buffer.from(path));
       const header = [encryptionMark, Buffer.from(key.id, 'hex'), salt];

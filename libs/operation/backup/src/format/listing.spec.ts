@@ -20,7 +20,8 @@ it('the pages from the end have every file once, whatever the guess and the gaps
       index += random.pick([0, 0, 1, 1, 1, 7, 1000, 2 ** 40]);
       names.push(`${namePrefix(index)}-${i}`);
     }
-    const [near, to] = [random.pick([0, 20, 2 ** 45]), random.pick([Infinity, 0, 15, 2 ** 41])];
+    const near = random.pick([0, 20, 2 ** 45]);
+    const to = random.pick([Infinity, 0, 15, 2 ** 41]);
     const found: string[] = [];
     const range = { near, to, limit: 1 + random.below(8) };
     for await (const page of pagesBackwards(targetWith(names), 'log', range)) {
@@ -42,7 +43,10 @@ it('tells which files exist, with few requests for neighbours', async () => {
 
 it('a part of the log has each piece with one of its entries, also across pages', async () => {
   const piece = (firstIndex: number, lastIndex: number) => ({
-    ...{ firstIndex, lastIndex, term: 1, timeMs: 1 },
+    firstIndex,
+    lastIndex,
+    term: 1,
+    timeMs: 1,
   });
   // Two leaders have copied everything.
   const pieces = Array.from({ length: 3000 }, (_, i) => [

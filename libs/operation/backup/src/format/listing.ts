@@ -69,7 +69,8 @@ export async function* pagesBackwards(
     const index = indexOfName(first.name) ?? near;
     // The files before this page probably lie as close together as its own.
     span = (Math.max(1, (near - index) / page.length) * limit) / 2;
-    [before, near] = [first.name, index];
+    before = first.name;
+    near = index;
   }
 }
 
@@ -87,7 +88,8 @@ async function searchLastPage(
   let full: readonly ListedFile[] = [];
   let emptyFrom = (indexOfName(range.before ?? '') ?? Infinity) + 1;
   for (let [from, span] = [near - firstSpan, firstSpan]; ;) {
-    const [known, guess] = [full.at(-1)?.name ?? '', namePrefix(from)];
+    const known = full.at(-1)?.name ?? '';
+    const guess = namePrefix(from);
     const page = await pageOf(target, folder, { ...range, after: guess > known ? guess : known });
     if (page.length === range.limit) full = page;
     else if (page.length > 0) return page;

@@ -101,7 +101,8 @@ export async function decodeLogPiece(
   while (at + headBytes <= bytes.length) {
     const begin = at + headBytes;
     const end = begin + bytes.readUInt32BE(at);
-    const [index, term] = [bytes.readDoubleBE(at + 4), bytes.readDoubleBE(at + 12)];
+    const index = bytes.readDoubleBE(at + 4);
+    const term = bytes.readDoubleBE(at + 12);
     entries.push({ index, term, kind: 'command', data: bytes.subarray(begin, end) });
     at = end;
   }

@@ -92,7 +92,8 @@ export class PagedLog implements StoredLog {
       // More pieces with the lowest index may be on the next page.
       const complete = page.pieces.filter(({ firstIndex }) => firstIndex > lowest);
       if (complete.length < pageFiles) continue;
-      [page.from, page.pieces] = [lowest + 1, complete];
+      page.from = lowest + 1;
+      page.pieces = complete;
       break;
     }
     const cached = this.#pages.reduce((sum, { pieces }) => sum + pieces.length, 0);

@@ -171,7 +171,8 @@ export class PagedReader {
   /** The history that counts is that of the progress, because its writer owns the target. */
   #isForeignState(lineage: readonly CommandTerm[]): boolean {
     const owned = this.progress?.lineage ?? [];
-    const [last, end] = [lastPointOf(lineage), lastPointOf(owned)];
+    const last = lastPointOf(lineage);
+    const end = lastPointOf(owned);
     if (last === null || end === null) return false;
     return last.index <= end.index ? contradicts(owned, last) : !continues(lineage, end, end.index);
   }

@@ -4,7 +4,8 @@ import { prefetch } from './backup-reader.ts';
 const items = Array.from({ length: 20 }, (_, i) => i);
 
 it('reads each item once, eight at a time, and keeps their order', async () => {
-  const [asked, got]: [number[], number[]] = [[], []];
+  const asked: number[] = [];
+  const got: number[] = [];
   let aheadMax = 0;
   const read = async (item: number) => {
     asked.push(item);

@@ -52,7 +52,8 @@ export class GroupBackups {
    *   is new and would not tell that the target belongs to another cluster.
    */
   targetOf(group: GroupName, claimOfCluster?: () => BackupClaim): BackupTarget {
-    const [target, count] = [this.#target, this.#foundingCount];
+    const target = this.#target;
+    const count = this.#foundingCount;
     if (group.generation === 0) return shardTarget(target, group.index, count);
     return folderTarget(target, `shard-${group.index}.${group.generation}`, async () => {
       const claim = claimOfCluster?.();

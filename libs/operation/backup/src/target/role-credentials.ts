@@ -11,7 +11,8 @@ type Fetch = () => Promise<(name: string) => string | undefined>;
 
 const timeoutMs = 10_000;
 /** Credentials are renewed this long before they expire, but not more often than after a pause. */
-const [renewalMs, pauseMs] = [5 * 60_000, 10_000];
+const renewalMs = 5 * 60_000;
+const pauseMs = 10_000;
 /** Without TLS, the token may go only to this machine, or to the agents of ECS and EKS. */
 const plainHosts = /^(?:localhost|127\.[\d.]+|\[::1]|169\.254\.170\.23?|\[fd00:ec2::23])$/;
 
@@ -32,7 +33,9 @@ function webIdentity(env: Fields, region: string): Fetch | null {
   const url = urlOf(endpoint ?? awsEndpoint('sts', region), 'The endpoint of STS');
   return async () => {
     const body = new URLSearchParams({
-      ...{ Action: 'AssumeRoleWithWebIdentity', Version: '2011-06-15', RoleArn: role },
+      Action: 'AssumeRoleWithWebIdentity',
+      Version: '2011-06-15',
+      RoleArn: role,
       RoleSessionName: env['AWS_ROLE_SESSION_NAME'] || 'kiwi',
       WebIdentityToken: await tokenIn(file),
     });
@@ -81,7 +84,10 @@ function cached(fetch: Fetch): CredentialSource {
 
 function credentialsOf(field: (name: string) => string | undefined) {
   const [accessKey = '', secretKey = '', sessionToken = '', expiration = ''] = [
-    ...['AccessKeyId', 'SecretAccessKey', 'SessionToken', 'Expiration'],
+    'AccessKeyId',
+    'SecretAccessKey',
+    'SessionToken',
+    'Expiration',
   ].map((name) => {
     const value = field(name) ?? '';
     if (/^[!-~]+$/.test(value)) return value;

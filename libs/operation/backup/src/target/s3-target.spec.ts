@@ -169,7 +169,8 @@ it('names the bucket in the host on request', async () => {
 
 it.each(['a store', 'a directory'])('the first of two claims wins in %s', async (kind) => {
   const open = (): BackupTarget => storeAt(kind === 'a store' ? 's3://bucket' : folder);
-  const [early, late] = [open(), open()];
+  const early = open();
+  const late = open();
   // The late cluster has seen an empty place when the early one claims it.
   late.write = async (...args) => {
     await claimTarget(early, { clusterId: 'early', release: '1' });

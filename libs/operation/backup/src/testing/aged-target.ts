@@ -48,7 +48,8 @@ export class AgedTarget implements BackupTarget {
     this.#history = history;
     this.lastIndex = hours * entriesPerHour;
     const pieceAt = (at: number) => {
-      const [firstIndex, lastIndex] = [at * entriesPerFile + 1, (at + 1) * entriesPerFile];
+      const firstIndex = at * entriesPerFile + 1;
+      const lastIndex = (at + 1) * entriesPerFile;
       return { firstIndex, lastIndex, term: 1, timeMs: this.timeOf(lastIndex) };
     };
     const log = folderOf(
@@ -175,7 +176,8 @@ function folderOf(count: number, nameAt: Folder['nameAt'], read: Folder['read'])
 function positionAfter(folder: Folder, name: string): number {
   // Most removals take the first file.
   if (folder.nameAt(folder.first) === name) return folder.first + 1;
-  let [low, high] = [folder.first, folder.removed.length];
+  let low = folder.first;
+  let high = folder.removed.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (folder.nameAt(middle) > name) high = middle;

@@ -62,7 +62,8 @@ function table(figures: Readonly<Record<string, LoadFigures>>): string {
   const rows = [
     ['', 'per second', 'median', 'p99', 'longest'],
     ...Object.entries(figures).map(([name, { perSecond, p50Ms, p99Ms, longestMs }]) => [
-      ...[name, String(perSecond)],
+      name,
+      String(perSecond),
       ...[p50Ms, p99Ms, longestMs].map(ms),
     ]),
   ];

@@ -47,7 +47,8 @@ export async function rebalance(
 export async function takeSteps(target: Target, log: Output): Promise<ShardMove[]> {
   const client = new AdminClient(target, stepTimeoutMs);
   const moves: ShardMove[] = [];
-  let [progressedMs, lastLine] = [performance.now(), ''];
+  let progressedMs = performance.now();
+  let lastLine = '';
   for (;;) {
     const progress = await nextStep(client);
     if (progress.state === 'balanced') return moves;

@@ -47,7 +47,9 @@ interface Setting extends ReshardFlags {
 
 /** Runs the command against two machines, which take these steps together. Pauses take no time. */
 async function run(shards: string | undefined, steps: readonly Step[], setting: Setting = {}) {
-  const [left, addresses, requests] = [[...steps], [] as string[], [] as string[]];
+  const left = [...steps];
+  const addresses = [] as string[];
+  const requests = [] as string[];
   let interrupt: (signal: string) => void = () => undefined;
   for (const machine of [1, 2]) {
     const server = createServer((request, response) => {
@@ -72,7 +74,9 @@ async function run(shards: string | undefined, steps: readonly Step[], setting: 
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     addresses.push(`127.0.0.1:${(server.address() as AddressInfo).port}`);
   }
-  let [nowMs, stdout, stderr] = [0, '', ''];
+  let nowMs = 0;
+  let stdout = '';
+  let stderr = '';
   const clock: Clock = {
     ...realClock,
     now: () => nowMs,

@@ -74,7 +74,8 @@ async function showShards(cluster: ShardedCluster, print: Print): Promise<void> 
 }
 
 function contentJson(shards: readonly (ClusterView | null)[]): object {
-  const [feeds, indexes] = [feedsOf(shards), indexesOf(shards)];
+  const feeds = feedsOf(shards);
+  const indexes = indexesOf(shards);
   return { ...(feeds.length > 0 && { feeds }), ...(indexes.length > 0 && { indexes }) };
 }
 
@@ -156,7 +157,8 @@ function stateOf(view: ClusterView, one: MemberView): string {
 
 /** The used share of the volume with the data. */
 function diskShareOf(metrics: Metrics | null): number | null {
-  const [used, size] = [metrics?.get('kiwi_disk_used_bytes'), metrics?.get('kiwi_disk_bytes')];
+  const used = metrics?.get('kiwi_disk_used_bytes');
+  const size = metrics?.get('kiwi_disk_bytes');
   return used === undefined || !size ? null : used / size;
 }
 

@@ -54,6 +54,7 @@ async function ask(target: Target, sibling: Target): Promise<Answer> {
 /** It is 2 for `kiwi-2.kiwi-members:7379`, and NaN for a host outside the sibling's StatefulSet. */
 export function ordinalOf(address: string, sibling: Pick<Target, 'origin'>): number {
   const partsOf = (host: string) => /^([^.]*)-(\d+)\.([^.:]*)/.exec(host) ?? [];
-  const [own, other] = [partsOf(address), partsOf(new URL(sibling.origin).host)];
+  const own = partsOf(address);
+  const other = partsOf(new URL(sibling.origin).host);
   return own[1] === other[1] && own[3] === other[3] ? Number(own[2]) : NaN;
 }

@@ -26,7 +26,9 @@ export class ProgressDisplay {
     if (this.#isClosed) return;
     if (waiting !== null && waiting !== this.#waiting) this.tell(`The change waits: ${waiting}`);
     this.#waiting = waiting;
-    const [text, atMs, shown] = [progressText(change), this.#clock.now(), this.#shown];
+    const text = progressText(change);
+    const atMs = this.#clock.now();
+    const shown = this.#shown;
     // The time that is left to retire shards is exact, so one line is enough.
     const isDue = phase === 'moving' && text !== shown.text && atMs - shown.atMs >= lineEveryMs;
     if (this.#output.isTTY === true) {

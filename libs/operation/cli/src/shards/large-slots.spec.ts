@@ -27,11 +27,9 @@ async function examine(keys: number, reply: unknown) {
   }));
   const members = [{ machine: 1, role: 'voter' }];
   const layout = {
-    ...{
-      replicas: 1,
-      machines: [{ id: 1, address, zone: '', is_leaving: false, processes: 2 }],
-      moves: [],
-    },
+    replicas: 1,
+    machines: [{ id: 1, address, zone: '', is_leaving: false, processes: 2 }],
+    moves: [],
     shards: shares.map(({ shard, ranges }) => ({ shard, ranges, leader: 1, members })),
   };
   const views = shares.map(() => ({ group: null, processes: [] }));

@@ -39,20 +39,27 @@ function viewOf(shard: number, state: State): ShardView {
     const role = membersOf(shard, state)[machine - 1]?.role;
     const hasAnswered = state.silent?.test(`${machine}/${shard}`) !== true;
     const figures = {
-      ...{ kiwi_keys: role ? 10 : 0, kiwi_keyspace_bytes: 2 ** 20, kiwi_connected_clients: 1 },
+      kiwi_keys: role ? 10 : 0,
+      kiwi_keyspace_bytes: 2 ** 20,
+      kiwi_connected_clients: 1,
       kiwi_recent_commands_per_second: (role && state.loads?.[shard]) || 0,
       kiwi_backup_copying: Number(machine === 1),
     };
     const metrics = hasAnswered ? new Map(Object.entries(figures)) : null;
     const member: MemberView = {
       member: {
-        ...{ node_id: machine, address: `m${machine}:${7379 + shard}`, role: role ?? '' },
-        ...{ health: hasAnswered ? 'healthy' : 'failed', last_contact_ms: 0 },
-        ...{ match_index: role === 'voter' ? 500 : 100, is_leader: machine === 1 },
+        node_id: machine,
+        address: `m${machine}:${7379 + shard}`,
+        role: role ?? '',
+        health: hasAnswered ? 'healthy' : 'failed',
+        last_contact_ms: 0,
+        match_index: role === 'voter' ? 500 : 100,
+        is_leader: machine === 1,
       },
       status: hasAnswered ? status : null,
       readiness: hasAnswered ? { status: 'ready' } : null,
-      ...{ metrics, refusal: null },
+      metrics,
+      refusal: null,
     };
     return { machine, hasAnswered, metrics, member: role ? member : null };
   });

@@ -101,7 +101,10 @@ function totalsOf({ shards, processes }: ClusterSummary) {
   return {
     processes: processes.length,
     processes_answering: processes.filter(({ hasAnswered }) => hasAnswered).length,
-    ...{ keys, data_bytes, clients, commands_per_second: load },
+    keys,
+    data_bytes,
+    clients,
+    commands_per_second: load,
     is_complete: figures.flat().every((one) => typeof one === 'number'),
   };
 }

@@ -14,9 +14,19 @@ export function madeUpProgress(
   let next = 0;
   return {
     change: change && {
-      ...{ id: 1, phase: 'moving', from: 1, to: 2, allow_pause: false, started_ms: 0 },
-      ...{ elapsed_ms: 4_000, moved: amountOf(2048), left: amountOf(6144), per_second: null },
-      ...{ left_ms: 12_000, waiting: null, heavy_slots: [] },
+      id: 1,
+      phase: 'moving',
+      from: 1,
+      to: 2,
+      allow_pause: false,
+      started_ms: 0,
+      elapsed_ms: 4_000,
+      moved: amountOf(2048),
+      left: amountOf(6144),
+      per_second: null,
+      left_ms: 12_000,
+      waiting: null,
+      heavy_slots: [],
       ...change,
     },
     shards: counts.map((count, shard) => ({

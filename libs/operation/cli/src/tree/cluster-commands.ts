@@ -109,7 +109,8 @@ export function addClusterCommands(
     .option('--dry-run', 'only check that it is possible')
     .action(async (ids: string[], options: Options) => {
       const { switchOver } = await import('../commands/switchover.ts');
-      const [print, isDryRun] = [printer(stdout, options), options.dryRun === true];
+      const print = printer(stdout, options);
+      const isDryRun = options.dryRun === true;
       await switchOver(await target(options), ids, isDryRun, print, environment.stderr);
     });
   command('upgrade', 'Shows the releases of the nodes, and whether you can roll back.')

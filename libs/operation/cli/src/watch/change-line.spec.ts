@@ -5,7 +5,10 @@ import type { Change } from './change-line.ts';
 const id = '1800000000025-1';
 const bytesOf = (text: string) => Buffer.from(text).toString('latin1');
 const set = (key: string, value?: string, type = 'string'): Change => ({
-  ...{ id, op: 'set', key, type },
+  id,
+  op: 'set',
+  key,
+  type,
   ...(value !== undefined && { value }),
 });
 const hash = set('h', '*2\r\n$1\r\nf\r\n$2\r\n\xff\n\r\n', 'hash');

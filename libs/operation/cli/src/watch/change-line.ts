@@ -40,7 +40,10 @@ export function textLine(change: Change): string {
 export function jsonLine(change: Change): string {
   const { id, op, key, type, deadline } = change;
   const json = JSON.stringify({
-    ...{ id, op, key: valueJson(key), type },
+    id,
+    op,
+    key: valueJson(key),
+    type,
     deadline: deadline === undefined ? undefined : Number(deadline),
     value: valueJson(valueOf(change)),
     deadlines: valueJson(change.deadlines && elementsOf(change.deadlines)),

@@ -89,7 +89,8 @@ export class FailoverClient {
   /** Another client, which knows the same members and begins at the same node. */
   sibling(): FailoverClient {
     const next = new FailoverClient(this.#first, this.#database, this.#tell);
-    [next.#current, next.#members] = [this.#current, this.#members];
+    next.#current = this.#current;
+    next.#members = this.#members;
     next.#hasConnected = this.#hasConnected;
     return next;
   }

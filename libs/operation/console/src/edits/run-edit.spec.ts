@@ -13,7 +13,9 @@ import { runEdit } from './run-edit.ts';
 const transactions = ['watch', 'multi', 'exec'];
 const both = [...transactions, 'eval'];
 const edit: EditRequest = {
-  ...{ id: '1', database: 0, key: 'k' },
+  id: '1',
+  database: 0,
+  key: 'k',
   checks: [{ command: ['HMGET', 'k', 'a', 'absent'], reply: ['seen', null] }],
   commands: [['HSET', 'k', 'a', 'mine']],
 };

@@ -89,7 +89,9 @@ export function healthOf(
 ): GroupHealth {
   const { index: shard, isInUse = false, condition, processes } = row;
   return {
-    ...{ shard, isInUse, hasLeader: condition === 'led' || condition === 'unknown' },
+    shard,
+    isInUse,
+    hasLeader: condition === 'led' || condition === 'unknown',
     processes: processes.map((one) => ({
       machine: one.machine,
       role: isVoter(one) ? 'voter' : one.role,

@@ -58,7 +58,9 @@ test('a healthy cluster shows its leaders, their view of lag, and each key once'
     detail: 'One machine may fail without an interruption.',
   });
   expect(update.shards[1]).toMatchObject({
-    ...{ condition: 'led', load: 30, slots: [{ first: 4096, last: 8191 }] },
+    condition: 'led',
+    load: 30,
+    slots: [{ first: 4096, last: 8191 }],
     processes: [
       { role: 'voter', lagEntries: 0 },
       { role: 'leader', lagEntries: null },

@@ -70,26 +70,30 @@ export class ShardsWatch implements Watch {
       }
     }
     if (this.#plan?.map !== map) this.#plan = planOf(map);
-    const [shards, spares] = [this.#shardsOf(this.#plan, machines), this.#sparesOf(map, machines)];
+    const shards = this.#shardsOf(this.#plan, machines);
+    const spares = this.#sparesOf(map, machines);
     const groups = [...shards, ...spares].map(healthOf);
     const hot = shards
       .filter(({ isHot }) => isHot)
       .map(({ index, load }) => ({ shard: index, load }));
     const shown = machines.map(
       ({ id, clientHost: host, clientPort, zone, isLeaving, processes }) => ({
-        ...{
-          id,
-          zone,
-          isLeaving,
-          isSelf: id === this.#cluster.machine,
-          hasShards: processes !== 0,
-        },
+        id,
+        zone,
+        isLeaving,
+        isSelf: id === this.#cluster.machine,
+        hasShards: processes !== 0,
         address: `${host.includes(':') ? `[${host}]` : host}:${clientPort}`,
       }),
     );
     const resharding = map.shards[0]?.resharding ?? null;
     return {
-      ...{ atMs: this.reports.wallClock(), isFirst, machines: shown, shards, spares, resharding },
+      atMs: this.reports.wallClock(),
+      isFirst,
+      machines: shown,
+      shards,
+      spares,
+      resharding,
       findings: examine({ hasShards: true, machines: shown, groups, resharding, hot }),
       spareVoters: Math.min(
         ...groups.filter((one) => one.isInUse).map((one) => quorumOf(one).spare),

@@ -18,8 +18,14 @@ class Nodes {
         {
           nodeId: id,
           counters: () => ({
-            ...{ readSeconds: empty, writeSeconds: empty, otherSeconds: empty, diskSeconds: empty },
-            ...{ bytesIn: 0, bytesOut: 0, keys: id, memoryBytes: 0 },
+            readSeconds: empty,
+            writeSeconds: empty,
+            otherSeconds: empty,
+            diskSeconds: empty,
+            bytesIn: 0,
+            bytesOut: 0,
+            keys: id,
+            memoryBytes: 0,
           }),
           state: () => ({ uptimeMs: id, warnings: [], lagEntries: {} }) as unknown as NodeState,
         },
@@ -47,7 +53,11 @@ class Nodes {
   /** The next message to the page of node 1. */
   update(seen: Map<string, number>) {
     const members = [1, 2, 3].map((id) => ({
-      ...{ id, address: `n${id}:1`, roundTripMs: null, isLeader: id === 1, isSelf: id === 1 },
+      id,
+      address: `n${id}:1`,
+      roundTripMs: null,
+      isLeader: id === 1,
+      isSelf: id === 1,
       ...({ role: 'voter', health: 'healthy' } as const),
     }));
     return clusterUpdate({ term: 1, leaderId: 1, mode: 'cluster', members }, this.#reports, seen);

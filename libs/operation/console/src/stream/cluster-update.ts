@@ -21,7 +21,9 @@ export function clusterUpdate(
     ...reports.recordOf(id)?.newsFor(seen, String(id)),
   }));
   const group = {
-    ...{ shard: 0, isInUse: members.length > 0, hasLeader: cluster.leaderId !== null },
+    shard: 0,
+    isInUse: members.length > 0,
+    hasLeader: cluster.leaderId !== null,
     // A member that is only suspected may answer in a moment.
     processes: members.map(({ id, role, health }) => ({
       machine: id,
@@ -31,7 +33,10 @@ export function clusterUpdate(
     findings: members.flatMap(({ state }) => state?.findings ?? []),
   };
   return {
-    ...{ ...cluster, atMs: reports.wallClock(), isFirst, members },
+    ...cluster,
+    atMs: reports.wallClock(),
+    isFirst,
+    members,
     findings: examine({ hasShards: false, machines: members, groups: [group] }),
     spareVoters: quorumOf(group).spare,
     points: Object.fromEntries(news.map(({ id, points = [] }) => [id, points])),

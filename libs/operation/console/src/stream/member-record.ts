@@ -31,7 +31,8 @@ export class MemberRecord {
     const report = await call(this.#question).catch(() => null);
     this.#report = isReport(report) ? report : null;
     if (this.#report !== null) this.#heard(this.#report, now());
-    [this.#isAsking, this.isSettled] = [false, true];
+    this.#isAsking = false;
+    this.isSettled = true;
   }
 
   reportAt(nowMs: number): NodeReport | null {

@@ -25,7 +25,8 @@ export class Reports {
 
   /** Asks for what is new. The reports arrive later. */
   ask(): void {
-    const [before, { all }] = [this.#records, this.#processes];
+    const before = this.#records;
+    const { all } = this.#processes;
     const pointsMax = Math.ceil(pastPointsMax / all.length);
     this.#records = new Map();
     for (const process of all) {

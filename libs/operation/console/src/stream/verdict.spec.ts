@@ -13,7 +13,11 @@ function cluster(
   ...findings: Finding[]
 ) {
   const members = Array.from({ length: size }, (_, i) => i + 1).map((id) => ({
-    ...{ id, address: `n${id}`, isLeader: id === 1, isSelf: id === 1, roundTripMs: null },
+    id,
+    address: `n${id}`,
+    isLeader: id === 1,
+    isSelf: id === 1,
+    roundTripMs: null,
     ...({ role: 'voter', health: failed.includes(id) ? 'failed' : 'healthy' } as const),
   }));
   const of = (id: number) => ({ state: { ...healthyState, findings: id === 2 ? findings : [] } });

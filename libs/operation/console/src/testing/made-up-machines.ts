@@ -14,15 +14,34 @@ import { processKey } from '../browser/shards-data.ts';
 import type { NodeReport, ReportQuestion } from '../stream/node-report.ts';
 
 export const healthyState: NodeState = {
-  ...{ version: '0.1.0', uptimeMs: 1000, loading: false, suspended: null, warnings: [] },
-  ...{ clients: 0, blockedClients: 0, memoryBytes: 10, memoryBytesMax: 100 },
-  ...{ diskBytes: 100, diskUsedBytes: 50, hits: 0, misses: 0, evicted: 0 },
-  ...{ slowCallId: -1, lagEntries: {}, findings: [] },
+  version: '0.1.0',
+  uptimeMs: 1000,
+  loading: false,
+  suspended: null,
+  warnings: [],
+  clients: 0,
+  blockedClients: 0,
+  memoryBytes: 10,
+  memoryBytesMax: 100,
+  diskBytes: 100,
+  diskUsedBytes: 50,
+  hits: 0,
+  misses: 0,
+  evicted: 0,
+  slowCallId: -1,
+  lagEntries: {},
+  findings: [],
 };
 
 const machineAt = (id: number): Machine => ({
-  ...{ id, host: `m${id}`, port: 7379, clientHost: `10.0.0.${id}`, clientPort: 7379 },
-  ...{ zone: '', isLeaving: false, version: 0 },
+  id,
+  host: `m${id}`,
+  port: 7379,
+  clientHost: `10.0.0.${id}`,
+  clientPort: 7379,
+  zone: '',
+  isLeaving: false,
+  version: 0,
 });
 
 /** A process. Unless a spec says otherwise, it agrees with the map. */
@@ -83,8 +102,13 @@ export class MadeUpMachines extends Processes {
   process(machine: number, shard: number): MadeUpProcess {
     const key = processKey(machine, shard);
     const process = this.#processes.get(key) ?? {
-      ...{ behaviour: 'answers', group: {}, failed: [], state: {} },
-      ...{ load: 10, points: [], events: [] },
+      behaviour: 'answers',
+      group: {},
+      failed: [],
+      state: {},
+      load: 10,
+      points: [],
+      events: [],
     };
     this.#processes.set(key, process);
     return process;
@@ -101,9 +125,17 @@ export class MadeUpMachines extends Processes {
       for (const [shard, { points, load }] of this.processesOn(id).entries()) {
         const share = this.#memberOn(id, shard) === undefined ? 0 : 1;
         points.push({
-          ...{ atMs: this.nowMs, reads: share * load, writes: 0, others: 0 },
-          ...{ readMs: null, writeMs: null, diskMs: null, bytesIn: 0, bytesOut: 0 },
-          ...{ keys: share * 100, memoryBytes: share * 10 },
+          atMs: this.nowMs,
+          reads: share * load,
+          writes: 0,
+          others: 0,
+          readMs: null,
+          writeMs: null,
+          diskMs: null,
+          bytesIn: 0,
+          bytesOut: 0,
+          keys: share * 100,
+          memoryBytes: share * 10,
         });
       }
     }
@@ -127,8 +159,11 @@ export class MadeUpMachines extends Processes {
     const own = this.#memberOn(machine, shard);
     const { term = record.term, leaderId = record.leader } = group;
     const members = record.members.map(({ id, isVoter }) => ({
-      ...{ id, address: `m${id}:7379`, roundTripMs: null },
-      ...{ isLeader: id === leaderId, isSelf: id === own?.id },
+      id,
+      address: `m${id}:7379`,
+      roundTripMs: null,
+      isLeader: id === leaderId,
+      isSelf: id === own?.id,
       role: isVoter ? ('voter' as const) : ('learner' as const),
       health: failed.includes(id) ? ('failed' as const) : ('healthy' as const),
     }));

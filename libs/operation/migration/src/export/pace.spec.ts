@@ -3,7 +3,8 @@ import { Pace } from './pace.ts';
 
 /** Does ten seconds of work in pieces. Returns the part of the time in which it worked. */
 async function shareOfTime(spareCores: number, isUrgent = false): Promise<number> {
-  let [nowMs, usedMs] = [0, 0];
+  let nowMs = 0;
+  let usedMs = 0;
   const pace = new Pace({
     now: () => nowMs,
     used: () => usedMs,

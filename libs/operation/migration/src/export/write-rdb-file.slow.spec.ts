@@ -65,7 +65,12 @@ async function rowsOf(batches: AsyncIterable<Iterable<ImportRecord>>): Promise<s
 async function checkpointOf(keyspace: Keyspace, stateMachine = stateMachineOf(keyspace)) {
   const files = await CheckpointStorage.open({ directory: join(folder, 'node'), release: '1' });
   const store = new CheckpointStore({
-    ...{ files, keyspace, stateMachine, release: '1', now: () => 0, wallClock: () => 0 },
+    files,
+    keyspace,
+    stateMachine,
+    release: '1',
+    now: () => 0,
+    wallClock: () => 0,
     nextTurn: () => Promise.resolve(),
     onReplaced: () => undefined,
   });
@@ -80,7 +85,8 @@ it.each([null, 0])('an export has all data of a node with the budget %p', async 
   const expected = rowsIn(keyspace);
   keyspace.diskSettings = { ...inMemory, memoryBytes };
   const files = await checkpointOf(keyspace);
-  const [path, pace] = [join(folder, 'dump.rdb'), new Pace()];
+  const path = join(folder, 'dump.rdb');
+  const pace = new Pace();
   pace.hurry();
   const written = await writeRdbFile(files, path, () => undefined, pace);
   await files.close();
@@ -109,7 +115,8 @@ it('an append-only file that exceeds the memory is replayed on disk', async () =
   const whole = await appendOnlySource(path, {});
   const bounded = await appendOnlySource(path, {}, { memoryBytes: 1000, parent: folder });
   expect(await readdir(folder)).toHaveLength(2);
-  const [expected, rows] = [await rowsOf(whole.batches), await rowsOf(bounded.batches)];
+  const expected = await rowsOf(whole.batches);
+  const rows = await rowsOf(bounded.batches);
   expect([rows.length, rows.join() === expected.join()]).toEqual([405, true]);
   bounded.close?.();
   expect(await readdir(folder)).toEqual(['appendonly.aof']);

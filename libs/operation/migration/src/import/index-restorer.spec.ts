@@ -5,7 +5,8 @@ import { IndexRestorer } from './index-restorer.ts';
 const index = (name: string, type = 'TAG') => ({ name, args: ['SCHEMA', 'a', type] });
 
 function restorerWith(isReplacing: boolean, replies: Readonly<Record<string, string>> = {}) {
-  const [sent, summary] = [[] as string[], new ImportSummary()];
+  const sent = [] as string[];
+  const summary = new ImportSummary();
   const ask = async (...args: readonly string[]) => {
     sent.push(args.slice(0, 2).join(' '));
     return replies[args[1] ?? ''] ?? '+OK';

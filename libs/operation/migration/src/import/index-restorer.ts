@@ -24,7 +24,8 @@ export class IndexRestorer {
   /** A second call changes only what differs, because a new index must be built. */
   async restore(definitions: IndexDefinitions): Promise<void> {
     const { indexes, aliases, dialect } = definitions;
-    const [before, now] = [textsOf(this.#last.indexes), textsOf(indexes)];
+    const before = textsOf(this.#last.indexes);
+    const now = textsOf(indexes);
     for (const [alias] of this.#last.aliases) await this.#connection.ask('FT.ALIASDEL', alias);
     for (const index of this.#last.indexes) {
       if (now.has(JSON.stringify(index)) || !this.#created.delete(index.name)) continue;

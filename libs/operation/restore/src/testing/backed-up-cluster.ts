@@ -55,8 +55,12 @@ export class BackedUpShard extends ShardMember {
       release,
     });
     shard.#store = new CheckpointStore({
-      ...{ files, release, keyspace: shard.keyspace, stateMachine: shard.machine },
-      ...{ now: realClock.now, wallClock: realClock.wallClock },
+      files,
+      release,
+      keyspace: shard.keyspace,
+      stateMachine: shard.machine,
+      now: realClock.now,
+      wallClock: realClock.wallClock,
       nextTurn: () => Promise.resolve(),
       onReplaced: () => undefined,
     });
@@ -67,7 +71,11 @@ export class BackedUpShard extends ShardMember {
       target: cluster.backups.targetOf(group, () => ({ clusterId: '0.0', release })),
       afterRetention:
         group.index === 0 ? () => removeRetiredBackups(cluster.backups, realClock) : undefined,
-      ...{ intervalMs: dayMs, keepDays: 1, release, wallClock, monotonicClock: wallClock },
+      intervalMs: dayMs,
+      keepDays: 1,
+      release,
+      wallClock,
+      monotonicClock: wallClock,
     });
     shard.applyEntry(encodeFeaturesEntry(logFeatures, cluster.nowMs));
     return shard;
@@ -163,7 +171,8 @@ export class BackedUpCluster {
 
   /** Founds a group, and takes it into use. */
   async grow(): Promise<BackedUpShard> {
-    const [first, index] = [this.shard(0), this.shards.length];
+    const first = this.shard(0);
+    const index = this.shards.length;
     first.log(foundFrame.of({ after: this.#generation, count: index, founders: [[1]] }));
     const added = await BackedUpShard.start(this, { index, generation: this.#generation });
     this.shards.push(added);
@@ -173,7 +182,8 @@ export class BackedUpCluster {
 
   /** Retires the last group. Its backup ends wherever it is. */
   shrink(): void {
-    const [first, count] = [this.shard(0), this.shards.length - 1];
+    const first = this.shard(0);
+    const count = this.shards.length - 1;
     this.#use(first, count);
     first.log(retireFrame.of({ after: this.#generation, count }));
     this.shards.pop();

@@ -33,7 +33,8 @@ export function fullState(share: number): {
   readonly [Field in keyof StoredState]: NonNullable<StoredState[Field]>;
 } {
   const bytes = (mebibytes: number) => Math.ceil(mebibytes * mebibyte * share);
-  const [shards, slots] = [64, times(8192, (i) => ({ first: 2 * i, last: 2 * i }))];
+  const shards = 64;
+  const slots = times(8192, (i) => ({ first: 2 * i, last: 2 * i }));
   const library = (i: number) =>
     `#!lua name=l${i}\nredis.register_function('f${i}', function() end) ${worst(mebibyte, '--')}`;
   const feedName = (i: number) => `${i}`.padEnd(64, 'f');
@@ -84,14 +85,25 @@ export function fullState(share: number): {
     taken: {
       serial: large,
       pops: times(31, (i) => ({
-        ...{ ...run, forwarder: large, serial: i + 1, db: 0, name: `pop${i}` },
+        ...run,
+        forwarder: large,
+        serial: i + 1,
+        db: 0,
+        name: `pop${i}`,
         putBack: ['LPUSH', 'jobs', worst(bytes(1))],
       })),
     },
     following: {
-      ...{ host: 'h'.repeat(255), port: 65_535, link: 'l'.repeat(36), isLinked: true },
-      ...{ fault: worst(kibibyte), data: 'complete', replicationId: 'f'.repeat(40) },
-      ...{ offset: large, database: 15, heardMs: large },
+      host: 'h'.repeat(255),
+      port: 65_535,
+      link: 'l'.repeat(36),
+      isLinked: true,
+      fault: worst(kibibyte),
+      data: 'complete',
+      replicationId: 'f'.repeat(40),
+      offset: large,
+      database: 15,
+      heardMs: large,
       leftOut: times(250_000 * share, (i) => [15, worst(134, i), 'TSDB-TYPE'] as const),
     },
     feeds: {
@@ -99,8 +111,14 @@ export function fullState(share: number): {
       // A feed of 64 GiB has a segment for each 4 MiB.
       feeds: times(64, (i) => ({
         definition: {
-          ...{ name: feedName(i), db: 0, prefix: worst(kibibyte), events: ['set'] },
-          ...{ valueBytesMax: 65_536, bytesMax: 2 ** 36, ageMaxSeconds: 0, ttlSeconds: 0 },
+          name: feedName(i),
+          db: 0,
+          prefix: worst(kibibyte),
+          events: ['set'],
+          valueBytesMax: 65_536,
+          bytesMax: 2 ** 36,
+          ageMaxSeconds: 0,
+          ttlSeconds: 0,
         },
         part: null,
         segments: times(16_384 * share, () => [large, large, large, 4 * mebibyte]),
@@ -113,7 +131,10 @@ export function fullState(share: number): {
     catalog: {
       version: large,
       indexes: times(catalogLimits.indexes, (i) => ({
-        ...{ name: `i${i}`, serial: large, centres: [['v', 'c']], synonyms: [['tv', 'g']] },
+        name: `i${i}`,
+        serial: large,
+        centres: [['v', 'c']],
+        synonyms: [['tv', 'g']],
         args: ['SCHEMA', worst(catalogLimits.bytes >> 10, '', 0xff), 'TAG'],
       })),
       aliases: times(catalogLimits.aliases, (i) => [`a${i}`, `i${i}`] as const),
@@ -123,31 +144,55 @@ export function fullState(share: number): {
       dropped: [large, large, large],
     },
     room: {
-      ...{ sharedBytes: 2 ** 40, commandBytes: 2 ** 40, totalBytes: 2 ** 40, unnamedBytes: 1 },
+      sharedBytes: 2 ** 40,
+      commandBytes: 2 ** 40,
+      totalBytes: 2 ** 40,
+      unnamedBytes: 1,
       keys: times(256, (i) => ({
-        ...{ db: 15, key: worst(kibibyte, i), formerBytes: 1, bytes: 2, totalBytes: 2 ** 40 },
+        db: 15,
+        key: worst(kibibyte, i),
+        formerBytes: 1,
+        bytes: 2,
+        totalBytes: 2 ** 40,
       })),
     },
     effects: { id: 'f'.repeat(40), offset: large, endsMs: large },
     pinnedDatabases: times(15, (i) => i + 1),
     pinChange: { serial: large, wanted: times(14, (i) => i + 1) },
     groups: {
-      ...{ generation: 4_000, original: 1 },
+      generation: 4_000,
+      original: 1,
       later: times(shards - 1, (i) => ({ generation: i + 1, founders: times(9, (id) => id + 1) })),
     },
     slots: {
-      ...{ epoch: large, slots, count: shards, floor: large, heldUntilMs: large },
+      epoch: large,
+      slots,
+      count: shards,
+      floor: large,
+      heldUntilMs: large,
       changes: times(64, (i) => ({ first: i, last: i, epoch: large })),
       follows: times(shards, (i) => [i, large] as const),
       returned: times(shards, (i) => [i, large] as const),
-      ...{ outgoing: null, incoming: null },
+      outgoing: null,
+      incoming: null,
       strays: [{ db: 0, args: ['LPUSH', 'jobs', worst(bytes(32))], address: null }],
     },
     resharding: {
-      ...{ serial: large, takesSlots: true },
+      serial: large,
+      takesSlots: true,
       plan: {
-        ...{ id: large, from: 1, to: shards, allowsPause: true, slots: 16_384, heavy: slots },
-        ...{ phase: 'moving', startedMs: large, phaseMs: large, movingMs: 0, keys: 0, bytes: 0 },
+        id: large,
+        from: 1,
+        to: shards,
+        allowsPause: true,
+        slots: 16_384,
+        heavy: slots,
+        phase: 'moving',
+        startedMs: large,
+        phaseMs: large,
+        movingMs: 0,
+        keys: 0,
+        bytes: 0,
       },
     },
   };

@@ -48,10 +48,13 @@ export async function* scanPages(
   checkpoint: number,
   { reusesMemory = false }: PagesOptions = {},
 ): AsyncGenerator<readonly CheckpointPage[], void, undefined> {
-  let [scratch, spare] = [new ScratchBuffer(), new ScratchBuffer()];
+  let scratch = new ScratchBuffer();
+  let spare = new ScratchBuffer();
   const allocate = (bytes: number): Buffer => {
     if (!reusesMemory) return Buffer.allocUnsafeSlow(bytes);
-    [scratch, spare] = [spare, scratch];
+    const filled = scratch;
+    scratch = spare;
+    spare = filled;
     return scratch.take(bytes);
   };
   for (const segment of segments) {

@@ -52,7 +52,8 @@ describe('Separated pages', () => {
   });
 
   it('stay separated at a peer that knows their lifetimes', async () => {
-    const [sender, disk] = [await open(new SimulatedDisk().process()), new SimulatedDisk()];
+    const sender = await open(new SimulatedDisk().process());
+    const disk = new SimulatedDisk();
     await write(sender, keys);
     const peer = await open(disk.process());
     await (await send(sender, peer, { lifetimeOf })).commit();

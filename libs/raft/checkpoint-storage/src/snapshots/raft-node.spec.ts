@@ -111,7 +111,9 @@ it('A RaftNode with a FileSnapshotStore catches up by a snapshot of its leader, 
 });
 
 it('A RaftNode with lastApplied keeps what it has applied after its snapshot', async () => {
-  const [stateMachine, storage, disk] = [new Texts(), new MemoryLogStorage(), new SimulatedDisk()];
+  const stateMachine = new Texts();
+  const storage = new MemoryLogStorage();
+  const disk = new SimulatedDisk();
   let lastApplied = 0;
   for (const text of ['one', 'two', 'three']) {
     const store = new FileSnapshotStore({

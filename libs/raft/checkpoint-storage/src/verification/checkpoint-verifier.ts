@@ -231,7 +231,8 @@ async function checkSegment(
         if (at >= windowStart + window.length) {
           const bytes = await source.read(entry, at, Math.min(source.readBytes, runEnd - at));
           if (bytes === null) break;
-          [window, windowStart] = [bytes, at];
+          window = bytes;
+          windowStart = at;
         }
         if (at === entry.offset) {
           if (!hasHeadOf(entry, window, at - windowStart))

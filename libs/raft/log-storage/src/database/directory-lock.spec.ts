@@ -19,7 +19,8 @@ import { LevelLogStorage, lockDirectory, SegmentLogStorage } from '../index.ts';
 import { wholeFileLock } from './system-locks.ts';
 
 const locked = { code: 'KIWI_STORAGE_LOCKED' };
-let [parent, directory] = ['', ''];
+let parent = '';
+let directory = '';
 const storages: LogStorage[] = [];
 
 beforeEach(() => {

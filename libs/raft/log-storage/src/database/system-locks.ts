@@ -13,8 +13,12 @@ export interface SystemLock {
   release(descriptor: number): void;
 }
 
-const [LOCK_EX, LOCK_NB, LOCK_UN] = [2, 4, 8];
-const [F_OFD_SETLK, F_WRLCK, F_UNLCK] = [37, 1, 2];
+const LOCK_EX = 2;
+const LOCK_NB = 4;
+const LOCK_UN = 8;
+const F_OFD_SETLK = 37;
+const F_WRLCK = 1;
+const F_UNLCK = 2;
 
 /** `flock`, which works on directories too. */
 export const wholeFileLock: SystemLock = {

@@ -128,7 +128,8 @@ describe('A damaged file', () => {
 
   beforeAll(async () => {
     parent = await mkdtemp(join(tmpdir(), 'kiwi-log-damage-'));
-    [closed, killed] = [join(parent, 'closed'), join(parent, 'killed')];
+    closed = join(parent, 'closed');
+    killed = join(parent, 'killed');
     const storage = new LevelLogStorage({ directory: closed, wallClock: () => 1 });
     await writeHistory(storage);
     await cp(closed, killed, { recursive: true });
@@ -213,7 +214,8 @@ describe('A damaged file', () => {
   });
 
   it('is not needed to detect a missing end, as in an old copy of the directory', async () => {
-    const [old, now] = [await mkdtemp(join(parent, 'copy-')), await mkdtemp(join(parent, 'copy-'))];
+    const old = await mkdtemp(join(parent, 'copy-'));
+    const now = await mkdtemp(join(parent, 'copy-'));
     await cp(closed, old, { recursive: true });
     await cp(closed, now, { recursive: true });
     const storage = new LevelLogStorage({ directory: now });

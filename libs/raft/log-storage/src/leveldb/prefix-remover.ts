@@ -45,7 +45,8 @@ export class PrefixRemover {
   /** Deletes all remaining entries. Call it when the new start is recorded. */
   async run(): Promise<void> {
     while (this.#removedTo < this.#compactedIndex) {
-      const [removedTo, compactedIndex] = [this.#removedTo, this.#compactedIndex];
+      const removedTo = this.#removedTo;
+      const compactedIndex = this.#compactedIndex;
       const from = await this.#firstStored(removedTo + 1, compactedIndex);
       // The start has moved in the meantime, possibly to before the entries that were found.
       if (removedTo !== this.#removedTo || compactedIndex !== this.#compactedIndex) continue;
@@ -83,7 +84,8 @@ export async function reclaimPrefix(
   to: LogIndex,
   bytesMin: number,
 ): Promise<number> {
-  const [start, end] = [entryKey(0), entryKey(to + 1)];
+  const start = entryKey(0);
+  const end = entryKey(to + 1);
   const garbageBytes = await bytesOnDisk(database, start, end);
   if (garbageBytes < bytesMin) return 0;
   // LevelDB also rewrites up to ten files of live entries behind the range, and deletes nothing

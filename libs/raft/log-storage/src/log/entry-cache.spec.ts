@@ -17,7 +17,8 @@ describe('The cache of recent entries', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const cache = new EntryCache(2000);
-        let [first, last] = [1, 0];
+        let first = 1;
+        let last = 0;
         for (const { do: action, n } of steps) {
           if (action === 'append') cache.append(entry(++last, n));
           if (action === 'truncate') {

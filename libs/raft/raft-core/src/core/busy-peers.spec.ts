@@ -17,7 +17,8 @@ function follower(more = {}): TestCore {
  * Lets time pass in which the peer only gives signals. Returns how long this node kept its role.
  */
 function whileBusy(test: TestCore, peer: NodeId, ms: number): number {
-  const [startedMs, { role }] = [test.now, test.core];
+  const startedMs = test.now;
+  const { role } = test.core;
   while (test.now - startedMs < ms && test.core.role === role) {
     test.step({ type: 'peerBusy', peer });
     test.elapse(100);

@@ -103,7 +103,8 @@ export class Election {
   restartTimer(): void {
     const { config, random, now, priority } = this.#state;
     const { electionTimeoutMinMs, electionTimeoutMaxMs } = config;
-    let [min, max] = [electionTimeoutMinMs, electionTimeoutMaxMs];
+    let min = electionTimeoutMinMs;
+    let max = electionTimeoutMaxMs;
     if (this.#fastCampaigns > 0) {
       this.#fastCampaigns--;
       min = Math.min(min, fastTimeoutMinMs);

@@ -12,7 +12,8 @@ export function answerOutdated(state: CoreState, from: NodeId, message: RaftMess
   switch (message.type) {
     case 'append': {
       const index = message.prevLogIndex;
-      const [hintIndex, hintTerm] = [log.lastIndex, log.lastTerm];
+      const hintIndex = log.lastIndex;
+      const hintTerm = log.lastTerm;
       const refusal = { term, success: false, index, hintIndex, hintTerm };
       state.send(from, { type: 'appendResponse', ...refusal }, after);
       break;

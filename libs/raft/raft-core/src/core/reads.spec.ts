@@ -220,13 +220,16 @@ describe('a read on a follower', () => {
     const test = follower();
     const ask = (id: number, now: number) => idOf(test.step({ ...read(id), now }));
     test.step({ type: 'message', from: 'b', message: reply(ask(1, 0), 5), now: 60 });
-    const [, third, fourth] = [ask(2, 61), ask(3, 62), ask(4, 63)];
+    ask(2, 61);
+    const third = ask(3, 62);
+    const fourth = ask(4, 63);
     expect(test.receive('b', reply(third, 6))).toMatchObject([{ id: 2 }, { id: 3 }]);
     expect(test.receive('b', reply(fourth, 7))).toMatchObject([{ id: 4, result: { index: 7 } }]);
   });
 
   it('ignores an answer to an earlier run of the node', () => {
-    const [before, after] = [follower({ random: [0.1] }), follower({ random: [0.2] })];
+    const before = follower({ random: [0.1] });
+    const after = follower({ random: [0.2] });
     const late = reply(idOf(before.step(read(1))), 5);
     after.step(read(1));
     expect(after.receive('b', late)).toEqual([]);

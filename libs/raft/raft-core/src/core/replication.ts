@@ -289,7 +289,8 @@ export class Replication {
   entriesLoaded(peer: NodeId, entries: readonly Entry[]): void {
     const progress = this.#peers.get(peer)?.receiver;
     if (progress === undefined || progress.loadingFrom === null) return;
-    const [first, last] = [entries[0], entries[entries.length - 1]];
+    const first = entries[0];
+    const last = entries[entries.length - 1];
     if (first === undefined || last === undefined) {
       progress.loadingFrom = null; // Tried again at the next heartbeat.
       return;

@@ -18,10 +18,14 @@ function leader() {
   let round = 0;
   const refusal = { success: false, index: 3, hintIndex: 0, hintTerm: 0 };
   const begun = test.receive('c', { type: 'appendResponse', term: 3, ...refusal });
-  let [id, sequence] = [1, 0];
+  let id = 1;
+  let sequence = 0;
   const follow = (effects: readonly RaftEffect[]) => {
     for (const effect of effects) {
-      if (effect.type === 'loadSnapshot') [id, sequence] = [effect.transfer, effect.sequence];
+      if (effect.type === 'loadSnapshot') {
+        id = effect.transfer;
+        sequence = effect.sequence;
+      }
     }
     return effects;
   };

@@ -71,7 +71,11 @@ describe('a leader that was replaced while it stood still', () => {
     await cluster.wait(node.propose(bytes('x')));
     const index = node.status.commitIndex;
     const stale: RaftMessage = {
-      ...{ type: 'append', term, prevLogIndex: index - 1, prevLogTerm: term, commitIndex: 0 },
+      type: 'append',
+      term,
+      prevLogIndex: index - 1,
+      prevLogTerm: term,
+      commitIndex: 0,
       entries: [{ index, term, kind: 'command', data }],
     };
     expect(await refusals(node, id, stale)).toEqual([]);
@@ -83,8 +87,12 @@ describe('a leader that was replaced while it stood still', () => {
 describe('a faulty member', () => {
   type Lie = (node: RaftNode) => RaftMessage;
   const append = (node: RaftNode, index: number, term: number): RaftMessage => ({
-    ...{ type: 'append', term: node.term, prevLogIndex: index - 1, prevLogTerm: 0 },
-    ...{ commitIndex: 0, entries: [{ index, term, kind: 'command', data }] },
+    type: 'append',
+    term: node.term,
+    prevLogIndex: index - 1,
+    prevLogTerm: 0,
+    commitIndex: 0,
+    entries: [{ index, term, kind: 'command', data }],
   });
   const lies: readonly (readonly [string, Lie, RegExp])[] = [
     ['a term that no elections explain', () => vote(MAX_SAFE_INTEGER), /^its term is 9007199/],
@@ -102,8 +110,12 @@ describe('a faulty member', () => {
     [
       'that it has entries which do not exist',
       ({ term }) => ({
-        ...{ type: 'appendResponse', term, success: true },
-        ...{ index: 1_000, hintIndex: 0, hintTerm: 0 },
+        type: 'appendResponse',
+        term,
+        success: true,
+        index: 1_000,
+        hintIndex: 0,
+        hintTerm: 0,
       }),
       /^it acknowledges entry 1000, the log ends with 2$/,
     ],

@@ -137,7 +137,10 @@ export function readEntries(
 function written(image: DiskImage, { hardState, reset, truncateFrom, entries }: Write): DiskImage {
   let { baseIndex, baseTerm, baseMembership, entries: kept } = image;
   if (reset !== null && reset !== undefined) {
-    [baseIndex, baseTerm, baseMembership, kept] = [reset.index, reset.term, reset.membership, []];
+    baseIndex = reset.index;
+    baseTerm = reset.term;
+    baseMembership = reset.membership;
+    kept = [];
   }
   if (truncateFrom !== null) kept = kept.filter(({ index }) => index < truncateFrom);
   return {

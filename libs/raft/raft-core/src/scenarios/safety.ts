@@ -120,7 +120,8 @@ function matchLogs(a: CheckedNode, b: CheckedNode): void {
   let mustAgree = false;
   const first = Math.max(a.log.baseIndex, b.log.baseIndex) + 1;
   for (let i = Math.min(lastIndexOf(a.log), lastIndexOf(b.log)); i >= first; i--) {
-    const [x, y] = [entryAt(a.log, i), entryAt(b.log, i)];
+    const x = entryAt(a.log, i);
+    const y = entryAt(b.log, i);
     if (x?.term === y?.term) mustAgree = true;
     check(
       !mustAgree || isSame(x, y),

@@ -20,7 +20,8 @@ export function expectThat(condition: boolean, what: string): asserts condition 
 
 /** Compares plain data (numbers, strings, null, arrays, objects) by content. */
 export function expectEqual(actual: unknown, expected: unknown, what: string): void {
-  const [a, e] = [JSON.stringify(actual), JSON.stringify(expected)];
+  const a = JSON.stringify(actual);
+  const e = JSON.stringify(expected);
   if (a !== e) throw new Error(`expected ${what} to be ${e}, but it is ${a}`);
 }
 

@@ -140,7 +140,8 @@ export const snapshotStoreSuite: readonly ConformanceCase<SnapshotStoreSubject>[
     fill(run, 'old', 100, 1000);
     const expected = { ...run.contents() };
     await run.store.save(meta(1, 1, 1));
-    const [early, late] = [await run.store.read(), await run.store.read()];
+    const early = await run.store.read();
+    const late = await run.store.read();
     if (early === null || late === null) throw new Error('expected a snapshot to read');
     const { run: other } = await open('b');
     const receiver = await other.store.receive(early.meta);

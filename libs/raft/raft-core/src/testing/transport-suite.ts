@@ -59,7 +59,8 @@ class World {
 
   /** Two nodes that have exchanged a message each way. */
   async pair(): Promise<[Endpoint, Endpoint]> {
-    const [a, b] = [await this.start('a'), await this.start('b')];
+    const a = await this.start('a');
+    const b = await this.start('b');
     this.introduce(a, 'b');
     this.introduce(b, 'a');
     await meet(a, b);
@@ -220,7 +221,9 @@ export const transportSuite: readonly ConformanceCase<TransportSubject>[] = [
   ),
 
   transportCase('serves three nodes without mixing them up', async (world) => {
-    const [a, b, c] = [await world.start('a'), await world.start('b'), await world.start('c')];
+    const a = await world.start('a');
+    const b = await world.start('b');
+    const c = await world.start('c');
     world.introduce(a, 'b', 'c');
     world.introduce(b, 'a', 'c');
     world.introduce(c, 'a', 'b');

@@ -58,7 +58,8 @@ describe('two nodes', () => {
       true,
     ],
   ])('with %s', async (_, ofA, ofB, isConnected) => {
-    const [a, b] = [await local.start('a', ofA), await local.start('b', ofB)];
+    const a = await local.start('a', ofA);
+    const b = await local.start('b', ofB);
     expect(await connects(a, b)).toBe(isConnected);
   });
 
@@ -77,7 +78,8 @@ describe('two nodes', () => {
   });
 
   test('connect when both have learnt the id of their cluster', async () => {
-    const [a, b] = [await local.start('a', knows('one')), await local.start('b', knows('one'))];
+    const a = await local.start('a', knows('one'));
+    const b = await local.start('b', knows('one'));
     a.transport.clusterId = 'red';
     b.transport.clusterId = 'blue';
     expect(await connects(a, b)).toBe(false);
@@ -152,7 +154,8 @@ describe('a non-member', () => {
   test('cannot shut members out with unfinished handshakes', async () => {
     // No handshake runs out of time, so the non-members keep every place until they are displaced.
     const options = { ...knows('one'), timing: patientTiming };
-    const [a, b] = [await local.start('a', options), await local.start('b', options)];
+    const a = await local.start('a', options);
+    const b = await local.start('b', options);
     for (let i = 0; i < 300; i++) rawPeerTo(b);
     const refused = () => rawPeers.filter(({ status }) => status !== null).length;
     await until(() => refused() === 300 - 256, 'all places to be taken');

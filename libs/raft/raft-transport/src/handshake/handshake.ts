@@ -194,8 +194,12 @@ function commonSecret(
 function statementOf(side: keyof Greetings, { dialer, acceptor }: Greetings): Buffer {
   const parts = [
     side === 'dialer' ? 'kiwi dials' : 'kiwi accepts',
-    ...[dialer.fromId, acceptor.fromId, dialer.clusterId, acceptor.clusterId],
-    ...[dialer.nonce ?? '', acceptor.nonce ?? ''],
+    dialer.fromId,
+    acceptor.fromId,
+    dialer.clusterId,
+    acceptor.clusterId,
+    dialer.nonce ?? '',
+    acceptor.nonce ?? '',
   ];
   return Buffer.concat(parts.flatMap((part) => withLength(Buffer.from(part))));
 }

@@ -10,7 +10,9 @@ describe('ControlPings', () => {
   let pings: ControlPings;
   beforeEach(() => {
     clock = new ManualClock();
-    [stamps, contacts, silentAt] = [[], [], []];
+    stamps = [];
+    contacts = [];
+    silentAt = [];
     const timing = { pingIntervalMs: 100, silenceMaxMs: 300 };
     pings = new ControlPings(clock, timing, {
       sendPing: (stamp) => stamps.push(stamp),

@@ -43,7 +43,8 @@ class SharedResolver implements experimental.Resolver {
     const cancel = realClock.schedule(this.#pauseMs, () => {
       void this.#endpoints().then((endpoints) => {
         if (this.#cancel !== cancel) return;
-        [this.#cancel, this.#pauseMs] = [null, repeatMs];
+        this.#cancel = null;
+        this.#pauseMs = repeatMs;
         this.#listener(endpoints, {}, null, '');
       });
     });
@@ -52,7 +53,8 @@ class SharedResolver implements experimental.Resolver {
 
   destroy(): void {
     this.#cancel?.();
-    [this.#cancel, this.#pauseMs] = [null, 0];
+    this.#cancel = null;
+    this.#pauseMs = 0;
   }
 
   async #endpoints(): Promise<experimental.StatusOr<experimental.Endpoint[]>> {

@@ -38,7 +38,8 @@ describe('a peer that cannot be connected to', () => {
 
   test('gets everything through a third one, in order and with the id of the sender', async () => {
     const nodes = await startLinked('acb');
-    const [a, b] = [nodes.get('a') as LocalNode, nodes.get('b') as LocalNode];
+    const a = nodes.get('a') as LocalNode;
+    const b = nodes.get('b') as LocalNode;
     const heard: string[] = [];
     b.transport.onPeerMessage((from, kind, payload) =>
       heard.push(`${from} ${kind} ${Buffer.from(payload).toString()}`),
@@ -60,7 +61,8 @@ describe('a peer that cannot be connected to', () => {
 
   test('gets nothing over two nodes in between', async () => {
     const nodes = await startLinked('acdb');
-    const [a, b] = [nodes.get('a') as LocalNode, nodes.get('b') as LocalNode];
+    const a = nodes.get('a') as LocalNode;
+    const b = nodes.get('b') as LocalNode;
     await until(() => a.transport.sendPeer('d', 9, Buffer.of()), 'a way to d');
     expect(a.transport.sendPeer('b', 9, Buffer.of())).toBe(false);
     a.transport.send('b', { type: 'timeoutNow', term: 3 });
@@ -71,7 +73,8 @@ describe('a peer that cannot be connected to', () => {
 
   test('gets nothing when the node in the middle has lost the connection to it', async () => {
     const nodes = await startLinked('acb');
-    const [a, b] = [nodes.get('a') as LocalNode, nodes.get('b') as LocalNode];
+    const a = nodes.get('a') as LocalNode;
+    const b = nodes.get('b') as LocalNode;
     await until(() => a.transport.sendPeer('b', 9, Buffer.of()), 'a way');
     await b.transport.stop();
     await until(() => !a.transport.sendPeer('b', 9, Buffer.of()), 'the end of it');

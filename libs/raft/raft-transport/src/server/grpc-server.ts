@@ -213,7 +213,9 @@ function addReflection(server: GrpcEndpoint, listed: readonly ServiceDefinition[
       (versions ??= reflectionOf(listed)).find(([it]) => serviceNameOf(it) === name) as Version;
     const method = () => loaded()[0]['ServerReflectionInfo'] as MethodDefinition<object, object>;
     const info: MethodDefinition<object, object> = {
-      ...{ path: `/${name}/ServerReflectionInfo`, requestStream: true, responseStream: true },
+      path: `/${name}/ServerReflectionInfo`,
+      requestStream: true,
+      responseStream: true,
       requestSerialize: (message) => method().requestSerialize(message),
       requestDeserialize: (bytes) => method().requestDeserialize(bytes),
       responseSerialize: (message) => method().responseSerialize(message),

@@ -217,7 +217,8 @@ export class IncomingPeers {
   #refused(hello: HelloFrame | null, objection: string): void {
     const { clock, logger } = this.#settings;
     const { fromId = '', address = '' } = hello ?? {};
-    const [last, text] = [this.#lastRefusal, `${fromId} ${address} ${objection}`];
+    const last = this.#lastRefusal;
+    const text = `${fromId} ${address} ${objection}`;
     if (clock.now() - last.atMs < (text === last.text ? sameEveryMs : everyMs)) return;
     this.#lastRefusal = { atMs: clock.now(), text };
     logger.warn('stream_refused', { fromId, address, objection });

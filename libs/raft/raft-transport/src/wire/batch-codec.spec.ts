@@ -264,7 +264,8 @@ describe('the codec of batches', () => {
 
   test('gives every batch its own buffer when streams share an encoder', () => {
     const batch = { frames: [{ message: { kind: 1, payload: Buffer.alloc(10_000) } }] };
-    const [first, second] = [peerCodec.encode(batch), peerCodec.encode(batch)];
+    const first = peerCodec.encode(batch);
+    const second = peerCodec.encode(batch);
     const expected = Buffer.from(second);
     // Both may lie in the pool of Node.js, but in different places.
     first.fill(0xff);

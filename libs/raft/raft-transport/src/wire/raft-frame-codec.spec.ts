@@ -173,12 +173,14 @@ describe('the wire form of Raft messages', () => {
     ['largest', Number.MAX_SAFE_INTEGER, 2 ** 20],
   ])('knows the size of the %s messages', (_, number, dataBytes) => {
     const data = Buffer.alloc(dataBytes);
-    const [term, index] = [number, number];
+    const term = number;
+    const index = number;
     const entries = [{ index, term, kind: 'command', data } as const];
     const snapshot = { index, term, membership: { index, data } };
     const chunk = { data, checksum: Math.min(number, 0xffff_ffff), last: number > 0 };
     const place = { term, prevLogIndex: index, prevLogTerm: term, commitIndex: index };
-    const [transfer, sequence] = [number, number];
+    const transfer = number;
+    const sequence = number;
     checkSize({ type: 'append', ...place, entries });
     checkSize({ type: 'append', ...place, entries: [] });
     checkSize({ type: 'snapshot', term, transfer, snapshot, sequence, chunk });

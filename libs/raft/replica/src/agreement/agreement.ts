@@ -113,7 +113,8 @@ export class Agreement implements StateObserver {
       await new Promise<void>((resolve) => clock.schedule(0, resolve));
       if (!isWanted()) throw new Error('the comparison is over');
     };
-    [this.#round, this.#digests] = [note.round, null];
+    this.#round = note.round;
+    this.#digests = null;
     this.#lead?.comparer.applied(note, state.index);
     void store
       .digest(note.isThorough, pause)
@@ -133,8 +134,13 @@ export class Agreement implements StateObserver {
     const { state } = this.#parts;
     const { session } = this.#writes;
     return {
-      ...{ session, version: state.newestVersion, digestFormat, appliedIndex: state.index },
-      ...{ round: this.#round, digests: this.#digests, knowsDirectories: true },
+      session,
+      version: state.newestVersion,
+      digestFormat,
+      appliedIndex: state.index,
+      round: this.#round,
+      digests: this.#digests,
+      knowsDirectories: true,
     };
   }
 

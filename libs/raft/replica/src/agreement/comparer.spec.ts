@@ -13,7 +13,9 @@ function cluster(costMs = 0) {
   const notes: CompareNote[] = [];
   let nowMs = 0;
   const comparer = new Comparer({
-    ...{ name: 'a', state, clock: { now: () => nowMs, schedule: () => () => undefined } },
+    name: 'a',
+    state,
+    clock: { now: () => nowMs, schedule: () => () => undefined },
     log(note) {
       if (note.type === 'verdict') state.verdict = note.verdict;
       if (note.type === 'compare') notes.push(note);
@@ -26,13 +28,11 @@ function cluster(costMs = 0) {
       if (!answers[i]) return;
       const [quick, thorough, results] = answers[i];
       reports.set(id, {
-        ...{
-          session: id,
-          version: 1,
-          digestFormat: 1,
-          appliedIndex: 0,
-          round: note?.round ?? null,
-        },
+        session: id,
+        version: 1,
+        digestFormat: 1,
+        appliedIndex: 0,
+        round: note?.round ?? null,
         digests: {
           state: { quick, thorough: note?.isThorough ? thorough : null },
           results,

@@ -76,7 +76,9 @@ export class Comparer {
   }
 
   #collect(reports: Reports, members: readonly Member[]): void {
-    const [note, index, nowMs] = [this.#note, this.#index, this.#options.clock.now()];
+    const note = this.#note;
+    const index = this.#index;
+    const nowMs = this.#options.clock.now();
     if (note === null || index === null) return;
     const asked = [...reports].filter(([, { session }]) => note.sessions.includes(session));
     const answers = asked.flatMap(([id, { round, digests }]) =>

@@ -74,8 +74,14 @@ export type AnyMachine =
 export function checkMachine(machine: AnyMachine): void {
   demand(typeof machine?.apply === 'function', 'machine.apply must be a function');
   demandOnly('machine', machine, [
-    ...['initial', 'storage', 'apply', 'check', 'codecs'],
-    ...['version', 'previous', 'migrate'],
+    'initial',
+    'storage',
+    'apply',
+    'check',
+    'codecs',
+    'version',
+    'previous',
+    'migrate',
   ]);
   demand(
     !/Generator/.test(machine.apply.constructor.name),

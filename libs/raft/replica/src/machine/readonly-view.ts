@@ -14,8 +14,11 @@ export function readonlyView(state: unknown): unknown {
   const views = new Map<unknown, unknown>();
   const originals = new Map<unknown, unknown>();
   const writes = {
-    ...{ set: refuse, defineProperty: refuse, deleteProperty: refuse },
-    ...{ setPrototypeOf: refuse, preventExtensions: refuse },
+    set: refuse,
+    defineProperty: refuse,
+    deleteProperty: refuse,
+    setPrototypeOf: refuse,
+    preventExtensions: refuse,
   };
 
   function viewOf(value: unknown): unknown {

@@ -16,7 +16,8 @@ export async function setAside(settings: Settings): Promise<void> {
 /** Call it before the directory is opened. */
 export async function finishSettingAside(settings: Settings): Promise<void> {
   const { files, clock } = settings.world;
-  const [directory, aside] = [resolve(settings.directory), folderOf(settings, 'discarding')];
+  const directory = resolve(settings.directory);
+  const aside = folderOf(settings, 'discarding');
   const names = await files.list(directory).catch((error: unknown): string[] => {
     if (errorCode(error) === 'ENOENT') return [];
     throw error;

@@ -70,6 +70,7 @@ export function decodeBatch(bytes: Uint8Array): LoggedBatch {
     at += commandBytes;
   }
   if (at !== length) throw new Error(unreadable);
-  const [unixMs, monotonicMs] = [data.readDoubleBE(1), data.readDoubleBE(9)];
+  const unixMs = data.readDoubleBE(1);
+  const monotonicMs = data.readDoubleBE(9);
   return { session, number, madeAt, firstAwaited, commands, names, unixMs, monotonicMs, note };
 }

@@ -68,7 +68,8 @@ export class Receipts {
 
   /** The receipts at the time of this call. They are encoded as they are read. */
   rows(): Iterable<Row> {
-    const [ids, receipts] = [[...this.#byId.keys()], [...this.#byId.values()]];
+    const ids = [...this.#byId.keys()];
+    const receipts = [...this.#byId.values()];
     return (function* (): Generator<Row> {
       for (const [i, id] of ids.entries()) yield [rowKey.receipt + id, packr.pack(receipts[i])];
     })();

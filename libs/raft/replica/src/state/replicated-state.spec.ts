@@ -24,7 +24,9 @@ async function open(machine: AnyMachine, database = memoryDatabase()) {
   const state = new ReplicatedState(machine, store, 'open' in store ? await store.open() : []);
   const answers: unknown[] = [];
   state.listener = {
-    ...{ session: 's', overtaken: () => undefined, failed: () => undefined },
+    session: 's',
+    overtaken: () => undefined,
+    failed: () => undefined,
     answered: (_, all) =>
       answers.push(...all.map((it) => ('code' in it ? it.code : state.resultCodec.decode(it)))),
   };
@@ -43,13 +45,12 @@ async function open(machine: AnyMachine, database = memoryDatabase()) {
     state.read((it) => query(it as S), 60_000);
   const warnings: string[] = [];
   state.observer = {
-    ...{
-      refusal: null,
-      doAllKnowDirectories: true,
-      compare: () => undefined,
-      judged: () => undefined,
-    },
-    ...{ isFitToVote: () => true, warn: (text) => warnings.push(text) },
+    refusal: null,
+    doAllKnowDirectories: true,
+    compare: () => undefined,
+    judged: () => undefined,
+    isFitToVote: () => true,
+    warn: (text) => warnings.push(text),
   };
   async function upgrade(version: number) {
     const data = stampBatch(encodeNote({ type: 'upgrade', version }), 0, 0);
@@ -100,7 +101,8 @@ it('does not repeat a request that a member with a shorter requestIdMs took firs
 it.each<AnyMachine>([list, counters])(
   'a snapshot has the moment of its call, case %#',
   async (machine) => {
-    const [from, to] = [await open(machine), await open(machine)];
+    const from = await open(machine);
+    const to = await open(machine);
     await from.run('a', named);
     const pieces = from.state.snapshot();
     await from.run('a');
@@ -208,7 +210,9 @@ it('warns once of a reducer, but not of results that copy the state', async () =
 });
 
 const boxed = {
-  ...{ version: 2, previous: list, initial: () => ({ items: [] }) },
+  version: 2,
+  previous: list,
+  initial: () => ({ items: [] }),
   migrate: (items: unknown) => ({ items }),
   check: (item: unknown) => item !== 'retired',
   apply: ({ items }: { items: unknown[] }, item: unknown) => -items.push(item),
@@ -216,7 +220,9 @@ const boxed = {
 const next = (number: number) => ({ number, firstAwaited: number });
 
 it('migrates once at its entry, and keeps the version in snapshots', async () => {
-  const [from, to, old] = [await open(boxed), await open(boxed), await open(list)];
+  const from = await open(boxed);
+  const to = await open(boxed);
+  const old = await open(list);
   expect(await from.run('retired')).toBe(1);
   await old.state.restore(from.state.snapshot());
   await from.upgrade(2);
@@ -232,7 +238,9 @@ it('migrates once at its entry, and keeps the version in snapshots', async () =>
 it('migrates a table completely or not at all', async () => {
   const database = memoryDatabase();
   const second = (isBroken: boolean) => ({
-    ...{ ...counters, version: 2, previous: counters },
+    ...counters,
+    version: 2,
+    previous: counters,
     async migrate(table: Table<unknown>) {
       for (const [key, value] of await table.list()) table.set(key, 100 * Number(value));
       if (isBroken) throw new Error('broken');
@@ -249,7 +257,8 @@ it('notices a new field without its migration, and versions that do not fit', as
   const previous = { initial: () => ({ n: 0 }), apply: () => null };
   const grown = { ...previous, initial: () => ({ n: 0, waiting: [] }) };
   await expect(open({ ...grown, version: 2, previous })).rejects.toThrow('but gives { n: 0 }');
-  const [from, to] = [await open(previous), await open(grown)];
+  const from = await open(previous);
+  const to = await open(grown);
   await from.run(1);
   await to.state.restore(from.state.snapshot());
   expect(to.warnings).toEqual([expect.stringContaining('lacks the field waiting')]);
@@ -278,12 +287,10 @@ it.each<AnyMachine>([
   ...[list, cell].flatMap((machine) => [machine, { ...machine, codecs: json() }]),
   { ...list, codecs: json((items) => new Vault(items)) },
 ])('gives only equal states the same digest, case %#', async (machine) => {
-  const [a, b, other, restored] = [
-    await open(machine),
-    await open(machine),
-    await open(machine),
-    await open(machine),
-  ];
+  const a = await open(machine);
+  const b = await open(machine);
+  const other = await open(machine);
+  const restored = await open(machine);
   await Promise.all([a.run({ x: 1, y: 2 }), b.run({ y: 2, x: 1 }), other.run({ x: 2, y: 1 })]);
   await restored.state.restore(b.state.snapshot());
   const { quick, thorough } = await a.digest();

@@ -38,7 +38,8 @@ export async function* decodeRows(pieces: AsyncIterable<Uint8Array>): AsyncGener
       yield [rest.toString('utf8', lengthsBytes, keyEnd), rest.subarray(keyEnd, neededBytes)];
       rest = rest.subarray(neededBytes);
     }
-    [held, heldBytes] = [[rest], rest.length];
+    held = [rest];
+    heldBytes = rest.length;
   }
   if (heldBytes > 0) throw new Error('the snapshot ends within a row');
 }

@@ -58,7 +58,9 @@ export class TableStore implements Store {
 
   /** Reading the rows costs commands nothing, and also finds damage that no write has caused. */
   async digest(isThorough: boolean, pause: () => Promise<void>): Promise<StateDigest> {
-    let [quick, thorough, bytes] = [0, 0, 0];
+    let quick = 0;
+    let thorough = 0;
+    let bytes = 0;
     for await (const [key, value] of this.#database.from(rowKey.table)) {
       const name = digestOf(key);
       quick = mix(mix(quick, name), digestOf(value));

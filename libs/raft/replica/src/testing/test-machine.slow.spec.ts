@@ -33,7 +33,10 @@ it('tests an upgrade, with the commands of each version', async () => {
     apply: (state, { add }) => (state.sum += add),
   };
   const second = (migrate: (state: { sum: number }) => void): Sum => ({
-    ...{ ...previous, version: 2, previous, migrate },
+    ...previous,
+    version: 2,
+    previous,
+    migrate,
     check: ({ add }) => add < 0,
   });
   const command = (_: unknown, add: number, version: number) => ({ add: version > 1 ? -add : add });

@@ -100,8 +100,10 @@ export class ElectionChecker {
     if (candidate === null || this.#leaders.has(term)) return;
     if (!candidate.running || candidate.role !== 'candidate' || candidate.term !== term) return;
     if (voter.term !== term) return;
-    const [own, other] = [voter.disk.log, candidate.disk.log];
-    const [ownTerm, otherTerm] = [own.lastTerm, other.lastTerm];
+    const own = voter.disk.log;
+    const other = candidate.disk.log;
+    const ownTerm = own.lastTerm;
+    const otherTerm = other.lastTerm;
     if (otherTerm < ownTerm || (otherTerm === ownTerm && other.lastIndex < own.lastIndex)) {
       violated(
         'vote-up-to-date',

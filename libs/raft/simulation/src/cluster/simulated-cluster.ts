@@ -309,7 +309,8 @@ export class SimulatedCluster {
    * The connection opens again at once.
    */
   closeConnection(one: NodeId, other: NodeId): void {
-    const [first, second] = [this.#roster.position(one), this.#roster.position(other)];
+    const first = this.#roster.position(one);
+    const second = this.#roster.position(other);
     this.#note(first, `connection to ${other} closes`);
     this.#network.close(first, second);
   }

@@ -41,7 +41,8 @@ export class ValueLog implements SimulatedStateMachine {
   /** @throws RangeError if the bytes are not exactly one snapshot */
   restore(bytes: Uint8Array): void {
     const view = new DataView(bytes.buffer, bytes.byteOffset);
-    const [count, hash] = [view.getInt32(0), view.getInt32(4)];
+    const count = view.getInt32(0);
+    const hash = view.getInt32(4);
     const padding = bytes.subarray(headBytes);
     const whole = padding.length === count % paddingBytesMax;
     if (!whole || padding.some((byte) => byte !== (hash & 0xff))) {

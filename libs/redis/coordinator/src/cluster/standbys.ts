@@ -51,7 +51,8 @@ export class Standbys {
       this.#samples.length = 0;
       return;
     }
-    const [index, atMs] = [consensus.raft.status.commitIndex, clock.now()];
+    const index = consensus.raft.status.commitIndex;
+    const atMs = clock.now();
     if (index > (this.#samples.at(-1)?.index ?? 0)) this.#samples.push({ index, atMs });
     if (this.#samples.length > samplesMax) this.#samples = thinned(this.#samples, atMs);
   }

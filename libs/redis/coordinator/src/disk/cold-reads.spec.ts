@@ -44,7 +44,8 @@ describe('a read of keys that are only on disk', () => {
     await disks.store([['SET', 'long', long]]);
     runs.isQuick = runs.isHeld = true;
     const { statistics } = disks.leader.keyspace.disk ?? {};
-    const [hits, loadedKeys] = [statistics?.hits, statistics?.loadedKeys ?? NaN];
+    const hits = statistics?.hits;
+    const loadedKeys = statistics?.loadedKeys ?? NaN;
     expect(await client.run('GET', 'key1')).toBe(bulk('key1'));
     expect(statistics).toMatchObject({ hits, loadedKeys: loadedKeys + 1 });
     client.submit('GET', 'long');

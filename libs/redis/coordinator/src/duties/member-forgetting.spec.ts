@@ -11,7 +11,8 @@ afterEach(() => cluster.stop());
 
 async function start() {
   cluster = await MemoryCluster.start(3);
-  const [leader, gone] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const gone = await cluster.follower();
   const remove = async () => {
     await cluster.crash(gone);
     await leader.raft.changeMembership({ remove: [gone.id] });
@@ -31,7 +32,8 @@ function stateOf({ id }: MemoryNode, { coordinator }: MemoryNode): string[] {
 describe('a removed member', () => {
   it('leaves no state behind, and the other members keep theirs', async () => {
     const { leader, gone, remove } = await start();
-    const [client, other] = [cluster.client(gone), cluster.client(leader)];
+    const client = cluster.client(gone);
+    const other = cluster.client(leader);
     await other.watch(1, 'a');
     await client.watch(1, 'a', 'b');
     await client.watch(2, 'list');

@@ -201,7 +201,8 @@ function servedHomes(
       }
     }
   }
-  const [present, unsure] = [new Set<string>(), new Set<string>()];
+  const present = new Set<string>();
+  const unsure = new Set<string>();
   for (const [sender, keys] of fed) {
     for (const key of keys) {
       for (const waiter of waiters.waitingAnywhere(key)) {

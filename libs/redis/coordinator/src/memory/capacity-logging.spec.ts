@@ -14,7 +14,8 @@ afterEach(() => cluster.stop());
 
 async function start() {
   cluster = await MemoryCluster.start(3);
-  const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const follower = await cluster.follower();
   follower.coordinator.memory.limit(noSettings, small);
   await cluster.sleep(300);
   await cluster.client(leader).run('SET', 'source', 'x'.repeat(megabyte));

@@ -7,7 +7,8 @@ import type { PeerMessage } from './peer-message.ts';
 
 type Name = keyof typeof peerMessage;
 
-const [one, two] = ['\0\0\0\0\0\0\xf0\x3f', '\0\0\0\0\0\0\0\x40'];
+const one = '\0\0\0\0\0\0\xf0\x3f';
+const two = '\0\0\0\0\0\0\0\x40';
 const raw = Buffer.from('raw');
 const from = startOf(0);
 const digest = `{"version":${digestVersionAt(from)},"id":"a","index":7,"from":${JSON.stringify(from)}`;

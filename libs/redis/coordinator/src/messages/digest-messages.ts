@@ -25,13 +25,13 @@ export interface DigestAnswer extends DigestQuestion {
 
 const uint32 = wholeNumber(2 ** 32 - 1);
 const cursor = message<DigestCursor>({
-  ...{ area: wholeNumber(areaCount), db: wholeNumber(allDatabasesMax - 1), place: uint32 },
-  ...{
-    done: uint32,
-    type: text,
-    page: repeated(v.pipe(text, v.regex(/^\d{1,20}$/))),
-    pass: uint32,
-  },
+  area: wholeNumber(areaCount),
+  db: wholeNumber(allDatabasesMax - 1),
+  place: uint32,
+  done: uint32,
+  type: text,
+  page: repeated(v.pipe(text, v.regex(/^\d{1,20}$/))),
+  pass: uint32,
 });
 // Each peer sends up to a hundred digests a second, and a function is cheaper than their schemas.
 const digests = v.custom<DigestStep['digests']>(

@@ -71,7 +71,8 @@ export class OwnFrames implements FrameSource {
     const { client, command, args, submission } = operation;
     const { tracking = null } = client;
     if (this.isTurnedBack) {
-      [this.isTurnedBack, this.step] = [false, 0];
+      this.isTurnedBack = false;
+      this.step = 0;
       operation.turnBack();
     } else if (submission !== null) {
       if (this.step === 0) this.tracking = tracking;

@@ -14,7 +14,8 @@ const log = (node: MemoryNode, fence: Fence) =>
 /** A follower that has written before, and that the others no longer hear. */
 async function lostMember(requestTimeoutMs = 10_000) {
   cluster = await MemoryCluster.start(3, { requestTimeoutMs });
-  const [leader, lost] = [await cluster.leader(), await cluster.follower()];
+  const leader = await cluster.leader();
+  const lost = await cluster.follower();
   await cluster.client(lost).run('SET', 'k', 'first');
   cluster.isolate(lost);
   return { leader, lost };
@@ -117,8 +118,10 @@ it('a node that finds a fence in a snapshot tells applied batches from skipped o
 
 it('a fence ends the wait of its proxy, and other clients of that node go on waiting', async () => {
   cluster = await MemoryCluster.start(3);
-  const [leader, node] = [await cluster.leader(), await cluster.follower()];
-  const [proxy, other] = [cluster.client(node), cluster.client(node)];
+  const leader = await cluster.leader();
+  const node = await cluster.follower();
+  const proxy = cluster.client(node);
+  const other = cluster.client(node);
   const fence = node.coordinator.fences.fenceOf(proxy);
   const moved = proxy.block('BLMOVE', 'from', 'to', 'LEFT', 'LEFT', '0');
   const popped = other.block('BLPOP', 'from', '0');

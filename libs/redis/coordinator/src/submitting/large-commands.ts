@@ -98,8 +98,16 @@ export class LargeCommands {
     client.pending++;
     client.isHeldBack = true;
     this.#waiting.push({
-      ...{ upload: ++this.#lastUpload, client, db, frame, steps, submitted, turnedBack },
-      ...{ submittedBytes: 0, progressMs: this.#host.clock.now(), isOver: false },
+      upload: ++this.#lastUpload,
+      client,
+      db,
+      frame,
+      steps,
+      submitted,
+      turnedBack,
+      submittedBytes: 0,
+      progressMs: this.#host.clock.now(),
+      isOver: false,
     });
     this.#submitChunks();
   }

@@ -106,7 +106,8 @@ describe('transactions', () => {
     cluster = await MemoryCluster.start(3);
     const node = await cluster.follower();
     const client = cluster.client(node);
-    const [first, second] = [node.coordinator.nextWatcher(), node.coordinator.nextWatcher()];
+    const first = node.coordinator.nextWatcher();
+    const second = node.coordinator.nextWatcher();
     await client.watch(first, 'a', 'b');
     await client.watch(second, 'b', 'c');
     await expectSameState();

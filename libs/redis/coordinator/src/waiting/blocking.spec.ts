@@ -157,7 +157,8 @@ describe('waiting commands', () => {
 
   it.each(['$', '+'])('keep the position %s in a stream when submitted again', async (id) => {
     cluster = await MemoryCluster.start(3, { lostNodeMs: 50 });
-    const [leader, follower] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const follower = await cluster.follower();
     const reply = cluster.client(follower).block('XREAD', 'BLOCK', '1000', 'STREAMS', 's', id);
     await waiting(1);
     cluster.isolate(follower);

@@ -60,7 +60,8 @@ export class HandOvers {
       const names = this.#deliveredBefore.splice(-namesPerFrameMax);
       this.#host.log.insistOn(deliveredFrame.of({ names }));
     }
-    [this.#deliveredBefore, this.#delivered] = [this.#delivered, []];
+    this.#deliveredBefore = this.#delivered;
+    this.#delivered = [];
   }
 
   /** Returns the elements of a pop for a forwarder that has lost the reply. The client gets OK. */

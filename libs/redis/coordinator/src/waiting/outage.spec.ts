@@ -58,7 +58,8 @@ describe('waiting commands, without a majority', () => {
 
   it('end on every member when a CLIENT UNBLOCK that has timed out is applied', async () => {
     const node = await start();
-    const [blocked, unblocker] = [cluster.client(node), cluster.client(node)];
+    const blocked = cluster.client(node);
+    const unblocker = cluster.client(node);
     const reply = blocked.block('BLPOP', 'k', '0');
     await waiters(1);
     cluster.isolate(node);

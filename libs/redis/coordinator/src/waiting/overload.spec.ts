@@ -11,7 +11,8 @@ describe('more commands than the log can take within their time limit', () => {
     const limits = { requestTimeoutMs, batchOperationsMax: 2 };
     cluster = await MemoryCluster.start(3, limits, { diskWriteMs: 30 });
     const node = await cluster[role]();
-    const [client, other] = [cluster.client(node), cluster.client(node)];
+    const client = cluster.client(node);
+    const other = cluster.client(node);
     const startedMs = cluster.clock.now();
     const counts = Array.from({ length: 400 }, (_, i) => i + 1);
     counts.forEach(() => client.submit('INCR', 'n'));

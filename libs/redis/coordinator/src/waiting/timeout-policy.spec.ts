@@ -9,8 +9,11 @@ function node() {
   const writes = { idle: false };
   const stateMachine = { isPaused: false, origins: { lastSequence: () => state.sequence } };
   const timeoutPolicy = new TimeoutPolicy({
-    ...{ run: { node: 2, incarnation: 1 }, clock: { now: () => state.nowMs } },
-    ...{ consensus, writes, stateMachine },
+    run: { node: 2, incarnation: 1 },
+    clock: { now: () => state.nowMs },
+    consensus,
+    writes,
+    stateMachine,
   } as unknown as TimeoutPolicyHost);
   const stall = (ms: number): void => {
     state.nowMs += ms;

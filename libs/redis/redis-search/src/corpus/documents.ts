@@ -20,14 +20,17 @@ export function* walkDocuments(
 ): Task {
   const valueOf = (key: string) =>
     sightOf(keyspace, definition, key, keyspace.clock.appliedMs).value;
-  let [batch, bytes, cursor] = [[] as string[], 0, 0];
+  let batch = [] as string[];
+  let bytes = 0;
+  let cursor = 0;
   function* handOver(): Task {
     // A value that is not for the index may have taken the name since.
     const keys = batch.filter((key) => {
       const value = valueOf(key);
       return value !== null && verdictOfFilter(definition, key, value) === true;
     });
-    [batch, bytes] = [[], 0];
+    batch = [];
+    bytes = 0;
     if (keys.length > 0) yield* take(keys);
   }
   do {

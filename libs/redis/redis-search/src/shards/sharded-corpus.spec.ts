@@ -78,7 +78,8 @@ afterEach(() => Promise.all([shards.stop(), servers.stopAll()]));
 
 describe('a query with shards', () => {
   it('gets the reply of a node without shards, from any process and port', async () => {
-    const [client, expected] = [await start(), await repliesWithoutShards()];
+    const client = await start();
+    const expected = await repliesWithoutShards();
     const clusterPort = await shards.addForwarder({ ...options, portKind: 'cluster' });
     for (const one of [client, await connect(shards.server(0)), await connect(clusterPort)]) {
       expect(await one.all(queries)).toEqual(expected);
@@ -96,7 +97,8 @@ describe('a query with shards', () => {
   });
 
   it('counts each document once at every step of a move, with any table', async () => {
-    const [client, expected] = [await start(), await repliesWithoutShards()];
+    const client = await start();
+    const expected = await repliesWithoutShards();
     const late = await connect(await shards.addForwarder(options));
     let answered: Promise<unknown[]> | null = null;
     for await (const step of shards.move({ first: 0, last: 3_000 }, 0, 2)) {
@@ -193,7 +195,8 @@ describe('a query with shards', () => {
   });
 
   it('works as without shards if database 0 is pinned, also in a transaction', async () => {
-    const [client, expected] = [await start([0]), await repliesWithoutShards()];
+    const client = await start([0]);
+    const expected = await repliesWithoutShards();
     shards.unreachable.add(2);
     expect(await client.all(queries)).toEqual(expected);
     for (const one of [client, await connect(shards.server(0))]) {

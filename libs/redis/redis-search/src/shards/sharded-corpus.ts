@@ -164,7 +164,8 @@ export class ShardedCorpus implements Corpus {
     const reach = reachFor(call);
     const parts: ShardPart<T>[] = [];
     const hold = this.#calls.holder(call);
-    let [left, bytes] = [allSlots, 0];
+    let left = allSlots;
+    let bytes = 0;
     for (;;) {
       const asked: { shard: number; answer: Promise<string | null> }[] = [];
       for (const { shard, slots: wanted } of reach.sharesOf(left)) {

@@ -24,7 +24,8 @@ export function* encode(
   bytesMax: number = serverLimits.travellingBytes,
 ): Steps<string> {
   const open: Iterator<unknown>[] = [[root].values()];
-  let [text, work] = ['', 0];
+  let text = '';
+  let work = 0;
   while (open.length > 0) {
     const next = (open.at(-1) as Iterator<unknown>).next();
     if (next.done === true) {
@@ -83,7 +84,8 @@ export function* decode(text: string): Steps<unknown> {
   const open: Unfinished[] = [{ container: root, left: 1, name: null }];
   let at = 0;
   for (let values = 1; open.length > 0; values++) {
-    const [kind, end] = [text[at], text.indexOf(';', at)];
+    const kind = text[at];
+    const end = text.indexOf(';', at);
     if (end < 0) throw malformed(at);
     const number = Number(text.slice(at + 1, end));
     const isCount = Number.isInteger(number) && number >= 0 && number < text.length - end;

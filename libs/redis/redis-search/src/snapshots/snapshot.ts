@@ -113,7 +113,8 @@ export class Snapshot implements Moment {
   *narrowTo(keys: readonly string[]): Steps {
     this.#isComplete = true;
     const wanted = new NameSet();
-    let [bytes, count] = [0, 0];
+    let bytes = 0;
+    let count = 0;
     for (const key of keys) {
       if (this.#former?.get(key)?.value === null) throw outdated;
       wanted.add(key);

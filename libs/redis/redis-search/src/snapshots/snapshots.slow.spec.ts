@@ -134,7 +134,8 @@ describe('a query under constant writes', () => {
     const { all, connect, context, time } = await start({ stepsPerSlice: 1, settings });
     await until(() => bytes === null || context.keyspace.disk !== null);
     await all([createIndex, countAll]);
-    let [version, isOver] = [0, false];
+    let version = 0;
+    let isOver = false;
     // Each version has 40 of 50 keys. One more key expires before the next version.
     const write = async () => {
       const n = version + 1;

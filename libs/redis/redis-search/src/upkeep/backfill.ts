@@ -39,7 +39,8 @@ export function* backfill(
   note: (live: LiveIndex, key: string) => void,
 ): Task {
   const tree = treeOf(indexes);
-  let [cursor, noted] = [0, 0];
+  let cursor = 0;
+  let noted = 0;
   const count = (live: LiveIndex, key: string): void => {
     noted++;
     note(live, key);

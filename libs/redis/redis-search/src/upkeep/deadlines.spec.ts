@@ -5,7 +5,8 @@ import { Deadlines } from './deadlines.ts';
 describe('the deadlines of an index', () => {
   it('always begin with the earliest, and take no memory when none is left', () => {
     const random = new SeededRandom(1);
-    const [deadlines, model] = [new Deadlines(), new Map<string, number>()];
+    const deadlines = new Deadlines();
+    const model = new Map<string, number>();
     for (let i = 0; i < 2000; i++) {
       const key = `k${random.uint32() % 100}`;
       const timeMs = random.next() < 0.2 ? Infinity : random.uint32() % 500;

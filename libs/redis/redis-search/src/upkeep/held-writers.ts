@@ -33,7 +33,10 @@ export class HeldWriters {
   holdRunning(): void {
     const { running } = this.#context.coordinator;
     if (!(running instanceof Session)) return;
-    if (running !== this.#writer) [this.#writer, this.#writes] = [running, 0];
+    if (running !== this.#writer) {
+      this.#writer = running;
+      this.#writes = 0;
+    }
     if (++this.#writes < writesMin && running.pending < pendingMin) return;
     this.#lastNoted = Infinity;
     if (running.gate.barrier !== null) return;

@@ -112,7 +112,8 @@ export class LiveIndex {
   compact(clock: Clock): boolean {
     if (this.#compaction === null && !this.index.needsCompaction) return false;
     const { index, work } = this;
-    const [startMs, bytes] = [clock.now(), index.bytes];
+    const startMs = clock.now();
+    const bytes = index.bytes;
     if (this.#compaction === null) {
       this.#compaction = index.compact();
       work.compactions++;

@@ -195,7 +195,8 @@ export class Upkeep implements Job {
 
   /** Returns whether there is more to do without a wait. */
   #step(isOver: () => boolean): boolean {
-    let [hasWorked, isBehind] = [false, false];
+    let hasWorked = false;
+    let isBehind = false;
     for (const live of this.#busy) {
       const isReading = live.reading !== null;
       if (!isReading && (live.isBehind || live.isLost)) this.advance(live, true);

@@ -26,7 +26,8 @@ export class RenamedCommands {
       return commands.find(name) !== undefined || isForeignName(name) ? name : null;
     };
     for (const names of renames) {
-      const [from, to] = [names[0].toLowerCase(), names[1].toLowerCase()];
+      const from = names[0].toLowerCase();
+      const to = names[1].toLowerCase();
       const real = commandAt(from);
       if (real === null) throw invalid(`there is no command ${from}`);
       this.#realNames.set(from, null);

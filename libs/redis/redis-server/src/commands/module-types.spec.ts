@@ -9,7 +9,8 @@ let other: RespClient;
 
 beforeAll(async () => {
   server = await MemoryServer.start({ settings: { enableDebugCommand: 'local' } });
-  [client, other] = [await server.connect(), await server.connect()];
+  client = await server.connect();
+  other = await server.connect();
 });
 beforeEach(() => run('FLUSHALL'));
 afterAll(async () => {

@@ -44,7 +44,9 @@ const calls = listOf(`CLIENT KILL NAME a | CLIENT KILL NOT-CAPA r DB 2 | CLIENT 
   | EVAL return(server.call('incr','n')) 0 | EVAL return(type(os.clock())) 0`);
 
 async function answersOf(server: { readonly port: number }): Promise<unknown[]> {
-  const [a, b, c] = [await connect(server), await connect(server), await connect(server)];
+  const a = await connect(server);
+  const b = await connect(server);
+  const c = await connect(server);
   const ids = { b: String(await b('CLIENT ID')), c: String(await c('CLIENT ID')) };
   await a('CLIENT SETNAME a');
   const setUp = 'SETNAME b | SETINFO LIB-NAME lib | SETINFO LIB-VER 1 | CAPA x REDIRECT';

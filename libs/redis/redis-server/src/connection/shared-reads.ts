@@ -55,7 +55,10 @@ export function receive(socket: Duplex, received: Receiver): void {
 export function keptCopy(bytes: Buffer): Buffer {
   const { length } = bytes;
   if (length > poolBytes / 4) return Buffer.from(bytes);
-  if (pooled + length > pool.length) [pool, pooled] = [Buffer.allocUnsafeSlow(poolBytes), 0];
+  if (pooled + length > pool.length) {
+    pool = Buffer.allocUnsafeSlow(poolBytes);
+    pooled = 0;
+  }
   pool.set(bytes, pooled);
   return pool.subarray(pooled, (pooled += length));
 }

@@ -38,7 +38,8 @@ describe('A server with an environment', () => {
 
 describe('Servers in one process', () => {
   it('share neither data, nor settings, nor statistics', async () => {
-    const [one, other] = [await start(), await start()];
+    const one = await start();
+    const other = await start();
     await one.ask('SET k v');
     await one.ask('CONFIG SET requirepass secret');
     expect((await one.ask('GET k')).received).toMatch(/^-NOAUTH/);

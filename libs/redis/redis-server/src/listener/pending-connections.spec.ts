@@ -90,7 +90,8 @@ describe('PendingConnections', () => {
       statistics: new ServerStatistics(realProcess, realClock.wallClock, defaultSettings),
       clock: { ...realClock, wallClock: () => now },
     });
-    const [silent, begun] = [new Socket(), new Socket()];
+    const silent = new Socket();
+    const begun = new Socket();
     for (const socket of [silent, begun]) pendingConnections.enter(socket);
     pendingConnections.hasBegun(begun);
     const openAfter = (ms: number): boolean[] => {

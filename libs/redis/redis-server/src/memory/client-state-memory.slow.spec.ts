@@ -134,7 +134,8 @@ describe('what clients create besides data', () => {
   });
 
   it('invalidates the oldest tracked keys when they take too much', async () => {
-    const [send, listen] = [await start(), await connect()];
+    const send = await start();
+    const listen = await connect();
     await send('CLIENT', 'TRACKING', 'ON', 'REDIRECT', await listen('CLIENT', 'ID'));
     await listen('SUBSCRIBE', '__redis__:invalidate');
     for (let i = 0; i < 60; i++) await send('GET', longName(i));

@@ -33,7 +33,9 @@ export class MemberProcesses extends Processes {
 
   constructor(links: MemberLinks, node: Node, clock: Clock, handlers?: Handlers) {
     super(handlers);
-    [this.#links, this.#node, this.#clock] = [links, node, clock];
+    this.#links = links;
+    this.#node = node;
+    this.#clock = clock;
     this.self = nameOf(node.nodeId);
     // A late reply to a call from before a restart must not match a new one.
     this.#lastId = Math.floor(clock.wallClock()) * 1_000;

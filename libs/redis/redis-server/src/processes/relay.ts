@@ -83,7 +83,8 @@ export class Relay {
   async #flush(): Promise<void> {
     if (this.failure !== null) return;
     const words = [this.#name];
-    let [count, bytes] = [0, 0];
+    let count = 0;
+    let bytes = 0;
     for (const queued of this.#queue) {
       const size = eventBytes(queued.words[2]);
       if (count > 0 && bytes + size > batchBytesMax) break;

@@ -85,7 +85,8 @@ export class Broadcast {
       if (!ids.includes(peer)) this.#acknowledged.delete(peer);
     }
     const positionAt = (peer: string) => this.#acknowledged.get(peer) ?? 0;
-    const [everywhere, oldest] = [Math.min(...ids.map(positionAt)), ++this.#ticks - keptTicksMax];
+    const everywhere = Math.min(...ids.map(positionAt));
+    const oldest = ++this.#ticks - keptTicksMax;
     this.#dropWhile(({ position, tick }) => position <= everywhere || tick < oldest);
     for (const peer of ids) if (positionAt(peer) < this.sentPosition) this.#tellEnd(peer);
   }

@@ -72,7 +72,13 @@ export function memberOf(
   const isServing = () => shards?.isServing !== false;
   const leadsAlone = () => coordinator.isLeader && peers.ids.length === 0;
   return {
-    ...{ shard, node, incarnation, peers, logRoute: route, subscribers, scriptsInFlight },
+    shard,
+    node,
+    incarnation,
+    peers,
+    logRoute: route,
+    subscribers,
+    scriptsInFlight,
     strandedAfterMs: coordinator.requestTimeoutMs,
     leader: () => coordinator.leader,
     isStandby: (peer) => coordinator.standbys.has(peer),
@@ -89,7 +95,8 @@ export function memberOf(
     logStamp() {
       const { messagesAfter: text } = executor;
       const space = text.indexOf(' ');
-      const [after, label] = [text.slice(0, Math.max(0, space)), text.slice(space + 1)];
+      const after = text.slice(0, Math.max(0, space));
+      const label = text.slice(space + 1);
       return { route, position: position.index, after, label };
     },
   };

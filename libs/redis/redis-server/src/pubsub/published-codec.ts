@@ -39,7 +39,8 @@ export function encodeBatch({ incarnation, position, messages }: Batch): Buffer 
 /** Throws a RangeError unless {@link encodeBatch} created the payload. */
 export function decodeBatch(payload: Uint8Array): Batch {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
-  const [incarnation, position] = [bytes.readDoubleLE(0), bytes.readDoubleLE(8)];
+  const incarnation = bytes.readDoubleLE(0);
+  const position = bytes.readDoubleLE(8);
   return { incarnation, position, messages: decodePublished(bytes.subarray(batchHeaderBytes)) };
 }
 
@@ -61,8 +62,10 @@ function decodePublished(payload: Uint8Array): Sent[] {
     if (end > bytes.length) throw new RangeError('a published message is cut off');
     const first = textOf(at + headerBytes, firstEnd);
     const second = textOf(firstEnd, end);
-    if (kind === recordKind.stamp) [after, label] = [first, second];
-    else {
+    if (kind === recordKind.stamp) {
+      after = first;
+      label = second;
+    } else {
       const isSharded = kind === recordKind.shardMessage;
       messages.push({ isSharded, channel: first, message: second, after, label });
       after = label = '';

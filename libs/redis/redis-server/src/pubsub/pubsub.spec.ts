@@ -84,8 +84,11 @@ let one: Node;
 let two: Node;
 
 beforeEach(() => {
-  [tasks, packets, nodes] = [[], [], new Map<string, Node>()];
-  [one, two] = [new Node('1'), new Node('2')];
+  tasks = [];
+  packets = [];
+  nodes = new Map<string, Node>();
+  one = new Node('1');
+  two = new Node('2');
   one.link('2', true);
   two.link('1', true);
   settle();

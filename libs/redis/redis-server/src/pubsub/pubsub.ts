@@ -176,7 +176,8 @@ export class PubSub {
     this.deliver(sent, { route, position, after: sent.after, label: sent.label });
 
   #connect(member: Member, logger: Logger): [Broadcast, Arrivals, Census] {
-    const [atEndOfTurn, own] = [this.#atEndOfTurn, this.subscriptions];
+    const atEndOfTurn = this.#atEndOfTurn;
+    const own = this.subscriptions;
     const broadcast = new Broadcast(member, atEndOfTurn);
     const arrivals = new Arrivals(member, {
       hasSubscribers: this.#hasSubscribers,

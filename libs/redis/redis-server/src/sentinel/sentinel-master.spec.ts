@@ -62,7 +62,8 @@ describe('The master of Sentinel clients', () => {
   });
 
   it('does not tell those who subscribed after the change', () => {
-    const [early, other] = [subscribe('channel', '+switch-master'), subscribe('channel', 'news')];
+    const early = subscribe('channel', '+switch-master');
+    const other = subscribe('channel', 'news');
     lead('1', '2');
     const late = subscribe('channel', '+switch-master');
     pass();

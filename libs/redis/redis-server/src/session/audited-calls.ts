@@ -37,6 +37,7 @@ export const isAudited = (name: string): boolean => subjects.has(name);
 /** A call is recorded before it runs, because its outcome may never become known. */
 export function auditCall(session: Auditee, name: string, args: Args, db?: number): void {
   const subject = subjects.get(name)?.(args, db).join(' ').slice(0, subjectLengthMax) ?? '';
-  const [client, user] = [session.address, session.access.user.name];
+  const client = session.address;
+  const user = session.access.user.name;
   session.context.audit.commandSent({ client, user, command: name.replace('|', ' '), subject });
 }

@@ -180,7 +180,8 @@ describe('clients that do not read their replies', () => {
 it('a client may take its time over one reply that exceeds the limit', async () => {
   const { run, connect, wait, flood } = await start(smallNode);
   await run(`SETRANGE k ${48 * mebibyte - 1} x`);
-  const [reader, subscriber] = [connect('GET k'), connect('SUBSCRIBE c')];
+  const reader = connect('GET k');
+  const subscriber = connect('SUBSCRIBE c');
   await flood(60);
   subscriber.accept();
   for (let i = 0; i < 13; i++) {

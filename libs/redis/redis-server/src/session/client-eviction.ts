@@ -134,7 +134,8 @@ export class ClientEviction {
     const clients = usage.clients.filter(({ isEvictable }) => isEvictable);
     const sizeOf = (client: EvictableClient) => client.inputBytes + unreadBytesOf(client);
     const ownSizeOf = (client: EvictableClient) => client.inputBytes + ownBytesOf(client);
-    let [bytes, ownBytes] = [sumOf(clients, sizeOf), sumOf(clients, ownSizeOf)];
+    let bytes = sumOf(clients, sizeOf);
+    let ownBytes = sumOf(clients, ownSizeOf);
     // The first sum repeats shared messages, and the second includes those of exempt clients.
     const fits = () => Math.min(bytes, ownBytes + this.messages.bytes) <= bytesMax;
     if (fits()) return;

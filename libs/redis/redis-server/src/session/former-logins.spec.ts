@@ -27,7 +27,8 @@ async function changeUsers(call: string): Promise<void> {
 beforeEach(async () => {
   nodes = await MemoryNodes.start();
   const [first, second] = nodes.servers as [MemoryServer, MemoryServer];
-  [admin, client] = [await first.connect(), await second.connect()];
+  admin = await first.connect();
+  client = await second.connect();
   await changeUsers('ACL SETUSER u1 on >p +@all &secret &other');
   await changeUsers('ACL SETUSER u2 on >p +@all &open');
   await ask(client, 'HELLO 3 AUTH u1 p');

@@ -28,7 +28,9 @@ describe('the limits of values on a node with data on disk', () => {
     await until(() => keyspace.revision >= revision.third);
     keyspace.diskSettings = { ...inMemory, memoryBytes: 8 * mebibyte };
     keyspace.settle();
-    const [hash, list, stream] = [new HashValue(), new ListValue(), new StreamValue()];
+    const hash = new HashValue();
+    const list = new ListValue();
+    const stream = new StreamValue();
     for (let i = 1; i <= count; i++) {
       hash.set(`f${i}`, text);
       list.pushLast(text);

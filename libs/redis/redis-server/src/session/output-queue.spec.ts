@@ -22,7 +22,8 @@ it.each([1, 2, 3])('queues keep their order, and free all that they share (seed 
     return { end, queue: new OutputQueue(connection, memory) };
   });
   for (let step = 0; step < 1_000; step++) {
-    const [{ end, queue }, text] = [random.pick(clients), random.pick(texts)];
+    const { end, queue } = random.pick(clients);
+    const text = random.pick(texts);
     const action = random.pick(['write', 'share', 'hold', 'release', 'release', 'read'] as const);
     if (action === 'read') end.unsentBytes = 0;
     else queue[action](text);

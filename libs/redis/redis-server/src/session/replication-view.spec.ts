@@ -45,7 +45,9 @@ async function infoAt(port: number, section = 'replication') {
 
 /** Nchan visits every address that it learns, and skips one whose run id it knows. */
 async function mastersOfNchan(seeds: readonly number[]): Promise<number[]> {
-  const [found, runIds, masters] = [new Set(seeds), new Set(), [] as number[]];
+  const found = new Set(seeds);
+  const runIds = new Set();
+  const masters = [] as number[];
   for (const port of found) {
     const { role, runId, named } = await infoAt(port, 'ALL');
     if (runIds.has(runId)) continue;

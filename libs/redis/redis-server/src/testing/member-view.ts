@@ -18,7 +18,10 @@ export const memberView = (id: string, more: Partial<MemberView> = {}): MemberVi
 /** A member with an empty log, for the specs of pub/sub. */
 export function standInMember(node: number, changes: Partial<Member> = {}): Member {
   return {
-    ...{ shard: 0, node, incarnation: 1, peers: noPubSubPeers },
+    shard: 0,
+    node,
+    incarnation: 1,
+    peers: noPubSubPeers,
     subscribers: { changed: () => undefined, allChanged: () => undefined },
     scriptsInFlight: { hasAny: false, after: (done) => done() },
     strandedAfterMs: 10_000,

@@ -39,9 +39,12 @@ async function holdRepliesOfB(): Promise<StreamEnd> {
 }
 
 beforeAll(async () => {
-  [shards, alone] = [await MemoryShards.start(3), await MemoryServer.start()];
+  shards = await MemoryShards.start(3);
+  alone = await MemoryServer.start();
   forwarder = await shards.addForwarder();
-  [a, b, c] = [shards.keyOf(0), shards.keyOf(1), shards.keyOf(2)];
+  a = shards.keyOf(0);
+  b = shards.keyOf(1);
+  c = shards.keyOf(2);
 });
 
 beforeEach(async () => {
@@ -91,7 +94,8 @@ describe('a command with independent keys', () => {
   });
 
   it('carries values that arrive in many pieces', async () => {
-    const [one, other] = ['\r\n\xff$'.repeat(100_000), '*2\r\n'.repeat(70_000)];
+    const one = '\r\n\xff$'.repeat(100_000);
+    const other = '*2\r\n'.repeat(70_000);
     await run('MSET', a, one, b, other);
     const values = (await run('MGET', b, a, c, b)) as string[];
     expect(values.map((value) => [one, other, null].indexOf(value))).toEqual([1, 0, 2, 1]);

@@ -63,7 +63,8 @@ async function expectRefusal(commands: string, advice = /./): Promise<void> {
 }
 
 beforeAll(async () => {
-  [shards, alone] = [await MemoryShards.start(3), await MemoryServer.start()];
+  shards = await MemoryShards.start(3);
+  alone = await MemoryServer.start();
   forwarder = await shards.addForwarder();
 });
 

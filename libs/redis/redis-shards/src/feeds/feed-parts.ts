@@ -46,7 +46,8 @@ export class FeedParts {
   async inAllParts<Result>(read: () => Promise<Result>): Promise<Result> {
     const { network } = this.#call.router;
     for (let attempt = 1; ; attempt++) {
-      const [{ shards }, { count }] = [this, network];
+      const { shards } = this;
+      const { count } = network;
       try {
         return await read();
       } catch (error) {

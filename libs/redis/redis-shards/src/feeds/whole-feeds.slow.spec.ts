@@ -49,7 +49,8 @@ async function waiting(line: string): Promise<{ reply: Promise<unknown> }> {
 }
 
 beforeEach(async () => {
-  [shards, alone] = [await MemoryShards.start(3, {}, [1]), await MemoryServer.start()];
+  shards = await MemoryShards.start(3, {}, [1]);
+  alone = await MemoryServer.start();
 });
 
 afterEach(async () => {

@@ -11,8 +11,14 @@ const retryMs = 1_000;
 
 const ignore = (): void => undefined;
 const nobody: ChannelOwner = {
-  ...{ stateVersion: 0, stateFor: () => '', subscriptionsFor: () => [], needsProxy: () => false },
-  ...{ notice: ignore, progressed: ignore, proxyLost: ignore, gaveUp: ignore },
+  stateVersion: 0,
+  stateFor: () => '',
+  subscriptionsFor: () => [],
+  needsProxy: () => false,
+  notice: ignore,
+  progressed: ignore,
+  proxyLost: ignore,
+  gaveUp: ignore,
 };
 
 /**

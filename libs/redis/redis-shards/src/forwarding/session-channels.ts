@@ -246,7 +246,8 @@ export class SessionChannels implements ChannelOwner {
   notice(shard: number, notice: string): void {
     const session = this.session;
     const { subscriptions } = session;
-    const [kind, content] = [notice[0], notice.slice(1)];
+    const kind = notice[0];
+    const content = notice.slice(1);
     if (kind === proxyNotice.invalidation) this.invalidate(JSON.parse(content) as string[] | null);
     else if (kind === proxyNotice.feedNews) this.onFeedNews?.(JSON.parse(content) as FeedId | null);
     else if (kind === proxyNotice.published) this.publisher.adopt(content);

@@ -19,17 +19,23 @@ const waiting = (request: string) => encodeNotice(proxyNotice.waiting, request);
 function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
   let member = 0;
   const fences: string[] = [];
-  let [listener, written]: [StreamListener | null, string] = [null, ''];
+  let listener: StreamListener | null = null;
+  let written = '';
   const stream = {
-    ...{
-      ...{ unsentBytes: 0, linkId: 1, probe: ignore, whenRead: ignore },
-      pause: ignore,
-      resume: ignore,
-      requestEnd: ignore,
-      end: ignore,
-      abort: ignore,
+    unsentBytes: 0,
+    linkId: 1,
+    probe: ignore,
+    whenRead: ignore,
+    pause: ignore,
+    resume: ignore,
+    requestEnd: ignore,
+    end: ignore,
+    abort: ignore,
+    listen: (next: StreamListener) => {
+      listener = next;
+      written = '';
+      member++;
     },
-    listen: (next: StreamListener) => ([listener, written, member] = [next, '', member + 1]),
     write: (bytes: string | Buffer) => (written += bytes),
   };
   const network = {
@@ -42,14 +48,15 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
     1,
     network,
     {
-      ...{
-        stateVersion: 0,
-        stateFor: () => '',
-        subscriptionsFor: () => [],
-        needsProxy: () => false,
-      },
+      stateVersion: 0,
+      stateFor: () => '',
+      subscriptionsFor: () => [],
+      needsProxy: () => false,
       publisher: new Publisher(() => '!label'),
-      ...{ notice: ignore, progressed: ignore, proxyLost: ignore, gaveUp: ignore },
+      notice: ignore,
+      progressed: ignore,
+      proxyLost: ignore,
+      gaveUp: ignore,
     },
     environmentOf(),
   );
@@ -64,7 +71,10 @@ function channelTo(isRemote: boolean, fenceReply: string | null = '+OK\r\n') {
     answer(isAsked ? `+${member} 1 7 ${100 * member}\r\n` : (fenceReply as string));
   };
   return {
-    ...{ channel, fences, received, answer },
+    channel,
+    fences,
+    received,
+    answer,
     send(kind: CallKind, request: string): ForwardedCall {
       const call = new ForwardedCall(kind, request);
       channel.send(call);
@@ -113,7 +123,8 @@ it.each([
 
 it('a wait counts as withdrawn only if its shard has not served it first', async () => {
   const shard = channelTo(true);
-  const [served, dropped] = [shard.send('unrepeatable', 'A'), new ForwardedCall('read', 'B')];
+  const served = shard.send('unrepeatable', 'A');
+  const dropped = new ForwardedCall('read', 'B');
   const first = shard.channel.withdraw(served, '*-1\r\n');
   shard.answer('+element\r\n');
   shard.channel.send(dropped);

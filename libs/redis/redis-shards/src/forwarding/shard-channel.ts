@@ -268,7 +268,8 @@ export class ShardChannel {
       return;
     }
     const { stream, isRemote } = opened;
-    [this.stream, this.isRemote] = [stream, isRemote];
+    this.stream = stream;
+    this.isRemote = isRemote;
     const splitter = new ReplySplitter((reply) => this.received(reply));
     stream.listen({
       data: (bytes) => {

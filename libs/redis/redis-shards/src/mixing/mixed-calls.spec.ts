@@ -7,14 +7,18 @@ import type { MixedCallsOptions } from './mixed-calls.ts';
 import { breaksWith } from './mixing.ts';
 
 const dayMs = 24 * 3_600_000;
-let [nowMs, hasOneShard] = [0, true];
+let nowMs = 0;
+let hasOneShard = true;
 let saved: string | null = null;
 let calls: MixedCalls;
 let server: MemoryServer;
 
 function open(options: Partial<MixedCallsOptions> = {}): MixedCalls {
   return new MixedCalls({
-    ...{ saved, logger: silentLogger, wallClock: () => nowMs, hasOneShard: () => hasOneShard },
+    saved,
+    logger: silentLogger,
+    wallClock: () => nowMs,
+    hasOneShard: () => hasOneShard,
     save: (text) => Promise.resolve(void (saved = text)),
     ...options,
   });
@@ -40,10 +44,14 @@ beforeAll(async () => {
   // The spec decides when a second has passed.
   const watches: CallWatches = {
     watchOf(command) {
-      let [owner, watch] = [calls, calls.watchOf(command)];
+      let owner = calls;
+      let watch = calls.watchOf(command);
       if (watch === null) return null;
       return (...call) => {
-        if (owner !== calls) [owner, watch] = [calls, calls.watchOf(command)];
+        if (owner !== calls) {
+          owner = calls;
+          watch = calls.watchOf(command);
+        }
         watch?.(...call);
       };
     },
@@ -55,7 +63,8 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 beforeEach(() => {
   server.settings.crossSlot = 'divide';
-  [hasOneShard, saved] = [true, null];
+  hasOneShard = true;
+  saved = null;
   calls = open();
 });
 

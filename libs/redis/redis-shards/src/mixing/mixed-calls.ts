@@ -60,12 +60,14 @@ export class MixedCalls implements CallWatches {
   watchOf({ info }: RegisteredCommand): CallWatch | null {
     if (!mayMix(info)) return null;
     const isExec = info.name === 'exec';
-    let [second, spent] = [-1, new Uint32Array(0)];
+    let second = -1;
+    let spent = new Uint32Array(0);
     return (session, args) => {
       if (!this.#hasOneShard) return;
       const { transactions } = session;
       if (second !== this.#second) {
-        [second, spent] = [this.#second, new Uint32Array(databaseCount * lengthsApart)];
+        second = this.#second;
+        spent = new Uint32Array(databaseCount * lengthsApart);
       }
       const length = isExec ? transactions.length + 1 : args.length;
       const kind = session.db * lengthsApart + Math.min(length, lengthsApart - 1);
@@ -88,7 +90,10 @@ export class MixedCalls implements CallWatches {
     const { hasOneShard, wallClock } = this.#options;
     this.#second++;
     for (const runs of this.#runs) if (runs.size > 0) runs.clear();
-    if (hasOneShard() && !this.#hasOneShard) [this.#sinceMs, this.#dueMs] = [wallClock(), 0];
+    if (hasOneShard() && !this.#hasOneShard) {
+      this.#sinceMs = wallClock();
+      this.#dueMs = 0;
+    }
     this.#hasOneShard = hasOneShard();
     for (const [name, count] of this.#counts) {
       if (this.#matters(count)) continue;
@@ -105,7 +110,8 @@ export class MixedCalls implements CallWatches {
 
   readonly #found: Found = (mixing, outcome = 'refused') => {
     if (!this.#matters(mixing)) return;
-    const [lastMs, kinds] = [this.#options.wallClock(), this.#counts.size];
+    const lastMs = this.#options.wallClock();
+    const kinds = this.#counts.size;
     addCount(this.#counts, { ...mixing, refused: 0, divided: 0, [outcome]: 1, lastMs });
     // A restart may lose some calls of a kind, but must not lose the kind.
     const isNew = this.#counts.size > kinds;

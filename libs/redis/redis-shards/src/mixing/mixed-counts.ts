@@ -32,8 +32,13 @@ export function addCount(counts: Map<string, MixedCount>, count: MixedCount): vo
 }
 
 const count = message<MixedCount>({
-  ...{ command: text, scope: oneOf('slots', 'shards', 'databases') },
-  ...{ database: integer, otherDatabase: integer, refused: float, divided: float, lastMs: float },
+  command: text,
+  scope: oneOf('slots', 'shards', 'databases'),
+  database: integer,
+  otherDatabase: integer,
+  refused: float,
+  divided: float,
+  lastMs: float,
 });
 export const mixedCounts = { sinceMs: float, counts: repeated(count) };
 

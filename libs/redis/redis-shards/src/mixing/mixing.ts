@@ -75,7 +75,8 @@ export function findInTransaction(session: Session, found: Found): void {
   const { commands = [], failed = false } = transactions.queued ?? {};
   if (failed) return;
   const databases = new Set(transactions.watched.map(({ db }) => db));
-  let [db, slot] = [session.db, watchedSlot(session)];
+  let db = session.db;
+  let slot = watchedSlot(session);
   for (const { command, args } of commands) {
     const { info } = command;
     const where = `${info.name} in a transaction`;
@@ -106,13 +107,16 @@ export function findInTransaction(session: Session, found: Found): void {
  */
 export function findInScript(keys: readonly string[], first: number, found: Found): ScriptWatch {
   const declared = keys.map(keySlot).reduce(commonSlot, noSlot);
-  let [db, isCounted] = [first, declared === severalSlots];
+  let db = first;
+  let isCounted = declared === severalSlots;
   if (isCounted) found(within(db, 'a script with keys of several slots'));
   return (info, args) => {
     const where = `${info.name} in a script`;
     findCrossing(db, info, args, where, found);
-    if (info.name === 'select') [db, isCounted] = [selectedDatabase(args[1]) ?? db, false];
-    else if (info.wholeDatabases !== undefined) found(ofAllShards(db, info, where));
+    if (info.name === 'select') {
+      db = selectedDatabase(args[1]) ?? db;
+      isCounted = false;
+    } else if (info.wholeDatabases !== undefined) found(ofAllShards(db, info, where));
     else if (!isCounted && info.group !== 'pubsub') {
       const slot = slotOfCall(info, args);
       isCounted = slot !== noSlot && (slot !== declared || slot === severalSlots);

@@ -79,7 +79,8 @@ export class ProxyDestination extends LocalDestination {
     const { coordinator, commands } = session.context;
     const args = ['UNLINK', ...keys];
     if (this.ticket === null) {
-      const [command, frame] = [commands.find('unlink')?.data as DataCommand, encodeCommand(args)];
+      const command = commands.find('unlink')?.data as DataCommand;
+      const frame = encodeCommand(args);
       coordinator.write(session, command, args, 0, frame, 0, frame.length);
     } else this.writeOnce(this.ticket, [args], null, 0);
     this.setTicket(null);

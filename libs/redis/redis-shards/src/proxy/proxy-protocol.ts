@@ -131,7 +131,11 @@ export function stateRequest(session: Session, listens: boolean): string {
   const { address, tracking } = session;
   const { name, db, readOnly, noTouch } = session.attributes;
   const state: ProxyState = {
-    ...{ address, name, db, readOnly, noTouch },
+    address,
+    name,
+    db,
+    readOnly,
+    noTouch,
     user: describedUser(session.access.user),
     protocol: session.reply.protocol,
     countedShare: countedShareOf(session),

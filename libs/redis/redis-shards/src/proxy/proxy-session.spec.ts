@@ -29,8 +29,15 @@ async function watchingProxy({ coordinator, keyspace }: MemoryNode) {
   let listener: StreamListener | null = null;
   const client = { received: '' };
   const stream: ShardStream = {
-    ...{ pause: ignore, resume: ignore, requestEnd: ignore, end: ignore, abort: ignore },
-    ...{ unsentBytes: 0, linkId: 1, probe: ignore, whenRead: ignore },
+    pause: ignore,
+    resume: ignore,
+    requestEnd: ignore,
+    end: ignore,
+    abort: ignore,
+    unsentBytes: 0,
+    linkId: 1,
+    probe: ignore,
+    whenRead: ignore,
     listen: (next) => (listener = next),
     write: (bytes) => (client.received += String(bytes)),
   };
@@ -64,7 +71,8 @@ it.each([3, 1_500_000])(
   'an EXEC of %d bytes that a fence withdraws leaves no watch',
   async (bytes) => {
     cluster = await MemoryCluster.start(3);
-    const [leader, lost] = [await cluster.leader(), await cluster.follower()];
+    const leader = await cluster.leader();
+    const lost = await cluster.follower();
     const { session, fence, exec } = await watchingProxy(lost);
     cluster.isolate(lost);
     exec('v'.repeat(bytes));

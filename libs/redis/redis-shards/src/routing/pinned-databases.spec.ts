@@ -30,7 +30,8 @@ const sizesOf = (db: number, machine = shards) =>
   [0, 1, 2].map((shard) => machine.server(shard).redis.context.keyspace.databases[db]?.size);
 
 beforeAll(async () => {
-  [shards, alone] = [await MemoryShards.start(3, {}, [1, 2]), await MemoryServer.start()];
+  shards = await MemoryShards.start(3, {}, [1, 2]);
+  alone = await MemoryServer.start();
   forwarder = await shards.addForwarder();
 });
 

@@ -22,8 +22,15 @@ async function connect(server: MemoryServer) {
 }
 
 const machine = (id: number, more: Partial<Machine> = { clusterPort: 17_379 }): Machine => ({
-  ...{ id, host: `m${id}`, port: 7379, clientHost: `m${id}`, clientPort: 7379 },
-  ...{ zone: '', isLeaving: false, version: 1, ...more },
+  id,
+  host: `m${id}`,
+  port: 7379,
+  clientHost: `m${id}`,
+  clientPort: 7379,
+  zone: '',
+  isLeaving: false,
+  version: 1,
+  ...more,
 });
 
 /** Two shards with a key each, and a client of the first process. Machine 1 leads both. */

@@ -19,7 +19,9 @@ async function start(count = 3): Promise<void> {
   shards = await MemoryShards.start(count);
   shards.requestTimeoutMs = 5_000;
   opened.push({ close: () => shards.stop() });
-  [a, b, c] = [shards.keyOf(0), shards.keyOf(1), shards.keyOf(count - 1)];
+  a = shards.keyOf(0);
+  b = shards.keyOf(1);
+  c = shards.keyOf(count - 1);
   other = shards.keyOf(0, 'other');
 }
 
@@ -93,7 +95,8 @@ describe.each([
   });
 
   it('reads a frozen key, and writes it once the move has ended', async () => {
-    const [writer, reader] = [await client(), await connect(shards.server(process))];
+    const writer = await client();
+    const reader = await connect(shards.server(process));
     await ask(writer, `SET ${a} 1`);
     const move = shards.move(a, 0, 1);
     await upTo(move, 'last PIECE');
@@ -104,7 +107,8 @@ describe.each([
   });
 
   it('goes on waiting in the new shard of its key', async () => {
-    const [waiter, pusher] = [await client(), await connect()];
+    const waiter = await client();
+    const pusher = await connect();
     const popped = ask(waiter, `BLPOP ${a} 0`);
     await until(() => shards.coordinator(0).stateMachine.waiters.size === 1);
     await upTo(shards.move(a, 0, 1));
@@ -143,7 +147,8 @@ describe.each([
 
 it('publishes a message only after an earlier script whose slot was frozen meanwhile', async () => {
   await start();
-  const [publisher, subscriber] = [await connect(), await connect()];
+  const publisher = await connect();
+  const subscriber = await connect();
   await ask(subscriber, 'SUBSCRIBE news');
   const script = (text: string) => [
     'EVAL',
@@ -284,7 +289,8 @@ it.each([...Array(inSoak(60, 3)).keys()])(
       (one = key()) => ['MULTI', `APPEND ${one} t`, `GET ${one}`, 'EXEC'],
       () => ['PING'],
     ];
-    const [client, model] = [await connect(), await connect(alone)];
+    const client = await connect();
+    const model = await connect(alone);
     let isMoving = true;
     const moves = (async () => {
       for (let round = 0; round < 25; round++) {

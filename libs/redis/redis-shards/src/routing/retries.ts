@@ -143,7 +143,8 @@ export class Retries implements TurnBacks {
   }
 
   close(): void {
-    [this.returned, this.left] = [[], []];
+    this.returned = [];
+    this.left = [];
   }
 
   private add(request: Request, call: OrderedCall, shard: number | null): void {

@@ -102,7 +102,8 @@ export class TransactionRouter {
     if (this.#watchedSlot === noSlot || this.#router.channels.watchingShard !== null) return;
     const slot = this.#watchedSlot;
     this.#session.transactions.releaseWatch();
-    [this.#watchedSlot, this.#watchEpoch] = [slot, lost];
+    this.#watchedSlot = slot;
+    this.#watchEpoch = lost;
   }
 
   unwatch(): void {

@@ -38,7 +38,8 @@ describe('the subscribers that PUBSUB reports', () => {
 
   it('are those of its own slots at each master, and all for a plain client', async () => {
     const shards = await MemoryShards.start(2, { settings: { mode: 'redirect' } });
-    const [first, second] = [shards.keyOf(0), shards.keyOf(1)];
+    const first = shards.keyOf(0);
+    const second = shards.keyOf(1);
     const subscriber = await shards.server(0).connect();
     await subscriber.command('SUBSCRIBE', first);
     await subscriber.command('SUBSCRIBE', second);

@@ -10,7 +10,8 @@ let writer: RespClient;
 
 beforeEach(async () => {
   shards = await MemoryShards.start(2);
-  [listener, writer] = [await shards.server(0).connect(), await shards.server(1).connect()];
+  listener = await shards.server(0).connect();
+  writer = await shards.server(1).connect();
   shards.unreachable.add(1);
 });
 

@@ -87,7 +87,10 @@ export class ShardFeed {
         if (name === 'FUNCTION' && this.#shard > 0) continue;
         const frame = Buffer.from(parser.frame.subarray(parser.frameStart, parser.frameEnd));
         frames.push(frame);
-        if (name === 'SELECT') [select, isPinned] = [frame, pinned.includes(Number(args[1]))];
+        if (name === 'SELECT') {
+          select = frame;
+          isPinned = pinned.includes(Number(args[1]));
+        }
         if (name === 'MULTI' || name === 'EXEC') isInTransaction = name === 'MULTI';
       }
       if (isInTransaction || frames.length === 1) continue;

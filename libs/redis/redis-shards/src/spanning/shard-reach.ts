@@ -77,7 +77,10 @@ export class ShardReach {
       const own = left.filter((key) => ownerOf(key) === shard);
       const reply = await this.#send(shard, 'write', [proxyRequest.unlink, ...own]);
       if (reply === null) await this.awaitSlots(false);
-      else [left, this.#stuckSinceMs] = [left.filter((key) => ownerOf(key) !== shard), null];
+      else {
+        left = left.filter((key) => ownerOf(key) !== shard);
+        this.#stuckSinceMs = null;
+      }
     }
   }
 

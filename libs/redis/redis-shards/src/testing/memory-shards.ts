@@ -61,7 +61,8 @@ export class MemoryShards {
 
   /** Moves slots, or that of a key, to a shard. It yields the name of each frame. */
   async *move(moved: string | SlotRange, from: number, to: number): AsyncGenerator<string, void> {
-    const [source, target] = [this.coordinator(from), this.coordinator(to)];
+    const source = this.coordinator(from);
+    const target = this.coordinator(to);
     const range =
       typeof moved === 'string' ? { first: keySlot(moved), last: keySlot(moved) } : moved;
     const { keyspace } = this.server(from).redis.context;
@@ -114,7 +115,10 @@ export class MemoryShards {
     };
     const done = () => Promise.resolve(null);
     const users: SharedUsers = {
-      ...{ copy: new Users(), areKnown: true, adopt: done, refresh: done },
+      copy: new Users(),
+      areKnown: true,
+      adopt: done,
+      refresh: done,
       parameters: {
         copy: { list: [], onChanged: () => undefined },
         isEnabled: true,
@@ -128,7 +132,11 @@ export class MemoryShards {
     const timeoutMs = () => this.requestTimeoutMs;
     let table = SlotTable.founding(this.count, this.#pinned);
     const network: ShardNetwork = {
-      ...{ index, machine, isServing: machine === 1, isStarting: false, users },
+      index,
+      machine,
+      isServing: machine === 1,
+      isStarting: false,
+      users,
       pinnedDatabases: this.#pinned,
       get table() {
         return table;

@@ -15,8 +15,10 @@ export class StreamEnd implements ShardStream {
   readonly #arrived: ((listener: StreamListener) => void)[] = [];
 
   static pair(): [StreamEnd, StreamEnd] {
-    const [one, other] = [new StreamEnd(), new StreamEnd()];
-    [one.#peer, other.#peer] = [other, one];
+    const one = new StreamEnd();
+    const other = new StreamEnd();
+    one.#peer = other;
+    other.#peer = one;
     return [one, other];
   }
 

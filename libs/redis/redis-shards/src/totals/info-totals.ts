@@ -136,7 +136,8 @@ function totalsOf(
 }
 
 function derivedFields(total: (name: string) => number): InfoFields {
-  const [used, rss] = [total('used_memory'), total('used_memory_rss')];
+  const used = total('used_memory');
+  const rss = total('used_memory_rss');
   const net = Math.max(1, used - total('used_memory_startup'));
   return [
     ...['used_memory', 'used_memory_rss', 'used_memory_peak', 'maxmemory'].map(

@@ -66,7 +66,8 @@ describe('CLIENT LIST', () => {
   });
 
   it('applies its filters everywhere, and keeps the order of ids', async () => {
-    const [b, c] = [await connect(1, 'b'), await connect(2, 'c')];
+    const b = await connect(1, 'b');
+    const c = await connect(2, 'c');
     await b.run('SUBSCRIBE', 'news');
     expect(await namesIn('TYPE', 'pubsub')).toEqual(['b']);
     expect(await namesIn('SKIPME', 'yes', 'NOT-ID', b.id)).toEqual(['c']);
@@ -75,7 +76,8 @@ describe('CLIENT LIST', () => {
   });
 
   it('fails without a process, unless the client asks for the rest or needs only others', async () => {
-    const [b] = [await connect(1, 'b'), await connect(2, 'c')];
+    const b = await connect(1, 'b');
+    await connect(2, 'c');
     shards.unreachable.add(2);
     expect(await admin.run('CLIENT', 'LIST')).toEqual(
       error(/^CLUSTERDOWN No answer came from shard 2 of machine 1 .* CLIENT LIST REACHABLE/),
@@ -87,7 +89,10 @@ describe('CLIENT LIST', () => {
 
 describe('CLIENT KILL', () => {
   it('ends clients of any process, by id, by address and by other filters', async () => {
-    const [b, c] = [await connect(1), await connect(2), await connect(3), await connect(0)];
+    const b = await connect(1);
+    const c = await connect(2);
+    await connect(3);
+    await connect(0);
     expect(await admin.run('CLIENT', 'KILL', 'ID', b.id)).toBe(1);
     expect(await admin.run('CLIENT', 'KILL', c.address)).toBe('OK');
     await until(() => connections() === 3);
@@ -103,7 +108,9 @@ describe('CLIENT KILL', () => {
   });
 
   it('is no success if it has reached only some processes', async () => {
-    const [b] = [await connect(1), await connect(3), await connect(2)];
+    const b = await connect(1);
+    await connect(3);
+    await connect(2);
     shards.unreachable.add(2);
     expect(await admin.run('CLIENT', 'KILL', 'ID', b.id)).toBe(1);
     await until(() => connections() === 3);

@@ -118,7 +118,8 @@ async function ageMember(
   ages: Ages,
   loop: EventLoop,
 ): Promise<void> {
-  const [disk, clock] = [machine.disk.attach(loop), machine.clock.attach(loop)];
+  const disk = machine.disk.attach(loop);
+  const clock = machine.clock.attach(loop);
   const { dataDirectory } = machine.configuration;
   const directory = machine.hasSupervisor
     ? memberDirectory(dataDirectory, group.shard, components.coordinator.node)

@@ -6,7 +6,8 @@ import { encryption } from '../plan/plan.ts';
 import type { Settings } from '../plan/plan.ts';
 
 const keyFile = keyFileOf(encryption);
-const [former, next] = ['0a'.repeat(32), '0b'.repeat(32)];
+const former = '0a'.repeat(32);
+const next = '0b'.repeat(32);
 /** The content of a machine's key file before and after a rotation. */
 export const keys = { former, rotated: `${next}\n${former}` };
 

@@ -152,7 +152,8 @@ export class SimulatedBackupStore {
       : healthy;
     const totalMs = random.between(1, 20 + delayMs);
     const outwardMs = random.between(0, totalMs);
-    const [isRefused, isLost] = [random.chance(refusals), random.chance(lostReplies)];
+    const isRefused = random.chance(refusals);
+    const isLost = random.chance(lostReplies);
     this.#calmAt = Math.max(this.#calmAt, this.#scheduler.now + totalMs);
     return new Promise((resolve, reject) => {
       if (loop.state === 'ended') return;

@@ -16,7 +16,8 @@ export function forkShard(
   startUpMs: number,
   world: () => ProcessWorld,
 ): ShardProcess {
-  const [inParent, inChild] = [new EventEmitter(), new EventEmitter()];
+  const inParent = new EventEmitter();
+  const inChild = new EventEmitter();
   const pipe = (to: SimulatedProcess, events: EventEmitter) => (message: unknown) => {
     const copy = structuredClone(message);
     to.loop.after(pipeMs, () => events.emit('message', copy));

@@ -120,7 +120,8 @@ export class TcpEnd {
     this.#stopProbes?.();
     if (intervalMs === null || !this.#isOpen) return;
     const { scheduler, links } = this.#medium;
-    const [here, there] = [this.local.host, this.remote.host];
+    const here = this.local.host;
+    const there = this.remote.host;
     const probe = (leftMs: number): void => {
       if (links.delivers(here, there) && links.delivers(there, here)) {
         if (this.#peer?.isOpen === false && this.#received.length === 0) this.fail('ECONNRESET');

@@ -77,7 +77,8 @@ export class AdminClient {
       ...(authorization === null ? [] : [`Authorization: ${authorization}`]),
     ];
     const socket = this.#network.connect({ host, port: Number(port), tls: null });
-    let [response, isSent] = ['', false];
+    let response = '';
+    let isSent = false;
     socket.write(`${head.join('\r\n')}\r\n\r\n${body}`, (error) => (isSent = !error));
     socket.on('data', (chunk: Buffer) => (response += chunk.toString()));
     socket.on('error', () => undefined).setTimeout(patienceMs, () => socket.destroy());

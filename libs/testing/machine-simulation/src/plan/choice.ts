@@ -22,7 +22,8 @@ export function choose<T extends Choice>(
   random: SeededRandom,
   sizes: readonly number[],
 ): T[] {
-  const [size, salt] = [random.pick(sizes), random.uint32()];
+  const size = random.pick(sizes);
+  const salt = random.uint32();
   const rankOf = ({ name, weight = 1 }: T): number => {
     const mix = (seed: number, byte: number) => new SeededRandom(seed + byte).uint32();
     return new SeededRandom(Buffer.from(name).reduce(mix, salt)).exponential(1 / weight);

@@ -48,7 +48,8 @@ export class MemoryPressure {
   }
 
   async run(): Promise<void> {
-    const [stage, plan] = [this.#stage, this.#plan];
+    const stage = this.#stage;
+    const plan = this.#plan;
     await this.#prepare();
     const shrink = await controlLimit(stage, plan.limit, this.#machine);
     for (let left = plan.smallKeys; left > 0; left -= 100) {
@@ -85,7 +86,8 @@ export class MemoryPressure {
   /** In the first phase, the keys fit until the last step. */
   async #phase(roomBytes: number): Promise<void> {
     const { stalled, hasFeed } = this.#plan;
-    const [stage, { address }] = [this.#stage, this.#machine];
+    const stage = this.#stage;
+    const { address } = this.#machine;
     await this.#add(roomBytes / 4);
     for (let sent = 0; sent <= (hasFeed ? roomBytes : 0); sent += hotKey.bytes)
       await this.#write(0, [hotKey]);

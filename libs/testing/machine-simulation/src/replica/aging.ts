@@ -26,7 +26,8 @@ export async function ageFounder(service: Service, founder: Member): Promise<voi
   founder.kill();
   await founder.run(async () => {
     const { loop } = founder;
-    const [disk, clock] = [founder.disk.attach(loop), founder.clock.attach(loop)];
+    const disk = founder.disk.attach(loop);
+    const clock = founder.clock.attach(loop);
     await disk.remove('/data/before-aging');
     await ageCheckpoint({ disk, clock }, '/data/snapshots', ages, async ({ meta, header }) => {
       const young = JSON.parse(Buffer.from(meta).toString()) as StoredMeta;

@@ -22,7 +22,11 @@ const episodes: readonly Episode[] = [
   { name: 'upgrade', exercise: (it, troubled) => troubled(changes.upgrade(it)) },
   { name: 'new member', exercise: (it, troubled) => troubled(changes.grow(it)) },
   { name: 'removal', membersMin: 2, exercise: (it, troubled) => troubled(changes.shrink(it)) },
-  { name: 'lost disk', membersMin: 3, exercise: (it, troubled) => troubled(changes.replaceDisk(it)) },
+  {
+    name: 'lost disk',
+    membersMin: 3,
+    exercise: (it, troubled) => troubled(changes.replaceDisk(it)),
+  },
   {
     name: 'new addresses',
     exercise(service, troubled) {

@@ -59,7 +59,10 @@ async function load(fileSystem: FileSystem, data: string, shard: number | null) 
   const keyspace = new Keyspace();
   const stateMachine = stateMachineOf(keyspace);
   const store = new CheckpointStore({
-    ...{ files, release, keyspace, stateMachine },
+    files,
+    release,
+    keyspace,
+    stateMachine,
     now: () => 0,
     wallClock: () => 0,
     nextTurn: () => Promise.resolve(),

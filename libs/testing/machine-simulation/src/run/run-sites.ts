@@ -61,16 +61,31 @@ export async function runSitesSeed(seed: number, observers: StageObservers) {
 function drawSitesPlan(random: SeededRandom): Plan {
   const reshards = random.chance(0.15);
   const drawn = drawPlan(random.fork(), reshards);
-  const [machines, shards] = [random.chance(0.25) ? 1 : 3, random.chance(0.25) ? 2 : 1];
+  const machines = random.chance(0.25) ? 1 : 3;
+  const shards = random.chance(0.25) ? 2 : 1;
   const settings = {
     ...drawn.settings,
-    ...{ 'cluster-enabled': true, 'cluster-shards': shards, 'cluster-replicas': 3 },
-    ...{ 'cluster-secret': 'secret-of-the-members', 'backup-target': '', 'backup-key-file': '' },
+    'cluster-enabled': true,
+    'cluster-shards': shards,
+    'cluster-replicas': 3,
+    'cluster-secret': 'secret-of-the-members',
+    'backup-target': '',
+    'backup-key-file': '',
     'preferred-leaders': random.pick(['', '', `1,${machines + 1}`]),
   };
   return {
-    ...{ ...drawn, machines, shards, replicas: 3, isStandalone: false, hasForwarder: false },
-    ...{ backupTarget: '', quietMs: 0, troubleMs: 4_000, longestMs: 3_000, thinkMs: 400 },
-    ...{ settings, ages: random.chance(0.3) ? drawn.ages : null },
+    ...drawn,
+    machines,
+    shards,
+    replicas: 3,
+    isStandalone: false,
+    hasForwarder: false,
+    backupTarget: '',
+    quietMs: 0,
+    troubleMs: 4_000,
+    longestMs: 3_000,
+    thinkMs: 400,
+    settings,
+    ages: random.chance(0.3) ? drawn.ages : null,
   };
 }

@@ -91,7 +91,8 @@ export function isolate(stage: Stage, process: NonNullable<End>): Cancel {
 
 /** Breaks the connections between two machines, with all that is on its way. */
 export function reset({ network }: Stage, one: End, other: End): void {
-  const [out, back] = [between(one, other), between(other, one)];
+  const out = between(one, other);
+  const back = between(other, one);
   for (const end of network.openEnds) {
     const hosts = [end.local.host, end.remote.host] as const;
     if (out(...hosts) || back(...hosts)) end.fail('ECONNRESET');

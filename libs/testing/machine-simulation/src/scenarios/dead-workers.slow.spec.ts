@@ -45,11 +45,13 @@ const places: Record<string, Place> = {
   leader: { shards: 1, machines: 3, pick: ({ cluster }) => cluster.leaderOf(0) ?? undefined },
   follower: { shards: 1, machines: 3, pick: ({ cluster }) => cluster.processes.find(isFollower) },
   'process of another shard': {
-    ...{ shards: 2, machines: 3 },
+    shards: 2,
+    machines: 3,
     pick: ({ cluster }) => cluster.processes.find(({ shard }) => shard === 1),
   },
   forwarder: {
-    ...{ shards: 2, machines: 4 },
+    shards: 2,
+    machines: 4,
     pick: ({ cluster }) => cluster.processes.find((one) => one.shard === 0 && !hasQueue(one)),
   },
 };

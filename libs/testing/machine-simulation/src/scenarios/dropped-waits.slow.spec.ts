@@ -106,7 +106,8 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
     runScenario(layout, async (stage) => {
       const { process, producer, connect } = await prepare(stage);
       await expectReply(producer, `RPUSH ${jobs} job`, 1);
-      const [worker, other] = [await connect(), await connect()];
+      const worker = await connect();
+      const other = await connect();
       await worker.send(['BLPOP', jobs, '0']);
       void worker.send(['BLPOP', jobs, '0']);
       void process.machine.stop();
@@ -118,7 +119,8 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
     runScenario(layout, async (stage) => {
       const { process, producer, connect } = await prepare(stage);
       await expectReply(producer, `RPUSH ${jobs} job`, 1);
-      const [worker, subscriber] = [await connect(), await connect()];
+      const worker = await connect();
+      const subscriber = await connect();
       await subscriber.send(['SUBSCRIBE', 'control']);
       await worker.send(['BLPOP', jobs, '0']);
       const stopped = process.machine.stop();

@@ -37,7 +37,8 @@ it('each read waits for a write that another member has acknowledged, or is node
   const listed = new Set(section.match(/\b[A-Z][A-Z_.]+(?: [A-Z][A-Z-]+)?\b/g));
   const stale = await runScenario({}, async (stage) => {
     const { leader, follower } = await castApart(stage);
-    const [writer, reader] = [await clientAt(stage, follower), await clientAt(stage, leader)];
+    const writer = await clientAt(stage, follower);
+    const reader = await clientAt(stage, leader);
     const { redis, keyspace } = leader.server?.components ?? assert.fail();
     const reads = redis.context.commands.all
       .flatMap((command) => [...(command.subcommands?.values() ?? [command])])
@@ -61,7 +62,8 @@ it('each read waits for a write that another member has acknowledged, or is node
 it('a grant is in force at the leader as soon as a follower has acknowledged it', async () => {
   await runScenario({}, async (stage) => {
     const { leader, follower } = await castApart(stage);
-    const [admin, user] = [await clientAt(stage, follower), await clientAt(stage, leader)];
+    const admin = await clientAt(stage, follower);
+    const user = await clientAt(stage, leader);
     await expectReply(admin, 'ACL SETUSER u on >p +ping', 'OK');
     await expectReply(user, 'AUTH u p', 'OK');
     await expectReply(admin, 'ACL SETUSER u +get ~*', 'OK');

@@ -56,7 +56,8 @@ async function idleCosts({ cluster, network, scheduler }: Stage): Promise<string
   await scheduler.sleep(settlingMs);
   const { processes, machines } = cluster;
   const wakeUps = () => processes.map(({ loop }) => loop.wakeUps);
-  const [before, woken] = [{ ...network.traffic }, wakeUps()];
+  const before = { ...network.traffic };
+  const woken = wakeUps();
   await scheduler.sleep(measuredMs);
   const rate = (count: number) => Math.round((1000 * count) / measuredMs);
   const wakeUpRates = wakeUps().map((count, i) => rate(count - (woken[i] ?? 0)));

@@ -68,7 +68,8 @@ export class ConfirmedWrites {
       for (const { token, call, isConfirmed } of pushes) {
         if (call === undefined) continue;
         const broken = (what: string) => violationBy('failover', `${token} ${what}`, call);
-        const [position, told] = [list.indexOf(token) + 1, replyOf(call)];
+        const position = list.indexOf(token) + 1;
+        const told = replyOf(call);
         if (position === 0 && isConfirmed && !mayLose) throw broken('was confirmed, and is lost');
         if (position === 0 && told !== undefined) this.#stage.reached('a failover loses a write');
         if (list.includes(token, position)) throw broken('is there twice');

@@ -43,7 +43,10 @@ export async function failOver(
   }
   const [backup = '', ...otherDirectories] = directories;
   const { shards } = await restoreBackup({
-    ...{ backup, otherDirectories, orEarlier, directory: machine.configuration.dataDirectory },
+    backup,
+    otherDirectories,
+    orEarlier,
+    directory: machine.configuration.dataDirectory,
     takeover: supersede ? { presenceAt: async () => 'absent' } : undefined,
     onLocated: (sentences) => outer.note('operator', sentences.join(' ')),
     world: {
@@ -95,7 +98,11 @@ function successorStage(outer: Stage): Stage {
   const { scheduler, network, backupStore, random } = outer;
   const own = { 'cluster-enabled': false, 'cluster-shards': 1, 'preferred-leaders': '' };
   const plan = {
-    ...{ ...outer.plan, machines: 1, isStandalone: true, shards: 1, ages: null },
+    ...outer.plan,
+    machines: 1,
+    isStandalone: true,
+    shards: 1,
+    ages: null,
     settings: { ...outer.plan.settings, ...own },
   };
   const note = (actor: string, text: string): void => outer.note(`new ${actor}`, text);

@@ -25,7 +25,8 @@ export class Sites {
   private constructor(stage: Stage, main: readonly Machine[], standby: readonly Machine[]) {
     this.#stage = stage;
     this.#operator = new Operator(stage);
-    [this.main, this.standby] = [main, standby];
+    this.main = main;
+    this.standby = standby;
   }
 
   /** Gives a serving cluster as many standbys as it has machines, and watches their roles. */
@@ -79,7 +80,10 @@ export class Sites {
       () => obstacle,
       async () => void (obstacle = await this.askToSwitch()),
     );
-    [this.main, this.standby, this.isSwitching] = [this.standby, this.main, false];
+    const formerMain = this.main;
+    this.main = this.standby;
+    this.standby = formerMain;
+    this.isSwitching = false;
     this.#stage.reached('a switchover is complete');
   }
 

@@ -55,7 +55,8 @@ export class Totals {
     const row = (times: unknown, seeds: unknown, path: string) =>
       `${String(times).padStart(9)} ${String(seeds).padStart(7)}  ${path}`;
     const paths = [...this.#reached].sort(([a], [b]) => (a < b ? -1 : 1));
-    const [virtual, cpu] = [this.#virtualMs / 1000, cpuMs / 1000];
+    const virtual = this.#virtualMs / 1000;
+    const cpu = cpuMs / 1000;
     return [
       row('times', 'seeds', 'rare path'),
       ...paths.map(([path, { times, seeds }]) => row(times, seeds, path)),

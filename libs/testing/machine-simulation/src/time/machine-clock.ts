@@ -60,8 +60,10 @@ export class MachineClock {
   /** With 1.01, the clocks gain 10 ms in each second from now on. */
   runAt(rate: number): void {
     if (this.#rate !== 1 || Math.abs(this.errorMs) > 0.01) {
-      const [fromMs, toMs] = [this.#rateSince, this.#scheduler.now];
-      const [shownFromMs, shownToMs] = [this.#readingThen + this.#stepMs, this.now + this.#stepMs];
+      const fromMs = this.#rateSince;
+      const toMs = this.#scheduler.now;
+      const shownFromMs = this.#readingThen + this.#stepMs;
+      const shownToMs = this.now + this.#stepMs;
       this.#errors.push({ fromMs, toMs, shownFromMs, shownToMs });
     }
     this.#readingThen = this.now;

@@ -122,8 +122,13 @@ describe('the syntax of every command', () => {
 
 /** Later servers changed the arguments of these commands without marking each change. */
 const reshaped: Readonly<Record<string, RedisProgram>> = {
-  ...{ bitop: newestRedis, xadd: newestRedis, xtrim: newestRedis, xreadgroup: newestRedis },
-  ...{ bitcount: newestValkey, geosearch: newestValkey, geosearchstore: newestValkey },
+  bitop: newestRedis,
+  xadd: newestRedis,
+  xtrim: newestRedis,
+  xreadgroup: newestRedis,
+  bitcount: newestValkey,
+  geosearch: newestValkey,
+  geosearchstore: newestValkey,
 };
 /** The commands of the data groups that the session answers or refuses. */
 const notOnData = ['migrate', 'wait', 'waitaof'];

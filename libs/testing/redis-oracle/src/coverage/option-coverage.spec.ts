@@ -40,7 +40,11 @@ describe('matchSyntax', () => {
 describe('OptionCoverage', () => {
   const common = { arity: -1, flags: [], categories: [], keys: [], summary: '', complexity: '' };
   const info = (name: string, syntax: string, since = '1.0.0'): CommandInfo => ({
-    ...{ ...common, group: 'generic', name, syntax, since },
+    ...common,
+    group: 'generic',
+    name,
+    syntax,
+    since,
   });
   const coverageOf = (...calls: string[]) => {
     const coverage = new OptionCoverage([

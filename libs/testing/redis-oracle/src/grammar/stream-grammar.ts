@@ -66,7 +66,8 @@ export const streamGrammar: Grammar = {
       return [...count(pick), 'STREAMS', ...keys, ...keys.map(() => pick.of(id(pick), '$'))];
     },
     xgroup: (pick) => {
-      const [key, name] = [pick.key(), group(pick)];
+      const key = pick.key();
+      const name = group(pick);
       switch (pick.of('CREATE', 'CREATE', 'SETID', 'DESTROY', 'CREATECONSUMER', 'DELCONSUMER')) {
         case 'CREATE':
           return [

@@ -66,7 +66,8 @@ function heapBytesIn(path: string): number {
   const { snapshot, nodes } = JSON.parse(readFileSync(path, 'latin1')) as HeapSnapshot;
   const { node_fields: fields, node_types: types } = snapshot.meta;
   const isCounted = types[0].map((type) => !['code', 'object shape', 'native'].includes(type));
-  const [type, size] = [fields.indexOf('type'), fields.indexOf('self_size')];
+  const type = fields.indexOf('type');
+  const size = fields.indexOf('self_size');
   let bytes = 0;
   for (let at = 0; at < nodes.length; at += fields.length) {
     if (isCounted[nodes[at + type] as number] === true) bytes += nodes[at + size] as number;

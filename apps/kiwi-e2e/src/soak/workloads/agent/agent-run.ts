@@ -45,7 +45,8 @@ class Agent {
     const wanted = this.record.checkpoints.size + stepsPerRun;
     const hasWorked = () => this.record.checkpoints.size >= wanted;
     for (const endMs = Date.now() + patienceMs; ; await sleep(200)) {
-      [this.#error, this.#isRunning] = [null, true];
+      this.#error = null;
+      this.#isRunning = true;
       this.#child.stdin.write(`redis://127.0.0.1:${port}\n`);
       await waitUntil('the agent works', () => hasWorked() || this.#error !== null, patienceMs);
       const error = this.#error as string | null;
@@ -111,7 +112,8 @@ export class AgentRun implements Clients {
   stop = () => this.#agent.end();
 
   async #resumeAt(home: KiwiProcess): Promise<void> {
-    [this.#home, this.#hasResumed] = [home, true];
+    this.#home = home;
+    this.#hasResumed = true;
     await this.#agent.workAt(home);
     expectNone(this.#agent.record.faults);
   }

@@ -7,7 +7,8 @@ import type { KiwiProcess } from '@kiwi/test-cluster';
 import { stepsToBuild, valueTypes } from '../../../bounded-memory/values.ts';
 import type { Command } from '../../../bounded-memory/values.ts';
 
-const [valueBytesMin, valueBytesMax] = [50, 1_000_000];
+const valueBytesMin = 50;
+const valueBytesMax = 1_000_000;
 const elementsMax = 500;
 /**
  * So many short strings come with each other value, in phases. The first number fills the heap, and

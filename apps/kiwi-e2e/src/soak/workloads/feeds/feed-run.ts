@@ -103,7 +103,9 @@ async function startReaders(cluster: KiwiCluster, signal: AbortSignal): Promise<
       const reader: Reader = { name: `${name} ${i + 1}`, records: [], errors: [], balancer };
       readers.push(reader);
       start({
-        ...{ stream: '__feed__:soak', firstId: info['position'] ?? '', signal },
+        stream: '__feed__:soak',
+        firstId: info['position'] ?? '',
+        signal,
         port: await balancer.listen(signal),
         onRecord: (record) => reader.records.push(record),
         onError: (message) => reader.errors.push(message),

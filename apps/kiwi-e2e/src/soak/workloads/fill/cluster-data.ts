@@ -32,7 +32,8 @@ export async function expectEqualData(nodes: readonly KiwiProcess[]): Promise<vo
 /** Deletes every second key in the order of size, and so at least half of the data. */
 export function deleteHalf(node: KiwiProcess): Promise<{ deleted: number; keptBytes: number }> {
   return withClient(node, async (client) => {
-    let [deleted, keptBytes] = [0, 0];
+    let deleted = 0;
+    let keptBytes = 0;
     for (let db = 0; db < 16; db++) {
       await answer(client, 'SELECT', `${db}`);
       let cursor = '0';

@@ -41,10 +41,8 @@ export class JobRun implements Clients {
 
   /** Faults come sooner on a fast machine, where the jobs would be done before the first. */
   async working(): Promise<void> {
-    const [endMs, enough] = [
-      Date.now() + faultEveryMs,
-      this.operations + this.#stage.plan.jobs / 2,
-    ];
+    const endMs = Date.now() + faultEveryMs;
+    const enough = this.operations + this.#stage.plan.jobs / 2;
     while (this.isBusy && Date.now() < endMs && this.operations < enough) await sleep(20);
   }
 

@@ -24,7 +24,8 @@ export class OnceRun implements Clients {
 
   async start(): Promise<void> {
     const port = await startLoadBalancer(this.#stage);
-    [this.#once, this.#plain] = [new Counters(port, true), new Counters(port, false)];
+    this.#once = new Counters(port, true);
+    this.#plain = new Counters(port, false);
   }
 
   async beforeFault(): Promise<void> {

@@ -4,7 +4,10 @@ import { errorsBeside, faultsOfPushes } from './push-ledger.ts';
 
 const outcomes: Outcome[] = ['acknowledged', 'acknowledged', 'unknown', 'refused'];
 const pushes = outcomes.map((outcome, number) => ({
-  ...{ number, outcome, began: number * 10, ended: number * 10 + 5 },
+  number,
+  outcome,
+  began: number * 10,
+  ended: number * 10 + 5,
   error: outcome === 'acknowledged' ? null : outcome,
 }));
 const duringSecond = { began: 12, dead: 13, ended: 22 };

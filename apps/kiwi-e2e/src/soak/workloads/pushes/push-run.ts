@@ -30,14 +30,17 @@ export class PushRun implements Clients {
 
   start(): Promise<void> {
     return this.#pusher.start({
-      ...{ cluster: this.#stage.cluster, prefix: this.#prefix, signal: this.#stopping.signal },
+      cluster: this.#stage.cluster,
+      prefix: this.#prefix,
+      signal: this.#stopping.signal,
       onPush: (push) => this.#pushes.push(push),
     });
   }
 
   /** Waits until so many further pushes in a row have succeeded that all shards have had some. */
   async working(): Promise<void> {
-    const [before, row] = [this.#pushes.length, 40];
+    const before = this.#pushes.length;
+    const row = 40;
     await waitUntil(
       () => `${this.#pusher.name} pushes; its last: ${JSON.stringify(this.#pushes.at(-1))}`,
       () =>

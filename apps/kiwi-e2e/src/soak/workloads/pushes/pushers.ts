@@ -101,7 +101,8 @@ const goRedis: Pusher = {
   async start(pushing) {
     const program = join(pushing.cluster.directory, 'push');
     const { code, output } = await runProgram(pathOf('go'), ['build', '-o', program, '.'], {
-      ...{ cwd: programs, timeoutMs: 600_000 },
+      cwd: programs,
+      timeoutMs: 600_000,
       env: { CGO_ENABLED: '0' },
     });
     if (code !== 0) throw new Error(`go build: ${output}`);

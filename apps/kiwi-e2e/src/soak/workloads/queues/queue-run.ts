@@ -139,7 +139,8 @@ export class QueueRun implements Clients {
     const takes = this.#workers
       .filter(({ node }) => kind === 'kill' && ids.includes(node))
       .reduce((sum, { tap }) => sum + tap.unanswered, 0);
-    const [number, at] = [this.#kills.length + 1, performance.now()];
+    const number = this.#kills.length + 1;
+    const at = performance.now();
     // Of nodes that die together, the last accounts for the takes of all.
     for (const node of ids)
       this.#kills.push({ number, node, at, takes: node === ids.at(-1) ? takes : 0 });

@@ -13,8 +13,11 @@ import { Porcupine } from './porcupine.ts';
 const clientsPerNode = 3;
 const kinds = ['get', 'get', 'set', 'swap'] as const;
 /** Each unknown write can double the search for its key, so the clients move on to new keys. */
-const [keysInUse, requestsPerKey] = [3, 300];
-const [pauseMs, retryMs, patienceMs] = [2, 100, 120_000];
+const keysInUse = 3;
+const requestsPerKey = 300;
+const pauseMs = 2;
+const retryMs = 100;
+const patienceMs = 120_000;
 
 /** Clients at all nodes read and write the same few keys, and Porcupine checks their history. */
 export class RegisterRun implements Clients {

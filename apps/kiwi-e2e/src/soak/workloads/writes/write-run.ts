@@ -9,7 +9,8 @@ import { QueueLedger } from './queue/queue-ledger.ts';
 import { QueueLoad } from './queue/queue-load.ts';
 import { verifyCluster } from './verify-cluster.ts';
 
-const [writerCount, groupCount] = [5, 12];
+const writerCount = 5;
+const groupCount = 12;
 const answersTimeoutMs = 40_000;
 /** In an upgrade, the load runs this long before and after each change. */
 const loadMs = 1500;

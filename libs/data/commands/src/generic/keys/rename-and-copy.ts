@@ -107,7 +107,8 @@ export const move: DataCommand = genericCommand({
     target.notify('g', 'move_to', key);
     if (mayReplace) {
       target.notifyOverwritten(key, former);
-      const [here, there] = [String(db.index), String(target.index)];
+      const here = String(db.index);
+      const there = String(target.index);
       effects?.replace(['SELECT', there], ['DEL', key], ['SELECT', here], ['MOVE', key, there]);
     }
     reply.integer(1);

@@ -36,7 +36,8 @@ describe.each(types)('MEMORY USAGE after %s', (add, remove, prefix) => {
   }
 
   function restarted({ keyspace }: CommandRunner): CommandRunner {
-    const [checkpoint, runner] = [new MemoryCheckpoint(), start(keyspace.revision)];
+    const checkpoint = new MemoryCheckpoint();
+    const runner = start(keyspace.revision);
     checkpoint.write(keyspace.beginCut());
     checkpoint.loadInto(runner.keyspace);
     return runner;

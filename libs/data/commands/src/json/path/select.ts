@@ -129,7 +129,8 @@ class Selection {
         return this.valuesOf(condition.term, current).length > 0;
       default: {
         const { kind, left, right } = condition;
-        const [lefts, rights] = [this.valuesOf(left, current), this.valuesOf(right, current)];
+        const lefts = this.valuesOf(left, current);
+        const rights = this.valuesOf(right, current);
         return compares(kind, lefts, rights, right.kind === 'literal', this.work);
       }
     }

@@ -37,7 +37,8 @@ export function power(base: number, exponent: number): number {
 
 /** A positive double as 53 binary digits and a power of two. */
 function split(value: number): [digits: bigint, twos: bigint] {
-  let [digits, twos] = [value, 0];
+  let digits = value;
+  let twos = 0;
   for (; digits < 0x10_0000_0000_0000; twos--) digits *= 2;
   for (; digits >= 0x20_0000_0000_0000; twos++) digits /= 2;
   return [BigInt(digits), BigInt(twos)];
@@ -123,7 +124,8 @@ export function calculate(
   right: JsonNumber,
   keepsUnsigned: boolean,
 ): JsonNumber {
-  const [a, b] = [numericValue(left), numericValue(right)];
+  const a = numericValue(left);
+  const b = numericValue(right);
   const max = keepsUnsigned ? uint64Max : int64Max;
   if (isJsonInteger(left) && isJsonInteger(right) && a <= max && b <= max) {
     const result = operation.ofIntegers(BigInt(a), BigInt(b));

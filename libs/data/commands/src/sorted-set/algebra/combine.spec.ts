@@ -10,7 +10,8 @@ const unlimited = new SizeBudget({ keyspace: {} } as CommandContext, () => '');
 
 describe('a difference whose other inputs are not held', () => {
   it('takes a first input that exceeds the memory in batches', () => {
-    let [visited, heldMax] = [0, 0];
+    let visited = 0;
+    let heldMax = 0;
     const first: Input = {
       size: 200,
       scoreOf: () => undefined,

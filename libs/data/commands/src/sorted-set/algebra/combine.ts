@@ -150,7 +150,8 @@ function sift(
       batch = kept;
     }
     for (const [member, sum] of batch) emit(member, sum);
-    [batch, bytes] = [[], 0];
+    batch = [];
+    bytes = 0;
   };
   visit((member, sum) => {
     batch.push([member, sum]);

@@ -85,7 +85,8 @@ describe('the record of an idempotent message', () => {
 
 describe('records and released entries', () => {
   it('are in a checkpoint as they were at its cut', () => {
-    const [redis, loaded] = [busyStream(), new Runner()];
+    const redis = busyStream();
+    const loaded = new Runner();
     const { bytes } = redis;
     const cut = redis.keyspace.beginCut();
     const expected = probe(redis);
@@ -98,13 +99,15 @@ describe('records and released entries', () => {
   });
 
   it('survive DUMP and RESTORE', () => {
-    const [redis, other] = [busyStream(), new Runner()];
+    const redis = busyStream();
+    const other = new Runner();
     other.run('RESTORE', 's', '0', redis.run('DUMP', 's') as string);
     expect(probe(other)).toEqual(probe(redis));
   });
 
   it('become a stream of Redis 7 in which a consumer holds the released entries', () => {
-    const [redis, other] = [busyStream(), new Runner()];
+    const redis = busyStream();
+    const other = new Runner();
     const payload = serializeForRedis7(redis.db.peek('s') ?? '');
     expect(payload.charCodeAt(0)).toBe(19);
     other.run('RESTORE', 's', '0', payload);

@@ -49,8 +49,12 @@ describe('parseSyntax', () => {
       '[GET... pattern:pattern]',
       [
         {
-          ...{ name: 'pattern', type: 'pattern', token: 'GET' },
-          ...{ optional: true, multiple: true, multipleToken: true },
+          name: 'pattern',
+          type: 'pattern',
+          token: 'GET',
+          optional: true,
+          multiple: true,
+          multipleToken: true,
         },
       ],
     ],
@@ -59,7 +63,9 @@ describe('parseSyntax', () => {
       'BY by(NX | at{[XX] key})',
       [
         {
-          ...{ name: 'by', type: 'oneof', token: 'BY' },
+          name: 'by',
+          type: 'oneof',
+          token: 'BY',
           arguments: [
             nx,
             { name: 'at', type: 'block', arguments: [{ ...xx, optional: true }, key] },

@@ -141,7 +141,8 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
         const visit = (at: number, name: string, { bytes, from, to }: RecordBytes) => {
           const own = Buffer.from(bytes.subarray(from, to)) as typeof bytes;
           batch.push([at, name, { bytes: own, from: 0, to: own.length }]);
-          [number, key] = [at, `${name}\0`];
+          number = at;
+          key = `${name}\0`;
           return (capacity -= 200 + name.length + own.length) > 0;
         };
         this.scan(area, number, visit, key);

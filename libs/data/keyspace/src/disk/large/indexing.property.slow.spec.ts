@@ -109,7 +109,9 @@ describe.each([
   const cases = Array.from({ length: seeds }, (__, i) => [i, i % 2 === 0 ? 0 : 20_000_000]);
 
   it.each(cases)('equals one in memory (seed %i, budget %i)', async (seed, budget) => {
-    const [plain, stored, runs] = [new Keyspace(), new Keyspace(), new MemoryRuns()];
+    const plain = new Keyspace();
+    const stored = new Keyspace();
+    const runs = new MemoryRuns();
     stored.diskSettings = onDisk(budget);
     stored.settle();
     // High ids leave a place no room for the whole number.
@@ -145,7 +147,9 @@ describe('a sorted set on disk', () => {
   const member = (i: number) => String(i).padEnd(200, '.');
 
   async function stored(rules: typeof revision.third | typeof revision.fourth) {
-    const [keyspace, runs, set] = [new Keyspace(), new MemoryRuns(), new SortedSetValue()];
+    const keyspace = new Keyspace();
+    const runs = new MemoryRuns();
+    const set = new SortedSetValue();
     keyspace.revision = rules;
     keyspace.diskSettings = { ...inMemory, memoryBytes: 2_000_000 };
     for (let i = 0; i < 20_000; i++) set.set(member(i), i);

@@ -72,7 +72,8 @@ class Node {
 
   /** The elements that differ from those that begin with this number. */
   wrongElements(list: ListValue, first: number): number {
-    let [next, wrong] = [first, 0];
+    let next = first;
+    let wrong = 0;
     list.forRange(0, list.size, (found) => (wrong += Number(found !== element(next++))));
     return wrong;
   }

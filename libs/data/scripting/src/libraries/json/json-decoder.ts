@@ -38,7 +38,9 @@ const signs = Array.from({ length: 256 }, (_, code): Token | null => {
   const sign = String.fromCharCode(code);
   return sign in tokenNames ? { kind: 'sign', sign } : null;
 });
-const [quote, backslash, nine] = [0x22, 0x5c, 0x39];
+const quote = 0x22;
+const backslash = 0x5c;
+const nine = 0x39;
 
 /** Work for each value beside its text. */
 const unitsPerRead = 40;
@@ -263,7 +265,8 @@ function decodeUnicode(text: string, at: number): { text: string; length: number
   };
   const first = unitAt(at);
   if (first === -1 || (first >= 0xdc00 && first <= 0xdfff)) return null;
-  let [code, length] = [first, 6];
+  let code = first;
+  let length = 6;
   if (first >= 0xd800 && first <= 0xdbff) {
     const second = unitAt(at + 6);
     if (second < 0xdc00 || second > 0xdfff) return null;

@@ -146,7 +146,8 @@ export class JsonEncoder {
   /** The length of the table as an array; 0 if it is an object. */
   #arrayLength(state: LuaStatePointer): number {
     const { api } = this.#context.machine;
-    let [largest, count] = [0, 0];
+    let largest = 0;
+    let count = 0;
     api.lua_pushnil(state);
     while (api.lua_next(state, -2) !== 0) {
       api.lua_settop(state, -2);

@@ -48,7 +48,9 @@ export class Packer {
     const state = this.#state;
     const { api } = this.#context.machine;
     api.lua_checkstack(state, 4);
-    let [largest, count, isArray] = [0, 0, true];
+    let largest = 0;
+    let count = 0;
+    let isArray = true;
     api.lua_pushnil(state);
     while (api.lua_next(state, -2) !== 0) {
       api.lua_settop(state, -2);

@@ -109,7 +109,8 @@ function itemAt(pattern: string, at: number): [item: PatternItem, next: number] 
     const escaped = pattern[at + 1];
     if (escaped === 'b') {
       if (at + 3 >= pattern.length) return [fault('unbalanced pattern'), at];
-      const [open, close] = [pattern.charCodeAt(at + 2), pattern.charCodeAt(at + 3)];
+      const open = pattern.charCodeAt(at + 2);
+      const close = pattern.charCodeAt(at + 3);
       return [{ kind: 'balance', open, close }, at + 4];
     }
     if (escaped === 'f') {

@@ -5,13 +5,19 @@ type Group = FeedSample['groups'][number];
 
 const ofFeed = (name: string, figure: (feed: FeedSample) => number, help: string) =>
   ({
-    ...{ name, type: 'gauge', help, labels: ['feed'] },
+    name,
+    type: 'gauge',
+    help,
+    labels: ['feed'],
     read: ({ feeds = [] }) => feeds.map((feed) => [[feed.name], figure(feed)]),
   }) satisfies MetricDefinition;
 
 const ofGroup = (name: string, figure: (group: Group) => number, help: string) =>
   ({
-    ...{ name, type: 'gauge', help, labels: ['feed', 'group'] },
+    name,
+    type: 'gauge',
+    help,
+    labels: ['feed', 'group'],
     read: ({ feeds = [] }) =>
       feeds.flatMap((feed) =>
         feed.groups.map((group) => [[feed.name, group.name], figure(group)] as const),

@@ -3,7 +3,10 @@ import type { MetricDefinition } from './metric-definition.ts';
 
 const ofIndex = (name: string, figure: (index: IndexSample) => number, help: string) =>
   ({
-    ...{ name, type: 'gauge', help, labels: ['index'] },
+    name,
+    type: 'gauge',
+    help,
+    labels: ['index'],
     read: ({ indexes = [] }) => indexes.map((index) => [[index.name], figure(index)]),
   }) satisfies MetricDefinition;
 

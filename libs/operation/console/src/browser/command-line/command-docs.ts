@@ -78,7 +78,8 @@ function tokensOf(argument: Fields): string[] {
 }
 
 function syntaxOf(argument: Fields): string {
-  const [type, token] = [argument.get('type'), argument.get('token')];
+  const type = argument.get('type');
+  const token = argument.get('token');
   const isOptional = hasFlag(argument, 'optional');
   const parts = argumentsOf(argument).map(syntaxOf);
   let value = parts.join(type === 'oneof' ? ' | ' : ' ') || String(argument.get('display_text'));

@@ -62,7 +62,8 @@ export const collectionTypes: Readonly<Record<string, CollectionType>> = {
       const indexOf = (i: number): string => String(Number(from) + i);
       const elements = (reply as readonly string[]).map((value, i, all) => {
         // The neighbors reveal a shift that has brought an equal element to this index.
-        const [start, end] = [Math.max(0, i - 1), Math.min(all.length - 1, i + 1)];
+        const start = Math.max(0, i - 1);
+        const end = Math.min(all.length - 1, i + 1);
         const command = ['LRANGE', key, indexOf(start), indexOf(end)];
         return { name: indexOf(i), value, checks: [{ command, reply: all.slice(start, end + 1) }] };
       });

@@ -134,7 +134,8 @@ const clients = ({ clients: all, blockedClients }: NodeState): string =>
   blockedClients === 0 ? count(all) : `${count(all)} (${count(blockedClients)} blocked)`;
 
 function lagOf(id: number, leader: NodeState | null): string {
-  const [entries, ms] = [leader?.lagEntries[id], leader?.standbyLagMs?.[id]];
+  const entries = leader?.lagEntries[id];
+  const ms = leader?.standbyLagMs?.[id];
   if (ms !== undefined) return `${(ms / 1000).toFixed(1)} s`;
   if (entries === undefined) return unknown;
   return entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;

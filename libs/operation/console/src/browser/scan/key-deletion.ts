@@ -19,7 +19,9 @@ export interface DeletionOptions {
 /** Deletes the keys of a scan, and returns what happened in words. It never rejects. */
 export async function deleteKeys(options: DeletionOptions): Promise<string> {
   const { scan, send, signal, onProgress } = options;
-  let [deleted, forbidden, unconfirmed] = [0, 0, 0];
+  let deleted = 0;
+  let forbidden = 0;
+  let unconfirmed = 0;
   let failure = '';
   let isCutShort = false;
 

@@ -8,7 +8,8 @@ const namedMax = 8;
 /** `shard 3`, `shards 1, 4 and 7`, `shards 0 to 5`, `23 shards`. */
 export function named(noun: string, numbers: Iterable<number>): string {
   const sorted = [...new Set(numbers)].sort((a, b) => a - b);
-  const [first = 0, last = 0] = [sorted[0], sorted.at(-1)];
+  const first = sorted[0] ?? 0;
+  const last = sorted.at(-1) ?? 0;
   if (sorted.length === 1) return `${noun} ${first}`;
   if (sorted.length > 3 && last - first === sorted.length - 1) {
     return `${noun}s ${first} to ${last}`;

@@ -3,8 +3,11 @@ import type { ShardEvent } from '../shards-data.ts';
 import { tellShards } from './shard-events.ts';
 
 const election = (atMs: number, node: number, shard: number, leader: number | null, term = 2) => ({
-  ...{ atMs, node, shard },
-  ...{ name: 'leader_changed', fields: { leader, term } },
+  atMs,
+  node,
+  shard,
+  name: 'leader_changed',
+  fields: { leader, term },
 });
 
 const texts = (events: readonly ShardEvent[]) => tellShards(events, 4).map(({ text }) => text);
@@ -34,8 +37,11 @@ test('a time without a leader is told, unless it was only a moment', () => {
 
 test('a new member does not make the old ones join again', () => {
   const joined = (node: number, member: number) => ({
-    ...{ atMs: 100, node, shard: 0 },
-    ...{ name: 'member_joined', fields: { member } },
+    atMs: 100,
+    node,
+    shard: 0,
+    name: 'member_joined',
+    fields: { member },
   });
   const events = [election(0, 1, 0, 1), joined(1, 4), election(100, 4, 0, 1), joined(4, 2)];
   expect(texts(events)).toEqual([

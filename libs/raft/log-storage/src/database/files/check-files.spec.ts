@@ -36,7 +36,8 @@ beforeAll(async () => {
     const names = (await readdir(directory)).filter((name) => name.endsWith(extension)).sort();
     return readFile(join(directory, names.at(-1) ?? ''));
   };
-  [table, log] = [await newest('.ldb'), await newest('.log')];
+  table = await newest('.ldb');
+  log = await newest('.log');
 });
 afterAll(async () => {
   await rm(directory, { recursive: true });

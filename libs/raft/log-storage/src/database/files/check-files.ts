@@ -54,7 +54,8 @@ export async function checkFiles(directory: string): Promise<readonly TornEnd[]>
 
 async function readManifest(directory: string, name: string): Promise<LiveFiles | null> {
   const live: LiveFiles = { logNumber: 0, tables: new Map() };
-  let [edits, applied] = [0, 0];
+  let edits = 0;
+  let applied = 0;
   const { damagedAt } = await readLogFile(join(directory, name), (edit) => {
     edits += 1;
     if (applyEdit(live, edit)) applied += 1;

@@ -2,7 +2,9 @@
 // on standard output. Usage: writing-process.mjs <directory> <bytes per entry> <name of the engine>
 import { logEngines } from '../log-engines.ts';
 
-const [directory, entryBytes, engine] = [process.argv[2], Number(process.argv[3]), process.argv[4]];
+const directory = process.argv[2];
+const entryBytes = Number(process.argv[3]);
+const engine = process.argv[4];
 const [, create] = logEngines.find(([name]) => name === engine);
 const entriesPerWrite = 3;
 const writesInFlight = 4;

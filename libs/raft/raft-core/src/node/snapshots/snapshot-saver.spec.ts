@@ -15,8 +15,12 @@ function node(further: Partial<SnapshotOptions> = {}) {
   const store = { open: () => Promise.resolve(null), save } as SnapshotStore;
   const saver = new SnapshotSaver({
     options: completeSnapshotOptions({ store, logBytes: 8 * 64, intervalMs: 1_000, ...further }),
-    ...{ snapshot: null, bytesSinceSnapshot: 0, meta: () => ({ index }) },
-    ...{ saving: () => undefined, isApplying: () => false, isPaused: () => false },
+    snapshot: null,
+    bytesSinceSnapshot: 0,
+    meta: () => ({ index }),
+    saving: () => undefined,
+    isApplying: () => false,
+    isPaused: () => false,
     applyMs: () => applyMs,
   } as unknown as SnapshotSaverOptions);
   saver.tick(0);
@@ -44,7 +48,8 @@ describe('a snapshot that is due', () => {
   });
 
   it('waits only for a quarter of its log or its interval', () => {
-    const [bySize, byTime] = [node(never), node(never)];
+    const bySize = node(never);
+    const byTime = node(never);
     expect([bySize.after(9), bySize.after(1)]).toEqual([null, 0]);
     expect([byTime.after(1, 1_249), byTime.after(0, 1_250)]).toEqual([null, 0]);
   });

@@ -27,7 +27,8 @@ beforeEach(async () => {
   const userFile = { read: () => file, write: (text: string) => void (file = text) };
   file = '';
   server = await MemoryServer.start({ userFile });
-  [admin, client] = [await server.connect(), await server.connect()];
+  admin = await server.connect();
+  client = await server.connect();
 });
 
 afterEach(async () => {

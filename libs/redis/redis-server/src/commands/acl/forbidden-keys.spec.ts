@@ -16,7 +16,8 @@ let client: RespClient;
 
 beforeEach(async () => {
   server = await MemoryServer.start();
-  [admin, client] = [await server.connect(), await server.connect()];
+  admin = await server.connect();
+  client = await server.connect();
   await admin.pipeline([
     ['SET', 'secret', 's'],
     ['JSON.SET', 'MEMORY', '$', '1'],

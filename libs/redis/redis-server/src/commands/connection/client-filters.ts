@@ -98,8 +98,16 @@ const parsers = new Map<string, FilterParser>([
 
 /** The filters that Valkey has added to both commands, in the notation of `parseSyntax`. */
 export const newerFilters = [
-  ...['NAME name', 'IDLE idle:integer', 'FLAGS flags', 'LIB-NAME lib-name', 'LIB-VER lib-ver'],
-  ...['DB db:integer', 'CAPA capa', 'IP ip', 'NOT-ID not-id:integer...', 'NOT-DB not-db:integer'],
+  'NAME name',
+  'IDLE idle:integer',
+  'FLAGS flags',
+  'LIB-NAME lib-name',
+  'LIB-VER lib-ver',
+  'DB db:integer',
+  'CAPA capa',
+  'IP ip',
+  'NOT-ID not-id:integer...',
+  'NOT-DB not-db:integer',
   ...'TYPE USER ADDR LADDR NAME FLAGS LIB-NAME LIB-VER CAPA IP'
     .split(' ')
     .map((name) => `NOT-${name} not-${name.toLowerCase()}`),

@@ -185,7 +185,9 @@ function redirectArgument(session: Session, text: string): number | string {
 
 /** An error for options that exclude each other or the active ones. Checked only for ON. */
 function conflict(session: Session, seen: ReadonlySet<string>, prefixes: string[]): string | null {
-  const [optIn, optOut, isBroadcast] = [seen.has('optin'), seen.has('optout'), seen.has('bcast')];
+  const optIn = seen.has('optin');
+  const optOut = seen.has('optout');
+  const isBroadcast = seen.has('bcast');
   const present = session.tracking?.options;
   if (!isBroadcast && prefixes.length > 0) {
     return 'ERR PREFIX option requires BCAST mode to be enabled';

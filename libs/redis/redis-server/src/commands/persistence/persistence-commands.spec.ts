@@ -204,7 +204,8 @@ describe('SHUTDOWN', () => {
   });
 
   it('can be aborted until its checkpoint is complete', async () => {
-    const [client, other] = [await connect(), await connect()];
+    const client = await connect();
+    const other = await connect();
     expect(await answer(other, 'SHUTDOWN', 'ABORT')).toBe('ERR No shutdown in progress.');
     const asked = begun();
     const stopped = answer(client, 'SHUTDOWN');
@@ -216,7 +217,8 @@ describe('SHUTDOWN', () => {
   });
 
   it('stops the process once, however many clients request it', async () => {
-    const [one, other] = [await connect(), await connect()];
+    const one = await connect();
+    const other = await connect();
     for (const client of [one, other]) {
       const asked = begun();
       client.send('SHUTDOWN');

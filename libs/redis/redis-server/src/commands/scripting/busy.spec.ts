@@ -16,10 +16,8 @@ describeWithRecording('a long script', {}, ({ expectSame }) => {
     call: readonly string[],
     commands: readonly (readonly string[])[],
   ): Promise<string[]> {
-    const [caller, other] = [
-      await RespClient.connect({ port }),
-      await RespClient.connect({ port }),
-    ];
+    const caller = await RespClient.connect({ port });
+    const other = await RespClient.connect({ port });
     await other.command('CONFIG', 'SET', 'busy-reply-threshold', '20');
     await other.command('FUNCTION', 'LOAD', 'REPLACE', library);
     await other.command('SET', 'a', '1');

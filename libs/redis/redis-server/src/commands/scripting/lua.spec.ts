@@ -62,7 +62,8 @@ async function expectNoMismatch(
   expect(mismatches.map(describeMismatch)).toEqual([]);
 }
 
-const [exact, scripted] = [exactScripts(recordedSeed), scriptedCommands(recordedSeed)];
+const exact = exactScripts(recordedSeed);
+const scripted = scriptedCommands(recordedSeed);
 /** Kiwi answers each case once for both servers. */
 const repliesOfKiwi = new Map<string, unknown>();
 

@@ -17,7 +17,8 @@ describe('the subscribers that a script sees', () => {
 
   beforeEach(async () => {
     server = await MemoryServer.start();
-    [client, subscriber] = [await server.connect(), await server.connect()];
+    client = await server.connect();
+    subscriber = await server.connect();
     await subscriber.command('SUBSCRIBE', 'news');
     await subscriber.command('SUBSCRIBE', 'é"\n');
     await subscriber.command('PSUBSCRIBE', 'n*');

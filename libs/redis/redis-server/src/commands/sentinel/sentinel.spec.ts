@@ -56,8 +56,13 @@ describe('SENTINEL', () => {
     const [master] = await list('MASTERS');
     expect(master?.names).toBe(fieldsOf.master);
     expect(master?.fields).toMatchObject({
-      ...{ name: 'mymaster', ip: 'host2', port: '7002', flags: 'master' },
-      ...{ 'num-slaves': '2', 'num-other-sentinels': '2', quorum: '2' },
+      name: 'mymaster',
+      ip: 'host2',
+      port: '7002',
+      flags: 'master',
+      'num-slaves': '2',
+      'num-other-sentinels': '2',
+      quorum: '2',
     });
     expect(await ask('MASTER', 'cache')).toEqual(expect.arrayContaining(['name', 'cache']));
 

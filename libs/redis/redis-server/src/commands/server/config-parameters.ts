@@ -69,8 +69,14 @@ const immutable: Readonly<Record<string, string>> = {
 /** Redis refuses even the present value of these. */
 export const immutableInRedis: ReadonlySet<string> = new Set([
   ...Object.keys(immutable),
-  ...['aclfile', 'cluster-enabled', 'databases', 'enable-debug-command'],
-  ...['replicaof', 'slaveof', 'unixsocket', 'unixsocketperm'],
+  'aclfile',
+  'cluster-enabled',
+  'databases',
+  'enable-debug-command',
+  'replicaof',
+  'slaveof',
+  'unixsocket',
+  'unixsocketperm',
 ]);
 
 const readAgain = (key: string): string =>

@@ -99,8 +99,13 @@ function validClusterChanges(context: ServerContext, args: readonly string[]) {
  * log and the backup, and a limit must be changeable without a quorum.
  */
 const sharedParameters: ReadonlySet<string> = new Set([
-  ...['requirepass', 'maxclients', 'maxmemory-clients', 'client-output-buffer-limit'],
-  ...['client-query-buffer-limit', 'proto-max-bulk-len', 'tracking-table-max-keys'],
+  'requirepass',
+  'maxclients',
+  'maxmemory-clients',
+  'client-output-buffer-limit',
+  'client-query-buffer-limit',
+  'proto-max-bulk-len',
+  'tracking-table-max-keys',
 ]);
 
 /** The names and values of those in a call of CONFIG SET. */

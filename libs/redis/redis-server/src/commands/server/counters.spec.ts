@@ -11,7 +11,8 @@ describe('the counters of INFO', () => {
 
   beforeEach(async () => {
     server = await MemoryServer.start();
-    [client, other] = [await server.connect(), await server.connect()];
+    client = await server.connect();
+    other = await server.connect();
   });
 
   afterEach(async () => {

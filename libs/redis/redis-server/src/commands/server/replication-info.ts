@@ -167,11 +167,17 @@ function replicasOf(client: Client): readonly ReplicaView[] {
   const { downstreamReplicas, clock } = context;
   return [
     ...followersOf(client).map(({ host, port, ackedIndex, contactMs }) => ({
-      ...{ host, port, isOnline: true, offset: replicationOffset(context, ackedIndex ?? 0) },
+      host,
+      port,
+      isOnline: true,
+      offset: replicationOffset(context, ackedIndex ?? 0),
       silentMs: clock.wallClock() - (contactMs ?? 0),
     })),
     ...downstreamReplicas.all.map(({ host, port, isOnline, acknowledged }) => ({
-      ...{ host, port, isOnline, offset: acknowledged?.offset ?? 0 },
+      host,
+      port,
+      isOnline,
+      offset: acknowledged?.offset ?? 0,
       silentMs: acknowledged === null ? 0 : clock.wallClock() - acknowledged.timeMs,
     })),
   ];

@@ -68,7 +68,8 @@ describe('a retry', () => {
   });
 
   it('in another protocol gets a simple reply, but no aggregate', async () => {
-    const [add, pop] = ['ONCE t ZADD k 1 a 2 b', 'ONCE u ZPOPMIN k 1'];
+    const add = 'ONCE t ZADD k 1 a 2 b';
+    const pop = 'ONCE u ZPOPMIN k 1';
     expect(await run('HELLO 3', add, pop, pop)).toEqual([['a', '1']]);
     expect(await run('HELLO 2', add)).toBe(2);
     expect(await run(pop)).toMatch(/^EXECUTED .*RESP/);

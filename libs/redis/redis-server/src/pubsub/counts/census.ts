@@ -245,7 +245,8 @@ export class Census {
       names: (kind) => this.#ownNames(kind),
       count: (kind, name) => this.#ownCount(kind, name),
       send: (previous, counts) => {
-        const [number, position] = [++this.#lastUpdate, broadcast.sentPosition];
+        const number = ++this.#lastUpdate;
+        const position = broadcast.sentPosition;
         const update = { incarnation: member.incarnation, number, previous, position, counts };
         const isSent = member.peers.send(peer, peerMessage.counts.kind, encodeUpdate(update));
         return isSent ? number : null;

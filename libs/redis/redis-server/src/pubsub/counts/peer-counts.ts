@@ -53,8 +53,10 @@ export function decodeUpdate(payload: Uint8Array): Update {
     if (kind === undefined || subscribers < 0) throw new RangeError(`word ${at} begins no count`);
     counts.push([kind, words[at + 1] as string, subscribers]);
   }
-  const [incarnation, number] = [integerAt(words, 0), integerAt(words, 1)];
-  const [previous, position] = [integerAt(words, 2), integerAt(words, 3)];
+  const incarnation = integerAt(words, 0);
+  const number = integerAt(words, 1);
+  const previous = integerAt(words, 2);
+  const position = integerAt(words, 3);
   return { incarnation, number, previous, position, counts };
 }
 
@@ -65,7 +67,8 @@ export function encodeReceipt({ incarnation, number, isApplied }: Receipt): Buff
 /** Throws unless {@link encodeReceipt} created the payload. */
 export function decodeReceipt(payload: Uint8Array): Receipt {
   const words = wordsOf(payload);
-  const [incarnation, number] = [integerAt(words, 0), integerAt(words, 1)];
+  const incarnation = integerAt(words, 0);
+  const number = integerAt(words, 1);
   return { incarnation, number, isApplied: integerAt(words, 2) === 1 };
 }
 
@@ -161,9 +164,11 @@ export class PeerCounts {
   }
 
   #set({ counts }: Peer, [kind, name, subscribers]: Count): void {
-    const [own, totals] = [counts[kind], this.totals[kind]];
+    const own = counts[kind];
+    const totals = this.totals[kind];
     const total = (totals.get(name) ?? 0) + subscribers - (own.get(name) ?? 0);
-    const [sizeBefore, namesBefore] = [own.size, totals.size];
+    const sizeBefore = own.size;
+    const namesBefore = totals.size;
     setOrDelete(own, name, subscribers);
     setOrDelete(totals, name, total);
     this.loggedBytes += (totals.size - namesBefore) * loggedNameBytes(name);

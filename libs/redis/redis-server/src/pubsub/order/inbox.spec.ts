@@ -8,7 +8,9 @@ describe('the inbox of a subscriber', () => {
   let canAsk: boolean;
 
   beforeEach(() => {
-    [released, asked, canAsk] = [[], [], true];
+    released = [];
+    asked = [];
+    canAsk = true;
     inbox = new Inbox({
       release: (message) => void released.push(message),
       ask: (route, position) => canAsk && asked.push(`${route}:${position}`) > 0,

@@ -72,7 +72,8 @@ export const crashAtDiskOperation: Fault = {
 /** Resolves while an operation of a random kind is under way, or with null if none comes soon. */
 function someOperation(stage: Stage, { disk }: Machine): Promise<DiskOperation | null> {
   const { random, scheduler, plan } = stage;
-  const [wanted, folder] = [random.pick(changes), random.pick(['', '', '/log', '/checkpoint'])];
+  const wanted = random.pick(changes);
+  const folder = random.pick(['', '', '/log', '/checkpoint']);
   return new Promise((resolve) => {
     const end = (operation: DiskOperation | null): void => {
       cancel();

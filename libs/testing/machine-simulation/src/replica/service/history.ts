@@ -114,8 +114,12 @@ export class History {
     if (requestId !== undefined) this.requestIds.push(requestId);
     const write: Write = {
       // A repetition may run after later commands of the first attempt's session.
-      ...{ connection: requestId ?? session, sequence: this.operations, command: [mark] },
-      ...{ sentMs: this.#stage.scheduler.now, endedMs: Infinity, after: this.confirmed },
+      connection: requestId ?? session,
+      sequence: this.operations,
+      command: [mark],
+      sentMs: this.#stage.scheduler.now,
+      endedMs: Infinity,
+      after: this.confirmed,
       attempts: 0,
       outcome: { kind: 'refused', reason: 'not submitted' },
     };

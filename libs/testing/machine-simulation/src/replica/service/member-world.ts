@@ -15,7 +15,11 @@ export function memberWorld(stage: ReplicaStage, member: Member, loop: EventLoop
   const files = member.disk.attach(loop);
   const network = stage.network.attach(member.host, loop);
   return {
-    ...{ clock, random, files, network, serialsFrom: member.serialsFrom },
+    clock,
+    random,
+    files,
+    network,
+    serialsFrom: member.serialsFrom,
     newLog: (directory, logger) =>
       files.segmentLog({ directory, logger, wallClock: clock.wallClock }),
     newTransport({ listen, ...options }) {

@@ -71,7 +71,8 @@ export class Member {
     this.#isWanted = true;
     if (this.loop.state !== 'ended') return;
     const ages = processAgesOf(this.#stage.setup.ages, ++this.#starts);
-    [this.uptimeMs, this.serialsFrom] = [ages.uptimeMs, ages.serial];
+    this.uptimeMs = ages.uptimeMs;
+    this.serialsFrom = ages.serial;
     this.#stage.note(this.name, `starts version ${this.version} at ${this.host}`);
     this.run((options) => this.#serve(options)).catch((error: unknown) => {
       if (isDiskError(error)) this.#restartAfter(restartMs);
@@ -150,7 +151,10 @@ export class Member {
       note(this.name, `${event} ${JSON.stringify(fields)}`);
     const quirk: Quirk = (pages, mark, append) => this.quirk?.(pages, mark, append) ?? append();
     const replica = await openReplica({
-      ...{ ...options, electionTimeoutMs, timeoutMs, snapshotLogBytes },
+      ...options,
+      electionTimeoutMs,
+      timeoutMs,
+      snapshotLogBytes,
       join: seeds,
       machine: journalMachine(this.version, setup.isOnDisk, quirk),
       logger: { debug: () => undefined, info: log, warn: log, error: log },

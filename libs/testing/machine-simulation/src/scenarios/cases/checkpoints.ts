@@ -23,7 +23,8 @@ export const uploadOutlivesCheckpoints: Scenario = {
 /** A restarted member knows the batches, watches and waits of the others' clients. */
 export const clientsInCheckpoint: Scenario = {
   async play(stage, { leader, follower }) {
-    const [watcher, worker] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    const watcher = await clientAt(stage, leader);
+    const worker = await clientAt(stage, leader);
     await expectReply(watcher, 'WATCH key', 'OK');
     const pop = expectReply(worker, 'BRPOP jobs 20', ['jobs', 'job']);
     await restartFromCheckpoint(stage, follower);

@@ -27,7 +27,8 @@ async function expectAccepted(client: SimulatedClient): Promise<void> {
 export const writesPayForCleanup: Scenario = {
   machines: 1,
   async play(stage, { leader }) {
-    const [writer, counter] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    const writer = await clientAt(stage, leader);
+    const counter = await clientAt(stage, leader);
     await writer.demand(setKeys('old', 2_000, 500));
     delaySyncs(stage, 50);
     leader.machine.clock.stepMs = 600;

@@ -7,7 +7,8 @@ import type { Scenario } from '../run-scenario.ts';
 /** The majority lists its clients without a node that is cut off, and that node lists nothing. */
 export const listDuringPartition: Scenario = {
   async play(stage, { leader, follower, third }) {
-    const [operator, stranded] = [await clientAt(stage, follower), await clientAt(stage, third)];
+    const operator = await clientAt(stage, follower);
+    const stranded = await clientAt(stage, third);
     await expectReply(await clientAt(stage, leader), 'CLIENT SETNAME worker', 'OK');
     isolate(stage, third);
     assert.match(String(await operator.demand(['CLIENT', 'LIST'])), /name=worker/);
@@ -19,7 +20,8 @@ export const listDuringPartition: Scenario = {
 /** The target of a REDIRECT is disconnected when the node that tracks its keys dies. */
 export const redirectFromDeadNode: Scenario = {
   async play(stage, { follower, third }) {
-    let [invalidations, isClosed] = [0, false];
+    let invalidations = 0;
+    let isClosed = false;
     const target = await clientAt(stage, third, {
       protocol: 3,
       isDoomed: true,
@@ -41,7 +43,8 @@ export const redirectFromDeadNode: Scenario = {
 /** No write of any node takes effect after CLIENT PAUSE has answered. */
 export const pauseBehindWrite: Scenario = {
   async play(stage, { follower, third }) {
-    const [operator, writer] = [await clientAt(stage, follower), await clientAt(stage, third)];
+    const operator = await clientAt(stage, follower);
+    const writer = await clientAt(stage, third);
     await expectReply(writer, 'INCR count', 1);
     stallDisks(stage, 500);
     const written = expectReply(writer, 'INCR count', 2);

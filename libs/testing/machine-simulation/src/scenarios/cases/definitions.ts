@@ -88,10 +88,8 @@ export const clusterClientLoadsFunctions: Scenario = {
   shards: 2,
   settings: { 'server-mode': 'redirect' },
   async play(stage, { leader }) {
-    const [first, second] = [
-      await clientAt(stage, leader),
-      await clientAt(stage, neighbourOf(leader)),
-    ];
+    const first = await clientAt(stage, leader);
+    const second = await clientAt(stage, neighbourOf(leader));
     await second.transaction([load('own', 1)]);
     for (const order of [
       [first, second],
@@ -126,7 +124,8 @@ export const definitionsChangeWhileResharding: Scenario = {
   async play(stage) {
     const { source } = await movingCastOf(stage);
     const client = await clientAt(stage, source);
-    const [seeded, offered] = [holdAnswer(source, 'countShards'), holdAnswer(source, 'offerMove')];
+    const seeded = holdAnswer(source, 'countShards');
+    const offered = holdAnswer(source, 'offerMove');
     void beginResharding(stage, 2);
     const use = await seeded;
     await client.demand(load('early', 1));

@@ -59,7 +59,8 @@ export const feedOfWrongClock: Scenario = {
 export const evictedKeys: Scenario = {
   settings: { 'server-maxmemory-policy': 'allkeys-random' },
   async play(stage, { leader, follower }) {
-    const [client, reader] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const client = await clientAt(stage, leader);
+    const reader = await clientAt(stage, follower);
     const keys = Array.from({ length: 20 }, (_, i) => `key:${i}`);
     await expectReply(client, 'FEED CREATE f VALUES 0', 'OK');
     for (const key of keys) await client.demand(['SET', key, 'x'.repeat(20_000)]);

@@ -65,7 +65,8 @@ export const takeoverAfterFollowerCommit: Scenario = {
 export const takeoverWithLaggingShard: Scenario = {
   shards: 2,
   async play(stage, { leader, follower, third }) {
-    const [writer, operator] = [await clientAt(stage, follower), await clientAt(stage, leader)];
+    const writer = await clientAt(stage, follower);
+    const operator = await clientAt(stage, leader);
     third.machine.disk.stall(600);
     follower.machine.disk.stall(100);
     const begun = writer.send(['REPLICAOF', '127.0.0.1', '1']);

@@ -18,7 +18,8 @@ import {
 } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
-const [key, otherKey] = [keyOf(0), keyOf(1)];
+const key = keyOf(0);
+const otherKey = keyOf(1);
 const oneMachine = { shards: 2, machines: 1 };
 
 /** A write to another machine runs once, although its reply is lost and it is repeated. */
@@ -142,7 +143,8 @@ export const dividedWrites: Scenario = {
     // Shard 1 loses its majority.
     for (const process of [follower, third]) neighbourOf(process).loop.pause();
     await stage.scheduler.sleep(4_000);
-    const [first, second] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    const first = await clientAt(stage, leader);
+    const second = await clientAt(stage, leader);
     const halves = [first.send(['MSET', key, '5', otherKey, '5']), second.transaction(deletions)];
     for (const { command, outcome } of await Promise.all(halves)) {
       assert.equal(outcome.kind, 'unknown', `half of ${command[0]} ends as "${outcome.kind}"`);
@@ -172,7 +174,8 @@ export const pinnedDatabase: Scenario = {
 export const unblockBeforeWait: Scenario = {
   ...withForwarder,
   async play(stage, { leader, forwarder }) {
-    const [operator, worker] = [await clientAt(stage, forwarder), await clientAt(stage, forwarder)];
+    const operator = await clientAt(stage, forwarder);
+    const worker = await clientAt(stage, forwarder);
     const id = await worker.demand(['CLIENT', 'ID']);
     await expectReply(await clientAt(stage, leader), `LPUSH ${key} job`, 1);
     stage.scheduler.after(500, cut(stage, forwarder, all));
@@ -186,7 +189,8 @@ export const unblockBeforeWait: Scenario = {
 export const unblockAfterPop: Scenario = {
   ...withForwarder,
   async play(stage, { leader, forwarder }) {
-    const [operator, worker] = [await clientAt(stage, forwarder), await clientAt(stage, forwarder)];
+    const operator = await clientAt(stage, forwarder);
+    const worker = await clientAt(stage, forwarder);
     const id = await worker.demand(['CLIENT', 'ID']);
     const producer = await clientAt(stage, leader);
     const early = expectReply(worker, `BRPOP ${key} 20`, null);
@@ -210,7 +214,8 @@ export const unblockAfterPop: Scenario = {
 export const readerIsNotAnswered: Scenario = {
   ...withForwarder,
   async play(stage, { leader, forwarder }) {
-    const [writer, reader] = [await clientAt(stage, leader), await clientAt(stage, forwarder)];
+    const writer = await clientAt(stage, leader);
+    const reader = await clientAt(stage, forwarder);
     stage.scheduler.after(5_000, cut(stage, all, forwarder));
     const read = reader.send(['XREAD', 'BLOCK', '20000', 'STREAMS', key, '$']);
     await stage.scheduler.sleep(200);

@@ -57,7 +57,8 @@ export const watchedKeyReturns: Scenario = {
   ...shrinking,
   async play(stage) {
     const { source, bystander } = await movingCastOf(stage);
-    const [early, late] = [await clientAt(stage, source), await clientAt(stage, bystander)];
+    const early = await clientAt(stage, source);
+    const late = await clientAt(stage, bystander);
     await expectReply(early, 'WATCH a', 'OK');
     const learn = keepTable(stage, bystander);
     await reshard(stage, 1);
@@ -86,7 +87,8 @@ export const jobReturnsToMovedQueue: Scenario = {
     const follower = cluster.processes.find(
       ({ shard, machine }) => shard === 1 && !leading.includes(machine),
     ) as SimulatedProcess;
-    const [producer, worker] = [await clientAt(stage, source), await clientAt(stage, follower)];
+    const producer = await clientAt(stage, source);
+    const worker = await clientAt(stage, follower);
     let answers = 0;
     interceptCalls(source, 'receiveStray', async (send) => {
       const answer = await send();
@@ -114,7 +116,8 @@ export const scriptsFollowTheirKeys: Scenario = {
   ...growing,
   async play(stage) {
     const { source } = await movingCastOf(stage);
-    const [loader, caller] = [await clientAt(stage, source), await clientAt(stage, source)];
+    const loader = await clientAt(stage, source);
+    const caller = await clientAt(stage, source);
     const library = "#!lua name=l\nredis.register_function('f', function() return 2 end)";
     const sha = await loader.demand(['SCRIPT', 'LOAD', 'return 1']);
     await loader.demand(['FUNCTION', 'LOAD', library]);

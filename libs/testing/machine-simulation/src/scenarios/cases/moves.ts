@@ -120,7 +120,8 @@ export const twoLeadersPlanOneMove: Scenario = {
     const coordinator = former.server?.components.coordinator;
     assert.ok(coordinator !== undefined);
     const commit = coordinator.commit.bind(coordinator);
-    let [hasLateFreeze, lateCalls] = [false, 0];
+    let hasLateFreeze = false;
+    let lateCalls = 0;
     for (const process of cluster.processes.filter(({ shard }) => shard === 1)) {
       interceptCalls(process, 'stagePieces', async (send) => {
         if (process === former && !coordinator.isLeader) lateCalls++;

@@ -58,7 +58,8 @@ export const sharedParameter: Scenario = {
 export const parameterAtLaggingMember: Scenario = {
   settings: { 'server-request-timeout-ms': 2_000 },
   async play(stage, { leader, follower }) {
-    const [near, far] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const near = await clientAt(stage, leader);
+    const far = await clientAt(stage, follower);
     delay(stage, all, follower, 100);
     await expectReply(near, 'CONFIG SET timeout 77 slowlog-max-len 5', 'OK');
     await expectReply(far, 'CONFIG GET timeout', ['timeout', '77']);

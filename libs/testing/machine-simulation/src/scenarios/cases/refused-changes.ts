@@ -73,10 +73,8 @@ export const spareProcessWhileFollowing: Scenario = {
   ...growing,
   async play(stage) {
     const { source } = await movingCastOf(stage);
-    const [operator, client] = [
-      await clientAt(stage, source),
-      await clientAt(stage, neighbourOf(source)),
-    ];
+    const operator = await clientAt(stage, source);
+    const client = await clientAt(stage, neighbourOf(source));
     for (const [words, role] of [
       [`${nonMemberHost} 6379`, /replica/],
       ['NONE FORCE', /master/],

@@ -92,10 +92,8 @@ export const readerWithOldTable: Scenario = {
   shards: 2,
   async play(stage) {
     await setProcesses(stage, 3);
-    const [writer, reader] = [
-      await clientAt(stage, processOf(stage, 0)),
-      await clientAt(stage, processOf(stage, 2)),
-    ];
+    const writer = await clientAt(stage, processOf(stage, 0));
+    const reader = await clientAt(stage, processOf(stage, 2));
     const known = processOf(stage, 2).server?.components.shard?.slots;
     Object.assign(known ?? {}, { take: () => undefined });
     await expectReply(writer, 'FEED CREATE f', 'OK');

@@ -51,7 +51,8 @@ export const expiryListener: Scenario = {
     const pairs = fields.flatMap((field) => [field, field]);
     for (const [i, process] of processes.entries()) {
       const tag = keyOf(i % 3 === 0 ? 0 : 1);
-      const [map, timeouts] = [`{${tag}}map`, `{${tag}}timeouts`];
+      const map = `{${tag}}map`;
+      const timeouts = `{${tag}}timeouts`;
       const writer = await clientAt(stage, processes.at(i - 1) as SimulatedProcess);
       await writer.demand(['HSET', map, ...pairs]);
       await writer.demand(['ZADD', timeouts, ...pairs]);
@@ -86,7 +87,8 @@ export const replayedCount: Scenario = {
 /** A script that has not counted a confirmed subscriber is visible to that subscriber's reads. */
 export const scriptInFlight: Scenario = {
   async play(stage, { leader, follower, third }) {
-    const [writer, reader] = [await clientAt(stage, third), await clientAt(stage, leader)];
+    const writer = await clientAt(stage, third);
+    const reader = await clientAt(stage, leader);
     delaySyncs(stage, 300);
     for (const [earlier, process] of [leader, follower].entries()) {
       const written = writer.demand(storeCount('count'));

@@ -19,7 +19,8 @@ const expectCount = (client: SimulatedClient, count: number, query = '*') =>
 /** A follower that hears late of a write must wait for it. */
 export const queryAtLateFollower: Scenario = {
   async play(stage, { leader, follower }) {
-    const [writer, reader] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const writer = await clientAt(stage, leader);
+    const reader = await clientAt(stage, follower);
     await expectReply(writer, creation, 'OK');
     await stage.scheduler.sleep(100);
     await expectCount(reader, 0);

@@ -55,7 +55,8 @@ export const stoppedAndBusyProcess: Scenario = {
   shards: 2,
   machines: 1,
   async play(stage, { leader }) {
-    const [stopped, busy] = [leader.loop, neighbourOf(leader).loop];
+    const stopped = leader.loop;
+    const busy = neighbourOf(leader).loop;
     stopped.pause();
     busy.pause('computing');
     await stage.scheduler.sleep(30_000);

@@ -31,7 +31,8 @@ export const tokensAcrossMove: Scenario = {
   async play(stage) {
     const { source, target, bystander } = await movingCastOf(stage);
     const connect = () => Promise.all([source, bystander].map((one) => clientAt(stage, one)));
-    const [writers, others] = [await connect(), await connect()];
+    const writers = await connect();
+    const others = await connect();
     const attempts = () => [
       ...writers.map((one) => one.send(['ONCE', 'a b', 'INCR', 'a'])),
       ...others.map((one) =>

@@ -52,7 +52,8 @@ export const writesWhileFrozen: Scenario = {
   ...growing,
   async play(stage) {
     const { source, target, bystander } = await movingCastOf(stage);
-    const [writer, scripter] = [await clientAt(stage, bystander), await clientAt(stage, source)];
+    const writer = await clientAt(stage, bystander);
+    const scripter = await clientAt(stage, source);
     await expectReply(writer, 'SET a 1', 'OK');
     await moveUntil(stage, 'FREEZE');
     const learn = keepTable(stage, bystander);
@@ -121,7 +122,8 @@ export const doubtsAcrossMove: Scenario = {
       ({ shard, server }) => shard === 1 && !server?.components.redis.context.shards?.isServing,
     ) as SimulatedProcess;
     const connect = () => clientAt(stage, forwarder, { patienceMs: 60_000 });
-    const [early, late] = [await connect(), await connect()];
+    const early = await connect();
+    const late = await connect();
     const goOn = await holdEarlierMove(stage, early);
     await expectReply(early, 'INCR a', 1);
     await expectReply(late, 'INCR {a}late', 1);
@@ -211,7 +213,8 @@ export const clusterClientBetweenOwners: Scenario = {
   settings: { 'server-mode': 'redirect' },
   async play(stage) {
     const { source, target } = await movingCastOf(stage);
-    const [atSource, atTarget] = [await clientAt(stage, source), await clientAt(stage, target)];
+    const atSource = await clientAt(stage, source);
+    const atTarget = await clientAt(stage, target);
     await expectReply(atSource, 'SET a 1', 'OK');
     interceptCalls(source, 'activateMove', (send) => stage.scheduler.sleep(200).then(send));
     await moveUntil(stage, 'RELEASE');

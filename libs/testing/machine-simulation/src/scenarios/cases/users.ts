@@ -47,10 +47,8 @@ export const rightIsRemoved: Scenario = {
   shards: 2,
   machines: 1,
   async play(stage, { leader }) {
-    const [operator, alice] = [
-      await clientAt(stage, leader),
-      await clientAt(stage, neighbourOf(leader)),
-    ];
+    const operator = await clientAt(stage, leader);
+    const alice = await clientAt(stage, neighbourOf(leader));
     await expectReply(operator, createUser, 'OK');
     await expectReply(alice, 'AUTH alice secret', 'OK');
     await expectReply(operator, 'ACL SETUSER alice -get', 'OK');

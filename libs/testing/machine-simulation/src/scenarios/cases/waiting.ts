@@ -19,7 +19,8 @@ import type { Scenario } from '../run-scenario.ts';
 /** A worker whose node has died takes no job. */
 export const deadWorker: Scenario = {
   async play(stage, { leader, follower }) {
-    const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const producer = await clientAt(stage, leader);
+    const worker = await clientAt(stage, follower);
     void worker.send(['BRPOP', 'jobs', '20']);
     await stage.scheduler.sleep(300);
     follower.machine.kill();
@@ -31,7 +32,8 @@ export const deadWorker: Scenario = {
 /** A job whose key expires at once still reaches the worker that has waited for it. */
 export const shortLivedJob: Scenario = {
   async play(stage, { leader, follower }) {
-    const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const producer = await clientAt(stage, leader);
+    const worker = await clientAt(stage, follower);
     const pop = worker.send(['BRPOP', 'jobs', '5']);
     await stage.scheduler.sleep(300);
     delay(stage, all, follower, 100);
@@ -51,7 +53,8 @@ export const shortLivedJob: Scenario = {
 /** A job that was reserved for a restarted node goes to the next worker, and only to that one. */
 export const workerReturns: Scenario = {
   async play(stage, { leader, follower }) {
-    const [producer, next] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    const producer = await clientAt(stage, leader);
+    const next = await clientAt(stage, leader);
     const worker = await clientAt(stage, follower);
     await expectReply(worker, 'LLEN jobs', 0);
     // A node that finds the wait in its own log would end it with an empty batch.
@@ -78,7 +81,8 @@ export const workerReturns: Scenario = {
 /** A job returns to its queue if its worker has left before the pop is applied. */
 export const workerLeaves: Scenario = {
   async play(stage, { leader, follower }) {
-    const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const producer = await clientAt(stage, leader);
+    const worker = await clientAt(stage, follower);
     await expectReply(producer, 'LPUSH jobs job', 1);
     delay(stage, all, follower, 200);
     void worker.send(['BRPOP', 'jobs', '20']);
@@ -110,7 +114,8 @@ export const popInSnapshot: Scenario = {
 export const waitBeginsInSnapshot: Scenario = {
   settings: shortLog,
   async play(stage, { leader, follower, third }) {
-    const [producer, worker] = [await clientAt(stage, follower), await clientAt(stage, follower)];
+    const producer = await clientAt(stage, follower);
+    const worker = await clientAt(stage, follower);
     // The node is back within a second, so the leader does not give up its waits.
     const heal = cut(stage, all, follower);
     const pop = worker.send(['BRPOP', 'jobs', '20']);
@@ -141,7 +146,8 @@ export const waitEndsInSnapshot: Scenario = {
 /** A reader gets what was added while the leader had given up its node. */
 export const readerIsGivenUp: Scenario = {
   async play(stage, { leader, follower }) {
-    const [writer, reader] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const writer = await clientAt(stage, leader);
+    const reader = await clientAt(stage, follower);
     const read = expectReply(reader, 'XREAD BLOCK 10000 STREAMS events $', [
       ['events', [['1-1', ['a', 'b']]]],
     ]);
@@ -157,7 +163,8 @@ export const readerIsGivenUp: Scenario = {
 /** A job that is in the log before the time-out goes to the worker, however late the commit is. */
 export const jobBeforeTimeOut: Scenario = {
   async play(stage, { leader }) {
-    const [producer, worker] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    const producer = await clientAt(stage, leader);
+    const worker = await clientAt(stage, leader);
     const pop = worker.send(['BRPOP', 'jobs', '1']);
     await stage.scheduler.sleep(800);
     stallDisks(stage, 600);
@@ -170,7 +177,8 @@ export const jobBeforeTimeOut: Scenario = {
 export const lateUnblock: Scenario = {
   settings: { 'server-request-timeout-ms': 1_000 },
   async play(stage, { leader }) {
-    const [operator, worker] = [await clientAt(stage, leader), await clientAt(stage, leader)];
+    const operator = await clientAt(stage, leader);
+    const worker = await clientAt(stage, leader);
     const id = await worker.demand(['CLIENT', 'ID']);
     void worker.send(['BRPOP', 'jobs', '0']);
     await stage.scheduler.sleep(300);

@@ -59,7 +59,8 @@ export const lateCommit: Scenario = {
 export const readWhileCutOff: Scenario = {
   settings: shortTimeOut,
   async play(stage, { leader, follower }) {
-    const [inside, outside] = [await clientAt(stage, leader), await clientAt(stage, follower)];
+    const inside = await clientAt(stage, leader);
+    const outside = await clientAt(stage, follower);
     isolate(stage, follower);
     await expectReply(inside, 'SET key new', 'OK');
     const { outcome } = await outside.send(['GET', 'key']);
@@ -70,7 +71,8 @@ export const readWhileCutOff: Scenario = {
 /** A refused write has no effect, although a later one of its batch gets through. */
 export const writeWithoutLeader: Scenario = {
   async play(stage, { leader, follower, third }) {
-    const [early, late] = [await clientAt(stage, follower), await clientAt(stage, follower)];
+    const early = await clientAt(stage, follower);
+    const late = await clientAt(stage, follower);
     for (const { machine } of [leader, third]) machine.kill();
     await stage.scheduler.sleep(3_000);
     const refused = early.send(['SET', 'key', 'refused']);

@@ -34,7 +34,8 @@ function checkPlacement(stage: Stage): void {
 
 /** Appends to a list in this slot while the work goes on. The list must have one history. */
 async function checkHistory(stage: Stage, shard: number, slot: number, work: Promise<void>) {
-  let [key, isOver] = [0, false];
+  let key = 0;
+  let isOver = false;
   while (keySlot(String(key)) !== slot) key++;
   void work.then(() => (isOver = true));
   const client = new SimulatedClient(stage, `writer of slot ${slot}`, { patienceMs: 2_000 });

@@ -55,7 +55,8 @@ export const coldKeys: Workload = {
 
     const create: Turn = async (client) => {
       // Keys share slots, because a lookup in an empty slot reads nothing.
-      const [key, kind] = [`cold:{${++keys % 5}}${keys}`, random.pick(kinds)];
+      const key = `cold:{${++keys % 5}}${keys}`;
+      const kind = random.pick(kinds);
       const length = random.pick([1, 1, 3, 3, 20, 20, 700]);
       const elements = Array.from({ length }, (_, i) => `${key}:${i}`.padEnd(24, '.'));
       const write = await client.send(kind.write(key, elements));

@@ -52,7 +52,8 @@ async function useSomePairs(shared: Shared, client: SimulatedClient): Promise<vo
   const values = pairs.map(() => (name === 'MSET' ? [unique()] : []));
   const argsWith = (keyOf: (pair: KeyHistory) => string) =>
     pairs.flatMap((pair, i) => [keyOf(pair), ...(values[i] ?? [])]);
-  const [firsts, twins] = [argsWith(({ key }) => key), argsWith(({ key }) => twinOf(key, stage))];
+  const firsts = argsWith(({ key }) => key);
+  const twins = argsWith(({ key }) => twinOf(key, stage));
   const call = await client.send([name, ...firsts, ...twins]);
   if (call.outcome.kind === 'unknown' && call.outcome.reason.includes('only some shards')) {
     stage.reached('a divided write is indeterminate');

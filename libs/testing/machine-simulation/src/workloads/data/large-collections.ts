@@ -9,7 +9,9 @@ import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
 
 const name = 'large-collections';
-const [hash, set, zset] = [`{${name}}hash`, `{${name}}set`, `{${name}}zset`];
+const hash = `{${name}}hash`;
+const set = `{${name}}set`;
+const zset = `{${name}}zset`;
 
 /** Runs `body` for each element of a batch. The scores spread a batch over the whole sorted set. */
 const script = (body: string, result = '0'): string =>

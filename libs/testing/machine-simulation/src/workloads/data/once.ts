@@ -33,7 +33,9 @@ export const once: Workload = {
       const own: Push[] = [];
       return async (client) => {
         if (own.at(-1)?.attempts.some(isAcknowledged) !== false) {
-          const [token, key, form] = [`t${pushes.length}`, random.pick(keys), random.pick(forms)];
+          const token = `t${pushes.length}`;
+          const key = random.pick(keys);
+          const form = random.pick(forms);
           own.push({ token, key, form, attempts: [] });
           pushes.push(own.at(-1) as Push);
         }

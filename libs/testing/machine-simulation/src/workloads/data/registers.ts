@@ -21,7 +21,8 @@ export const registers = dataWorkload({
       const history = keys.pick();
       const { key } = history;
       if (random.chance(readShare)) return { history, command: ['GET', key] };
-      const [value, expected] = [unique(), lastWritten.get(history)];
+      const value = unique();
+      const expected = lastWritten.get(history);
       if (expected !== undefined && random.chance(0.2)) {
         if (random.chance(0.5)) lastWritten.set(history, value);
         const command = ['EVAL', compareAndSet, '1', key, value, expected];
@@ -53,7 +54,8 @@ export const conditionalWrites = dataWorkload({
     const step = (): Step => {
       const history = keys.pick();
       const { key, calls } = history;
-      const [value, expected] = [unique(), calls.map(shownValue).findLast(Boolean) ?? 'none'];
+      const value = unique();
+      const expected = calls.map(shownValue).findLast(Boolean) ?? 'none';
       const get = random.chance(0.5) ? ['GET'] : [];
       const { command } = random.weighted([
         { weight: 4, command: ['GET', key] },

@@ -74,7 +74,8 @@ async function transfer(client: SimulatedClient, history: KeyHistory, bank: Bank
   if (replyOf(watch) === undefined || values === undefined || client.connection !== connection) {
     return client.close();
   }
-  const [oldFrom, oldTo] = [values[0] ?? '', values[1] ?? ''];
+  const oldFrom = values[0] ?? '';
+  const oldTo = values[1] ?? '';
   const amount = random.integer(1, 9);
   const newFrom = `${balanceOf(oldFrom) - amount}/${unique()}`;
   const newTo = `${balanceOf(oldTo) + amount}/${unique()}`;

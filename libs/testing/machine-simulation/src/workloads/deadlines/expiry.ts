@@ -44,7 +44,8 @@ export const expiry: Workload = {
       if (call.outcome.kind === 'reply') looks.push(call);
     };
     const write: Turn = async (client) => {
-      const [key, ttlMs] = [`expiry-${++keys}`, Math.ceil(stage.drawDuration())];
+      const key = `expiry-${++keys}`;
+      const ttlMs = Math.ceil(stage.drawDuration());
       const call = await client.send(['SET', key, 'value', 'PX', String(ttlMs)]);
       if (!isAcknowledged(call)) return;
       const mortal = { key, ttlMs, write: call, looks: [] };

@@ -19,7 +19,8 @@ const loadLibrary = (): Command => ['FUNCTION', 'LOAD', 'REPLACE', readFileSync(
 
 /** The calls of the library for one lock and one owner. */
 function callsOf(key: string, owner: string, ttlMs: number) {
-  const [counter, wakeUp] = [`{${key}}:counter`, `{${key}}:wake-up`];
+  const counter = `{${key}}:counter`;
+  const wakeUp = `{${key}}:wake-up`;
   return {
     acquire: ['FCALL', 'lock_acquire', '2', key, counter, owner, String(ttlMs)],
     renew: ['FCALL', 'lock_renew', '1', key, owner, String(ttlMs)],
@@ -81,7 +82,8 @@ class Lock {
     const stage = this.#stage;
     const { random } = stage;
     if (!(await this.#preparation.ensure(client, [this.#key]))) return;
-    const [owner, ttlMs] = [`owner-${++this.#owners}`, Math.ceil(stage.drawDuration())];
+    const owner = `owner-${++this.#owners}`;
+    const ttlMs = Math.ceil(stage.drawDuration());
     const calls = callsOf(this.#key, owner, ttlMs);
     const acquire = await sendOnce(client, owner, calls.acquire);
     const [token, waitMs] = resultOf(replyOf(acquire));
@@ -112,7 +114,9 @@ class Lock {
 
   /** The restored counter is behind, but the next token must not be. */
   async #checkRestore(): Promise<void> {
-    const [stage, key, store] = [this.#stage, this.#key, this.#earlierBackup];
+    const stage = this.#stage;
+    const key = this.#key;
+    const store = this.#earlierBackup;
     if (store === null) return;
     const [, call] = await withRestored(stage, store, {}, 1, async (client) => {
       await client.insist(loadLibrary());

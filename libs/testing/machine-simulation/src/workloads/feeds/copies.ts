@@ -46,7 +46,8 @@ export class Copies {
     for (const { feed, position, values } of this.#copies) {
       const data = replay(history[feed].filter(({ id }) => rankOf(id) <= rankOf(position)));
       for (const key of new Set([...data.keys(), ...values.keys()])) {
-        const [{ value, deadline } = {}, copied] = [data.get(key), values.get(key)];
+        const { value, deadline } = data.get(key) ?? {};
+        const copied = values.get(key);
         // A read hides an overdue key before the log deletes it.
         const isOverdue = deadline !== undefined && rankOf(deadline) <= rankOf(position);
         if (copied === value || (copied === undefined && isOverdue)) continue;

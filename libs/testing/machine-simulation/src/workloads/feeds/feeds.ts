@@ -35,7 +35,9 @@ export const feeds: Workload = {
     const { random } = stage;
     const clients = new ClientGroup(stage, 'feeds');
     const twins = new TwinFeeds(stage);
-    const [writers, readers, copies] = [new Writers(stage), new Readers(stage), new Copies(stage)];
+    const writers = new Writers(stage);
+    const readers = new Readers(stage);
+    const copies = new Copies(stage);
     const groups = new Groups(stage, random.pick(writers.keys));
     const add = (count: number, slowness: number, newTurn: () => Turn): void => {
       for (const turn of Array.from({ length: count }, newTurn)) {

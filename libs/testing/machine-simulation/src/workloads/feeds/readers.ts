@@ -79,7 +79,8 @@ export class Readers {
 
   async #read(client: SimulatedClient, feed: Twin, after: string, mayWait: boolean) {
     const { random } = this.#stage;
-    const [key, count] = [`__feed__:${feed}`, random.pick([1, 2, 5, 1_000])];
+    const key = `__feed__:${feed}`;
+    const count = random.pick([1, 2, 5, 1_000]);
     const limit = ['COUNT', String(count)];
     if (mayWait) {
       const { timeoutMs, sending } = drawWait(this.#stage);

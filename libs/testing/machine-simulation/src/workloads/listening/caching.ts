@@ -26,7 +26,8 @@ export const caching: Workload = {
     const group = new ClientGroup(stage, 'caching');
     let values = 0;
     const write = async (client: SimulatedClient): Promise<void> => {
-      const [key, value] = [random.pick(keys), `v${++values}`];
+      const key = random.pick(keys);
+      const value = `v${++values}`;
       const ttlMs = String(Math.ceil(stage.drawDuration()));
       const commands = [
         ['SET', key, value],

@@ -79,7 +79,8 @@ async function publishAll({ random }: Stage, publishing: Publishing, client: Sim
 /** One kind asks the masters. The other also asks the replicas, after READONLY. Both add up. */
 async function checkClusterClients(connect: Connect, seed: string, expected: number) {
   const slots = await connect(seed, { protocol: 2 }).demand(['CLUSTER', 'SLOTS']);
-  let [ofMasters, ofAll] = [0, 0];
+  let ofMasters = 0;
+  let ofAll = 0;
   // A shard may have several ranges.
   const shards = new Map(
     (slots as unknown as readonly SlotRange[]).map(([, , ...nodes]) => [String(nodes[0]), nodes]),

@@ -45,7 +45,8 @@ export class LastingSubscribers {
   #isOver = false;
 
   constructor(stage: Stage, published: Published) {
-    [this.#stage, this.#published] = [stage, published];
+    this.#stage = stage;
+    this.#published = published;
     this.#loops = Array.from({ length: subscriberCount }, (_, i) => this.#listen(i + 1));
     this.#loops.push(this.#watchMembers());
     this.#clockErrorMs = watchClockError(stage);

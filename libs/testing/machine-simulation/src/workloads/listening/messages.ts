@@ -86,7 +86,8 @@ const otherKinds = [
 ];
 
 function publishOneByOne(group: ClientGroup, kind: (typeof otherKinds)[number]): Published {
-  const [calls, unlogged] = [new Map<string, Call>(), new Set<string>()];
+  const calls = new Map<string, Call>();
+  const unlogged = new Set<string>();
   let count = 0;
   group.add(async (client) => {
     const text = `notified-${++count}`;
@@ -116,7 +117,9 @@ export const messages: Workload = {
     const { calls, unlogged, channel } = publishing;
     const lasting = [
       {
-        ...{ subscription: ['SUBSCRIBE', channel], calls, unlogged },
+        subscription: ['SUBSCRIBE', channel],
+        calls,
+        unlogged,
         check: (texts: readonly string[]) => checkMessages(calls, texts),
       },
       ...otherKinds.map((kind) => publishOneByOne(group, kind)),

@@ -80,7 +80,8 @@ class CensusTaker {
 
   async #count(send: Send): Promise<void> {
     const call = await send(['DBSIZE']);
-    const [found, least] = [replyOf(call), this.#keys.size];
+    const found = replyOf(call);
+    const least = this.#keys.size;
     if (typeof found !== 'number' || (found >= least && found <= least + this.#doubtful.size))
       return;
     throw violationBy(name, `there are ${least} keys, and ${this.#doubtful.size} in doubt`, call);
@@ -92,7 +93,8 @@ class CensusTaker {
   }
 
   async #scan(send: Send): Promise<void> {
-    const [found, calls] = [[] as string[], [] as Call[]];
+    const found = [] as string[];
+    const calls = [] as Call[];
     const count = this.#stage.random.pick(['3', '10', '100']);
     let cursor = '0';
     do {
@@ -119,7 +121,12 @@ class CensusTaker {
     const { outcome } = await send(isSwap ? ['SWAPDB', ...pair] : ['FLUSHDB']);
     if (outcome.kind === 'refused') return;
     if (outcome.kind === 'unknown') this.#database += 2;
-    else if (isSwap) return void ([this.#keys, this.#swapped] = [this.#swapped, this.#keys]);
+    else if (isSwap) {
+      const formerKeys = this.#keys;
+      this.#keys = this.#swapped;
+      this.#swapped = formerKeys;
+      return;
+    }
     this.#keys = new Set();
     if (outcome.kind === 'unknown') this.#swapped = new Set();
   }

@@ -27,7 +27,8 @@ export const changingPins: Workload = {
       const admin = new AdminClient(stage);
       let isPinned = false;
       const change: Turn = async (client) => {
-        const [address, verb] = [(await client.connect()).address, isPinned ? 'unpin' : 'pin'];
+        const address = (await client.connect()).address;
+        const verb = isPinned ? 'unpin' : 'pin';
         const { kind } = await admin.request(address, 'POST', `/cluster/${verb}`, { database });
         stage.reached(`a request to ${verb} is ${kind}`);
         if (kind === 'done') isPinned = !isPinned;

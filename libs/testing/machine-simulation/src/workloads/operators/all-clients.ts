@@ -32,7 +32,8 @@ export const allClients: Workload = {
         const kill = await operator.send(['CLIENT', 'KILL', 'ID', String(id)]);
         const afterKill = await witness.send(['PING']);
         if (replyOf(ping) === undefined || !isKnownEverywhere(stage, witness.address)) return;
-        const [lines, fields] = [replyOf(list), replyOf(info)];
+        const lines = replyOf(list);
+        const fields = replyOf(info);
         if (typeof lines === 'string' && lines.split(new RegExp(`^id=${id} `, 'm')).length !== 2) {
           throw violationBy(promise, `the client ${id} is not listed once`, list, ping);
         }

@@ -155,7 +155,8 @@ export class RestoreCheck {
     };
     const isDue = isStored(undone) && hasRightClocks;
     const lists = await this.#restore('before a command', store, wish, isDue, boundsOf);
-    const [found, expected] = [lists?.get(key)?.length, journal.positionOf(undone)];
+    const found = lists?.get(key)?.length;
+    const expected = journal.positionOf(undone);
     if (found === undefined || found === expected || (endsEarly && found < expected)) return;
     throw new Violation(
       'restore',

@@ -97,7 +97,8 @@ class RunningRestore implements RunningWorkload {
     const draw = (): string[] =>
       Array.from({ length: random.pick([1, 1, 2, 3]) }, () => `e${++this.#elements}`);
     if (random.chance(0.3)) {
-      const [key, elements] = [random.pick(journalKeys), draw()];
+      const key = random.pick(journalKeys);
+      const elements = draw();
       const commands = elements.map((element) => ['RPUSH', key, element]);
       if (random.chance(0.002)) commands.unshift(['SET', `${key}:large`, 'x'.repeat(uploadBytes)]);
       this.#appends.push({ key, elements, call: await client.transaction(commands) });

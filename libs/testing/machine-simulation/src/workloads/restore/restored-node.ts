@@ -78,7 +78,11 @@ function stageOfOneMachine(outer: Stage, shards: number): Stage {
   const own = { 'cluster-enabled': false, 'cluster-shards': shards, 'backup-target': '' };
   const plan = {
     ...outer.plan,
-    ...{ machines: 1, isStandalone: true, shards, hasForwarder: false, backupTarget: '' },
+    machines: 1,
+    isStandalone: true,
+    shards,
+    hasForwarder: false,
+    backupTarget: '',
     settings: { ...outer.plan.settings, ...own },
   };
   const network = new SimulatedNetwork(scheduler, random.fork());

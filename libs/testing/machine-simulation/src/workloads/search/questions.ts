@@ -22,7 +22,9 @@ export interface Question {
 type Filter = readonly [query: string, matches: Question['matches']];
 
 function drawFilter(random: SeededRandom): Filter {
-  const [tag, word, least] = [random.pick(tags), random.pick(words), random.below(numbersMax)];
+  const tag = random.pick(tags);
+  const word = random.pick(words);
+  const least = random.below(numbersMax);
   const has = ({ text }: Document) => text.split(' ').includes(word);
   return random.pick<Filter>([
     ['*', () => true],

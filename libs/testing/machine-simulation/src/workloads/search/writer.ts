@@ -93,7 +93,8 @@ export class Writer {
     const content = new Map(keys.map((key) => [key, draw()]));
     const commands = [...content].flatMap(([key, document]) => storing(key, document));
     if (random.chance(0.6)) return { commands, content };
-    const [key, ttlMs] = [random.pick(keys), random.pick([2, 20, 300])];
+    const key = random.pick(keys);
+    const ttlMs = random.pick([2, 20, 300]);
     const document = content.get(key) as Document;
     const left = new Map(content);
     const isField = document.kind === 'HASH' && random.chance(0.5);

@@ -93,7 +93,8 @@ export const streams: Workload = {
     const reader = (): Turn => {
       let last = '$';
       return async (client) => {
-        const [after, tag] = [random.chance(0.6) ? '$' : last, String(++tags)];
+        const after = random.chance(0.6) ? '$' : last;
+        const tag = String(++tags);
         const { timeoutMs, sending } = drawWait(stage);
         const options = ['COUNT', tag, 'BLOCK', String(timeoutMs)];
         const command = ['XREAD', ...options, 'STREAMS', stream.key, after];
@@ -223,7 +224,8 @@ class Consumers {
     }
     if (acknowledgement !== undefined && isAcknowledged(acknowledgement))
       throw violationBy('groups', 'an acknowledged entry is pending', acknowledgement);
-    const [taker, call] = [this.#takers.get(id), this.#reads.get(owner)];
+    const taker = this.#takers.get(id);
+    const call = this.#reads.get(owner);
     if (taker !== undefined && taker !== call)
       throw violationBy('groups', `${id} is pending for ${owner}`, taker);
     if (taker === undefined && call !== undefined && call.outcome.kind !== 'unknown')

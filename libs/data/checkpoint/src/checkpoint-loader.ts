@@ -12,12 +12,12 @@ import type {
   CurrentCheckpoint,
   OpenPages,
 } from './checkpoint-files.ts';
-import { runAnother } from './checkpoint-meta.ts';
-import type { CheckpointMeta, MetaRecord } from './checkpoint-meta.ts';
 import type { CheckpointStatus } from './checkpoint-status.ts';
 import { lifetimeOf } from './keyspace-save.ts';
 import { isListPage, readLists } from './list-pages.ts';
 import type { PageDigests } from './list-pages.ts';
+import type { CheckpointMeta, MetaRecord } from './meta/checkpoint-meta.ts';
+import { runAnother } from './meta/meta-format.ts';
 import type { Slices } from './slices.ts';
 import { isUploadPage, pagesOf, readUploads, UploadLoader } from './upload-pages.ts';
 import type { UploadHead } from './upload-pages.ts';

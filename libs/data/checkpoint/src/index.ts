@@ -1,7 +1,8 @@
 export { CheckpointStore } from './checkpoint-store.ts';
 export type { StateMemory } from './checkpoint-store.ts';
-export { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
-export type { CheckpointMeta, MetaRecord } from './checkpoint-meta.ts';
+export { decodeCheckpointMeta } from './meta/decode-meta.ts';
+export { encodeCheckpointMeta } from './meta/encode-meta.ts';
+export type { CheckpointMeta, MetaRecord } from './meta/checkpoint-meta.ts';
 export { readLists } from './list-pages.ts';
 export { CheckpointStatus } from './checkpoint-status.ts';
 /** @public The example of the README imports this. */

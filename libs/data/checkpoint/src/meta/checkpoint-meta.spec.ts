@@ -1,7 +1,8 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { emptyState, logFeatures, scriptKinds } from '@kiwi/state-machine';
-import { decodeCheckpointMeta, encodeCheckpointMeta } from './checkpoint-meta.ts';
+import { decodeCheckpointMeta } from './decode-meta.ts';
+import { encodeCheckpointMeta } from './encode-meta.ts';
 import type { CheckpointMeta } from './checkpoint-meta.ts';
 
 const formerFeatures = logFeatures.slice(0, logFeatures.indexOf('seventhRevision'));

@@ -49,5 +49,5 @@ module.exports = {
   roots: ['<rootDir>/src'],
   testMatch: [`<rootDir>/src/**/*${tier === 'slow' ? '.slow' : ''}.spec.ts`],
   testPathIgnorePatterns: ['/node_modules/', ...(tier === 'quick' ? ['[.]slow[.]spec'] : [])],
-  coveragePathIgnorePatterns: ['/node_modules/', '/src/(.*/)?(testing|scenarios)/'],
+  coveragePathIgnorePatterns: ['/node_modules/', '/src/(.*/)?testing/'],
 };

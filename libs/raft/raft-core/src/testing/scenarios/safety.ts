@@ -1,7 +1,7 @@
-import { decodeVote } from '../core/rebuild-point.ts';
-import { InvariantViolation } from '../errors.ts';
-import type { Entry, LogIndex, Membership, NodeId, Term } from '../core/types.ts';
-import { Quorum } from '../core/quorum.ts';
+import { decodeVote } from '../../core/rebuild-point.ts';
+import { InvariantViolation } from '../../errors.ts';
+import type { Entry, LogIndex, Membership, NodeId, Term } from '../../core/types.ts';
+import { Quorum } from '../../core/quorum.ts';
 import { textOf } from './describe.ts';
 import { entryAt, lastIndexOf } from './disk.ts';
 import type { DiskImage } from './disk.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../core/types.ts';
+import type { NodeId } from '../../../core/types.ts';
 import { describeMessage } from '../describe.ts';
 import { messageKinds } from '../network.ts';
 import type { Envelope, MessageKind, Selection } from '../network.ts';

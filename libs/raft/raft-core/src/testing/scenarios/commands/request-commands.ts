@@ -1,4 +1,4 @@
-import type { MembershipChange } from '../../core/types.ts';
+import type { MembershipChange } from '../../../core/types.ts';
 import type { Command } from './command.ts';
 import { listOf, runningNodeOf } from './command.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../core/types.ts';
+import type { NodeId } from '../../../core/types.ts';
 import type { ScenarioNode } from '../scenario-node.ts';
 import type { World } from '../world.ts';
 

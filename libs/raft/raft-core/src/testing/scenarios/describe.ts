@@ -1,7 +1,7 @@
-import type { RaftNotification, RaftResponse } from '../core/events.ts';
-import { decodeMembership } from '../core/membership/membership-codec.ts';
-import type { RaftMessage, SnapshotRequest } from '../core/messages.ts';
-import type { Entry, Membership } from '../core/types.ts';
+import type { RaftNotification, RaftResponse } from '../../core/events.ts';
+import { decodeMembership } from '../../core/membership/membership-codec.ts';
+import type { RaftMessage, SnapshotRequest } from '../../core/messages.ts';
+import type { Entry, Membership } from '../../core/types.ts';
 import { entryAt } from './disk.ts';
 import type { DiskImage } from './disk.ts';
 

@@ -1,5 +1,5 @@
-import type { RaftMessage } from '../core/messages.ts';
-import type { NodeId } from '../core/types.ts';
+import type { RaftMessage } from '../../core/messages.ts';
+import type { NodeId } from '../../core/types.ts';
 
 /** A message in flight. */
 export interface Envelope {

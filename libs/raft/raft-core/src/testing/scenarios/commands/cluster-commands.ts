@@ -1,5 +1,5 @@
-import { rebuiltHardState } from '../../core/rebuild-point.ts';
-import type { NodeId } from '../../core/types.ts';
+import { rebuiltHardState } from '../../../core/rebuild-point.ts';
+import type { NodeId } from '../../../core/types.ts';
 import { emptyDisk } from '../disk.ts';
 import type { World } from '../world.ts';
 import { listOf, nodeOf, nodesOf, runningNodeOf } from './command.ts';

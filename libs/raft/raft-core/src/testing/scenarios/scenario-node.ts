@@ -1,8 +1,8 @@
-import { raftConfig } from '../core/config.ts';
-import type { RaftEffect, RaftEvent } from '../core/events.ts';
-import { encodeMembership } from '../core/membership/membership-codec.ts';
-import type { SnapshotChunk } from '../core/messages.ts';
-import { RaftCore } from '../core/raft-core.ts';
+import { raftConfig } from '../../core/config.ts';
+import type { RaftEffect, RaftEvent } from '../../core/events.ts';
+import { encodeMembership } from '../../core/membership/membership-codec.ts';
+import type { SnapshotChunk } from '../../core/messages.ts';
+import { RaftCore } from '../../core/raft-core.ts';
 import type {
   LogIndex,
   Member,
@@ -11,7 +11,7 @@ import type {
   RequestId,
   SnapshotMeta,
   WriteTicket,
-} from '../core/types.ts';
+} from '../../core/types.ts';
 import { drawLog } from './describe.ts';
 import { Disk, membershipsOf } from './disk.ts';
 import type { DiskImage } from './disk.ts';

@@ -1,4 +1,4 @@
-import type { StoredLog } from '../core/stored-state.ts';
+import type { StoredLog } from '../../core/stored-state.ts';
 import type {
   Entry,
   HardState,
@@ -6,8 +6,8 @@ import type {
   StoredMembership,
   Term,
   WriteTicket,
-} from '../core/types.ts';
-import type { LogWrite } from '../ports/log-storage.ts';
+} from '../../core/types.ts';
+import type { LogWrite } from '../../ports/log-storage.ts';
 
 /** The content of a disk. Immutable. */
 export interface DiskImage {

@@ -1,5 +1,5 @@
-import type { RaftEffect, RaftEvent, RaftNotification } from '../core/events.ts';
-import type { Entry, LogIndex, Member, NodeId, RequestId } from '../core/types.ts';
+import type { RaftEffect, RaftEvent, RaftNotification } from '../../core/events.ts';
+import type { Entry, LogIndex, Member, NodeId, RequestId } from '../../core/types.ts';
 import {
   describeChunk,
   describeEntries,

@@ -1,4 +1,4 @@
-import { messageOf } from '../errors.ts';
+import { messageOf } from '../../errors.ts';
 import { clusterCommands, diskCommands } from './commands/cluster-commands.ts';
 import { expressionOf } from './commands/command.ts';
 import { networkCommands } from './commands/network-commands.ts';

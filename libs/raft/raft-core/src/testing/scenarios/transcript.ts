@@ -1,5 +1,5 @@
-import type { RaftEffect, RaftNotification } from '../core/events.ts';
-import type { NodeId } from '../core/types.ts';
+import type { RaftEffect, RaftNotification } from '../../core/events.ts';
+import type { NodeId } from '../../core/types.ts';
 import { describeMessage } from './describe.ts';
 import type { ScenarioNode } from './scenario-node.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { Membership, NodeId, Term } from '../core/types.ts';
+import type { Membership, NodeId, Term } from '../../core/types.ts';
 import { emptyDisk } from './disk.ts';
 import type { DiskImage } from './disk.ts';
 import { Safety } from './safety.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 import { runScenario } from './run-scenario.ts';
 import { parseScenario, renderScenario } from './scenario-file.ts';
 
-const folder = join(import.meta.dirname, '../../scenarios');
+const folder = join(import.meta.dirname, '../../../scenarios');
 const update = process.env['UPDATE_SCENARIOS'] === '1';
 const hint =
   'The core does not do what the scenario tells. If that is meant: UPDATE_SCENARIOS=1 writes the new transcripts; read the difference.';

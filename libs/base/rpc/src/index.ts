@@ -6,3 +6,5 @@ export { objectionToRelease, ownRelease, previousRelease } from './releases.ts';
 export { declaredCalls, Handlers, rpc } from './rpc.ts';
 export type { Rpc } from './rpc.ts';
 export * from './schemas.ts';
+export { noWords, numbers, oneNumber, oneText, texts, topic } from './topics.ts';
+export type { Topic, Words } from './topics.ts';

@@ -2,8 +2,7 @@ import { messageOf } from '@kiwi/kernel';
 import { describeProcesses, isSame } from './process-name.ts';
 import type { ProcessName } from './process-name.ts';
 import { Handlers, unknownCall } from './rpc.ts';
-import type { Handler, Rpc } from './rpc.ts';
-import { checked } from './schemas.ts';
+import type { Call, Handler } from './rpc.ts';
 
 /** The process is down while the caller has a quorum, so a read may do without it. */
 export class KnownAbsence extends Error {}
@@ -37,7 +36,7 @@ export abstract class Processes<Target = never> {
 
   /** Answers a call from now on. It replaces an earlier handler, such as a former member's. */
   serve<Request, Response>(
-    call: Rpc<Request, Response>,
+    call: Call<Request, Response>,
     handler: Handler<Request, NoInfer<Response>>,
   ): void {
     this.handlers.set(call, handler);
@@ -49,13 +48,13 @@ export abstract class Processes<Target = never> {
    */
   async call<Request, Response>(
     to: ProcessName | Target,
-    call: Rpc<Request, Response>,
+    call: Call<Request, Response>,
     request: NoInfer<Request>,
     timeoutMs?: number,
   ): Promise<Response> {
     try {
-      const response = await this.send(to, call.name, request, timeoutMs);
-      return checked(call.response, response, `${call.name}: response`);
+      const response = await this.send(to, call.name, call.encodeRequest(request), timeoutMs);
+      return call.decodeResponse(response);
     } catch (cause) {
       if (!messageOf(cause).startsWith(unknownCall)) throw cause;
       throw new OlderRelease('it runs an earlier release', { cause });
@@ -64,7 +63,7 @@ export abstract class Processes<Target = never> {
 
   /** Calls several processes at once. It never rejects. */
   async gather<Request, Response>(
-    call: Rpc<Request, Response>,
+    call: Call<Request, Response>,
     request: NoInfer<Request>,
     to = this.all,
     timeoutMs?: number,

@@ -8,7 +8,7 @@ import type { MemoryCapacity, Coordinator } from '@kiwi/coordinator';
 import { protectedModeText } from './access/access-control.ts';
 import type { UserFile } from './access/configured-users.ts';
 import { ClusterParameters, parameterLogOf } from './cluster-parameters.ts';
-import { serveQuestions } from './commands/connection/answer-question.ts';
+import { serveClientTopics } from './commands/connection/serve-client-topics.ts';
 import { adoptEdits } from './commands/server/cluster-config.ts';
 import { serveRewrite } from './commands/server/config-rewrite.ts';
 import { serveParameters } from './commands/server/config.ts';
@@ -322,7 +322,7 @@ export class RedisServer {
     );
     Object.assign(this.context, { extension });
     coordinator.flow.otherLagMs = () => extension?.lagMs ?? 0;
-    if (shards === null) serveQuestions(processes, this.context);
+    if (shards === null) serveClientTopics(processes, this.context);
     serveParameters(this.context);
     serveRewrite(this.context);
     serveSettings(this.context);

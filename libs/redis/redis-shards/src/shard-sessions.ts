@@ -1,12 +1,19 @@
-import { askProcesses, ownersOf, serveQuestions } from '@kiwi/redis-server';
+import {
+  askExtension,
+  askProcesses,
+  killClients,
+  ownersOf,
+  serveClientTopics,
+} from '@kiwi/redis-server';
 import type { Routing, ServerContext, Session } from '@kiwi/redis-server';
 import type { ShardStream } from '@kiwi/sharding';
-import { ProxySession } from './proxy/proxy-session.ts';
 import { Listeners } from './listeners.ts';
+import type { ShardedExtension } from './proxy/proxy-protocol.ts';
+import { ProxySession } from './proxy/proxy-session.ts';
 import { SessionRouter } from './routing/session-router.ts';
 import type { ShardNetwork } from './shard-network.ts';
-import { shardAnswerers } from './totals/answer-question.ts';
 import { ClusterFigures } from './totals/cluster-figures.ts';
+import { serveStatisticsTopics } from './totals/statistics-topics.ts';
 
 /**
  * The routers and proxies of this process, and what happens to them when its shard moves away. It
@@ -27,7 +34,12 @@ export class ShardSessions implements Routing {
   /** New proxies run in this server. */
   serve(context: ServerContext): void {
     this.#server = context;
-    serveQuestions(this.#network.peers, context, shardAnswerers);
+    const { peers } = this.#network;
+    serveClientTopics(peers, context);
+    serveStatisticsTopics(peers, context);
+    peers.serve(askExtension, async ({ args }) => [
+      await (context.extension as ShardedExtension).answerDirectly(args),
+    ]);
     this.tableChanged();
     const { fences } = context.coordinator;
     fences.onFenced = () => {
@@ -72,7 +84,7 @@ export class ShardSessions implements Routing {
     const own = this.#context.sessions.get(clientId);
     if (own !== undefined) return own.evict();
     const owners = ownersOf([clientId], this.#network.peers.others);
-    void askProcesses(this.#network.peers, proxy, owners, 'kill', ['ID', String(clientId)]);
+    void askProcesses(this.#network.peers, proxy, owners, killClients, ['ID', String(clientId)]);
   }
 
   close(): void {

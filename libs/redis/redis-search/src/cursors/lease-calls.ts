@@ -1,10 +1,10 @@
 import { CommandError } from '@kiwi/commands';
 import { finish } from '@kiwi/keyspace';
-import { askProcesses, noClient } from '@kiwi/redis-server';
+import { askExtension, askProcesses, noClient } from '@kiwi/redis-server';
 import type { Answers, ServerContext } from '@kiwi/redis-server';
 import type { LoadedRow } from '@kiwi/search';
-import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/calls.ts';
+import type { Call } from '../calls/call.ts';
 import { outcomeOf } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
 import type { LeaseMessage } from '../shards/messages.ts';
@@ -94,7 +94,7 @@ export class LeaseCalls {
       );
       if (gap !== null && attempts < attemptsMax) continue;
       if (gap !== null) throw cursorLost(`its documents are out of reach. ${gap}`);
-      const answer = (yield* decode(unpacked(rows[0]?.[0] ?? ''))) as LoadedRow[] | string;
+      const answer = (yield* decode(unpacked(rows[0] ?? ''))) as LoadedRow[] | string;
       if (typeof answer === 'string') throw new CommandError(answer);
       return answer;
     }
@@ -107,11 +107,15 @@ export class LeaseCalls {
     else void Promise.resolve().then(() => this.#ask(lease, message));
   }
 
-  #ask({ holder }: PlacedLease, message: LeaseMessage): Promise<Answers> {
+  #ask({ holder }: PlacedLease, message: LeaseMessage): Promise<Answers<string>> {
     const { shards } = this.#context;
     if (shards === null || holder === null) throw new Error('The lease is in this process.');
-    return askProcesses(shards.peers, noClient, [holder], 'extension', [
+    return askProcesses(
+      shards.peers,
+      noClient,
+      [holder],
+      askExtension,
       packed(finish(encode(message))),
-    ]);
+    );
   }
 }

@@ -1,12 +1,8 @@
 import { stringBytes } from '@kiwi/datatypes';
-import type { Processes, ProcessName } from '@kiwi/rpc';
-import { askProcesses, noClient } from './question.ts';
-
-/**
- * What a relay tells the process of a client. Between `open` and `close`, the client relies on the
- * relay. `invalidate` carries keys as JSON, and `line` a line of MONITOR.
- */
-export type RelayEvent = 'open' | 'close' | 'invalidate' | 'line';
+import type { Processes, ProcessName, Topic } from '@kiwi/rpc';
+import { askProcesses, noClient } from './ask-processes.ts';
+import { killClients, relayEvents } from './client-topics.ts';
+import type { RelayEvent } from './client-topics.ts';
 
 export interface RelayHost {
   readonly processes: Processes;
@@ -22,7 +18,7 @@ const batchBytesMax = 1024 * 1024;
 const eventBytes = (text: string) => 128 + stringBytes(text.length);
 
 interface Queued {
-  readonly words: readonly [event: RelayEvent, target: string, text: string];
+  readonly event: RelayEvent;
   /** Hears whether the target has got the event. */
   readonly done: ((isDelivered: boolean) => void) | undefined;
 }
@@ -55,10 +51,10 @@ export class Relay {
     return this.failure !== null || (this.targets.size === 0 && !this.#isSending);
   }
 
-  send(event: RelayEvent, target: number, text = '', done?: Queued['done']): void {
+  send(type: RelayEvent['type'], target: number, text = '', done?: Queued['done']): void {
     if (!this.#host.makeRoom(eventBytes(text))) this.fail(overflow);
     if (this.failure !== null) return done?.(false);
-    this.#queue.push({ words: [event, String(target), text], done });
+    this.#queue.push({ event: { type, target, text }, done });
     this.bytes += eventBytes(text);
     this.flushSoon();
   }
@@ -75,35 +71,35 @@ export class Relay {
     this.failure = reason;
     this.bytes = 0;
     // If this gets lost too, the end of the lease disconnects those that hold a cache.
-    if (this.targets.size > 0) void this.#ask('kill', ['ID', ...[...this.targets].map(String)]);
+    if (this.targets.size > 0)
+      void this.#ask(killClients, ['ID', ...[...this.targets].map(String)]);
     this.targets.clear();
     for (const { done } of this.#queue.splice(0)) done?.(false);
   }
 
   async #flush(): Promise<void> {
     if (this.failure !== null) return;
-    const words = [this.#name];
-    let count = 0;
+    const events: RelayEvent[] = [];
     let bytes = 0;
     for (const queued of this.#queue) {
-      const size = eventBytes(queued.words[2]);
-      if (count > 0 && bytes + size > batchBytesMax) break;
-      words.push(...queued.words);
-      count++;
+      const size = eventBytes(queued.event.text);
+      if (events.length > 0 && bytes + size > batchBytesMax) break;
+      events.push(queued.event);
       bytes += size;
     }
-    const { rows, gap } = await this.#ask('relay', words);
+    const { rows, gap } = await this.#ask(relayEvents, { name: this.#name, events });
     if (gap !== null) this.fail(gap);
     if (this.failure !== null) return;
     this.bytes -= bytes;
     const gone = new Set(rows.flat());
-    for (const id of gone) this.targets.delete(Number(id));
-    for (const sent of this.#queue.splice(0, count)) sent.done?.(!gone.has(sent.words[1]));
+    for (const id of gone) this.targets.delete(id);
+    for (const sent of this.#queue.splice(0, events.length))
+      sent.done?.(!gone.has(sent.event.target));
     this.#isSending = false;
     if (this.#queue.length > 0) this.flushSoon();
   }
 
-  #ask(topic: string, words: readonly string[]) {
-    return askProcesses(this.#host.processes, noClient, [this.#process], topic, words);
+  #ask<Args, Row>(topic: Topic<Args, Row>, args: NoInfer<Args>) {
+    return askProcesses(this.#host.processes, noClient, [this.#process], topic, args);
   }
 }

@@ -1,8 +1,8 @@
 import { CommandError } from '@kiwi/commands';
-import type { ProcessName } from '@kiwi/rpc';
+import type { ProcessName, Topic } from '@kiwi/rpc';
+import { askProcesses } from '../processes/ask-processes.ts';
+import type { Answers } from '../processes/ask-processes.ts';
 import { ownersOf } from '../processes/client-ids.ts';
-import { askProcesses } from '../processes/question.ts';
-import type { Answers } from '../processes/question.ts';
 import { replyLate } from './late-replies.ts';
 import type { Session } from './session.ts';
 
@@ -33,15 +33,16 @@ export function checkRoomToAsk({ output }: Session, errorStart = 'ERR'): void {
 }
 
 /** Replies with the answers of these processes, and at once if there are none. */
-export function askOthers(
+export function askOthers<Args, Row>(
   session: Session,
   others: readonly ProcessName[],
-  [topic, ...words]: readonly [topic: string, ...words: string[]],
-  reply: (answers: Answers) => void,
+  topic: Topic<Args, Row>,
+  args: NoInfer<Args>,
+  reply: (answers: Answers<Row>) => void,
 ): void {
   if (others.length === 0) return reply({ rows: [], gap: null });
   checkRoomToAsk(session);
-  const asked = askProcesses(session.context.sessions.processes, session, others, topic, words);
+  const asked = askProcesses(session.context.sessions.processes, session, others, topic, args);
   replyLate(
     session,
     asked.then((answers) => () => reply(answers)),

@@ -1,4 +1,5 @@
-import { askProcesses, noClient } from '../processes/question.ts';
+import { askProcesses, noClient } from '../processes/ask-processes.ts';
+import { lastAccess } from '../processes/client-topics.ts';
 import { later } from './destination.ts';
 import type { Session } from './session.ts';
 
@@ -26,8 +27,8 @@ export class DistantReads {
     if (others.length === 0) return null;
     const { db } = session.transactions;
     session.gate.barrier = 'laterReply';
-    void askProcesses(members, noClient, others, 'accessed', [String(db), key]).then((answers) => {
-      for (const [atMs] of answers.rows) keyspace.databases[db]?.noteAccess(key, Number(atMs));
+    void askProcesses(members, noClient, others, lastAccess, { db, key }).then((answers) => {
+      for (const atMs of answers.rows) keyspace.databases[db]?.noteAccess(key, atMs);
       this.#fetched = { key, refusal: answers.isPartial ? `CLUSTERDOWN ${answers.gap}` : null };
       session.resume();
     });

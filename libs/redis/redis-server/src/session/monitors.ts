@@ -1,5 +1,6 @@
 import type { Processes } from '@kiwi/rpc';
-import { askProcesses, noClient } from '../processes/question.ts';
+import { askProcesses, noClient } from '../processes/ask-processes.ts';
+import { addMonitors } from '../processes/client-topics.ts';
 import { Relays } from '../processes/relays.ts';
 import type { RelaysHost } from '../processes/relays.ts';
 import { representation, withoutSecrets } from '../shown-arguments.ts';
@@ -82,8 +83,8 @@ export class Monitors {
   }
 
   #subscribe(): Promise<unknown> {
-    const ids = [...this.#clusterWide].map(({ id }) => String(id));
-    return askProcesses(this.#processes, noClient, this.#processes.others, 'monitor', ids);
+    const ids = [...this.#clusterWide].map(({ id }) => id);
+    return askProcesses(this.#processes, noClient, this.#processes.others, addMonitors, ids);
   }
 
   #refresh(): void {

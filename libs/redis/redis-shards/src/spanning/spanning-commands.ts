@@ -2,6 +2,9 @@ import { feedKeysOf } from '@kiwi/commands';
 import type { RegisteredCommand, Session, UnblockReason } from '@kiwi/redis-server';
 import { changeFeed, createFeed } from '../feeds/feed-changes.ts';
 import { feedInfo, wholeFeedCommands } from '../feeds/whole-feeds.ts';
+import { isError } from '../replies.ts';
+import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
+import { resetAllStatistics, resetSlowLog } from '../totals/statistics-topics.ts';
 import { changeKeys, dbSize, keys, randomKey, scan } from './all-keys.ts';
 import {
   changeAll,
@@ -16,8 +19,6 @@ import { info } from './info.ts';
 import { listen, subscribe, unsubscribe } from './listening.ts';
 import { sendMergedStream } from './merged-stream.ts';
 import { resetAll, slowCalls, slowCount } from './process-commands.ts';
-import { isError } from '../replies.ts';
-import type { SpanningCall, SpanningCommand } from '../spanning-call.ts';
 
 const table = (commands: Record<string, SpanningCommand>) => new Map(Object.entries(commands));
 
@@ -54,8 +55,8 @@ const unlessRedirecting = table({
   bgsave: changeAll,
   'commandlog|get': slowCalls,
   'commandlog|len': slowCount,
-  'commandlog|reset': resetAll('resetSlowCalls'),
-  'config|resetstat': resetAll('resetStatistics'),
+  'commandlog|reset': resetAll(resetSlowLog),
+  'config|resetstat': resetAll(resetAllStatistics),
   dbsize: dbSize,
   flushall: changeKeys,
   flushdb: changeKeys,
@@ -72,7 +73,7 @@ const unlessRedirecting = table({
   'script|load': changeAll,
   'slowlog|get': slowCalls,
   'slowlog|len': slowCount,
-  'slowlog|reset': resetAll('resetSlowCalls'),
+  'slowlog|reset': resetAll(resetSlowLog),
   sync: sendMergedStream,
   wait: smallest,
   waitaof: smallest,

@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { ManualClock } from '@kiwi/kernel/testing';
-import { ask } from '@kiwi/redis-server';
 import { MemoryProcess } from '@kiwi/rpc/testing';
 import { ClusterFigures } from './cluster-figures.ts';
 import type { ProcessFigures } from './cluster-figures.ts';
+import { readFigures } from './statistics-topics.ts';
 
 /** The machines 2 and 3 answer after their delay, with the time at which they were asked. */
 function setUp(health: 'steady' | 'down' = 'steady') {
@@ -14,11 +14,11 @@ function setUp(health: 'steady' | 'down' = 'steady') {
   const processes: MemoryProcess[] = [];
   const peers = new MemoryProcess({ machine: 1, shard: 0 }, processes);
   for (const machine of [2, 3]) {
-    new MemoryProcess({ machine, shard: 0 }, processes).serve(ask, async () => {
+    new MemoryProcess({ machine, shard: 0 }, processes).serve(readFigures, async () => {
       cluster.questions++;
-      const rows = [['asked', String(clock.now())]];
+      const fields = [['asked', String(clock.now())]] as const;
       await clock.sleep(cluster.delaysMs[machine] ?? 0);
-      return { rows };
+      return fields;
     });
   }
   const map = { clusterId: '', replicas: 3, machines: [], shards };

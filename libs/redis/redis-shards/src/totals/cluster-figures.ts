@@ -1,14 +1,14 @@
 import type { Clock } from '@kiwi/kernel';
-import { ask } from '@kiwi/redis-server';
+import { noClient } from '@kiwi/redis-server';
 import type { ProcessName } from '@kiwi/rpc';
 import { machineOf } from '@kiwi/sharding';
 import type { ShardNetwork } from '../shard-network.ts';
+import { readFigures } from './statistics-topics.ts';
 
 const ageMsMax = 1_000;
 const patienceMs = 1_000;
 /** For a process that is probably down. It is still asked, so that its return is noticed. */
 const doubtfulPatienceMs = 50;
-const question = { topic: 'figures', words: [], clientId: 0, clientAddress: '' };
 
 /** Fields of INFO by name. */
 export type Figures = ReadonlyMap<string, string>;
@@ -72,10 +72,10 @@ export class ClusterFigures {
         cancel();
         resolve({ ...process, figures });
       };
-      this.#network.peers.call(process, ask, question).then(
-        ({ rows }) => {
+      this.#network.peers.call(process, readFigures, { client: noClient, args: null }).then(
+        (fields) => {
           this.#silent.delete(key);
-          end(new Map(rows.map(([name = '', value = '']) => [name, value])));
+          end(new Map(fields));
         },
         () => end(null),
       );

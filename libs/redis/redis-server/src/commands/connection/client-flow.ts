@@ -1,13 +1,14 @@
 import { wrongSubcommandCall } from '@kiwi/commands';
 import { pause } from '@kiwi/kernel';
-import { askProcesses } from '../../processes/question.ts';
+import { askProcesses } from '../../processes/ask-processes.ts';
+import { pauseClients, unpauseClients } from '../../processes/client-topics.ts';
+import { askOthers, checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import type { PauseMode } from '../../session/client-pause.ts';
 import { replyLate } from '../../session/late-replies.ts';
 import type { ServerContext } from '../../session/server-context.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { forAll } from './client-command.ts';
-import { askOthers, checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import { forAllNodes } from './client-scope.ts';
 
 /** It is shorter than the time for which another process waits for an answer. */
@@ -48,10 +49,10 @@ function pauseAll(session: Session, mode: PauseMode, durationMs: string): void {
   const others = othersInScope(session);
   checkRoomToAsk(session);
   context.sessions.pause.pause(mode, Number(durationMs));
-  const asked = askProcesses(context.sessions.processes, session, others, 'pause', [
+  const asked = askProcesses(context.sessions.processes, session, others, pauseClients, {
     mode,
-    durationMs,
-  ]);
+    durationMs: Number(durationMs),
+  });
   replyLate(
     session,
     Promise.all([asked, drainWrites(context)]).then(([{ gap }, isDrained]) => () => {
@@ -84,7 +85,7 @@ export const clientUnpause: SessionCommand = {
   run(session) {
     checkRoomToAsk(session);
     session.context.sessions.pause.unpause();
-    askOthers(session, othersInScope(session), ['unpause'], ({ gap }) => {
+    askOthers(session, othersInScope(session), unpauseClients, null, ({ gap }) => {
       if (gap === null) session.reply.ok();
       else session.reply.error(`INDETERMINATE ${gap}. The others are unpaused`);
     });

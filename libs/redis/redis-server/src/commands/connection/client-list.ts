@@ -1,5 +1,7 @@
 import { CommandError } from '@kiwi/commands';
-import { totalOf } from '../../processes/question.ts';
+import { totalOf } from '../../processes/ask-processes.ts';
+import { killClients, listClients } from '../../processes/client-topics.ts';
+import { askOthers, othersInScope } from '../../session/ask-others.ts';
 import { clientLine } from '../../session/client-line.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
@@ -7,7 +9,6 @@ import { countedShareOf } from '../pubsub/counted-share.ts';
 import { perConnection } from './client-command.ts';
 import { idsIn, isFilterName, matchingClients, newerFilters } from './client-filters.ts';
 import type { Asker } from './client-filters.ts';
-import { askOthers, othersInScope } from '../../session/ask-others.ts';
 import { forAllNodes } from './client-scope.ts';
 
 export const clientList: SessionCommand = {
@@ -37,11 +38,11 @@ export const clientList: SessionCommand = {
     const own = clientLines(session, filters);
     const ids = idsIn(filters);
     if (ids === undefined && leavesListToLeader(session)) return reply.verbatim('txt', '');
-    askOthers(session, othersInScope(session, ids), ['clients', ...filters], (answers) => {
+    askOthers(session, othersInScope(session, ids), listClients, filters, (answers) => {
       if (answers.isPartial && !allowsGaps) {
         return reply.error(`CLUSTERDOWN ${answers.gap}. CLIENT LIST REACHABLE shows the rest`);
       }
-      const lines = [...own, ...answers.rows.flat()];
+      const lines = [...own, ...answers.rows];
       reply.verbatim('txt', (hasOnlyIds(filters) ? inOrder(ids ?? [], lines) : lines).join(''));
     });
   },
@@ -118,7 +119,7 @@ export const clientKill: SessionCommand = {
       (own) => {
         // An address has one client, so it does not matter what other processes would say.
         const others = isOldForm && own > 0 ? [] : othersInScope(session, idsIn(filters));
-        askOthers(session, others, ['kill', ...filters], (answers) => {
+        askOthers(session, others, killClients, filters, (answers) => {
           const killed = own + totalOf(answers);
           if (isOldForm && killed > 0) reply.ok();
           else if (answers.gap !== null) {

@@ -1,11 +1,15 @@
 import type { RewindableReply } from '@kiwi/state-machine';
 import { OwnRequest } from '../../access/catch-up.ts';
-import { totalOf } from '../../processes/question.ts';
+import { totalOf } from '../../processes/ask-processes.ts';
+import { unblockClient } from '../../processes/client-topics.ts';
+import { askOthers, othersInScope } from '../../session/ask-others.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import { shuttingDown } from '../../session/session-wait.ts';
 import type { Session, UnblockReason } from '../../session/session.ts';
 import { forAdmins } from './client-command.ts';
-import { askOthers, othersInScope } from '../../session/ask-others.ts';
+
+/** What a client can ask for. */
+type Reason = Exclude<UnblockReason, 'shutdown'>;
 
 /** The reply of a command whose wait another client ended with an error. */
 export const unblockedError = 'UNBLOCKED client unblocked via CLIENT UNBLOCK';
@@ -21,7 +25,7 @@ const endings = {
 function targetOf(
   session: Session,
   args: readonly string[],
-): [Session | undefined, UnblockReason] | string {
+): [Session | undefined, Reason] | string {
   const [, , idText = '', reason = 'TIMEOUT'] = args;
   if (args.length > 4) {
     return `ERR unknown subcommand or wrong number of arguments for '${args[1]}'. Try CLIENT HELP.`;
@@ -54,12 +58,12 @@ export async function unblockForDistant(blocked: Session, reason: UnblockReason)
 }
 
 /** Runs the command and replies, if the id is of another process. Returns whether it is. */
-function unblockDistant(session: Session, id: string, reason: UnblockReason): boolean {
+function unblockDistant(session: Session, id: string, reason: Reason): boolean {
   const { reply } = session;
   const owners = othersInScope(session, [Number(id)]);
   if (owners.length === 0) return false;
   const ask = () =>
-    askOthers(session, owners, ['unblock', id, reason], (answers) => {
+    askOthers(session, owners, unblockClient, { id: Number(id), reason }, (answers) => {
       if (answers.gap === null) reply.integer(totalOf(answers));
       else reply.error(`INDETERMINATE ${answers.gap}. The wait may or may not end`);
     });

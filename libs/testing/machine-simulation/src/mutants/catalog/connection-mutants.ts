@@ -57,7 +57,7 @@ export const connectionMutants: readonly Mutant[] = [
     name: 'pause-overtakes-write',
     mistake: 'CLIENT PAUSE answers while a write of another node is in flight.',
     scenario: connections.pauseBehindWrite,
-    file: `${server}/commands/connection/answer-question.ts`,
+    file: `${server}/commands/connection/serve-client-topics.ts`,
     find: 'if (!(await drainWrites(context))) throw new Error(stillWriting);',
     replace: '',
   },

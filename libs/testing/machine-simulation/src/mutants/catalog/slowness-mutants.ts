@@ -54,7 +54,7 @@ export const totalsMutants: readonly Mutant[] = [
     name: 'silent-process-ignored',
     mistake: 'CLIENT LIST and CLIENT KILL succeed although a process has not answered.',
     scenario: slowness.silentProcess,
-    file: 'libs/redis/redis-server/src/processes/question.ts',
+    file: 'libs/redis/redis-server/src/processes/ask-processes.ts',
     find: 'gap, isPartial };',
     replace: 'gap: null, isPartial: false };',
   },

@@ -8,8 +8,8 @@ import { ConfiguredUsers, readConfiguredUsers } from './access/configured-users.
 import type { ClusterUsers, UserFile } from './access/configured-users.ts';
 import { RenamedCommands } from './access/renamed-commands.ts';
 import { sessionCommands } from './commands/session-commands.ts';
-import type { RedisServerOptions } from './redis-server.ts';
 import { isForeignName } from './refused-commands.ts';
+import type { RedisServerOptions } from './server-options.ts';
 import type { ServerContext } from './session/server-context.ts';
 import type { SessionRegistry } from './session/session-registry.ts';
 import type { ServerSettings } from './settings.ts';

@@ -2,22 +2,25 @@ import type { CoordinatorClient, Operation, TurnBacks } from '@kiwi/coordinator'
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
 import type { Connection } from '../connection/connection.ts';
+import type { Once } from '../once/once-arguments.ts';
 import { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { TrackingOptions } from '../tracking/tracking-table.ts';
 import { clientLine } from './client-line.ts';
 import { ClientAttributes } from './client.ts';
 import type { Client, PortKind } from './client.ts';
-import type { Once } from '../once/once-arguments.ts';
 import { CommandDispatcher } from './command-dispatcher.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { CommandResolver } from './command-resolver.ts';
 import type { Destination } from './destination.ts';
 import { InputGate } from './input-gate.ts';
+import { LaterReply } from './later-reply.ts';
+import type { Unblock } from './later-reply.ts';
 import { LocalDestination } from './local-destination.ts';
 import { PendingLimit } from './pending-limit.ts';
 import type { ServerContext } from './server-context.ts';
 import { SessionAccess } from './session-access.ts';
+import { SessionClosing } from './session-closing.ts';
 import { SessionFieldsets } from './session-fieldsets.ts';
 import { SessionInput } from './session-input.ts';
 import { SessionOutput } from './session-output.ts';
@@ -28,12 +31,6 @@ import { SessionSubscriptions } from './session-subscriptions.ts';
 import { SessionTracking } from './session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
 import { SessionWait } from './session-wait.ts';
-
-/** CLIENT UNBLOCK ends a wait like a time-out or with an error. A node that stops ends it too. */
-export type UnblockReason = 'timeout' | 'error' | 'shutdown';
-
-/** How long a client may be idle before it has read its last replies. */
-export const lastReplyMs = 10_000;
 
 /** A blocking command that has no reply yet. */
 interface BlockedCall {
@@ -51,8 +48,8 @@ export interface SessionOptions {
 }
 
 /**
- * One client connection: its parts, the order of its replies, and its end. `SessionInput` handles
- * its input, `SessionOutput` its output.
+ * One client connection. It joins the parts that handle input, output, waits and closing, and keeps
+ * the replies in order.
  */
 export class Session implements Client, CoordinatorClient {
   // Only the replica changes these five.
@@ -100,11 +97,8 @@ export class Session implements Client, CoordinatorClient {
   private replica: DownstreamReplica | null = null;
   private readonly connection: Connection;
   readonly input: SessionInput;
-  /** Ends the wait for a later reply. Null without such a wait, or when it must not end early. */
-  private endWait: ((reason: UnblockReason) => void) | null = null;
-  private closing = false;
-  private isSendingLastReplies = false;
-  private isClosed = false;
+  readonly laterReply = new LaterReply(this);
+  readonly closing: SessionClosing;
   private ownFieldsets: SessionFieldsets | null = null;
 
   constructor(
@@ -114,6 +108,7 @@ export class Session implements Client, CoordinatorClient {
   ) {
     this.context = context;
     this.connection = connection;
+    this.closing = new SessionClosing(this, connection);
     this.portKind = portKind;
     this.destination = destinationOf?.(this) ?? new LocalDestination(this);
     this.id = context.sessions.nextId();
@@ -138,7 +133,7 @@ export class Session implements Client, CoordinatorClient {
       received: (bytes, isLent) => this.input.received(bytes, isLent),
       drained: () => this.drained(),
       ended: () => this.input.ended(),
-      closed: () => this.connectionClosed(),
+      closed: () => this.closing.connectionClosed(),
     });
   }
 
@@ -197,7 +192,7 @@ export class Session implements Client, CoordinatorClient {
   }
 
   get closed(): boolean {
-    return this.isClosed;
+    return this.closing.isClosed;
   }
 
   /** Whether it is a Redis replica that has the data or waits for them. */
@@ -214,7 +209,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Whether it accepts no more commands. */
   get isEnding(): boolean {
-    return this.closing;
+    return this.closing.hasBegun;
   }
 
   /**
@@ -223,7 +218,7 @@ export class Session implements Client, CoordinatorClient {
    */
   get waitsForClient(): boolean {
     const isHeld = this.gate.barrier === 'clientPause' || this.gate.barrier === 'shutdown';
-    return this.isBlocked || isHeld || this.endWait !== null;
+    return this.isBlocked || isHeld || this.laterReply.canBeUnblocked;
   }
 
   /**
@@ -246,12 +241,18 @@ export class Session implements Client, CoordinatorClient {
     this.reply.protocol = 2;
     this.reply.mode = 'on';
     this.access.reset();
-    this.endMonitor();
+    this.clearState();
+    this.destination.close?.();
+  }
+
+  /** Ends its transaction, fieldsets, subscriptions, MONITOR and tracking. */
+  clearState(): void {
     this.transactions.reset();
     this.ownFieldsets?.clear();
     this.subscriptions.clear();
+    this.isMonitor = false;
+    this.context.sessions.monitors.remove(this);
     this.track(null);
-    this.destination.close?.();
   }
 
   /** Continues with the successor of its server; see `RedisServerOptions.predecessor`. */
@@ -307,9 +308,9 @@ export class Session implements Client, CoordinatorClient {
   resume(): void {
     this.gate.barrier = null;
     this.context.clock.atEndOfTurn(() => {
-      if (this.isClosed) return;
+      if (this.closing.isClosed) return;
       this.input.process();
-      this.finishIfClosing();
+      this.closing.finishIfAnswered();
     });
   }
 
@@ -320,18 +321,18 @@ export class Session implements Client, CoordinatorClient {
 
   /** Sends a part of the stream to a replica at once. */
   sendBytes(bytes: Buffer): void {
-    if (!this.isClosed) this.output.sendBytes(bytes);
+    if (!this.closing.isClosed) this.output.sendBytes(bytes);
   }
 
   /** Answers all received commands and closes the connection. */
   end(): void {
-    this.closing = true;
-    this.finishIfClosing();
+    this.closing.hasBegun = true;
+    this.closing.finishIfAnswered();
   }
 
   /** Closes the connection at once, without running the rest of its input. */
   abort(): void {
-    this.closing = true;
+    this.closing.hasBegun = true;
     this.destroy();
   }
 
@@ -343,7 +344,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Closes the connection at once. No further output counts as sent. */
   destroy(): void {
-    this.isClosed = true;
+    this.closing.isClosed = true;
     this.connection.destroy();
   }
 
@@ -353,24 +354,9 @@ export class Session implements Client, CoordinatorClient {
    */
   replyLater(
     reply: Promise<(reply: SessionReply) => void>,
-    { unblock = null }: { readonly unblock?: ((reason: UnblockReason) => void) | null } = {},
+    { unblock = null }: { readonly unblock?: Unblock | null } = {},
   ): void {
-    const { statistics } = this.context;
-    const command = statistics.running;
-    this.gate.barrier = 'laterReply';
-    this.endWait = unblock;
-    void reply.then((write) => {
-      this.gate.barrier = null;
-      this.endWait = null;
-      if (this.isClosed) return;
-      // Errors count as failures of this command.
-      statistics.running = command;
-      write(this.reply);
-      statistics.running = null;
-      this.endSkipping();
-      this.input.process();
-      this.finishIfClosing();
-    });
+    this.laterReply.expect(reply, unblock);
   }
 
   /** A command may wait for keys. Later commands of the client wait, too. */
@@ -392,14 +378,6 @@ export class Session implements Client, CoordinatorClient {
     return elsewhere !== null || this.context.coordinator.unblock(this, ending);
   }
 
-  /** Ends a wait that is not in the log. Returns false when there is none. */
-  unblock(reason: UnblockReason): boolean {
-    const unblock = this.endWait;
-    this.endWait = null;
-    unblock?.(reason);
-    return unblock !== null;
-  }
-
   /** Reads nothing more until everything submitted is answered. */
   waitForReplies(): void {
     this.gate.barrier ??= 'order';
@@ -409,7 +387,7 @@ export class Session implements Client, CoordinatorClient {
   }
 
   settled(): void {
-    if (this.isClosed) {
+    if (this.closing.isClosed) {
       this.reply.discard();
       return;
     }
@@ -424,7 +402,7 @@ export class Session implements Client, CoordinatorClient {
     this.destination.resume?.();
     this.takePostponed();
     if (this.input.isWaiting) this.input.process();
-    this.finishIfClosing();
+    this.closing.finishIfAnswered();
   }
 
   /** The reply to be dropped is complete. */
@@ -495,42 +473,6 @@ export class Session implements Client, CoordinatorClient {
       this.output.isDraining = false;
       this.input.process();
     }
-    this.finishIfClosing();
-  }
-
-  private finishIfClosing(): void {
-    if (!this.closing || this.isClosed || this.gate.barrier === 'laterReply' || this.unanswered > 0)
-      return;
-    this.output.flush();
-    // Close both sides at once, because the client may never end its own.
-    if (this.output.isEmpty) this.connection.end();
-    // A client that never reads its last replies must not keep the connection forever.
-    if (!this.isSendingLastReplies) this.connection.closeWhenStalled(lastReplyMs);
-    this.isSendingLastReplies = true;
-  }
-
-  private endMonitor(): void {
-    this.isMonitor = false;
-    this.context.sessions.monitors.remove(this);
-  }
-
-  private connectionClosed(): void {
-    this.isClosed = true;
-    this.closing = true;
-    this.input.closed();
-    this.access.closed();
-    this.wait.closed();
-    this.output.discard();
-    if (this.postponed !== null) this.context.coordinator.takePostponed(this);
-    this.transactions.reset();
-    this.ownFieldsets?.clear();
-    this.subscriptions.clear();
-    this.endMonitor();
-    this.context.sessions.pause.forget(this);
-    if (this.replica !== null) this.context.downstreamReplicas.remove(this.replica);
-    this.track(null);
-    if (this.isBlocked) this.context.coordinator.unblock(this, () => undefined);
-    this.destination.close?.();
-    this.context.sessions.remove(this);
+    this.closing.finishIfAnswered();
   }
 }

@@ -53,7 +53,7 @@ export class ProxySession extends Session {
    */
   dismiss(): void {
     if (this.isBlocked) this.context.coordinator.unblock(this, () => undefined);
-    this.unblock('timeout');
+    this.laterReply.unblock('timeout');
     this.end();
   }
 

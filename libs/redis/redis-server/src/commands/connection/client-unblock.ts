@@ -3,9 +3,10 @@ import { OwnRequest } from '../../access/catch-up.ts';
 import { totalOf } from '../../processes/ask-processes.ts';
 import { unblockClient } from '../../processes/client-topics.ts';
 import { askOthers, othersInScope } from '../../session/ask-others.ts';
+import type { UnblockReason } from '../../session/later-reply.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import { shuttingDown } from '../../session/session-wait.ts';
-import type { Session, UnblockReason } from '../../session/session.ts';
+import type { Session } from '../../session/session.ts';
 import { forAdmins } from './client-command.ts';
 
 /** What a client can ask for. */
@@ -45,7 +46,7 @@ function targetOf(
 export async function unblockForDistant(blocked: Session, reason: UnblockReason): Promise<boolean> {
   const elsewhere = blocked.destination.unblock?.(endings[reason]) ?? null;
   if (elsewhere !== null) return elsewhere;
-  if (!blocked.isBlocked) return blocked.unblock(reason);
+  if (!blocked.isBlocked) return blocked.laterReply.unblock(reason);
   let isEnded = false;
   const failure = await new Promise<string | null>((resolve) => {
     blocked.context.coordinator.unblockFor(new OwnRequest(resolve), blocked, (reply) => {
@@ -102,7 +103,7 @@ export const clientUnblock: SessionCommand = {
     if (blocked === undefined && unblockDistant(session, args[2] as string, reason)) return;
     if (session.transactions.isRunning) {
       const isEnding =
-        blocked?.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;
+        blocked?.laterReply.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;
       session.reply.integer(isEnding ? 1 : 0);
       return;
     }
@@ -112,6 +113,9 @@ export const clientUnblock: SessionCommand = {
       session.replyLater(elsewhere.then((isEnded) => (reply) => reply.integer(isEnded ? 1 : 0)));
     } else if (blocked?.isBlocked === true)
       coordinator.unblockFor(session, blocked, endings[reason]);
-    else session.answer(() => session.reply.integer(blocked?.unblock(reason) === true ? 1 : 0));
+    else
+      session.answer(() =>
+        session.reply.integer(blocked?.laterReply.unblock(reason) === true ? 1 : 0),
+      );
   },
 };

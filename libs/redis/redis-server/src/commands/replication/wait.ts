@@ -1,8 +1,9 @@
 import { pause } from '@kiwi/kernel';
 import { waitAofArguments, waitArguments } from '@kiwi/state-machine';
+import type { UnblockReason } from '../../session/later-reply.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { SessionReply } from '../../session/session-reply.ts';
-import type { Session, UnblockReason } from '../../session/session.ts';
+import type { Session } from '../../session/session.ts';
 import { unblockedError } from '../connection/client-unblock.ts';
 
 /** Interval for asking the leader again. */

@@ -12,8 +12,8 @@ export const cachingMutants: readonly Mutant[] = [
     replace: 'keysReplaced(): void {',
     also: [
       {
-        file: 'libs/redis/redis-server/src/redis-server.ts',
-        find: 'options.coordinator.onLeaderLost(() => tracking.invalidateAll());',
+        file: 'libs/redis/redis-server/src/create-server-context.ts',
+        find: 'coordinator.onLeaderLost(() => tracking.invalidateAll());',
         replace: '',
       },
     ],

@@ -39,9 +39,9 @@ export const feedMutants: readonly Mutant[] = [
     name: 'feed-wait-times-out-at-shutdown',
     mistake: 'A node that stops tells a reader of all shards that its time is up.',
     scenario: feeds.readerAtShutdown,
-    file: 'libs/redis/redis-server/src/redis-server.ts',
-    find: "session.unblock('shutdown');",
-    replace: "session.unblock('timeout');",
+    file: 'libs/redis/redis-server/src/drain-clients.ts',
+    find: "session.laterReply.unblock('shutdown');",
+    replace: "session.laterReply.unblock('timeout');",
   },
   {
     name: 'feed-restore-keeps-floor',

@@ -1,0 +1,52 @@
+import type { Connection } from '../connection/connection.ts';
+import type { Session } from './session.ts';
+
+/** How long a client may be idle before it has read its last replies. */
+export const lastReplyMs = 10_000;
+
+/** The end of a session: its last replies, and the release of everything that it holds. */
+export class SessionClosing {
+  /** Whether the session accepts no more commands. */
+  hasBegun = false;
+  /** Whether the connection is closed. No further output counts as sent. */
+  isClosed = false;
+  readonly #session: Session;
+  readonly #connection: Connection;
+  #isSendingLastReplies = false;
+
+  constructor(session: Session, connection: Connection) {
+    this.#session = session;
+    this.#connection = connection;
+  }
+
+  /** Closes the connection of an ending session once every command has its reply. */
+  finishIfAnswered(): void {
+    if (!this.hasBegun || this.isClosed) return;
+    const { gate, output, unanswered } = this.#session;
+    if (gate.barrier === 'laterReply' || unanswered > 0) return;
+    output.flush();
+    // Close both sides at once, because the client may never end its own.
+    if (output.isEmpty) this.#connection.end();
+    // A client that never reads its last replies must not keep the connection forever.
+    if (!this.#isSendingLastReplies) this.#connection.closeWhenStalled(lastReplyMs);
+    this.#isSendingLastReplies = true;
+  }
+
+  connectionClosed(): void {
+    const session = this.#session;
+    const { coordinator, sessions, downstreamReplicas } = session.context;
+    this.isClosed = true;
+    this.hasBegun = true;
+    session.input.closed();
+    session.access.closed();
+    session.wait.closed();
+    session.output.discard();
+    if (session.postponed !== null) coordinator.takePostponed(session);
+    session.clearState();
+    sessions.pause.forget(session);
+    if (session.downstream !== null) downstreamReplicas.remove(session.downstream);
+    if (session.isBlocked) coordinator.unblock(session, () => undefined);
+    session.destination.close?.();
+    sessions.remove(session);
+  }
+}

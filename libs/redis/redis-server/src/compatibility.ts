@@ -1,4 +1,4 @@
-import type { ServerContext } from './session/server-context.ts';
+import type { Services } from './session/server-context.ts';
 
 /** What a node says about itself to clients, which choose their commands by it. */
 export interface Announcement {
@@ -23,6 +23,6 @@ const withSearch: Announcement = {
   modules: [...withoutSearch.modules, { name: 'search', version: 80400 }],
 };
 
-export function announcementOf({ extension }: ServerContext): Announcement {
+export function announcementOf({ extension }: Services<'extension'>): Announcement {
   return extension === null ? withoutSearch : withSearch;
 }

@@ -10,7 +10,7 @@ import { RenamedCommands } from './access/renamed-commands.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { isForeignName } from './refused-commands.ts';
 import type { RedisServerOptions } from './server-options.ts';
-import type { ServerContext } from './session/server-context.ts';
+import type { Services } from './session/server-context.ts';
 import type { SessionRegistry } from './session/session-registry.ts';
 import type { ServerSettings } from './settings.ts';
 
@@ -22,7 +22,7 @@ export function createAccessControl(
   options: RedisServerOptions,
   commands: CommandTable,
   sessions: SessionRegistry,
-  { clock, process }: Pick<ServerContext, 'clock' | 'process'>,
+  { clock, process }: Services<'clock' | 'process'>,
   predecessor: RedisServerOptions['predecessor'],
 ): AccessControl {
   const { settings, userFile = null, usersRecord = null, logger } = options;

@@ -24,7 +24,7 @@ import { ServerShutdown } from './server-shutdown.ts';
 import { ClientEviction } from './session/client-eviction.ts';
 import { CommandRegistry } from './session/command-registry.ts';
 import type { ServerContext } from './session/server-context.ts';
-import type { Audit } from './session/server-services.ts';
+import type { Audit } from './session/audit.ts';
 import { SessionRegistry } from './session/session-registry.ts';
 import { Session } from './session/session.ts';
 import { ServerStatistics } from './statistics/server-statistics.ts';

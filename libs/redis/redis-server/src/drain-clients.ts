@@ -1,7 +1,7 @@
 // How a server that stops lets go of its clients.
 import { pause } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
-import type { ServerContext } from './session/server-context.ts';
+import type { Services } from './session/server-context.ts';
 import { Session } from './session/session.ts';
 
 /** Time for a worker that asks for its next job before it acknowledges the last, as Celery does. */
@@ -9,7 +9,7 @@ const prefetchMs = 2_000;
 
 /** Hands out no more jobs, and resolves when no worker has one, or after `jobMs`. */
 export async function finishJobs(
-  context: ServerContext,
+  context: Services<'sessions' | 'shards'>,
   clock: Clock,
   jobMs: number,
   areOthersDone: () => boolean,
@@ -29,7 +29,7 @@ export async function finishJobs(
 
 /** Answers all received commands, for up to `timeoutMs`, and closes all connections. */
 export async function closeClients(
-  context: ServerContext,
+  context: Services<'sessions' | 'shards'>,
   clock: Clock,
   timeoutMs: number,
 ): Promise<void> {
@@ -50,7 +50,7 @@ export async function closeClients(
 
 /** A command that is on its way may begin to wait later, so it looks again and again. */
 async function withdrawWaits(
-  context: ServerContext,
+  context: Services<'sessions'>,
   clock: Clock,
   timeoutMs: number,
   isBusy: () => boolean,

@@ -77,7 +77,7 @@ export { changesSomething, loggedCallOf, ownFrame } from './session/logged-call.
 export type { UnencodedCall } from './session/logged-call.ts';
 export { queuedGuardOf } from './session/exec-conditions.ts';
 export { onceTransaction } from './session/once-calls.ts';
-export type { ServerContext } from './session/server-context.ts';
+export type { ServerContext, Services } from './session/server-context.ts';
 export { executeSessionCommand } from './session/session-command.ts';
 export type { SessionCommand } from './session/session-command.ts';
 export { SessionPublisher } from './session/session-publisher.ts';

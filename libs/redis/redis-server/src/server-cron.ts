@@ -2,7 +2,7 @@ import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel } from '@kiwi/kernel';
 import { adoptEdits } from './commands/server/cluster-config.ts';
 import type { CallWatches } from './session/call-watches.ts';
-import type { ServerContext } from './session/server-context.ts';
+import type { ServerContext, Services } from './session/server-context.ts';
 import { isStranded } from './session/session-wait.ts';
 
 const intervalMs = 1_000;
@@ -29,7 +29,9 @@ export function startServerCron(context: ServerContext, watches: CallWatches | n
   });
 }
 
-function closeIdle(context: ServerContext): void {
+function closeIdle(
+  context: Services<'clock' | 'pendingConnections' | 'sessions' | 'settings'>,
+): void {
   const { settings, sessions, pendingConnections } = context;
   pendingConnections.closeOverdue();
   if (settings.timeoutS === 0) return;
@@ -41,7 +43,7 @@ function closeIdle(context: ServerContext): void {
 }
 
 /** A new subscriber has as long as any request, so a client with one address rarely flaps. */
-function closeSubscribers(context: ServerContext): void {
+function closeSubscribers(context: Services<'clock' | 'coordinator' | 'sessions'>): void {
   const { sessions, clock, coordinator } = context;
   const newest = clock.wallClock() - coordinator.requestTimeoutMs;
   for (const session of sessions) {

@@ -14,7 +14,7 @@ import type { FullSyncSource } from './replication/downstream-replica.ts';
 import type { ShutdownOptions } from './server-shutdown.ts';
 import type { CallWatches } from './session/call-watches.ts';
 import type { ServerContext } from './session/server-context.ts';
-import type { Audit } from './session/server-services.ts';
+import type { Audit } from './session/audit.ts';
 import type { SessionCommand } from './session/session-command.ts';
 import type { Shards } from './session/shards.ts';
 import type { ConfigFile, ServerSettings } from './settings.ts';

@@ -1,9 +1,9 @@
-import type { ServerContext, Session } from '@kiwi/redis-server';
+import type { Services, Session } from '@kiwi/redis-server';
 import { tagValuesOf } from '@kiwi/search';
 import type { Query, ShardContent, ShardResult } from '@kiwi/search';
 import type { CatalogOutcome } from '@kiwi/state-machine';
-import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/calls.ts';
+import type { Call } from '../calls/call.ts';
 import { outcomeOf } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
 import { statusOf } from '../upkeep/index-set.ts';
@@ -31,14 +31,16 @@ function* countsOf({ view }: ShardContent) {
   return { documents: view.size, failures: view.failures };
 }
 
+type Context = Services<'clock' | 'commands' | 'coordinator' | 'keyspace' | 'shards'>;
+
 /** The definitions and documents of this node. */
 export class LocalCorpus implements Corpus {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #upkeep: Upkeep;
   readonly #views: Views;
   readonly #points = new WeakMap<Session, KnownPoint>();
 
-  constructor(context: ServerContext, versions: Versions, calls: Calls) {
+  constructor(context: Context, versions: Versions, calls: Calls) {
     this.#context = context;
     this.#upkeep = versions.upkeep;
     this.#views = new Views(context, versions, calls);

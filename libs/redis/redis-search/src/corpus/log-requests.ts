@@ -3,7 +3,7 @@ import { CommandError } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import type { Coordinator, Step } from '@kiwi/coordinator';
 import { OwnRequest } from '@kiwi/redis-server';
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 
 /** It stands for a query where the state machine decides whether the data may be read. */
@@ -62,7 +62,7 @@ const noTick = new CommandError(
 
 /** Deletes keys of database 0. */
 export function unlink(
-  { coordinator, commands }: ServerContext,
+  { coordinator, commands }: Services<'commands' | 'coordinator'>,
   keys: readonly string[],
 ): Promise<void> {
   const command = commands.find('unlink')?.data as DataCommand;

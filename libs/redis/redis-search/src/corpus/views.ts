@@ -1,7 +1,7 @@
 import { CommandError } from '@kiwi/commands';
-import type { ServerContext } from '@kiwi/redis-server';
-import type { Call } from '../calls/call.ts';
+import type { Services } from '@kiwi/redis-server';
 import type { Calls } from '../calls/calls.ts';
+import type { Call } from '../calls/call.ts';
 import { Places } from '../calls/places.ts';
 import type { Task } from '../calls/task.ts';
 import { withoutPause } from '../calls/without-pause.ts';
@@ -30,15 +30,17 @@ const restless = new CommandError(
  */
 type Goal = 'built' | 'onePass' | 'current';
 
+type Context = Services<'clock' | 'coordinator' | 'keyspace' | 'shards'>;
+
 /** Runs work on a version of an index that equals the data at one moment. */
 export class Views {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #upkeep: Upkeep;
   readonly #versions: Versions;
   readonly #calls: Calls;
   readonly #places = new Places(serverLimits.runningQueries);
 
-  constructor(context: ServerContext, versions: Versions, calls: Calls) {
+  constructor(context: Context, versions: Versions, calls: Calls) {
     this.#context = context;
     this.#versions = versions;
     this.#upkeep = versions.upkeep;

@@ -1,4 +1,4 @@
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import type { Snapshots } from '../snapshots/snapshots.ts';
 import type { Cursors } from './cursors.ts';
 
@@ -7,7 +7,7 @@ import type { Cursors } from './cursors.ts';
  * running query ends only if it has most of the memory, or if no cursor is left.
  */
 export function accountFor(
-  { memory }: ServerContext,
+  { memory }: Services<'memory'>,
   cursors: Cursors,
   snapshots: Snapshots,
 ): void {

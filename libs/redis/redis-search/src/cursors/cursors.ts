@@ -1,5 +1,5 @@
 import { CommandError } from '@kiwi/commands';
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import type { Answer } from '@kiwi/search';
 import { serverLimits } from '../limits.ts';
 import type { PlacedLease } from '../snapshots/leases.ts';
@@ -25,20 +25,22 @@ export interface Cursor {
   readers: number;
 }
 
+type Context = Services<'clock' | 'memory' | 'random'>;
+
 /** The cursors of this node. Any connection of their user may read them. */
 export class Cursors {
   bytes = 0;
-  #context: ServerContext;
+  #context: Context;
   #leases: LeaseCalls;
   readonly #byId = new Map<number, Cursor>();
 
-  constructor(context: ServerContext, leases: LeaseCalls) {
+  constructor(context: Context, leases: LeaseCalls) {
     this.#context = context;
     this.#leases = leases;
   }
 
   /** The cursors of a process outlive its member of a shard. */
-  handOver(context: ServerContext, leases: LeaseCalls): this {
+  handOver(context: Context, leases: LeaseCalls): this {
     this.#context = context;
     this.#leases = leases;
     return this;

@@ -1,7 +1,7 @@
 import { CommandError } from '@kiwi/commands';
 import { finish } from '@kiwi/keyspace';
 import { askExtension, askProcesses, noClient } from '@kiwi/redis-server';
-import type { Answers, ServerContext } from '@kiwi/redis-server';
+import type { Answers, Services } from '@kiwi/redis-server';
 import type { LoadedRow } from '@kiwi/search';
 import type { Calls } from '../calls/calls.ts';
 import type { Call } from '../calls/call.ts';
@@ -20,16 +20,18 @@ const attemptsMax = 3;
 const packed = (bytes: string) => Buffer.from(bytes, 'latin1').toString('base64');
 const unpacked = (text: string) => Buffer.from(text, 'base64').toString('latin1');
 
+type Context = Services<'shards'>;
+
 /**
  * The way from a cursor to its leases. It calls the very process that has one, because another
  * connection of the client may be routed to another member of that shard.
  */
 export class LeaseCalls {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #own: Leases;
   readonly #calls: Calls;
 
-  constructor(context: ServerContext, own: Leases, calls: Calls) {
+  constructor(context: Context, own: Leases, calls: Calls) {
     this.#context = context;
     this.#own = own;
     this.#calls = calls;

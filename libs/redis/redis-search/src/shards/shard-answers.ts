@@ -1,6 +1,6 @@
 import { CommandError, notEveryMember } from '@kiwi/commands';
 import { finish, isUnreadable, keySlot, slotCount, unreadableLine } from '@kiwi/keyspace';
-import type { ServerContext, Session } from '@kiwi/redis-server';
+import type { Services, Session } from '@kiwi/redis-server';
 import { coversKey, documentOf } from '@kiwi/search';
 import { allSlots, differenceOf, hasSlot, intersectionOf, isInRange } from '@kiwi/sharding';
 import type { SlotRanges } from '@kiwi/sharding';
@@ -15,9 +15,9 @@ import {
   unaliasFrame,
 } from '@kiwi/state-machine';
 import type { CatalogOutcome } from '@kiwi/state-machine';
-import type { Call } from '../calls/call.ts';
 import { stopping } from '../calls/calls.ts';
 import type { Calls } from '../calls/calls.ts';
+import type { Call } from '../calls/call.ts';
 import { Signal } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
 import { indexChanged, requestedQuery, targetOf } from '../corpus/corpus.ts';
@@ -41,14 +41,16 @@ const changes = [
   synonymsFrame,
 ];
 
+type Context = Services<'clock' | 'coordinator' | 'keyspace' | 'logger'>;
+
 /** What the member of a shard does for the commands of other processes' clients, and of its own. */
 export class ShardAnswers {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #local: LocalCorpus;
   readonly #calls: Calls;
   readonly #copies = new Signal();
 
-  constructor(context: ServerContext, local: LocalCorpus, calls: Calls) {
+  constructor(context: Context, local: LocalCorpus, calls: Calls) {
     this.#context = context;
     this.#local = local;
     this.#calls = calls;

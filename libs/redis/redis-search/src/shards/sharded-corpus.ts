@@ -19,15 +19,15 @@
  */
 import { CommandError } from '@kiwi/commands';
 import { slotCount } from '@kiwi/keyspace';
-import type { ServerContext, Session } from '@kiwi/redis-server';
+import type { Services, Session } from '@kiwi/redis-server';
 import { reachOf } from '@kiwi/redis-shards';
 import type { ShardReach } from '@kiwi/redis-shards';
 import { sumOfStatistics } from '@kiwi/search';
 import type { Query, ShardResult, TermStatistics } from '@kiwi/search';
 import { allSlots, differenceOf } from '@kiwi/sharding';
 import type { CatalogOutcome, StoredCatalog, StoredIndex } from '@kiwi/state-machine';
-import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/calls.ts';
+import type { Call } from '../calls/call.ts';
 import { outcomeOf } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
 import { indexChanged } from '../corpus/corpus.ts';
@@ -57,15 +57,17 @@ interface ShardPart<T> {
   readonly result: T;
 }
 
+type Context = Services<'coordinator'>;
+
 export class ShardedCorpus implements Corpus {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   /** It serves a transaction, which the router has sent to the shard with all of database 0. */
   readonly #local: LocalCorpus;
   readonly #calls: Calls;
   /** The newest that shard 0 has told. */
   #known = catalogOf({ version: 0, indexes: [], aliases: [] });
 
-  constructor(context: ServerContext, local: LocalCorpus, calls: Calls) {
+  constructor(context: Context, local: LocalCorpus, calls: Calls) {
     this.#calls = calls;
     this.#context = context;
     this.#local = local;

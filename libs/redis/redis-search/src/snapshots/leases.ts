@@ -1,6 +1,6 @@
 import { CommandError } from '@kiwi/commands';
 import type { Steps } from '@kiwi/keyspace';
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import type { ProcessName } from '@kiwi/rpc';
 import type { CellLoader, Lease, LoadedRow } from '@kiwi/search';
 import type { Task } from '../calls/task.ts';
@@ -33,13 +33,15 @@ interface Held {
   readonly usedMs: number;
 }
 
+type Context = Services<'clock' | 'random' | 'shards'>;
+
 /** The snapshots that this node keeps for cursors, which may be in other processes. */
 export class Leases {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   /** The least recently used comes first. */
   readonly #byId = new Map<number, Held>();
 
-  constructor(context: ServerContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 

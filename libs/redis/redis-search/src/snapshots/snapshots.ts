@@ -1,5 +1,5 @@
 import type { KeyObserver, Keyspace } from '@kiwi/keyspace';
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import type { IndexDefinition } from '@kiwi/search';
 import { Snapshot } from './snapshot.ts';
 import type { SnapshotOwner } from './snapshot.ts';
@@ -7,12 +7,14 @@ import type { SnapshotOwner } from './snapshot.ts';
 /** They are measured against the node's memory whenever they have grown by this much. */
 const checkedBytes = 64 * 1024;
 
+type Context = Services<'keyspace' | 'memory'>;
+
 /** The open snapshots of this node. Without any, writes pay nothing for them. */
 export class Snapshots implements SnapshotOwner {
   bytes = 0;
   readonly keyspace: Keyspace;
   readonly open = new Set<Snapshot>();
-  readonly #context: ServerContext;
+  readonly #context: Context;
   #uncheckedBytes = 0;
 
   readonly #observer: KeyObserver = {
@@ -28,7 +30,7 @@ export class Snapshots implements SnapshotOwner {
     keysReplaced: () => this.endAll(),
   };
 
-  constructor(context: ServerContext) {
+  constructor(context: Context) {
     this.#context = context;
     this.keyspace = context.keyspace;
   }

@@ -1,4 +1,4 @@
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import type { Field } from '@kiwi/search';
 import { centreFrame } from '@kiwi/state-machine';
 import type { Calls } from '../calls/calls.ts';
@@ -9,19 +9,21 @@ import type { Upkeep } from './upkeep.ts';
 /** A new centre makes queries wait for new bits, so a field keeps one for at least this long. */
 const keptMs = 600_000;
 
+type Context = Services<'clock' | 'coordinator'>;
+
 /**
  * The leader logs the centre of a vector field once it is large, so that all members use one, and
  * again when its mean has moved. With shards, shard 0 decides for all by its own vectors.
  */
 export class Centres {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #upkeep: Upkeep;
   readonly #calls: Calls;
   /** When this node has last proposed to replace the centre of a field. */
   readonly #replacedMs = new WeakMap<Field, number>();
   #isBusy = false;
 
-  constructor(context: ServerContext, upkeep: Upkeep, calls: Calls) {
+  constructor(context: Context, upkeep: Upkeep, calls: Calls) {
     this.#context = context;
     this.#upkeep = upkeep;
     this.#calls = calls;

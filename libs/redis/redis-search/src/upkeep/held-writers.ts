@@ -1,6 +1,6 @@
 import type { Cancel } from '@kiwi/kernel';
 import { Session } from '@kiwi/redis-server';
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 
 /** A connection with fewer commands in flight keeps to the pace of the slices by itself. */
 const pendingMin = 8;
@@ -9,12 +9,14 @@ const writesMin = 64;
 /** The writes of other nodes may keep indexes behind. This long without progress ends a wait. */
 const lookMs = 1_000;
 
+type Context = Services<'clock' | 'coordinator'>;
+
 /**
  * The connections that write documents faster than this node indexes them. Their next commands
  * wait until it has caught up, so that a mass insertion starves no query and slows no other client.
  */
 export class HeldWriters {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #sessions = new Set<Session>();
   readonly #notedKeys: () => number;
   /** The last client that has written, and how many keys in a row. */
@@ -24,7 +26,7 @@ export class HeldWriters {
   /** The noted keys at the last look. It is Infinity if these connections have added more since. */
   #lastNoted = Infinity;
 
-  constructor(context: ServerContext, notedKeys: () => number) {
+  constructor(context: Context, notedKeys: () => number) {
     this.#notedKeys = notedKeys;
     this.#context = context;
   }

@@ -1,7 +1,7 @@
 import { CommandError } from '@kiwi/commands';
 import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import { indexOvershoot } from '@kiwi/memory';
-import type { IndexStatus, ServerContext } from '@kiwi/redis-server';
+import type { IndexStatus, Services } from '@kiwi/redis-server';
 import type { StoredIndex } from '@kiwi/state-machine';
 import { LiveIndex } from './live-index.ts';
 
@@ -33,14 +33,16 @@ interface Fault {
   readonly wantedBytes: number;
 }
 
+type Context = Services<'clock' | 'keyspace' | 'logger' | 'memory' | 'random'>;
+
 /** The indexes of this node. It follows the catalog, and begins, ends and repeats their builds. */
 export class IndexSet {
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #changed: () => void;
   readonly #byName = new Map<string, KeptIndex>();
 
   /** @param changed is called when a build has begun or ended */
-  constructor(context: ServerContext, changed: () => void) {
+  constructor(context: Context, changed: () => void) {
     this.#context = context;
     this.#changed = changed;
   }

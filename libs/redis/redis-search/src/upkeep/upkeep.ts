@@ -1,6 +1,6 @@
 import { sumOf } from '@kiwi/kernel';
 import type { KeyObserver } from '@kiwi/keyspace';
-import type { ServerContext } from '@kiwi/redis-server';
+import type { Services } from '@kiwi/redis-server';
 import type { Job, Slices } from '../calls/slices.ts';
 import { Signal } from '../calls/task.ts';
 import type { Task } from '../calls/task.ts';
@@ -21,6 +21,8 @@ interface Walk {
   isWaiting: boolean;
 }
 
+type Context = Services<'clock' | 'coordinator' | 'keyspace' | 'logger' | 'memory' | 'random'>;
+
 /**
  * Keeps the indexes of this node equal to its data. Inside `apply`, it only notes keys and sets
  * flags. Its job indexes the noted keys, and gives the time that is left to the backfill.
@@ -29,7 +31,7 @@ export class Upkeep implements Job {
   readonly indexes: IndexSet;
   /** It is raised when a build has begun, has ended or is complete. */
   readonly changed = new Signal();
-  readonly #context: ServerContext;
+  readonly #context: Context;
   readonly #slices: Slices;
   readonly #writers: HeldWriters;
   readonly #unsubscribe: () => void;
@@ -76,7 +78,7 @@ export class Upkeep implements Job {
     },
   };
 
-  constructor(context: ServerContext, slices: Slices) {
+  constructor(context: Context, slices: Slices) {
     this.#context = context;
     this.#slices = slices;
     this.#writers = new HeldWriters(context, () =>

@@ -28,7 +28,7 @@ export const fastConnection = {
 } as const;
 
 /** A command that only holds subcommands. Its arity lets no call without one through. */
-export function container<Sender extends Client>(
+export function container<Sender extends Client<never>>(
   info: Pick<SessionCommand<Sender>, 'name' | 'since' | 'summary' | 'subcommands'> & Details,
 ): SessionCommand<Sender> {
   return {
@@ -45,7 +45,7 @@ export function container<Sender extends Client>(
 export function helpCommand(
   { name, ...info }: Pick<CommandInfo, 'name'> & Details,
   usages: Readonly<Record<string, string | readonly string[]>>,
-): ServerCommand {
+): ServerCommand<never> {
   const lines = Object.entries(usages).flatMap(([usage, text]) => [
     usage,
     ...[text].flat().map((line) => `    ${line}`),

@@ -1,4 +1,4 @@
-import type { Audit } from './server-services.ts';
+import type { Audit } from './audit.ts';
 
 type Args = readonly string[];
 

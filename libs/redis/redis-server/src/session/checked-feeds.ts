@@ -1,5 +1,5 @@
 import { feedAddress } from '@kiwi/keyspace';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 interface FeedReader {
   readonly context: Services<'keyspace'>;

@@ -3,7 +3,7 @@ import type { CommandInfo } from '@kiwi/commands';
 import type { ReplyEncoder } from '@kiwi/resp-protocol';
 import { readOnlyReplica } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
-import type { ServerContext } from './server-context.ts';
+import type { ServiceName, Services } from './server-context.ts';
 
 /** The subscriptions that PUBSUB reports: all, none, or those whose names belong to this shard. */
 export type CountedShare = 'all' | 'none' | number;
@@ -40,8 +40,8 @@ export class ClientAttributes {
 }
 
 /** What a command about the server gets of the connection that has sent it. */
-export interface Client {
-  readonly context: ServerContext;
+export interface Client<Uses extends ServiceName = ServiceName> {
+  readonly context: Services<Uses>;
   readonly reply: ReplyEncoder;
   readonly address: string;
   readonly localAddress: string;

@@ -7,7 +7,7 @@ import { listedMembers } from '../node-view.ts';
 import type { MemberView, NodeView } from '../node-view.ts';
 import type { Client } from './client.ts';
 import type { RegisteredCommand } from './command-registry.ts';
-import type { ServerContext } from './server-context.ts';
+import type { Services } from './server-context.ts';
 import type { Session } from './session.ts';
 
 /** A Raft group and its slots. To cluster clients, its leader is a master. */
@@ -21,7 +21,7 @@ export interface GroupView {
 }
 
 /** One group for each shard in use. */
-export function groupsOf(client: Client): readonly GroupView[] {
+export function groupsOf(client: Client<'node' | 'settings' | 'shards'>): readonly GroupView[] {
   const { node, shards } = client.context;
   if (shards !== null) {
     const { map, table } = shards;
@@ -52,7 +52,7 @@ function rangesByShard({ shards }: ClusterMap, table: SlotTable): SlotRange[][] 
 }
 
 /** The id of this process among the members of {@link groupsOf}. */
-export function ownIdOf({ node, shards }: ServerContext): string {
+export function ownIdOf({ node, shards }: Services<'node' | 'shards'>): string {
   return shards === null ? node.nodeId : processId(shards.index, shards.machine);
 }
 
@@ -60,7 +60,11 @@ export function ownIdOf({ node, shards }: ServerContext): string {
 export const processId = (shard: number, machine: number): string => `${shard}/${machine}`;
 
 /** A shard as cluster clients see it: its voters, the leader first. A standby adds standbys. */
-function groupOf(client: Client, map: ClusterMap, index: number): Omit<GroupView, 'slots'> {
+function groupOf(
+  client: Client<'shards'>,
+  map: ClusterMap,
+  index: number,
+): Omit<GroupView, 'slots'> {
   const { term = 0, leader = null, members = [] } = map.shards[index] ?? {};
   const isAtStandby = isStandby(map, client.context.shards?.machine ?? 0);
   const voters = members
@@ -77,7 +81,7 @@ function groupOf(client: Client, map: ClusterMap, index: number): Omit<GroupView
 
 /** The process of a shard on a machine; none if the machine is unknown. */
 export function viewsOf(
-  client: Client,
+  client: Client<never>,
   map: ClusterMap,
   shard: number,
   machine: number,
@@ -101,14 +105,19 @@ export function viewsOf(
 }
 
 /** Raft knows the leader of this process's shard before the map does. Null without shards. */
-function leaderOfOwnShard(client: Client): MemberView | null {
+function leaderOfOwnShard(client: Client<'node' | 'shards'>): MemberView | null {
   const { node, shards } = client.context;
   if (shards === null || node.leader === null) return null;
   return viewsOf(client, shards.map, shards.index, machineOf(Number(node.leader)), true)[0] ?? null;
 }
 
 /** The error that sends a cluster client to the leader of a slot. */
-export function movedTo(client: Client, map: ClusterMap, slot: number, shard: number): string {
+export function movedTo(
+  client: Client<'shards'>,
+  map: ClusterMap,
+  slot: number,
+  shard: number,
+): string {
   const { leader, members } = groupOf(client, map, shard);
   const target = members.find(({ id }) => id === leader);
   if (target === undefined) return 'CLUSTERDOWN No leader is known at present';
@@ -124,7 +133,7 @@ const mappedPrefix = /^::ffff:(?=\d+\.)/;
  * A member with an address that this client can connect to. A node that listens on all interfaces
  * does not know its own address, so it returns the one that the client used.
  */
-export function reachableBy(client: Client, member: MemberView): MemberView {
+export function reachableBy(client: Client<'node' | 'settings'>, member: MemberView): MemberView {
   if (member.id !== client.context.node.nodeId) return member;
   const host = reachableHost(client, member.host);
   // Port 0 in the configuration means that the operating system has chosen the port.
@@ -133,11 +142,11 @@ export function reachableBy(client: Client, member: MemberView): MemberView {
 }
 
 /** A host of this machine to which this client can connect. */
-function reachableHost(client: Client, host: string): string {
+function reachableHost(client: Client<never>, host: string): string {
   return unspecifiedHosts.has(host) ? dialedHost(client) : host;
 }
 
-function dialedHost({ localAddress, unixSocket }: Client): string {
+function dialedHost({ localAddress, unixSocket }: Client<never>): string {
   if (unixSocket !== null) return '127.0.0.1';
   const host = localAddress.slice(0, localAddress.lastIndexOf(':'));
   return host.replace(/^\[|\]$/g, '').replace(mappedPrefix, '');
@@ -153,7 +162,7 @@ export function movedError(
   node: NodeView,
   command: CommandInfo,
   args: readonly string[],
-  client?: Client,
+  client?: Client<'node' | 'shards'>,
 ): string | null {
   if (node.leader === node.nodeId) return null;
   const firstKey = firstKeyOf(command, args);

@@ -1,5 +1,5 @@
 import type { Barrier } from './input-gate.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 const lookMs = 5;
 const waitMsMax = 5_000;

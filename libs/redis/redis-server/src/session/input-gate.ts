@@ -1,6 +1,6 @@
 import type { CoordinatorClient } from '@kiwi/coordinator';
 import type { PendingLimit } from './pending-limit.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
 

@@ -5,7 +5,7 @@ import type { Database } from '@kiwi/keyspace';
 import { waitingBytes } from '@kiwi/state-machine';
 import { runsScript } from './command-traits.ts';
 import type { CommandTraits } from './command-traits.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 interface Sender {
   readonly context: Services<'coordinator' | 'keyspace' | 'memory'>;

@@ -1,4 +1,4 @@
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 export interface PopClient {
   readonly context: Services<'clock'>;

@@ -12,14 +12,18 @@ import { reachableBy, viewsOf } from './cluster-view.ts';
  * is one, so that its readers need not move after a failover. To cluster clients, a process that
  * only forwards is a master without slots.
  */
-export function actsAsReplica({ context, portKind, mode }: Client): boolean {
+export function actsAsReplica({
+  context,
+  portKind,
+  mode,
+}: Client<'coordinator' | 'node'>): boolean {
   if (portKind === 'replica') return true;
   const { node, coordinator } = context;
   return mode === 'redirect' && node.clustered && node.isMember && !coordinator.isLeader;
 }
 
 /** The master of a node that acts as a replica. It is undefined while there is no leader. */
-export function masterOf(client: Client): MemberView | undefined {
+export function masterOf(client: Client<'node' | 'settings' | 'shards'>): MemberView | undefined {
   const { node, shards } = client.context;
   if (shards === null || node.isMember) {
     const leader = node.members.find(({ id }) => id === node.leader);
@@ -36,7 +40,9 @@ export function masterOf(client: Client): MemberView | undefined {
  * The members that the leader names as its replicas. In mode `proxy`, every main port is a master,
  * so a member is a replica only on its replica port.
  */
-export function followersOf(client: Client): readonly MemberView[] {
+export function followersOf(
+  client: Client<'coordinator' | 'node' | 'settings' | 'shards'>,
+): readonly MemberView[] {
   const { node, coordinator } = client.context;
   // The client of a proxy is connected to another process, which is not the master of these.
   if (!coordinator.isLeader || client.portKind === 'replica' || client.isProxy) return [];
@@ -48,7 +54,7 @@ export function followersOf(client: Client): readonly MemberView[] {
 }
 
 /** A member at its main port, or at its cluster port for the client of a cluster port. */
-function atPortOf(client: Client, member: MemberView): MemberView {
+function atPortOf(client: Client<'node' | 'settings' | 'shards'>, member: MemberView): MemberView {
   const { shards } = client.context;
   if (shards === null || client.portKind !== 'cluster') return reachableBy(client, member);
   const machine = machineOf(Number(member.id));

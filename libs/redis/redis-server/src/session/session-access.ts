@@ -6,7 +6,7 @@ import { CheckedFeeds } from './checked-feeds.ts';
 import type { CommandTraits } from './command-traits.ts';
 import { FormerLogins } from './former-logins.ts';
 import type { FormerLogin } from './former-logins.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
 
 interface CheckedClient {

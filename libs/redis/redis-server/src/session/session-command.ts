@@ -5,6 +5,7 @@ import { isUnreadable, unreadableLine } from '@kiwi/keyspace';
 import type { LogFeature } from '@kiwi/state-machine';
 import type { Client } from './client.ts';
 import type { LoggedCall } from './logged-call.ts';
+import type { ServiceName } from './server-context.ts';
 import type { Session } from './session.ts';
 
 /**
@@ -43,8 +44,8 @@ export interface SessionCommand<Sender = Session> extends CommandInfo {
   readonly run: (sender: Sender, args: readonly string[]) => void;
 }
 
-/** A command that neither changes its connection nor looks into it. */
-export type ServerCommand = SessionCommand<Client>;
+/** A command that neither changes its connection nor looks into it. It names the services that it uses. */
+export type ServerCommand<Uses extends ServiceName = ServiceName> = SessionCommand<Client<Uses>>;
 
 /** Runs a session command now, or `run` in its place. It writes its reply. */
 export function executeSessionCommand(

@@ -4,7 +4,7 @@ import { keptCopy } from '../connection/shared-reads.ts';
 import type { InputGate } from './input-gate.ts';
 import type { PendingLimit } from './pending-limit.ts';
 import { ReadAhead } from './read-ahead.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
 

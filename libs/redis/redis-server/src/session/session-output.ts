@@ -5,7 +5,7 @@ import type { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { ClientEviction } from './client-eviction.ts';
 import { OutputQueue } from './output-queue.ts';
 import type { PendingLimit } from './pending-limit.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 import type { SessionReply } from './session-reply.ts';
 
 interface OutputClient extends Pick<CoordinatorClient, 'pending' | 'turnBacks'> {

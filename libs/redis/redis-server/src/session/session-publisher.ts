@@ -2,7 +2,7 @@ import { Publisher } from '../pubsub/order/publisher.ts';
 import { labelRoute } from '../pubsub/order/stamp.ts';
 import { runsScript } from './command-traits.ts';
 import type { CommandTraits } from './command-traits.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 interface PublishingClient {
   readonly context: Services<'random' | 'pubsub'>;

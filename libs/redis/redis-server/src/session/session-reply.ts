@@ -1,6 +1,6 @@
 import { CountedReply } from '../statistics/script-calls.ts';
 import type { Caller } from '../statistics/script-calls.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 interface RepliedClient extends Caller {
   readonly context: Services<'statistics'>;

@@ -14,7 +14,7 @@ import type {
   Subscriptions,
 } from '../pubsub/subscriptions.ts';
 import type { FormerLogin } from './former-logins.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
 

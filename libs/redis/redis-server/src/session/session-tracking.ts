@@ -8,7 +8,7 @@ import type { ReadTracker, CoordinatorClient } from '@kiwi/coordinator';
 import { encodedReply } from '../encoded-reply.ts';
 import type { Redirect, Redirects } from '../processes/redirects.ts';
 import type { Reader, TrackingOptions, TrackingTable } from '../tracking/tracking-table.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
 

@@ -3,7 +3,7 @@ import type { CommandTraits } from './command-traits.ts';
 import type { InputGate } from './input-gate.ts';
 import { PopReply } from './pop-reply.ts';
 import type { PopClient } from './pop-reply.ts';
-import type { Services } from './server-services.ts';
+import type { Services } from './server-context.ts';
 
 interface WaitContext extends Services<'clock' | 'coordinator' | 'logger'> {
   readonly sessions: { readonly isStopping: boolean };

@@ -1,6 +1,6 @@
 // What the processes of shards ask each other about their statistics.
 import { clusterWideId, resetStatistics, serialsMax } from '@kiwi/redis-server';
-import type { ServerContext, SlowCall } from '@kiwi/redis-server';
+import type { ServerContext, Services, SlowCall } from '@kiwi/redis-server';
 import { noWords, oneNumber, topic } from '@kiwi/rpc';
 import type { Processes, Words } from '@kiwi/rpc';
 import { figuresOf } from './info-totals.ts';
@@ -49,7 +49,10 @@ export function serveStatisticsTopics(processes: Processes, context: ServerConte
 }
 
 /** The newest slow calls of this process. Their ids name the process. */
-export function slowCallsOf({ statistics, shards }: ServerContext, count: number): SlowCall[] {
+export function slowCallsOf(
+  { statistics, shards }: Services<'shards' | 'statistics'>,
+  count: number,
+): SlowCall[] {
   const process = { machine: shards?.machine ?? 0, shard: shards?.index ?? 0 };
   return statistics.slowLog
     .newest(count)

@@ -5,7 +5,7 @@ import {
   withAllChannels,
 } from '@kiwi/access-control';
 import type { Selector, User } from '@kiwi/access-control';
-import { fitsCall, CommandError, wrongArity } from '@kiwi/commands';
+import { CommandError, fitsCall, wrongArity } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { readUserFile } from '../../access/configured-users.ts';
@@ -33,7 +33,11 @@ const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] a
 const perUser = 'O(N) where N is the number of users';
 
 /** Another member may have acknowledged a change of users that this one has not applied. */
-function ofPresentUsers(local: ServerCommand): SessionCommand {
+function ofPresentUsers(
+  local: ServerCommand<
+    'access' | 'clock' | 'commands' | 'coordinator' | 'keyspace' | 'node' | 'persistence' | 'shards'
+  >,
+): SessionCommand {
   const command: SessionCommand = {
     ...local,
     barrier: true,
@@ -47,7 +51,7 @@ function ofPresentUsers(local: ServerCommand): SessionCommand {
   return command;
 }
 
-export const aclWhoAmI: ServerCommand = {
+export const aclWhoAmI: ServerCommand<never> = {
   ...forAll,
   name: 'acl|whoami',
   arity: 2,
@@ -115,7 +119,7 @@ export const aclDryRun = ofPresentUsers({
   },
 });
 
-function writeUsers({ reply, context }: Client, show: (user: User) => string): void {
+function writeUsers({ reply, context }: Client<'access'>, show: (user: User) => string): void {
   writeTexts(reply, context.access.users.map(show));
 }
 
@@ -154,7 +158,7 @@ function writeSelector(
   reply.bulk(databases.isNone ? '' : databases.describe());
 }
 
-export const aclSetUser: ServerCommand = {
+export const aclSetUser: ServerCommand<'access' | 'coordinator' | 'settings'> = {
   ...forAdmins,
   name: 'acl|setuser',
   syntax: 'username [rule...]',
@@ -189,7 +193,7 @@ export const aclSetUser: ServerCommand = {
   },
 };
 
-export const aclDelUser: ServerCommand = {
+export const aclDelUser: ServerCommand<'coordinator'> = {
   ...forAdmins,
   name: 'acl|deluser',
   syntax: 'username...',
@@ -213,7 +217,7 @@ const noFile = new CommandError(
     'configuration file set) in order to store users in the Redis configuration.',
 );
 
-export const aclLoad: ServerCommand = {
+export const aclLoad: ServerCommand<'access' | 'coordinator' | 'settings'> = {
   ...forAdmins,
   name: 'acl|load',
   arity: 2,
@@ -240,7 +244,7 @@ export const aclLoad: ServerCommand = {
   },
 };
 
-export const aclSave: ServerCommand = {
+export const aclSave: ServerCommand<'access' | 'logger' | 'settings'> = {
   ...forAdmins,
   name: 'acl|save',
   arity: 2,

@@ -22,7 +22,7 @@ import {
 
 const shownByDefault = 10;
 
-const aclLog: ServerCommand = {
+const aclLog: ServerCommand<'access' | 'clock'> = {
   ...forAdmins,
   name: 'acl|log',
   syntax: '[operation(count:integer | RESET)]',
@@ -61,7 +61,7 @@ function writeEntry(entry: AccessLogEntry, nowMs: number, reply: ReplySink): voi
   });
 }
 
-const cat: ServerCommand = {
+const cat: ServerCommand<'commands'> = {
   ...forAll,
   name: 'acl|cat',
   syntax: '[category]',
@@ -88,7 +88,7 @@ const cat: ServerCommand = {
 const bitsDefault = 256;
 const bitsMax = 4096;
 
-const genPass: ServerCommand = {
+const genPass: ServerCommand<'random'> = {
   ...forAll,
   name: 'acl|genpass',
   syntax: '[bits:integer]',

@@ -39,8 +39,8 @@ const clusterAdminCommand = {
 const nondeterministic = ['nondeterministic_output'];
 
 function replicasCommand(
-  info: Pick<ServerCommand, 'name' | 'since' | 'deprecated'>,
-): ServerCommand {
+  info: Pick<ServerCommand<'node' | 'settings' | 'shards'>, 'name' | 'since' | 'deprecated'>,
+): ServerCommand<'node' | 'settings' | 'shards'> {
   return {
     ...clusterAdminCommand,
     ...info,
@@ -70,7 +70,7 @@ const clusterSlaves = replicasCommand({
 });
 
 /** Members do not vote on each other's failure. Raft's election time-outs decide. */
-const clusterCountFailureReports: ServerCommand = {
+const clusterCountFailureReports: ServerCommand<'node' | 'settings' | 'shards'> = {
   ...clusterAdminCommand,
   name: 'cluster|count-failure-reports',
   syntax: 'node-id',
@@ -84,7 +84,7 @@ const clusterCountFailureReports: ServerCommand = {
   },
 };
 
-const clusterLinks: ServerCommand = {
+const clusterLinks: ServerCommand<'node' | 'shards'> = {
   ...clusterCommand,
   name: 'cluster|links',
   since: '7.0.0',
@@ -109,14 +109,17 @@ const clusterLinks: ServerCommand = {
   },
 };
 
-function findMember(client: Client, clusterId: string): MemberView | undefined {
+function findMember(
+  client: Client<'node' | 'settings' | 'shards'>,
+  clusterId: string,
+): MemberView | undefined {
   const wanted = clusterId.toLowerCase();
   return groupsOf(client)
     .flatMap(({ members }) => members)
     .find(({ id }) => clusterNodeId(id) === wanted);
 }
 
-const clusterKeySlot: ServerCommand = {
+const clusterKeySlot: ServerCommand<never> = {
   ...clusterCommand,
   name: 'cluster|keyslot',
   syntax: 'key:string',
@@ -130,7 +133,7 @@ const clusterKeySlot: ServerCommand = {
  * Sees earlier writes of its connection. Like all subcommands of CLUSTER, it reports this node's
  * state.
  */
-const clusterCountKeysInSlot: ServerCommand = {
+const clusterCountKeysInSlot: ServerCommand<'keyspace'> = {
   ...clusterCommand,
   name: 'cluster|countkeysinslot',
   syntax: 'slot:integer',
@@ -144,7 +147,7 @@ const clusterCountKeysInSlot: ServerCommand = {
   },
 };
 
-const clusterGetKeysInSlot: ServerCommand = {
+const clusterGetKeysInSlot: ServerCommand<'keyspace'> = {
   ...clusterCommand,
   name: 'cluster|getkeysinslot',
   syntax: 'slot:integer count:integer',
@@ -168,7 +171,7 @@ const clusterGetKeysInSlot: ServerCommand = {
 };
 
 /** Database 0; undefined while the keys of the slot there belong to another shard. */
-function databaseOf({ context }: Client, slot: number) {
+function databaseOf({ context }: Client<'keyspace'>, slot: number) {
   const [database] = context.keyspace.databases;
   return database?.shownSlots?.(slot) === false ? undefined : database;
 }
@@ -180,13 +183,13 @@ const perNode = 'O(N) for N nodes.';
  * assume a cluster and stop using databases and commands across slots. CLUSTER INFO and SLOTS
  * answer by default, so that cluster clients can still use such a node.
  */
-function listNodes(client: Client): void {
+function listNodes(client: Client<'node' | 'settings' | 'shards'>): void {
   const { node, shards } = client.context;
   if (node.clustered || shards !== null) client.reply.verbatim('txt', nodesText(client));
   else client.reply.error(clusterDisabled);
 }
 
-const info: ServerCommand = {
+const info: ServerCommand<'node' | 'settings' | 'shards'> = {
   ...clusterCommand,
   name: 'cluster|info',
   summary: 'Returns whether there is a leader, and the size and term of the cluster.',
@@ -194,14 +197,14 @@ const info: ServerCommand = {
   run: (client) => client.reply.verbatim('txt', infoText(client)),
 };
 
-const myId: ServerCommand = {
+const myId: ServerCommand<'node' | 'shards'> = {
   ...clusterCommand,
   name: 'cluster|myid',
   summary: 'Returns the id of this node for cluster clients.',
   run: (client) => client.reply.bulk(clusterNodeId(ownIdOf(client.context))),
 };
 
-const myShardId: ServerCommand = {
+const myShardId: ServerCommand<'shards'> = {
   ...clusterCommand,
   name: 'cluster|myshardid',
   since: '7.2.0',
@@ -210,7 +213,7 @@ const myShardId: ServerCommand = {
   run: (client) => client.reply.bulk(clusterShardId(client.context.shards?.index ?? 0)),
 };
 
-const nodes: ServerCommand = {
+const nodes: ServerCommand<'node' | 'settings' | 'shards'> = {
   ...clusterCommand,
   name: 'cluster|nodes',
   summary: 'Describes the members, one per line.',
@@ -219,7 +222,7 @@ const nodes: ServerCommand = {
   run: listNodes,
 };
 
-const shards: ServerCommand = {
+const shards: ServerCommand<'node' | 'settings' | 'shards'> = {
   ...clusterCommand,
   name: 'cluster|shards',
   flags: ['loading', 'stale'],
@@ -230,7 +233,7 @@ const shards: ServerCommand = {
   run: writeShards,
 };
 
-const slots: ServerCommand = {
+const slots: ServerCommand<'node' | 'settings' | 'shards'> = {
   ...clusterCommand,
   name: 'cluster|slots',
   flags: ['loading', 'stale'],

@@ -1,5 +1,5 @@
 import { sumOf } from '@kiwi/kernel';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { redisMode } from '../server/server-info.ts';
 
@@ -26,7 +26,9 @@ export function discovering(command: ServerCommand): ServerCommand {
 const detectingLibraries = /^(?:rueidis|valkey)(?:$|\()/;
 
 /** Counts the connections of libraries that needlessly take this node for a cluster. */
-export function clusterDetectingClients(context: ServerContext): number {
+export function clusterDetectingClients(
+  context: Services<'sessions' | 'settings' | 'shards'>,
+): number {
   const { settings, shards, sessions } = context;
   if (!settings.clusterDiscovery || settings.mode === 'redirect' || shards !== null) return 0;
   return sumOf(sessions, ({ attributes }) =>

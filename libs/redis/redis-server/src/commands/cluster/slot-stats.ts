@@ -20,61 +20,67 @@ const lackingMetrics = new Map([
 ]);
 
 /** Keys and bytes cover the databases that move with their slots, so not the pinned ones. */
-export const clusterSlotStats: ServerCommand = {
-  ...ordinary,
-  name: 'cluster|slot-stats',
-  group: 'cluster',
-  syntax:
-    'filter(SLOTSRANGE slotsrange{start-slot:integer end-slot:integer} | ' +
-    'ORDERBY orderby{metric [LIMIT limit:integer] [order(ASC | DESC)]})',
-  arity: -4,
-  flags: ['loading', 'stale'],
-  since: '8.2.0',
-  summary: 'Returns the keys, memory and load of the slots of this shard.',
-  complexity: 'O(N) where N is the number of slots',
-  tips: ['nondeterministic_output', 'request_policy:all_shards'],
-  barrier: true,
-  run(client, args) {
-    const { reply } = client;
-    const metrics = metricsOf(client);
-    const filter = (args[2] as string).toLowerCase();
-    let slots = ownedSlots(client);
-    const columns = new Map<string, number[]>();
-    if (filter === 'slotsrange' && args.length === 5) {
-      const [first, last] = rangeOf(args);
-      slots = slots.filter((slot) => slot >= first && slot <= last);
-    } else if (filter === 'orderby') {
-      const name = (args[3] as string).toLowerCase();
-      const metric = metricNamed(name, metrics);
-      const { limit, sign } = orderOf(args);
-      const values = metric(slots);
-      // The sort is stable, so the lower of two equal slots comes first.
-      const rows = slots
-        .map((slot, i) => ({ slot, value: values[i] as number }))
-        .sort((a, b) => sign * (a.value - b.value))
-        .slice(0, limit);
-      slots = rows.map(({ slot }) => slot);
-      columns.set(
-        name,
-        rows.map(({ value }) => value),
+export const clusterSlotStats: ServerCommand<'coordinator' | 'keyspace' | 'shards' | 'statistics'> =
+  {
+    ...ordinary,
+    name: 'cluster|slot-stats',
+    group: 'cluster',
+    syntax:
+      'filter(SLOTSRANGE slotsrange{start-slot:integer end-slot:integer} | ' +
+      'ORDERBY orderby{metric [LIMIT limit:integer] [order(ASC | DESC)]})',
+    arity: -4,
+    flags: ['loading', 'stale'],
+    since: '8.2.0',
+    summary: 'Returns the keys, memory and load of the slots of this shard.',
+    complexity: 'O(N) where N is the number of slots',
+    tips: ['nondeterministic_output', 'request_policy:all_shards'],
+    barrier: true,
+    run(client, args) {
+      const { reply } = client;
+      const metrics = metricsOf(client);
+      const filter = (args[2] as string).toLowerCase();
+      let slots = ownedSlots(client);
+      const columns = new Map<string, number[]>();
+      if (filter === 'slotsrange' && args.length === 5) {
+        const [first, last] = rangeOf(args);
+        slots = slots.filter((slot) => slot >= first && slot <= last);
+      } else if (filter === 'orderby') {
+        const name = (args[3] as string).toLowerCase();
+        const metric = metricNamed(name, metrics);
+        const { limit, sign } = orderOf(args);
+        const values = metric(slots);
+        // The sort is stable, so the lower of two equal slots comes first.
+        const rows = slots
+          .map((slot, i) => ({ slot, value: values[i] as number }))
+          .sort((a, b) => sign * (a.value - b.value))
+          .slice(0, limit);
+        slots = rows.map(({ slot }) => slot);
+        columns.set(
+          name,
+          rows.map(({ value }) => value),
+        );
+      } else {
+        const text = `unknown subcommand or wrong number of arguments for '${args[1]}'`;
+        throw new CommandError(`ERR ${text}. Try CLUSTER HELP.`);
+      }
+      const figures = [...metrics].map(
+        ([name, of]) => [name, columns.get(name) ?? of(slots)] as const,
       );
-    } else {
-      const text = `unknown subcommand or wrong number of arguments for '${args[1]}'`;
-      throw new CommandError(`ERR ${text}. Try CLUSTER HELP.`);
-    }
-    const figures = [...metrics].map(
-      ([name, of]) => [name, columns.get(name) ?? of(slots)] as const,
-    );
-    reply.array(slots.length);
-    for (const [i, slot] of slots.entries()) {
-      reply.array(2);
-      reply.integer(slot);
-      writeMap(reply, Object.fromEntries(figures.map(([name, values]) => [name, values[i] ?? 0])));
-    }
-  },
-};
+      reply.array(slots.length);
+      for (const [i, slot] of slots.entries()) {
+        reply.array(2);
+        reply.integer(slot);
+        writeMap(
+          reply,
+          Object.fromEntries(figures.map(([name, values]) => [name, values[i] ?? 0])),
+        );
+      }
+    },
+  };
 
-function metricsOf({ context: { keyspace, statistics } }: Client): Map<string, Metric> {
+function metricsOf({
+  context: { keyspace, statistics },
+}: Client<'keyspace' | 'statistics'>): Map<string, Metric> {
   const keysIn = (slot: number) =>
     keyspace.movedDatabases
       .filter(({ index }) => index < keyspace.databases.length)
@@ -101,7 +107,9 @@ function metricNamed(name: string, metrics: ReadonlyMap<string, Metric>): Metric
 }
 
 /** A process that only forwards has none. */
-function ownedSlots({ context: { shards, coordinator } }: Client): number[] {
+function ownedSlots({
+  context: { shards, coordinator },
+}: Client<'coordinator' | 'shards'>): number[] {
   if (shards?.isServing === false) return [];
   const { slots } = coordinator.stateMachine.slots.ownership;
   return Array.from({ length: slotCount }, (_, slot) => slot).filter((slot) =>

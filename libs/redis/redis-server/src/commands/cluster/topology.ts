@@ -4,7 +4,7 @@ import type { MemberView } from '../../node-view.ts';
 import type { Client } from '../../session/client.ts';
 import { groupsOf, ownIdOf, viewsOf } from '../../session/cluster-view.ts';
 import type { GroupView } from '../../session/cluster-view.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import { writeMap } from '../reply-fields.ts';
 import { redisMode } from '../server/server-info.ts';
 
@@ -16,7 +16,7 @@ export function parseSlot(text: string): number | null {
 }
 
 /** CLUSTER SLOTS: each range, followed by host, port, id and (empty) metadata of each member. */
-export function writeSlots(client: Client): void {
+export function writeSlots(client: Client<'node' | 'settings' | 'shards'>): void {
   const { reply } = client;
   const ranges = groupsOf(client)
     .flatMap(({ slots, members }) => slots.map((range) => ({ ...range, members })))
@@ -37,14 +37,14 @@ export function writeSlots(client: Client): void {
 }
 
 /** CLUSTER SHARDS, which also lists those without slots. */
-export function writeShards(client: Client): void {
+export function writeShards(client: Client<'node' | 'settings' | 'shards'>): void {
   const groups = groupsOf(client);
   client.reply.array(groups.length);
   for (const group of groups) writeShard(client, group);
 }
 
 function writeShard(
-  { reply, context: { node } }: Client,
+  { reply, context: { node } }: Client<'node'>,
   { slots, leader, members }: GroupView,
 ): void {
   reply.map(2);
@@ -70,7 +70,7 @@ function writeShard(
 }
 
 /** CLUSTER NODES: a line per member. A process that only forwards is a master without slots. */
-export function nodesText(client: Client): string {
+export function nodesText(client: Client<'node' | 'settings' | 'shards'>): string {
   const { context } = client;
   const lines = groupsOf(client).flatMap((group) =>
     group.members.map((member) => `${nodeLine(context, group, member)}\n`),
@@ -86,7 +86,11 @@ export function nodesText(client: Client): string {
 }
 
 /** A line of CLUSTER NODES. The configuration epoch is the Raft term. */
-export function nodeLine(context: ServerContext, group: GroupView, member: MemberView): string {
+export function nodeLine(
+  context: Services<'node' | 'shards'>,
+  group: GroupView,
+  member: MemberView,
+): string {
   const leads = member.id === group.leader;
   const own = member.id === ownIdOf(context) ? 'myself,' : '';
   const flags = `${own}${leads ? 'master' : 'slave'}${member.reachable ? '' : ',fail'}`;
@@ -100,7 +104,7 @@ export function nodeLine(context: ServerContext, group: GroupView, member: Membe
 }
 
 /** Returns the text of CLUSTER INFO. */
-export function infoText(client: Client): string {
+export function infoText(client: Client<'node' | 'settings' | 'shards'>): string {
   const { context } = client;
   const groups = groupsOf(client);
   const failed = groups

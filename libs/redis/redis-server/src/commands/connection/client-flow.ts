@@ -5,7 +5,7 @@ import { pauseClients, unpauseClients } from '../../processes/client-topics.ts';
 import { askOthers, checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import type { PauseMode } from '../../session/client-pause.ts';
 import { replyLate } from '../../session/late-replies.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { forAll } from './client-command.ts';
@@ -64,7 +64,11 @@ function pauseAll(session: Session, mode: PauseMode, durationMs: string): void {
 }
 
 /** Resolves with whether the writes that are in flight now have ended in time. */
-export async function drainWrites({ sessions, shards, clock }: ServerContext): Promise<boolean> {
+export async function drainWrites({
+  sessions,
+  shards,
+  clock,
+}: Services<'clock' | 'sessions' | 'shards'>): Promise<boolean> {
   const isWriting = (one: Session) => one.pendingInLog > 0;
   const deadlineMs = clock.now() + drainMsMax;
   let writers = [...sessions, ...(shards?.routing.sessions ?? [])].filter(isWriting);

@@ -3,7 +3,7 @@ import type { DataCommand } from '@kiwi/commands';
 import type { Coordinator, CoordinatorClient } from '@kiwi/coordinator';
 import { lookUp } from '@kiwi/datatypes';
 import { messageOf } from '@kiwi/kernel';
-import { ReplyEncoder, encodeCommand } from '@kiwi/resp-protocol';
+import { encodeCommand, ReplyEncoder } from '@kiwi/resp-protocol';
 import type { Client } from '../../session/client.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
@@ -209,7 +209,7 @@ export const debug: SessionCommand = {
   },
 };
 
-function isAllowed({ context, unixSocket, address }: Client): boolean {
+function isAllowed({ context, unixSocket, address }: Client<'settings'>): boolean {
   const { enableDebugCommand } = context.settings;
   if (enableDebugCommand !== 'local') return enableDebugCommand === 'yes';
   return unixSocket !== null || /^(?:127\.|\[::1\]|\[::ffff:127\.)/.test(address);
@@ -225,7 +225,7 @@ function look(client: Session, read: DataCommand, args: readonly string[]): void
 /**
  * Blocks the whole process, as in Redis. Other nodes get no messages from this one in the meantime.
  */
-function sleep({ reply }: Client, text: string): void {
+function sleep({ reply }: Client<never>, text: string): void {
   const seconds = Number(text);
   if (!(seconds >= 0 && seconds <= sleepSecondsMax)) {
     return reply.error(`ERR the seconds must be a number from 0 to ${sleepSecondsMax}`);
@@ -234,7 +234,10 @@ function sleep({ reply }: Client, text: string): void {
   reply.ok();
 }
 
-function fill(client: Client, args: readonly string[]): void {
+function fill(
+  client: Client<'coordinator' | 'settings' | 'shards'>,
+  args: readonly string[],
+): void {
   const { reply, context } = client;
   if (context.shards !== null) return reply.error('ERR DEBUG POPULATE does not work with shards');
   const [count, valueBytes] = [args[0], args[2] ?? '0'].map((text = '') =>

@@ -1,13 +1,15 @@
 import type { Keyspace } from '@kiwi/keyspace';
 import { storageFigures } from '../../memory/server-memory.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { SectionFields } from '../reply-fields.ts';
 
 /**
  * Returns the fields of INFO memory. `allocator_*` describes V8's heap: the part in use, including
  * garbage, and the part reserved from the system.
  */
-export function memoryFields(context: ServerContext): SectionFields {
+export function memoryFields(
+  context: Services<'coordinator' | 'keyspace' | 'memory' | 'process' | 'settings'>,
+): SectionFields {
   const { settings, keyspace, coordinator, process } = context;
   const memory = context.memory.figures();
   const { capacity } = coordinator.memory.ledger;

@@ -1,6 +1,6 @@
 import { memoryUsage } from '@kiwi/commands';
 import type { Client } from '../../session/client.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { container, helpCommand, ordinary } from '../definitions.ts';
 
@@ -16,14 +16,18 @@ const emptyBytes = 5 * 1024 * 1024;
 const clientBytesMax = 200 * 1024;
 
 /** MEMORY DOCTOR, in our own words. */
-const memoryDoctor: ServerCommand = {
+const memoryDoctor: ServerCommand<
+  'coordinator' | 'keyspace' | 'memory' | 'process' | 'sessions' | 'settings'
+> = {
   ...common,
   name: 'memory|doctor',
   summary: 'Reports memory problems with advice.',
   run: ({ reply, context }) => reply.verbatim('txt', adviceOf(context)),
 };
 
-function adviceOf(context: ServerContext): string {
+function adviceOf(
+  context: Services<'coordinator' | 'keyspace' | 'memory' | 'process' | 'sessions' | 'settings'>,
+): string {
   const { settings, keyspace, sessions, coordinator, process } = context;
   const memory = context.memory.figures();
   const { totalBytes: capacityBytes } = coordinator.memory.ledger.capacity;
@@ -74,7 +78,7 @@ function adviceOf(context: ServerContext): string {
 type Statistic = readonly [name: string, value: number | string | readonly Statistic[]];
 
 /** Runs MEMORY STATS. Numbers become integers, strings become doubles, and lists become maps. */
-const memoryStats: ServerCommand = {
+const memoryStats: ServerCommand<'coordinator' | 'keyspace' | 'memory' | 'process'> = {
   ...common,
   name: 'memory|stats',
   summary: 'Returns the memory usage by category.',
@@ -91,7 +95,9 @@ function write(reply: Client['reply'], statistics: readonly Statistic[]): void {
   }
 }
 
-function statisticsOf({ context }: Client): readonly Statistic[] {
+function statisticsOf({
+  context,
+}: Client<'coordinator' | 'keyspace' | 'memory' | 'process'>): readonly Statistic[] {
   const { keyspace } = context;
   const memory = context.memory.figures();
   const { usedBytes, peakBytes, startupBytes, datasetBytes } = memory;
@@ -143,7 +149,7 @@ function text(value: number): string {
   return String(Number(value.toFixed(4)));
 }
 
-const mallocStats: ServerCommand = {
+const mallocStats: ServerCommand<'process'> = {
   ...common,
   name: 'memory|malloc-stats',
   summary: 'Returns the heap statistics of V8.',
@@ -153,7 +159,7 @@ const mallocStats: ServerCommand = {
   },
 };
 
-const purge: ServerCommand = {
+const purge: ServerCommand<'process'> = {
   ...common,
   name: 'memory|purge',
   summary: 'Runs the garbage collector. The node serves nothing else meanwhile.',
@@ -165,7 +171,9 @@ const purge: ServerCommand = {
   },
 };
 
-export const memory: ServerCommand = container({
+export const memory: ServerCommand<
+  'coordinator' | 'keyspace' | 'memory' | 'process' | 'sessions' | 'settings'
+> = container({
   name: 'memory',
   since: '4.0.0',
   summary: 'Commands about memory.',

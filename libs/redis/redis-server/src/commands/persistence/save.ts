@@ -21,7 +21,7 @@ export const persistenceCommand = {
  * Unlike in Redis, other connections are served in the meantime. If a checkpoint is in progress,
  * SAVE waits for it instead of failing.
  */
-export const save: ServerCommand = {
+export const save: ServerCommand<'persistence'> = {
   ...persistenceCommand,
   name: 'save',
   arity: 1,
@@ -32,7 +32,7 @@ export const save: ServerCommand = {
 };
 
 /** Makes a checkpoint, and replies when it is durable. */
-export function answerWhenSaved(client: Client): void {
+export function answerWhenSaved(client: Client<'persistence'>): void {
   client.replyLater(
     client.context.persistence.save().then(
       () => (reply) => reply.ok(),
@@ -41,7 +41,7 @@ export function answerWhenSaved(client: Client): void {
   );
 }
 
-export const lastSave: ServerCommand = {
+export const lastSave: ServerCommand<'persistence'> = {
   ...persistenceCommand,
   name: 'lastsave',
   arity: 1,
@@ -64,7 +64,7 @@ function oneLine(error: unknown): string {
  * Redis schedules a save only during a rewrite of the append-only file. In Kiwi, a checkpoint is
  * both.
  */
-export const backgroundSave: ServerCommand = {
+export const backgroundSave: ServerCommand<'logger' | 'persistence'> = {
   ...persistenceCommand,
   name: 'bgsave',
   syntax: '[SCHEDULE@3.2.2] [CANCEL@8.1.0]',
@@ -90,7 +90,7 @@ export const backgroundSave: ServerCommand = {
 };
 
 /** The log corresponds to Redis's append-only file, and a checkpoint shortens it. */
-export const rewriteAppendOnlyFile: ServerCommand = {
+export const rewriteAppendOnlyFile: ServerCommand<'logger' | 'persistence'> = {
   ...persistenceCommand,
   name: 'bgrewriteaof',
   arity: 1,
@@ -104,13 +104,13 @@ export const rewriteAppendOnlyFile: ServerCommand = {
   },
 };
 
-function refusalToCancel({ context }: Client): string {
+function refusalToCancel({ context }: Client<'persistence'>): string {
   return context.persistence.savingSinceMs === null
     ? 'ERR Background saving is currently not in progress or scheduled'
     : 'ERR A checkpoint cannot be cancelled: it keeps the log short, and clients are served meanwhile. INFO persistence shows when it has ended';
 }
 
-function saveInBackground({ context }: Client): void {
+function saveInBackground({ context }: Client<'logger' | 'persistence'>): void {
   context.persistence.save().catch((error: unknown) => {
     context.logger.error('background_save_failed', { error });
   });

@@ -1,6 +1,6 @@
 import { CommandError } from '@kiwi/commands';
 import type { Client } from '../../session/client.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { persistenceCommand } from './save.ts';
@@ -37,13 +37,13 @@ function parseWords(args: readonly string[]): ReadonlySet<Word> {
   return words as Set<Word>;
 }
 
-function abort({ context, reply }: Client): void {
+function abort({ context, reply }: Client<'shutdown'>): void {
   if (context.shutdown.abort()) reply.ok();
   else reply.error('ERR No shutdown in progress.');
 }
 
 /** Refuses to stop a node that the other members need for their majority. */
-function checkSafety({ node, shards }: ServerContext): void {
+function checkSafety({ node, shards }: Services<'node' | 'shards'>): void {
   if (shards !== null) {
     throw new CommandError(
       'ERR SHUTDOWN SAFE is not supported with shards, because a process knows only its own shard: check kiwi status, then send SHUTDOWN',

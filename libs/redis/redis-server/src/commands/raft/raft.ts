@@ -33,7 +33,7 @@ function parseNodeId(text: string): number {
 
 /** Replies when the cluster has completed or rejected the request. */
 export function answerFromCluster<T>(
-  client: Client,
+  client: Client<'node'>,
   ask: (cluster: ClusterControl) => Promise<T>,
   write: (reply: ReplyEncoder, answer: T) => void = (reply) => reply.ok(),
 ): void {
@@ -62,7 +62,7 @@ function errorLine(error: unknown): string {
   return `${code} ${String(message).replaceAll(/[\r\n]+/g, ' ')}`;
 }
 
-const init: ServerCommand = {
+const init: ServerCommand<'node'> = {
   ...raftCommand,
   name: 'raft.cluster|init',
   arity: 2,
@@ -70,7 +70,7 @@ const init: ServerCommand = {
   run: (client) => answerFromCluster(client, (cluster) => cluster.initialize()),
 };
 
-const joinCluster: ServerCommand = {
+const joinCluster: ServerCommand<'node'> = {
   ...raftCommand,
   name: 'raft.cluster|join',
   arity: -3,
@@ -89,7 +89,7 @@ const clusterHelp = helpCommand(
   },
 );
 
-export const raftCluster: ServerCommand = container({
+export const raftCluster: ServerCommand<'node'> = container({
   ...raftCommand,
   complexity: 'Depends on subcommand.',
   name: 'raft.cluster',
@@ -97,7 +97,7 @@ export const raftCluster: ServerCommand = container({
   subcommands: [init, joinCluster, clusterHelp],
 });
 
-const add: ServerCommand = {
+const add: ServerCommand<'node'> = {
   ...raftCommand,
   name: 'raft.node|add',
   arity: 4,
@@ -119,7 +119,7 @@ const add: ServerCommand = {
   },
 };
 
-const remove: ServerCommand = {
+const remove: ServerCommand<'node'> = {
   ...raftCommand,
   name: 'raft.node|remove',
   arity: 3,
@@ -140,7 +140,7 @@ const nodeHelp = helpCommand(
   },
 );
 
-export const raftNode: ServerCommand = container({
+export const raftNode: ServerCommand<'node'> = container({
   ...raftCommand,
   complexity: 'Depends on subcommand.',
   name: 'raft.node',
@@ -148,7 +148,7 @@ export const raftNode: ServerCommand = container({
   subcommands: [add, remove, nodeHelp],
 });
 
-export const raftTransferLeader: ServerCommand = {
+export const raftTransferLeader: ServerCommand<'node'> = {
   ...raftCommand,
   name: 'raft.transfer_leader',
   arity: -1,

@@ -21,7 +21,10 @@ const isEnd = (args: readonly string[]): boolean =>
   (/^no$/i.test(args[1] ?? '') && /^one$/i.test(args[2] ?? '')) || isForced(args);
 
 /** Why the cluster cannot follow this address, as an error line, or null. */
-function faultOf(client: Client, [, host = '', port = '']: readonly string[]): string | null {
+function faultOf(
+  client: Client<'node' | 'settings' | 'shards'>,
+  [, host = '', port = '']: readonly string[],
+): string | null {
   if (!/^\d{1,5}$/.test(port) || Number(port) > 65_535) return invalidPort;
   const members = groupsOf(client).flatMap((group) => group.members);
   const isMember = members.some((one) => one.host === host && one.port === +port);
@@ -29,13 +32,16 @@ function faultOf(client: Client, [, host = '', port = '']: readonly string[]): s
 }
 
 /** Whether the cluster already does what a call asks for. */
-function isDone({ context }: Client, args: readonly string[]): boolean {
+function isDone({ context }: Client<'coordinator'>, args: readonly string[]): boolean {
   const { state } = context.coordinator.stateMachine.followed;
   if (isEnd(args) || state === null) return isEnd(args) && state === null;
   return state.host === args[1] && state.port === Number(args[2]) && state.fault === '';
 }
 
-function answerUnchanged(client: Client, args: readonly string[]): void {
+function answerUnchanged(
+  client: Client<'coordinator' | 'node' | 'settings' | 'shards'>,
+  args: readonly string[],
+): void {
   const { reply, context } = client;
   const fault = isEnd(args) ? null : faultOf(client, args);
   if (fault !== null) reply.error(fault);

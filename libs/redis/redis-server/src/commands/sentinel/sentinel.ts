@@ -10,14 +10,20 @@ import { writeTexts } from '../reply-fields.ts';
 import type { InfoFields } from '../reply-fields.ts';
 import { replicationOffset } from '../server/replication-info.ts';
 
+type Uses = 'clock' | 'coordinator' | 'node' | 'sentinelMaster' | 'settings';
+
 /** The members that vote, and how many of them make a majority. */
-function votersOf({ context }: Client): { voters: MemberView[]; majority: number } {
+function votersOf({ context }: Client<'node'>): { voters: MemberView[]; majority: number } {
   const voters = context.node.members.filter(({ role }) => role === 'voter');
   return { voters, majority: Math.floor(voters.length / 2) + 1 };
 }
 
 /** The leader as the master with this name. */
-function masterFields(client: Client, leader: MemberView, name: string): InfoFields {
+function masterFields(
+  client: Client<'clock' | 'node' | 'settings'>,
+  leader: MemberView,
+  name: string,
+): InfoFields {
   const { node } = client.context;
   const others = listedMembers(node).length - 1;
   return [
@@ -34,7 +40,7 @@ function masterFields(client: Client, leader: MemberView, name: string): InfoFie
 
 /** Another member as a replica of the leader, which is undefined if there is none. */
 function replicaFields(
-  client: Client,
+  client: Client<'clock' | 'coordinator' | 'node' | 'settings'>,
   member: MemberView,
   leader: MemberView | undefined,
 ): InfoFields {
@@ -56,7 +62,10 @@ function replicaFields(
 }
 
 /** Another member as a Sentinel, which each of them is to clients. */
-function sentinelFields(client: Client, member: MemberView): InfoFields {
+function sentinelFields(
+  client: Client<'clock' | 'node' | 'settings'>,
+  member: MemberView,
+): InfoFields {
   return [
     ...instanceFields(client, member, clusterNodeId(member.id), 'sentinel'),
     ['last-hello-message', silence(client, member)],
@@ -65,7 +74,7 @@ function sentinelFields(client: Client, member: MemberView): InfoFields {
   ];
 }
 
-function writeFields({ reply }: Client, fields: InfoFields): void {
+function writeFields({ reply }: Client<never>, fields: InfoFields): void {
   reply.map(fields.length);
   for (const [name, value] of fields) {
     reply.bulk(name);
@@ -75,7 +84,7 @@ function writeFields({ reply }: Client, fields: InfoFields): void {
 
 /** The fields that all kinds of instances begin with. */
 function instanceFields(
-  client: Client,
+  client: Client<'clock' | 'node' | 'settings'>,
   member: MemberView,
   name: string,
   kind: 'master' | 'slave' | 'sentinel',
@@ -99,7 +108,11 @@ function instanceFields(
   ];
 }
 
-function roleFields(client: Client, member: MemberView, role: 'master' | 'slave'): InfoFields {
+function roleFields(
+  client: Client<'clock'>,
+  member: MemberView,
+  role: 'master' | 'slave',
+): InfoFields {
   return [
     ['info-refresh', silence(client, member)],
     ['role-reported', role],
@@ -108,12 +121,12 @@ function roleFields(client: Client, member: MemberView, role: 'master' | 'slave'
 }
 
 /** Milliseconds since this node last heard from the member. */
-function silence({ context }: Client, { contactMs }: MemberView): number {
+function silence({ context }: Client<'clock'>, { contactMs }: MemberView): number {
   return contactMs === null ? 0 : Math.max(0, Math.round(context.clock.wallClock() - contactMs));
 }
 
 /** Milliseconds since the member became reachable or unreachable. */
-function sinceChange({ context }: Client, { reachableSinceMs }: MemberView): number {
+function sinceChange({ context }: Client<'clock'>, { reachableSinceMs }: MemberView): number {
   const now = context.clock.wallClock();
   return Math.max(0, Math.round(now - (reachableSinceMs ?? now)));
 }
@@ -132,9 +145,9 @@ const sentinelCommand = {
 
 /** A subcommand about the master with the given name. */
 function masterCommand(
-  info: Pick<ServerCommand, 'name' | 'summary'> & Partial<ServerCommand>,
-  run: (client: Client, name: string) => void,
-): ServerCommand {
+  info: Pick<ServerCommand<Uses>, 'name' | 'summary'> & Partial<ServerCommand<Uses>>,
+  run: (client: Client<Uses>, name: string) => void,
+): ServerCommand<Uses> {
   return {
     ...sentinelCommand,
     syntax: 'master-name:string',
@@ -153,7 +166,7 @@ const quorumMissed =
   'Not enough available Sentinels to reach the specified quorum for this master. ' +
   'Not enough available Sentinels to reach the majority and authorize a failover';
 
-const leaderOf = ({ context: { node } }: Client) =>
+const leaderOf = ({ context: { node } }: Client<'node'>) =>
   node.members.find(({ id }) => id === node.leader);
 
 const getMasterAddress = masterCommand(
@@ -179,7 +192,7 @@ const master = masterCommand(
 );
 
 /** Clients that look for their name in this list do not say it, so it comes from the settings. */
-const masters: ServerCommand = {
+const masters: ServerCommand<'clock' | 'node' | 'settings'> = {
   ...sentinelCommand,
   name: 'sentinel|masters',
   summary: 'Describes the leader, as the only master. Empty without a leader.',
@@ -193,8 +206,8 @@ const masters: ServerCommand = {
 };
 
 function replicasCommand(
-  info: Pick<ServerCommand, 'name' | 'since' | 'deprecated'>,
-): ServerCommand {
+  info: Pick<ServerCommand<Uses>, 'name' | 'since' | 'deprecated'>,
+): ServerCommand<Uses> {
   const summary = 'Describes the members that follow the leader.';
   const complexity = 'O(N) where N is the number of replicas';
   return masterCommand({ ...info, summary, complexity }, (client) => {
@@ -231,7 +244,7 @@ const checkQuorum = masterCommand(
   },
 );
 
-const myId: ServerCommand = {
+const myId: ServerCommand<'node'> = {
   ...sentinelCommand,
   name: 'sentinel|myid',
   since: '6.2.0',
@@ -256,7 +269,7 @@ const help = helpCommand(
  * Every member answers as a Redis Sentinel would, so that applications that are set up for Sentinel
  * find the leader.
  */
-export const sentinel: ServerCommand = container({
+export const sentinel: ServerCommand<Uses> = container({
   ...sentinelCommand,
   name: 'sentinel',
   arity: -2,

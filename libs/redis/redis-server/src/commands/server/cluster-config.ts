@@ -4,7 +4,7 @@ import { revision } from '@kiwi/keyspace';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { clusterParameterOf } from '../../parameters/redis-parameters.ts';
 import { replyAfterWork } from '../../session/later-work.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { administrative } from '../definitions.ts';
@@ -19,7 +19,7 @@ export function clusterChangesIn(args: readonly string[]): ParameterChange[] {
 
 /** Resolves with an error line or null. It logs nothing before the node has joined a cluster. */
 export async function logChanges(
-  context: ServerContext,
+  context: Services<'access' | 'node' | 'parameters' | 'persistence' | 'shards'>,
   changes: readonly ParameterChange[],
 ): Promise<string | null> {
   const { access, node, persistence, shards } = context;
@@ -36,7 +36,9 @@ export async function logChanges(
 }
 
 /** See `ConfiguredValues`. Resolves with an error line or null. */
-export async function adoptEdits(context: ServerContext): Promise<string | null> {
+export async function adoptEdits(
+  context: Services<'access' | 'node' | 'parameters' | 'persistence' | 'shards'>,
+): Promise<string | null> {
   const { parameters, access, node, persistence, shards } = context;
   if (shards === null && (persistence.loading !== null || !node.isMember)) return null;
   return parameters.adoptEdits(() => access.catchUp.run());
@@ -58,7 +60,9 @@ export function finishAfter(
 }
 
 /** Tells the parts that keep something derived from the settings. */
-export function settingsChanged(context: ServerContext): void {
+export function settingsChanged(
+  context: Services<'coordinator' | 'memory' | 'notifications' | 'tracking'>,
+): void {
   context.notifications.refresh();
   context.memory.refreshBudget();
   context.coordinator.memory.refresh();
@@ -96,7 +100,7 @@ function clusterNameOf(text: string): string {
 
 /** Completes `logChanges` for a command that must not fall back to changing only this process. */
 export async function spreadLogged(
-  context: ServerContext,
+  context: Services<'parameters' | 'shards'>,
   logging: Promise<string | null>,
 ): Promise<string | null> {
   const failure = await logging;

@@ -26,7 +26,7 @@ function namesIn(args: readonly string[]): readonly string[] {
   throw new CommandError(`ERR COMMAND takes up to ${namesMax} names. Without any, it shows all.`);
 }
 
-const count: ServerCommand = {
+const count: ServerCommand<'commands'> = {
   ...common,
   name: 'command|count',
   arity: 2,
@@ -34,7 +34,7 @@ const count: ServerCommand = {
   run: ({ context, reply }) => writeCommandCount(context.commands.table, reply),
 };
 
-const docs: ServerCommand = {
+const docs: ServerCommand<'commands'> = {
   ...common,
   name: 'command|docs',
   syntax: '[command-name...]',
@@ -46,7 +46,7 @@ const docs: ServerCommand = {
   run: ({ context, reply }, args) => writeCommandDocs(context.commands.table, namesIn(args), reply),
 };
 
-const getKeys: ServerCommand = {
+const getKeys: ServerCommand<'commands'> = {
   ...common,
   name: 'command|getkeys',
   syntax: 'command [arg...]',
@@ -57,7 +57,7 @@ const getKeys: ServerCommand = {
     writeCommandKeys(context.commands.table, withoutOnce(args.slice(2)), false, reply),
 };
 
-const getKeysAndFlags: ServerCommand = {
+const getKeysAndFlags: ServerCommand<'commands'> = {
   ...common,
   name: 'command|getkeysandflags',
   syntax: 'command [arg...]',
@@ -69,7 +69,7 @@ const getKeysAndFlags: ServerCommand = {
     writeCommandKeys(context.commands.table, withoutOnce(args.slice(2)), true, reply),
 };
 
-const info: ServerCommand = {
+const info: ServerCommand<'commands'> = {
   ...common,
   name: 'command|info',
   syntax: '[command-name...]',
@@ -81,7 +81,7 @@ const info: ServerCommand = {
   run: ({ context, reply }, args) => writeCommandInfo(context.commands.table, namesIn(args), reply),
 };
 
-const list: ServerCommand = {
+const list: ServerCommand<'commands'> = {
   ...common,
   name: 'command|list',
   syntax: '[FILTERBY filterby(MODULE module-name | ACLCAT category | PATTERN pattern:pattern)]',
@@ -108,7 +108,7 @@ const help = helpCommand(
   },
 );
 
-export const command: ServerCommand = {
+export const command: ServerCommand<'commands'> = {
   ...common,
   name: 'command',
   arity: -1,

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { message, repeated, rpc, text } from '@kiwi/rpc';
-import type { ServerContext } from '../../session/server-context.ts';
 import { storedParameters } from '../../parameters/redis-parameters.ts';
+import type { Services } from '../../session/server-context.ts';
 
 /**
  * The receiver tells which of its configured values are overridden, and an HMAC of each setting
@@ -23,7 +23,7 @@ const compared = storedParameters.filter(
     (isClusterWide || alsoCompared.test(name)) && all.findIndex((one) => one.field === field) === i,
 );
 
-type Context = Pick<ServerContext, 'sessions' | 'settings' | 'parameters' | 'random'>;
+type Context = Services<'sessions' | 'settings' | 'parameters' | 'random'>;
 
 export function serveSettings({ sessions, settings, parameters }: Context): void {
   sessions.processes.serve(describeSettings, (key) => ({

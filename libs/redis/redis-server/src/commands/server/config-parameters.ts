@@ -2,7 +2,7 @@ import { defaultRetention } from '@kiwi/datatypes';
 import { storedParameters } from '../../parameters/redis-parameters.ts';
 import type { StoredParameter } from '../../parameters/redis-parameters.ts';
 import { prolongEveryMs } from '../../replication/downstream-replicas.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { ServerContext, Services } from '../../session/server-context.ts';
 import { redisMode } from './server-info.ts';
 
 /** A parameter of CONFIG GET and, if it has `parse`, of CONFIG SET. */
@@ -90,7 +90,7 @@ const tlsReasons: Readonly<Record<string, string>> = {
   'tls-port': 'Kiwi opens its ports when it starts',
 };
 
-function followedAddress({ coordinator }: ServerContext): string {
+function followedAddress({ coordinator }: Services<'coordinator'>): string {
   const { state } = coordinator.stateMachine.followed;
   return state === null ? '' : `${state.host} ${state.port}`;
 }
@@ -116,7 +116,7 @@ const configParameters: ConfigParameter[] = [
 configParameters.sort((a, b) => (a.name < b.name ? -1 : 1));
 
 /** All parameters. Those of Raft come last, and only a restart of the node changes them. */
-export function parametersOf({ node }: ServerContext): readonly ConfigParameter[] {
+export function parametersOf({ node }: Services<'node'>): readonly ConfigParameter[] {
   const raft = fixed(node.raftParameters).map((one) => ({ ...one, name: `raft.${one.name}` }));
   return [...configParameters, ...raft];
 }

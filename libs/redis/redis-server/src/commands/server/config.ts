@@ -4,13 +4,13 @@ import { empty, KnownAbsence, OlderRelease, repeated, rpc, text } from '@kiwi/rp
 import type { ProcessName } from '@kiwi/rpc';
 import { parameterBytesMax, parametersFrame } from '@kiwi/state-machine';
 import { clusterParameterOf, secretParameters } from '../../parameters/redis-parameters.ts';
+import { checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import { catchUpBriefly, mayLag } from '../../session/lagging.ts';
 import { replyLate } from '../../session/late-replies.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { ServerContext, Services } from '../../session/server-context.ts';
 import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
 import type { Session } from '../../session/session.ts';
 import { parameterRules } from '../../settings.ts';
-import { checkRoomToAsk, othersInScope } from '../../session/ask-others.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
 import {
   clusterChangesIn,
@@ -259,7 +259,9 @@ function logChange({ context, address }: Setter, args: readonly string[]): void 
   }
 }
 
-export function resetStatistics(context: ServerContext): void {
+export function resetStatistics(
+  context: Services<'commands' | 'coordinator' | 'keyspace' | 'statistics'>,
+): void {
   const { statistics, commands, keyspace, coordinator } = context;
   statistics.reset();
   commands.resetStatistics();
@@ -269,7 +271,7 @@ export function resetStatistics(context: ServerContext): void {
   for (const database of keyspace.databases) database.expiryCounts.reset();
 }
 
-const resetStat: ServerCommand = {
+const resetStat: ServerCommand<'commands' | 'coordinator' | 'keyspace' | 'statistics'> = {
   ...administrative,
   name: 'config|resetstat',
   arity: 2,

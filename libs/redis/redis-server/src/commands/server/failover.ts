@@ -7,7 +7,7 @@ import { answerFromCluster } from '../raft/raft.ts';
  * Redis's command for a change of leader. Unlike in Redis, it works on any node and replies when
  * the other node leads.
  */
-export const failover: ServerCommand = {
+export const failover: ServerCommand<'node'> = {
   ...administrative,
   name: 'failover',
   syntax: '[TO target{host port:integer [FORCE]}] [ABORT] [TIMEOUT milliseconds:integer]',
@@ -24,7 +24,7 @@ export const failover: ServerCommand = {
 };
 
 /** Returns the new leader (null: any node) or an error line. */
-function targetOf({ context }: Client, options: readonly string[]): number | null | string {
+function targetOf({ context }: Client<'node'>, options: readonly string[]): number | null | string {
   if (options.length === 0) return null;
   const word = (options[0] as string).toUpperCase();
   if (word === 'ABORT' && options.length === 1) return 'ERR No failover in progress.';

@@ -1,8 +1,8 @@
+import { NameSet } from '@kiwi/datatypes';
 import { sumOf } from '@kiwi/kernel';
 import { shownExpiring } from '@kiwi/keyspace';
-import { NameSet } from '@kiwi/datatypes';
 import type { Client } from '../../session/client.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { ServerContext, Services } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
 import { memoryFields } from '../memory/memory-info.ts';
@@ -28,7 +28,7 @@ export interface InfoSection {
 
 const flag = (value: boolean): number => (value ? 1 : 0);
 
-function raft(context: ServerContext): SectionFields {
+function raft(context: Services<'coordinator' | 'node' | 'persistence' | 'shards'>): SectionFields {
   const { node, persistence } = context;
   const { members } = node;
   const voters = members.filter((member) => member.role === 'voter');
@@ -58,7 +58,7 @@ function raft(context: ServerContext): SectionFields {
   ];
 }
 
-function comparisonFields({ coordinator }: ServerContext): SectionFields {
+function comparisonFields({ coordinator }: Services<'coordinator'>): SectionFields {
   const { rounds, differences } = coordinator.comparison;
   return [
     ['raft_digest_rounds', rounds],
@@ -70,7 +70,7 @@ function comparisonFields({ coordinator }: ServerContext): SectionFields {
   ];
 }
 
-function shardFields({ shards, coordinator }: ServerContext): InfoFields {
+function shardFields({ shards, coordinator }: Services<'coordinator' | 'shards'>): InfoFields {
   if (shards === null) return [];
   // The only shard in use may change its list without telling the other processes.
   const { isAlone, pinned } = coordinator.stateMachine.slots;
@@ -84,11 +84,14 @@ function shardFields({ shards, coordinator }: ServerContext): InfoFields {
   ];
 }
 
-function cluster(context: ServerContext, { mode }: Client): InfoFields {
+function cluster(
+  context: Services<'node' | 'settings' | 'shards'>,
+  { mode }: Client<'node' | 'settings' | 'shards'>,
+): InfoFields {
   return [['cluster_enabled', flag(redisMode(context, mode) === 'cluster')]];
 }
 
-function keyspace(context: ServerContext): InfoFields {
+function keyspace(context: Services<'keyspace'>): InfoFields {
   return context.keyspace.databases
     .filter((db) => db.shownSize > 0)
     .map((db) => [
@@ -98,7 +101,7 @@ function keyspace(context: ServerContext): InfoFields {
     ]);
 }
 
-function search({ extension }: ServerContext): InfoFields {
+function search({ extension }: Services<'extension'>): InfoFields {
   const indexes = extension?.indexes() ?? [];
   const countOf = (state: string) => indexes.filter((index) => index.state === state).length;
   return [

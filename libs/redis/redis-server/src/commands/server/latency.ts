@@ -1,5 +1,6 @@
+import type { Client } from '../../session/client.ts';
 import type { RegisteredCommand } from '../../session/command-registry.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import type { LatencySample } from '../../statistics/latency-monitor.ts';
 import { administrative, container, helpCommand } from '../definitions.ts';
@@ -12,7 +13,7 @@ const latencyAdmin = {
   tips: ['nondeterministic_output', 'request_policy:all_nodes', 'response_policy:special'],
 } as const;
 
-const latencyHistogram: ServerCommand = {
+const latencyHistogram: ServerCommand<'commands'> = {
   ...latencyAdmin,
   name: 'latency|histogram',
   syntax: '[command...]',
@@ -41,7 +42,7 @@ const latencyHistogram: ServerCommand = {
 
 /** A container selects all its subcommands. */
 function chosenCommands(
-  context: ServerContext,
+  context: Services<'commands'>,
   names: readonly string[],
 ): readonly RegisteredCommand[] {
   const all = context.commands.counted;
@@ -62,7 +63,7 @@ const advice: Readonly<Record<string, string>> = {
     'The disk was slow to sync the log. Each write waits for the disks of a majority. Use a separate disk for the data directory.',
 };
 
-const latencyDoctor: ServerCommand = {
+const latencyDoctor: ServerCommand<'settings' | 'statistics'> = {
   ...latencyAdmin,
   name: 'latency|doctor',
   arity: 2,
@@ -70,7 +71,10 @@ const latencyDoctor: ServerCommand = {
   run: ({ reply, context }) => reply.verbatim('txt', report(context)),
 };
 
-function report({ statistics: { latency }, settings }: ServerContext): string {
+function report({
+  statistics: { latency },
+  settings,
+}: Services<'settings' | 'statistics'>): string {
   const { events } = latency;
   if (events.length === 0) {
     return settings.latencyMonitorThresholdMs === 0
@@ -91,7 +95,7 @@ function report({ statistics: { latency }, settings }: ServerContext): string {
 const columnsMax = 80;
 const rows = 6;
 
-const latencyGraph: ServerCommand = {
+const latencyGraph: ServerCommand<'clock' | 'statistics'> = {
   ...latencyAdmin,
   name: 'latency|graph',
   syntax: 'event',
@@ -147,7 +151,7 @@ function age(seconds: number): string {
   return seconds < 86_400 ? `${Math.floor(seconds / 3600)}h` : `${Math.floor(seconds / 86_400)}d`;
 }
 
-const latest: ServerCommand = {
+const latest: ServerCommand<'statistics'> = {
   ...latencyAdmin,
   name: 'latency|latest',
   arity: 2,
@@ -168,7 +172,7 @@ const latest: ServerCommand = {
   },
 };
 
-const history: ServerCommand = {
+const history: ServerCommand<'statistics'> = {
   ...latencyAdmin,
   name: 'latency|history',
   syntax: 'event',
@@ -185,7 +189,7 @@ const history: ServerCommand = {
   },
 };
 
-const reset: ServerCommand = {
+const reset: ServerCommand<'statistics'> = {
   ...latencyAdmin,
   name: 'latency|reset',
   syntax: '[event...]',
@@ -211,7 +215,7 @@ const help = helpCommand(
  * Reports slow events of this node, from `latency-monitor-threshold` on: commands, and fsyncs of
  * the log.
  */
-export const latency: ServerCommand = container({
+export const latency = container<Client<'clock' | 'commands' | 'settings' | 'statistics'>>({
   name: 'latency',
   since: '2.8.13',
   summary: 'Commands about the latency of this node.',

@@ -33,7 +33,7 @@ function partAt(distance: number, angle: number): string {
   return isRay ? ':' : '.';
 }
 
-export const lolwut: ServerCommand = {
+export const lolwut: ServerCommand<'node'> = {
   ...ordinary,
   name: 'lolwut',
   syntax: '[VERSION version:integer]',

@@ -5,7 +5,7 @@ import { administrative, container, helpCommand } from '../definitions.ts';
 import { writeMap } from '../reply-fields.ts';
 
 /** Writes the modules as MODULE LIST and HELLO show them. */
-export function writeModules({ context, reply }: Client): void {
+export function writeModules({ context, reply }: Client<'extension'>): void {
   const { modules } = announcementOf(context);
   reply.array(modules.length);
   for (const { name, version } of modules) {
@@ -13,7 +13,7 @@ export function writeModules({ context, reply }: Client): void {
   }
 }
 
-const list: ServerCommand = {
+const list: ServerCommand<'extension'> = {
   ...administrative,
   name: 'module|list',
   arity: 2,
@@ -24,7 +24,7 @@ const list: ServerCommand = {
   run: writeModules,
 };
 
-export const moduleCommand: ServerCommand = container({
+export const moduleCommand: ServerCommand<'extension'> = container({
   name: 'module',
   since: '4.0.0',
   summary: 'Commands about modules, which Kiwi does not load.',

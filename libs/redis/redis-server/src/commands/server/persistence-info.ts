@@ -1,6 +1,6 @@
 import { sumOf } from '@kiwi/kernel';
 import type { BackupProgress, LoadingProgress } from '../../persistence-view.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { InfoFields, SectionFields } from '../reply-fields.ts';
 
 /**
@@ -8,7 +8,9 @@ import type { InfoFields, SectionFields } from '../reply-fields.ts';
  * of the append-only file; the log corresponds to the rest of the latter. There is no fork, so
  * there is no copy-on-write memory.
  */
-export function persistenceFields(context: ServerContext): SectionFields {
+export function persistenceFields(
+  context: Services<'clock' | 'coordinator' | 'keyspace' | 'persistence'>,
+): SectionFields {
   const { persistence, coordinator, clock } = context;
   const { savingSinceMs, lastSaveDurationMs, loading, backup = null } = persistence;
   const saving = savingSinceMs === null ? 0 : 1;

@@ -4,7 +4,7 @@ import type { StoredFollowing } from '@kiwi/state-machine';
 import { isLinkStalled, waitsForRoom } from '../../replication/stalled-link.ts';
 import type { Client } from '../../session/client.ts';
 import { actsAsReplica, followersOf, masterOf } from '../../session/replication-view.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
@@ -18,7 +18,12 @@ const shownKeysMax = 20;
  * each reports itself as a master. While the cluster follows a Redis, its nodes are replicas of
  * that, and offsets are those of the Redis. Otherwise see `replicationOffset`.
  */
-export function replicationFields(context: ServerContext, client: Client): SectionFields {
+export function replicationFields(
+  context: Services<
+    'clock' | 'coordinator' | 'downstreamReplicas' | 'node' | 'settings' | 'shards'
+  >,
+  client: Client<'clock' | 'coordinator' | 'downstreamReplicas' | 'node' | 'settings' | 'shards'>,
+): SectionFields {
   const { node, coordinator } = context;
   const followed = coordinator.stateMachine.followed.state;
   return [
@@ -35,7 +40,11 @@ export function replicationFields(context: ServerContext, client: Client): Secti
 }
 
 /** The stream to Redis replicas. As in Redis, its first byte has the offset 1. */
-function backlogFields({ coordinator, downstreamReplicas, settings }: ServerContext): InfoFields {
+function backlogFields({
+  coordinator,
+  downstreamReplicas,
+  settings,
+}: Services<'coordinator' | 'downstreamReplicas' | 'settings'>): InfoFields {
   const { isActive } = coordinator.stateMachine.effects;
   const { start, end } = downstreamReplicas.backlog;
   return [
@@ -48,7 +57,7 @@ function backlogFields({ coordinator, downstreamReplicas, settings }: ServerCont
 
 /** The Redis that the cluster follows. */
 function sourceFields(
-  { coordinator }: ServerContext,
+  { coordinator }: Services<'coordinator'>,
   followed: StoredFollowing | null,
 ): InfoFields {
   if (followed === null) return [];
@@ -75,7 +84,7 @@ function sourceFields(
 }
 
 function faultFields(
-  { coordinator }: ServerContext,
+  { coordinator }: Services<'coordinator'>,
   followed: StoredFollowing | null,
 ): SectionFields {
   const { fault = '', loss } = followed ?? {};
@@ -103,7 +112,10 @@ function leftOutFields(leftOut: LeftOutKeys): InfoFields {
   ];
 }
 
-function leaderFields(client: Client, followed: StoredFollowing | null): InfoFields {
+function leaderFields(
+  client: Client<'clock' | 'coordinator' | 'node' | 'settings' | 'shards'>,
+  followed: StoredFollowing | null,
+): InfoFields {
   const { clock } = client.context;
   const leader = masterOf(client);
   const silentMs = clock.wallClock() - (leader?.contactMs ?? clock.wallClock());
@@ -121,7 +133,9 @@ function leaderFields(client: Client, followed: StoredFollowing | null): InfoFie
   ];
 }
 
-function replicaFields(client: Client): SectionFields {
+function replicaFields(
+  client: Client<'clock' | 'coordinator' | 'downstreamReplicas' | 'node' | 'settings' | 'shards'>,
+): SectionFields {
   const replicas = replicasOf(client);
   return [
     ['connected_slaves', replicas.length],
@@ -149,7 +163,7 @@ interface ReplicaView {
  * @param index the last log entry of another member; it is as many bytes behind as it lacks entries
  */
 export function replicationOffset(
-  { node, coordinator }: ServerContext,
+  { node, coordinator }: Services<'coordinator' | 'node'>,
   index = node.appliedIndex,
 ): number {
   const { effects } = coordinator.stateMachine;
@@ -157,12 +171,14 @@ export function replicationOffset(
 }
 
 /** Whether the node has the role of a replica: of its leader, or of a followed Redis. */
-export function isReplica(client: Client): boolean {
+export function isReplica(client: Client<'coordinator' | 'node'>): boolean {
   return actsAsReplica(client) || client.context.coordinator.stateMachine.followed.state !== null;
 }
 
 /** On the leader, the other members that are reachable. On every node, its Redis replicas. */
-function replicasOf(client: Client): readonly ReplicaView[] {
+function replicasOf(
+  client: Client<'clock' | 'coordinator' | 'downstreamReplicas' | 'node' | 'settings' | 'shards'>,
+): readonly ReplicaView[] {
   const { context } = client;
   const { downstreamReplicas, clock } = context;
   return [
@@ -187,7 +203,9 @@ function replicasOf(client: Client): readonly ReplicaView[] {
  * Consistent with INFO replication: in mode `proxy`, every node serves reads and writes, so each
  * reports itself as a master. While the cluster follows a Redis, they are replicas of that.
  */
-export const role: ServerCommand = {
+export const role: ServerCommand<
+  'clock' | 'coordinator' | 'downstreamReplicas' | 'node' | 'settings' | 'shards'
+> = {
   ...ordinary,
   name: 'role',
   arity: 1,

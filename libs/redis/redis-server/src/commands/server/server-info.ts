@@ -1,11 +1,19 @@
 import { NameSet } from '@kiwi/datatypes';
 import { announcementOf } from '../../compatibility.ts';
 import type { Client } from '../../session/client.ts';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { InfoFields, SectionFields } from '../reply-fields.ts';
 
 /** Returns the fields of INFO server. */
-export function serverFields(context: ServerContext, { mode, portKind }: Client): SectionFields {
+export function serverFields(
+  context: Services<
+    'clock' | 'extension' | 'node' | 'process' | 'settings' | 'shards' | 'statistics'
+  >,
+  {
+    mode,
+    portKind,
+  }: Client<'clock' | 'extension' | 'node' | 'process' | 'settings' | 'shards' | 'statistics'>,
+): SectionFields {
   const { settings, node, process } = context;
   const uptimeS = Math.floor((context.clock.wallClock() - context.statistics.startedMs) / 1000);
   return [
@@ -36,7 +44,7 @@ export function serverFields(context: ServerContext, { mode, portKind }: Client)
 }
 
 /** Returns the fields of INFO modules. */
-export function moduleFields(context: ServerContext): InfoFields {
+export function moduleFields(context: Services<'extension'>): InfoFields {
   return announcementOf(context).modules.map(({ name, version }) => [
     'module',
     `name=${name},ver=${version},api=1,filters=0,usedby=[],using=[],options=[]`,
@@ -45,7 +53,7 @@ export function moduleFields(context: ServerContext): InfoFields {
 
 /** In mode `proxy`, every node behaves like a standalone server. */
 export function redisMode(
-  context: ServerContext,
+  context: Services<'node' | 'settings' | 'shards'>,
   mode = context.settings.mode,
 ): 'cluster' | 'standalone' {
   const { node, shards } = context;
@@ -54,7 +62,7 @@ export function redisMode(
 }
 
 /** Returns the fields of INFO cpu. There are no child processes. */
-export function cpuFields({ process }: ServerContext): InfoFields {
+export function cpuFields({ process }: Services<'process'>): InfoFields {
   const usage = process.cpuUsage();
   return [
     ['used_cpu_sys', (usage.system / 1e6).toFixed(6)],
@@ -65,7 +73,9 @@ export function cpuFields({ process }: ServerContext): InfoFields {
 }
 
 /** Returns the fields of INFO clients. */
-export function clientFields(context: ServerContext): SectionFields {
+export function clientFields(
+  context: Services<'coordinator' | 'node' | 'pendingConnections' | 'sessions' | 'settings'>,
+): SectionFields {
   const { sessions, pendingConnections, settings, coordinator } = context;
   let longestInput = 0;
   let longestOutput = 0;
@@ -110,7 +120,7 @@ export function clientFields(context: ServerContext): SectionFields {
  * Counts the keys that clients of this node wait for. `onNoKey` counts those whose deletion also
  * ends a wait, for example that of XREADGROUP.
  */
-function keysWaitedFor({ coordinator }: ServerContext): { all: number; onNoKey: number } {
+function keysWaitedFor({ coordinator }: Services<'coordinator'>): { all: number; onNoKey: number } {
   const all = new NameSet();
   const onNoKey = new NameSet();
   for (const { node, incarnation, id, db, keys, args } of coordinator.stateMachine.waiters.list()) {

@@ -33,7 +33,7 @@ export function writeSlowCalls(reply: ReplySink, calls: readonly SlowCall[]): vo
   }
 }
 
-const slowlogGet: ServerCommand = {
+const slowlogGet: ServerCommand<'statistics'> = {
   ...common,
   name: 'slowlog|get',
   syntax: '[count:integer]',
@@ -50,7 +50,7 @@ const slowlogGet: ServerCommand = {
   },
 };
 
-const slowlogLen: ServerCommand = {
+const slowlogLen: ServerCommand<'statistics'> = {
   ...common,
   name: 'slowlog|len',
   arity: 2,
@@ -59,7 +59,7 @@ const slowlogLen: ServerCommand = {
   run: ({ reply, context }) => reply.integer(context.statistics.slowLog.length),
 };
 
-const slowlogReset: ServerCommand = {
+const slowlogReset: ServerCommand<'statistics'> = {
   ...common,
   name: 'slowlog|reset',
   arity: 2,
@@ -84,7 +84,7 @@ const help = helpCommand(
   },
 );
 
-export const slowlog: ServerCommand = container({
+export const slowlog: ServerCommand<'statistics'> = container({
   name: 'slowlog',
   since: '2.2.12',
   summary: 'Commands about slow commands.',

@@ -1,10 +1,12 @@
 import { sumOf } from '@kiwi/kernel';
-import type { ServerContext } from '../../session/server-context.ts';
+import type { Services } from '../../session/server-context.ts';
 import type { SlowCalls } from '../../statistics/command-timing.ts';
 import type { InfoFields, SectionFields } from '../reply-fields.ts';
 
 /** The fields of INFO stats. */
-export function statsFields(context: ServerContext): SectionFields {
+export function statsFields(
+  context: Services<'commands' | 'coordinator' | 'keyspace' | 'pubsub' | 'statistics' | 'tracking'>,
+): SectionFields {
   const { statistics, coordinator, pubsub, keyspace } = context;
   const { eventLoop, rates } = statistics;
   const totals = commandTotals(context);
@@ -65,7 +67,7 @@ export function statsFields(context: ServerContext): SectionFields {
 }
 
 /** The time of all commands, and their slow calls. */
-function commandTotals({ commands }: ServerContext): SlowCalls & { microseconds: number } {
+function commandTotals({ commands }: Services<'commands'>): SlowCalls & { microseconds: number } {
   const totals = { microseconds: 0, count: 0, sumMs: 0, maxMs: 0 };
   for (const { timing } of commands.counted) {
     totals.microseconds += timing.microseconds;
@@ -82,7 +84,7 @@ function commandTotals({ commands }: ServerContext): SlowCalls & { microseconds:
  * Returns the fields of INFO commandstats. Times cover the execution of a command, without the wait
  * for the log.
  */
-export function commandStatistics(context: ServerContext): InfoFields {
+export function commandStatistics(context: Services<'commands'>): InfoFields {
   return context.commands.counted
     .filter(({ calls, rejectedCalls }) => calls > 0 || rejectedCalls > 0)
     .map(({ info, calls, rejectedCalls, timing }) => {
@@ -104,12 +106,12 @@ export function slowFigures({ count, sumMs, maxMs }: SlowCalls): string {
 }
 
 /** Returns the fields of INFO errorstats. */
-export function errorStatistics({ statistics }: ServerContext): InfoFields {
+export function errorStatistics({ statistics }: Services<'statistics'>): InfoFields {
   return [...statistics.errors].map(([prefix, count]) => [`errorstat_${prefix}`, `count=${count}`]);
 }
 
 /** Returns the fields of INFO latencystats. */
-export function latencyStatistics(context: ServerContext): InfoFields {
+export function latencyStatistics(context: Services<'commands' | 'settings'>): InfoFields {
   const { latencyTracking, latencyPercentiles } = context.settings;
   if (!latencyTracking) return [];
   return context.commands.counted.flatMap(({ info, timing: { histogram } }) => {

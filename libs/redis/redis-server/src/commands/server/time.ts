@@ -3,7 +3,7 @@ import type { ServerCommand } from '../../session/session-command.ts';
 import { ordinary } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
 
-export const time: ServerCommand = {
+export const time: ServerCommand<'coordinator'> = {
   ...ordinary,
   name: 'time',
   arity: 1,

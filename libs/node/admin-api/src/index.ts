@@ -11,7 +11,7 @@ export { parseBasic } from './access/admin-access.ts';
 /** @public The example of the README imports this. */
 export { createAdminApi, deferredAdminApi } from './create-admin-api.ts';
 export type { AttachedAdminApi } from './create-admin-api.ts';
-export { statusJson } from './status-json.ts';
+export { readinessJson, statusJson } from './status-json.ts';
 export { ClusterAdmin } from './cluster/cluster-admin.ts';
 export { ClusterError, clusterErrorReason } from './cluster/cluster-error.ts';
 export type {

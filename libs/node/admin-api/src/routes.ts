@@ -3,7 +3,7 @@ import type { AccessPurpose, AdminAccess, AdminCaller } from './access/admin-acc
 import type { AdminPort, Condition } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
 import { readJoin, readLeave, readSwitchover, readTransfer } from './cluster/request-checks.ts';
-import { memberJson, statusJson } from './status-json.ts';
+import { memberJson, readinessJson, statusJson } from './status-json.ts';
 
 interface Route {
   readonly method: 'DELETE' | 'GET' | 'OPTIONS' | 'POST';
@@ -240,15 +240,5 @@ async function respond(
 }
 
 function answer(reply: FastifyReply, condition: Condition, good: string, bad: string): unknown {
-  const { ok, reason, loading, warnings = [] } = condition;
-  const status = loading === undefined ? (ok ? good : bad) : 'loading';
-  return reply.code(ok ? 200 : 503).send({
-    status,
-    ...(!ok && { reason: reason ?? 'unknown' }),
-    ...(loading !== undefined && {
-      loaded_bytes: loading.loadedBytes,
-      total_bytes: loading.totalBytes,
-    }),
-    ...(warnings.length > 0 && { warnings }),
-  });
+  return reply.code(condition.ok ? 200 : 503).send(readinessJson(condition, good, bad));
 }

@@ -1,4 +1,4 @@
-import type { MemberStatus, NodeStatus } from './admin-port.ts';
+import type { Condition, MemberStatus, NodeStatus } from './admin-port.ts';
 
 /** One member in the JSON of `GET /cluster/members`. */
 export function memberJson(member: MemberStatus) {
@@ -36,7 +36,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
     ...(status.lastTerm !== undefined && { last_term: status.lastTerm }),
     uptime_ms: Math.round(status.uptimeMs),
     members: members.map(memberJson),
-    ...(status.removedIds?.length && { removed_ids: status.removedIds }),
+    ...(Boolean(status.removedIds?.length) && { removed_ids: status.removedIds }),
     ...(status.rebuild !== undefined && { rebuild: status.rebuild }),
     ...(status.waiting !== undefined && { waiting: status.waiting }),
     ...(status.foreignPeers !== undefined && { other_cluster: status.foreignPeers }),
@@ -44,7 +44,7 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
       forks: status.forks.map(({ nodeId, index }) => ({ node_id: nodeId, index })),
     }),
     ...(status.bootstrapsAlone === true && { bootstraps_alone: true }),
-    ...(status.upgradeHeldSinceMs && { upgrade_held_since_ms: status.upgradeHeldSinceMs }),
+    ...(Boolean(status.upgradeHeldSinceMs) && { upgrade_held_since_ms: status.upgradeHeldSinceMs }),
     ...(status.damage !== undefined && { damage: status.damage }),
     ...(status.diskShortage !== undefined && { disk_shortage: status.diskShortage }),
     ...(status.memoryShortage !== undefined && { memory_shortage: status.memoryShortage }),
@@ -72,6 +72,20 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
         is_outvoted: isOutvoted,
       })),
     }),
+  };
+}
+
+/** The JSON of `GET /readyz`, and with other words that of `GET /healthz`. */
+export function readinessJson(condition: Condition, good = 'ready', bad = 'not_ready') {
+  const { ok, reason, loading, warnings = [] } = condition;
+  return {
+    status: loading === undefined ? (ok ? good : bad) : 'loading',
+    ...(!ok && { reason: reason ?? 'unknown' }),
+    ...(loading !== undefined && {
+      loaded_bytes: loading.loadedBytes,
+      total_bytes: loading.totalBytes,
+    }),
+    ...(warnings.length > 0 && { warnings }),
   };
 }
 

@@ -1,9 +1,9 @@
-import { clusterViewOf, storageStateOf } from '@kiwi/admin-api/health';
+import { combineReports, noReport, storageStateOf } from '@kiwi/admin-api/health';
 import type {
   ClusterView,
   Member,
-  MemberView,
   NodeStatus,
+  ProcessReport,
   StorageState,
 } from '@kiwi/admin-api/health';
 import { CliError, UnreachableError } from './cli-error.ts';
@@ -22,30 +22,29 @@ const failedMemberTimeoutMs = 300;
  */
 export async function viewCluster(target: Target, hasShards = false): Promise<ClusterView> {
   const asked = await new AdminClient(target, memberTimeoutMs).status();
-  const members = await Promise.all(
+  const reports = await Promise.all(
     asked.members.map(async (member) => {
       // The target's own address may differ from the one that the members use.
-      if (member.node_id === asked.node_id) return viewMember(member, target, asked, hasShards);
+      if (member.node_id === asked.node_id) return reportOf(member, target, asked, hasShards);
       const targets = memberTargets(target, asked, member.address);
-      const views = await Promise.all(
-        targets.map((one) => viewMember(member, one, asked, hasShards)),
+      const answers = await Promise.all(
+        targets.map((one) => reportOf(member, one, asked, hasShards)),
       );
-      return views.find(({ status }) => status !== null) ?? (views[0] as MemberView);
+      return answers.find(({ status }) => status !== null) ?? answers[0] ?? noReport;
     }),
   );
-  return clusterViewOf(asked, members);
+  return combineReports(asked, (member) => reports[asked.members.indexOf(member)] ?? noReport);
 }
 
-async function viewMember(
+async function reportOf(
   member: Member,
   target: Target,
   asked: NodeStatus,
   hasShards: boolean,
-): Promise<MemberView> {
-  const silent = { member, status: null, readiness: null, metrics: null, refusal: null };
+): Promise<ProcessReport> {
   // The look-up would probably hang here too, and a process cannot end before its look-ups.
   const hasBadName = asked.lookups?.some(({ name }) => member.address.startsWith(`${name}:`));
-  if (member.health !== 'healthy' && hasBadName === true) return silent;
+  if (member.health !== 'healthy' && hasBadName === true) return noReport;
   const client = new AdminClient(
     target,
     member.health === 'failed' ? failedMemberTimeoutMs : memberTimeoutMs,
@@ -63,8 +62,8 @@ async function viewMember(
     unlessFailed(client.metrics()),
   ]);
   // Another node may use the address by now.
-  if (status !== null && status.node_id !== member.node_id) return silent;
-  return { member, status, readiness, metrics, refusal: refusals[0] ?? null };
+  if (status !== null && status.node_id !== member.node_id) return noReport;
+  return { status, readiness, metrics, refusal: refusals[0] ?? null };
 }
 
 const mebibyte = 1024 * 1024;

@@ -1,6 +1,8 @@
-import { isLeader } from '@kiwi/admin-api/health';
+import { isLeader, seriesOf } from '@kiwi/admin-api/health';
 import type { ClusterView, Metrics } from '@kiwi/admin-api/health';
 import { table } from './output.ts';
+
+type Labels = Readonly<Record<string, string | undefined>>;
 
 interface GroupState {
   readonly name: string;
@@ -26,17 +28,22 @@ function metricsOf(view: ClusterView | null): Metrics | null {
 /** @param shards a shard that does not answer is null */
 export function feedsOf(shards: readonly (ClusterView | null)[]): FeedState[] {
   const feeds: FeedState[] = [];
-  for (const [series, value] of shards.flatMap((view) => [...(metricsOf(view) ?? [])])) {
-    const [, figure, name] = /^kiwi_feed_(\w+)\{.*?\bfeed="([^"]*)"/.exec(series) ?? [];
-    if (name === undefined) continue;
-    const feed = foundOrAdded(feeds, { name, records: 0, bytes: 0, groups: [] });
-    if (figure === 'records' || figure === 'bytes') feed[figure] += value;
-    const [, groupName] = /\bgroup="([^"]*)"/.exec(series) ?? [];
-    if (groupName === undefined) continue;
-    const group = foundOrAdded(feed.groups, { name: groupName, lag_records: 0, is_trimmed: false });
-    if (figure === 'group_lag_records') group.lag_records += value;
-    if (figure === 'group_trimmed') group.is_trimmed ||= value === 1;
-  }
+  const all = (name: Parameters<typeof seriesOf>[1]) =>
+    shards.flatMap((view) => seriesOf(metricsOf(view), name));
+  const feedOf = ({ feed: name = '' }: Labels) =>
+    foundOrAdded(feeds, { name, records: 0, bytes: 0, groups: [] });
+  const groupOf = (labels: Labels) =>
+    foundOrAdded(feedOf(labels).groups, {
+      name: labels['group'] ?? '',
+      lag_records: 0,
+      is_trimmed: false,
+    });
+  for (const { labels, value } of all('kiwi_feed_records')) feedOf(labels).records += value;
+  for (const { labels, value } of all('kiwi_feed_bytes')) feedOf(labels).bytes += value;
+  for (const { labels, value } of all('kiwi_feed_group_lag_records'))
+    groupOf(labels).lag_records += value;
+  for (const { labels, value } of all('kiwi_feed_group_trimmed'))
+    groupOf(labels).is_trimmed ||= value === 1;
   return feeds;
 }
 

@@ -1,4 +1,5 @@
 import type { AdminAccess } from '@kiwi/admin-api';
+import type { ProcessReport } from '@kiwi/admin-api/health';
 import { consoleCommands } from '@kiwi/console';
 import type {
   ClusterKnowledge,
@@ -6,8 +7,8 @@ import type {
   ConsoleSession,
   LoadCounters,
   LocalClient,
-  ServerLine,
   NodeState,
+  ServerLine,
 } from '@kiwi/console';
 import type { RedisServer } from '@kiwi/redis-server';
 import type { ShardNode } from '@kiwi/shard-node';
@@ -56,7 +57,11 @@ export class ConsoleView implements ConsolePort {
     };
   }
 
-  state(): NodeState {
+  report(): ProcessReport {
+    return this.#options.admin.report.take();
+  }
+
+  state(): Omit<NodeState, 'findings'> {
     const { admin, metrics, redis } = this.#options;
     const { version, uptimeMs, role } = admin.status();
     const { peers } = metrics.raft();
@@ -73,7 +78,7 @@ export class ConsoleView implements ConsolePort {
       loading: persistence.loading,
       suspended: admin.suspended,
       warnings: admin.warnings,
-      findings: admin.findings(),
+
       clients: metrics.clients().connected,
       blockedClients: data.blockedClients,
       memoryBytes: data.memoryBytes,

@@ -1,6 +1,8 @@
 import type { Members, MemberView } from './cluster-view.ts';
-import type { Finding } from './finding.ts';
 import { nameOf, namesOf } from './finding.ts';
+import type { Finding } from './finding.ts';
+import { seriesOf } from './metrics.ts';
+import type { LabelledMetric, MetricName } from './metrics.ts';
 
 const dayMs = 24 * 3_600_000;
 /** Tools that renew certificates do so earlier. */
@@ -30,7 +32,7 @@ export function accessFindings({ members }: Members, nowMs: number): (Finding | 
 }
 
 function openFindings(members: readonly MemberView[]): Finding[] {
-  const having = (metric: string): MemberView[] =>
+  const having = (metric: MetricName): MemberView[] =>
     members.filter(({ metrics }) => metrics?.get(metric) === 1);
   const findings: Finding[] = [];
   const toClients = having('kiwi_open_to_clients');
@@ -98,11 +100,11 @@ function certificateFaultFindings(one: MemberView): Finding[] {
   return findings;
 }
 
-function faultIn({ metrics }: MemberView, metric: string) {
-  const series = [...(metrics?.keys() ?? [])].find((name) => name.startsWith(metric));
+function faultIn({ metrics }: MemberView, metric: LabelledMetric) {
+  const [series] = seriesOf(metrics, metric);
   if (series === undefined) return null;
   const [reason, fault, cure] =
-    certificateFaults.find(([one]) => series.includes(one)) ?? otherFault;
+    certificateFaults.find(([one]) => one === series.labels['reason']) ?? otherFault;
   return { reason, fault, advice: `${cure} The member's log has the details.` };
 }
 

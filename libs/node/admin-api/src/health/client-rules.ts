@@ -1,6 +1,7 @@
 import type { Members } from './cluster-view.ts';
-import type { Finding } from './finding.ts';
 import { namesOf, warning } from './finding.ts';
+import type { Finding } from './finding.ts';
+import type { MetricName } from './metrics.ts';
 
 /** Whether a library behaves differently than it would with a single Redis. */
 export function discoveryFinding({ members }: Members): Finding | null {
@@ -20,10 +21,11 @@ export function discoveryFinding({ members }: Members): Finding | null {
 /** I/O threads help only if many small commands fill the main thread, and not a few slow ones. */
 export function saturationFinding({ members }: Members): Finding | null {
   const saturated = members.filter(({ metrics }) => {
-    const figure = (name: string) => metrics?.get(`kiwi_${name}`) ?? 0;
+    const figure = (name: MetricName) => metrics?.get(name) ?? 0;
     const isBusy =
-      figure('main_thread_busy_ratio') > 0.9 && figure('recent_commands_per_second') > 10_000;
-    return isBusy && figure('free_cores') >= 2 && figure('io_threads') === 0;
+      figure('kiwi_main_thread_busy_ratio') > 0.9 &&
+      figure('kiwi_recent_commands_per_second') > 10_000;
+    return isBusy && figure('kiwi_free_cores') >= 2 && figure('kiwi_io_threads') === 0;
   });
   if (saturated.length === 0) return null;
   return warning(

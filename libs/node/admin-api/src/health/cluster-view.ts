@@ -1,13 +1,9 @@
-import type { Difference, Member, Metrics, NodeStatus, Readiness } from './answers.ts';
+import type { MetricName } from './metrics.ts';
+import type { Difference, Member, NodeStatus, ProcessReport } from './process-report.ts';
 
-/** What one member says about itself. Null fields: it did not answer in time, or refused. */
-export interface MemberView {
+/** A member as the leader describes it, with its own report. */
+export interface MemberView extends ProcessReport {
   readonly member: Member;
-  readonly status: NodeStatus | null;
-  readonly readiness: Readiness | null;
-  readonly metrics: Metrics | null;
-  /** Why the member refused a part of this. */
-  readonly refusal: string | null;
 }
 
 export interface ClusterView {
@@ -16,8 +12,12 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
 }
 
-/** Combines the status of the node that was asked with the answers of its members. */
-export function clusterViewOf(asked: NodeStatus, members: readonly MemberView[]): ClusterView {
+/** Combines the status of the node that was asked with the reports of its members. */
+export function combineReports(
+  asked: NodeStatus,
+  reportOf: (member: Member) => ProcessReport,
+): ClusterView {
+  const members = asked.members.map((member) => ({ ...reportOf(member), member }));
   const leader = members.find(({ status }) => status?.role === 'leader');
   const status = leader?.status ?? withoutFormerLeader(asked, members);
   // Only the leader knows how far the others are.
@@ -137,16 +137,16 @@ export interface StorageState {
 export function storageStateOf({ metrics }: MemberView): StorageState | null {
   if (metrics?.has('kiwi_storage_on_disk') !== true) return null;
   if (metrics.get('kiwi_loading') === 1) return null;
-  const figure = (name: string): number => metrics.get(`kiwi_storage_${name}`) ?? 0;
-  const lookups = figure('hits_total') + figure('misses_total');
+  const figure = (name: MetricName): number => metrics.get(name) ?? 0;
+  const lookups = figure('kiwi_storage_hits_total') + figure('kiwi_storage_misses_total');
   return {
-    state: figure('on_disk') === 1 ? 'on_disk' : 'waiting_for_upgrade',
-    budget_bytes: figure('budget_bytes'),
-    data_bytes: figure('data_bytes'),
-    stored_bytes: figure('stored_bytes'),
-    hit_rate: lookups === 0 ? null : figure('hits_total') / lookups,
-    reads: figure('reads_total'),
-    merge_backlog_bytes: figure('merge_backlog_bytes'),
-    runs_per_stack: figure('runs_per_stack'),
+    state: figure('kiwi_storage_on_disk') === 1 ? 'on_disk' : 'waiting_for_upgrade',
+    budget_bytes: figure('kiwi_storage_budget_bytes'),
+    data_bytes: figure('kiwi_storage_data_bytes'),
+    stored_bytes: figure('kiwi_storage_stored_bytes'),
+    hit_rate: lookups === 0 ? null : figure('kiwi_storage_hits_total') / lookups,
+    reads: figure('kiwi_storage_reads_total'),
+    merge_backlog_bytes: figure('kiwi_storage_merge_backlog_bytes'),
+    runs_per_stack: figure('kiwi_storage_runs_per_stack'),
   };
 }

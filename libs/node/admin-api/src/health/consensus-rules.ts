@@ -53,7 +53,7 @@ function outsiderFinding({ node_id: id, rebuild }: ClusterView['status']): Findi
 }
 
 function releaseFinding({ members }: ClusterView): Finding | null {
-  const releases = new Set(members.flatMap(({ status }) => (status ? [status.version] : [])));
+  const releases = new Set(members.flatMap((one) => one.status?.version ?? one.olderRelease ?? []));
   if (releases.size < 2) return null;
   return {
     code: 'different_releases',

@@ -1,65 +1,22 @@
 import { describe, expect, it } from '@jest/globals';
-import { metricsOf } from './answers.ts';
-import type { Member, NodeStatus } from './answers.ts';
-import { lagOf } from './cluster-view.ts';
-import { clusterViewOf } from './cluster-view.ts';
-import type { ClusterView, MemberView } from './cluster-view.ts';
+import { madeUpReports } from '../testing/made-up-reports.ts';
+import type { MadeUpCluster } from '../testing/made-up-reports.ts';
+import { combineReports, lagOf } from './cluster-view.ts';
+import type { ClusterView } from './cluster-view.ts';
 import { examine } from './examine.ts';
 import { clusterHealth, examineMember } from './group-health.ts';
-
-interface Change {
-  readonly isSilent?: boolean;
-  readonly member?: Partial<Member>;
-  readonly status?: Partial<NodeStatus>;
-  readonly readiness?: MemberView['readiness'];
-  readonly metrics?: Readonly<Record<string, number>>;
-  readonly refusal?: string;
-}
+import { metricsOf } from './metrics.ts';
+import { noReport } from './process-report.ts';
+import type { NodeStatus } from './process-report.ts';
 
 /** A healthy cluster, except for these changes of its members. */
 function cluster(
   size: number,
-  changes: Readonly<Record<number, Change>> = {},
+  changes: MadeUpCluster['changes'] = {},
   status: Partial<NodeStatus> = {},
 ): ClusterView {
-  const ids = Array.from({ length: size }, (_, i) => i + 1);
-  const leader: NodeStatus = {
-    node_id: 1,
-    address: 'a:1',
-    version: '1.0.0',
-    mode: 'cluster',
-    role: 'leader',
-    term: 1,
-    leader_id: 1,
-    leader_address: 'a:1',
-    last_applied: 20_000,
-    last_index: 20_000,
-    uptime_ms: 1,
-    members: [],
-    ...status,
-  };
-  const members = ids.map((id): MemberView => {
-    const change = changes[id] ?? {};
-    return {
-      member: {
-        node_id: id,
-        address: `a:${id}`,
-        role: 'voter',
-        health: change.isSilent ? 'failed' : 'healthy',
-        last_contact_ms: 0,
-        match_index: 20_000,
-        is_leader: id === 1,
-        ...change.member,
-      },
-      status: change.isSilent ? null : { ...leader, node_id: id, ...change.status },
-      readiness: change.isSilent ? null : (change.readiness ?? { status: 'ready' }),
-      metrics: change.isSilent
-        ? null
-        : new Map(Object.entries({ kiwi_backup_copying: id === 1 ? 1 : 0, ...change.metrics })),
-      refusal: change.refusal ?? null,
-    };
-  });
-  return { status: leader, members };
+  const made = madeUpReports({ size, changes, status });
+  return combineReports(made.status, ({ node_id }) => made.reports.get(node_id) ?? noReport);
 }
 
 const nowMs = Date.UTC(2030, 0, 1);
@@ -160,7 +117,7 @@ describe('kiwi doctor', () => {
 
   it('names a member that differs once, with the slot, whoever has seen it', () => {
     const seen = (node_id: number, is_outvoted: boolean) => ({
-      status: { differences: [{ node_id, area: 'slot 12', is_outvoted }] },
+      status: { differences: [{ node_id, index: 9, area: 'slot 12', is_outvoted }] },
     });
     const findings = findingsOf(cluster(3, { 1: seen(3, false), 2: seen(3, true) }), nowMs);
     expect(findings.map(({ severity, what }) => [severity, what])).toEqual([
@@ -282,7 +239,7 @@ describe('lost data directories', () => {
   const empty = { status: { last_index: 0, waiting: 'its data directory is empty' } };
 
   it('name the member that is being rebuilt, and do not ask for another voter', () => {
-    const rebuild = { reason: 'old_copy', obstacle: null };
+    const rebuild = { reason: 'old_copy', obstacle: null } as const;
     const view = cluster(3, { 2: { member: { role: 'learner' }, status: { rebuild } } });
     expect(findingsOf(view, nowMs).map(({ what }) => what)).toEqual([
       'Member 2 (a:2) is being rebuilt, because its data directory was an old copy.',
@@ -323,13 +280,14 @@ describe('lost data directories', () => {
   });
 
   it('are reported at a standby that still names its last leader', () => {
-    const { status, members } = cluster(3, { 1: empty, 2: empty, 3: empty }, noLeader);
-    const standby = { ...status, node_id: 4, role: 'learner', leader_id: 1 };
-    const followers = members.map((one) => ({
-      ...one,
-      status: { ...status, ...one.status, role: 'learner' },
-    }));
-    expect(codesOf(clusterViewOf(standby, followers))).toContain('quorum_lost');
+    const learner = { status: { ...empty.status, role: 'learner' } };
+    const { status, reports } = madeUpReports({
+      changes: { 1: learner, 2: learner, 3: learner },
+      status: noLeader,
+    });
+    const standby = { ...status, node_id: 4, leader_id: 1 };
+    const view = combineReports(standby, ({ node_id }) => reports.get(node_id) ?? noReport);
+    expect(codesOf(view)).toContain('quorum_lost');
   });
 });
 

@@ -84,7 +84,6 @@ function quorumFinding(group: GroupHealth, hasShards: boolean): Finding | null {
   if (group.findings.some(({ code }) => explanations.includes(code))) return null;
   const { state, total, alive, spare } = quorumOf(group);
   const stopped = {
-    code: state,
     severity: 'critical',
     why: 'Reads and writes wait, and then fail.',
   } as const;
@@ -96,12 +95,12 @@ function quorumFinding(group: GroupHealth, hasShards: boolean): Finding | null {
     const advice =
       'Start the missing members with their data. If their addresses have changed, put another ' +
       "member's new address in their cluster.join or cluster.members.";
-    return { ...stopped, what, advice };
+    return { code: state, ...stopped, what, advice };
   }
   if (state === 'no_leader') {
     const advice =
       'An election takes a few seconds. If this persists, check the network between members.';
-    return { ...stopped, what: 'There is no leader.', advice };
+    return { code: state, ...stopped, what: 'There is no leader.', advice };
   }
   if (total <= 2 || spare > 0) return null;
   return warning(

@@ -1,9 +1,79 @@
+import type { NameTrouble } from '@kiwi/kernel/names';
 import type { MemberView } from './cluster-view.ts';
+
+/** Stable, for programs. The console has a spec for each of them. */
+export type FindingCode =
+  | 'backup_fails'
+  | 'backup_files_lost'
+  | 'backup_keys_differ'
+  | 'backup_lags'
+  | 'backup_partial'
+  | 'bootstraps_alone'
+  | 'certificate_expired'
+  | 'certificate_expires'
+  | 'certificate_kept'
+  | 'certificate_refused'
+  | 'checkpoints_fail'
+  | 'clock_wrong'
+  | 'cluster_detected'
+  | 'connections_nearly_used'
+  | 'descriptors_nearly_used'
+  | 'different_releases'
+  | 'disk_damaged'
+  | 'disk_nearly_full'
+  | 'disk_slow'
+  | 'disk_takes_no_data'
+  | 'even_voters'
+  | 'following_data_missing'
+  | 'following_keys_left_out'
+  | 'following_link_down'
+  | 'hot_shard'
+  | 'index_failed'
+  | 'io_threads_missing'
+  | 'large_shard'
+  | 'large_slot'
+  | 'main_thread_saturated'
+  | 'member_differs'
+  | 'member_lags'
+  | 'member_not_ready'
+  | 'member_out_of_reach'
+  | 'member_rebuilding'
+  | 'member_silent'
+  | 'member_waits'
+  | 'member_warning'
+  | 'memory_full'
+  | 'memory_nearly_full'
+  | 'no_backup'
+  | 'no_leader'
+  | 'no_majority'
+  | 'no_spare_member'
+  | 'not_a_member'
+  | 'not_examined'
+  | 'open_to_clients'
+  | 'open_to_members'
+  | 'other_cluster'
+  | 'process_silent'
+  | 'quorum_lost'
+  | 'rebuild_postponed'
+  | 'resharding_stopped'
+  | 'resharding_stuck'
+  | 'setting_overridden'
+  | 'settings_differ'
+  | 'settings_unknown'
+  | 'single_voter'
+  | 'standby_lags'
+  | 'storage_budget_waits'
+  | 'storage_hit_rate_low'
+  | 'storage_merges_lag'
+  | 'storage_value_near_limit'
+  | 'two_histories'
+  | 'unbalanced'
+  | 'upgrade_not_finalized'
+  | `lookup_${NameTrouble['state']}`;
 
 /** Something that needs attention. */
 export interface Finding {
-  /** Stable, for programs: `no_majority`. */
-  readonly code: string;
+  readonly code: FindingCode;
   readonly severity: 'critical' | 'warning';
   readonly what: string;
   /** Why it matters. */
@@ -21,7 +91,7 @@ export function namesOf(members: readonly MemberView[]): string {
   return `${ids.length === 1 ? 'Member' : 'Members'} ${list}`;
 }
 
-export function warning(code: string, what: string, why: string, advice: string): Finding {
+export function warning(code: FindingCode, what: string, why: string, advice: string): Finding {
   return { code, severity: 'warning', what, why, advice };
 }
 

@@ -1,5 +1,6 @@
 import type { Members } from './cluster-view.ts';
 import type { Finding } from './finding.ts';
+import type { MetricName } from './metrics.ts';
 
 const dataMissing: Finding = {
   code: 'following_data_missing',
@@ -31,7 +32,7 @@ const keysLeftOut: Finding = {
 
 /** Whether the cluster could take over from the Redis that it follows. */
 export function followingFindings({ members }: Members): readonly Finding[] {
-  const reports = (name: string, value: number) =>
+  const reports = (name: MetricName, value: number) =>
     members.some(({ metrics }) => metrics?.get(name) === value);
   if (reports('kiwi_following_data_missing', 1)) return [dataMissing];
   const hasLeftOut = members.some(

@@ -1,18 +1,19 @@
-import { isAlive, lagOf } from './cluster-view.ts';
-import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
 import { discoveryFinding, missingThreadsFinding, saturationFinding } from './client-rules.ts';
+import { isAlive, lagOf } from './cluster-view.ts';
+import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { consensusFindings, differenceFindings, heldUpgradeFinding } from './consensus-rules.ts';
 import type { ClusterHealth, GroupHealth } from './examine.ts';
 import { bySeverity } from './finding.ts';
-import { damageFindings, storageFindings } from './storage-rules.ts';
 import type { Finding } from './finding.ts';
 import { followingFindings } from './following-rules.ts';
 import { indexFinding } from './index-rules.ts';
 import { fullMemoryFinding, memberFindings } from './member-rules.ts';
+import type { ProcessReport } from './process-report.ts';
 import { rebuildFindings } from './rebuild-rules.ts';
 import { standbyFindings } from './standby-rules.ts';
+import { damageFindings, storageFindings } from './storage-rules.ts';
 
 /** What the members of a Raft group say, at a moment in Unix milliseconds. */
 export function groupHealth(view: ClusterView, nowMs: number): GroupHealth {
@@ -43,8 +44,11 @@ export function clusterHealth(view: ClusterView, nowMs: number): ClusterHealth {
   return { hasShards: false, machines, groups: [groupHealth(view, nowMs)] };
 }
 
-/** Checks what a member can tell without asking the others. */
-export function examineMember(one: MemberView, nowMs: number): readonly Finding[] {
+/** Checks what a member can tell without asking the others. It is null for a non-member. */
+export function examineMember(report: ProcessReport, nowMs: number): readonly Finding[] | null {
+  const member = report.status?.members.find(({ is_self }) => is_self);
+  if (member === undefined) return null;
+  const one = { ...report, member };
   const findings = bySeverity([
     ...standbyFindings(one.status?.members ?? []),
     ...ofMembers({ members: [one] }, nowMs, () => null),

@@ -1,8 +1,6 @@
-export { metricsOf } from './answers.ts';
-export type { IndexState, Member, Metrics, NodeStatus, Readiness } from './answers.ts';
 export {
   backupStateOf,
-  clusterViewOf,
+  combineReports,
   differencesOf,
   hasAnswered,
   hasSlowDisk,
@@ -16,8 +14,11 @@ export type { BackupState, ClusterView, MemberView, StorageState } from './clust
 export { examine, quorumOf } from './examine.ts';
 export type { GroupHealth } from './examine.ts';
 export { bySeverity, warning } from './finding.ts';
-export type { Finding } from './finding.ts';
+export type { Finding, FindingCode } from './finding.ts';
 export { clusterHealth, examineMember, groupHealth } from './group-health.ts';
-export { causeOf } from './rebuild-rules.ts';
+export { labelledMetrics, metricsOf, seriesOf, summedMetrics } from './metrics.ts';
+export type { Metrics, Series } from './metrics.ts';
+export { noReport } from './process-report.ts';
+export type { IndexState, Member, NodeStatus, ProcessReport, Readiness } from './process-report.ts';
 export { settingsFindings } from './settings-rules.ts';
 export type { SettingsReport } from './settings-rules.ts';

@@ -1,14 +1,14 @@
 import { hasAnswered, hasSlowDisk, isAlive } from './cluster-view.ts';
 import type { Members, MemberView } from './cluster-view.ts';
-import type { Finding } from './finding.ts';
 import { nameOf } from './finding.ts';
+import type { Finding, FindingCode } from './finding.ts';
 
 /** A member this far behind needs longer than a moment to catch up. */
 const lagEntriesMax = 10_000;
 const clockOffsetSecondsMax = 0.5;
 const usedShareMax = 0.9;
 
-type Warn = (code: string, what: string, why: string, advice: string) => void;
+type Warn = (code: FindingCode, what: string, why: string, advice: string) => void;
 
 /** Whether one member runs, keeps up, and has room. */
 export function memberFindings(one: MemberView, lag: number | null): readonly Finding[] {

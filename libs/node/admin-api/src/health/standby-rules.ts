@@ -1,4 +1,4 @@
-import type { Member } from './answers.ts';
+import type { Member } from './process-report.ts';
 import { warning } from './finding.ts';
 import type { Finding } from './finding.ts';
 

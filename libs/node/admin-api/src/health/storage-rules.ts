@@ -1,7 +1,7 @@
-import type { Members, MemberView } from './cluster-view.ts';
 import { storageStateOf } from './cluster-view.ts';
+import type { Members, MemberView } from './cluster-view.ts';
 import { nameOf } from './finding.ts';
-import type { Finding } from './finding.ts';
+import type { Finding, FindingCode } from './finding.ts';
 
 /** A low hit rate matters only if the disk has much to do. */
 const hitRateMin = 0.5;
@@ -38,7 +38,7 @@ export function storageFindings(one: MemberView): readonly Finding[] {
   const storage = storageStateOf(one);
   if (storage === null) return [];
   const findings: Finding[] = [];
-  const warn = (code: string, what: string, why: string, advice: string): void => {
+  const warn = (code: FindingCode, what: string, why: string, advice: string): void => {
     findings.push({ code, severity: 'warning', what: `${nameOf(one)} ${what}`, why, advice });
   };
   if (storage.state === 'waiting_for_upgrade') {

@@ -59,10 +59,22 @@ export class KiwiMetrics {
   /** The gauges and counters, without those of feeds, indexes and shards, which take long. */
   *figures(): Generator<readonly [name: string, labels: string, value: number]> {
     const sample = this.#takeQuickly();
-    for (const { name, type, read } of metricTable) {
+    for (const { name, type, labels, read } of metricTable) {
       if (type === 'histogram') continue;
-      for (const [labels, value] of read(sample)) yield [name, labels.join(), value];
+      for (const [values, value] of read(sample)) {
+        const pairs = labels.map((label, i) => `${label}="${values[i]}"`);
+        yield [name, `{${pairs.join()}}`, value];
+      }
     }
+  }
+
+  /** The open and the allowed file descriptors of the process, where the system tells them. */
+  async descriptors(): Promise<(readonly [name: string, labels: string, value: number])[]> {
+    const gauges = ['process_open_fds', 'process_max_fds'].flatMap(
+      (name) => this.#registry.getSingleMetric(name) ?? [],
+    );
+    const all = await Promise.all(gauges.map((gauge) => gauge.get()));
+    return all.flatMap(({ name, values }) => values.map(({ value }) => [name, '', value] as const));
   }
 
   /** The sample of the current scrape. */

@@ -1,7 +1,8 @@
 import {
   backupStateOf,
-  causeOf,
+  clusterHealth,
   differencesOf,
+  examine,
   hasAnswered,
   hasSlowDisk,
   isAlive,
@@ -10,7 +11,14 @@ import {
   rebuildOf,
   storageStateOf,
 } from '@kiwi/admin-api/health';
-import type { BackupState, ClusterView, MemberView, Metrics } from '@kiwi/admin-api/health';
+import type {
+  BackupState,
+  ClusterView,
+  Finding,
+  FindingCode,
+  MemberView,
+  Metrics,
+} from '@kiwi/admin-api/health';
 import { counted } from '@kiwi/kernel';
 import { storageTable, viewCluster } from '../cluster-view.ts';
 import { feedsOf, feedTable } from '../feed-view.ts';
@@ -21,9 +29,12 @@ import type { Print } from '../output.ts';
 import { askProgress } from '../reshard/reshard-client.ts';
 import { findShards, machineTable, rangesText } from '../shards/shard-layout.ts';
 import type { ShardedCluster } from '../shards/shard-layout.ts';
-import { summaryJson, summaryLines, summaryTable, summarize } from '../shards/shard-summary.ts';
+import { examineShards } from '../shards/shard-rules.ts';
+import { summarize, summaryJson, summaryLines, summaryTable } from '../shards/shard-summary.ts';
 import { viewShards } from '../shards/shard-views.ts';
 
+/** These concern how a cluster is set up, and not how it runs, so only the JSON has them. */
+const setupCodes: readonly FindingCode[] = ['no_backup', 'open_to_clients', 'open_to_members'];
 const mebibyte = 1024 * 1024;
 
 /** Shows the cluster at a glance. */
@@ -32,10 +43,12 @@ export async function showStatus(target: Target, print: Print): Promise<void> {
   if (sharded !== null) return showShards(sharded, print);
   const view = await viewCluster(target);
   const backup = backupStateOf(view);
-  print({ ...statusJson(view, backup), ...contentJson([view]) }, () =>
+  const findings = examine(clusterHealth(view, Date.now()));
+  print({ ...statusJson(view, backup), ...contentJson([view]), findings }, () =>
     [
       headline(view),
       memberTables(view),
+      findingLines(findings) || [],
       feedTable([view]) ?? [],
       indexTable([view]) ?? [],
       `Backup: ${backupText(backup)}`,
@@ -48,6 +61,9 @@ export async function showStatus(target: Target, print: Print): Promise<void> {
 async function showShards(cluster: ShardedCluster, print: Print): Promise<void> {
   const { layout } = cluster;
   const [views, resharding] = await Promise.all([viewShards(cluster), askProgress(cluster)]);
+  // Clients wait while a member sorts its slots, so only the doctor asks for the largest.
+  const slots = { largest: [], hasPinned: true };
+  const findings = examineShards({ layout, views, resharding, slots }, Date.now());
   const summary = summarize(layout, views, resharding);
   const groups = layout.shards.map(({ shard }) => views[shard]?.group ?? null);
   const shards = groups.map((group) => group && statusJson(group, backupStateOf(group)));
@@ -58,12 +74,19 @@ async function showShards(cluster: ShardedCluster, print: Print): Promise<void> 
     return `${title}; backup: ${backupText(backupStateOf(view))}\n${memberTables(view)}`;
   });
   print(
-    { machines: layout.machines, ...summaryJson(summary), shards, ...contentJson(groups) },
+    {
+      machines: layout.machines,
+      ...summaryJson(summary),
+      shards,
+      ...contentJson(groups),
+      findings,
+    },
     () =>
       [
         summaryLines(summary).join('\n'),
         summaryTable(summary),
         machineTable(layout),
+        findingLines(findings) || [],
         feedTable(groups) ?? [],
         indexTable(groups) ?? [],
         sections,
@@ -87,24 +110,17 @@ function headline({ status, members }: ClusterView): string {
 }
 
 function memberTables(view: ClusterView): string {
-  const notes = view.members.flatMap((one) => noteOn(view, one) ?? []).join('\n');
-  return [table(rowsOf(view)), notes || [], preferenceText(view) ?? [], storageTable(view) ?? []]
+  return [table(rowsOf(view)), preferenceText(view) ?? [], storageTable(view) ?? []]
     .flat()
     .join('\n\n');
 }
 
-/** Why a member is being rebuilt, what it waits for, or why it refuses writes. */
-function noteOn(view: ClusterView, one: MemberView): string | null {
-  const name = `Member ${one.member.node_id}`;
-  const { waiting, other_cluster: foreignPeers } = one.status ?? {};
-  const rebuild = rebuildOf(view, one);
-  if (foreignPeers) return `${name} finds another cluster at member ${foreignPeers.join(' and ')}.`;
-  if (waiting !== undefined) return `${name} has no leader: ${waiting}.`;
-  if (!rebuild) return isLeader(view, one) ? (one.status?.memory_shortage ?? null) : null;
-  const cause = causeOf(rebuild.reason);
-  return rebuild.obstacle === null
-    ? `${name} is being rebuilt, because ${cause}.`
-    : `${name} must be rebuilt, because ${cause}, but ${rebuild.obstacle}.`;
+/** `kiwi doctor` adds the reasons and the advice. */
+function findingLines(findings: readonly Finding[]): string {
+  return findings
+    .filter(({ code }) => !setupCodes.includes(code))
+    .map(({ what }) => what)
+    .join('\n');
 }
 
 /** The setting of the leader counts, and only the leader knows why it does not hand over. */

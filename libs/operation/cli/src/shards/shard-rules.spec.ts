@@ -1,12 +1,13 @@
 import { describe, expect, it } from '@jest/globals';
+import { metricsOf } from '@kiwi/admin-api/health';
 import type { MemberView, NodeStatus } from '@kiwi/admin-api/health';
 import type { ReshardProgress } from '@kiwi/sharding';
 import { madeUpProgress } from '../testing/made-up-change.ts';
 import type { LargeSlot } from './large-slots.ts';
 import type { ShardLayout } from './shard-layout.ts';
+import { examineShards } from './shard-rules.ts';
 import { summarize, summaryLines, summaryTable } from './shard-summary.ts';
 import type { ShardView } from './shard-views.ts';
-import { examineShards } from './shard-rules.ts';
 
 interface State {
   /** Processes as `machine/shard`. */
@@ -45,12 +46,16 @@ function viewOf(shard: number, state: State): ShardView {
       kiwi_recent_commands_per_second: (role && state.loads?.[shard]) || 0,
       kiwi_backup_copying: Number(machine === 1),
     };
-    const metrics = hasAnswered ? new Map(Object.entries(figures)) : null;
+    const metrics = hasAnswered
+      ? metricsOf(Object.entries(figures).map(([name, value]) => [name, '', value]))
+      : null;
     const member: MemberView = {
       member: {
         node_id: machine,
         address: `m${machine}:${7379 + shard}`,
-        role: role ?? '',
+        role: role === 'voter' ? 'voter' : 'learner',
+        round_trip_ms: null,
+        is_self: false,
         health: hasAnswered ? 'healthy' : 'failed',
         last_contact_ms: 0,
         match_index: role === 'voter' ? 500 : 100,

@@ -1,4 +1,4 @@
-import type { GroupHealth } from '@kiwi/admin-api/health';
+import type { Finding, GroupHealth } from '@kiwi/admin-api/health';
 import { machineOf } from '@kiwi/sharding';
 import type { ShardRecord } from '@kiwi/sharding';
 import type { ConsoleShard, ShardProcess } from '../browser/shards-data.ts';
@@ -86,6 +86,7 @@ const healthIn = ({ members }: GroupView, member: number) =>
 
 export function healthOf(
   row: Pick<ConsoleShard, 'index' | 'processes'> & Partial<ConsoleShard>,
+  findings: readonly Finding[],
 ): GroupHealth {
   const { index: shard, isInUse = false, condition, processes } = row;
   return {
@@ -97,6 +98,6 @@ export function healthOf(
       role: isVoter(one) ? 'voter' : one.role,
       isAlive: isReachable(one),
     })),
-    findings: processes.flatMap(({ state }) => state?.findings ?? []),
+    findings,
   };
 }

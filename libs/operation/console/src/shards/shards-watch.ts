@@ -1,4 +1,5 @@
 import { examine, quorumOf } from '@kiwi/admin-api/health';
+import type { Finding } from '@kiwi/admin-api/health';
 import {
   allShards,
   hotShards,
@@ -19,6 +20,7 @@ import type {
   ShardEvent,
   ShardsUpdate,
 } from '../browser/shards-data.ts';
+import { groupFindings } from '../stream/group-findings.ts';
 import type { Watch } from '../stream/live-streams.ts';
 import type { Reports } from '../stream/reports.ts';
 import { assessShard, healthOf } from './assess-shard.ts';
@@ -72,7 +74,7 @@ export class ShardsWatch implements Watch {
     if (this.#plan?.map !== map) this.#plan = planOf(map);
     const shards = this.#shardsOf(this.#plan, machines);
     const spares = this.#sparesOf(map, machines);
-    const groups = [...shards, ...spares].map(healthOf);
+    const groups = [...shards, ...spares].map((row) => healthOf(row, this.#findingsOf(row)));
     const hot = shards
       .filter(({ isHot }) => isHot)
       .map(({ index, load }) => ({ shard: index, load }));
@@ -102,6 +104,12 @@ export class ShardsWatch implements Watch {
       points,
       events: events.sort((a, b) => a.atMs - b.atMs).slice(-shardEventsMax),
     };
+  }
+
+  #findingsOf({ index, processes }: Pick<ConsoleShard, 'index' | 'processes'>): Finding[] {
+    const members = processes.filter(({ role }) => role !== 'forwarder');
+    const answers = members.flatMap(({ machine }) => this.reports.of(machine, index) ?? []);
+    return groupFindings(answers, this.reports.wallClock());
   }
 
   /** A machine that was just added would look unreachable until it has had time to answer. */

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { noReport } from '@kiwi/admin-api/health';
 import { MemoryProcess } from '@kiwi/rpc/testing';
 import type { NodeState } from '../browser/console-data.ts';
 import { clusterUpdate } from './cluster-update.ts';
@@ -27,6 +28,7 @@ class Nodes {
             keys: id,
             memoryBytes: 0,
           }),
+          report: () => noReport,
           state: () => ({ uptimeMs: id, warnings: [], lagEntries: {} }) as unknown as NodeState,
         },
         () => this.timeOf(id),

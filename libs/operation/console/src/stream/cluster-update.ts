@@ -1,5 +1,6 @@
 import { examine, quorumOf } from '@kiwi/admin-api/health';
 import type { ConsoleUpdate } from '../browser/console-data.ts';
+import { groupFindings } from './group-findings.ts';
 import type { GroupView } from './node-report.ts';
 import type { Reports } from './reports.ts';
 
@@ -30,7 +31,10 @@ export function clusterUpdate(
       role,
       isAlive: health !== 'failed',
     })),
-    findings: members.flatMap(({ state }) => state?.findings ?? []),
+    findings: groupFindings(
+      members.flatMap(({ id }) => reports.of(id) ?? []),
+      reports.wallClock(),
+    ),
   };
   return {
     ...cluster,

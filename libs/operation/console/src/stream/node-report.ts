@@ -1,5 +1,19 @@
-import { anyValue, fits, float, integer, message, orMissing, repeated, rpc, text } from '@kiwi/rpc';
+import type { Metrics, ProcessReport } from '@kiwi/admin-api/health';
+import {
+  anyValue,
+  fits,
+  float,
+  integer,
+  message,
+  orMissing,
+  orNull,
+  repeated,
+  rpc,
+  text,
+} from '@kiwi/rpc';
 import type { ClusterEvent, ConsoleUpdate, LoadPoint, NodeState } from '../browser/console-data.ts';
+
+type EntryOf<Entries> = Entries extends Iterable<infer Entry> ? Entry : never;
 
 /** What a process knows about its Raft group without asking anybody. */
 export interface GroupView {
@@ -13,6 +27,10 @@ export interface NodeReport {
   /** The clock of the node that reports. */
   readonly nowMs: number;
   readonly state: NodeState;
+  /** What the health rules read. Release 1.3 does not tell it. */
+  readonly report?: Omit<ProcessReport, 'metrics'> & {
+    readonly metrics: readonly EntryOf<Metrics>[];
+  };
   readonly points: readonly LoadPoint[];
   readonly events: readonly ClusterEvent[];
   /** Kiwi 1.2 tells it only with shards. */
@@ -42,6 +60,12 @@ export const observe = rpc(
 const report = message({
   nowMs: float,
   state: message({ uptimeMs: float, warnings: repeated(text), lagEntries: message({}) }),
+  report: orMissing(
+    message({
+      status: orNull(message({ term: integer, members: repeated(message({})) })),
+      metrics: repeated(anyValue),
+    }),
+  ),
   points: repeated(message({ atMs: float })),
   events: repeated(message({ atMs: float })),
   group: orMissing(message({ term: integer, members: repeated(message({ id: integer })) })),

@@ -1,7 +1,9 @@
+import { examineMember } from '@kiwi/admin-api/health';
+import type { ProcessReport } from '@kiwi/admin-api/health';
 import type { ClusterEvent, LoadPoint, NodeState } from '../browser/console-data.ts';
 import { History } from './history.ts';
-import type { LoadCounters } from './load-meter.ts';
 import { LoadMeter } from './load-meter.ts';
+import type { LoadCounters } from './load-meter.ts';
 import type { NodeReport, ReportQuestion } from './node-report.ts';
 
 /** Five minutes of load, and the latest events. */
@@ -28,7 +30,8 @@ const clusterEvents: ReadonlySet<string> = new Set([
 export interface ObservedNode {
   readonly nodeId: number;
   counters(): LoadCounters;
-  state(): NodeState;
+  state(): Omit<NodeState, 'findings'>;
+  report(): ProcessReport;
 }
 
 /** What this node remembers about itself, whether anybody looks at it or not. */
@@ -64,9 +67,12 @@ export class OwnRecord {
   }
 
   report(question: ReportQuestion): NodeReport {
+    const nowMs = this.#wallClock();
+    const report = this.#node.report();
     return {
-      nowMs: this.#wallClock(),
-      state: this.#node.state(),
+      nowMs,
+      state: { ...this.#node.state(), findings: examineMember(report, nowMs) },
+      report: { ...report, metrics: [...(report.metrics ?? [])] },
       points: this.#points.after(question.pointsAfterMs).slice(-(question.pointsMax ?? pointsMax)),
       events: this.#events.after(question.eventsAfterMs),
     };

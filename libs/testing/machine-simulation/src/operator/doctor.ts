@@ -1,5 +1,5 @@
 import { statusJson } from '@kiwi/admin-api';
-import { clusterViewOf, examine, groupHealth } from '@kiwi/admin-api/health';
+import { combineReports, examine, groupHealth, noReport } from '@kiwi/admin-api/health';
 import type { Finding } from '@kiwi/admin-api/health';
 import { allShards, machineOf } from '@kiwi/sharding';
 import type { Machine } from '../machines/machine.ts';
@@ -20,11 +20,11 @@ export function runDoctor({ cluster }: Stage, asked: Machine): Finding[] {
       .map((machine) => statusOf(machine, shard))
       .find((one) => one !== null && (one.members.length > 0 || !cluster.hasShards));
     if (!first) return [];
-    const members = first.members.map((member) => {
-      const own = statusOf(machineWith(member.node_id), shard);
-      return { member, status: own, readiness: null, metrics: null, refusal: null };
-    });
-    return [{ ...groupHealth(clusterViewOf(first, members), 0), shard }];
+    const view = combineReports(first, ({ node_id }) => ({
+      ...noReport,
+      status: statusOf(machineWith(node_id), shard),
+    }));
+    return [{ ...groupHealth(view, 0), shard }];
   });
   return examine({ hasShards: cluster.hasShards, machines: cluster.machines, groups });
 }

@@ -62,14 +62,14 @@ export type { FeedsCopy } from './feeds/feed-catalog.ts';
 export { outlineFeeds } from './feeds/feed-outline.ts';
 export type { FeedOutline, FeedOutlines } from './feeds/feed-outline.ts';
 export { fedKeys } from './batches/fed-keys.ts';
-export { homeName, readHomeName } from './sessions/presence.ts';
-export type { Answers } from './sessions/presence.ts';
-export type { Reservation } from './sessions/reservations.ts';
-export type { StoredTaken, Taken } from './sessions/taken-elements.ts';
-export type { BlockOutcome, LocalWaiters, Pop } from './sessions/waiter-service.ts';
+export { homeName, readHomeName } from './blocking/presence.ts';
+export type { Answers } from './blocking/presence.ts';
+export type { Reservation } from './blocking/reservations.ts';
+export type { StoredTaken, Taken } from './blocking/taken-elements.ts';
+export type { BlockOutcome, LocalWaiters, Pop } from './blocking/wake-blocked-clients.ts';
 export { observedKeyBytes } from './sessions/watches.ts';
-export { waitingBytes } from './sessions/waiters.ts';
-export type { StoredWaiter } from './sessions/waiters.ts';
+export { waitingBytes } from './blocking/waiters.ts';
+export type { StoredWaiter } from './blocking/waiters.ts';
 export type { Incarnation, StoredWatch, StoredWatchedKey } from './sessions/watches.ts';
 export {
   commonSlot,

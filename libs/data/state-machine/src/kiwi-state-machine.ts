@@ -61,12 +61,12 @@ import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
 import { LoggedSubscribers } from './sessions/logged-subscribers.ts';
 import { applySubscribersEntry, isSubscribersEntry } from './sessions/subscribers-entry.ts';
-import { TakenElements } from './sessions/taken-elements.ts';
+import { TakenElements } from './blocking/taken-elements.ts';
 import type { Publication } from './sessions/publication.ts';
 import { Uploads } from './sessions/uploads.ts';
-import { WaiterService } from './sessions/waiter-service.ts';
-import type { LocalWaiters } from './sessions/waiter-service.ts';
-import { Waiters } from './sessions/waiters.ts';
+import { WaiterWakeup } from './blocking/wake-blocked-clients.ts';
+import type { LocalWaiters } from './blocking/wake-blocked-clients.ts';
+import { Waiters } from './blocking/waiters.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation } from './sessions/watches.ts';
 import { feedPartOf } from './shards/call-slot.ts';
@@ -133,7 +133,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly subscribers = new LoggedSubscribers();
   readonly taken = new TakenElements();
   /** Begins, serves and ends the waits. */
-  readonly waits: WaiterService;
+  readonly waits: WaiterWakeup;
   readonly uploads = new Uploads();
   readonly scripts: ScriptEngine | null;
   readonly users = new Users();
@@ -262,7 +262,7 @@ export class KiwiStateMachine implements StateMachine {
     ]);
     this.commands = new LoggedCommands(options.commands, this.userCommands, system);
     const { waiters, taken, commands, features } = this;
-    this.waits = new WaiterService({ ...options, waiters, taken, executor, commands, features });
+    this.waits = new WaiterWakeup({ ...options, waiters, taken, executor, commands, features });
     this.moves = new SlotMoves(this);
     this.gate = new SlotGate(this);
     this.diskGate = new DiskGate(options.keyspace, this.commands, this.#expiredPerEntryMax);

@@ -39,9 +39,9 @@ import { LargeCommands } from './submitting/large-commands.ts';
 import { LogSubmitter } from './submitting/log-submitter.ts';
 import { Transactions } from './submitting/transactions.ts';
 import { Turn } from './turn.ts';
-import { HandOvers } from './waiting/hand-overs.ts';
-import { TimeOuts } from './waiting/time-outs.ts';
-import { WaitingCommands } from './waiting/waiting-commands.ts';
+import { HandOvers } from './blocking/hand-overs.ts';
+import { TimeOuts } from './blocking/time-outs.ts';
+import { WaitingCommands } from './blocking/waiting-commands.ts';
 
 /** What all components may use. */
 type Foundation = ReturnType<typeof foundationOf>;

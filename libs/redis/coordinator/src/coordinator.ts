@@ -35,9 +35,9 @@ import type { Fences } from './submitting/fences.ts';
 import type { FollowedLog } from './submitting/followed-log.ts';
 import { largeFrameBytesMin } from './submitting/large-commands.ts';
 import type { Transaction } from './submitting/transactions.ts';
-import type { BlockedOperations } from './waiting/blocked-operations.ts';
-import type { HandOvers } from './waiting/hand-overs.ts';
-import { replyLost } from './waiting/time-outs.ts';
+import type { BlockedOperations } from './blocking/blocked-operations.ts';
+import type { HandOvers } from './blocking/hand-overs.ts';
+import { replyLost } from './blocking/time-outs.ts';
 
 /**
  * Receives the operations of all connections of this node. It groups those that arrive within one

@@ -15,5 +15,5 @@ export type { CoordinatorObserver, CoordinatorOptions } from './coordinator-opti
 export { Coordinator } from './coordinator.ts';
 export { busyErrorOf } from './scripts/long-scripts.ts';
 export { lostUploadMs } from './submitting/large-commands.ts';
-export { prolongedMsMax, standstillMs } from './waiting/timeout-policy.ts';
+export { prolongedMsMax, standstillMs } from './blocking/timeout-policy.ts';
 export type { TurnBacks } from './operations/client.ts';

@@ -1,4 +1,4 @@
-import type { BlockOutcome, Pop } from '../sessions/waiter-service.ts';
+import type { BlockOutcome, Pop } from '../blocking/wake-blocked-clients.ts';
 import { anyNumber, listOf, text, wholeNumber } from './fields.ts';
 import type { Field } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';

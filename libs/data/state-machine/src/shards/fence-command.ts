@@ -1,12 +1,12 @@
 import type { DataCommand } from '@kiwi/commands';
 import type { AppliedSequences } from '../applied-sequences.ts';
-import type { WaiterService } from '../sessions/waiter-service.ts';
+import type { WaiterWakeup } from '../blocking/wake-blocked-clients.ts';
 import type { Incarnation } from '../sessions/watches.ts';
 
 /** What the command needs of the state machine. */
 interface FenceHost {
   readonly origins: AppliedSequences;
-  readonly waits: WaiterService;
+  readonly waits: WaiterWakeup;
   incarnationBegan(run: Incarnation): void;
   onFence(fence: Fence): void;
 }

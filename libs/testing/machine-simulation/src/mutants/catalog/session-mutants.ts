@@ -5,7 +5,7 @@ import type { Mutant } from '../mutant.ts';
 const features = 'libs/redis/coordinator/src/cluster/log-features.ts';
 const intake = 'libs/redis/coordinator/src/lanes/leader-intake.ts';
 const machine = 'libs/data/state-machine/src/kiwi-state-machine.ts';
-const timeOuts = 'libs/redis/coordinator/src/waiting/time-outs.ts';
+const timeOuts = 'libs/redis/coordinator/src/blocking/time-outs.ts';
 const batches = 'libs/redis/coordinator/src/batching/open-batches.ts';
 const coordinator = 'libs/redis/coordinator/src/coordinator.ts';
 const reads = 'libs/redis/coordinator/src/lanes/read-lane.ts';

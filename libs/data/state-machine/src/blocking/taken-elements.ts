@@ -1,5 +1,5 @@
 import type { Home } from './presence.ts';
-import type { Incarnation } from './watches.ts';
+import type { Incarnation } from '../sessions/watches.ts';
 
 /** What one blocking pop has removed. */
 export interface Taken extends Required<Home> {

@@ -11,7 +11,7 @@ import { Grants } from './reservations.ts';
 import type { Reservation } from './reservations.ts';
 import type { Taken, TakenElements } from './taken-elements.ts';
 import type { ReadyKey, StoredWaiter, Waiter, Waiters } from './waiters.ts';
-import type { Incarnation } from './watches.ts';
+import type { Incarnation } from '../sessions/watches.ts';
 
 /** The waiting commands of this node's clients, by number. Called inside `apply`. */
 export interface LocalWaiters {
@@ -40,7 +40,7 @@ export type BlockOutcome =
   | { readonly waiter: Waiter; readonly timeoutMs: number }
   | { readonly waiter: null; readonly taken: Taken | null };
 
-export interface WaiterServiceHost {
+export interface WaiterWakeupHost {
   readonly keyspace: Keyspace;
   readonly waiters: Waiters;
   readonly taken: TakenElements;
@@ -55,14 +55,14 @@ export interface WaiterServiceHost {
  * so it takes an element only if its home is present in the running entry. Otherwise the element
  * stays where it is, reserved, until the waiter's node takes it or the wait ends.
  */
-export class WaiterService {
+export class WaiterWakeup {
   readonly presence = new Presence();
-  readonly #host: WaiterServiceHost;
+  readonly #host: WaiterWakeupHost;
   readonly #waiters: Waiters;
   readonly #grants: Grants;
   readonly #expiring: ExpiringElements;
 
-  constructor(host: WaiterServiceHost) {
+  constructor(host: WaiterWakeupHost) {
     this.#host = host;
     this.#waiters = host.waiters;
     this.#grants = new Grants(host.waiters.reservations);

@@ -1,5 +1,5 @@
 import type { BatchHeader } from '../entry/batch-header.ts';
-import type { Incarnation } from './watches.ts';
+import type { Incarnation } from '../sessions/watches.ts';
 
 /** Where a client is connected: to a member itself, or to a process that forwards to it. */
 export interface Home extends Incarnation {

@@ -5,8 +5,8 @@ import type { Home } from './presence.ts';
 import { Reservations } from './reservations.ts';
 import type { Reservation } from './reservations.ts';
 import { TimedWaiters } from './timed-waiters.ts';
-import type { Incarnation } from './watches.ts';
-import { observedKeyBytes } from './watches.ts';
+import type { Incarnation } from '../sessions/watches.ts';
+import { observedKeyBytes } from '../sessions/watches.ts';
 
 /** A waiting command in a checkpoint. */
 export interface StoredWaiter extends Home {

@@ -1,7 +1,7 @@
 import { invariant } from '../errors.ts';
 import type { CoreState } from './core-state.ts';
 import { findingOf } from './directories/directory-checks.ts';
-import type { DirectoryKeeper } from './directories/directory-keeper.ts';
+import type { DirectoryTracker } from './directories/directory-tracker.ts';
 import type { Forks } from './histories/forks.ts';
 import type { Greetings } from './histories/greetings.ts';
 import { isUncounted } from './membership/directory-records.ts';
@@ -20,7 +20,7 @@ import type { LogIndex, NodeId, Term } from './types.ts';
 /** The parts of a core that handle messages. */
 interface Parts {
   readonly election: Election;
-  readonly keeper: DirectoryKeeper;
+  readonly directoryTracker: DirectoryTracker;
   readonly forks: Forks;
   readonly greetings: Greetings;
   readonly logReceiver: LogReceiver;
@@ -78,7 +78,8 @@ export class MessageRouter {
     const finding = findingOf(state, message);
     if (finding?.type === 'fork') this.#separateFrom(from, finding.index, isFromLeader(message));
     if (this.#parts.forks.has(from)) return false;
-    if (state.config.ownDirectory !== undefined) this.#parts.keeper.meet(from, message);
+    if (state.config.ownDirectory !== undefined)
+      this.#parts.directoryTracker.noteMessage(from, message);
     if (finding === null) {
       if ('expects' in message) this.#parts.election.peerKnows(from, message.expects);
       return true;

@@ -4,7 +4,7 @@ import { idleIntervalMs } from './config.ts';
 import type { RaftConfig } from './config.ts';
 import { CoreState } from './core-state.ts';
 import { CommitRecord } from './histories/commit-record.ts';
-import { DirectoryKeeper } from './directories/directory-keeper.ts';
+import { DirectoryTracker } from './directories/directory-tracker.ts';
 import { Forks } from './histories/forks.ts';
 import { Greetings } from './histories/greetings.ts';
 import { DiskPace } from './disk-pace.ts';
@@ -76,7 +76,7 @@ export class RaftCore {
   readonly #transfer: LeadershipTransfer;
   readonly #priorityHandover: PriorityHandover;
   readonly #reconfiguration: Reconfiguration;
-  readonly #keeper: DirectoryKeeper;
+  readonly #directoryTracker: DirectoryTracker;
   readonly #forks: Forks;
   readonly #commitRecord: CommitRecord;
   readonly #greetings: Greetings;
@@ -101,7 +101,7 @@ export class RaftCore {
     this.#forwardedReads = new ForwardedReads(state);
     this.#transfer = new LeadershipTransfer(state, this.#replication, this.#lease);
     this.#priorityHandover = new PriorityHandover(state, this.#replication, this.#transfer);
-    this.#keeper = new DirectoryKeeper(state, this.#replication);
+    this.#directoryTracker = new DirectoryTracker(state, this.#replication);
     this.#forks = new Forks(state);
     this.#commitRecord = new CommitRecord(state);
     this.#greetings = new Greetings(state);
@@ -109,12 +109,12 @@ export class RaftCore {
       state,
       this.#replication,
       this.#proposals,
-      this.#keeper,
+      this.#directoryTracker,
     );
     this.#diskPace = new DiskPace(state);
     this.#messages = new MessageRouter(state, {
       election: this.#election,
-      keeper: this.#keeper,
+      directoryTracker: this.#directoryTracker,
       forks: this.#forks,
       greetings: this.#greetings,
       logReceiver: this.#logReceiver,
@@ -206,7 +206,7 @@ export class RaftCore {
    */
   get status(): RaftStatus {
     return statusOf(this.#state, this.#replication, {
-      uncounted: this.#keeper.uncounted,
+      uncounted: this.#directoryTracker.uncounted,
       forks: this.#forks.all,
       peerAhead: this.#election.peerAhead,
     });
@@ -258,7 +258,7 @@ export class RaftCore {
     switch (event.type) {
       case 'tick':
         this.#reconfiguration.holdBack(event.unfit);
-        this.#keeper.isHeld = event.holdsDirectories === true;
+        this.#directoryTracker.isHeld = event.holdsDirectories === true;
         this.#election.holdsBootstrap = event.holdsBootstrap === true;
         this.#tick(event.now, event.aheadMs ?? 0);
         break;
@@ -298,11 +298,11 @@ export class RaftCore {
         this.#snapshotReceiver.installed(event);
         break;
       case 'peerUnreachable':
-        this.#keeper.connectionLost(event.peer);
+        this.#directoryTracker.connectionLost(event.peer);
         this.#replication.connectionLost(event.peer);
         break;
       case 'peerClosed':
-        this.#keeper.connectionLost(event.peer);
+        this.#directoryTracker.connectionLost(event.peer);
         this.#replication.connectionLost(event.peer);
         if (event.peer === this.#state.leader) this.#election.leaderClosed();
         break;
@@ -452,7 +452,7 @@ export class RaftCore {
     this.#replication.start();
     this.#proposals.reset();
     // This draws the id of the leadership, which the first heartbeats carry already.
-    const founders = this.#keeper.begin();
+    const founders = this.#directoryTracker.begin();
     this.#heartbeats.begin();
     this.#priorityHandover.begin();
     // Committing this entry commits everything before it (Raft paper, section 8).

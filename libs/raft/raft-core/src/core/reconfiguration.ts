@@ -1,5 +1,5 @@
 import type { CoreState } from './core-state.ts';
-import type { DirectoryKeeper } from './directories/directory-keeper.ts';
+import type { DirectoryTracker } from './directories/directory-tracker.ts';
 import type { Proposals } from './proposals.ts';
 import type { Replication } from './replication.ts';
 import type { Member, Membership, MembershipChange, MonotonicMs, RequestId } from './types.ts';
@@ -22,7 +22,7 @@ export class Reconfiguration {
   readonly #state: CoreState;
   readonly #replication: Replication;
   readonly #proposals: Proposals;
-  readonly #keeper: DirectoryKeeper;
+  readonly #directoryTracker: DirectoryTracker;
   /** The request that waits for the current change. */
   #request: RequestId | null = null;
   #checkedAt: MonotonicMs = 0;
@@ -36,9 +36,9 @@ export class Reconfiguration {
     state: CoreState,
     replication: Replication,
     proposals: Proposals,
-    keeper: DirectoryKeeper,
+    directoryTracker: DirectoryTracker,
   ) {
-    this.#keeper = keeper;
+    this.#directoryTracker = directoryTracker;
     this.#state = state;
     this.#replication = replication;
     this.#proposals = proposals;
@@ -110,7 +110,7 @@ export class Reconfiguration {
   }
 
   #keepDirectories(): void {
-    const upkeep = this.#keeper.next();
+    const upkeep = this.#directoryTracker.next();
     if (upkeep?.type === 'rebuild') this.#start({ rebuild: upkeep.voters });
     else if (upkeep?.type === 'record') this.#append(upkeep.next);
     else if (upkeep?.type === 'noop') {

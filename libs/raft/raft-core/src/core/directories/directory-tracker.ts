@@ -16,7 +16,7 @@ import { isUncounted, recordOf } from '../membership/directory-records.ts';
 const renewalMs = 60_000;
 
 /** What a leader must do next to keep the records true. */
-export type Upkeep =
+export type DirectoryAction =
   | { readonly type: 'rebuild'; readonly voters: readonly NodeId[] }
   | { readonly type: 'record'; readonly next: Membership }
   | { readonly type: 'noop' };
@@ -27,17 +27,17 @@ export type Upkeep =
  * covers it. That waits until the new directory has caught up, so the former one may still return.
  * `docs/directories.md` has the rules.
  */
-export class DirectoryKeeper {
+export class DirectoryTracker {
   /** Whether the application forbids the first record at present. */
   isHeld = false;
   readonly #state: CoreState;
   readonly #replication: Replication;
   /** The directory is undefined for a member that names none. */
-  readonly #met = new Map<NodeId, { directory: DirectoryId | undefined; round: number }>();
+  readonly #observed = new Map<NodeId, { directory: DirectoryId | undefined; round: number }>();
   /** For each member that may have restarted, an entry that no earlier copy of it can have. */
-  readonly #marks = new Map<NodeId, LogIndex>();
+  readonly #freshIndexes = new Map<NodeId, LogIndex>();
   /** The peers whose connections were lost, and that have not answered since. */
-  readonly #away = new Set<NodeId>();
+  readonly #disconnected = new Set<NodeId>();
   #recordedAt = -Infinity;
 
   constructor(state: CoreState, replication: Replication) {
@@ -48,27 +48,30 @@ export class DirectoryKeeper {
   /** The members whose last answers came from directories that do not count. */
   get uncounted(): NodeId[] {
     const { membership } = this.#state;
-    const met = [...this.#met].filter(([id, one]) => isUncounted(membership, id, one.directory));
+    const met = [...this.#observed].filter(([id, one]) =>
+      isUncounted(membership, id, one.directory),
+    );
     return met.map(([id]) => id);
   }
 
   /** Call it for every message. A leader believes only the newest answer to its heartbeats. */
-  meet(from: NodeId, message: RaftMessage): void {
+  noteMessage(from: NodeId, message: RaftMessage): void {
     const { role, term, peers, log } = this.#state;
     if (role === 'leader') {
       if (message.type !== 'heartbeatResponse' || message.term !== term) return;
       const { directory, round } = message;
-      if (round <= (this.#met.get(from)?.round ?? 0) || !peers.includes(from)) return;
-      this.#met.set(from, { directory, round });
-      if (this.#away.delete(from)) this.#marks.set(from, log.lastIndex + 1);
+      if (round <= (this.#observed.get(from)?.round ?? 0) || !peers.includes(from)) return;
+      this.#observed.set(from, { directory, round });
+      if (this.#disconnected.delete(from)) this.#freshIndexes.set(from, log.lastIndex + 1);
       this.#replication.replaceBy(from, this.#isLostVoter(from) ? directory : undefined);
     } else if (message.type === 'preVoteResponse' || message.type === 'voteResponse') {
-      if (peers.includes(from)) this.#met.set(from, { directory: message.directory, round: 0 });
-    } else if (message.type === 'heartbeat' && this.#met.size > 0) this.#met.clear();
+      if (peers.includes(from))
+        this.#observed.set(from, { directory: message.directory, round: 0 });
+    } else if (message.type === 'heartbeat' && this.#observed.size > 0) this.#observed.clear();
   }
 
   connectionLost(peer: NodeId): void {
-    if (this.#met.has(peer)) this.#away.add(peer);
+    if (this.#observed.has(peer)) this.#disconnected.add(peer);
   }
 
   /**
@@ -82,20 +85,20 @@ export class DirectoryKeeper {
       this.#state.leadership = { term, index: log.lastIndex + 1, id };
     }
     const first = log.lastIndex === 0 ? this.#firstRecord() : null;
-    this.#met.clear();
-    this.#away.clear();
-    this.#marks.clear();
+    this.#observed.clear();
+    this.#disconnected.clear();
+    this.#freshIndexes.clear();
     this.#recordedAt = -Infinity;
-    for (const { id } of membership.members) this.#marks.set(id, log.lastIndex + 1);
+    for (const { id } of membership.members) this.#freshIndexes.set(id, log.lastIndex + 1);
     return first;
   }
 
   /** Call it only when a change of the members may begin, and carry out the result. */
-  next(): Upkeep | null {
+  next(): DirectoryAction | null {
     const { membership, config } = this.#state;
     if (config.ownDirectory === undefined) return null;
     const { directories, members } = membership;
-    for (const known of [this.#met, this.#marks, this.#away]) {
+    for (const known of [this.#observed, this.#freshIndexes, this.#disconnected]) {
       for (const id of known.keys()) if (!members.some((one) => one.id === id)) known.delete(id);
     }
     if (directories === undefined) {
@@ -121,7 +124,8 @@ export class DirectoryKeeper {
       if (changed.includes(id)) return [this.#replace(id, record)];
       if (record === undefined) return [];
       const renewed = { ...record, ...this.#replication.heldBy(record) };
-      if (renewed.heldIndex >= (this.#marks.get(id) ?? Infinity)) this.#marks.delete(id);
+      if (renewed.heldIndex >= (this.#freshIndexes.get(id) ?? Infinity))
+        this.#freshIndexes.delete(id);
       return [renewed];
     });
     this.#recordedAt = this.#state.now;
@@ -154,7 +158,7 @@ export class DirectoryKeeper {
 
   #directoryOf(id: NodeId): DirectoryId | undefined {
     const { config } = this.#state;
-    return id === config.id ? config.ownDirectory?.id : this.#met.get(id)?.directory;
+    return id === config.id ? config.ownDirectory?.id : this.#observed.get(id)?.directory;
   }
 
   /** A single member has nobody who could notice a loss, so it records nothing. */
@@ -162,7 +166,7 @@ export class DirectoryKeeper {
     const { membership, membershipIndex, quorum, config, peers } = this.#state;
     if (config.ownDirectory === undefined || this.isHeld || peers.length === 0) return null;
     // Such a member may be unable to read the entry.
-    if ([...this.#met.values()].some(({ directory }) => directory === undefined)) return null;
+    if ([...this.#observed.values()].some(({ directory }) => directory === undefined)) return null;
     if (!quorum.reached((id) => this.#directoryOf(id) !== undefined)) return null;
     const records = membership.members.flatMap(({ id: member }) => {
       const directory = this.#directoryOf(member);
@@ -176,7 +180,7 @@ export class DirectoryKeeper {
   #replace(member: NodeId, former: DirectoryRecord | undefined): DirectoryRecord {
     const record = { member, directory: this.#directoryOf(member) ?? 0, heldIndex: 0, heldTerm: 0 };
     this.#replication.beginAnew(member);
-    this.#marks.set(member, this.#state.log.lastIndex + 1);
+    this.#freshIndexes.set(member, this.#state.log.lastIndex + 1);
     if (former === undefined) return record;
     this.#state.notify({ type: 'directoryReplaced', peer: member });
     return { ...record, isReplacement: true };
@@ -187,14 +191,14 @@ export class DirectoryKeeper {
     const ageMs = now - this.#recordedAt;
     if (ageMs >= renewalMs && log.commitIndex > membershipIndex) return true;
     if (ageMs < config.electionTimeoutMinMs) return false;
-    return [...this.#marks].some(([id, index]) => {
+    return [...this.#freshIndexes].some(([id, index]) => {
       const record = recordOf(membership, id);
       return record && this.#replication.heldBy(record).heldIndex >= index;
     });
   }
 
   #needsEntry(): boolean {
-    return [...this.#marks.values()].some((index) => index > this.#state.log.lastIndex);
+    return [...this.#freshIndexes.values()].some((index) => index > this.#state.log.lastIndex);
   }
 }
 

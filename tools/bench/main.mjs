@@ -10,7 +10,7 @@ const benchmarks = {
   network: ['network/main.mjs', 'three nodes with delays between them, beside etcd and Redis'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   checkpoints: ['latency/checkpoints.mjs', 'what checkpoints add to that latency'],
-  shards: ['shards/main.mjs', 'processor time per command with shards, direct and forwarded'],
+  shards: ['shards/main.mjs', 'CPU time per command with shards, direct and forwarded'],
   standby: [
     'standby/main.mjs',
     'what standbys cost, and how long a switchover and a failover take',

@@ -50,14 +50,14 @@ export class Deployment {
     return this.servers[leader.node_id - 1];
   }
 
-  /** The processor time so far, of all threads and processes. */
+  /** The CPU time so far, of all threads and processes. */
   processorSeconds() {
     return processorSecondsOf(this.servers.map(({ pid }) => pid));
   }
 
   /**
    * Waits until the servers have done the work that a load left behind, such as checkpoints and
-   * garbage collection. Resolves with the processor time after the last of that work.
+   * garbage collection. Resolves with the CPU time after the last of that work.
    *
    * @returns {Promise<number>}
    */
@@ -70,10 +70,10 @@ export class Deployment {
       marks.push(this.processorSeconds());
       if (marks.length <= steps) continue;
       if (marks.at(-1) - marks.at(-1 - steps) > steps * idleStepSeconds) continue;
-      // A checkpoint that waits for the disk takes no processor time meanwhile.
+      // A checkpoint that waits for the disk takes no CPU time meanwhile.
       const saving = await Promise.all(this.servers.map((server) => server.isSaving()));
       if (saving.includes(true)) {
-        // INFO itself takes processor time, so it is asked rarely.
+        // INFO itself takes CPU time, so it is asked rarely.
         await pause(fullRest.quietStepMs - quietStepMs);
         continue;
       }

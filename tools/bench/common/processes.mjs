@@ -15,7 +15,7 @@ export function residentMemory(pid) {
   return { now: memoryField(pid, 'VmRSS'), highest: memoryField(pid, 'VmHWM') };
 }
 
-/** The processor time of these processes and of all that they have started, also of ended ones. */
+/** The CPU time of these processes and of all that they have started, also of ended ones. */
 export function processorSecondsOf(pids) {
   return sum([...pids, ...descendantsOf(pids)].map(ownAndEndedSeconds));
 }

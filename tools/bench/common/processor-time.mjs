@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 
-/** The processor time that the servers at the ports of these loads have used so far. */
+/** The CPU time that the servers at the ports of these loads have used so far. */
 export function processorSeconds(loads) {
   const texts = loads.map(({ port }) =>
     execFileSync('redis-cli', ['-p', `${port}`, 'INFO', 'cpu']),

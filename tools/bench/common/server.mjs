@@ -80,7 +80,7 @@ export class Server extends DetachedServer {
     return residentMemory(this.pid);
   }
 
-  /** The processor time of all threads so far, and the bytes that passed the page cache. */
+  /** The CPU time of all threads so far, and the bytes that passed the page cache. */
   usage() {
     const io = readFileSync(`/proc/${this.pid}/io`, 'utf8');
     const field = (name) => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(io)[1]);

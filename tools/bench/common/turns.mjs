@@ -58,7 +58,7 @@ export async function measure({ server, beside = null, ...load }) {
 
 /**
  * Waits until no server writes a checkpoint or rewrites its log, so that no run pays for an earlier
- * one. Other work, such as a merge, shows only as processor time and gets up to `patienceMs`.
+ * one. Other work, such as a merge, shows only as CPU time and gets up to `patienceMs`.
  */
 export async function settle(servers, patienceMs = 2_000) {
   const used = () => servers.reduce((sum, server) => sum + server.usage().processorSeconds, 0);

@@ -1,4 +1,4 @@
-// Calls etcd over bare HTTP/2, so that its client takes little processor time away from it.
+// Calls etcd over bare HTTP/2, so that its client takes little CPU time away from it.
 import { once } from 'node:events';
 import { connect } from 'node:http2';
 

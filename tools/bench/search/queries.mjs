@@ -36,7 +36,7 @@ async function recallOf({ server, commandOf }, truths, seconds) {
 
 /**
  * Sends queries one at a time to several servers in turns. Returns for each its `recall`, and the
- * `ms` of processor time that its whole process needs for a query.
+ * `ms` of CPU time that its whole process needs for a query.
  *
  * @param sides each with a `server` and `commandOf(n)`
  */

@@ -72,7 +72,7 @@ export async function measureSize(size, card, { options, directory, cleanup }) {
   const used = [restartUsage, redis?.usage()].map(
     (usage) => usage && 1000 * usage.processorSeconds,
   );
-  compare('  processor time', seconds, ...used, 'restart');
+  compare('  CPU time', seconds, ...used, 'restart');
   compare('  resident memory', megabytes, kiwi.memory().now, redis?.memory().now);
 
   const faiss = corpus.searchExactly(isReal ? queryCount : 200, Math.ceil(5e6 / size), strides);
@@ -112,7 +112,7 @@ export async function measureSize(size, card, { options, directory, cleanup }) {
 }
 
 /**
- * The processor time for each further vector, in pipelines of 16. Only Kiwi syncs them. With only a
+ * The CPU time for each further vector, in pipelines of 16. Only Kiwi syncs them. With only a
  * thousand, V8's compiler would take most of that time.
  */
 async function measureWrites(size, kiwi, redis) {

@@ -1,4 +1,4 @@
-// Processor time per command with one shard and with several: npm run bench -- shards.
+// CPU time per command with one shard and with several: npm run bench -- shards.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { batchesOf, requestsOf, runLoad } from './load.mjs';
 
 const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [--depths 1,16] [--batch 100]
 
-Measures the processor time of all server processes per command, on one machine. Each process has
+Measures the CPU time of all server processes per command, on one machine. Each process has
 50 clients. A cluster client sends each command to its shard. A forwarded command goes to any other.
 
 Processes that compete for few cores need more time per command, with shards or without. So one

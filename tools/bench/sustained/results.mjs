@@ -20,7 +20,7 @@ const columns = {
 
 export const legend =
   'Figures are medians of the rounds. In parentheses: the figure of the first server divided by\n' +
-  'this one, within each round. The worst second is divided by the median second. Processor time\n' +
+  'this one, within each round. The worst second is divided by the median second. CPU time\n' +
   'covers all threads and processes, in the last phase until the server is at rest.';
 
 /**

@@ -33,7 +33,7 @@ export async function runTrial(trial, { options, directory, cleanup }) {
   return [...phases, ...(phases.length > 1 ? [wholeOf(phases)] : [])].map(withDerivedFigures);
 }
 
-/** The processor time of the last phase lasts until the server is at rest. */
+/** The CPU time of the last phase lasts until the server is at rest. */
 async function runPhases({ load, scale, clients, nodes, profile }, deployment) {
   const leader = await deployment.leader();
   const { port } = leader;

@@ -43,7 +43,7 @@ export class IncrementLoad {
         if (reply.type !== 'error') this.acknowledged++;
         else if (reply.line.startsWith('INDETERMINATE ')) this.unknown++;
         else if (!retriable.test(reply.line)) this.failures.push(reply.line);
-        // Leave some processor time for the servers.
+        // Leave some CPU time for the servers.
         await sleep(1);
       }
     } catch (error) {

@@ -18,7 +18,7 @@ beforeEach(async () => {
 afterEach(() => Promise.all([cluster.destroy(), redis.stop()]));
 
 itWithRedis(
-  'every member reports a command that failed, also after a restart, until a new full copy',
+  'every member reports a command that failed, also after a restart, until a new full sync',
   async () => {
     const first = cluster.node(0);
     const everyInfo = (pattern: RegExp) =>

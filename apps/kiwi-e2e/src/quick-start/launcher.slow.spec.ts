@@ -7,7 +7,7 @@ import { freePorts, runProgram, serverProgram } from '@kiwi/test-cluster';
 const cwd = mkdtempSync(join(tmpdir(), 'kiwi-launcher-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-// Without the bundle, loading the modules alone takes several seconds of processor time.
+// Without the bundle, loading the modules alone takes several seconds of CPU time.
 const node = (env: NodeJS.ProcessEnv, ...args: string[]) =>
   runProgram(process.execPath, args, { cwd, env, timeoutMs: 55_000 });
 

@@ -276,8 +276,8 @@ export class Executor {
   }
 
   /**
-   * Sets the clock for reads at a read point.
-   * @param clockMs the leader's clock of the read point; null: the last entry's timestamp
+   * Sets the clock for reads at a read index.
+   * @param clockMs the leader's clock of the read index; null: the last entry's timestamp
    * @param seed for commands such as RANDOMKEY; may differ between nodes
    */
   beginReads(clockMs: number | null, seed: number): void {

@@ -18,7 +18,7 @@ export interface AdminPort {
   /** Not ok when only a restart helps, for example after damage was found in the log on disk. */
   health(): Condition;
   /**
-   * Ok when there is a leader and this node has applied up to a read point, so that a read sent now
+   * Ok when there is a leader and this node has applied up to a read index, so that a read sent now
    * would be answered. With shards, the first process of a machine also answers for the others,
    * unless the scope is `process`.
    */

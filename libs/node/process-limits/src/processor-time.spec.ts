@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { processorTimeOf } from './processor-time.ts';
 
-describe('the processor time of another process', () => {
+describe('the CPU time of another process', () => {
   it('changes while it computes, stays while it is stopped, and is null after its end', async () => {
     const child = spawn(process.execPath, ['-e', 'process.title = "a) b c"; for (;;);']);
     const time = () => processorTimeOf(child.pid as number);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /**
- * The processor time that the main thread of another process has used, or null if the system does
+ * The CPU time that the main thread of another process has used, or null if the system does
  * not tell. The text only serves to be compared: it changes while that thread works. Outside Linux,
  * all threads count.
  */

@@ -109,6 +109,6 @@ export class Readiness {
       if (answer !== undefined) return answer;
       if (busySignals() !== signalsBefore && raft.status.leader !== null) return null;
     }
-    return 'no read point was confirmed in time';
+    return 'no read index was confirmed in time';
   }
 }

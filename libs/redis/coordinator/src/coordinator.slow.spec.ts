@@ -66,7 +66,7 @@ describe('a single coordinator', () => {
     );
   });
 
-  it('answers reads together with a later write of their client, without their own read point', async () => {
+  it('answers reads together with a later write of their client, without their own read index', async () => {
     await start(1);
     const leader = await cluster.leader();
     const readPoints = jest.spyOn(leader.raft, 'readIndex');
@@ -138,7 +138,7 @@ describe('a single coordinator', () => {
 });
 
 describe('a stopped coordinator', () => {
-  it('requests no more read points', async () => {
+  it('requests no more read indexes', async () => {
     await start(1);
     const node = await cluster.leader();
     await node.raft.stop();

@@ -193,7 +193,7 @@ export class Coordinator implements LocalBatches {
     return this.#components.consensus.raft.status.persistedIndex >= this.executedIndex;
   }
 
-  /** The clock for read points that this node confirms as leader, in Unix ms. */
+  /** The clock for read indexes that this node confirms as leader, in Unix ms. */
   readStamp(): number {
     return this.#components.consensus.isFrozen ? 0 : this.clocks.now();
   }
@@ -333,7 +333,7 @@ export class Coordinator implements LocalBatches {
 
   /**
    * Submits a command that only reads. It waits for earlier writes of the same client in flight;
-   * otherwise it gets a read point.
+   * otherwise it gets a read index.
    */
   read(client: CoordinatorClient, command: DataCommand, args: readonly string[], db: number): void {
     this.#components.openBatches.addUnlogged(

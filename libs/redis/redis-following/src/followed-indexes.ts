@@ -36,7 +36,7 @@ export class FollowedIndexes {
     this.#named = followed.following.leftOut.size;
   }
 
-  /** A full copy begins, which has dropped all indexes. */
+  /** A full sync begins, which has dropped all indexes. */
   clear(): void {
     this.#carried.clear();
     this.#named = 0;

@@ -78,7 +78,7 @@ describeWithRedis('Members that lose their leader', () => {
     return rounds;
   }
 
-  it('continue with the next command of the Redis, without another full copy', async () => {
+  it('continue with the next command of the Redis, without another full sync', async () => {
     let isOver = false;
     const loading = load(() => isOver);
     const [first] = cluster.nodes as [MemoryNode];

@@ -128,7 +128,7 @@ export class UpstreamReader {
       if (asked.mayLackAliases) this.#options.logger.warn('aliases_unknown', {});
       return asked.steps;
     } catch (error) {
-      // Each new full copy costs the Redis a fork.
+      // Each new full sync costs the Redis a fork.
       throw error instanceof UnfinishedUpgrade ? new PermanentError(error.message) : error;
     } finally {
       connection.close();

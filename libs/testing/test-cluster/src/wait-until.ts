@@ -8,7 +8,7 @@ export async function waitUntil<T>(
 ): Promise<T> {
   const deadline = Date.now() + timeoutMs;
   let lastError: unknown = null;
-  // The pause grows, because each question takes processor time from the servers.
+  // The pause grows, because each question takes CPU time from the servers.
   for (let pauseMs = 20; Date.now() < deadline; pauseMs = Math.min(pauseMs + 5, 100)) {
     try {
       const value = await condition();

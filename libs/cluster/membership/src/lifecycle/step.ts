@@ -15,7 +15,7 @@ interface ShardFacts {
 export type MemberEvent =
   /** The cluster has recorded that this member runs in another directory than it had. */
   | { readonly type: 'directoryReplaced' }
-  /** It counts again, and has reached a read point. */
+  /** It counts again, and has reached a read index. */
   | { readonly type: 'rebuilt' }
   /** The digests of a quorum differ from its own. */
   | { readonly type: 'outvoted' }

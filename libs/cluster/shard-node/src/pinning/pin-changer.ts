@@ -46,7 +46,7 @@ export class PinChanger {
     this.#host = host;
   }
 
-  /** Answers in a member of shard 0, after a read point. */
+  /** Answers in a member of shard 0, after a read index. */
   async read(): Promise<PinnedState> {
     const { coordinator } = this.#host;
     const failure = await reachReadPoint(coordinator);

@@ -35,7 +35,7 @@ const moveTimeoutMs = 10_000;
 const heavyMoveTimeoutMs = 60_000;
 const quickSurveyTimeoutMs = 1_000;
 
-/** Logs a frame of a change of shards. It rejects if that takes long. */
+/** Logs a frame of a resharding. It rejects if that takes long. */
 export async function commitFrame(
   { coordinator }: Pick<MemberComponents, 'coordinator'>,
   clock: Clock,

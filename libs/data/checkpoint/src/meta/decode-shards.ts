@@ -43,5 +43,5 @@ export function decodeGroups(value: unknown): StoredState['groups'] {
 export function decodeResharding(value: unknown): StoredResharding | null {
   if (value === undefined) return null;
   if (isStoredResharding(value)) return value;
-  throw corrupt('has no valid change of shards');
+  throw corrupt('has no valid resharding');
 }

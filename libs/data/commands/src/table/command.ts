@@ -343,7 +343,7 @@ export interface FreeMemory {
 
 /**
  * A command that works on the keyspace. A command with the flag `write` goes through the log; any
- * other runs at the read point.
+ * other runs at the read index.
  */
 export interface DataCommand extends CommandInfo {
   readonly handler: CommandHandler;

@@ -91,7 +91,7 @@ export function setCommandCount(entry: Buffer, commandCount: number): void {
  * commands.
  *
  * An origin requests a later timestamp when one of its reads found a key that is expired by the
- * clock of the read point. This saves the read another round, but the reply is correct without it.
+ * clock of the read index. This saves the read another round, but the reply is correct without it.
  * So the leader may ignore the request of a faulty node, or of one that knew a leader with a wrong
  * clock.
  */

@@ -80,7 +80,7 @@ export class FollowedData {
     return state.data === 'partial' && isReader ? loading : null;
   }
 
-  /** Deletes all data for a full copy, unless there is a newer link. */
+  /** Deletes all data for a full sync, unless there is a newer link. */
   resync(link: string, replicationId: string): void {
     // The address may belong to this cluster. It would delete its own data.
     const isItself = replicationId !== '' && replicationId === this.#host.ownStream();

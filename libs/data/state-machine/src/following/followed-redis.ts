@@ -33,13 +33,13 @@ export interface StoredFollowing extends StreamPosition {
   readonly data: DataState;
   /** The log's clock when the cluster last received something, in Unix ms. */
   readonly heardMs: number;
-  /** Present from a lasting fault until a full copy is complete. */
+  /** Present from a lasting fault until a full sync is complete. */
   readonly loss?: Loss | undefined;
   /** Only a checkpoint has them here; see `FollowedRedis.leftOut`. */
   readonly leftOut?: readonly LeftOutKey[] | undefined;
 }
 
-/** The Redis has data that the cluster could not take over. Only a full copy can mend that. */
+/** The Redis has data that the cluster could not take over. Only a full sync can mend that. */
 interface Loss {
   /** The reason as operators read it. */
   readonly reason: string;

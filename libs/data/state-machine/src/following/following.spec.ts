@@ -156,7 +156,7 @@ describe('A followed command that fails', () => {
     expect(member.machine.followed.state).toMatchObject({ isLinked: false, fault });
   });
 
-  it('prevents a takeover until a full copy is complete', () => {
+  it('prevents a takeover until a full sync is complete', () => {
     const member = failed();
     member.apply(['REPLICAOF', 'NO', 'ONE']);
     member.apply(['REPLICAOF', 'host', '6379'], linkFrame.of({ link: 'b', fault: '' }).args);

@@ -68,7 +68,7 @@ describe('the only shard', () => {
     expect(listOf(only)).toEqual([1, 2]);
   });
 
-  it('changes nothing once a change of shards has begun', () => {
+  it('changes nothing once a resharding has begun', () => {
     const [only] = shardsOf(1) as [ShardMember];
     only.log(planFrame.of({ serial: 0, from: 1, to: 2, allowsPause: false, slots: 1, heavy: [] }));
     expect([begin(only, true), listOf(only)]).toEqual(['resharding', []]);
@@ -137,7 +137,7 @@ describe('several shards', () => {
     expect(first.machine.followed.isFollowing).toBe(false);
   });
 
-  it('exclude a change of shards', () => {
+  it('exclude a resharding', () => {
     const [first] = pair();
     begin(first, true);
     first.log(planFrame.of({ serial: 0, from: 2, to: 3, allowsPause: false, slots: 1, heavy: [] }));

@@ -6,7 +6,7 @@
 
 export interface StoredLibraryChanges {
   readonly version: number;
-  /** A shard with a lower version has missed a flush, or too much, and needs a full copy. */
+  /** A shard with a lower version has missed a flush, or too much, and needs a full sync. */
   readonly floor: number;
   /**
    * The version of the last change of each library, the oldest first. In another shard than 0, they

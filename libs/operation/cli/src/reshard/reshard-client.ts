@@ -20,7 +20,7 @@ export function askProgress({ target }: ShardedCluster): Promise<ReshardProgress
   return unlessFailed(new AdminClient(target, 3_000).get(path));
 }
 
-/** Talks to a cluster about its change of shards. It repeats a request until a machine answers. */
+/** Talks to a cluster about its resharding. It repeats a request until a machine answers. */
 export class ReshardClient {
   /** The first is the one that has answered last. */
   readonly #targets: Target[];

@@ -13,7 +13,7 @@ const sleepMsMax = 300;
 /** Times in ms since any start. */
 export interface MachineTimes {
   now(): number;
-  /** The processor time of this process. */
+  /** The CPU time of this process. */
   used(): number;
   /** The idle time of all cores together. */
   idle(): number;

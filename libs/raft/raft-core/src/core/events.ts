@@ -42,7 +42,7 @@ export type RaftEvent =
   /** Proposes one log entry per element of `data`, all or none. */
   | { readonly type: 'propose'; readonly id: RequestId; readonly data: readonly Uint8Array[] }
   /**
-   * Requests a linearizable read point, also on followers. `now` is the ticks' clock, read after
+   * Requests a linearizable read index, also on followers. `now` is the ticks' clock, read after
    * the request was made and just before this step. Without it, no lease is used, and reads are
    * batched as if all peers were near.
    */

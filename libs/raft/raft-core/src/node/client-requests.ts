@@ -25,7 +25,7 @@ export interface RequestHost {
   holdsLease(): boolean;
 }
 
-/** Pending requests of a node's callers: proposals, read points, and others. */
+/** Pending requests of a node's callers: proposals, read indexes, and others. */
 export class ClientRequests {
   readonly #host: RequestHost;
   readonly #requests = new Requests(proposeId);
@@ -154,7 +154,7 @@ function settleAll(proposals: readonly Proposal[], outcome: Outcome): void {
 }
 
 interface ReadWaiter {
-  /** Called when the read point is applied. */
+  /** Called when the read index is applied. */
   readonly ready: () => void;
   readonly fail: (error: Error) => void;
 }
@@ -164,13 +164,13 @@ interface Waiting {
   readonly waiter: ReadWaiter;
 }
 
-/** Reads that have their read point and wait until the state machine has reached it. */
+/** Reads that have their read index and wait until the state machine has reached it. */
 class ReadWaiters {
   /** The waiters are in ascending order of index. */
   #waiting: Waiting[] = [];
 
   add(index: LogIndex, waiter: ReadWaiter): void {
-    // The newest read point nearly always has the highest index.
+    // The newest read index nearly always has the highest index.
     let at = this.#waiting.length;
     while (at > 0 && (this.#waiting[at - 1]?.index ?? 0) > index) at--;
     this.#waiting.splice(at, 0, { index, waiter });

@@ -93,7 +93,7 @@ describe('with lease reads', () => {
     expect(applied).toEqual(['x']);
   });
 
-  it('a stall between the read point and the answer makes the node repeat the request', async () => {
+  it('a stall between the read index and the answer makes the node repeat the request', async () => {
     let stallMs = 0;
     let stallInStamp = false;
     const c = new TestCluster(3, { leaseReads });

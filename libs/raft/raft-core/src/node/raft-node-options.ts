@@ -90,7 +90,7 @@ export interface RaftNodeOptions {
   readonly priority?: number;
   readonly limits?: Partial<RaftLimits>;
   /**
-   * The application clock for read points (`ReadPoint.stamp`), read on the leader. Default: always
+   * The application clock for read indexes (`ReadPoint.stamp`), read on the leader. Default: always
    * 0.
    */
   readonly readStamp?: () => number;

@@ -43,7 +43,7 @@ describe('reads', () => {
     expect(await node.read(() => 1, { consistency: 'local' })).toBe(1);
   });
 
-  it('wait until the state machine has reached their read point', async () => {
+  it('wait until the state machine has reached their read index', async () => {
     let openGate: () => void = () => undefined;
     const gate = new Promise<void>((resolve) => {
       openGate = resolve;

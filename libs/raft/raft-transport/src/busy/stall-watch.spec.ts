@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { StallWatch } from './stall-watch.ts';
 
-/** Samples 100 ms apart. Each has the pulses and the processor time so far. */
+/** Samples 100 ms apart. Each has the pulses and the CPU time so far. */
 function states(...samples: readonly (readonly [number, number])[]): string[] {
   const watch = new StallWatch(300);
   return samples.map(([pulses, cpuMs], i) => watch.observe({ nowMs: 100 * i, pulses, cpuMs }));

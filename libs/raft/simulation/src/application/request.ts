@@ -13,7 +13,7 @@ export type RequestOutcome =
       readonly results: readonly unknown[];
     }
   /**
-   * The node has applied everything that a linearizable read must see. `index` was its read point.
+   * The node has applied everything that a linearizable read must see. `index` was its read index.
    */
   | { readonly type: 'read'; readonly index: LogIndex; readonly result: unknown }
   | { readonly type: 'done' }
@@ -53,7 +53,7 @@ export interface PendingRequest extends SimulatedRequest {
   readonly data: readonly Uint8Array[];
   /** The lowest index that a linearizable read must see. */
   readonly readFloor: LogIndex;
-  /** The query to run on the state machine once the read point is applied. */
+  /** The query to run on the state machine once the read index is applied. */
   readonly query: (() => unknown) | null;
   /** Set when the core has answered. It answers each request once. */
   answered: boolean;

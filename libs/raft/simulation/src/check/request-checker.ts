@@ -80,7 +80,7 @@ export class RequestChecker {
     return this.#committed.lastIndex;
   }
 
-  /** A read point was returned. */
+  /** A read index was returned. */
   readReady(node: ObservedNode, request: PendingRequest, index: LogIndex): void {
     if (index > this.#committed.lastIndex) {
       violated('read-linearizable', `${node.id} reads at ${index}, which may never be committed`);

@@ -5,7 +5,7 @@ import type { ObservedNode } from '../check/observed-node.ts';
 
 /**
  * Tracks the requests of one run of a node until their outcome, as `RaftNode` does. Applied entries
- * decide a proposal. A read waits until its read point is applied.
+ * decide a proposal. A read waits until its read index is applied.
  */
 export class RequestTracker {
   readonly #node: ObservedNode;
@@ -109,7 +109,7 @@ export class RequestTracker {
     this.serveReads();
   }
 
-  /** Answers the reads whose read point is applied. */
+  /** Answers the reads whose read index is applied. */
   serveReads(): void {
     if (this.#reads.length === 0) return;
     const waiting = this.#reads;

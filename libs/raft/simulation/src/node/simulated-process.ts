@@ -50,7 +50,7 @@ export class SimulatedProcess {
   #appliedIndex: LogIndex;
   #applyScheduled = false;
   #applyPaused = false;
-  /** Reads whose lease ended before their read point was returned. */
+  /** Reads whose lease ended before their read index was returned. */
   #askAgain: RequestId[] = [];
 
   constructor(node: RunningNode, core: SimulatedCore, options: NodeOptions) {

@@ -32,7 +32,7 @@ export interface Traffic {
   /** The number of operations in batches that were sent and are not yet applied. */
   readonly inFlight: number;
   readonly batchesInFlight: number;
-  /** The number of reads that wait for their read point. */
+  /** The number of reads that wait for their read index. */
   readonly readsInFlight: number;
   /** Whether no batch for the log is open or in flight. */
   readonly isOnlyReading: boolean;
@@ -63,12 +63,12 @@ export interface BatchWindowHost {
 
 /**
  * Decides when a batch closes. Each batch costs every node messages, a sync and wake-ups: about
- * half a millisecond of processor time, whatever its size. So a few larger batches are cheaper than
+ * half a millisecond of CPU time, whatever its size. So a few larger batches are cheaper than
  * many small ones, and a batch may stay open for a moment:
  *
  * - **More turns.** Data that arrived while this turn's commands were parsed is already in the
  *   sockets. An additional turn of the event loop costs some ten microseconds.
- * - **Group commit with a delay**; see `GroupDelay`. Reads have it too, if their read point costs
+ * - **Group commit with a delay**; see `GroupDelay`. Reads have it too, if their read index costs
  *   messages.
  * - **Pacing** replaces that delay between far members, where the batch before is only on the wire.
  *   Batches keep a short gap, so that a burst does not use up the room for a whole round trip.

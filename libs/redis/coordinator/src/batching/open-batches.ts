@@ -66,7 +66,7 @@ export class OpenBatches {
 
   /**
    * Adds an operation that is not logged. It waits for writes of the same client in flight;
-   * otherwise it gets a read point.
+   * otherwise it gets a read index.
    */
   addUnlogged(operation: Operation): void {
     const client = operation.client;
@@ -186,7 +186,7 @@ export class OpenBatches {
   /**
    * Moves reads whose clients have since sent a write into the batch with that write, before the
    * operations of this turn. Returns the other reads. At their position in the log, the moved reads
-   * see a state at least as new as at a read point. Their clients get all replies together instead
+   * see a state at least as new as at a read index. Their clients get all replies together instead
    * of a few of them slightly earlier.
    */
   private withoutThoseOfBatch(operations: Operation[]): Operation[] {

@@ -36,7 +36,7 @@ export class Clocks {
   }
 
   /**
-   * The time that this node as leader assigns to log entries and read points: an integer in Unix
+   * The time that this node as leader assigns to log entries and read indexes: an integer in Unix
    * ms. It may go back.
    */
   now(): number {

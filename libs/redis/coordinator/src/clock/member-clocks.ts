@@ -21,8 +21,8 @@ export interface MemberClocksHost extends Host<'clock' | 'consensus' | 'peers'> 
 
 /**
  * Compares the clocks of the members. As leader, this node assigns the time of its own clock to log
- * entries and read points, unless a majority agrees on another time. So a single wrong clock has no
- * effect in a cluster of three, even on the leader.
+ * entries and read indexes, unless a majority agrees on another time. So a single wrong clock has
+ * no effect in a cluster of three, even on the leader.
  *
  * Each clock is stored as its offset from this node's monotonic clock. So the offsets of the others
  * stay valid when this node's own clock is stepped.

@@ -5,7 +5,7 @@ import type { Turn } from '../turn.ts';
 
 /**
  * Defers a read while its client has too many unread replies, or while its keys come from disk. The
- * read has its read point by then, and any later state is as good. It is not deferred while a write
+ * read has its read index by then, and any later state is as good. It is not deferred while a write
  * of the same client is in flight: the write may come after it, and the read must run at its
  * position in the log. A client submits nothing while it has deferred operations, so all operations
  * that follow are reads too.

@@ -28,10 +28,10 @@ export interface ReadLaneHost extends Host<'clock' | 'stateMachine' | 'consensus
 }
 
 /**
- * Reads that need no log entry. Each batch requests one read point (ReadIndex, Raft thesis section
+ * Reads that need no log entry. Each batch requests one read index (ReadIndex, Raft thesis section
  * 6.4), and batches are answered in the order in which they were formed. A write batch of this node
  * answers all read batches formed before it first. It was proposed after those reads had arrived,
- * so its position in the log is a valid read point for them.
+ * so its position in the log is a valid read index for them.
  */
 export class ReadLane {
   /**
@@ -46,7 +46,7 @@ export class ReadLane {
   readonly #executor: Reader;
   #waiting: ReadBatch[] = [];
   #lastId = 0;
-  /** Batches up to this id have a read point… */
+  /** Batches up to this id have a read index… */
   #readyThrough = 0;
   /** …with this clock. */
   #readyStamp: number | null = null;
@@ -55,7 +55,7 @@ export class ReadLane {
   #running: ReadBatch | null = null;
   /**
    * This node's state contains everything that was acknowledged before this time in ms.
-   * `#freshStamp` is the clock of that read point.
+   * `#freshStamp` is the clock of that read index.
    */
   #freshAsOfMs = -Infinity;
   #freshStamp: number | null = null;
@@ -75,13 +75,13 @@ export class ReadLane {
     return this.#waiting.length === 0;
   }
 
-  /** The number of operations in the last batch, while it has no read point. */
+  /** The number of operations in the last batch, while it has no read index. */
   get unconfirmed(): number {
     return this.#lastId > this.#readyThrough ? (this.#waiting.at(-1)?.operations.length ?? 0) : 0;
   }
 
   /**
-   * Adds a batch and requests its read point. `after` is a write batch of this node that must be
+   * Adds a batch and requests its read index. `after` is a write batch of this node that must be
    * applied first.
    */
   add(operations: Operation[], formedMs: number, after: WriteBatch | null): void {
@@ -92,7 +92,7 @@ export class ReadLane {
 
   /**
    * Answers a read from this node's state, if the state is known to contain everything acknowledged
-   * up to `maxAgeMs` ago. That is the case when a read point requested since then has been applied.
+   * up to `maxAgeMs` ago. That is the case when a read index requested since then has been applied.
    * Do not call it inside `apply`.
    */
   answerNow(operation: Operation, maxAgeMs: number): boolean {
@@ -130,10 +130,10 @@ export class ReadLane {
     }
   }
 
-  /** Answers the batches that have a read point and wait for nothing else. */
+  /** Answers the batches that have a read index and wait for nothing else. */
   drain(): void {
     if (this.postponed.hasResumed) {
-      // They have had their read point, and their clients may have later reads in any batch.
+      // They have had their read index, and their clients may have later reads in any batch.
       const operations = this.postponed.takeResumed();
       this.#waiting.unshift(new ReadBatch(0, operations, this.#host.clock.now(), null));
     }
@@ -243,7 +243,7 @@ export class ReadLane {
   }
 
   /**
-   * Answers batches without a read point with an error, except those that must wait for a write.
+   * Answers batches without a read index with an error, except those that must wait for a write.
    */
   #fail(reason: string): void {
     let batch = this.#waiting[0];
@@ -258,7 +258,7 @@ export class ReadLane {
   }
 
   /**
-   * One request serves all waiting batches, because a later read point is also valid for earlier
+   * One request serves all waiting batches, because a later read index is also valid for earlier
    * reads.
    */
   #retryLater(): void {

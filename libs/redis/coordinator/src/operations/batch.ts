@@ -138,7 +138,7 @@ function framesOf(operations: readonly Operation[]): BatchBuilder {
   return frames;
 }
 
-/** Operations that need a read point but no entry. */
+/** Operations that need a read index but no entry. */
 export class ReadBatch {
   readonly operations: Operation[];
   readonly formedMs: number;

@@ -4,7 +4,7 @@ import type { CoordinatorClient } from './client.ts';
 
 /**
  * - `write`: logged; runs on every node when its entry is applied.
- * - `read`: runs on this node, at its position in the batch or at a read point.
+ * - `read`: runs on this node, at its position in the batch or at a read index.
  * - `local`: accesses no data (PING, CLIENT …) and only keeps its position in the order of replies.
  */
 export type OperationKind = 'write' | 'read' | 'local';

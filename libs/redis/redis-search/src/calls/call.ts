@@ -18,13 +18,13 @@ export interface CallOptions {
 /** One run of a command, and the reasons to end it early. */
 export class Call {
   readonly session: Session | null;
-  /** Whether it runs within EXEC. Its task must not wait then, and has its read point. */
+  /** Whether it runs within EXEC. Its task must not wait then, and has its read index. */
   readonly isImmediate: boolean;
   /** Whether it goes on without its client, because it has begun to change something. */
   isCommitted = false;
   /** Whether it has deleted keys, so that no later error may deny that. */
   hasDeleted = false;
-  /** The leader's clock at its read point, in Unix ms. Keys that are due by then must not count. */
+  /** The leader's clock at its read index, in Unix ms. Keys that are due by then must not count. */
   readMs = 0;
   /** The memory of its results so far. */
   heldBytes = 0;

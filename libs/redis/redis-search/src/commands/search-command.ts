@@ -111,7 +111,7 @@ export const noSuchIndex = (name: string): CommandError =>
   new CommandError(`${name.slice(0, 128)}: no such index`);
 export const unknownIndex = (): CommandError => new CommandError('Unknown index name');
 
-/** Finds the index of the first argument, as of a read point, if the user may use it. */
+/** Finds the index of the first argument, as of a read index, if the user may use it. */
 export function* namedIndex(
   request: Request,
   missing: (name: string) => CommandError,

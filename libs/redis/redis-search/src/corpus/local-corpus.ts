@@ -16,14 +16,14 @@ import type { Versions, Work } from './pinned-run.ts';
 import { Views } from './views.ts';
 import type { Narrow } from './views.ts';
 
-/** A read point, and how much its connection had received when the node asked for it. */
+/** A read index, and how much its connection had received when the node asked for it. */
 interface KnownPoint {
   readonly bytesIn: number;
   readonly readMs: number;
   readonly askedMs: number;
 }
 
-/** After a command that has waited, such as BLPOP, a query takes a new read point. */
+/** After a command that has waited, such as BLPOP, a query takes a new read index. */
 const sharedPointMs = 50;
 
 function* countsOf({ view }: ShardContent) {
@@ -47,7 +47,7 @@ export class LocalCorpus implements Corpus {
   }
 
   /**
-   * Takes the call's read point. One serves all queries of a pipeline that had arrived before it,
+   * Takes the call's read index. One serves all queries of a pipeline that had arrived before it,
    * because the writes between them are applied on this node before their replies.
    */
   *catalog(call: Call): Task<Catalog> {

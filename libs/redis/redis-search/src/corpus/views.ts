@@ -47,7 +47,7 @@ export class Views {
     this.#calls = calls;
   }
 
-  /** The call has had its read point. The work may run several times, and end at any step. */
+  /** The call has had its read index. The work may run several times, and end at any step. */
   *with<T>(call: Call, target: Target, work: Work<T>, narrow?: Narrow): Task<T> {
     const { heldBytes } = call;
     for (let attempts = 0; ; attempts++) {
@@ -74,7 +74,7 @@ export class Views {
     return kept.live;
   }
 
-  /** Waits until a pin would have all up to the read point, and nothing that is due by it. */
+  /** Waits until a pin would have all up to the read index, and nothing that is due by it. */
   *#ready(call: Call, target: Target, goal: Goal): Task<LiveIndex> {
     const { coordinator, keyspace } = this.#context;
     for (;;) {

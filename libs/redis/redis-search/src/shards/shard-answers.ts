@@ -109,7 +109,7 @@ export class ShardAnswers {
     }
   }
 
-  /** Takes the read point. The result has the very definition that the client's process has. */
+  /** Takes the read index. The result has the very definition that the client's process has. */
   *#targetOf(call: Call, about: AboutIndex): Task<Target> {
     const { coordinator } = this.#context;
     const { catalog, slots } = coordinator.stateMachine;

@@ -3,10 +3,10 @@
  *
  * Steps of a query:
  *
- * 1. Shard 0 tells the catalog, after a read point.
+ * 1. Shard 0 tells the catalog, after a read index.
  * 2. If scores need them, the shards give their statistics, and this process adds them up.
  *    For BM25STD.NORM, they then give their best hits.
- * 3. The shards give their results. Each takes a read point of its own.
+ * 3. The shards give their results. Each takes a read index of its own.
  *
  * No call is `isCommitted`, because it reaches the shards only while its client is connected.
  *

@@ -7,7 +7,7 @@ export function reachReadPoint(
   coordinator: Pick<Coordinator, 'transaction'>,
 ): Promise<string | null> {
   return new Promise((resolve) => {
-    // It reads nothing, which takes a read point all the same.
+    // It reads nothing, which takes a read index all the same.
     coordinator.transaction(new OwnRequest(resolve), { steps: [], watcher: null });
   });
 }

@@ -39,7 +39,7 @@ export type Receiver = (bytes: Buffer, isLent: boolean) => void;
 /**
  * Reads a socket into one buffer that all connections share, and lends the bytes to `received`.
  * Otherwise each read would allocate 64 KiB, release most of it, and pass through the queue of a
- * stream. That takes half of the processor time that Node.js needs for a small request.
+ * stream. That takes half of the CPU time that Node.js needs for a small request.
  *
  * The option `onread` of `net.Socket` does the same, but Node.js offers it only for outgoing
  * connections. So it is set on the accepted socket in the way the constructor does it. If this

@@ -11,7 +11,7 @@ export interface ProcessView {
   /** The operating system and the processor, such as `linux x64`. */
   readonly system: string;
   readonly nodeVersion: string;
-  /** The processor time since the start, in microseconds. */
+  /** The CPU time since the start, in microseconds. */
   cpuUsage(): { readonly user: number; readonly system: number };
   /** The memory in use, in bytes. */
   memoryUsage(): Readonly<Record<'rss' | 'heapUsed' | 'heapTotal' | 'external', number>>;

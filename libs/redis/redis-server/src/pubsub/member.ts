@@ -57,7 +57,7 @@ export interface Member {
 /** A member that keeps up applies an entry within this time after the leader has appended it. */
 const recentMs = 1_000;
 
-/** @param hasCaughtUp whether the process has reached a read point since its start */
+/** @param hasCaughtUp whether the process has reached a read index since its start */
 export function memberOf(
   coordinator: Coordinator,
   peers: PubSubPeers,

@@ -1,14 +1,14 @@
 /**
  * Decides where in the log a subscription starts. A member may apply old entries at any time: after
  * a restart, a rebuild, a partition or a pause. It cannot tell by itself, so each new subscription
- * waits for a read point. Whatever the member applies after that is newer than the subscription.
+ * waits for a read index. Whatever the member applies after that is newer than the subscription.
  *
  * Until then, a message of the log is treated in one of three ways:
  *
  * - It is delivered if it is recent (`Member.isBehind`). So a member that keeps up also serves a
  *   client that does not wait for its confirmation.
  * - Otherwise it is dropped while the confirmation is held back, because nothing is promised yet.
- * - Otherwise the subscriber is disconnected. Its subscription was confirmed without a read point,
+ * - Otherwise the subscriber is disconnected. Its subscription was confirmed without a read index,
  *   so nobody knows whether the message is older.
  *
  * A wrong clock can therefore never lose a message that was promised.
@@ -16,7 +16,7 @@
 import { Queue } from '../queue.ts';
 import type { Member } from './member.ts';
 
-/** After this many ticks without a leader, subscriptions are confirmed without a read point. */
+/** After this many ticks without a leader, subscriptions are confirmed without a read index. */
 const leaderTicksMax = 2;
 
 interface Confirmation {
@@ -33,7 +33,7 @@ interface StartsHost {
 export class SubscriptionStarts {
   readonly #host: StartsHost;
   readonly #confirmations = new Queue<Confirmation>();
-  /** The subscriptions of one turn are a round, and share a read point. */
+  /** The subscriptions of one turn are a round, and share a read index. */
   #round = 0;
   #confirmedRound = 0;
   #startedRound = 0;
@@ -45,7 +45,7 @@ export class SubscriptionStarts {
     this.#host = host;
   }
 
-  /** Whether any subscription still waits for its read point. */
+  /** Whether any subscription still waits for its read index. */
   get arePending(): boolean {
     return this.#startedRound < this.#round;
   }

@@ -184,7 +184,7 @@ it('a server without checkpoints says that it cannot be followed', async () => {
   await follow('PSYNC ? -1')(/^\n*-NOMASTERLINK this server keeps no checkpoints\r\n$/);
 });
 
-it('an export waits for a read point, because other members may be ahead', async () => {
+it('an export waits for a read index, because other members may be ahead', async () => {
   await start();
   const { coordinator, statistics } = server.redis.context;
   const read = jest.spyOn(coordinator, 'transaction').mockImplementationOnce(() => undefined);

@@ -21,7 +21,7 @@ export function highestOf(ids: readonly StreamId[]): StreamId {
   return ids.reduce((a, b) => (compareStreamIds(a, b) < 0 ? b : a), streamIdMin);
 }
 
-/** A change of shards has its steps seconds apart, so a call never needs as many attempts. */
+/** A resharding has its steps seconds apart, so a call never needs as many attempts. */
 const attemptsMax = 4;
 
 /**

@@ -105,7 +105,7 @@ export class ShardFeed {
    */
   async #prepareExport(pinned: PinnedList): Promise<void> {
     const reply = pinned.length > 0 ? await this.#connection.ask('DBSIZE') : '';
-    // A shard turns a read back only after its read point, so that notice of two lines will do.
+    // A shard turns a read back only after its read index, so that notice of two lines will do.
     if (reply.startsWith('@')) await this.#connection.line();
     // Other programs may ask for the data as a user who may not read.
     if (/^-(?!NOPERM)/.test(reply))

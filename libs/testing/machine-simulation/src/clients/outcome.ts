@@ -14,7 +14,7 @@ export type Outcome =
  */
 type Bound = 'its reply' | 'later commands' | 'later writes';
 
-/** A change of shards refuses what a new shard could miss, such as REPLICAOF. */
+/** A resharding refuses what a new shard could miss, such as REPLICAOF. */
 const exclusion = /^ERR .* is not possible while the number of shards changes/;
 
 export function isExcluded(outcome: Outcome): boolean {

@@ -12,7 +12,7 @@ import { Operator } from './operator.ts';
 
 const route = '/cluster/reshard';
 
-/** How far the change of shards has come. It is `unknown` while shard 0 has no leader. */
+/** How far the resharding has come. It is `unknown` while shard 0 has no leader. */
 export function phaseOf({ cluster }: Stage): ReshardPhase | 'none' | 'unknown' {
   const parts = cluster.leaderOf(0)?.server?.components;
   if (parts === undefined) return 'unknown';
@@ -107,7 +107,7 @@ export class Resharder {
       const { table } = cluster.slots;
       const obstacle = (): string | null => {
         if (wanted.includes(phaseOf(stage)) || cluster.slots.table !== table) return null;
-        return `the change of shards stands still at ${JSON.stringify(summaryOf(stage))}`;
+        return `the resharding stands still at ${JSON.stringify(summaryOf(stage))}`;
       };
       const keepingMs = wanted.includes('retiring') ? 0 : receiptsKeptMs;
       await this.#operator.until(obstacle, () => this.#allowPauseIfAsked(), keepingMs);

@@ -60,7 +60,7 @@ export class Totals {
     return [
       row('times', 'seeds', 'rare path'),
       ...paths.map(([path, { times, seeds }]) => row(times, seeds, path)),
-      `${virtual.toFixed(0)} s simulated in ${cpu.toFixed(1)} s of processor time: ` +
+      `${virtual.toFixed(0)} s simulated in ${cpu.toFixed(1)} s of CPU time: ` +
         `${(virtual / cpu).toFixed(0)} times faster than real time`,
       `seeds=${this.#seeds} operations=${this.#operations} violations=${this.violations}`,
     ];

@@ -81,7 +81,7 @@ async function reshard(stage: Stage): Promise<void> {
 
 /**
  * All machines stand still while emptied shards wait for their retirement. The clients have gone,
- * and two minutes of heartbeats would take a third of the run's processor time.
+ * and two minutes of heartbeats would take a third of the run's CPU time.
  */
 async function suspendUntilRetirement(stage: Stage): Promise<void> {
   const { cluster, faults, scheduler } = stage;

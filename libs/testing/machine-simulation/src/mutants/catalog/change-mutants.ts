@@ -7,7 +7,7 @@ const reshardingFile = 'libs/data/state-machine/src/resharding/resharding.ts';
 const nodeFile = 'libs/cluster/shard-node/src/shard-node.ts';
 const mapFile = 'libs/base/sharding/src/cluster-map.ts';
 
-/** Mistakes by which a change of shards meets something that it excludes, or that assumes none. */
+/** Mistakes by which a resharding meets something that it excludes, or that assumes none. */
 export const changeMutants: readonly Mutant[] = [
   {
     name: 'change-with-earlier-release',

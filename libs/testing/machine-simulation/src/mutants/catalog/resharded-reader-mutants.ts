@@ -1,7 +1,7 @@
 import * as readers from '../../scenarios/cases/resharded-readers.ts';
 import type { Mutant } from '../mutant.ts';
 
-/** Mistakes by which a change of shards hides something from a reader or a subscriber. */
+/** Mistakes by which a resharding hides something from a reader or a subscriber. */
 export const reshardedReaderMutants: readonly Mutant[] = [
   {
     name: 'reader-trusts-old-table',

@@ -94,7 +94,7 @@ export const sessionMutants: readonly Mutant[] = [
   },
   {
     name: 'read-without-read-point',
-    mistake: 'A read that got no read point is answered from the state of its node.',
+    mistake: 'A read that got no read index is answered from the state of its node.',
     scenario: writes.readWhileCutOff,
     file: reads,
     find: 'if (this.#waiting.length > 0) this.#ask(this.#lastId, true);',

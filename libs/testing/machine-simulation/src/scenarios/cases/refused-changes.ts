@@ -1,4 +1,4 @@
-// What must not happen together with a change of shards.
+// What must not happen together with a resharding.
 import assert from 'node:assert/strict';
 import type { ReshardAnswer, ReshardRequest } from '@kiwi/sharding';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';

@@ -143,7 +143,7 @@ export const readAfterWrite: Scenario = {
 export const readBeforeWrite: Scenario = {
   async play(stage, { follower }) {
     const client = await clientAt(stage, follower);
-    // The read point comes after the write, as it does when its first request is lost.
+    // The read index comes after the write, as it does when its first request is lost.
     const raft = follower.server?.components.raft;
     assert.ok(raft);
     const readIndex = raft.readIndex.bind(raft);

@@ -80,7 +80,7 @@ export class Writer {
     try {
       while (!this.#stopped && taken.group.certain && pipelines-- > 0) {
         await this.#pipeline(client, taken, depth);
-        // Leave some processor time for the servers.
+        // Leave some CPU time for the servers.
         await sleep(1);
       }
     } finally {

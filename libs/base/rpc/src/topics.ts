@@ -32,7 +32,7 @@ export const numbers: Words<readonly number[]> = {
   decode: (all) => all.map(Number),
 };
 
-export interface TopicRequest<Args> {
+interface TopicRequest<Args> {
   /** The client in whose name the process asks. */
   readonly client: { readonly id: number; readonly address: string };
   readonly args: Args;

@@ -130,7 +130,7 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
       ...Array.from({ length: 20_000 }, (_, i) => (i * 7_919) % 20_000),
     );
     const longestElectionTimeoutMs = 2_000;
-    for (let [count, tookMs] = [1, 0]; tookMs < 1.25 * longestElectionTimeoutMs;) {
+    for (let count = 1, tookMs = 0; tookMs < 1.25 * longestElectionTimeoutMs;) {
       const sorts = Array.from({ length: count }, () => ['sort', 'numbers', 'store', 'sorted']);
       const startedMs = performance.now();
       expect((await client.multi(sorts).exec())?.at(-1)).toEqual([null, 20_000]);

@@ -87,7 +87,7 @@ async function* piecesOf(
   indexMin: number,
   options: FetchOptions,
 ): AsyncGenerator<Uint8Array> {
-  for (let [transfer, sequence] = ['', 0]; ; sequence++) {
+  for (let transfer = '', sequence = 0; ; sequence++) {
     const piece = await readPiece(address, { transfer, sequence, indexMin }, options);
     if (piece.data.length === 0) return;
     ({ transfer } = piece);

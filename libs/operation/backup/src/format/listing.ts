@@ -87,7 +87,7 @@ async function searchLastPage(
 ): Promise<readonly ListedFile[]> {
   let full: readonly ListedFile[] = [];
   let emptyFrom = (indexOfName(range.before ?? '') ?? Infinity) + 1;
-  for (let [from, span] = [near - firstSpan, firstSpan]; ;) {
+  for (let from = near - firstSpan, span = firstSpan; ;) {
     const known = full.at(-1)?.name ?? '';
     const guess = namePrefix(from);
     const page = await pageOf(target, folder, { ...range, after: guess > known ? guess : known });

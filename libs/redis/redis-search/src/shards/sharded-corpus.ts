@@ -139,7 +139,7 @@ export class ShardedCorpus implements Corpus {
   /** It walks the slots in order, as SCAN does, so it meets each key wherever that is by then. */
   *deleteDocuments(call: Call, target: Target): Task {
     const reach = reachFor(call);
-    for (let [cursor, hasProgressed] = [0, true]; ;) {
+    for (let cursor = 0, hasProgressed = true; ;) {
       const slot = cursor % slotCount;
       const [share] = reach.sharesOf([{ first: slot, last: slot }]);
       const message = { ...this.#about(target), type: 'documents', cursor } as const;

@@ -44,7 +44,7 @@ export interface SessionCommand<Sender = Session> extends CommandInfo {
   readonly run: (sender: Sender, args: readonly string[]) => void;
 }
 
-/** A command that neither changes its connection nor looks into it. It names the services that it uses. */
+/** A command that neither changes its connection nor looks into it. It names its services. */
 export type ServerCommand<Uses extends ServiceName = ServiceName> = SessionCommand<Client<Uses>>;
 
 /** Runs a session command now, or `run` in its place. It writes its reply. */

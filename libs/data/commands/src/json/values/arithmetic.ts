@@ -49,7 +49,7 @@ function logNearOne(value: bigint): bigint {
   const ratio = ((value - one) << bits) / (value + one);
   const square = (ratio * ratio) >> bits;
   let sum = 0n;
-  for (let [term, n] = [ratio, 1n]; term > 0n; n += 2n) {
+  for (let term = ratio, n = 1n; term > 0n; n += 2n) {
     sum += term / n;
     term = (term * square) >> bits;
   }
@@ -61,7 +61,7 @@ function exponential(value: bigint): number {
   if (twos > twosMax || twos < -twosMax) return twos > 0n ? Infinity : 0;
   const rest = value - twos * logOfTwo;
   let sum = 0n;
-  for (let [term, n] = [one, 1n]; term > 0n; n++) {
+  for (let term = one, n = 1n; term > 0n; n++) {
     sum += term;
     term = ((term * rest) >> bits) / n;
   }

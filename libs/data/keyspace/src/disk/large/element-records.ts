@@ -135,7 +135,7 @@ export class ElementRecords implements ElementStore, LeafWriter<Piece> {
   copyTo(target: ElementRecords): void {
     this.releaseAll();
     for (const area of Object.values(areas)) {
-      for (let [number, key, capacity] = [0, '', 0]; capacity <= 0;) {
+      for (let number = 0, key = '', capacity = 0; capacity <= 0;) {
         const batch: [number, string, RecordBytes][] = [];
         capacity = batchBytes;
         const visit = (at: number, name: string, { bytes, from, to }: RecordBytes) => {

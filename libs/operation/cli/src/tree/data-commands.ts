@@ -43,7 +43,7 @@ const verifyHelp = `
 The command runs a restore, compares the data with the digests that the cluster has recorded, and
 deletes the result. It needs the memory and the disk space of a restore, and only reads the backup.
 
-Exit codes: 0 = the backup is sound, 1 = it has a problem, or the check has failed.`;
+Exit codes: 0 = success, 1 = the backup has a problem, or the check has failed.`;
 
 const benchHelp = `
 The benchmark runs SET and GET on keys with the prefix "kiwi:bench:", and deletes them afterward.

@@ -159,7 +159,7 @@ export const messageMutants: readonly Mutant[] = [
     name: 'skipped-message-unnoticed',
     mistake: 'A subscriber stays connected through a full sync.',
     scenario: messages.skippedMessages,
-    file: `${server}/redis-server.ts`,
+    file: `${server}/create-server-context.ts`,
     find: 'coordinator.onStateReplaced = () => pubsub.missed();',
     replace: '',
   },

@@ -2,6 +2,7 @@ import type { Logger } from '@kiwi/kernel';
 import type { ClientSocket } from '@kiwi/redis-server';
 import type { Certificates } from '../tls/certificates.ts';
 import { canPassSockets } from './descriptors.ts';
+import { testThread } from './self-test.ts';
 import { ThreadLink } from './thread-link.ts';
 import type { StartThread, TlsData } from './thread-link.ts';
 
@@ -41,7 +42,7 @@ export class IoThreads {
     return Promise.all(Array.from(this.#links, exit));
   }
 
-  /** A thread that cannot start is logged, and the others or the main thread do its work. */
+  /** A thread that fails its self-test is logged, and the others or the main thread do its work. */
   async start(count: number, startThread: StartThread): Promise<void> {
     await Promise.all(Array.from({ length: count }, () => this.#startOne(startThread)));
     this.#wanted = count;
@@ -68,6 +69,10 @@ export class IoThreads {
       if (!canPassSockets) throw new Error('I/O threads need Node.js on Linux or macOS');
       const certificate = certificates?.current ?? null;
       const link = await ThreadLink.start(startThread, { certificate, clientCertificates }, logger);
+      await testThread(link).catch(async (error: unknown) => {
+        await link.worker.terminate();
+        throw error;
+      });
       if (this.#isStopped) return await link.stop();
       if (certificates !== null) link.worker.postMessage(certificates.current);
       this.#links.add(link);

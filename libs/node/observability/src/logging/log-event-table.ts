@@ -292,7 +292,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   'Clients and memory': {
     error: {
       io_thread_failed:
-        'An I/O thread could not start, or has ended with its connections. The other threads serve new clients until the next start.',
+        'An I/O thread could not start, failed its self-test, or has ended with its connections. The other threads serve new clients until the next start.',
       command_failed:
         'A bug in a command that is not logged. The client got `-ERR internal error`.',
       index_failed:

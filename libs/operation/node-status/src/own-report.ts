@@ -8,6 +8,8 @@ import type { Readiness } from './readiness.ts';
 
 /** An open console asks every second. */
 const probeAgeMsMax = 3_000;
+/** Counting them lists a directory with an entry for each client. */
+const descriptorsEveryMs = 10_000;
 
 interface Sources {
   readonly admin: Pick<AdminPort, 'status' | 'members'>;
@@ -22,7 +24,8 @@ interface Sources {
  */
 export class OwnReport {
   readonly #sources: Sources;
-  #probed: { atMs: number; condition: Condition; descriptors: readonly Series[] } | null = null;
+  #probed: { atMs: number; condition: Condition } | null = null;
+  #descriptors: { atMs: number; series: readonly Series[] } = { atMs: -Infinity, series: [] };
   #isProbing = false;
 
   constructor(sources: Sources) {
@@ -38,7 +41,7 @@ export class OwnReport {
     return {
       status: statusJson(admin.status(), admin.members()),
       readiness: readinessJson(estimate.ok ? (probed?.condition ?? estimate) : estimate),
-      metrics: metricsOf([...metrics.figures(), ...(probed?.descriptors ?? [])]),
+      metrics: metricsOf([...metrics.figures(), ...this.#descriptors.series]),
       refusal: null,
     };
   }
@@ -46,8 +49,16 @@ export class OwnReport {
   async #probe(): Promise<void> {
     const { readiness, metrics, clock } = this.#sources;
     this.#isProbing = true;
-    const [condition, descriptors] = await Promise.all([readiness.probe(), metrics.descriptors()]);
-    this.#probed = { atMs: clock.now(), condition, descriptors };
-    this.#isProbing = false;
+    try {
+      if (clock.now() - this.#descriptors.atMs >= descriptorsEveryMs)
+        this.#descriptors = { atMs: clock.now(), series: await metrics.descriptors() };
+      const condition = await readiness.probe();
+      this.#probed = { atMs: clock.now(), condition };
+    } catch {
+      // The report then has the estimate. A page must not be able to stop its node.
+      this.#probed = null;
+    } finally {
+      this.#isProbing = false;
+    }
   }
 }

@@ -12,11 +12,8 @@ export type {
   GrpcEndpoint,
   GrpcNetwork,
   GrpcStream,
-  BusySignalSender,
   SignSender,
-  BusySignalSenderOptions,
   SignSenderOptions,
-  BusySignalTarget,
   SignTarget,
 } from './network/grpc-network.ts';
 export { systemGrpc } from './system-grpc.ts';
@@ -32,4 +29,4 @@ export type {
 export { findProtoFolder } from './wire/proto-folder.ts';
 export { loadServices, peerServiceName, raftServiceName } from './wire/services.ts';
 export { memberCredentials } from './network/member-credentials.ts';
-export type { BusySignalOptions, BusySignOptions, MemberCertificate } from './busy/busy-signals.ts';
+export type { BusySignOptions, MemberCertificate } from './busy/busy-signals.ts';

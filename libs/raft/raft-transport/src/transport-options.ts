@@ -5,7 +5,7 @@ import { ConfigError, messageOf, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { systemRandom, unrefClock } from '@kiwi/raft-core';
 import type { Clock, NodeId, Random } from '@kiwi/raft-core';
-import type { BusySignalOptions, MemberCertificate } from './busy/busy-signals.ts';
+import type { BusySignOptions, MemberCertificate } from './busy/busy-signals.ts';
 import { memberCredentials } from './network/member-credentials.ts';
 import type { GrpcNetwork } from './network/grpc-network.ts';
 import { systemGrpc } from './system-grpc.ts';
@@ -117,7 +117,7 @@ export interface GrpcTransportOptions {
    * Lets another thread tell the peers when a long computation blocks the event loop. They report
    * that as `peerBusy` and keep their connections. Default: this node gives no such signals.
    */
-  readonly busySigns?: BusySignalOptions;
+  readonly busySigns?: BusySignOptions;
   /** @deprecated It has no effect: all streams use gRPC. */
   readonly directStreams?: boolean;
   readonly limits?: Partial<TransportLimits>;
@@ -138,7 +138,7 @@ export interface TransportSettings extends Required<
   /** The id may become known while the node runs. */
   clusterId: string;
   /** Null without signals. */
-  readonly busySigns: BusySignalOptions | null;
+  readonly busySigns: BusySignOptions | null;
   readonly limits: TransportLimits;
   readonly timing: TransportTiming;
 }

@@ -4,7 +4,7 @@ import { connect } from 'node:http2';
 import type { ClientHttp2Session } from 'node:http2';
 import { parentPort, workerData } from 'node:worker_threads';
 import { dialOptions } from '@kiwi/kernel/names';
-import type { BusySignalTarget } from '../network/grpc-network.ts';
+import type { SignTarget } from '../network/grpc-network.ts';
 import { splitAddress } from '../network/split-address.ts';
 import type { MemberCertificate } from './busy-signals.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -20,7 +20,7 @@ export interface SignalThreadData {
 
 /** Each order replaces the one before it. */
 export interface SignalThreadOrder {
-  readonly targets: readonly BusySignalTarget[];
+  readonly targets: readonly SignTarget[];
   /** Null without TLS. */
   readonly certificate: MemberCertificate | null;
 }
@@ -58,7 +58,7 @@ function look(): void {
   for (const target of order.targets) sendSignal(target);
 }
 
-function sendSignal({ address, message }: BusySignalTarget): void {
+function sendSignal({ address, message }: SignTarget): void {
   const connection = connections.get(address) ?? open(address);
   const { session } = connection;
   if (session.closed || session.destroyed || connection.unanswered >= unansweredMax) return;

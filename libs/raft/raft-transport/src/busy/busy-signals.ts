@@ -4,14 +4,14 @@ import { status as grpcStatus } from '@grpc/grpc-js';
 import type { handleUnaryCall } from '@grpc/grpc-js';
 import type { Logger } from '@kiwi/kernel';
 import type { NodeId } from '@kiwi/raft-core';
-import type { GrpcNetwork, BusySignalSender, BusySignalTarget } from '../network/grpc-network.ts';
+import type { GrpcNetwork, SignSender, SignTarget } from '../network/grpc-network.ts';
 import type { BusySign } from '../wire/frames.ts';
 import type { NodeServices } from '../wire/services.ts';
 
 /** A certificate with its key, its authorities and the allowed algorithms. */
 export type MemberCertificate = SecureContextOptions;
 
-export interface BusySignalOptions {
+export interface BusySignOptions {
   /**
    * For how long one computation may block the event loop before the signals end. 0: no signals.
    */
@@ -40,12 +40,12 @@ const tokenBytes = 24;
  */
 export class BusySignals {
   readonly #settings: SignalSettings;
-  readonly #options: BusySignalOptions;
+  readonly #options: BusySignOptions;
   readonly #method: NodeServices['busy'];
-  readonly #targets = new Map<NodeId, BusySignalTarget>();
-  #sender: BusySignalSender | undefined;
+  readonly #targets = new Map<NodeId, SignTarget>();
+  #sender: SignSender | undefined;
 
-  constructor(settings: SignalSettings, options: BusySignalOptions, method: NodeServices['busy']) {
+  constructor(settings: SignalSettings, options: BusySignOptions, method: NodeServices['busy']) {
     this.#settings = settings;
     this.#options = options;
     this.#method = method;
@@ -111,6 +111,3 @@ export class BusyPeers {
     respond(null, {});
   };
 }
-
-/** @deprecated Use `BusySignalOptions`. */
-export type BusySignOptions = BusySignalOptions;

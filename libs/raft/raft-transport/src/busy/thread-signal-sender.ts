@@ -1,11 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { onSharedTimer, realClock } from '@kiwi/kernel';
 import type { Cancel } from '@kiwi/kernel';
-import type {
-  BusySignalSender,
-  BusySignalSenderOptions,
-  BusySignalTarget,
-} from '../network/grpc-network.ts';
+import type { SignSender, SignSenderOptions, SignTarget } from '../network/grpc-network.ts';
 import type { SignalThreadData, SignalThreadOrder } from './busy-signal-thread.ts';
 
 /** The thread's program lies beside this module, in the sources, the build and a bundle. */
@@ -15,15 +11,15 @@ const program = new URL(`./busy-signal-thread.${extension}`, import.meta.url);
 /**
  * Sends the signals from another thread, because nothing else runs while the event loop is busy.
  */
-export class ThreadSignalSender implements BusySignalSender {
-  readonly #certificate: BusySignalSenderOptions['certificate'];
+export class ThreadSignalSender implements SignSender {
+  readonly #certificate: SignSenderOptions['certificate'];
   /** It counts up while the event loop runs. */
   readonly #pulses = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #thread: Worker;
   readonly #stopPulses: Cancel;
   #order: SignalThreadOrder = { targets: [], certificate: null };
 
-  constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: BusySignalSenderOptions) {
+  constructor({ path, intervalMs, busyTimeoutMs, certificate, logger }: SignSenderOptions) {
     this.#certificate = certificate;
     const workerData: SignalThreadData = { pulses: this.#pulses, intervalMs, busyTimeoutMs, path };
     const resourceLimits = { maxYoungGenerationSizeMb: 1, codeRangeSizeMb: 64 };
@@ -34,7 +30,7 @@ export class ThreadSignalSender implements BusySignalSender {
     this.#stopPulses = onSharedTimer(realClock, intervalMs, () => this.#pulse());
   }
 
-  setTargets(targets: readonly BusySignalTarget[]): void {
+  setTargets(targets: readonly SignTarget[]): void {
     this.#order = { targets, certificate: this.#certificate() };
     this.#thread.postMessage(this.#order);
   }

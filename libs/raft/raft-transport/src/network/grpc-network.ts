@@ -27,7 +27,7 @@ export interface GrpcNetwork {
   connect?(address: string): Duplex | null;
   createEndpoint(options: ServerOptions): GrpcEndpoint;
   /** Null when nothing can give signals while the event loop is blocked. */
-  readonly startSignSender: ((options: BusySignalSenderOptions) => BusySignalSender) | null;
+  readonly startSignSender: ((options: SignSenderOptions) => SignSender) | null;
 }
 
 /** The dialing side of a connection. */
@@ -64,7 +64,7 @@ export interface GrpcEndpoint {
   stop(): void;
 }
 
-export interface BusySignalSenderOptions {
+export interface SignSenderOptions {
   /** The path of the gRPC method that receives signals. */
   readonly path: string;
   readonly intervalMs: number;
@@ -74,23 +74,14 @@ export interface BusySignalSenderOptions {
   readonly logger: Logger;
 }
 
-export interface BusySignalTarget {
+export interface SignTarget {
   readonly address: string;
   /** The encoded `BusySign`. */
   readonly message: Uint8Array;
 }
 
 /** Sends each target its message while a computation blocks the event loop. */
-export interface BusySignalSender {
-  setTargets(targets: readonly BusySignalTarget[]): void;
+export interface SignSender {
+  setTargets(targets: readonly SignTarget[]): void;
   stop(): Promise<void>;
 }
-
-/** @deprecated Use `BusySignalSender`. */
-export type SignSender = BusySignalSender;
-
-/** @deprecated Use `BusySignalSenderOptions`. */
-export type SignSenderOptions = BusySignalSenderOptions;
-
-/** @deprecated Use `BusySignalTarget`. */
-export type SignTarget = BusySignalTarget;

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster } from '@kiwi/test-cluster';
+import { KiwiCluster, runKiwi } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { needs } from '@kiwi/test-needs';
@@ -36,6 +36,29 @@ withChromium('the web console in a browser', () => {
     await page.goto(`http://127.0.0.1:${follower?.port}${path}`);
     return page;
   }
+
+  it(
+    'lists what kiwi doctor finds, also about the cluster as a whole',
+    async () => {
+      const pair = await KiwiCluster.start(2);
+      try {
+        const { port } = await pair.leader();
+        const { output } = await runKiwi('doctor', '--json', `--address=127.0.0.1:${port}`);
+        const findings = JSON.parse(output) as Record<'code' | 'what' | 'why' | 'advice', string>[];
+        expect(findings.map(({ code }) => code)).toContain('even_voters');
+        const page = await open('/');
+        await page.goto(`http://127.0.0.1:${port}/`);
+        const items = page.locator('section', { hasText: 'Findings' }).getByRole('listitem');
+        for (const { what, why, advice } of findings)
+          await items.getByText(`${what} ${why} ${advice}`, { exact: true }).waitFor();
+        expect(await items.count()).toBe(findings.length);
+        await page.context().close();
+      } finally {
+        await pair.destroy();
+      }
+    },
+    testMs,
+  );
 
   it(
     'follows a failover',

@@ -8,6 +8,7 @@ const benchmarks = {
   sustained: ['sustained/main.mjs', 'lasting loads on millions of keys, with their latencies'],
   figures: ['figures/main.mjs', 'measures and rewrites the tables and charts in the docs'],
   network: ['network/main.mjs', 'three nodes with delays between them, beside etcd and Redis'],
+  floor: ['floor/main.mjs', 'CPU time per SET, beside a bare Node.js server'],
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   checkpoints: ['latency/checkpoints.mjs', 'what checkpoints add to that latency'],
   shards: ['shards/main.mjs', 'CPU time per command with shards, direct and forwarded'],

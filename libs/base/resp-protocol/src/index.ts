@@ -19,3 +19,4 @@ export { defaultRequestLimits, replayRequestLimits } from './request-limits.ts';
 export type { RequestLimits } from './request-limits.ts';
 export { RequestParser } from './request-parser.ts';
 export { splitInlineArguments } from './inline-arguments.ts';
+export type { Similarity } from './similar-frames.ts';

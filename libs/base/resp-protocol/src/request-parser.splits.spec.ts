@@ -92,3 +92,27 @@ describe('the way bytes are split into chunks', () => {
     }
   });
 });
+
+describe('input that another parser takes over', () => {
+  const commands = fc.array(fc.array(argument, { minLength: 1, maxLength: 4 }), { minLength: 1 });
+
+  it('continues with the last command or behind it, wherever the chunks end', () => {
+    const size = fc.integer({ min: 1, max: 5000 });
+    fc.assert(
+      fc.property(commands, size, fc.nat(), fc.boolean(), (sent, chunkBytes, n, withFrame) => {
+        const bytes = Buffer.concat(sent.map((args) => encodeCommand(args)));
+        const count = 1 + (n % sent.length);
+        const parser = new RequestParser();
+        let fed = 0;
+        const feed = () => parser.feed(bytes.subarray(fed, (fed += chunkBytes)));
+        for (let i = 0; i < count; i++) while (parser.next() === null) feed();
+        // A session goes on reading while it holds a command.
+        feed();
+        const rest = Buffer.concat([parser.takeBuffered(withFrame), bytes.subarray(fed)]);
+        const unrun = sent.slice(withFrame ? count - 1 : count);
+        expect(rest.equals(Buffer.concat(unrun.map((args) => encodeCommand(args))))).toBe(true);
+        expect(parser.buffered).toBe(0);
+      }),
+    );
+  });
+});

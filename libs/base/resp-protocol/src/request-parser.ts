@@ -5,6 +5,8 @@ import { splitInlineArguments } from './inline-arguments.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { defaultRequestLimits } from './request-limits.ts';
 import type { RequestLimits } from './request-limits.ts';
+import { SimilarFrames } from './similar-frames.ts';
+import type { Similarity } from './similar-frames.ts';
 
 const star = 0x2a;
 const dollar = 0x24;
@@ -28,6 +30,8 @@ const joinBytesMin = 256;
 
 /** Shared by all connections, because they use the same few names. */
 const commandNames = new CommandNameCache();
+
+const similarFrames = new SimilarFrames();
 
 /** The text of a frame keeps up to this much of its pipeline in memory. */
 const textAheadBytes = 2 * 1024;
@@ -182,6 +186,42 @@ export class RequestParser {
       this.join(0, this.missing());
     }
     return null;
+  }
+
+  /**
+   * Makes the command that `next` has just returned the model for `nextSimilar`, until another
+   * parser calls this. Returns false if no command can follow in the same buffer.
+   */
+  beginSimilar(argCount: number, similarity: Similarity): boolean {
+    if (this.inline || this.frame !== this.buffer || this.frameEnd !== this.at) return false;
+    similarFrames.begin(this.frame, this.frameStart, this.frameEnd, argCount, similarity);
+    return true;
+  }
+
+  /**
+   * Works like `next` for a command that is similar to the model, but returns only its first
+   * argument. With null, nothing was read. A proxy needs no more to route a command.
+   */
+  nextSimilar(): string | null {
+    const end = similarFrames.endOfNext(this.at, this.end);
+    if (end < 0) return null;
+    this.at = end;
+    this.handOut(false);
+    return byteString(this.buffer, similarFrames.keyStart, similarFrames.keyEnd);
+  }
+
+  /**
+   * Removes and returns the bytes that are `buffered`, so that another parser can continue.
+   * @param withFrame whether the command that `next` has just returned comes first
+   */
+  takeBuffered(withFrame: boolean): Buffer {
+    const bytes = Buffer.concat([
+      withFrame ? this.frame.subarray(this.frameStart, this.frameEnd) : noBytes,
+      this.buffer.subarray(this.start, this.end),
+      this.rest?.subarray(this.restAt) ?? noBytes,
+    ]);
+    this.clear();
+    return bytes;
   }
 
   /** The last frame as a byte string, for proxies. One conversion serves many frames of a chunk. */
@@ -423,11 +463,15 @@ export class RequestParser {
 
   private fail(fault: string): never {
     this.fault = new ProtocolError(fault);
-    this.args = null;
+    this.clear();
+    throw this.fault;
+  }
+
+  private clear(): void {
+    this.args = this.rest = this.converted = null;
     this.buffer = this.frame = noBytes;
     this.start = this.at = this.end = 0;
-    this.rest = null;
-    throw this.fault;
+    this.bulkLength = pending;
   }
 }
 

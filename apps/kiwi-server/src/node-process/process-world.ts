@@ -1,6 +1,8 @@
 import type { Logger } from '@kiwi/kernel';
+import { systemSocketSharing } from '@kiwi/listener';
 import { LoadingWatch, processCollector } from '@kiwi/process-limits';
 import { realProcess } from '@kiwi/redis-server';
+import type { SocketSharing } from '@kiwi/shard-node';
 import type { KiwiServer } from '../assembly/kiwi-server.ts';
 import { realWorld } from '../assembly/world.ts';
 import type { World } from '../assembly/world.ts';
@@ -8,6 +10,8 @@ import { reportReady } from '../service-manager.ts';
 
 /** The world of a node that has a process to itself. */
 export interface ProcessWorld extends World {
+  /** Lets the processes of a machine with shards serve each other's clients. */
+  readonly sockets: SocketSharing;
   /** Resolves with the name of the signal that requests a stop. */
   readonly stopSignal: Promise<string>;
   /** Watches the memory while the node loads its data. */
@@ -25,6 +29,7 @@ export function realProcessWorld(stopSignal: Promise<string>, onServing: () => v
   return {
     ...realWorld(),
     processView: { ...realProcess, ...processCollector },
+    sockets: systemSocketSharing,
     stopSignal,
     watchLoading: () => new LoadingWatch(),
     reportReady,

@@ -12,7 +12,7 @@ export type {
 export { ShardNode } from './shard-node.ts';
 export { steadyMs, handOverRetryMs } from './shard-leader.ts';
 export { callTimeoutMs as shardCallTimeoutMs } from './shard-peers.ts';
-export type { MixedCalls } from '@kiwi/redis-shards';
+export type { MixedCalls, SocketSharing } from '@kiwi/redis-shards';
 export { ClusterPinning } from './pinning/cluster-pinning.ts';
 export { openMixedCalls } from './pinning/open-mixed-calls.ts';
 export { pinningRoutes } from './pinning/pinning-routes.ts';

@@ -1,5 +1,6 @@
 import type { Configuration, LogConfiguration } from '@kiwi/cluster-config';
 import type { MachineFile } from '@kiwi/data-directory';
+import type { LoanMessage } from '@kiwi/redis-shards';
 import type { ClusterMap } from '@kiwi/sharding';
 import type { MemoryClaims } from './capacity/machine-memory.ts';
 
@@ -32,6 +33,9 @@ export type SupervisorMessage =
   | { readonly type: 'started' }
   /** The answer to `jobsFinished`. */
   | { readonly type: 'release' }
+  /** Another process of the machine has sent it. */
+  | { readonly type: 'loan'; readonly message: LoanMessage }
+  | { readonly type: 'processEnded'; readonly shard: number }
   | { readonly type: 'log'; readonly log: LogConfiguration };
 
 export type ProcessMessage =
@@ -50,10 +54,12 @@ export type ProcessMessage =
   /** A client has sent SHUTDOWN. */
   | { readonly type: 'shutdown' }
   | { readonly type: 'map'; readonly map: ClusterMap }
+  /** The supervisor passes it on, with its handle. */
+  | { readonly type: 'loan'; readonly to: number; readonly message: LoanMessage }
   | { readonly type: 'parameters'; readonly parameters: readonly string[] };
 
 /** The channel between the process of a shard and its supervisor. */
 export interface SupervisorLink {
-  readonly tell: (message: ProcessMessage) => void;
-  readonly onMessage: (listener: (message: SupervisorMessage) => void) => void;
+  readonly tell: (message: ProcessMessage, handle?: object) => void;
+  readonly onMessage: (listener: (message: SupervisorMessage, handle?: object) => void) => void;
 }

@@ -2,9 +2,9 @@ import type { Condition } from '@kiwi/admin-api';
 import { reachableHost } from '@kiwi/cluster-config';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
-import { setParameters } from '@kiwi/redis-server';
+import { bypassStream, setParameters } from '@kiwi/redis-server';
 import { ShardSessions } from '@kiwi/redis-shards';
-import type { ShardNetwork } from '@kiwi/redis-shards';
+import type { ShardNetwork, Siblings, SocketSharing } from '@kiwi/redis-shards';
 import { ownRelease } from '@kiwi/rpc';
 import { runsAlready, ShardTransport } from '@kiwi/shard-transport';
 import {
@@ -48,7 +48,7 @@ import type { MoveLimits } from './moving/slot-mover.ts';
 import { SlotService } from './moving/slot-service.ts';
 import { PinnedAgreement } from './pinned-agreement.ts';
 import { predecessorAdvice, predecessorOf, ShardLeader } from './shard-leader.ts';
-import type { Hangs, ProcessMessage, StartMessage } from './process-messages.ts';
+import type { Hangs, ProcessMessage, StartMessage, SupervisorLink } from './process-messages.ts';
 import { MachineMemory } from './capacity/machine-memory.ts';
 import { memoryUser, roomOf, ShardCapacity } from './capacity/shard-capacity.ts';
 import { ClusterResharding } from './resharding/cluster-resharding.ts';
@@ -56,7 +56,7 @@ import { ShardPeers } from './shard-peers.ts';
 import { UsersCopy } from './users-copy.ts';
 import { serveUsers } from './users-source.ts';
 
-type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits };
+type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits; readonly sockets: SocketSharing };
 
 /**
  * What the process of a shard has in addition to an ordinary node. It outlives the node's
@@ -66,6 +66,7 @@ export class ShardNode implements ShardNetwork {
   readonly index: number;
   /** How many processes this machine runs. */
   readonly processCount: number;
+  readonly siblings: Siblings | null;
   readonly slots: KnownSlots;
   readonly machine: number;
   readonly requestTimeoutMs: number;
@@ -107,13 +108,21 @@ export class ShardNode implements ShardNetwork {
 
   constructor(
     start: StartMessage,
-    tellSupervisor: (message: ProcessMessage) => void,
+    tellSupervisor: SupervisorLink['tell'],
     logger: Logger,
-    { clock, random, network, moveLimits = defaultMoveLimits }: ShardWorld,
+    { clock, random, network, sockets, moveLimits = defaultMoveLimits }: ShardWorld,
   ) {
     const { shard, configuration, file } = start;
     this.index = shard;
     this.processCount = configuration.cluster.shards;
+    const siblings: Siblings = {
+      sockets,
+      count: this.processCount,
+      isUp: (other) =>
+        !this.hangs.hanging.includes(other) && !this.peers.hasFailed(this.machine, other),
+      send: (to, message, handle) => tellSupervisor({ type: 'loan', to, message }, handle),
+    };
+    this.siblings = this.processCount > 1 ? siblings : null;
     this.slots = new KnownSlots(tableOf(file.map, configuration.cluster.pinnedDatabases));
     this.failed = new Promise((resolve) => (this.#fail = resolve));
     this.machine = file.machine;
@@ -129,6 +138,7 @@ export class ShardNode implements ShardNetwork {
       clock,
       random,
       connect: network.connect,
+      useSocket: bypassStream,
       identity: () => ({
         clusterId: this.map.clusterId,
         shardCount: foundingCountOf(this.map),

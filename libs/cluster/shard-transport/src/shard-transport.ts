@@ -48,6 +48,8 @@ export interface ShardTransportOptions {
     readonly port: number;
     readonly tls: { readonly secureContext: SecureContext } | null;
   }) => LinkSocket;
+  /** Reads a socket, and returns a way to write to it. By default, both use its stream. */
+  readonly useSocket?: typeof useStream;
   /** Each handshake asks for it anew. */
   readonly identity: () => LinkIdentity;
   /** Returns null for connections without TLS. */
@@ -169,7 +171,7 @@ export class ShardTransport {
 
   /** Carries a link until the connection ends. Resolves with the reason. */
   async #run(link: Link, socket: LinkSocket, dialed: LinkAddress | null): Promise<string> {
-    const { clock, random, identity } = this.#options;
+    const { clock, random, identity, useSocket = useStream } = this.#options;
     this.#sockets.add(socket);
     const closed = new Promise((resolve) => socket.once('close', resolve));
     socket.on('error', () => undefined).on('end', () => socket.destroy());
@@ -190,11 +192,11 @@ export class ShardTransport {
       const nonce = random.bytes(nonceBytes);
       await shakeHands(socket, identity(), dialed?.shard ?? null, nonce);
       if (dialed !== null) this.#failures.delete(keyOf(dialed));
-      link.connected((frames) => socket.write(frames, 'latin1'));
-      socket.on('data', (chunk: Buffer) => {
+      const write = useSocket(socket, (chunk) => {
         silentPings = 0;
         link.received(chunk);
       });
+      link.connected(write);
       socket.resume();
       await closed;
       return socket.errored?.message ?? 'it closed the connection';
@@ -206,6 +208,11 @@ export class ShardTransport {
       socket.destroySoon();
     }
   }
+}
+
+function useStream(socket: Duplex, received: (chunk: Buffer) => void): (frames: string) => void {
+  socket.on('data', received);
+  return (frames) => void socket.write(frames, 'latin1');
 }
 
 function keyOf({ host, port, shard }: LinkAddress): string {

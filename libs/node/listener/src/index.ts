@@ -12,6 +12,7 @@ export { redisDial } from './network/network.ts';
 export type { ListenPlace, Network, NodeWorld, OpenPort } from './network/network.ts';
 export { Partitions } from './network/partitions.ts';
 export { realNetwork } from './network/real-network.ts';
+export { systemSocketSharing } from './socket-sharing.ts';
 export { withRepairPort } from './ports/repair-port.ts';
 export { NodePorts } from './ports/node-ports.ts';
 export { Certificates } from './tls/certificates.ts';

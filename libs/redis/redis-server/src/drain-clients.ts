@@ -40,10 +40,12 @@ export async function closeClients(
   for (const session of sessions) {
     // WAIT answers with the number of nodes that it has reached.
     session.laterReply.unblock('shutdown');
-    session.end();
+    // The routing returns a borrowed socket, because its lender may go on.
+    if (!session.isBorrowed) session.end();
   }
   // A client of another process would get an error, although its own node goes on.
-  const isBusy = () => sessions.size + (context.shards?.routing.sessions.length ?? 0) > 0;
+  const isBusy = () =>
+    sessions.size + sessions.borrowedCount + (context.shards?.routing.sessions.length ?? 0) > 0;
   await withdrawWaits(context, clock, timeoutMs, isBusy);
   for (const session of sessions) session.destroy();
 }

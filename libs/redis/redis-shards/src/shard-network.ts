@@ -1,10 +1,13 @@
 import type { Shards } from '@kiwi/redis-server';
 import type { Ownership, ShardStream, SlotTable } from '@kiwi/sharding';
+import type { Siblings } from './loan-protocol.ts';
 
 /** The shard of this process, and its way to the others. The application implements it. */
 export interface ShardNetwork extends Shards {
   /** How long a command waits for a shard that cannot be reached. */
   readonly requestTimeoutMs: number;
+  /** It is null if this is the only process of its machine. */
+  readonly siblings: Siblings | null;
   /** Whether a member on this machine still loads its data. */
   readonly isStarting: boolean;
   /**

@@ -7,6 +7,11 @@ import {
 } from '@kiwi/redis-server';
 import type { Routing, ServerContext, Session } from '@kiwi/redis-server';
 import type { ShardStream } from '@kiwi/sharding';
+import { SharedLanes } from './lanes/shared-lanes.ts';
+import { LendableClient } from './lending/lendable-client.ts';
+import type { LoanMessage } from './loan-protocol.ts';
+import { SocketBorrower } from './lending/socket-borrower.ts';
+import { SocketLender } from './lending/socket-lender.ts';
 import { Listeners } from './listeners.ts';
 import type { ShardedExtension } from './proxy/proxy-protocol.ts';
 import { ProxySession } from './proxy/proxy-session.ts';
@@ -23,12 +28,21 @@ export class ShardSessions implements Routing {
   readonly #network: ShardNetwork;
   readonly #proxies = new Set<ProxySession>();
   readonly #listeners = new Listeners();
+  readonly #lanes: SharedLanes;
+  readonly #borrower: SocketBorrower;
+  #lender: SocketLender | null = null;
   #server: ServerContext | null = null;
   #figures: ClusterFigures | null = null;
   #isClosed = false;
 
   constructor(network: ShardNetwork) {
     this.#network = network;
+    this.#lanes = new SharedLanes(network);
+    this.#borrower = new SocketBorrower({
+      network,
+      server: () => (this.#isClosed || !network.users.areKnown ? null : this.#server),
+      routerFor: (session) => this.#routerFor(session),
+    });
   }
 
   /** New proxies run in this server. */
@@ -57,9 +71,33 @@ export class ShardSessions implements Routing {
   }
 
   readonly destinationOf = (session: Session): SessionRouter => {
-    this.#figures ??= new ClusterFigures(this.#network, session.context.clock);
-    return new SessionRouter(session, this.#network, this.#figures);
+    const router = this.#routerFor(session);
+    const { index, siblings } = this.#network;
+    if (index === 0 && session.portKind === 'main' && siblings !== null) {
+      const { logger, clock } = session.context;
+      this.#lender ??= new SocketLender(siblings, logger, clock.wallClock());
+      router.mover = new LendableClient(session, router.channels, this.#lender);
+    }
+    return router;
   };
+
+  #routerFor(session: Session): SessionRouter {
+    this.#figures ??= new ClusterFigures(this.#network, session.context.clock);
+    const host = { network: this.#network, figures: this.#figures, lanes: this.#lanes };
+    return new SessionRouter(session, host);
+  }
+
+  /** Takes a message from another process of this machine. */
+  loanMessage(message: LoanMessage, handle?: object): void {
+    if (this.#network.index === 0) this.#lender?.received(message);
+    else this.#borrower.received(message, handle);
+  }
+
+  /** Another process of this machine has ended. */
+  processEnded(shard: number): void {
+    if (shard === 0) this.#borrower.lenderEnded();
+    else this.#lender?.processEnded(shard);
+  }
 
   /** Whether no client has anything in progress in this process's own shard. */
   get isIdle(): boolean {
@@ -89,6 +127,7 @@ export class ShardSessions implements Routing {
 
   close(): void {
     this.#isClosed = true;
+    this.#borrower.returnAll();
     for (const proxy of this.#proxies) proxy.dismiss();
   }
 
@@ -122,9 +161,12 @@ export class ShardSessions implements Routing {
   tick(): void {
     const { isServing } = this.#network;
     this.#listeners.tick();
+    this.#lanes.tick();
+    this.#lender?.tick();
+    this.#borrower.tick();
     for (const proxy of this.#proxies) {
       proxy.forwarder.followReplies();
-      if (!isServing || proxy.isEnding) proxy.dismiss();
+      if (!isServing || proxy.isEnding || proxy.holdsUpLane) proxy.dismiss();
     }
     for (const session of this.#context.sessions) {
       if (!isServing) routerOf(session).moveBlocked();

@@ -1,3 +1,4 @@
+import type { SendHandle } from 'node:child_process';
 import type { Logger } from '@kiwi/kernel';
 import type { HangWatch } from '@kiwi/process-limits';
 import type { MemoryClaims, ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
@@ -6,6 +7,12 @@ import type { ShardProcess, SupervisorWorld } from './supervisor-world.ts';
 /** The delay before a restart doubles while the process keeps ending early. */
 const restartMinMs = 100;
 const restartMaxMs = 10_000;
+
+export interface ProcessListener {
+  readonly received: (message: ProcessMessage, handle?: object) => void;
+  /** A run has ended. No message about its loans follows. */
+  readonly ended: () => void;
+}
 
 /** The process of one shard, as its supervisor sees it. It is replaced when it ends or hangs. */
 export class SupervisedProcess {
@@ -17,7 +24,9 @@ export class SupervisedProcess {
   readonly #world: SupervisorWorld;
   readonly #logger: Logger;
   readonly #watch: HangWatch;
-  readonly #onMessage: (message: ProcessMessage) => void;
+  readonly #listener: ProcessListener;
+  /** The handles that wait to be sent. Each keeps a client's connection open. */
+  readonly #handles = new Set<object>();
   #settleStart: (isListening: boolean) => void = () => undefined;
   #child: ShardProcess | null = null;
   #isGreeted = false;
@@ -35,13 +44,13 @@ export class SupervisedProcess {
     world: SupervisorWorld,
     logger: Logger,
     watch: HangWatch,
-    onMessage: (message: ProcessMessage) => void,
+    listener: ProcessListener,
   ) {
     this.#shard = shard;
     this.#world = world;
     this.#logger = logger;
     this.#watch = watch;
-    this.#onMessage = onMessage;
+    this.#listener = listener;
     this.started = new Promise((resolve) => (this.#settleStart = resolve));
     this.#start();
   }
@@ -77,9 +86,16 @@ export class SupervisedProcess {
     this.send({ type: 'ping', hangs: { hanging, replacements: this.#replacements }, claims });
   }
 
-  /** A message to a process that is not running is dropped. Its next start tells it everything. */
-  send(message: SupervisorMessage): void {
-    if (this.#isGreeted) this.#child?.send(message, () => undefined);
+  /**
+   * A message to a process that is not running is dropped, and the result is false. Its next start
+   * tells it everything. The handle is closed here in any case.
+   */
+  send(message: SupervisorMessage, handle?: object): boolean {
+    const child = this.#isGreeted ? this.#child : null;
+    if (handle !== undefined) this.#handles.add(handle);
+    if (child === null) this.#discard(handle);
+    else child.send(message, handle as SendHandle, () => this.#discard(handle));
+    return child !== null;
   }
 
   release(): void {
@@ -98,7 +114,9 @@ export class SupervisedProcess {
     this.#child = child;
     this.#watch.answered();
     const startedMs = this.#world.clock.now();
-    child.on('message', (message: ProcessMessage) => {
+    child.on('message', (message: ProcessMessage, handle?: object) => {
+      // The lender has closed this run's connections, and must not take this for news of the next.
+      if (message.type === 'loan' && this.#child !== child) return this.#drop(handle);
       this.#isGreeted = true;
       this.#isPinged = false;
       this.#watch.answered();
@@ -106,7 +124,7 @@ export class SupervisedProcess {
       this.#hasFinishedJobs ||= message.type === 'jobsFinished';
       this.#hasListened ||= message.type === 'listening';
       if (this.#hasListened) this.#settleStart(true);
-      this.#onMessage(message);
+      this.#listener.received(message, handle);
     });
     this.#ended = new Promise<string>((resolve) => {
       child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
@@ -114,8 +132,18 @@ export class SupervisedProcess {
     }).then((reason) => this.#restart(reason, this.#world.clock.now() - startedMs));
   }
 
+  #discard(handle: object | undefined): void {
+    if (handle !== undefined && this.#handles.delete(handle)) this.#drop(handle);
+  }
+
+  #drop(handle: object | undefined): void {
+    if (handle !== undefined) this.#world.sockets.discard(handle);
+  }
+
   #restart(reason: string, ranMs: number): void {
     this.#child = null;
+    for (const handle of this.#handles) this.#discard(handle);
+    this.#listener.ended();
     this.#isGreeted = this.#hasFinishedJobs = false;
     this.#state = 'works';
     this.#settleStart(false);

@@ -3,8 +3,10 @@ import type { ChildProcess } from 'node:child_process';
 import { realDisk } from '@kiwi/data-directory';
 import { realClock, realRandomness } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { systemSocketSharing } from '@kiwi/listener';
 import { engineOptions, memoryFacts, processorTimeOf } from '@kiwi/process-limits';
 import type { MemoryFacts } from '@kiwi/process-limits';
+import type { SocketSharing } from '@kiwi/shard-node';
 import type { World } from '../../assembly/world.ts';
 import { reportReady } from '../../service-manager.ts';
 import { stopSignal } from '../../signals.ts';
@@ -17,6 +19,8 @@ export interface SupervisorWorld extends Pick<World, 'clock' | 'random' | 'disk'
   readonly argv: readonly string[];
   readonly memory: MemoryFacts;
   readonly startShard: (shard: number) => ShardProcess;
+  /** The supervisor only closes the handles that it has passed on. */
+  readonly sockets: Pick<SocketSharing, 'discard'>;
   /** A text that changes while the process computes, or null if that is not known. */
   readonly processorTime: (child: ShardProcess) => string | null;
   /** Resolves with the name of the signal that requests a stop. */
@@ -34,6 +38,7 @@ export function realSupervisorWorld(): SupervisorWorld {
     argv: process.argv.slice(2),
     memory: memoryFacts(),
     startShard,
+    sockets: systemSocketSharing,
     processorTime: ({ pid }) => (pid === undefined ? null : processorTimeOf(pid)),
     stopSignal,
     reportReady,

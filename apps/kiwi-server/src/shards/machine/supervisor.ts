@@ -23,9 +23,11 @@ const gatherMs = 10;
 /** The same for news that only say how far slots have moved. */
 const gatherSlotsMs = 500;
 
+type LoanToPassOn = Extract<ProcessMessage, { type: 'loan' }>;
+
 /**
- * `kiwi serve` with shards: runs one process for each, and passes the cluster map between them. No
- * command of a client goes through it.
+ * `kiwi serve` with shards: runs one process for each, and passes the cluster map and lent sockets
+ * between them.
  */
 export class Supervisor {
   readonly #world: SupervisorWorld;
@@ -100,9 +102,11 @@ export class Supervisor {
     const processes = allShards(shards).map((shard): SupervisedProcess => {
       const watch = new HangWatch(busyTimeoutMs);
       // A message can arrive after the end of its process.
-      const onMessage = (message: ProcessMessage) =>
-        this.#processes === processes && this.#received(shard, message);
-      return new SupervisedProcess(shard, this.#world, this.#logger, watch, onMessage);
+      return new SupervisedProcess(shard, this.#world, this.#logger, watch, {
+        received: (message, handle) =>
+          this.#processes === processes && this.#received(shard, message, handle),
+        ended: () => processes.forEach((one) => one.send({ type: 'processEnded', shard })),
+      });
     });
     this.#processes = processes;
   }
@@ -162,7 +166,15 @@ export class Supervisor {
     for (const one of this.#processes) one.release();
   }
 
-  #received(shard: number, message: ProcessMessage): void {
+  /** The lender keeps a client whose borrower is not running. */
+  #passLoanOn(from: number, { to, message }: LoanToPassOn, handle?: object): void {
+    const isSent = this.#processes[to]?.send({ type: 'loan', message }, handle);
+    if (isSent === true || message.type !== 'lend') return;
+    const declined = { type: 'declined', loan: message.loan } as const;
+    this.#processes[from]?.send({ type: 'loan', message: declined });
+  }
+
+  #received(shard: number, message: ProcessMessage, handle?: object): void {
     if (message.type === 'hello') {
       this.#processes[shard]?.send({
         type: 'start',
@@ -173,6 +185,7 @@ export class Supervisor {
         parameters: [...this.#parameters].flat(),
       });
     } else if (message.type === 'map') this.#learn(message.map);
+    else if (message.type === 'loan') this.#passLoanOn(shard, message, handle);
     else if (message.type === 'loaded') this.#loaded(shard);
     else if (message.type === 'caughtUp') this.#caughtUp(shard);
     else if (message.type === 'jobsFinished') this.#release();

@@ -28,11 +28,13 @@ export async function runShard(
   node.peers.onMapChanged(
     () => isFromSupervisor || supervisor.tell({ type: 'map', map: node.map }),
   );
-  supervisor.onMessage((message) => {
+  supervisor.onMessage((message, handle) => {
     isFromSupervisor = true;
     if (message.type === 'map') node.peers.merge(message.map);
     isFromSupervisor = false;
     if (message.type === 'started') node.start.ended();
+    if (message.type === 'loan') node.routing.loanMessage(message.message, handle);
+    if (message.type === 'processEnded') node.routing.processEnded(message.shard);
     if (message.type !== 'ping') return;
     node.hangs = message.hangs;
     supervisor.tell({ type: 'pong', claim: node.memory.exchange(message.claims) });

@@ -1,3 +1,4 @@
+import type { SendHandle } from 'node:child_process';
 import { createLogger } from '@kiwi/observability';
 import type { StartMessage, SupervisorLink } from '@kiwi/shard-node';
 import { realProcessWorld } from '../../node-process/process-world.ts';
@@ -5,8 +6,9 @@ import { onHangUp, stopSignal } from '../../signals.ts';
 import { runShard } from './run-shard.ts';
 
 const parent: SupervisorLink = {
-  tell: (message) => void process.send?.(message, undefined, {}, () => undefined),
-  onMessage: (listener) => void process.on('message', listener),
+  tell: (message, handle) =>
+    void process.send?.(message, handle as SendHandle, {}, () => undefined),
+  onMessage: (listener) => void process.on('message', listener as NodeJS.MessageListener),
 };
 
 /** Asks the parent of this process which shard to run, and runs it. */

@@ -161,6 +161,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     },
     info: {
       shard_link_down: 'The link to the process of a shard has failed.',
+      sockets_not_lent:
+        'Busy clients of the main port stay in the first process, because their sockets cannot be passed to the others.',
       shard_rebalanced: 'The leader of a shard has added, promoted or removed a member.',
       data_adopted: 'The data of a node without shards have become its member of shard 0.',
       shard_groups_changed: 'Shard 0 has founded or retired groups, and there are `count` now.',

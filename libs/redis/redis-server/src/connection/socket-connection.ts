@@ -45,6 +45,10 @@ export class SocketConnection implements Connection {
     this.#direct = new DirectWrites(socket);
   }
 
+  get socket(): ClientSocket {
+    return this.#socket;
+  }
+
   get unsentBytes(): number {
     return this.#socket.writableLength;
   }

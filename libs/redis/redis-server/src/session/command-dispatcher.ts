@@ -31,11 +31,12 @@ export class CommandDispatcher {
 
   /** Returns false when the command must wait, and be dispatched again. */
   dispatch(received: string[]): boolean {
-    const { resolver } = this.session;
+    const { resolver, destination } = this.session;
 
     const args = resolver.withRealName(received);
     const named = args && resolver.commandOf(args);
     if (args === null || named === null) return true;
+    if (destination.movesBefore?.(named, args) === true) return false;
     if (named.isExec && args.length > 1) return this.dispatchConditional(named, args, received);
     return named.isOnce || (named.isEval && isEvalForm(args))
       ? this.dispatchOnce(named, args, received)

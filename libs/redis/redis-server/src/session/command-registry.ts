@@ -29,6 +29,10 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether it is a subcommand of HIMPORT. */
   readonly usesFieldsets: boolean;
   readonly isFastRead: boolean;
+  /** Whether it uses the keys that it names, and neither waits nor keeps state in a session. */
+  readonly needsOnlyKeys: boolean;
+  /** Whether its first argument is its only key, which cannot be a feed. */
+  readonly hasOnlyFirstKey: boolean;
   readonly isAudited: boolean;
   /** Whether it is OBJECT IDLETIME. */
   readonly needsAllReads: boolean;
@@ -64,6 +68,12 @@ export class RegisteredCommand extends CountedCommand {
     this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
     this.isAudited = isAudited(info.name);
     this.needsAllReads = info.name === 'object|idletime';
+    const hasState = this.blocking || this.usesFieldsets || info.group === 'scripting';
+    this.needsOnlyKeys =
+      this.data !== null && info.keys.length > 0 && !hasState && !this.needsAllReads;
+    const [key, otherKey] = info.keys;
+    const isFirst = key?.type === 'range' && key.first === 1 && key.last === 1;
+    this.hasOnlyFirstKey = isFirst && otherKey === undefined && info.group !== 'stream';
     this.noMulti = info.flags.includes('no_multi') || this.session?.refusalInMulti !== undefined;
     this.denyOom = info.flags.includes('denyoom');
     this.name = info.name;

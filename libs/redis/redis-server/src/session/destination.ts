@@ -41,8 +41,12 @@ export interface Destination {
   /** Takes a question of the client's `Inbox`. Returns false if nobody can answer it. */
   askToReach(route: string, position: number): boolean;
 
-  // Only a destination that reaches beyond this node has the next five.
+  // Only a destination that reaches beyond this node has the rest.
 
+  /** It is null unless another process has the client's socket, and resolves when that ends. */
+  readonly loanEnded?: Promise<void> | null;
+  /** Whether the socket goes to another process before this call. It then sets the barrier. */
+  movesBefore?(command: RegisteredCommand, args: readonly string[]): boolean;
   /** Writes the replies whose turn has come. */
   deliver?(): void;
   /** Takes the completed replies from the session, if earlier ones are still to come. */

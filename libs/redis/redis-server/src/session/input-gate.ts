@@ -21,6 +21,10 @@ export type Barrier =
   | 'laterReply'
   /** All earlier commands must have their replies, because they may run in other shards. */
   | 'shards'
+  /** Another process will run it, once the client has all earlier replies. */
+  | 'socketMoves'
+  /** Another process reads the socket. */
+  | 'socketLent'
   /** It would wait at a node that stops, and gets no reply before the connection closes. */
   | 'shutdown'
   /** It has written more documents than the search indexes have taken. */

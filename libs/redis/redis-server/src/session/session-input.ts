@@ -117,6 +117,22 @@ export class SessionInput {
     }
   }
 
+  /** Removes and returns all input that has not run, for a process that takes over the socket. */
+  takeUnrun(): Buffer {
+    const { ahead } = this;
+    const chunks = [this.parser.takeBuffered(this.held !== null)];
+    for (let chunk = ahead?.take(); chunk; chunk = ahead?.take()) chunks.push(chunk);
+    this.held = this.ahead = null;
+    this.unfinished.changed(0);
+    this.pause();
+    return Buffer.concat(chunks);
+  }
+
+  /** Takes what another process has received and counted. It runs with the next `process`. */
+  adopt(bytes: Buffer): void {
+    this.parser.feed(bytes);
+  }
+
   /** The client has ended its side. */
   ended(): void {
     // A waiting command must not remove any data, because nobody is left to receive it.
@@ -197,7 +213,8 @@ export class SessionInput {
   }
 
   private mayReadAhead(): boolean {
-    const { output, context } = this.session;
+    const { output, context, gate } = this.session;
+    if (gate.barrier === 'socketLent') return false;
     return output.stalledSeconds > 0 && context.clientEviction.isWithinLimit;
   }
 

@@ -16,6 +16,7 @@ export class SessionRegistry {
   /** Whether the node has begun to stop, so that it gives no more jobs to workers. */
   isStopping = false;
   readonly #sessions = new ConnectionMap<Session>();
+  readonly #borrowed = new Set<Session>();
   readonly #nextId: () => number;
 
   /** @param nextId by default, the ids count from 1 */
@@ -29,8 +30,13 @@ export class SessionRegistry {
     this.#nextId = nextId ?? (() => ++last);
   }
 
+  /** The number of this process's own clients. Only the iterator includes borrowed ones. */
   get size(): number {
     return this.#sessions.size;
+  }
+
+  get borrowedCount(): number {
+    return this.#borrowed.size;
   }
 
   /** The memory of the messages on their way to clients of other processes. */
@@ -52,11 +58,13 @@ export class SessionRegistry {
   }
 
   add(session: Session): void {
-    this.#sessions.set(session.id, session);
+    if (session.isBorrowed) this.#borrowed.add(session);
+    else this.#sessions.set(session.id, session);
   }
 
   remove(session: Session): void {
-    this.#sessions.delete(session.id);
+    if (session.isBorrowed) this.#borrowed.delete(session);
+    else this.#sessions.delete(session.id);
   }
 
   get(id: number): Session | undefined {
@@ -64,6 +72,7 @@ export class SessionRegistry {
   }
 
   [Symbol.iterator](): Iterator<Session> {
-    return this.#sessions[Symbol.iterator]();
+    const all = this.#borrowed.size === 0 ? this.#sessions : [...this.#sessions, ...this.#borrowed];
+    return all[Symbol.iterator]();
   }
 }

@@ -2,9 +2,11 @@ import type { CoordinatorClient, Operation, TurnBacks } from '@kiwi/coordinator'
 import { RequestParser } from '@kiwi/resp-protocol';
 import type { RewindableReply } from '@kiwi/state-machine';
 import type { Connection } from '../connection/connection.ts';
+import type { ClientSocket } from '../connection/socket-connection.ts';
 import type { Once } from '../once/once-arguments.ts';
 import { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { ServerSettings } from '../settings.ts';
+import type { Origin } from '../statistics/script-calls.ts';
 import type { TrackingOptions } from '../tracking/tracking-table.ts';
 import { clientLine } from './client-line.ts';
 import { ClientAttributes } from './client.ts';
@@ -43,6 +45,8 @@ interface BlockedCall {
 export interface SessionOptions {
   readonly unixSocket?: string | null;
   readonly portKind?: PortKind;
+  /** The id of a client of another process, which has lent its socket to this one. */
+  readonly borrowedId?: number;
   /** By default, all commands run on this node. */
   readonly destinationOf?: ((session: Session) => Destination) | undefined;
 }
@@ -75,6 +79,8 @@ export class Session implements Client, CoordinatorClient {
   readonly unixSocket: string | null;
   readonly portKind: PortKind;
   readonly isProxy: boolean = false;
+  /** Whether its client belongs to another process, which lists and counts it. */
+  readonly isBorrowed: boolean;
   readonly createdMs: number;
   readonly attributes = new ClientAttributes();
   /** The client's user and permissions. */
@@ -95,7 +101,7 @@ export class Session implements Client, CoordinatorClient {
   /** The state of CLIENT TRACKING, or null while it is off. */
   tracking: SessionTracking | null = null;
   private replica: DownstreamReplica | null = null;
-  private readonly connection: Connection;
+  private readonly connection: Connection & { readonly socket?: ClientSocket };
   readonly input: SessionInput;
   readonly laterReply = new LaterReply(this);
   readonly closing: SessionClosing;
@@ -104,14 +110,15 @@ export class Session implements Client, CoordinatorClient {
   constructor(
     context: ServerContext,
     connection: Connection,
-    { unixSocket = null, portKind = 'main', destinationOf }: SessionOptions = {},
+    { unixSocket = null, portKind = 'main', borrowedId, destinationOf }: SessionOptions = {},
   ) {
     this.context = context;
     this.connection = connection;
     this.closing = new SessionClosing(this, connection);
     this.portKind = portKind;
     this.destination = destinationOf?.(this) ?? new LocalDestination(this);
-    this.id = context.sessions.nextId();
+    this.id = borrowedId ?? context.sessions.nextId();
+    this.isBorrowed = borrowedId !== undefined;
     this.reply = new SessionReply(this);
     this.unixSocket = unixSocket;
     this.localAddress = connection.localAddress;
@@ -139,6 +146,11 @@ export class Session implements Client, CoordinatorClient {
 
   get address(): string {
     return this.connection.address;
+  }
+
+  /** It is null if the client is connected in another way. */
+  get socket(): ClientSocket | null {
+    return this.connection.socket ?? null;
   }
 
   get db(): number {
@@ -233,6 +245,10 @@ export class Session implements Client, CoordinatorClient {
   /** Its line in CLIENT LIST. */
   describe(): string {
     return clientLine(this);
+  }
+
+  originOf(_args: readonly string[]): Origin {
+    return { address: this.address, name: this.attributes.name };
   }
 
   /** Runs RESET. */

@@ -154,8 +154,8 @@ export class CommandObserver implements ExecutionObserver {
     this.noteLatency(command, ms);
     if (counted === null || !isSlow(command, ms, slowLogSlowerThanUs)) return;
     command.timing.recordSlow(ms);
-    const { address, attributes } = counted.caller;
-    slowLog.add(calledAsUser(args), Math.round(ms * 1000), address, attributes.name);
+    const { address, name } = counted.caller.originOf(args);
+    slowLog.add(calledAsUser(args), Math.round(ms * 1000), address, name);
   }
 }
 

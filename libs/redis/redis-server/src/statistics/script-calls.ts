@@ -17,10 +17,17 @@ export interface SuspendedCall {
   readonly ms: number;
 }
 
+/** A client as SLOWLOG shows it. */
+export interface Origin {
+  readonly address: string;
+  readonly name: string;
+}
+
 /** The client that sent a command, as the statistics need it. */
 export interface Caller {
-  readonly address: string;
-  readonly attributes: { readonly name: string; readonly noTouch: boolean };
+  readonly attributes: { readonly noTouch: boolean };
+  /** A connection between shards may carry the calls of many clients. */
+  originOf(args: readonly string[]): Origin;
 }
 
 /** The replies to a client of this node. It counts errors as they are written. */

@@ -56,6 +56,8 @@ export class ForwardedCall extends OrderedCall {
   kind: CallKind;
   /** Whether it is a cheap read that has the same effect as a write with a ticket. */
   mayBeLogged = false;
+  /** Whether it may share a lane with other clients' calls. Its request is then a string. */
+  fitsLane = false;
   request: string | Buffer;
   /** Whether the request would mean something else if it ran later, like XREAD with `$`. */
   dependsOnStart = false;

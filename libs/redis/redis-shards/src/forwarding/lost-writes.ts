@@ -20,6 +20,15 @@ export class LostWrites {
     return this.#isProxyHolding;
   }
 
+  get isEmpty(): boolean {
+    return this.#unfenced.length === 0 && !this.#isProxyHolding;
+  }
+
+  /** All places but the present proxy. */
+  get unfenced(): readonly Fence[] {
+    return this.#unfenced;
+  }
+
   /** Whether any of them is not on this node. */
   isOutside(node: number): boolean {
     if (this.#isProxyHolding && this.proxy?.node !== node) return true;

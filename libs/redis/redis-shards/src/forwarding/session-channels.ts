@@ -6,12 +6,23 @@ import { encodeCommand, textOf, typeOf } from '@kiwi/resp-protocol';
 import { allShards } from '@kiwi/sharding';
 import type { SlotTable } from '@kiwi/sharding';
 import type { Fence, Incarnation } from '@kiwi/state-machine';
-import { encodeRequest, proxyNotice, proxyRequest, stateRequest } from '../proxy/proxy-protocol.ts';
+import { LaneChannel } from './lane-channel.ts';
+import type { LaneOwner } from './lane-channel.ts';
+import type { SharedLane } from '../lanes/shared-lane.ts';
+import type { SharedLanes } from '../lanes/shared-lanes.ts';
+import {
+  encodeRequest,
+  proxyNotice,
+  proxyRequest,
+  sharedStateRequest,
+  stateRequest,
+} from '../proxy/proxy-protocol.ts';
 import { slotsMoving } from '../replies.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import type { CallKind } from './forwarded-call.ts';
 import { putBackLostPop } from './lost-pop.ts';
+import type { LostWrite } from '../loan-protocol.ts';
 import { ReplyOrder } from './reply-order.ts';
 import { ShardChannel } from './shard-channel.ts';
 import type { ChannelOwner } from './shard-channel.ts';
@@ -34,7 +45,7 @@ interface Retrier {
  * The channels of one client, one for each shard that it uses. A client that listens to messages
  * has a proxy in every shard, because they may come from any of them.
  */
-export class SessionChannels implements ChannelOwner {
+export class SessionChannels implements ChannelOwner, LaneOwner {
   readonly network: ShardNetwork;
   readonly order: ReplyOrder;
   /** The table by which the client's commands are routed; see {@link takeTable}. */
@@ -49,7 +60,10 @@ export class SessionChannels implements ChannelOwner {
   readonly attaching = new Set<number>();
   private isClosing = false;
   private readonly session: Session;
-  private readonly channels: ShardChannel[] = [];
+  private readonly lanes: SharedLanes;
+  private readonly channels: LaneChannel[] = [];
+  /** The `sharedStateRequest` as of a `stateVersion`. */
+  private sharedState = { version: -1, request: '' };
   private readonly paused = new Set<ShardChannel>();
   private stateChanges = 0;
   /** The member that ran in this process when it ceased to serve. Null while it serves. */
@@ -57,8 +71,9 @@ export class SessionChannels implements ChannelOwner {
   /** The error of the last `fenceOwnShard`, until a command is refused with it. */
   private fenceRefusal: string | null = null;
 
-  constructor(session: Session, network: ShardNetwork) {
+  constructor(session: Session, network: ShardNetwork, lanes: SharedLanes) {
     this.session = session;
+    this.lanes = lanes;
     this.network = network;
     this.order = new ReplyOrder(session);
     this.table = network.table;
@@ -67,7 +82,7 @@ export class SessionChannels implements ChannelOwner {
 
   /** Whether no shard has a call of the client, not even that of this process. */
   get isIdle(): boolean {
-    return this.session.pending === 0 && this.channels.every(({ awaited }) => !awaited);
+    return this.session.pending === 0 && this.channels.every(({ isIdle }) => isIdle);
   }
 
   /**
@@ -78,7 +93,7 @@ export class SessionChannels implements ChannelOwner {
     if (!this.isIdle) return this.table;
     const { table, index } = this.network;
     this.session.epoch = table.epochOf(index);
-    this.channels.forEach((channel) => channel.routedAnew());
+    this.channels.forEach(({ own }) => own.routedAnew());
     return (this.table = table);
   }
 
@@ -113,15 +128,15 @@ export class SessionChannels implements ChannelOwner {
 
   /** Passes a question of the client's `Inbox` to its proxy. Returns false if none can answer. */
   askToReach(shard: number, route: string, position: number): boolean {
-    const channel = this.channels[shard];
+    const channel = this.channels[shard]?.own;
     if (channel?.isAccepted !== true) return false;
     channel.tell(encodeRequest(proxyRequest.reach, route, String(position)));
     return true;
   }
 
+  /** The channel to the client's own proxy. */
   to(shard: number): ShardChannel {
-    const { context } = this.session;
-    return (this.channels[shard] ??= new ShardChannel(shard, this.network, this, context));
+    return (this.channels[shard] ?? this.add(shard)).own;
   }
 
   /** Sends a call whose reply the client gets. */
@@ -140,12 +155,31 @@ export class SessionChannels implements ChannelOwner {
   send(shard: number, call: ForwardedCall): void {
     if (shard === this.network.index) this.noteOwnLostWrites();
     call.routedAt = this.table.epochOf(shard);
-    this.to(shard).send(call);
+    (this.channels[shard] ?? this.add(shard)).send(call);
+  }
+
+  /** Whether any write that the client has given up may still run. */
+  get hasLostWrites(): boolean {
+    const { hasUnknownOutcome } = this.session.reply;
+    return hasUnknownOutcome || this.channels.some(({ own }) => !own.lostWrites.isEmpty);
+  }
+
+  /** Closes the channels of an idle client that continues in another process. */
+  takeLostWrites(): LostWrite[] {
+    this.noteOwnLostWrites();
+    this.close();
+    return this.channels.flatMap(({ own }, shard) =>
+      own.lostWrites.unfenced.map((fence) => ({ shard, fence })),
+    );
+  }
+
+  addLostWrites(lostWrites: readonly LostWrite[]): void {
+    for (const { shard, fence } of lostWrites) this.to(shard).lostWrites.add(fence);
   }
 
   /** Whether a write that the client has given up elsewhere could overtake one that runs here. */
   get mustFenceOwnShard(): boolean {
-    const channel = this.channels[this.network.index];
+    const channel = this.channels[this.network.index]?.own;
     return channel?.lostWrites.isOutside(this.session.context.coordinator.node) === true;
   }
 
@@ -201,7 +235,7 @@ export class SessionChannels implements ChannelOwner {
   }
 
   replaceProxies(): void {
-    this.channels.forEach((channel) => channel.replaceProxy());
+    this.channels.forEach(({ own }) => own.replaceProxy());
   }
 
   /** This process has begun or ceased to serve its shard. */
@@ -211,7 +245,7 @@ export class SessionChannels implements ChannelOwner {
     this.noteOwnLostWrites();
     this.formerIncarnation = isServing ? null : { node, incarnation };
     this.memberChanged(index);
-    this.channels[index]?.replaceProxy();
+    this.channels[index]?.own.replaceProxy();
     if (this.needsProxy(index)) this.to(index).connect();
   }
 
@@ -228,6 +262,21 @@ export class SessionChannels implements ChannelOwner {
 
   stateFor(shard: number): string {
     return stateRequest(this.session, this.isDistant(shard));
+  }
+
+  originRequest(): string {
+    return encodeRequest(proxyRequest.from, this.session.address, this.session.attributes.name);
+  }
+
+  laneFor(shard: number, carriesReads: boolean): SharedLane | null {
+    const { session, table, stateVersion } = this;
+    // The epochs change too often while slots move.
+    if (!table.isSettled || !this.network.isNear(shard)) return null;
+    if (this.sharedState.version !== stateVersion)
+      this.sharedState = { version: stateVersion, request: sharedStateRequest(session) };
+    const epoch = encodeRequest(proxyRequest.epoch, String(table.epochOf(shard)));
+    const opening = this.sharedState.request + epoch;
+    return this.lanes.laneFor(session.id, { shard, carriesReads, opening });
   }
 
   subscriptionsFor(shard: number): readonly Buffer[] {
@@ -295,6 +344,11 @@ export class SessionChannels implements ChannelOwner {
     this.onFeedNews?.(null);
     if (this.isDistant(shard) && !this.attaching.has(shard)) this.memberChanged(shard);
     if (this.session.tracking !== null) this.invalidate(null);
+  }
+
+  private add(shard: number): LaneChannel {
+    const own = new ShardChannel(shard, this.network, this, this.session.context);
+    return (this.channels[shard] = new LaneChannel(shard, own, this));
   }
 
   /** Nobody delivers the shard's messages between the former member and the next one. */

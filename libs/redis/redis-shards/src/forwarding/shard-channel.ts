@@ -37,6 +37,7 @@ import { retryWindowMs } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
 import {
   encodeRequest,
+  parseIntroduction,
   proxyNotice,
   proxyRequest,
   turnedBackReply,
@@ -143,6 +144,11 @@ export class ShardChannel {
   /** The oldest call without a reply. */
   get awaited(): ForwardedCall | undefined {
     return this.calls.at(0);
+  }
+
+  /** The number of calls without a reply. */
+  get depth(): number {
+    return this.calls.length;
   }
 
   send(call: ForwardedCall): void {
@@ -304,8 +310,8 @@ export class ShardChannel {
   }
 
   private introduced(line: string): void {
-    const [node = 0, incarnation = 0, proxy = 0, serial = 0] = line.slice(1).split(' ').map(Number);
-    this.lostWrites.proxy = { node, incarnation, proxy };
+    const { proxy, serial } = parseIntroduction(line);
+    this.lostWrites.proxy = proxy;
     this.introduction = { serial, atMs: this.environment.clock.now() };
   }
 
@@ -400,7 +406,8 @@ export class ShardChannel {
     });
   }
 
-  private turnBack(call: ForwardedCall): void {
+  /** The shard has not run this call, which may have come through a lane. */
+  turnBack(call: ForwardedCall): void {
     if (this.turnedBack !== 'wide') this.turnedBack = call.isWideRead ? 'wide' : 'some';
     // Its wait has ended in the log without an element, as its withdrawal would have done.
     if (call.replyIfDropped !== null) call.answer(call.replyIfDropped);
@@ -495,6 +502,6 @@ function positionUnknown(shard: number): string {
   return `-CLUSTERDOWN A member of shard ${shard} was lost before it had told the position in the stream; read again from the last id that you know\r\n`;
 }
 
-function outcomeUnknown(shard: number): string {
+export function outcomeUnknown(shard: number): string {
   return `-INDETERMINATE A member of shard ${shard} was lost; the command may or may not take effect\r\n`;
 }

@@ -16,6 +16,7 @@ import {
   resumeFrame,
 } from '@kiwi/state-machine';
 import type { Ticket } from '@kiwi/state-machine';
+import type { LaneOrigins } from './lane-origins.ts';
 import { turnedBackReply } from './proxy-protocol.ts';
 import type { HeldShard } from './proxy-protocol.ts';
 
@@ -24,6 +25,8 @@ import type { HeldShard } from './proxy-protocol.ts';
  * once, whichever members submit it.
  */
 export class ProxyDestination extends LocalDestination {
+  /** It is null unless the proxy serves a lane. */
+  origins: LaneOrigins | null = null;
   /** The ticket of the next write. It is null when the sender will never repeat that write. */
   private ticket: Ticket | null = null;
   /** `Receipts.serial` before the first attempt of a retried write, if the sender has told it. */
@@ -87,6 +90,7 @@ export class ProxyDestination extends LocalDestination {
   }
 
   override execute(command: RegisteredCommand, args: string[]): void {
+    this.origins?.add(args, this.session.pending);
     super.execute(command, args);
     if (command.data !== null || command.info.name === 'exec') this.setTicket(null);
   }

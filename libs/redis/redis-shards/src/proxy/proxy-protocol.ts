@@ -3,12 +3,13 @@ import type { CountedShare, Extension, Session, TrackingOptions } from '@kiwi/re
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { Ownership } from '@kiwi/sharding';
 import { describedUser } from '@kiwi/state-machine';
+import type { Fence } from '@kiwi/state-machine';
 
 /**
  * A client's commands for another shard run in a session there, its proxy. The stream between the
  * two carries RESP. These requests come in addition. They are no commands, so clients cannot send
- * them. Only `begin`, `confirm`, `info`, `introduce`, `fence`, `hold`, `putBack`, `feedPage`,
- * `extension` and `unlink` have a reply.
+ * them. Only `begin`, `confirm`, `info`, `introduce`, `share`, `fence`, `hold`, `putBack`,
+ * `feedPage`, `extension` and `unlink` have a reply.
  */
 export const proxyRequest = {
   /** `ProxyState` as JSON. */
@@ -37,6 +38,10 @@ export const proxyRequest = {
   info: '@info',
   /** Answers in one line with the fields of the proxy's `Fence`, and `Receipts.serial`. */
   introduce: '@introduce',
+  /** Makes it the proxy of a `SharedLane`. It answers like `introduce`. */
+  share: '@share',
+  /** The address and the name of the client that has sent a lane's next commands. */
+  from: '@from',
   /** The fields of a `Fence`. Answers when it is in the log. */
   fence: '@fence',
   /** The positions and the label of the client's `Publisher`. */
@@ -144,6 +149,31 @@ export function stateRequest(session: Session, listens: boolean): string {
     tracking: listens && tracking !== null ? tracking.options : null,
   };
   return encodeRequest(proxyRequest.state, JSON.stringify(state));
+}
+
+/** The same for the proxy of a lane. Clients can share one if this request is equal for them. */
+export function sharedStateRequest({ attributes, access, reply }: Session): string {
+  const state: ProxyState = {
+    address: '',
+    name: '',
+    db: attributes.db,
+    readOnly: attributes.readOnly,
+    noTouch: attributes.noTouch,
+    user: describedUser(access.user),
+    protocol: reply.protocol,
+    countedShare: 'all',
+    clientId: 0,
+    // Its replies never wait for a client, and its end would hit the innocent.
+    noEvict: true,
+    tracking: null,
+  };
+  return encodeRequest(proxyRequest.state, JSON.stringify(state));
+}
+
+/** Reads the reply to `proxyRequest.introduce`. */
+export function parseIntroduction(line: string): { proxy: Fence; serial: number } {
+  const [node = 0, incarnation = 0, proxy = 0, serial = 0] = line.slice(1).split(' ').map(Number);
+  return { proxy: { node, incarnation, proxy }, serial };
 }
 
 /** The reply to `proxyRequest.confirm` in place of OK, while the proxy's shard owns no slots. */

@@ -1,11 +1,12 @@
 import type { User } from '@kiwi/access-control';
 import { CommandResolver, infoText, sectionsNamed, Session, SessionWait } from '@kiwi/redis-server';
-import type { ServerContext, SubscriptionKind, TrackingOptions } from '@kiwi/redis-server';
+import type { Origin, ServerContext, SubscriptionKind, TrackingOptions } from '@kiwi/redis-server';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { parseSlots } from '@kiwi/sharding';
 import type { ShardStream } from '@kiwi/sharding';
 import { fenceArguments, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
+import { LaneOrigins } from './lane-origins.ts';
 import { ProxyConnection, ProxyForwarder } from './proxy-connection.ts';
 import { ProxyDestination } from './proxy-destination.ts';
 import { ProxyFeeds } from './proxy-feeds.ts';
@@ -57,9 +58,24 @@ export class ProxySession extends Session {
     this.end();
   }
 
+  /** Whether it serves a lane, and one client's call holds up those of the others. */
+  get holdsUpLane(): boolean {
+    const isHeld = this.postponed !== null || this.gate.barrier !== null;
+    return isHeld && this.destination.origins !== null;
+  }
+
+  override originOf(args: readonly string[]): Origin {
+    return this.destination.origins?.of(args) ?? super.originOf(args);
+  }
+
   /** Handles a `proxyRequest`. Returns false for anything else. */
   handle([name, first = '', ...rest]: readonly string[]): false | void {
     switch (name) {
+      case proxyRequest.from:
+        return this.#from({ address: first, name: rest[0] ?? '' });
+      case proxyRequest.share:
+        this.destination.origins = new LaneOrigins();
+        return this.#introduce();
       case proxyRequest.ticket: {
         const [sequence = 0, firstAwaited = 0, retry, serialBefore = Infinity] = rest.map(Number);
         const ticket = { sender: first, sequence, firstAwaited, isRetry: retry === 1 };
@@ -145,6 +161,7 @@ export class ProxySession extends Session {
   override settled(): void {
     this.forwarder.followReplies();
     this.destination.endWatches();
+    if (this.pending === 0) this.destination.origins?.keep(0);
     super.settled();
   }
 
@@ -168,6 +185,12 @@ export class ProxySession extends Session {
 
   protected override createTracking(options: TrackingOptions): ProxyTracking {
     return new ProxyTracking(this, options);
+  }
+
+  #from(origin: Origin): void {
+    const { origins } = this.destination;
+    this.#connection.address = origin.address;
+    if (origins !== null) origins.present = origin;
   }
 
   #introduce(): void {

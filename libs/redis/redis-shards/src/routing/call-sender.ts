@@ -8,6 +8,7 @@ import type { TransactionDivision } from '../division/transaction-division.ts';
 import { ForwardedCall } from '../forwarding/forwarded-call.ts';
 import type { CallKind } from '../forwarding/forwarded-call.ts';
 import type { SessionChannels } from '../forwarding/session-channels.ts';
+import { fitsLane, laneRequestBytesMax } from '../lanes/lane-commands.ts';
 import { proxyRequest } from '../proxy/proxy-protocol.ts';
 
 /** The connection commands that a proxy can run for its client. */
@@ -36,11 +37,21 @@ export class CallSender {
     return this.blocked !== null;
   }
 
-  command(shard: number, command: RegisteredCommand, frame: string | Buffer): void {
+  command(
+    shard: number,
+    command: RegisteredCommand,
+    args: readonly string[],
+    frame: string | Buffer,
+  ): ForwardedCall {
     const kind = command.publishes ? 'unrepeatable' : command.write ? 'write' : 'read';
     const call = new ForwardedCall(kind, frame);
-    call.mayBeLogged = command.isFastRead && this.session.tracking === null;
+    const { tracking, once, subscriptions } = this.session;
+    call.mayBeLogged = command.isFastRead && tracking === null;
+    const isShort = typeof frame === 'string' && frame.length <= laneRequestBytesMax;
+    const needsSession = tracking !== null || once !== null || subscriptions.isActive;
+    call.fitsLane = isShort && !needsSession && fitsLane(command, args);
     this.channels.forward(shard, call);
+    return call;
   }
 
   divided(division: Division, command: RegisteredCommand): void {

@@ -222,7 +222,7 @@ export class Retries implements TurnBacks {
       if (isTransaction) sender.transaction(shard, commands, null);
       else if (command.data !== null && command.mayBlock(args)) {
         sender.blocking(shard, command, withRestOfWait(command.data, args, wait.waitedMs));
-      } else sender.command(shard, command, encodeCommand(withOnce(once, args)));
+      } else sender.command(shard, command, args, encodeCommand(withOnce(once, args)));
     });
   }
 

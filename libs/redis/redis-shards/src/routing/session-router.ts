@@ -6,8 +6,9 @@
  * 1. `place` finds the route: from the `Placement` of the command's keys, or from its name if it
  *    has none. All keys of pinned databases count as one slot of shard 0, at every port.
  * 2. A command for the shard of this process runs here, as on a node without shards.
- * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a proxy runs it. A
- *    batch of independent keys, such as MGET, becomes one call for each of its shards
+ * 3. `execute` gives any other command to the `ShardChannel` of its shard, where a proxy runs it.
+ *    Simple calls of many clients share a proxy (`lanes/`). A batch of independent keys, such as
+ *    MGET, becomes one call for each of its shards
  *    (`division/`). A command for all shards runs alone, and asks each of them (`spanning/`).
  * 4. `Retries` sends a command again if its slot has moved meanwhile, or is frozen.
  * 5. `ReplyOrder` writes the replies in the order of the commands.
@@ -43,6 +44,8 @@ import type { RewindableReply } from '@kiwi/state-machine';
 import { TransactionDivision } from '../division/transaction-division.ts';
 import type { ReplyOrder } from '../forwarding/reply-order.ts';
 import { SessionChannels } from '../forwarding/session-channels.ts';
+import type { SharedLanes } from '../lanes/shared-lanes.ts';
+import type { SocketMover } from '../loan-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ShardReach } from '../spanning/shard-reach.ts';
 import { runSpanning } from '../spanning/spanning-commands.ts';
@@ -50,6 +53,7 @@ import type { ClusterFigures } from '../totals/cluster-figures.ts';
 import { CallSender } from './call-sender.ts';
 import { Placement } from './placement.ts';
 import type { Place } from './placement.ts';
+import { forwardRepeats } from './repeated-calls.ts';
 import { Retries } from './retries.ts';
 import {
   closed,
@@ -71,6 +75,13 @@ const independent = new Set(['ping', 'echo', 'multi', 'discard', 'asking']);
 /** Connection commands that only a member can answer. That of any shard will do. */
 const ofMembers = /^(?:s?publish|role|lastsave|pubsub\|.*|sentinel\|.*)$/;
 
+/** What the routers of a process have in common. */
+export interface RouterHost {
+  readonly network: ShardNetwork;
+  readonly figures: ClusterFigures;
+  readonly lanes: SharedLanes;
+}
+
 export class SessionRouter implements Destination {
   readonly network: ShardNetwork;
   readonly channels: SessionChannels;
@@ -81,16 +92,18 @@ export class SessionRouter implements Destination {
   readonly transactions: TransactionRouter;
   readonly figures: ClusterFigures;
   readonly hasAllFeeds = false;
+  /** It is null for a client whose socket always stays in this process. */
+  mover: SocketMover | null = null;
   private readonly session: Session;
   private readonly local: LocalDestination;
   private scripts: SentScripts | null = null;
   private detoursLeft = 0;
 
-  constructor(session: Session, network: ShardNetwork, figures: ClusterFigures) {
+  constructor(session: Session, { network, figures, lanes }: RouterHost) {
     this.session = session;
     this.local = new LocalDestination(session);
     this.network = network;
-    this.channels = new SessionChannels(session, network);
+    this.channels = new SessionChannels(session, network, lanes);
     this.order = this.channels.order;
     this.figures = figures;
     this.placement = new Placement(session, this.channels);
@@ -101,7 +114,15 @@ export class SessionRouter implements Destination {
   }
 
   get unanswered(): number {
-    return this.session.pending + this.order.length;
+    return this.session.pending + this.order.length + (this.loanEnded === null ? 0 : 1);
+  }
+
+  get loanEnded(): Promise<void> | null {
+    return this.mover === null ? null : this.mover.loanEnded;
+  }
+
+  movesBefore(command: RegisteredCommand, args: readonly string[]): boolean {
+    return this.mover !== null && this.mover.movesBefore(command, args);
   }
 
   isFull(): boolean {
@@ -219,7 +240,8 @@ export class SessionRouter implements Destination {
     } else if (typeof route === 'object') {
       if (!(route instanceof TransactionDivision)) sender.divided(route, command);
     } else if (data !== null && command.mayBlock(args)) sender.blocking(route, command, args);
-    else sender.command(route, command, frameOf(args, session));
+    else if (sender.command(route, command, args, frameOf(args, session)).fitsLane)
+      forwardRepeats(session, this.channels, command, args.length);
     if (info.wholeDatabases !== undefined && route !== spanning) this.holdBehindWhole();
   }
 
@@ -281,11 +303,13 @@ export class SessionRouter implements Destination {
 
   resume(): void {
     this.channels.resume();
+    this.mover?.progressed();
   }
 
   close(): void {
     this.retries.close();
     this.channels.close();
+    if (this.session.closed) this.mover?.closed();
   }
 
   /** Moves a command that waits in this process to another member. */

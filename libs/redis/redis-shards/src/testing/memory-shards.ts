@@ -85,6 +85,11 @@ export class MemoryShards {
     return server;
   }
 
+  /** Does the periodic work of the routing once. */
+  tick(): void {
+    for (const routing of this.#routings) routing.tick();
+  }
+
   /** A key of this shard that begins with the prefix. */
   keyOf(shard: number, prefix = 'key'): string {
     for (let n = 0; ; n++) {
@@ -136,6 +141,7 @@ export class MemoryShards {
       machine,
       isServing: machine === 1,
       isStarting: false,
+      siblings: null,
       users,
       pinnedDatabases: this.#pinned,
       get table() {

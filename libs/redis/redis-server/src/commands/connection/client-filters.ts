@@ -127,7 +127,8 @@ export function matchingClients(by: Asker, words: readonly string[]): Session[] 
     filters.set(option, parse(values, option, by));
   }
   const all = [...filters.values()];
-  return [...by.context.sessions].filter((one) => all.every((matches) => matches(one)));
+  const own = [...by.context.sessions].filter(({ isBorrowed }) => !isBorrowed);
+  return own.filter((one) => all.every((matches) => matches(one)));
 }
 
 /** The only ids that these valid filters can match, or undefined if they can match any. */

@@ -113,36 +113,36 @@ export const clientKill: SessionCommand = {
     const { reply } = session;
     const isOldForm = args.length === 3;
     const filters = isOldForm ? ['ADDR', args[2] as string, 'SKIPME', 'no'] : args.slice(2);
-    killByFilters(
-      session,
-      filters,
-      (own) => {
-        // An address has one client, so it does not matter what other processes would say.
-        const others = isOldForm && own > 0 ? [] : othersInScope(session, idsIn(filters));
-        askOthers(session, others, killClients, filters, (answers) => {
-          const killed = own + totalOf(answers);
-          if (isOldForm && killed > 0) reply.ok();
-          else if (answers.gap !== null) {
-            reply.error(`INDETERMINATE ${answers.gap}. The others have killed ${killed}`);
-          } else if (isOldForm) reply.error('ERR No such client');
-          else reply.integer(killed);
-        });
-      },
-      isOldForm ? 1 : Infinity,
-    );
+    const victims = victimsOf(session, filters).slice(0, isOldForm ? 1 : Infinity);
+    // An address has one client, so it does not matter what other processes would say.
+    const others = isOldForm && victims.length > 0 ? [] : othersInScope(session, idsIn(filters));
+    // The end of a lent socket takes a while, so this process is then asked like any other.
+    const hasLent = victims.some(({ destination }) => destination.loanEnded);
+    const own = hasLent ? [] : victims;
+    const asked = hasLent ? [session.context.sessions.processes.self, ...others] : others;
+    askOthers(session, asked, killClients, filters, (answers) => {
+      const killed = own.length + totalOf(answers);
+      if (isOldForm && killed > 0) reply.ok();
+      else if (answers.gap !== null) {
+        reply.error(`INDETERMINATE ${answers.gap}. The others have killed ${killed}`);
+      } else if (isOldForm) reply.error('ERR No such client');
+      else reply.integer(killed);
+    });
+    for (const victim of own) kill(victim, session);
   },
 };
 
-/** A client does not kill itself unless SKIPME is `no`. */
-export function killByFilters(
-  by: Asker,
-  words: readonly string[],
-  onCounted: (count: number) => void,
-  countMax = Infinity,
-): void {
-  const victims = matchingClients(by, ['SKIPME', 'yes', ...words]).slice(0, countMax);
-  onCounted(victims.length);
+/** Resolves with the number of killed clients, once none of them can send another command. */
+export async function killByFilters(by: Asker, words: readonly string[]): Promise<number> {
+  const victims = victimsOf(by, words);
   for (const victim of victims) kill(victim, by);
+  for (const { destination } of victims) await destination.loanEnded;
+  return victims.length;
+}
+
+/** A client does not kill itself unless SKIPME is `no`. */
+function victimsOf(by: Asker, words: readonly string[]): Session[] {
+  return matchingClients(by, ['SKIPME', 'yes', ...words]);
 }
 
 /** A client that kills itself still gets its reply. */

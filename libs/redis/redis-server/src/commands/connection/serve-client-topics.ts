@@ -21,11 +21,9 @@ import { unblockForDistant } from './client-unblock.ts';
 export function serveClientTopics(processes: Processes, context: ServerContext): void {
   const { sessions, keyspace } = context;
   processes.serve(listClients, ({ client, args }) => clientLines({ ...client, context }, args));
-  processes.serve(killClients, ({ client, args }) => {
-    let killed = 0;
-    killByFilters({ ...client, context }, args, (count) => (killed = count));
-    return [killed];
-  });
+  processes.serve(killClients, async ({ client, args }) => [
+    await killByFilters({ ...client, context }, args),
+  ]);
   processes.serve(unblockClient, async ({ args: { id, reason } }) => {
     const blocked = sessions.get(id);
     return [Number(blocked !== undefined && (await unblockForDistant(blocked, reason)))];

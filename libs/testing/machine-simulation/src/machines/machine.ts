@@ -196,6 +196,7 @@ export class Machine {
         const child = this.#spawn(shard);
         return forkShard(main, child, this.#startUpMs(), () => this.#worldOf(child));
       },
+      sockets: { discard: () => undefined },
       processorTime,
       stopSignal: () => main.stopSignal,
       reportReady: () => undefined,

@@ -24,6 +24,7 @@ export function processWorld(
       backupStore.hasRotated(machine.id) ? keys.rotated : keys.former,
     ),
     network: network.attach(machine.host, loop),
+    sockets: network.sharingOf(loop),
     openBackupTarget: backupStore.attach(loop),
     process: {
       heapLimitBytes: machine.heapLimitBytes,

@@ -18,10 +18,13 @@ export function forkShard(
 ): ShardProcess {
   const inParent = new EventEmitter();
   const inChild = new EventEmitter();
-  const pipe = (to: SimulatedProcess, events: EventEmitter) => (message: unknown) => {
-    const copy = structuredClone(message);
-    to.loop.after(pipeMs, () => events.emit('message', copy));
-  };
+  const pipe =
+    (to: SimulatedProcess, events: EventEmitter) =>
+    (message: unknown, handle?: object, sent?: () => void) => {
+      const copy = structuredClone(message);
+      to.loop.after(pipeMs, () => events.emit('message', copy, handle));
+      sent?.();
+    };
   const link: SupervisorLink = {
     tell: pipe(parent, inParent),
     onMessage: (listener) => void inChild.on('message', listener),

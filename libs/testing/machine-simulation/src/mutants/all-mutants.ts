@@ -3,6 +3,8 @@ import { backupMutants } from './catalog/backup-mutants.ts';
 import { backupTargetMutants } from './catalog/backup-target-mutants.ts';
 import { changeMutants } from './catalog/change-mutants.ts';
 import { checkpointMutants, diskMutants } from './catalog/disk-mutants.ts';
+import { laneMutants } from './catalog/lane-mutants.ts';
+import { loanMutants } from './catalog/loan-mutants.ts';
 import { clockMutants, expiryMutants } from './catalog/time-mutants.ts';
 import { dataMutants, scriptMutants } from './catalog/data-mutants.ts';
 import { definitionMutants } from './catalog/definition-mutants.ts';
@@ -42,6 +44,8 @@ export const allMutants: readonly Mutant[] = [
   sessionMutants,
   followerCommitMutants,
   forwardingMutants,
+  laneMutants,
+  loanMutants,
   pinnedMutants,
   tokenMutants,
   removalMutants,

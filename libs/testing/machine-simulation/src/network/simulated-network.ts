@@ -1,6 +1,7 @@
 import { addressInHost, NameResolver } from '@kiwi/kernel/names';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ListenPlace, Network, OpenPort } from '@kiwi/listener';
+import type { SocketSharing } from '@kiwi/shard-node';
 import type { EventLoop } from '../time/event-loop.ts';
 import type { Scheduler } from '../time/scheduler.ts';
 import { SimulatedChannel } from './grpc/simulated-channel.ts';
@@ -64,6 +65,20 @@ export class SimulatedNetwork {
         // A computation takes no virtual time, so no process is ever busy.
         startSignSender: null,
       },
+    };
+  }
+
+  /** How a process shares sockets with the others of its host. A handle is a `TcpEnd`. */
+  sharingOf(loop: EventLoop): SocketSharing {
+    const { random } = this.#medium;
+    return {
+      suspend: (socket) => (socket as SimulatedSocket).suspend(),
+      open(handle) {
+        const end = handle as TcpEnd;
+        end.holdIn(loop);
+        return new SimulatedSocket(end, random, 'accepting');
+      },
+      discard: () => undefined,
     };
   }
 

@@ -3,7 +3,9 @@ import type { Cancel } from '@kiwi/kernel';
 import type { SeededRandom } from '@kiwi/kernel/testing';
 import type { ClientSocket } from '@kiwi/redis-server';
 import type { Receiver } from '@kiwi/redis-server/connection';
-import type { TcpEnd } from './tcp-end.ts';
+import type { EventLoop } from '../time/event-loop.ts';
+import { Violation } from '../violation.ts';
+import type { TcpEnd, TcpReader } from './tcp-end.ts';
 
 /** Node.js reads at most this much at a time. */
 const chunkBytesMax = 65_536;
@@ -19,6 +21,12 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
   readonly localAddress: string;
   readonly localPort: number;
   readonly #random: SeededRandom;
+  readonly #loop: EventLoop;
+  readonly #reader: TcpReader = {
+    wants: (payload) => payload === null || (this.#wantsData && Buffer.isBuffer(payload)),
+    read: (payload) => this.#take(payload as Buffer | null),
+    failed: (error) => this.destroy(error),
+  };
   #wantsData = true;
   #hasEnded = false;
   #borrower: Receiver | null = null;
@@ -35,11 +43,19 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
     this.localAddress = tcp.local.host;
     this.localPort = tcp.local.port;
     this.#isConnected = side === 'accepting';
-    tcp.reader = {
-      wants: (payload) => payload === null || (this.#wantsData && Buffer.isBuffer(payload)),
-      read: (payload) => this.#take(payload as Buffer | null),
-      failed: (error) => this.destroy(error),
-    };
+    this.#loop = tcp.loop;
+    tcp.reader = this.#reader;
+    if (tcp.isShared) this.#readAgain();
+  }
+
+  /** Leaves the connection to another process, until the socket is resumed. */
+  suspend(): TcpEnd {
+    this.pause();
+    while (this.readableLength > 0) this.read();
+    this.tcp.reader = null;
+    if (this.#hasEnded) this.tcp.unreadEnd();
+    this.once('resume', () => this.#readAgain());
+    return this.tcp;
   }
 
   /** The handshake of a dialing socket has succeeded. */
@@ -96,6 +112,7 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
   }
 
   override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
+    if (this.tcp.reader !== this.#reader) this.#readAgain();
     if (!this.#isConnected) return void this.once('connect', () => this._writev(chunks, done));
     this.#activeAt = this.tcp.loop.scheduler.now;
     // This makes a copy, because the writer may use its buffer again.
@@ -118,8 +135,20 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     this.#stopTimeout?.();
-    this.tcp.close();
+    if (this.tcp.reader === this.#reader) this.tcp.reader = null;
+    this.tcp.closeIn(this.#loop);
     done(error);
+  }
+
+  /** A process learns only now that a connection has broken while another one used it. */
+  #readAgain(): void {
+    const { tcp } = this;
+    if (this.destroyed) return;
+    if (tcp.reader !== null && tcp.reader !== this.#reader && tcp.loop.state !== 'ended')
+      throw new Violation('one reader', `two processes use the socket of ${this.remotePort}`);
+    tcp.reader = this.#reader;
+    tcp.useIn(this.#loop);
+    if (!tcp.isOpen) this.#loop.after(0, () => this.destroy());
   }
 
   #take(chunk: Buffer | null): void {

@@ -44,11 +44,15 @@ const keepAliveProbesMs = 10_000;
 export class TcpEnd {
   readonly local: Place;
   readonly remote: Place;
-  readonly loop: EventLoop;
+  /** That of the process which uses it. */
+  loop: EventLoop;
+  /** Whether a second process has ever had a descriptor of it. */
+  isShared = false;
   reader: TcpReader | null = null;
   readonly #medium: Medium;
   readonly #sender: TcpSender<Segment>;
-  readonly #forgetProcess: Cancel;
+  /** The processes that have a descriptor of it, each with a way to stop watching for its end. */
+  readonly #holders = new Map<EventLoop, Cancel>();
   /** The send buffer of this end and the receive buffer of the other, together. */
   #windowBytes = 0;
   #unreadBytes = 0;
@@ -70,7 +74,10 @@ export class TcpEnd {
       timedOut: () => this.fail('ETIMEDOUT'),
     });
     medium.ends.add(this);
-    this.#forgetProcess = loop.onEnd(() => this.close());
+    this.#holders.set(
+      loop,
+      loop.onEnd(() => this.closeIn(loop)),
+    );
     if (loop.state === 'ended') this.close();
   }
 
@@ -85,6 +92,36 @@ export class TcpEnd {
   /** How much the kernel accepts at once. */
   get freeBytes(): number {
     return this.#blocked.length > 0 ? 0 : Math.max(0, this.#windowBytes - this.#unreadBytes);
+  }
+
+  /** Another process of the host gets a descriptor, and is about to use it. */
+  holdIn(loop: EventLoop): void {
+    this.isShared = true;
+    this.useIn(loop);
+    if (!this.#isOpen) return;
+    this.#holders.set(
+      loop,
+      loop.onEnd(() => this.closeIn(loop)),
+    );
+  }
+
+  useIn(loop: EventLoop): void {
+    this.loop = loop;
+    this.#isWakeUpDue = false;
+    this.readOn();
+  }
+
+  /** Closes a process's descriptor. The last one closes the connection. */
+  closeIn(loop: EventLoop): void {
+    this.#holders.get(loop)?.();
+    this.#holders.delete(loop);
+    if (loop === this.loop) this.#blocked = [];
+    if (this.#holders.size === 0) this.close();
+  }
+
+  /** Every process that reads a socket to its end is told of that end. */
+  unreadEnd(): void {
+    if (this.#isOpen) this.#received.push({ payload: null, size: 0 });
   }
 
   /** Completes the handshake. */
@@ -109,7 +146,9 @@ export class TcpEnd {
   readOn(): void {
     if (this.#isWakeUpDue || this.#received.length === 0) return;
     this.#isWakeUpDue = true;
-    this.loop.after(0, () => {
+    const { loop } = this;
+    loop.after(0, () => {
+      if (loop !== this.loop) return;
       this.#isWakeUpDue = false;
       this.#deliver();
     });
@@ -163,7 +202,8 @@ export class TcpEnd {
     this.#received = [];
     this.#blocked = [];
     this.#stopProbes?.();
-    this.#forgetProcess();
+    for (const forget of this.#holders.values()) forget();
+    this.#holders.clear();
   }
 
   #sendBlocked(): void {

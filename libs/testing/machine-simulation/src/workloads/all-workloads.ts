@@ -12,6 +12,7 @@ import { lists, pipelines, transactions } from './data/lists.ts';
 import { once } from './data/once.ts';
 import { pinnedDatabase, transfers } from './data/transfers.ts';
 import { scripts } from './data/scripts.ts';
+import { busyClients } from './moving/busy-clients.ts';
 import { restore } from './restore/restore.ts';
 import { expiry } from './deadlines/expiry.ts';
 import { locks } from './deadlines/locks.ts';
@@ -67,6 +68,7 @@ export const allWorkloads: readonly Workload[] = [
   streamGroups,
   streams,
   feeds,
+  busyClients,
   census,
   changingPins,
   clusterClients,

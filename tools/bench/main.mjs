@@ -12,6 +12,7 @@ const benchmarks = {
   latency: ['latency/main.mjs', 'latency of SETs at a fixed rate'],
   checkpoints: ['latency/checkpoints.mjs', 'what checkpoints add to that latency'],
   shards: ['shards/main.mjs', 'CPU time per command with shards, direct and forwarded'],
+  ceiling: ['shards/ceiling.mjs', 'what shards could give plain clients with enough cores'],
   standby: [
     'standby/main.mjs',
     'what standbys cost, and how long a switchover and a failover take',

@@ -280,24 +280,28 @@ export class Keyspace {
 
   /**
    * Does a few milliseconds of the work that returns unused memory to the system. It changes
-   * nothing that commands see. Call it several times a second, between commands.
+   * nothing that commands see. Call it several times a second, between commands. Returns whether
+   * another call may find work although the data have not changed.
    */
-  tidy(): void {
+  tidy(): boolean {
     this.disk?.busy.tick();
     this.settle();
     if (this.disk?.isMoving) this.#moveKeys(1);
     const recent = this.#writeLoad.next(this.changes + this.#expired);
     // With a budget, gaps take the room of keys. Only heavy writes are a reason to leave some.
     const load = this.disk === null || recent === 'heavy' ? recent : 'none';
+    // Checkpoints let keys leave memory at any time.
+    let hasMore = recent !== 'none' || this.disk !== null;
     for (const { contents } of this.allDatabases) {
       if (!contents.hasSlots) continue;
-      if (this.#tracker.isCompact) contents.open.packLoose();
-      contents.compaction.step(this.#tracker.dropped, load);
+      if (this.#tracker.isCompact && contents.open.packLoose()) hasMore = true;
+      if (contents.compaction.step(this.#tracker.dropped, load)) hasMore = true;
     }
     // A node that evicts or has a budget has little memory to spare for garbage.
     const busyBytes = this.memoryBytes / (this.#hasEvicted ? 8 : this.disk === null ? 1 : 4);
     this.#tracker.dropped.collect(load === 'heavy' ? busyBytes : 0);
     this.#hasEvicted = false;
+    return hasMore;
   }
 
   /**

@@ -130,8 +130,14 @@ export class Coordinator implements LocalBatches {
   start(raft: RaftNode): void {
     this.#components.consensus.connect(raft);
     raft.on('leader', ({ leader }) => this.#leaderChanged(leader));
+    raft.on('membership', () => this.wake());
     this.#housekeeping.start();
     this.comparison.start();
+  }
+
+  /** Call it for any input of a client, which may take memory without causing an operation. */
+  wake(): void {
+    this.#housekeeping.wake();
   }
 
   /** Adds a listener for the leader known to this node. The same one may return in a later term. */
@@ -474,6 +480,7 @@ export class Coordinator implements LocalBatches {
 
   #endOfTurn(): void {
     const { answered, openBatches, reads, writes } = this.#components;
+    this.wake();
     this.#checkMemory();
     this.stateMachine.scripts?.work.turnBegins();
     this.longScripts.resume();

@@ -62,19 +62,21 @@ export class Compaction {
     }
   }
 
-  /** Does a small, fixed amount of work. */
-  step(dropped: DroppedMemory, load: WriteLoad): void {
+  /** Does a small, fixed amount of work. Returns whether more may be left. */
+  step(dropped: DroppedMemory, load: WriteLoad): boolean {
     const isBusy = load === 'heavy';
+    let hasMore = false;
     // In a full cache, the hand of its clock empties one slab after the other anyway.
     this.#isIdle = !isBusy && this.#table.stored?.isUnloading !== true;
     for (const [arena, sweep, share] of this.#arenas) {
       const choice = emptiestSlab(this.#isIdle ? idleShare : share);
       const isHarmless = load === 'light' && !isWasteful(arena, share);
-      if (!sweep.run(isHarmless ? lightStepWorkBytes : stepWorkBytes, choice) && !isBusy)
-        arena.trim();
+      if (sweep.run(isHarmless ? lightStepWorkBytes : stepWorkBytes, choice)) hasMore = true;
+      else if (!isBusy) arena.trim();
       dropped.add(arena.droppedBytes);
       arena.releasedBytes = arena.droppedBytes = 0;
     }
+    return hasMore;
   }
 }
 

@@ -77,8 +77,8 @@ export class OpenValues {
     this.loosePart = 0;
   }
 
-  /** Moves a few of these values into the arena. */
-  packLoose(): void {
+  /** Moves a few of these values into the arena. Returns whether more may be left. */
+  packLoose(): boolean {
     const { table } = this;
     for (let seen = 0; seen < keysPerStep && this.looseSlot < slotCount; seen++) {
       const part = table.slots[this.looseSlot]?.partAt(this.loosePart++);
@@ -96,6 +96,7 @@ export class OpenValues {
       seen += part.size;
     }
     this.close();
+    return this.looseSlot < slotCount;
   }
 
   private pack(slotIndex: number, key: string): void {

@@ -65,6 +65,11 @@ export class CoreDriver {
     this.snapshots = this.#nodeSnapshots(found);
     this.#ticker = new Ticker(settings.clock, settings.config.heartbeatIntervalMs, {
       isIdle: () => this.core.isIdle,
+      isAlone: () => {
+        const { role, membership } = this.core;
+        if (role !== 'leader' || membership.members.length > 1) return false;
+        return this.core.status.hasPartingPeers !== true;
+      },
       tick: (event) => {
         this.step(this.#withHolds(event));
         this.snapshots?.tick(event.now);

@@ -45,6 +45,24 @@ describe('an idle node', () => {
     expect(await count()).toEqual({ timers: 3 * 10, heartbeats: 2 * 5 });
   });
 
+  it('has one timer in ten intervals while it has no peers, and answers at once', async () => {
+    const cluster = new TestCluster(1);
+    const { clock } = cluster;
+    let ticks = 0;
+    await cluster.startNode('a', { trace: ({ type }) => void (ticks += Number(type === 'tick')) });
+    const { node } = await cluster.leader();
+    await clock.advance(3_033);
+    ticks = 0;
+    await clock.advance(5_000);
+    expect(ticks).toBe(5);
+    const askedMs = clock.now();
+    await cluster.wait(node.readIndex());
+    expect(clock.now()).toBe(askedMs);
+    ticks = 0;
+    await clock.advance(1_000);
+    expect(ticks).toBeGreaterThanOrEqual(10);
+  });
+
   it('keeps the ordinary interval unless it has an idle one', async () => {
     const { count } = await idleCluster({ idleHeartbeatIntervalMs: 100 });
     expect(await count()).toEqual({ timers: 3 * 10, heartbeats: 2 * 10 });

@@ -4,9 +4,14 @@ import type { Clock } from '../ports/clock.ts';
 /** A timer may fire this much too early, and must not be set for the same moment again. */
 const earlyMs = 2;
 
+/** A leader without peers that has been idle for so many intervals ticks only once in as many. */
+const sleepIntervals = 10;
+
 export interface TickerHost {
   /** See `RaftCore.isIdle`. */
   isIdle(): boolean;
+  /** Whether it leads, and has nobody to send heartbeats to. */
+  isAlone(): boolean;
   tick(event: Extract<RaftEvent, { type: 'tick' }>): void;
 }
 
@@ -24,6 +29,7 @@ export class Ticker {
   #isIdle = false;
   /** Whether more than heartbeats has happened since the last timer. */
   #isActive = true;
+  #idleTicks = 0;
 
   constructor(clock: Clock, heartbeatIntervalMs: number, host: TickerHost) {
     this.#clock = clock;
@@ -58,8 +64,11 @@ export class Ticker {
     const now = this.#clock.now();
     this.#isIdle = !this.#isActive && this.#heartbeatMs > this.#shortMs && this.#host.isIdle();
     this.#isActive = false;
-    const interval = Math.floor((now + earlyMs) / this.#heartbeatMs) + 1;
-    const delayMs = this.#isIdle ? Math.ceil(interval * this.#heartbeatMs - now) : this.#shortMs;
+    this.#idleTicks = this.#isIdle ? this.#idleTicks + 1 : 0;
+    const sleeps = this.#idleTicks > sleepIntervals && this.#host.isAlone();
+    const idleMs = sleeps ? sleepIntervals * this.#heartbeatMs : this.#heartbeatMs;
+    const interval = Math.floor((now + earlyMs) / idleMs) + 1;
+    const delayMs = this.#isIdle ? Math.ceil(interval * idleMs - now) : this.#shortMs;
     this.#cancel = this.#clock.schedule(delayMs, () => this.#tick());
     const aheadMs = delayMs - this.#shortMs;
     this.#host.tick(aheadMs > 0 ? { type: 'tick', now, aheadMs } : { type: 'tick', now });

@@ -58,6 +58,11 @@ export class TimeoutPolicy {
     this.#refreshedMs = this.#ledMs = host.clock.now();
   }
 
+  /** Nothing has waited since the last `refresh`, so that time is no delay. */
+  skipIdleTime(): void {
+    this.#refreshedMs = this.#host.clock.now();
+  }
+
   /** Call it ten times a second. */
   refresh(): void {
     const { run, clock, consensus, stateMachine, writes } = this.#host;

@@ -65,21 +65,27 @@ export class ExpiryCleanup {
     while (this.hasBacklog && clock.now() < endMs) await pause(clock, pollMs);
   }
 
-  /** Call it ten times a second. */
+  /** Whether anything needs an entry within this time. */
+  isDueWithin(durationMs: number): boolean {
+    const { clocks, keyspace, stateMachine } = this.#host;
+    const { followed, waiters } = stateMachine;
+    const dueMs = Math.min(
+      this.#isStopped ? Infinity : this.#nextExpiryMs,
+      followed.isFollowing ? Infinity : waiters.timed.nextMs,
+      keyspace.feeds.nextTrimMs,
+    );
+    return dueMs <= Math.max(clocks.now(), keyspace.clock.appliedMs) + durationMs;
+  }
+
+  /** Call it ten times a second while anything is due. */
   refresh(): void {
-    const { clock, clocks, consensus, keyspace, stateMachine, openBatches, writes } = this.#host;
+    const { clock, consensus, openBatches, writes } = this.#host;
     const isStopped = this.#isStopped;
     this.#stoppedSinceMs = isStopped ? Math.min(this.#stoppedSinceMs, clock.now()) : Infinity;
     this.clearBacklog();
     const isLogIdle = writes.idle && openBatches.batch === null;
     if (!consensus.isLeader || !isLogIdle || consensus.isFrozen) return;
-    const { followed, waiters } = stateMachine;
-    const dueMs = Math.min(
-      isStopped ? Infinity : this.#nextExpiryMs,
-      followed.isFollowing ? Infinity : waiters.timed.nextMs,
-      keyspace.feeds.nextTrimMs,
-    );
-    if (dueMs <= Math.max(clocks.now(), keyspace.clock.appliedMs)) openBatches.requestTick(0);
+    if (this.isDueWithin(0)) openBatches.requestTick(0);
   }
 
   /** Call it after each turn in which entries were applied. */

@@ -14,7 +14,7 @@ interface Dispatcher {
 
 interface InputClient {
   readonly context: Services<
-    'settings' | 'clock' | 'logger' | 'statistics' | 'memory' | 'clientEviction'
+    'settings' | 'clock' | 'logger' | 'statistics' | 'memory' | 'clientEviction' | 'coordinator'
   >;
   readonly address: string;
   readonly closed: boolean;
@@ -97,7 +97,8 @@ export class SessionInput {
   received(bytes: Buffer, isLent: boolean): void {
     const session = this.session;
     if (session.isEnding) return;
-    const { settings, clock, logger } = session.context;
+    const { settings, clock, logger, coordinator } = session.context;
+    coordinator.wake();
     session.totals.bytesIn += bytes.length;
     session.traffic.bytesIn += bytes.length;
     session.traffic.lastInputMs = clock.wallClock();

@@ -30,6 +30,8 @@ export interface World {
   readonly runLimits?: NonNullable<DiskSettings['limits']>;
   /** The same for the moves of slots. */
   readonly moveLimits?: MoveLimits;
+  /** The same for the number of busy clients at which their sockets are lent. */
+  readonly busyClientsMin?: number;
   /** The same for the slices of search. */
   readonly searchPace?: SearchPace;
   /** Lets a simulation begin the numbers of waits, tickets and the like as in an old process. */

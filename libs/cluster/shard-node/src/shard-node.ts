@@ -3,7 +3,7 @@ import { reachableHost } from '@kiwi/cluster-config';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
 import { bypassStream, setParameters } from '@kiwi/redis-server';
-import { ShardSessions } from '@kiwi/redis-shards';
+import { defaultBusyClientsMin, ShardSessions } from '@kiwi/redis-shards';
 import type { ShardNetwork, Siblings, SocketSharing } from '@kiwi/redis-shards';
 import { ownRelease } from '@kiwi/rpc';
 import { runsAlready, ShardTransport } from '@kiwi/shard-transport';
@@ -56,7 +56,11 @@ import { ShardPeers } from './shard-peers.ts';
 import { UsersCopy } from './users-copy.ts';
 import { serveUsers } from './users-source.ts';
 
-type ShardWorld = NodeWorld & { readonly moveLimits?: MoveLimits; readonly sockets: SocketSharing };
+interface ShardWorld extends NodeWorld {
+  readonly sockets: SocketSharing;
+  readonly moveLimits?: MoveLimits;
+  readonly busyClientsMin?: number;
+}
 
 /**
  * What the process of a shard has in addition to an ordinary node. It outlives the node's
@@ -110,14 +114,16 @@ export class ShardNode implements ShardNetwork {
     start: StartMessage,
     tellSupervisor: SupervisorLink['tell'],
     logger: Logger,
-    { clock, random, network, sockets, moveLimits = defaultMoveLimits }: ShardWorld,
+    world: ShardWorld,
   ) {
+    const { clock, random, network, sockets, moveLimits = defaultMoveLimits } = world;
     const { shard, configuration, file } = start;
     this.index = shard;
     this.processCount = configuration.cluster.shards;
     const siblings: Siblings = {
       sockets,
       count: this.processCount,
+      busyClientsMin: world.busyClientsMin ?? defaultBusyClientsMin,
       isUp: (other) =>
         !this.hangs.hanging.includes(other) && !this.peers.hasFailed(this.machine, other),
       send: (to, message, handle) => tellSupervisor({ type: 'loan', to, message }, handle),

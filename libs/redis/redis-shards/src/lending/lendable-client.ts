@@ -22,7 +22,7 @@ export class LendableClient implements SocketMover {
   /** The client's count of commands before its present streak. */
   private streakFrom = 0;
   private streakNeeded = streakMin;
-  /** The process that serves the client while it is busy. It is null before its first streak. */
+  /** The process that serves the client while it is busy. It is null until there are enough such. */
   private shard: number | null = null;
   private isLeaving = false;
   private loanNumber = 0;
@@ -42,9 +42,8 @@ export class LendableClient implements SocketMover {
     }
     if (commands - this.streakFrom < this.streakNeeded) return false;
     this.streakFrom = commands;
-    if (!this.isLendable) return false;
+    if (!this.isLendable || !this.lender.isCrowdedWith(this.session.id)) return false;
     this.shard ??= this.lender.nextShard();
-    if (this.shard === 0) this.streakNeeded = Infinity;
     if (this.shard === 0 || !this.lender.mayLendTo(this.shard)) return false;
     this.session.gate.barrier = 'socketMoves';
     this.isLeaving = true;

@@ -3,6 +3,8 @@ import type { LentClient, LoanMessage, Siblings } from '../loan-protocol.ts';
 
 /** After a socket has got lost on its way, none is lent for this many ticks. */
 const restTicks = 600;
+/** A client counts as busy in the period of its streak, and in the next one. */
+const periodTicks = 10;
 
 type Ending = Extract<LoanMessage, { type: 'declined' | 'returned' | 'closed' }>;
 
@@ -25,12 +27,26 @@ export class SocketLender {
   #lastLoan: number;
   #turn = 0;
   #restTicksLeft = 0;
+  #ticks = 0;
+  /** The ids of the clients that have been busy here in this period. */
+  readonly #busy = new Set<number>();
+  #formerBusyCount = 0;
 
   /** @param startedMs keeps a late message for an earlier run from naming a loan of this one */
   constructor(siblings: Siblings, logger: Logger, startedMs: number) {
     this.siblings = siblings;
     this.#logger = logger;
     this.#lastLoan = Math.floor(startedMs) * 1000;
+  }
+
+  /** Counts a client as busy, and returns whether there are enough of those to spread them. */
+  isCrowdedWith(clientId: number): boolean {
+    this.#busy.add(clientId);
+    return this.#busyCount >= this.siblings.busyClientsMin;
+  }
+
+  get #busyCount(): number {
+    return Math.max(this.#busy.size, this.#formerBusyCount) + this.#loans.size;
   }
 
   /** Gives the processes a busy client each in turn, beginning with this one. */
@@ -86,8 +102,13 @@ export class SocketLender {
   /** Call it ten times a second. */
   tick(): void {
     if (this.#restTicksLeft > 0) this.#restTicksLeft--;
+    if (++this.#ticks % periodTicks === 0) {
+      this.#formerBusyCount = this.#busy.size;
+      this.#busy.clear();
+    }
+    const areFew = this.#busyCount < this.siblings.busyClientsMin / 2;
     for (const [number, loan] of this.#loans) {
-      if (this.#recalled.has(number) || !loan.isWanted()) continue;
+      if (this.#recalled.has(number) || !(areFew || loan.isWanted())) continue;
       this.#recalled.add(number);
       this.siblings.send(loan.shard, { type: 'recall', loan: number });
     }

@@ -25,6 +25,8 @@ export function processWorld(
     ),
     network: network.attach(machine.host, loop),
     sockets: network.sharingOf(loop),
+    // A run has few clients, and their sockets are lent all the same.
+    busyClientsMin: 1,
     openBackupTarget: backupStore.attach(loop),
     process: {
       heapLimitBytes: machine.heapLimitBytes,

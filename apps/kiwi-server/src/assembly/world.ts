@@ -30,7 +30,7 @@ export interface World {
   readonly runLimits?: NonNullable<DiskSettings['limits']>;
   /** The same for the moves of slots. */
   readonly moveLimits?: MoveLimits;
-  /** The same for the number of busy clients at which their sockets are lent. */
+  /** The same for the number of busy clients at which they share lanes and are spread. */
   readonly busyClientsMin?: number;
   /** The same for the slices of search. */
   readonly searchPace?: SearchPace;

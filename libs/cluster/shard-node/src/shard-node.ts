@@ -3,7 +3,7 @@ import { reachableHost } from '@kiwi/cluster-config';
 import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeWorld } from '@kiwi/listener';
 import { bypassStream, setParameters } from '@kiwi/redis-server';
-import { defaultBusyClientsMin, ShardSessions } from '@kiwi/redis-shards';
+import { ShardSessions } from '@kiwi/redis-shards';
 import type { ShardNetwork, Siblings, SocketSharing } from '@kiwi/redis-shards';
 import { ownRelease } from '@kiwi/rpc';
 import { runsAlready, ShardTransport } from '@kiwi/shard-transport';
@@ -56,6 +56,12 @@ import { ShardPeers } from './shard-peers.ts';
 import { UsersCopy } from './users-copy.ts';
 import { serveUsers } from './users-source.ts';
 
+/**
+ * A few clients cost least with proxies of their own, and in one process. Spread over all of them,
+ * they would fill the batches of the shards so badly that even the first one saves nothing.
+ */
+const defaultBusyClientsMin = 32;
+
 interface ShardWorld extends NodeWorld {
   readonly sockets: SocketSharing;
   readonly moveLimits?: MoveLimits;
@@ -71,6 +77,7 @@ export class ShardNode implements ShardNetwork {
   /** How many processes this machine runs. */
   readonly processCount: number;
   readonly siblings: Siblings | null;
+  readonly busyClientsMin: number;
   readonly slots: KnownSlots;
   readonly machine: number;
   readonly requestTimeoutMs: number;
@@ -123,11 +130,11 @@ export class ShardNode implements ShardNetwork {
     const siblings: Siblings = {
       sockets,
       count: this.processCount,
-      busyClientsMin: world.busyClientsMin ?? defaultBusyClientsMin,
       isUp: (other) =>
         !this.hangs.hanging.includes(other) && !this.peers.hasFailed(this.machine, other),
       send: (to, message, handle) => tellSupervisor({ type: 'loan', to, message }, handle),
     };
+    this.busyClientsMin = world.busyClientsMin ?? defaultBusyClientsMin;
     this.siblings = this.processCount > 1 ? siblings : null;
     this.slots = new KnownSlots(tableOf(file.map, configuration.cluster.pinnedDatabases));
     this.failed = new Promise((resolve) => (this.#fail = resolve));

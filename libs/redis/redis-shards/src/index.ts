@@ -1,5 +1,4 @@
 export { serialAgeMsMax } from './forwarding/shard-channel.ts';
-export { defaultBusyClientsMin } from './loan-protocol.ts';
 export type { LoanMessage, Siblings, SocketSharing } from './loan-protocol.ts';
 export type { ShardedExtension } from './proxy/proxy-protocol.ts';
 export { MixedCalls } from './mixing/mixed-calls.ts';

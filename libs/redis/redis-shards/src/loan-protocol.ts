@@ -75,19 +75,11 @@ export interface SocketSharing {
   discard(handle: object): void;
 }
 
-/**
- * Fewer busy clients stay together. Spread over the processes, they would fill the batches of the
- * shards so badly that even the first process saves nothing.
- */
-export const defaultBusyClientsMin = 32;
-
 /** The way to the other processes of this machine. The application implements it. */
 export interface Siblings {
   readonly sockets: SocketSharing;
   /** The number of processes, with this one. */
   readonly count: number;
-  /** Sockets are lent from this number of busy clients on, and return below half of it. */
-  readonly busyClientsMin: number;
   /** Whether nothing says that the process of this shard is dead or hangs. */
   isUp(shard: number): boolean;
   send(shard: number, message: LoanMessage, handle?: object): void;

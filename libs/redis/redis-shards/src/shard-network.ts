@@ -8,6 +8,8 @@ export interface ShardNetwork extends Shards {
   readonly requestTimeoutMs: number;
   /** It is null if this is the only process of its machine. */
   readonly siblings: Siblings | null;
+  /** From this number of busy clients on, they share lanes and their sockets are lent. */
+  readonly busyClientsMin: number;
   /** Whether a member on this machine still loads its data. */
   readonly isStarting: boolean;
   /**

@@ -72,10 +72,10 @@ export class ShardSessions implements Routing {
 
   readonly destinationOf = (session: Session): SessionRouter => {
     const router = this.#routerFor(session);
-    const { index, siblings } = this.#network;
+    const { index, siblings, busyClientsMin } = this.#network;
     if (index === 0 && session.portKind === 'main' && siblings !== null) {
       const { logger, clock } = session.context;
-      this.#lender ??= new SocketLender(siblings, logger, clock.wallClock());
+      this.#lender ??= new SocketLender(siblings, busyClientsMin, logger, clock.wallClock());
       router.mover = new LendableClient(session, router.channels, this.#lender);
     }
     return router;

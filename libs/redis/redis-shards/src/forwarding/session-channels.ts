@@ -276,7 +276,7 @@ export class SessionChannels implements ChannelOwner, LaneOwner {
       this.sharedState = { version: stateVersion, request: sharedStateRequest(session) };
     const epoch = encodeRequest(proxyRequest.epoch, String(table.epochOf(shard)));
     const opening = this.sharedState.request + epoch;
-    return this.lanes.laneFor(session.id, { shard, carriesReads, opening });
+    return this.lanes.laneFor(session, { shard, carriesReads, opening });
   }
 
   subscriptionsFor(shard: number): readonly Buffer[] {

@@ -53,6 +53,17 @@ describe('clients of one process', () => {
     expect(proxyCount()).toBe(before);
   });
 
+  it('have their own while they are few', async () => {
+    shards.busyClientsMin = 5;
+    const counts = [];
+    for (let i = 0; i < 7; i++) {
+      await ask(await connect(), `GET ${key}`);
+      counts.push(proxyCount());
+    }
+    // The fifth client opens the lane, and does not wait for it.
+    expect(counts).toEqual([1, 2, 3, 4, 6, 6, 6]);
+  });
+
   it.each([
     ['a wait', [], 'BLPOP KEY 0.001'],
     ['a write with a long reply', [], 'SET KEY v GET'],

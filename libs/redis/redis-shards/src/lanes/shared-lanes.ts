@@ -1,3 +1,4 @@
+import type { Session } from '@kiwi/redis-server';
 import type { ShardNetwork } from '../shard-network.ts';
 import { SharedLane } from './shared-lane.ts';
 
@@ -15,32 +16,38 @@ export interface LaneKind {
   readonly opening: string;
 }
 
+type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'busyClientsMin'>;
+
 interface Entry {
-  /** Nothing is shared until a second client asks. */
-  readonly firstClientId: number;
+  /** The ids of the clients that have asked for the lane before it opened. */
+  readonly askers: Set<number>;
   lane: SharedLane | null;
   ticksLeft: number;
 }
 
 /** The lanes from this process to the shards of its machine. */
 export class SharedLanes {
-  readonly #network: Pick<ShardNetwork, 'open' | 'isNear'>;
+  readonly #network: Members;
   readonly #entries = new Map<string, Entry>();
 
-  constructor(network: Pick<ShardNetwork, 'open' | 'isNear'>) {
+  constructor(network: Members) {
     this.#network = network;
   }
 
   /** The lane for a client's calls, which may not be open yet. Null if there is none. */
-  laneFor(clientId: number, { shard, carriesReads, opening }: LaneKind): SharedLane | null {
+  laneFor(client: Pick<Session, 'id' | 'isBorrowed'>, kind: LaneKind): SharedLane | null {
+    const { shard, carriesReads, opening } = kind;
     const key = `${shard} ${carriesReads} ${opening}`;
     const entry = this.#entries.get(key);
     if (entry === undefined) {
       if (this.#entries.size < lanesMax)
-        this.#entries.set(key, { firstClientId: clientId, lane: null, ticksLeft: idleTicks });
+        this.#entries.set(key, { askers: new Set([client.id]), lane: null, ticksLeft: idleTicks });
       return null;
     }
-    if (entry.lane !== null || entry.firstClientId === clientId) return entry.lane;
+    if (entry.lane !== null) return entry.lane;
+    const { size } = entry.askers.add(client.id);
+    // A borrowed client shows that the machine has many.
+    if (size < 2 || (size < this.#network.busyClientsMin && !client.isBorrowed)) return null;
     const opened = this.#network.isNear(shard) ? this.#network.open(shard, 0) : null;
     if (opened?.isRemote === false)
       entry.lane = new SharedLane(opened.stream, opening, carriesReads);

@@ -8,13 +8,12 @@ function lenderFrom(busyClientsMin: number) {
   const siblings: Siblings = {
     sockets: {} as SocketSharing,
     count: 2,
-    busyClientsMin,
     isUp: () => true,
     send(_shard, message) {
       if (message.type === 'recall') recalled.push(message.loan);
     },
   };
-  const lender = new SocketLender(siblings, silentLogger, 0);
+  const lender = new SocketLender(siblings, busyClientsMin, silentLogger, 0);
   const passSecond = (): void => {
     for (let tick = 0; tick < 10; tick++) lender.tick();
   };

@@ -20,6 +20,7 @@ export interface Loan {
 /** The loans of a machine's first process; see `loan-protocol.ts`. */
 export class SocketLender {
   readonly siblings: Siblings;
+  readonly #busyClientsMin: number;
   readonly #logger: Logger;
   readonly #loans = new Map<number, Loan>();
   readonly #recalled = new Set<number>();
@@ -33,8 +34,9 @@ export class SocketLender {
   #formerBusyCount = 0;
 
   /** @param startedMs keeps a late message for an earlier run from naming a loan of this one */
-  constructor(siblings: Siblings, logger: Logger, startedMs: number) {
+  constructor(siblings: Siblings, busyClientsMin: number, logger: Logger, startedMs: number) {
     this.siblings = siblings;
+    this.#busyClientsMin = busyClientsMin;
     this.#logger = logger;
     this.#lastLoan = Math.floor(startedMs) * 1000;
   }
@@ -42,7 +44,7 @@ export class SocketLender {
   /** Counts a client as busy, and returns whether there are enough of those to spread them. */
   isCrowdedWith(clientId: number): boolean {
     this.#busy.add(clientId);
-    return this.#busyCount >= this.siblings.busyClientsMin;
+    return this.#busyCount >= this.#busyClientsMin;
   }
 
   get #busyCount(): number {
@@ -106,7 +108,7 @@ export class SocketLender {
       this.#formerBusyCount = this.#busy.size;
       this.#busy.clear();
     }
-    const areFew = this.#busyCount < this.siblings.busyClientsMin / 2;
+    const areFew = this.#busyCount < this.#busyClientsMin / 2;
     for (const [number, loan] of this.#loans) {
       if (this.#recalled.has(number) || !(areFew || loan.isWanted())) continue;
       this.#recalled.add(number);

@@ -26,6 +26,8 @@ export class MemoryShards {
   areRemote = false;
   /** How long a command waits for a shard that is unreachable, or for a slot that is moving. */
   requestTimeoutMs = 30;
+  /** How many clients must ask for a lane before it opens. */
+  busyClientsMin = 2;
   /** The processes of the cluster, in the order of `#servers`. */
   readonly #processes: MemoryProcess[] = [];
   readonly #routings: ShardSessions[] = [];
@@ -135,6 +137,7 @@ export class MemoryShards {
       refreshEverywhere: () => Promise.resolve(),
     };
     const timeoutMs = () => this.requestTimeoutMs;
+    const busyClientsMin = () => this.busyClientsMin;
     let table = SlotTable.founding(this.count, this.#pinned);
     const network: ShardNetwork = {
       index,
@@ -142,6 +145,9 @@ export class MemoryShards {
       isServing: machine === 1,
       isStarting: false,
       siblings: null,
+      get busyClientsMin() {
+        return busyClientsMin();
+      },
       users,
       pinnedDatabases: this.#pinned,
       get table() {

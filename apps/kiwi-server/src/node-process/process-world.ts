@@ -1,6 +1,6 @@
 import type { Logger } from '@kiwi/kernel';
 import { systemSocketSharing } from '@kiwi/listener';
-import { LoadingWatch, processCollector } from '@kiwi/process-limits';
+import { LoadingWatch, processCollector, watchThrottling } from '@kiwi/process-limits';
 import { realProcess } from '@kiwi/redis-server';
 import type { SocketSharing } from '@kiwi/shard-node';
 import type { KiwiServer } from '../assembly/kiwi-server.ts';
@@ -28,7 +28,7 @@ export interface ProcessWorld extends World {
 export function realProcessWorld(stopSignal: Promise<string>, onServing: () => void): ProcessWorld {
   return {
     ...realWorld(),
-    processView: { ...realProcess, ...processCollector },
+    processView: { ...realProcess, ...processCollector, throttledShare: watchThrottling() },
     sockets: systemSocketSharing,
     stopSignal,
     watchLoading: () => new LoadingWatch(),

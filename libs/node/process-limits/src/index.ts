@@ -1,3 +1,4 @@
+export { watchThrottling } from './cpu-throttling.ts';
 export { budgetShare, diskSettings } from './disk-settings.ts';
 export { engineOptions, setSafetyFlags } from './engine-flags.ts';
 export { garbageCollector, processCollector } from './garbage-collector.ts';

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { CpuThrottling } from './cpu-throttling.ts';
 import {
   controlGroupBytes,
   dataLimitBytes,
@@ -30,6 +31,26 @@ const limitIn = (mounts: string, groups: string, files: Files): number =>
 
 const version2 = '42 32 0:39 / /v2 rw shared:9 - cgroup2 cgroup2 rw';
 const version1 = (top: string) => `36 32 0:33 ${top} /v1 rw - cgroup cgroup rw,cpu,memory`;
+
+describe('the throttling of a control group', () => {
+  it.each([
+    ['its own', version2, '0::/a/b', 'v2/a/b/cpu.stat'],
+    ['a parent', version2, '0::/a/b', 'v2/a/cpu.stat'],
+    ['version 1', version1('/'), '5:cpuset:/other\n4:cpu,cpuacct:/a', 'v1/a/cpu.stat'],
+  ])('is the share of the last minute, in %s', (_, mounts, groups, file) => {
+    const stat = (all: number, throttled: number) => `nr_periods ${all}\nnr_throttled ${throttled}`;
+    const files = { 'proc/self/mountinfo': mounts, 'proc/self/cgroup': groups };
+    const root = machine({ ...files, [file]: stat(900, 900) });
+    const throttling = new CpuThrottling(root);
+    expect(throttling.share).toBe(0);
+    writeFileSync(join(root, file), stat(1_000, 940));
+    throttling.sample();
+    expect(throttling.share).toBe(0.4);
+    for (let i = 0; i < 6; i++) throttling.sample();
+    writeFileSync(join(root, file), stat(1_100, 940));
+    expect(throttling.share).toBe(0);
+  });
+});
 
 describe('the memory of a control group', () => {
   it.each(['v2/memory.max', 'v2/a/memory.max', 'v2/a/memory.high', 'v2/a/b/c/memory.max'])(

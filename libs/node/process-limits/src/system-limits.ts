@@ -9,18 +9,30 @@ import { join, posix } from 'node:path';
  * @param root the folder that has `proc` and `sys`
  */
 export function controlGroupBytes(root = '/'): number {
-  const groups = textOf(root, 'proc/self/cgroup');
-  const limits = textOf(root, 'proc/self/mountinfo')
-    .split('\n')
-    .flatMap((mount) => groupFolders(mount, groups))
-    .flatMap((folder) => [
-      ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) =>
-        textOf(root, folder, name),
-      ),
-      // Version 1 also tells the limit of the parents that a container cannot see.
-      /^hierarchical_memory_limit (\d+)/m.exec(textOf(root, folder, 'memory.stat'))?.[1],
-    ]);
+  const limits = controlGroups('memory', root).flatMap((folder) => [
+    ...['memory.max', 'memory.high', 'memory.limit_in_bytes'].map((name) => textOf(folder, name)),
+    // Version 1 also tells the limit of the parents that a container cannot see.
+    /^hierarchical_memory_limit (\d+)/m.exec(textOf(folder, 'memory.stat'))?.[1],
+  ]);
   return Math.min(...limits.map(limitOf));
+}
+
+/** The folders of this process's control group and of its parents. */
+export function controlGroups(controller: 'cpu' | 'memory', root = '/'): string[] {
+  const groups = textOf(root, 'proc/self/cgroup');
+  return textOf(root, 'proc/self/mountinfo')
+    .split('\n')
+    .flatMap((mount) => groupFolders(mount, groups, controller))
+    .map((folder) => join(root, folder));
+}
+
+/** In how many periods of its CPU quota a control group has run, and in how many it was stopped. */
+export function quotaPeriods(folder: string): { all: number; throttled: number } {
+  const text = textOf(folder, 'cpu.stat');
+  return {
+    all: Number(/^nr_periods (\d+)/m.exec(text)?.[1] ?? 0),
+    throttled: Number(/^nr_throttled (\d+)/m.exec(text)?.[1] ?? 0),
+  };
 }
 
 /** The limit of `ulimit -d`, which counts all private memory that the process may write to. */
@@ -52,10 +64,12 @@ export function reservedCodeBytes(root = '/'): number {
 }
 
 /** The folders of the process's group and its parents below this line of `mountinfo`. */
-function groupFolders(mount: string, groups: string): string[] {
+function groupFolders(mount: string, groups: string, controller: string): string[] {
   const isVersion2 = mount.includes(' - cgroup2 ');
-  if (!isVersion2 && !/ - cgroup \S+ \S*\bmemory\b/.test(mount)) return [];
-  const group = (isVersion2 ? /^0::(.*)/m : /^\d+:[^:]*\bmemory\b[^:]*:(.*)/m).exec(groups)?.[1];
+  const name = String.raw`\b${controller}\b`;
+  if (!isVersion2 && !new RegExp(String.raw` - cgroup \S+ \S*${name}`).test(mount)) return [];
+  const line = isVersion2 ? /^0::(.*)/m : new RegExp(String.raw`^\d+:[^:]*${name}[^:]*:(.*)`, 'm');
+  const group = line.exec(groups)?.[1];
   if (group === undefined || group.startsWith('/..')) return [];
   const [top = '', place = ''] = mount.split(' ').slice(3, 5).map(unescaped);
   const names = posix.relative(top, group).split('/');

@@ -170,6 +170,7 @@ export class ServerMetrics implements MetricsSource, CoordinatorObserver {
       ioThreadsMissing: statistics.ioThreads.missing,
       utilization: statistics.rates.utilization,
       freeCores: context.process.freeCores(),
+      throttledShare: context.process.throttledShare(),
     };
   }
 

@@ -36,6 +36,19 @@ export function saturationFinding({ members }: Members): Finding | null {
   );
 }
 
+export function throttlingFinding({ members }: Members): Finding | null {
+  const throttled = members.filter(
+    ({ metrics }) => (metrics?.get('kiwi_cpu_throttled_ratio') ?? 0) > 0.25,
+  );
+  if (throttled.length === 0) return null;
+  return warning(
+    'cpu_throttled',
+    `A CPU quota has throttled ${namesOf(throttled)} in over a quarter of the last minute.`,
+    'Each time, all commands wait for the next period of the quota, usually up to 100 ms.',
+    'Raise or remove the CPU limit of the container, or CPUQuota of the systemd unit.',
+  );
+}
+
 export function missingThreadsFinding({ members }: Members): Finding | null {
   const lacking = members.filter(({ metrics }) => metrics?.get('kiwi_io_threads_missing'));
   if (lacking.length === 0) return null;

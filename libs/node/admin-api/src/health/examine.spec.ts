@@ -91,6 +91,12 @@ describe('kiwi doctor', () => {
     expect([codesAt(9), codesAt(11)]).toEqual([[], ['standby_lags']]);
   });
 
+  it('names a CPU quota that often stops a member', () => {
+    const codesAt = (ratio: number) =>
+      codesOf(cluster(3, { 2: { metrics: { kiwi_cpu_throttled_ratio: ratio } } }));
+    expect([codesAt(0.1), codesAt(0.5)]).toEqual([[], ['cpu_throttled']]);
+  });
+
   it('says that server.io_threads is not in force', () => {
     const metrics = { kiwi_io_threads_missing: 1 };
     expect(codesOf(cluster(3, { 2: { metrics } }))).toEqual(['io_threads_missing']);

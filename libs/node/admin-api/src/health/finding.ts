@@ -17,6 +17,7 @@ export type FindingCode =
   | 'clock_wrong'
   | 'cluster_detected'
   | 'connections_nearly_used'
+  | 'cpu_throttled'
   | 'descriptors_nearly_used'
   | 'different_releases'
   | 'disk_damaged'

@@ -1,6 +1,11 @@
 import { accessFindings } from './access-rules.ts';
 import { backupFindings } from './backup-rules.ts';
-import { discoveryFinding, missingThreadsFinding, saturationFinding } from './client-rules.ts';
+import {
+  discoveryFinding,
+  missingThreadsFinding,
+  saturationFinding,
+  throttlingFinding,
+} from './client-rules.ts';
 import { isAlive, lagOf } from './cluster-view.ts';
 import type { ClusterView, Members, MemberView } from './cluster-view.ts';
 import { consensusFindings, differenceFindings, heldUpgradeFinding } from './consensus-rules.ts';
@@ -71,6 +76,7 @@ function ofMembers(view: Members, nowMs: number, lag: (one: MemberView) => numbe
     ...accessFindings(view, nowMs),
     discoveryFinding(view),
     saturationFinding(view),
+    throttlingFinding(view),
     missingThreadsFinding(view),
     heldUpgradeFinding(view, nowMs),
   ];

@@ -13,6 +13,7 @@ export const summedMetrics = [
   'kiwi_clock_offset_seconds',
   'kiwi_cluster_detecting_clients',
   'kiwi_connected_clients',
+  'kiwi_cpu_throttled_ratio',
   'kiwi_disk_bytes',
   'kiwi_disk_slow',
   'kiwi_disk_used_bytes',

@@ -86,6 +86,7 @@ export interface ClientSample {
   /** Of the main thread, from 0 to 1. */
   readonly utilization?: number;
   readonly freeCores?: number;
+  readonly throttledShare?: number;
 }
 
 /** Commands of clients. */

@@ -61,6 +61,7 @@ const cases: Record<FindingCode, MadeUpCluster | string> = {
   following_link_down: withMetrics({ kiwi_following_link_up: 0 }),
   hot_shard: ofShards,
   index_failed: withStatus({ indexes: [{ ...index, state: 'failed', fault: 'no memory' }] }),
+  cpu_throttled: withMetrics({ kiwi_cpu_throttled_ratio: 0.5 }),
   io_threads_missing: withMetrics({ kiwi_io_threads_missing: 1 }),
   large_shard: ofSlots,
   large_slot: ofSlots,

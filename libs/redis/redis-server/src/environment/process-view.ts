@@ -30,6 +30,8 @@ export interface ProcessView {
   eventLoop(): { readonly cycles: number; readonly busyMs: number };
   /** The cores that the process may use, minus the machine's load average. */
   freeCores(): number;
+  /** The share of the last minute's periods in which a CPU quota has stopped the process. */
+  throttledShare(): number;
   /** The IP addresses of this machine. Protected mode admits clients from them. */
   ownAddresses(): readonly string[];
 }
@@ -77,6 +79,7 @@ export const realProcess: ProcessView = {
     busyMs: performance.eventLoopUtilization().active,
   }),
   freeCores: () => Math.max(0, availableParallelism() - (loadavg()[0] ?? 0)),
+  throttledShare: () => 0,
   ownAddresses: () =>
     Object.values(networkInterfaces()).flatMap((ends) => ends?.map((end) => end.address) ?? []),
 };

@@ -96,6 +96,7 @@ function processView({
     shrinkWhenIdle: () => undefined,
     eventLoop: () => ({ cycles: 0, busyMs: 0 }),
     freeCores: () => 0,
+    throttledShare: () => 0,
     ownAddresses: () => ['127.0.0.1', host],
   };
 }

@@ -130,6 +130,10 @@ export const serviceMetrics: readonly MetricDefinition[] = [
       'freeCores',
       "Cores that the node may use, minus the machine's load average.",
     ],
+    kiwi_cpu_throttled_ratio: [
+      'throttledShare',
+      "Share of the last minute's periods in which the CPU quota of a cgroup has stopped the node.",
+    ],
     kiwi_connections_accepted_total: ['connectionsAccepted', 'Client connections accepted.'],
     kiwi_connections_rejected_total: [
       'connectionsRejected',

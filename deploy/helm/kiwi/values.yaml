@@ -89,7 +89,8 @@ extraVolumeMounts: []
 
 # No two pods share a value of this node label. An empty key lets them share a machine, for trials.
 antiAffinityTopologyKey: kubernetes.io/hostname
-# With shards and at least three zones: the pod label with the zone, such as topology.kubernetes.io/zone.
+# With shards and at least three zones: the pod label with the zone, such as topology.kubernetes.io/zone,
+# which pods get from Kubernetes 1.35 on. A new pod without the label refuses to start.
 zoneLabel: ''
 nodeSelector: {}
 tolerations: []

@@ -136,11 +136,20 @@ needs(describe, 'helm')('The Helm chart', () => {
   it('listens on IPv4 and IPv6, unless the values name an address', () => {
     const bindings = (values: object) =>
       statefulSetOf(renderChart(values))
-        .spec.template.spec.containers[0].env.filter(({ name }) => name.includes('BINDING'))
+        .spec.template.spec.containers[0].env.filter(({ name }) => name.includes('BIND'))
         .map(({ value }) => value);
     expect(bindings({})).toEqual(['0.0.0.0', '-::']);
     expect(bindings({ settings: { binding: '::' } })).toEqual(['::']);
-    expect(bindings({ extraEnv: [{ name: 'KIWI_BINDING', value: '::' }] })).toEqual(['::']);
+    for (const name of ['KIWI_BINDING', 'KIWI_SERVER_BINDING', 'KIWI_BIND'])
+      expect(bindings({ extraEnv: [{ name, value: '::' }] })).toEqual(['::']);
+  });
+
+  it('gives a restore weeks before the startup probe stops it', () => {
+    const hoursWith = (values: object) => {
+      const [{ startupProbe }] = statefulSetOf(renderChart(values)).spec.template.spec.containers;
+      return (startupProbe.failureThreshold * startupProbe.periodSeconds) / 3_600;
+    };
+    expect([hoursWith({}), hoursWith({ restore: { from: 's3://bucket' } })]).toEqual([1, 720]);
   });
 
   it('refuses a release name that cannot name a Service', () => {

@@ -236,6 +236,28 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
   );
 
   it(
+    'passes its hook while the objects that the same upgrade creates are missing',
+    async () => {
+      const values = {
+        auth: { existingSecret: 'later' },
+        tls: { existingSecret: 'later' },
+        backup: { keySecret: 'later', s3: { url: 's3://later', existingSecret: 'later' } },
+        serviceAccountName: 'later',
+        extraEnv: [{ name: 'LATER', valueFrom: { secretKeyRef: { name: 'later', key: 'a' } } }],
+        extraVolumes: [
+          { name: 'file', secret: { secretName: 'later' } },
+          { name: 'claim', persistentVolumeClaim: { claimName: 'later' } },
+        ],
+      };
+      await deploy(values, 'second');
+      await deploy(values, 'second');
+      expect(await plane.run('helm', 'status', 'second')).toContain('REVISION: 2');
+      await plane.run('helm', 'uninstall', 'second');
+    },
+    stepMs,
+  );
+
+  it(
     'installs a standby site, to which the voters can move',
     async () => {
       const standbyOf = ['restored-0.restored-members:7379', 'restored-1.restored-members:7379'];

@@ -1,4 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { freePorts, runProgram, startChild } from '@kiwi/test-cluster';
@@ -94,8 +102,10 @@ export class LocalPods {
       );
     for (const { name, value = '', valueFrom = {} } of container.env) {
       const { secretKeyRef: secret, fieldRef } = valueFrom;
-      if (secret) env[name] = readFileSync(join(this.folder(secret.name), secret.key), 'utf8');
-      else env[name] = fieldRef ? fieldOf(pod, fieldRef.fieldPath) : expand(value);
+      const file = secret && join(this.folder(secret.name), secret.key);
+      if (file === undefined)
+        env[name] = fieldRef ? fieldOf(pod, fieldRef.fieldPath) : expand(value);
+      else if (existsSync(file)) env[name] = readFileSync(file, 'utf8');
     }
     if (env['KIWI_BINDING'] !== '0.0.0.0') throw new Error('Other pods could not connect.');
     return {
@@ -113,7 +123,7 @@ export class LocalPods {
   }
 
   #withLocalPaths({ spec: { containers, volumes } }: Pod, text: string): string {
-    return text.replace(/(?<=^|\s)\/\w+/g, (path) => {
+    return text.replace(/(?<=^|[\s"])\/\w+/g, (path) => {
       const mount = containers[0].volumeMounts.find(({ mountPath }) => mountPath === path);
       if (mount === undefined) return path;
       const { secret, persistentVolumeClaim: claim } =

@@ -9,6 +9,10 @@ interface Resource<Spec = Record<string, unknown>> {
   readonly spec: Spec;
 }
 
+interface Optional {
+  readonly optional?: boolean;
+}
+
 interface Container {
   readonly image: string;
   readonly command: readonly string[];
@@ -17,17 +21,18 @@ interface Container {
     readonly name: string;
     readonly value?: string;
     readonly valueFrom?: {
-      readonly secretKeyRef?: { readonly name: string; readonly key: string };
+      readonly secretKeyRef?: { readonly name: string; readonly key: string } & Optional;
       readonly fieldRef?: { readonly fieldPath: string };
     };
   }[];
   readonly ports: readonly object[];
+  readonly startupProbe: { readonly failureThreshold: number; readonly periodSeconds: number };
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
 }
 
 interface Volume {
   readonly name: string;
-  readonly secret?: { readonly secretName: string };
+  readonly secret?: { readonly secretName: string } & Optional;
   readonly persistentVolumeClaim?: { readonly claimName: string };
 }
 
@@ -43,6 +48,15 @@ export interface Pod {
 }
 
 type StatefulSet = Resource<{ readonly replicas: number; readonly template: Pod }>;
+
+/** The names of the Secrets without which a kubelet does not start the pod. */
+export function requiredSecrets({ spec }: Pod): string[] {
+  const references = [
+    ...spec.volumes.map(({ secret }) => secret && { ...secret, name: secret.secretName }),
+    ...spec.containers[0].env.map(({ valueFrom }) => valueFrom?.secretKeyRef),
+  ];
+  return references.flatMap((one) => (one === undefined || one.optional ? [] : one.name));
+}
 
 export type Manifest = readonly Resource[];
 

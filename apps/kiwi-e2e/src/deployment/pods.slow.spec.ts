@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, rmSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { serverProgram } from '@kiwi/test-cluster';
@@ -35,6 +35,14 @@ withPods('The pods of the Helm chart', () => {
     const configuration = await configurationWith({});
     expect(configuration).toMatch(/^node_id = 77 /m);
     expect(configuration).toContain('announce_host = "kiwi-1.kiwi-members"');
+  }, 60_000);
+
+  it('do not begin without the label of their zone, but go on if they have data', async () => {
+    rmSync(pods.folder('data'), { recursive: true });
+    const values = { zoneLabel: 'missing' };
+    await expect(configurationWith(values)).rejects.toThrow('lacks the label missing');
+    mkdirSync(join(pods.folder('data'), 'node-77'));
+    expect(await configurationWith(values)).toMatch(/^node_id = 77 /m);
   }, 60_000);
 
   it('get their settings from the values', async () => {

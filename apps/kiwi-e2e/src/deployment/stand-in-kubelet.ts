@@ -4,6 +4,7 @@ import { sleep } from '@kiwi/test-cluster';
 import type { RunningProgram } from '@kiwi/test-cluster';
 import type { ControlPlane } from './control-plane.ts';
 import type { LocalPods } from './local-pods.ts';
+import { requiredSecrets } from './manifest.ts';
 import type { Pod } from './manifest.ts';
 
 interface Running {
@@ -15,6 +16,9 @@ interface Running {
 type Secret = Pick<Pod, 'metadata'> & { readonly data?: Readonly<Record<string, string>> };
 
 const hasEnded = ({ child }: Running) => child.exitCode !== null || child.signalCode !== null;
+
+const hasAll = (objects: readonly Pick<Pod, 'metadata'>[], names: readonly string[]) =>
+  names.every((name) => objects.some(({ metadata }) => metadata.name === name));
 
 /** Acts as scheduler and kubelet: runs the pods of a control plane, and reports on them. */
 export class StandInKubelet {
@@ -76,7 +80,7 @@ export class StandInKubelet {
     for (const pod of pods) {
       const wanted = pod.spec.volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
       if (pod.spec.nodeName !== undefined) await this.#sync(pod);
-      else if (wanted.every((name) => usable.some(({ metadata }) => metadata.name === name))) {
+      else if (hasAll(usable, wanted) && hasAll(secrets, requiredSecrets(pod))) {
         const binding = { metadata: { name: pod.metadata.name }, target: { name: 'local' } };
         await this.#plane.call('POST', `pods/${pod.metadata.name}/binding`, binding);
       }

@@ -70,7 +70,8 @@ app.kubernetes.io/name: {{ include "kiwi.name" $ | quote }}
 {{- $variables := list }}
 {{- range .Values.extraEnv }}{{ $variables = append $variables .name }}{{ end }}
 {{- /* IPv6 is skipped where the pod lacks it. */}}
-{{- if not (or (pick $settings "bind" "binding" "server-binding") (has "KIWI_BINDING" $variables)) }}
+{{- $hasVariable := or (has "KIWI_BIND" $variables) (has "KIWI_BINDING" $variables) (has "KIWI_SERVER_BINDING" $variables) }}
+{{- if not (or (pick $settings "bind" "binding" "server-binding") $hasVariable) }}
   {{- $settings = merge $settings (dict "binding" "0.0.0.0" "server-extra-bindings" "-::") }}
 {{- end }}
 {{- /* Helm would print a large number with an exponent, and Kubernetes expands "$". */}}

@@ -1,4 +1,5 @@
-{{- $name := include "kiwi.name" . -}}
+{{- $name := include "kiwi.name" . }}
+{{- $hook := dict "isHook" true "Values" .Values "Release" .Release "Chart" .Chart -}}
 # Before "nodes" falls, this removes the members of the pods that will stop. Otherwise it does nothing.
 apiVersion: batch/v1
 kind: Job
@@ -12,10 +13,10 @@ spec:
   template:
     spec:
       restartPolicy: Never
-      {{- include "kiwi.pod" . | nindent 6 }}
+      {{- include "kiwi.pod" $hook | nindent 6 }}
       containers:
         - name: shrink
-          {{- include "kiwi.container" . | nindent 10 }}
+          {{- include "kiwi.container" $hook | nindent 10 }}
           command: [kiwi, pod, shrink]
           args:
             - {{ $name }}-{{ .Values.nodes }}.{{ $name }}-members

@@ -65,6 +65,13 @@ spec:
               # A pod keeps the id of its data. Without data, it asks the cluster.
               plan=$(kiwi pod plan "${HOSTNAME##*-}" /data --founders "$founders"{{ if (.Values.restore).from }} --restores{{ end }}{{ with $main }} --standby-of {{ . }}{{ end }})
               id=${plan% *}
+              {{- with .Values.zoneLabel }}
+              # A member that has data keeps running, so that an upgrade stops no cluster.
+              if [ -z "$KIWI_CLUSTER_ZONE" ]; then
+                echo 'This pod lacks the label {{ . }}. Kubernetes copies it from the node since 1.35.' >&2
+                [ -d "/data/node-$id" ]
+              fi
+              {{- end }}
               case $plan in
                 {{- if (.Values.restore).from }}
                 *restore)
@@ -104,11 +111,14 @@ spec:
           # /healthz also answers while the node loads or repairs its data.
           # A slow command fails no probe until cluster.busy_timeout_ms has passed.
           # The node checks its files before it opens the port, and has an hour for that.
+          {{- if (.Values.restore).from }}
+          # A restore comes before that. It would start over if it were stopped, so it has a month.
+          {{- end }}
           startupProbe:
             httpGet: { path: /healthz, port: kiwi }
             periodSeconds: 5
             timeoutSeconds: 5
-            failureThreshold: 720
+            failureThreshold: {{ if (.Values.restore).from }}518400{{ else }}720{{ end }}
           livenessProbe:
             httpGet: { path: /healthz, port: kiwi }
             timeoutSeconds: 10

@@ -103,10 +103,20 @@ export async function settlePod(founders: readonly Target[], ordinal: number, lo
 
 /**
  * Removes the members of a pod and of all later ones, before Kubernetes stops them.
+ * @param loadFounders fails if the Secrets do not exist yet, because the same upgrade creates them
  * @param surplus the host name of that pod, which need not exist
  */
-export async function shrink(founders: readonly Target[], surplus: string, log: Output) {
-  const [roster] = await askPods(founders);
+export async function shrink(
+  loadFounders: () => Promise<readonly Target[]>,
+  surplus: string,
+  log: Output,
+) {
+  const [roster] = await loadFounders()
+    .then(askPods)
+    .catch(async (error: unknown) => {
+      if (await mayExist(surplus)) throw error;
+      return [];
+    });
   if (roster === undefined || roster.members.length === 0) {
     // An upgrade that repairs a cluster must pass.
     if (!(await mayExist(surplus))) return;

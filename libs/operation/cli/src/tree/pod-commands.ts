@@ -46,7 +46,7 @@ export function addPodCommands(program: Command, environment: CliEnvironment): v
     await settlePod(targets, Number(ordinal), stderr);
   });
   command('shrink <host>').action(async (host: string, options: Options) => {
-    const { targets, shrink } = await load(options);
-    await shrink(targets, host, stderr);
+    const { shrink } = await import('../commands/pod.ts');
+    await shrink(async () => (await load(options)).targets, host, stderr);
   });
 }

@@ -5,6 +5,7 @@ import { ConfigError, realClock } from '@kiwi/kernel';
 import { createLogger } from '@kiwi/observability';
 import type { RootLogger } from '@kiwi/observability';
 import { lacksEngineFlags } from '@kiwi/process-limits/engine-flags';
+import { writeAddressFile } from './address-file.ts';
 import { checkPlatform } from './platform.ts';
 import { Supervisor } from './shards/machine/supervisor.ts';
 import { onHangUp, stopSignal } from './signals.ts';
@@ -20,6 +21,7 @@ export async function serve(request: ServeRequest, onServing: () => void): Promi
   await settleData(configuration, { disk: realDisk, clock: realClock }, logger);
   // The lock ends with the process.
   await lockData(configuration, realDisk, logger);
+  await writeAddressFile(configuration, logger);
   let supervisor: Supervisor | null = null;
   onHangUp(() => void reloadLogSettings(logger, supervisor, request));
   try {

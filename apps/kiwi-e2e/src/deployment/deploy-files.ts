@@ -9,3 +9,9 @@ export function deployPath(file: string): string {
 export function readDeployFile(file: string): string {
   return readFileSync(deployPath(file), 'utf8');
 }
+
+/** The variables that the image sets. */
+export function imageVariables(): Record<string, string> {
+  const lines = readDeployFile('container/Containerfile').match(/(?<=^ENV ).*/gm) ?? [];
+  return Object.fromEntries(lines.flatMap((line) => line.split(' ')).map((one) => one.split('=')));
+}

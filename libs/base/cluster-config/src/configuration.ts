@@ -66,6 +66,8 @@ export interface Configuration extends Omit<Values, 'server' | 'tls' | 'cluster'
   readonly dataDirectory: string;
   /** The same, but the processes of all shards share it. */
   readonly machineDirectory: string;
+  /** The value of `KIWI_DEFAULT_DATA_DIR`, if the file takes its place. */
+  readonly overriddenDataDir?: string;
   /** Parameters of CONFIG SET that have no setting in the configuration, by name. */
   readonly parameters: Readonly<Record<string, string>>;
   /** The name of the configuration file as the user wrote it; null without a file. */

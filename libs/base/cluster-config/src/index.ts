@@ -38,3 +38,4 @@ export { withoutPasswords } from './sources/without-passwords.ts';
 export { helpText, sampleConfiguration, printConfiguration } from './text/help-text.ts';
 export { settingsReference } from './text/reference.ts';
 export { findOtherDirective } from './redis/other-directives.ts';
+export { addressFileVariable } from './sources/environment.ts';

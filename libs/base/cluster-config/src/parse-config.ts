@@ -6,7 +6,7 @@ import type { ParameterRules } from './sources/findings.ts';
 import { isRedisConf } from './redis/redis-conf.ts';
 import { stringBytesMax } from './schema/sections/server.ts';
 import { readFlags } from './sources/command-line.ts';
-import { readEnvironment } from './sources/environment.ts';
+import { readDefaults, readEnvironment } from './sources/environment.ts';
 import { readRedisConf } from './sources/named-value.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
@@ -54,6 +54,7 @@ export interface ConfigurationSources {
 export function parseConfig(sources: ConfigurationSources): Configuration {
   const { file, env, argv, parameterRules = null } = sources;
   const findings = new Findings(parameterRules);
+  readDefaults(env, findings);
   if (file?.text.trim() === '') {
     findings.notice(file.name, null, 'the file is empty, so every setting has its default');
   }
@@ -97,8 +98,16 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
       })),
     ],
     file: file?.name ?? null,
+    ...overriddenDataDirOf(merged, findings),
     notices: noticesOf(findings),
   };
+}
+
+function overriddenDataDirOf(merged: MergedSettings, { values }: Findings) {
+  const path = 'cluster.data_dir';
+  const first = values.find((one) => one.path === path);
+  const isOverridden = first?.origin.kind === 'default' && merged.origin(path).kind === 'file';
+  return isOverridden ? { overriddenDataDir: String(first.value) } : {};
 }
 
 /** "All interfaces" is an address to listen on, not one to connect to. */

@@ -27,6 +27,42 @@ function serviceLinks(service: string, port: number): Environment {
   };
 }
 
+describe('The defaults of an image', () => {
+  const image = { KIWI_DEFAULT_BINDING: '0.0.0.0', KIWI_DEFAULT_DATA_DIR: '/data' };
+  const placesOf = ({ server, cluster }: ReturnType<typeof parse>) => [
+    server.binding,
+    cluster.dataDir,
+  ];
+
+  it('apply if nothing else is given', () => {
+    expect(placesOf(parse(image))).toEqual(['0.0.0.0', '/data']);
+  });
+
+  it.each([
+    '[server]\nbinding = "127.0.0.1"\n[cluster]\ndata_dir = "/var/lib/kiwi"',
+    'bind 127.0.0.1\ndir /var/lib/kiwi',
+  ])('give way to the file %j', (text) => {
+    const configuration = parseConfig({ env: image, argv: [], file: { name: 'kiwi.conf', text } });
+    expect(placesOf(configuration)).toEqual(['127.0.0.1', '/var/lib/kiwi']);
+  });
+
+  it.each([
+    ['KIWI_BINDING', 'KIWI_DATA_DIR'],
+    ['KIWI_SERVER_BINDING', 'KIWI_CLUSTER_DATA_DIR'],
+    ['KIWI_BIND', 'KIWI_DIR'],
+  ])('give way to %s and %s', (binding, directory) => {
+    const env = { [binding]: '::', [directory]: '/mnt', ...image };
+    expect(placesOf(parse(env))).toEqual(['::', '/mnt']);
+  });
+
+  it.each([
+    ['KIWI_DEFAULT_BINDNG', '::', 'KIWI_DEFAULT_BINDNG: KIWI_DEFAULT_ must be followed by'],
+    ['KIWI_DEFAULT_PORT', 'x', 'KIWI_DEFAULT_PORT: server.port'],
+  ])('are checked, as for %s=%s', (name, value, fault) => {
+    expect(() => parse({ [name]: value })).toThrow(fault);
+  });
+});
+
 describe('The environment', () => {
   it('sets a password, a port, a data directory and a node id by their short names', () => {
     const env = {

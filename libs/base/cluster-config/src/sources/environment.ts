@@ -4,6 +4,30 @@ import { acceptNamed } from './named-value.ts';
 
 /** Names the configuration file if there is no `--config`. */
 export const configFileVariable = 'KIWI_CONFIG';
+/** Names a file into which `kiwi serve` writes its host and port, for a health check. */
+export const addressFileVariable = 'KIWI_ADDRESS_FILE';
+
+const defaultPrefix = 'KIWI_DEFAULT_';
+
+/**
+ * Collects the variables such as `KIWI_DEFAULT_BINDING`, with which an image changes a default.
+ * Call it before any other source is read.
+ */
+export function readDefaults(
+  env: Readonly<Record<string, string | undefined>>,
+  findings: Findings,
+): void {
+  for (const [label, text] of Object.entries(env)) {
+    if (text === undefined || text === '' || !label.startsWith(defaultPrefix)) continue;
+    const flag = flagOf(label, defaultPrefix);
+    if (settingsByFlag.has(flag)) acceptNamed(flag, [text], { kind: 'default', label }, findings);
+    else findings.refuse(label, null, `${defaultPrefix} must be followed by the name of a setting`);
+  }
+}
+
+function flagOf(variable: string, prefix: string): string {
+  return variable.slice(prefix.length).toLowerCase().replaceAll('_', '-');
+}
 
 /**
  * Collects the settings of the environment. An empty variable counts as not set. An unknown name
@@ -24,8 +48,9 @@ export function readEnvironment(
   const variables = new Map<unknown, { readonly label: string; readonly text: string }>();
   for (const [label, text] of Object.entries(env)) {
     if (text === undefined || text === '' || !/^kiwi_/i.test(label)) continue;
-    if (label === configFileVariable || isInjected(label, text)) continue;
-    const flag = flags.get(label) ?? label.slice('KIWI_'.length).toLowerCase().replaceAll('_', '-');
+    if (label === configFileVariable || label.startsWith(defaultPrefix)) continue;
+    if (isInjected(label, text)) continue;
+    const flag = flags.get(label) ?? flagOf(label, 'KIWI_');
     const subject = settingsByFlag.get(flag) ?? flag;
     const other = variables.get(subject);
     if (other !== undefined && other.text !== text) {
@@ -54,6 +79,7 @@ function refuseUnknown(label: string, flag: string, findings: Findings): void {
  * Variables that Kiwi reads although they are not settings, or that users set for other programs.
  */
 const otherVariables: ReadonlySet<string> = new Set([
+  addressFileVariable,
   // The address for clients, used in examples/.
   'KIWI_URL',
   // Container images record their release in it.

@@ -82,8 +82,7 @@ export class MergedSettings {
   /** Reports that the effective value contradicts other values. */
   refuse(path: string, allowed: string, found?: string): void {
     const { value, origin } = this.#find(path);
-    const where = origin.kind === 'default' ? 'default' : origin.label;
-    this.#faults.push(valueFault(where, path, found ?? describe(value), allowed));
+    this.#faults.push(valueFault(origin.label, path, found ?? describe(value), allowed));
   }
 
   /** `cluster.heartbeat_interval_ms = 100 (default)`: the other side of a comparison. */

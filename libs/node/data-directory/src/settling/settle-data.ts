@@ -1,9 +1,9 @@
 /**
  * The settings decide where in `cluster.data_dir` a node looks for its data. So that no change of
  * them hides data, a node without any of its own adopts those that it finds, or refuses to start.
- * A node that has its own always starts.
+ * A node that has its own starts, unless an earlier release has used another directory.
  */
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { ownMember } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { StorageError } from '@kiwi/kernel';
@@ -39,6 +39,7 @@ export async function settleData(
   const warn = (unused: string) => logger.warn('other_data_ignored', { dataDirectory, unused });
   const hasOwn = await holdsData(disk, dataDirectory);
   if (!hasOwn) await checkNoRestore(new Set([dataDirectory, dataDir]), disk);
+  await checkOverriddenDirectory(configuration, disk);
   const moving = await movingNode(disk, dataDir);
   if (enabled && moving === nodeId) return adopt(configuration, world, logger);
   if (moving !== null && !(enabled && hasOwn)) throw belongsTo(moving, dataDir);
@@ -77,6 +78,19 @@ async function checkNoRestore(directories: Iterable<string>, disk: Disk): Promis
         `To start without data, delete ${unfinished}.`,
     );
   }
+}
+
+/** Up to 1.3, the image's directory was stronger than the file's, so the data may be there. */
+async function checkOverriddenDirectory(configuration: Configuration, disk: Disk): Promise<void> {
+  const { overriddenDataDir: former, cluster, file } = configuration;
+  if (former === undefined || resolve(former) === resolve(cluster.dataDir)) return;
+  if (!(await holdsData(disk, former)) && (await nodesIn(disk, former)).length === 0) return;
+  throw new StorageError(
+    'KIWI_DATA_HIDDEN',
+    `${former} holds data, but ${file} names the directory ${cluster.dataDir}. To serve these ` +
+      `data, move them there, or set KIWI_DATA_DIR=${former}. To ignore them, set ` +
+      `KIWI_DATA_DIR=${cluster.dataDir}.`,
+  );
 }
 
 async function adopt(

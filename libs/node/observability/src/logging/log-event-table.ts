@@ -42,6 +42,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The checkpoint of SHUTDOWN failed. The node continues unless the client gave FORCE.',
     },
     warn: {
+      address_file_not_written:
+        'The file in `KIWI_ADDRESS_FILE` cannot be written, so the health check asks port 7379.',
       systemd_not_notified:
         'systemd was not told that the node serves, because `systemd-notify` failed.',
       log_settings_kept:

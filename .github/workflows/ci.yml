@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 24
           cache: npm
       - run: npm ci && npm run check
 
@@ -34,7 +34,7 @@ jobs:
     timeout-minutes: 120
     container:
       # .ci/run installs Debian's packages as root.
-      image: node:20-bookworm
+      image: node:24-bookworm
       # The tests orphan processes, mount small disks, and keep their files in /dev/shm.
       options: --init --cap-add=SYS_ADMIN --security-opt=apparmor=unconfined --shm-size=8g
     steps:
@@ -44,7 +44,7 @@ jobs:
           fetch-depth: 0
       - name: Let root use the checkout, which belongs to the runner
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -1,8 +1,7 @@
-import type { SendHandle } from 'node:child_process';
 import type { Logger } from '@kiwi/kernel';
 import type { HangWatch } from '@kiwi/process-limits';
 import type { MemoryClaims, ProcessMessage, SupervisorMessage } from '@kiwi/shard-node';
-import type { ShardProcess, SupervisorWorld } from './supervisor-world.ts';
+import type { SendHandle, ShardProcess, SupervisorWorld } from './supervisor-world.ts';
 
 /** The delay before a restart doubles while the process keeps ending early. */
 const restartMinMs = 100;

@@ -11,6 +11,7 @@ import type { World } from '../../assembly/world.ts';
 import { reportReady } from '../../service-manager.ts';
 import { stopSignal } from '../../signals.ts';
 
+export type { SendHandle } from 'node:child_process';
 export type ShardProcess = Pick<ChildProcess, 'on' | 'once' | 'send' | 'kill' | 'pid'>;
 
 /** Everything outside a supervisor. */

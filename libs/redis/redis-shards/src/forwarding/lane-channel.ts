@@ -22,7 +22,7 @@ import type { LaneClient, SharedLane } from '../lanes/shared-lane.ts';
 
 /** A deeper pipeline gains nothing from a lane. */
 const laneCallsMax = 256;
-/** So many calls avoid lanes after a search in vain, a mixed or deep pipeline, and large replies. */
+/** So many calls avoid lanes after finding none, a mixed or deep pipeline, and large replies. */
 const callsAfterMiss = 8;
 const callsAfterMixing = 256;
 const callsAfterOverflow = 65_536;

@@ -22,7 +22,7 @@ export class LendableClient implements SocketMover {
   /** The client's count of commands before its present streak. */
   private streakFrom = 0;
   private streakNeeded = streakMin;
-  /** The process that serves the client while it is busy. It is null until there are enough such. */
+  /** The process that serves the client while it is busy. It is null until many are. */
   private shard: number | null = null;
   private isLeaving = false;
   private loanNumber = 0;

@@ -8,7 +8,8 @@ import type { Stage } from '../../stage/stage.ts';
 import { all, clientAt, cut, delaySyncs, expectReply, keyOf, neighbourOf, reset } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
-const [key, otherKey] = [keyOf(0), keyOf(1)];
+const key = keyOf(0);
+const otherKey = keyOf(1);
 const oneMachine = { shards: 2, machines: 1 };
 
 function borrowedBy(lender: SimulatedProcess): number {

@@ -150,6 +150,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'Another machine has other pinned databases, so the two do not work together.',
     },
     warn: {
+      shard_data_not_deleted:
+        'The data of a former member could not be deleted. The next start tries again.',
       pinned_setting_differs:
         '`cluster.pinned_databases` is not the list that the cluster has. `kiwi pin` and `kiwi unpin` change that list.',
       pinning_failed:

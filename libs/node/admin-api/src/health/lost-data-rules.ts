@@ -10,9 +10,12 @@ const listed = (members: readonly MemberView[]): string => namesOf(members).toLo
 export function lostQuorumFinding(view: ClusterView): Finding | null {
   if (view.status.leader_id !== null) return null;
   const voters = votersOf(view);
-  const lost = voters.filter((one) => isLost(view, one));
-  const kept = voters.filter((one) => !lost.includes(one));
   const isQuorum = (some: readonly MemberView[]) => 2 * some.length > voters.length;
+  const live = voters.filter((one) => isAlive(one) && !isLost(view, one));
+  // Every quorum has a voter with each committed entry, unless it consists of old copies.
+  const oldCopies = isQuorum(live) && live.every(lacksCommits) ? live : [];
+  const lost = voters.filter((one) => isLost(view, one) || oldCopies.includes(one));
+  const kept = voters.filter((one) => !lost.includes(one));
   // Among equal logs, an intact member comes first, because its other shards are whole too.
   const intactFirst = new Set([...kept, ...view.members]);
   const [best] = [...intactFirst].filter(hasLog).sort(byLog);
@@ -36,6 +39,9 @@ export function lostQuorumFinding(view: ClusterView): Finding | null {
 
 const knowsOfData = ({ status }: MemberView): boolean =>
   status?.waiting?.startsWith('its data directory is empty') === true;
+
+const lacksCommits = ({ status }: MemberView): boolean =>
+  status?.waiting?.endsWith('has committed entries that it lacks') === true;
 
 /** A recovery loses writes, so it comes after everything that may bring them back. */
 function recoveryAdvice(view: Members, lost: readonly MemberView[], best?: MemberView): string {

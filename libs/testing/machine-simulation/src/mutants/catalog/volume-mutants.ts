@@ -23,6 +23,14 @@ export const volumeMutants: readonly Mutant[] = [
     replace: "if (state.leader === null && state.role !== 'learner')",
   },
   {
+    name: 'volumes-doctor-expects-an-election',
+    mistake: 'The doctor waits for an election among voters that all lack a committed entry.',
+    scenario: cases.standbyHasTheLastWrites,
+    file: `${health}/lost-data-rules.ts`,
+    find: 'live.every(lacksCommits)',
+    replace: 'false',
+  },
+  {
     name: 'volumes-known-commit-ignored',
     mistake: 'Old copies elect a leader that lacks what a peer has committed.',
     scenario: cases.copiesLackTheLastWrites,

@@ -73,6 +73,24 @@ export const standbyKnowsBetter: Scenario = {
   },
 };
 
+/** All voters lack only the last writes, so no record shows that they are old copies. */
+export const standbyHasTheLastWrites: Scenario = {
+  settings: impatient,
+  async play(stage, { leader }) {
+    const volumes = begin(stage);
+    const voters = stage.cluster.machines;
+    stage.cluster.add({ 'cluster-join': leader.machine.address, standby: true }).start();
+    await stage.scheduler.sleep(2_000);
+    const snapshots = new Map(voters.map((one) => [one, volumes.snapshot(one)]));
+    await volumes.write(leader.machine);
+    await stage.scheduler.sleep(500);
+    for (const [machine, snapshot] of snapshots) volumes.replace(machine, snapshot);
+    for (const machine of voters) machine.start();
+    await expectNoLeader(stage);
+    await checkRecovery(stage, volumes);
+  },
+};
+
 /** No record shows that the copies are old, because they lack only the last writes. */
 export const copiesLackTheLastWrites: Scenario = {
   settings: impatient,

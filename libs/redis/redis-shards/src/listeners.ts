@@ -23,15 +23,17 @@ interface Attachment extends Client {
  * Keeps a proxy of each subscriber and broadcast tracker of this process in every shard in
  * use, while their number changes. A new shard gets no slots until they have confirmed, unless this
  * process does not answer. Then its subscribers are disconnected, and no cache
- * stays stale: it is invalidated when the table is known, and again when the proxy is there.
+ * stays stale: it is invalidated when the table is known, and again when the proxy is there. A shard
+ * that is no longer in use is retired only when its subscribers have left it.
  */
 export class Listeners {
   readonly #pending = new Set<Attachment>();
+  readonly #leaving = new Set<object>();
   #count: number | null = null;
 
-  /** Whether all listeners hear every shard in use, as of the last {@link tick}. */
+  /** Whether all listeners hear exactly the shards in use, as of the last {@link tick}. */
   get areAttached(): boolean {
-    return this.#pending.size === 0;
+    return this.#pending.size === 0 && this.#leaving.size === 0;
   }
 
   /** Takes the number of shards in use, whether or not that has changed. */
@@ -45,7 +47,7 @@ export class Listeners {
       channels.onFeedNews?.(null);
       if (!channels.isListening) continue;
       for (const shard of changed) {
-        if (shard >= count) leave({ session, channels }, shard);
+        if (shard >= count) this.#leave({ session, channels }, shard);
         else {
           // The proxy in a shard that was not in use may lack subscriptions.
           channels.attaching.add(shard);
@@ -78,6 +80,31 @@ export class Listeners {
       }
     }
   }
+
+  /** A member that still has slots lags, so it has not delivered the last messages of its log. */
+  #leave({ session, channels }: Client, shard: number): void {
+    const channel = channels.to(shard);
+    if (!session.subscriptions.isActive || !channel.isAccepted) return channel.replaceProxy();
+    const { clock } = session.context;
+    const departure = {};
+    const end = () => void this.#leaving.delete(departure);
+    this.#leaving.add(departure);
+    // A subscriber that does not read may never confirm, and must not hold up the resharding.
+    clock.schedule(stragglersMs + channels.network.requestTimeoutMs, end);
+    clock.schedule(stragglersMs, () => {
+      if (session.closed || shard < channels.network.count) return end();
+      if (!channel.isAccepted) {
+        session.subscriptions.missed();
+        return end();
+      }
+      const call = confirmation((line) => {
+        if (line !== empty) session.subscriptions.missed();
+        if (shard >= channels.network.count) channel.replaceProxy();
+        end();
+      });
+      channel.send(call);
+    });
+  }
 }
 
 const empty = `+${withoutSlots}\r\n`;
@@ -86,21 +113,6 @@ function confirmation(onReply: (line: string) => void): ForwardedCall {
   const call = new ForwardedCall('read', encodeRequest(proxyRequest.confirm));
   call.onReply = (reply) => onReply(textOf(reply));
   return call;
-}
-
-/** A member that still has slots lags, so it has not delivered the last messages of its log. */
-function leave({ session, channels }: Client, shard: number): void {
-  const channel = channels.to(shard);
-  if (!session.subscriptions.isActive || !channel.isAccepted) return channel.replaceProxy();
-  session.context.clock.schedule(stragglersMs, () => {
-    if (session.closed || shard < channels.network.count) return;
-    if (!channel.isAccepted) return session.subscriptions.missed();
-    const call = confirmation((line) => {
-      if (line !== empty) session.subscriptions.missed();
-      if (shard >= channels.network.count) channel.replaceProxy();
-    });
-    channel.send(call);
-  });
 }
 
 /** A client that tracks the keys that it reads has a proxy wherever it has read. */

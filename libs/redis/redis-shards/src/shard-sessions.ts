@@ -131,7 +131,7 @@ export class ShardSessions implements Routing {
     for (const proxy of this.#proxies) proxy.dismiss();
   }
 
-  /** Whether all subscribers and broadcast trackers hear every shard in use. */
+  /** Whether all subscribers and broadcast trackers hear exactly the shards in use. */
   get areListenersAttached(): boolean {
     this.#listeners.tick();
     return this.#listeners.areAttached;

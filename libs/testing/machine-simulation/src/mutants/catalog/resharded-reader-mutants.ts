@@ -44,6 +44,14 @@ export const reshardedReaderMutants: readonly Mutant[] = [
     replace: '',
   },
   {
+    name: 'listener-loses-retired-shard',
+    mistake: 'A shard is retired before its subscribers know that they have all its messages.',
+    scenario: readers.listenersOfChangingShards,
+    file: 'libs/redis/redis-shards/src/listeners.ts',
+    find: ' && this.#leaving.size === 0',
+    replace: '',
+  },
+  {
     name: 'listener-confuses-generations',
     mistake: 'A subscriber takes the messages of a new shard for old ones of a retired shard.',
     scenario: readers.listenersOfChangingShards,

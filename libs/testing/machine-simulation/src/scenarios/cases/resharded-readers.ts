@@ -124,6 +124,8 @@ export const listenersOfChangingShards: Scenario = {
     for (let i = 0; i < 100; i++) await setAll(stage, writer);
     for (const shards of [1, 3]) {
       await changeTo(stage, shards);
+      // A subscriber leaves a retired shard with a delay, and must stay connected after that too.
+      await stage.scheduler.sleep(3_000);
       for (const texts of heard) texts.length = 0;
       await setAll(stage, writer);
       for (const client of clients) {

@@ -17,8 +17,9 @@ const freeBytes = 2_000;
 
 /** The position of a snapshot in an old cluster. */
 export function agedSnapshot(snapshot: Snapshot, ages: Ages): Snapshot {
-  const index = Math.max(snapshot.index, ages.index);
   const term = Math.max(snapshot.term, ages.term);
+  // The state records the terms of its entries, so a later term needs a later entry.
+  const index = Math.max(snapshot.index + (term > snapshot.term ? 1 : 0), ages.index);
   return { index, term, membership: { ...snapshot.membership, index } };
 }
 

@@ -358,6 +358,7 @@ export class RaftCore {
     } else {
       this.#forwardedReads.tick();
       if (state.leader === null || this.#election.isLeaderSilent) this.#greetings.tick();
+      else this.#greetings.postpone();
       this.#election.tick();
     }
   }

@@ -28,6 +28,11 @@ export class Greetings {
     for (const peer of peers) this.#greet(peer);
   }
 
+  /** Call it while the node has a leader. Greetings would slow down a fast failover. */
+  postpone(): void {
+    this.#sentAt = this.#state.now;
+  }
+
   /** Old copies may campaign before this node has noticed that its leader is gone. */
   answer(candidate: NodeId, { lastLogIndex }: PreVoteRequest): void {
     const { leader, log } = this.#state;

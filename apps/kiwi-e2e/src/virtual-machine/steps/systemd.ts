@@ -42,8 +42,10 @@ export async function systemd(guest: Guest): Promise<void> {
 
   await guest.run('systemctl stop kiwi && rm -r /var/lib/kiwi && systemctl start kiwi');
   await untilReady(guest, ...addresses);
-  await guest.run('systemctl reload kiwi');
   await writer.expectAllWrites();
+
+  await guest.run('systemctl reload kiwi');
+  await guest.until('journalctl --unit=kiwi --grep=log_settings_reloaded');
 
   await writer.stop();
   await guest.until('kiwi backup --config /etc/kiwi/kiwi.conf');

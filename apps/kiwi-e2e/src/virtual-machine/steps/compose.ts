@@ -37,7 +37,7 @@ export async function compose(guest: Guest): Promise<void> {
   const id = 1 + (await findLeader(guest, publishedAddresses));
   await guest.run(`docker rm --force kiwi-kiwi-${id}-1
     docker volume rm kiwi_data-${id}
-    ${present} up --detach`);
+    ${present} up --detach --no-deps kiwi-${id}`);
   await untilReady(guest, ...publishedAddresses);
   await writer.expectAllWrites();
 

@@ -28,8 +28,9 @@ async function useAllMemory(guest: Guest, flags: string): Promise<string> {
   await untilReady(guest, first);
   const set = `redis-benchmark -h ${hostOf(first)} -p 7379 -a $KIWI_REQUIREPASS -q -t set -c 8 \
     -r 1000000000`;
-  // Large values alone would stop at the heap limit, which is far below the memory limit.
-  await guest.run(`${set} -d 20000 -n 1500`);
+  // Large values alone would stop at the heap limit, which is far below the memory limit. With
+  // shards, these few already fill the node.
+  await guest.attempt(`${set} -d 20000 -n 1500`);
   const filling = await guest.attempt(`${set} -d 4000 -P 8 -n 1000000`, 1800);
   match(filling.output, /Error from server: OOM/);
 
@@ -45,6 +46,8 @@ async function useAllMemory(guest: Guest, flags: string): Promise<string> {
     `${flags} --cluster-join ${first} --cluster-announce-host ${hostOf(second)}`,
   );
   await untilReady(guest, second);
+  // A machine that joins a cluster with shards holds none of them at first.
+  if (flags === variants.shards) await guest.run('docker exec limited-1 kiwi rebalance');
   ok((await metricOf(guest, second, 'kiwi_snapshots_installed_total')) > 0);
   const keys = await guest.run(`${redisCli(second)} DBSIZE`);
 

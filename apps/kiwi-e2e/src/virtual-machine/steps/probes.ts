@@ -15,9 +15,10 @@ export async function untilHealthy(guest: Guest, container: string): Promise<voi
     tee /dev/stderr | grep '"Status":"healthy"'`);
 }
 
-/** The value of a metric without labels. */
+/** The value of a metric that has one series in each process. */
 export async function metricOf(guest: Guest, address: string, name: string): Promise<number> {
-  const text = await guest.run(`curl --silent --fail http://${address}/metrics | grep '^${name} '`);
+  const text = await guest.run(`curl --silent --fail http://${address}/metrics |
+    grep '^${name}[ {]'`);
   return Number(text.split(' ').at(-1));
 }
 

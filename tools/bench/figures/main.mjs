@@ -5,6 +5,7 @@ import { runProgram, say } from '../common/program.mjs';
 import { sections } from './sections.mjs';
 
 const page = 'docs/reference/benchmarks.md';
+const containerfile = 'deploy/container/Containerfile';
 
 const definition = {
   command: 'bench -- figures',
@@ -21,6 +22,7 @@ await runProgram(definition, async ({ options }) => {
   if (isWhole && environment.uncommittedChanges) {
     throw new Error('The page names the commit of its figures, so commit your changes first.');
   }
+  if (isWhole) checkNodeRelease();
   const results = { method: { text: methodOf(environment) } };
   for (const name of options.only) {
     results[name] = await sections[name]();
@@ -36,6 +38,16 @@ await runProgram(definition, async ({ options }) => {
   say(`${page} and the charts have the new figures. Run npm run format.`);
   say('Then update the text of that page, docs/internals/performance.md and README.md to match.');
 });
+
+/** The published figures are those of the release of Node.js that the image has. */
+function checkNodeRelease() {
+  const [, major] = /^FROM node:(\d+)/m.exec(readFileSync(containerfile, 'utf8'));
+  if (process.versions.node.startsWith(`${major}.`)) return;
+  throw new Error(
+    `The published figures need Node.js ${major}, as in ${containerfile}. Put the folder that ` +
+      `"node tools/node-versions/main.mjs --node=${major} --path" prints first on the PATH.`,
+  );
+}
 
 function methodOf({ commit, date, cores, cpu, node }) {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'));

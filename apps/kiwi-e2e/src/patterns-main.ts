@@ -31,6 +31,8 @@ const urls = values.urls.split(',');
 const chosenPatterns = chosen('patterns', patterns);
 const chosenLoads = chosen('loads', loads);
 const endMs = performance.now() + 1000 * wholeNumber('seconds', values.seconds);
+const stop = new AbortController();
+process.once('SIGTERM', () => stop.abort());
 const counts = { passed: 0, failed: 0 };
 
 /** Redis counts connections toward `maxmemory`, so the cache does not run beside hundreds. */
@@ -55,7 +57,7 @@ do {
       await Promise.all(stage.map(([name, one]) => report(`${loadName} ${name}`, one, load)));
     }
   }
-} while (performance.now() < endMs);
+} while (performance.now() < endMs && !stop.signal.aborted);
 
 // A pattern that has failed may have left timers behind.
 process.stdout.write(`${describeCounts(counts)}\n`, () => process.exit(counts.failed > 0 ? 1 : 0));

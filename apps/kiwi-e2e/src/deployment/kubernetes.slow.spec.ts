@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import { serverProgram, sleep, waitUntil, withClient } from '@kiwi/test-cluster';
 import { needs, needsThat } from '@kiwi/test-needs';
+import { buildPreviousRelease } from '../releases/previous-build.ts';
 import { previousRelease } from '../releases/release-list.ts';
 import { ControlPlane } from './control-plane.ts';
 import { deployPath } from './deploy-files.ts';
@@ -131,8 +132,7 @@ withKubernetes('On a control plane, with writes throughout, the Helm chart', () 
       const { commit } = previousRelease();
       const run = (program: string, ...args: string[]) =>
         execFileSync(program, args, { cwd: deployPath('..'), encoding: 'utf8', stdio: 'pipe' });
-      const built = run(process.execPath, 'tools/check/build-revision.mjs', commit).trim();
-      pods.addImage('registry.example/kiwi:previous', built.split('\n').at(-1) as string);
+      pods.addImage('registry.example/kiwi:previous', buildPreviousRelease());
       const archive = join(plane.folder, 'previous.tgz');
       run('git', 'archive', `--output=${archive}`, '--prefix=kiwi/', `${commit}:deploy/helm/kiwi`);
       await deploy({ image: { tag: 'previous' } }, 'kiwi', archive);

@@ -16,11 +16,13 @@ const newKey = ['-newkey', 'ec', ...curve, '-nodes'];
 export class CertificateAuthority {
   readonly certificate: string;
   readonly #directory: string;
+  readonly #days: readonly string[];
 
-  constructor(directory: string) {
+  constructor(directory: string, validDays = 2) {
     this.#directory = directory;
+    this.#days = ['-days', String(validDays)];
     this.certificate = join(directory, 'ca.crt');
-    const own = ['-keyout', 'ca.key', '-out', 'ca.crt', '-subj', '/CN=Kiwi tests', '-days', '2'];
+    const own = ['-keyout', 'ca.key', '-out', 'ca.crt', '-subj', '/CN=Kiwi tests', ...this.#days];
     this.#openssl('req', '-x509', ...newKey, ...own);
     writeFileSync(join(directory, 'names'), 'subjectAltName=DNS:localhost,IP:127.0.0.1\n');
   }
@@ -29,7 +31,7 @@ export class CertificateAuthority {
   issue(name: string): CertificateFiles {
     const [request, key, certificate] = ['csr', 'key', 'crt'].map((end) => `${name}.${end}`);
     this.#openssl('req', ...newKey, '-keyout', 'new.key', '-out', `${request}`, '-subj', '/CN=a');
-    const signer = ['-CA', 'ca.crt', '-CAkey', 'ca.key', '-CAcreateserial', '-days', '2'];
+    const signer = ['-CA', 'ca.crt', '-CAkey', 'ca.key', '-CAcreateserial', ...this.#days];
     const wanted = ['-in', `${request}`, '-out', 'new.crt', '-extfile', 'names'];
     this.#openssl('x509', '-req', ...wanted, ...signer);
     const files = { certificate: this.#path(`${certificate}`), key: this.#path(`${key}`) };

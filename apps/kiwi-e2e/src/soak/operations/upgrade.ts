@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { ask, runProgram, serverProgram, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
-import { root } from '../../docs/repository-files.ts';
 import { expectOnlyCopyIsAwaited } from '../../durability/lost-directory.ts';
+import { buildPreviousRelease } from '../../releases/previous-build.ts';
 import { previousRelease } from '../../releases/release-list.ts';
 import { operate } from '../../shards/machines.ts';
 import type { Rounds } from '../rounds/rounds.ts';
@@ -24,12 +23,7 @@ export const upgrade: Operation = {
   prepare(stage) {
     const { number, commit } = previousRelease();
     stage.print(`The previous release is ${number}, commit ${commit}.`);
-    const built = execFileSync(process.execPath, ['tools/check/build-revision.mjs', commit], {
-      cwd: root,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    runs.set(stage, new UpgradeRun(stage, built.trimEnd().split('\n').at(-1) as string));
+    runs.set(stage, new UpgradeRun(stage, buildPreviousRelease()));
   },
 
   run: async (stage, rounds) => runs.get(stage)?.run(rounds),

@@ -1,7 +1,7 @@
 import { copyFileSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../../docs/repository-files.ts';
-import { previousRelease } from '../../releases/release-list.ts';
+import { buildPreviousRelease } from '../../releases/previous-build.ts';
 import { onHost } from './host-programs.ts';
 
 const packageOptions = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error'];
@@ -27,10 +27,7 @@ export function writeInputs(system: string, folder: string): string {
   cpSync(present, join(inputs, 'present/source'), { recursive: true });
   onHost('npm', ['ci', cache, ...packageOptions], present);
 
-  const server = onHost(process.execPath, [
-    'tools/check/build-revision.mjs',
-    previousRelease().commit,
-  ]);
+  const server = buildPreviousRelease();
   const checkout = server.slice(0, server.lastIndexOf('/apps/'));
   cpSync(join(checkout, 'deploy'), join(previous, 'deploy'), { recursive: true });
 

@@ -31,16 +31,19 @@ async function startWithoutVolumes(stage: Stage, { main }: Sites): Promise<void>
   await expectReply(await clientAt(stage, processOf(main[0] as Machine)), 'SET paid yes', 'OK');
   for (const machine of main) machine.kill();
   const mounts = main.map(({ disk }) => disk.snapshot());
-  await stage.scheduler.sleep(8_000);
-  for (const { disk } of main) disk.wipe();
-  for (const machine of main) machine.start();
-  await stage.scheduler.sleep(6_000);
-  for (const machine of main) {
-    const indexes = machine.processes.map(({ server }) => server?.status.lastIndex ?? 0);
-    assert.equal(Math.max(...indexes), 0, `${machine.name} has begun a new cluster`);
-    assert.match(findingsOf(processOf(machine)), /its data directory is empty/);
+  // Even a standby that seldom dials may be in time once.
+  for (let round = 0; round < 5; round++) {
+    await stage.scheduler.sleep(8_000);
+    for (const { disk } of main) disk.wipe();
+    for (const machine of main) machine.start();
+    await stage.scheduler.sleep(6_000);
+    for (const machine of main) {
+      const indexes = machine.processes.map(({ server }) => server?.status.lastIndex ?? 0);
+      assert.equal(Math.max(...indexes), 0, `${machine.name} has begun a new cluster`);
+      assert.match(findingsOf(processOf(machine)), /its data directory is empty/);
+    }
+    for (const machine of main) machine.kill();
   }
-  for (const machine of main) machine.kill();
   for (const mount of mounts) mount();
   for (const machine of main) machine.start();
   await untilServing(stage);

@@ -38,8 +38,13 @@ export async function launchMachine(...args: Parameters<typeof preparedMachine>)
 }
 
 /** Runs a command of `kiwi` against a machine, and returns its output. Throws when it fails. */
-export async function operate({ port }: KiwiProcess, ...command: string[]): Promise<string> {
-  const args = [serverProgram, ...command, `--address=127.0.0.1:${port}`];
+export function operate({ port }: KiwiProcess, ...command: string[]): Promise<string> {
+  return outputOfKiwi(...command, `--address=127.0.0.1:${port}`);
+}
+
+/** Works like {@link operate}, for a command that needs no running machine. */
+export async function outputOfKiwi(...command: string[]): Promise<string> {
+  const args = [serverProgram, ...command];
   const { code, output } = await runProgram(process.execPath, args, { timeoutMs: 600_000 });
   if (code !== 0) throw new Error(`kiwi ${command.join(' ')}: ${output}`);
   return output;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { cp, mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ask, KiwiCluster, runProgram, serverProgram } from '@kiwi/test-cluster';
+import { ask, KiwiCluster, serverProgram } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { buildPreviousRelease } from '../../releases/previous-build.ts';
-import { operate, preparedMachine } from '../../shards/machines.ts';
+import { operate, outputOfKiwi, preparedMachine } from '../../shards/machines.ts';
 import { sitePatterns } from './site.ts';
 import type { Site } from './site.ts';
 
@@ -66,7 +66,7 @@ export async function verifyAndRestore(site: Site): Promise<void> {
   await site.start(cluster.nodes);
   await site.withClientsAt(first, async () => {
     await operate(first, 'backup');
-    assert.match(await kiwi('verify', backup), /Verified \d/);
+    assert.match(await outputOfKiwi('verify', backup), /Verified \d/);
   });
   const balances = await balancesAt(first);
   await operate(first, 'backup');
@@ -75,7 +75,7 @@ export async function verifyAndRestore(site: Site): Promise<void> {
   const restored = await KiwiCluster.prepared(1, [`--shards=${setup.shards}`]);
   const node = restored.node(0);
   try {
-    await kiwi('restore', backup, `--data-dir=${restored.directory}`);
+    await outputOfKiwi('restore', backup, `--data-dir=${restored.directory}`);
     // The restored node begins a backup of its own.
     await rm(backup, { recursive: true });
     await mkdir(backup);
@@ -121,11 +121,4 @@ async function balancesAt(node: KiwiProcess): Promise<object> {
   const balances: Record<string, unknown> = {};
   for (const key of keys) balances[key] = await ask(node, 'GET', key);
   return balances;
-}
-
-async function kiwi(...args: string[]): Promise<string> {
-  const command = [serverProgram, ...args];
-  const { code, output } = await runProgram(process.execPath, command, { timeoutMs: 600_000 });
-  assert.equal(code, 0, output);
-  return output;
 }

@@ -22,9 +22,9 @@ interface Attachment extends Client {
 /**
  * Keeps a proxy of each subscriber and broadcast tracker of this process in every shard in
  * use, while their number changes. A new shard gets no slots until they have confirmed, unless this
- * process does not answer. Then its subscribers are disconnected, and no cache
- * stays stale: it is invalidated when the table is known, and again when the proxy is there. A
- * shard that is no longer in use is retired only when its subscribers have left it.
+ * process does not answer. Then its subscribers are disconnected, and no cache stays stale: it is
+ * invalidated when the table is known, and again when the proxy is there. An emptied shard is
+ * retired only when its subscribers have left it.
  */
 export class Listeners {
   readonly #pending = new Set<Attachment>();

@@ -98,7 +98,7 @@ spec:
                   app.kubernetes.io/name: "kiwi"
       containers:
         - name: kiwi
-          image: registry.example/kiwi:1.3.0
+          image: registry.example/kiwi:1.4.0
           env:
             - name: KIWI_BINDING
               value: "0.0.0.0"

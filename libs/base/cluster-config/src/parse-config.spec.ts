@@ -390,6 +390,22 @@ describe('The members', () => {
   });
 });
 
+describe('A node with peers that is not in cluster mode', () => {
+  it.each(['members = ["1:a:7379"]', 'join = ["a:7379"]'])(
+    'says that it is standalone: %s',
+    (line) => {
+      expect(parse({ text: `[cluster]\n${line}` }).notices).toEqual([
+        expect.stringMatching(/:2: cluster\.\w+: this has no effect without cluster\.enabled/),
+      ]);
+    },
+  );
+
+  it('says nothing if cluster mode was turned off on purpose', () => {
+    const text = '[cluster]\nenabled = false\nmembers = ["1:a:7379"]';
+    expect(parse({ text }).notices).toEqual([]);
+  });
+});
+
 describe('The announced host', () => {
   it('is never the address of all interfaces, to which nobody can connect', () => {
     const { cluster: found, notices } = parse({ text: '[cluster]\nannounce_host = "0.0.0.0"' });

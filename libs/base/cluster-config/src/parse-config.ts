@@ -83,6 +83,10 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
     const text = 'clients cannot connect to that, so the node announces the address it knows';
     findings.notice(merged.quote('cluster.announce_host'), null, text);
   }
+  for (const path of ignoredPeersOf(merged)) {
+    const text = 'this has no effect without cluster.enabled, so the node is standalone';
+    findings.notice(merged.origin(path).label, path, text);
+  }
   if (merged.faults.length > 0) throw faultsError(merged.faults);
   const parameters = [...findings.parameters];
   return {
@@ -108,6 +112,13 @@ function overriddenDataDirOf(merged: MergedSettings, { values }: Findings) {
   const first = values.find((one) => one.path === path);
   const isOverridden = first?.origin.kind === 'default' && merged.origin(path).kind === 'file';
   return isOverridden ? { overriddenDataDir: String(first.value) } : {};
+}
+
+/** Nodes that were meant to form a cluster would each serve their own data, and look healthy. */
+function ignoredPeersOf(merged: MergedSettings): string[] {
+  const enabled = 'cluster.enabled';
+  if (merged.boolean(enabled) || merged.origin(enabled).kind !== 'default') return [];
+  return ['cluster.members', 'cluster.join'].filter((path) => merged.list(path).length > 0);
 }
 
 /** "All interfaces" is an address to listen on, not one to connect to. */

@@ -123,7 +123,7 @@ describe('a whole cluster', () => {
       /Member 2 .* is 30000 log entries behind/,
       /Member 2 .* a disk that is 97 % full/,
       /Member 3 .* 95 % of the memory/,
-      /certificate of Member 3 .* expires on/,
+      /certificate of member 3 .* expires on/,
       /Member 4 .* is unreachable\./,
       /There is no backup/,
     ]) {

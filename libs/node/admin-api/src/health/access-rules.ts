@@ -1,5 +1,5 @@
 import type { Members, MemberView } from './cluster-view.ts';
-import { nameOf, namesOf } from './finding.ts';
+import { innerNameOf, namesOf } from './finding.ts';
 import type { Finding } from './finding.ts';
 import { seriesOf } from './metrics.ts';
 import type { LabelledMetric, MetricName } from './metrics.ts';
@@ -68,7 +68,7 @@ function certificateFinding(one: MemberView, nowMs: number): Finding | null {
   return {
     code: isExpired ? 'certificate_expired' : 'certificate_expires',
     severity: isExpired ? 'critical' : 'warning',
-    what: `The certificate of ${nameOf(one)} or one of its issuers ${isExpired ? 'expired' : 'expires'} on ${date}.`,
+    what: `The certificate of ${innerNameOf(one)} or one of its issuers ${isExpired ? 'expired' : 'expires'} on ${date}.`,
     why: `Clients and members ${isExpired ? '' : 'will then '}reject TLS connections with it.`,
     advice: 'Replace the files. The node reloads them within seconds, without a restart.',
   };
@@ -82,7 +82,7 @@ function certificateFaultFindings(one: MemberView): Finding[] {
     findings.push({
       code: 'certificate_refused',
       severity: 'critical',
-      what: `The certificate of ${nameOf(one)} ${refused.fault}.`,
+      what: `The certificate of ${innerNameOf(one)} ${refused.fault}.`,
       why: 'Clients or members reject new TLS connections with it.',
       advice: refused.advice,
     });
@@ -92,7 +92,7 @@ function certificateFaultFindings(one: MemberView): Finding[] {
     findings.push({
       code: 'certificate_kept',
       severity: 'warning',
-      what: `The new certificate of ${nameOf(one)} ${kept.fault}.`,
+      what: `The new certificate of ${innerNameOf(one)} ${kept.fault}.`,
       why: 'The member keeps using the previous certificate, but only until it restarts.',
       advice: kept.advice,
     });

@@ -85,6 +85,9 @@ export interface Finding {
 export const nameOf = ({ member }: MemberView): string =>
   `Member ${member.node_id} (${member.address})`;
 
+/** The same name inside a sentence. */
+export const innerNameOf = (view: MemberView): string => nameOf(view).replace('M', 'm');
+
 /** `Member 1`, or `Members 1 and 2`. */
 export function namesOf(members: readonly MemberView[]): string {
   const ids = members.map(({ member }) => String(member.node_id));

@@ -1,6 +1,6 @@
 import { storageStateOf } from './cluster-view.ts';
 import type { Members, MemberView } from './cluster-view.ts';
-import { nameOf } from './finding.ts';
+import { innerNameOf, nameOf } from './finding.ts';
 import type { Finding, FindingCode } from './finding.ts';
 
 /** A low hit rate matters only if the disk has much to do. */
@@ -112,7 +112,7 @@ function failuresOf(member: MemberView): Finding | null {
   return {
     code: 'checkpoints_fail',
     severity: 'critical',
-    what: `The checkpoints of ${nameOf(member)} keep failing (${failures.error}).`,
+    what: `The checkpoints of ${innerNameOf(member)} keep failing (${failures.error}).`,
     why: 'Nothing is lost, but its log grows until the disk is full, and restarts take longer.',
     advice: 'Remove the cause, and run SAVE on that member. See docs/operating/recovery.md.',
   };
@@ -127,7 +127,7 @@ function shortageOf(member: MemberView): Finding | null {
   return {
     code: 'disk_takes_no_data',
     severity: 'critical',
-    what: `The disk of ${nameOf(member)} can take no more data (${shortage}).`,
+    what: `The disk of ${innerNameOf(member)} can take no more data (${shortage}).`,
     why: 'All members reject commands that add data.',
     advice: `${remedy} Writes then resume automatically.`,
   };

@@ -34,6 +34,11 @@ const withTokens = (name: string): Command[] =>
     [...words(`ONCE ${name} EX 86400 EVAL`), 'return redis.call("INCR", KEYS[1])', '1', 'runs'],
   ]);
 
+const noteTime: Command = [
+  ...['EVAL', 'redis.call("RPUSH", KEYS[1], table.concat(redis.call("TIME"), "."))'],
+  ...words('1 times'),
+];
+
 /** This reaches the next release through a checkpoint. On disk, the big values are in pieces. */
 export const beforeCheckpoint: readonly Command[] = [
   ...times(300, (n) => words(`SET key:${n} value-${n}`)),
@@ -86,6 +91,7 @@ export const beforeCheckpoint: readonly Command[] = [
   ]),
   ['FUNCTION', 'LOAD', library.replace('sample', 'early').replace('size', 'length')],
   ...withTokens('early'),
+  noteTime,
   selectOther,
   words('FEED CREATE orders PREFIX order: MAXAGE 0'),
   ...times(9, (n) => words(`SET order:${n} paid`)),
@@ -141,7 +147,11 @@ export const afterCheckpoint: readonly Command[] = [
     ...['MULTI', 'INCR {pair}c', 'EXEC IFEQ {pair}b 1'],
     ...['MULTI', 'INCR {pair}c', 'EXEC NX {pair}b'],
     'CONFIG SET maxmemory-policy volatile-lrm',
+    'ZMOVEMEMBER bigzset {bigzset}moved MEMBERS 1 m501 NX',
+    'XREADGROUP GROUP g c3 MAXSIZE 50 STREAMS stream >',
   ),
+  // Since the eighth revision, the scripts of one entry see different times.
+  ...times(3, () => noteTime),
   ...withTokens('late'),
   selectOther,
   // Only the fourth revision records these.
@@ -196,6 +206,7 @@ export function questionsFor(nodes: { shards: number; isRestored: boolean }): Qu
     'LRANGE {biglist}moved 0 -1',
     'ZRANGE {bigzset}moved 0 -1',
     'CONFIG GET busy-reply-threshold',
+    ...['times', 'sizes', 'arrived'].map((key) => `LRANGE ${key} 0 -1`),
     // The transaction has used this token.
     'ONCE both INCR {pair}a',
   );

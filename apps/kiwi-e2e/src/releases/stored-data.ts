@@ -21,6 +21,7 @@ import {
   untilMoved,
 } from './sample-changes.ts';
 import { afterCheckpoint, beforeCheckpoint, questionsFor } from './sample-content.ts';
+import { saveWithReservation, writeDuringBacklog } from './sample-expiry.ts';
 import { isBackup, isResharded, kindNamed, storedCluster } from './stored-cluster.ts';
 import type { Kind } from './stored-cluster.ts';
 import { answersOf, readState, writeState } from './stored-state.ts';
@@ -54,9 +55,10 @@ export function recordData(record: string, kind: Kind): Promise<void> {
       if (kind === 'aged') await foundAndAge(cluster);
       await cluster.launch();
       await (isResharded(kind) ? grow(node) : write(node, contentFor(kind)));
-      await save(cluster.nodes);
+      await (kind === 'three' ? saveWithReservation(cluster, save) : save(cluster.nodes));
       if (isBackup(kind)) await backUp();
       await write(node, afterCheckpoint);
+      if (kind === 'leveldb') await writeDuringBacklog(node);
       if (isBackup(kind)) await backUp();
       if (kind === 'resharding') await write(node, await ballastFor(node));
       if (isResharded(kind)) await beginToShrink(node);

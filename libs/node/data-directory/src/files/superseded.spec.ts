@@ -31,3 +31,10 @@ it('continues a failover of release 1.3, and is recognized by that release', () 
   expect([isSuccessor(second, first), isSuccessor(third, first)]).toEqual([true, true]);
   expect(successorIdOfRelease13(second, third)).toBe(third);
 });
+
+it('reads the id that release 1.4 has stored after two failovers', () => {
+  const first = '92a45c06-fc0f-4ec3-af13-6422d5a2b98c';
+  const second = 'c581ced3-34e3-ed10-a1d4-d5d942cf0d99.92a45c06-fc0f-4ec3';
+  const third = '552c2309-7713-ff95-93f2-3b2c391afbcb.c581ced3-34e3-ed10.92a45c06-fc0f-4ec3';
+  expect([isSuccessor(third, second), isSuccessor(third, first)]).toEqual([true, true]);
+});

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { valueTypes } from '../../apps/kiwi-e2e/dist/bounded-memory/values.js';
 import { wholeNumber } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
+import { firstUnusedSeed, readJournal } from './soak-journal.mjs';
 import { roundOf } from './soak-steps.mjs';
 
 const stepNames = ['model', ...Object.keys(roundOf(0, false))];
@@ -11,7 +12,7 @@ export function parseSoakOptions() {
   const { values } = parseArgs({
     options: {
       seeds: text('5000'),
-      first: text('1'),
+      first: text(String(firstUnusedSeed(readJournal()))),
       minutes: text('60'),
       seed: text(String(Math.floor(Math.random() * 1e6))),
       steps: text('all'),

@@ -1,7 +1,8 @@
-// Looks for rare faults in one commit: npm run soak -- [--seeds=5000] [--minutes=60]
+// Looks for rare bugs in one commit: npm run soak -- [--seeds=5000] [--minutes=60]
 import { execFileSync, spawnSync } from 'node:child_process';
 import { describeCounts } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
 import { previousRelease } from '../../apps/kiwi-e2e/dist/releases/release-list.js';
+import { journalFile, noteRun } from './soak-journal.mjs';
 import { parseSoakOptions } from './soak-options.mjs';
 import { memoryTest, modelSearch, roundOf, simulations } from './soak-steps.mjs';
 
@@ -16,17 +17,20 @@ const commit = head();
 const passed = {};
 
 function expectSameTree() {
-  const changes = git('status', '--porcelain');
+  const changes = git('status', '--porcelain', '--', `:!${journalFile}`);
   if (changes !== '') throw new Error(`A soak needs a tree without changes:\n${changes}`);
   if (head() !== commit) throw new Error(`The tree has moved from ${commit} to ${head()}.`);
 }
 
 function run(command) {
   console.log(`node ${command}`);
-  if (spawnSync(process.execPath, command.split(' '), { stdio: 'inherit' }).status !== 0) {
-    throw new Error(`This step has failed: node ${command}`);
-  }
+  const startMs = performance.now();
+  const { status } = spawnSync(process.execPath, command.split(' '), { stdio: 'inherit' });
+  // A result says nothing about the commit if the tree has changed meanwhile.
   expectSameTree();
+  const seconds = (performance.now() - startMs) / 1000;
+  noteRun({ commit, command, hasPassed: status === 0, seconds });
+  if (status !== 0) throw new Error(`This step has failed: node ${command}`);
 }
 
 function simulate({ first, seeds }) {
@@ -34,8 +38,7 @@ function simulate({ first, seeds }) {
     const count = Math.min(seedsPerStep, seeds - passed.seeds);
     simulations(first + passed.seeds, count).forEach(run);
     passed.seeds += count;
-    const rest = `--first=${first + passed.seeds} --seeds=${seeds - passed.seeds}`;
-    if (passed.seeds < seeds) console.log(`${passed.seeds} seeds have passed. To resume: ${rest}`);
+    console.log(`${passed.seeds} of ${seeds} seeds have passed.`);
   }
 }
 

@@ -30,12 +30,9 @@ export function newestRedis() {
   return newest;
 }
 
-export const kvrocksVersion = () => releaseOf('kvrocks');
-export const etcdVersion = () => releaseOf('etcd');
-
-function releaseOf(program) {
-  const version = /version:? ([\d.]+)/i.exec(versionOf(program) ?? '')?.[1];
-  if (version === undefined) throw new Error(`There is no ${program} on the PATH.`);
+export function kvrocksVersion() {
+  const version = /version:? ([\d.]+)/i.exec(versionOf('kvrocks') ?? '')?.[1];
+  if (version === undefined) throw new Error('There is no kvrocks on the PATH.');
   return version;
 }
 

@@ -11,7 +11,7 @@ const definition = {
   command: 'bench -- figures',
   summary:
     `Rewrites the tables of ${page} and the charts of docs/internals/performance.md.\n` +
-    'It needs a quiet machine for up to an hour, and redis-server, kvrocks and etcd on the PATH.',
+    'It needs a quiet machine for up to an hour, and redis-server, kvrocks and go on the PATH.',
   numbers: {},
   lists: { only: [Object.keys(sections), 'tables to print, without changing the page'] },
 };

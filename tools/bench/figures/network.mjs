@@ -1,12 +1,19 @@
+import { grouped } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
 import { clientsOf } from '../network/trial.mjs';
 import { colours, renderChart } from './chart.mjs';
+
+function cell(figures) {
+  if (figures === null) return '';
+  const { rate, p50Ms, p99Ms } = figures;
+  return `${grouped(rate)} (${p50Ms.toFixed(1)} / ${p99Ms.toFixed(1)})`;
+}
 
 /** The block of the page and the README's chart, from the file of `bench -- network`. */
 export function renderNetwork({ loads, results }) {
   const names = results.map(({ name }) => name);
   const runs = loads.map((load, i) => ({ ...load, all: results.map(({ figures }) => figures[i]) }));
-  const cell = (one) => (one === null ? '' : `${one.p50Ms.toFixed(1)} / ${one.p99Ms.toFixed(1)}`);
+
   const rows = runs.map(({ roundTripMs, realMs, all, ...load }, i) => [
     roundTripMs === runs[i - 1]?.roundTripMs ? '' : `${roundTripMs} ms (${realMs.toFixed(1)})`,
     clientsOf(load),

@@ -7,6 +7,7 @@ import { Recorder } from '../common/recorder.mjs';
 import { Server } from '../common/server.mjs';
 import { keys, randomKey, randomValue } from './data.mjs';
 import { isLeader, urlOf, withCalls } from './etcd-client.mjs';
+import { etcdProgram } from './etcd-program.mjs';
 
 const requests = {
   write: (call) => call('Put', randomKey(), randomValue()),
@@ -30,7 +31,7 @@ export async function etcdCluster(directory) {
     ];
     // Excludes settings and proxies that the user may have exported.
     const env = { PATH: process.env.PATH };
-    return new Server(ports[i], directory, { program: 'etcd', args: flags, env });
+    return new Server(ports[i], directory, { program: etcdProgram(), args: flags, env });
   });
   return {
     routes,

@@ -1,9 +1,10 @@
 // Measures three nodes with a network between them: npm run bench -- network.
 import { writeFileSync } from 'node:fs';
 import { buildHelp, buildOf } from '../common/builds.mjs';
-import { describeEnvironment, etcdVersion, newestRedis } from '../common/environment.mjs';
+import { describeEnvironment, newestRedis } from '../common/environment.mjs';
 import { grouped, runProgram, say } from '../common/program.mjs';
 import { renderTable } from '../common/report.mjs';
+import { etcdVersion } from './etcd-program.mjs';
 import { etcdCluster } from './etcd.mjs';
 import { kiwiCluster } from './kiwi.mjs';
 import { redisCluster } from './redis.mjs';
@@ -15,9 +16,9 @@ const definition = {
   summary:
     'Runs three nodes whose messages pass a delaying relay. Clients are next to their node, and\n' +
     'send one request at a time. The rivals are three nodes of etcd, and a Redis with two replicas\n' +
-    `whose clients send WAITAOF. Both must be on the PATH.\n${buildHelp}`,
+    `whose clients send WAITAOF. It needs redis-server, and go to build etcd.\n${buildHelp}`,
   numbers: {
-    seconds: [1.2, 0.1, 600, 'length of each load'],
+    seconds: [10, 0.1, 600, 'length of each load'],
     writers: [0, 0, 1000, 'clients that write at the other follower during each load of reads'],
     warming: [12, 0.1, 600, 'seconds of load before Kiwi is measured; rivals get a quarter'],
   },
@@ -64,7 +65,7 @@ function entrantsOf({ kiwi, against, rivals, warming, nodeFlags }) {
   }));
   // The rivals compile nothing while they run.
   const add = (name, clusterOf) => entrants.push({ name, clusterOf, warmingSeconds: warming / 4 });
-  if (rivals.includes('etcd')) add(`etcd ${etcdVersion()}`, etcdCluster);
+  if (rivals.includes('etcd')) add(`etcd ${etcdVersion}`, etcdCluster);
   if (rivals.includes('redis')) add(`Redis ${newestRedis().version}`, redisCluster);
   return entrants;
 }

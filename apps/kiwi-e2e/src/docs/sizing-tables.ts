@@ -102,7 +102,7 @@ function consumerRows(): string[][] {
   });
 }
 
-/** The generated tables of docs/operating/sizing.md by name. The first row of each is its head. */
+/** The generated tables about memory, by name. The first row of each is its head. */
 export function sizingTables(): Record<string, string[][]> {
   const names = Object.keys(machines);
   return {

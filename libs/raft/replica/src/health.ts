@@ -1,6 +1,7 @@
 import { withTimeout } from '@kiwi/kernel';
 import { onAbort, untilAborted } from './abort.ts';
 import { packr } from './machine/codec.ts';
+import { listMembers } from './members/member-list.ts';
 import { memberIdOf } from './members/node-id.ts';
 import type { Parts } from './parts.ts';
 import { onPeerMessage, peerKind } from './peer-messages.ts';
@@ -35,7 +36,7 @@ export class Health {
   async status(signal: AbortSignal | undefined): Promise<MemberStatus[]> {
     const { node, life } = this.#parts;
     life.assertOpen();
-    const { members } = node.membership;
+    const members = listMembers(node.membership);
     const reports = await untilAborted(Promise.all(members.map(({ id }) => this.#ask(id))), signal);
     life.assertOpen();
     const committed = Math.max(...reports.map(({ commitIndex = 0 }) => commitIndex));

@@ -4,6 +4,7 @@ import { catchUp } from './catch-up.ts';
 import { demand, ReplicaError } from './errors.ts';
 import type { Parts } from './parts.ts';
 import { dialBack } from './members/addresses.ts';
+import { findNodeId, isChanging } from './members/member-list.ts';
 import type { MemberReply, MemberRequest } from './members/member-messages.ts';
 import { memberIdOf } from './members/node-id.ts';
 import { waitFor } from './members/wait-for.ts';
@@ -32,9 +33,9 @@ export class Membership {
     const { settings, node } = this.#parts;
     if (id === settings.id) return this.leave(signal);
     await catchUp(this.#parts, signal);
-    const member = node.membership.members.find((it) => memberIdOf(it.id) === id);
-    demand(member !== undefined, `${id} is not a member`);
-    await this.#remove(member.id, signal);
+    const nodeId = findNodeId(node.status, id);
+    demand(nodeId !== undefined, `${id} is not a member`);
+    await this.#remove(nodeId, signal);
   }
 
   async leave(signal: AbortSignal | undefined): Promise<void> {
@@ -63,9 +64,7 @@ export class Membership {
     const timeoutMs = Math.max(watchMs, settings.electionTimeoutMs);
     const lag = await catchUp(this.#parts, undefined, timeoutMs).then(() => null, messageOf);
     life.assertOpen();
-    const { membership, isMembershipPending } = node.status;
-    const isSettled = !isMembershipPending && membership.outgoing.length === 0;
-    if (lag === null && isSettled && this.#ownRecord?.role === 'voter') return null;
+    if (lag === null && !isChanging(node.status) && this.#ownRecord?.role === 'voter') return null;
     return this.#obstacle ?? lag ?? 'it has no vote yet';
   }
 

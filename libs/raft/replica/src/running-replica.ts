@@ -5,6 +5,7 @@ import { watchForks } from './forks.ts';
 import { Health } from './health.ts';
 import { Leadership } from './leadership.ts';
 import { Membership } from './membership.ts';
+import { listMembers } from './members/member-list.ts';
 import { memberIdOf } from './members/node-id.ts';
 import type { Parts } from './parts.ts';
 import { Reads } from './reads.ts';
@@ -74,7 +75,7 @@ export class RunningReplica implements Calls {
   }
 
   get members(): ReplicaMember[] {
-    const { members } = this.#parts.node.membership;
+    const members = listMembers(this.#parts.node.membership);
     return members.map(({ id, address, role }) => ({ id: memberIdOf(id), address, role }));
   }
 

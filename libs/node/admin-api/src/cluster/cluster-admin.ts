@@ -132,7 +132,9 @@ export class ClusterAdmin {
   /** Callers take some refusals to mean that their work is done, which only a commit can tell. */
   #unlessPending(error: unknown): unknown {
     const isAboutMembers = error instanceof ClusterError && aboutMembers.includes(error.reason);
-    if (!isAboutMembers || this.#consensus.status.isMembershipPending !== true) return error;
+    const { membership, isMembershipPending = false } = this.#consensus.status;
+    const isChanging = isMembershipPending || membership.outgoing.length > 0;
+    if (!isAboutMembers || !isChanging) return error;
     const text = 'another change of the members is in progress';
     return new ClusterError('change_in_progress', text, { cause: error });
   }

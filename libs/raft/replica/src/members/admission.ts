@@ -1,6 +1,7 @@
 import type { Member, RaftNode } from '@kiwi/raft-core';
 import type { GrpcTransport } from '@kiwi/raft-transport';
 import { connectedAddressOf, lookFor } from './addresses.ts';
+import { isChanging } from './member-list.ts';
 import type { MemberReply, MemberRequest } from './member-messages.ts';
 import { memberIdOf } from './node-id.ts';
 
@@ -22,7 +23,8 @@ export async function decide(
     lookFor(transport, { id: request.nodeId, address: request.address });
   // A deposed leader may not know the newest members, and would tell one that it is removed.
   if (node.role === 'leader') await node.readIndex();
-  const { id: ownId, role, leader, membership, isMembershipPending } = node.status;
+  const { status } = node;
+  const { id: ownId, role, leader, membership } = status;
   const { members } = membership;
   if (role !== 'leader') {
     const address =
@@ -30,9 +32,7 @@ export async function decide(
     const reason = leader === null ? 'it knows no leader' : 'it does not lead';
     return { type: 'later', reason, leader: address };
   }
-  if (isMembershipPending || membership.outgoing.length > 0) {
-    throw new Error('another change of the members is in progress');
-  }
+  if (isChanging(status)) throw new Error('another change of the members is in progress');
 
   const runs = ({ id }: Member) => id === ownId || connectedAddressOf(transport, id) !== null;
   const assertStopped = (member: Member) => {

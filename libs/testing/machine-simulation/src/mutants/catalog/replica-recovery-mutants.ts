@@ -67,4 +67,20 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
     find: 'transport.alsoDial(id, address)',
     replace: 'return',
   },
+  {
+    name: 'replica-removal-ends-early',
+    mistake: 'A member whose vote is still needed is said to be no member.',
+    scenario: cases.slowRemoval,
+    file: 'libs/raft/replica/src/members/member-list.ts',
+    find: 'isChanging(status) ? removed : []',
+    replace: '[]',
+  },
+  {
+    name: 'replica-hides-leaving-member',
+    mistake: 'A member whose vote is still needed is missing from the list.',
+    scenario: cases.slowRemoval,
+    file: 'libs/raft/replica/src/members/member-list.ts',
+    find: '...leaving.map(',
+    replace: '...[].map(',
+  },
 ];

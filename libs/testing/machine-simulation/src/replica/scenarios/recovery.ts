@@ -104,3 +104,29 @@ export const volumeReturns: ReplicaScenario = {
     await service.check();
   },
 };
+
+/** The removal of one of two members needs its disk, which stalls. It must not be stopped yet. */
+export const slowRemoval: ReplicaScenario = {
+  members: 2,
+  timeoutMs: 1000,
+  async exercise(service) {
+    const [{ replica }, leaver] = service.cast;
+    await service.check();
+    leaver.expected = /has removed this member/;
+    leaver.disk.stall(15_000);
+    for (const attempt of ['first', 'second'])
+      await assert.rejects(
+        replica.remove(leaver.name),
+        { code: 'REPLICA_UNKNOWN_OUTCOME' },
+        attempt,
+      );
+    for (const listed of [replica.members, await replica.status()])
+      assert.equal(listed.find(({ id }) => id === leaver.name)?.role, 'voter');
+
+    service.members = service.members.filter((member) => member !== leaver);
+    await service.settled();
+    leaver.kill();
+    await service.check();
+    await assert.rejects(replica.remove(leaver.name), /is not a member/);
+  },
+};

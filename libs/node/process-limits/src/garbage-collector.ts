@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { requestCollection } from '@kiwi/keyspace';
 import { trimAllocator } from './c-library.ts';
+import { EmergencyCollection } from './emergency-collection.ts';
 import { exposedCollector, favoringSize, keepHeapTight } from './engine-flags.ts';
 import type { Collect } from './engine-flags.ts';
 import { sharedMemoryBytes } from './heap-limit.ts';
@@ -52,6 +53,24 @@ const release = new IdleRelease({
   trim: trimAllocator,
 });
 
+/** Garbage can fill the reserve of an emergency in much less than the second between two ticks. */
+const emergencyCheckMs = 50;
+let emergency: EmergencyCollection | undefined;
+let emergencyTimer: NodeJS.Timeout | undefined;
+
+/** The timer runs only near the limit, so that an ordinary node has no further wake-ups. */
+function watchForEmergency(isNeeded: boolean): void {
+  clearInterval(emergencyTimer);
+  if (!isNeeded) return;
+  emergency ??= new EmergencyCollection({
+    residentBytes,
+    limitBytes: sharedMemoryBytes,
+    nowMs: () => performance.now(),
+    collectAtOnce: () => favoringSize(processCollector.collectGarbage),
+  });
+  emergencyTimer = setInterval(() => emergency?.check(), emergencyCheckMs).unref();
+}
+
 /** The same for a node that has its process to itself, and so accounts for all resident memory. */
 export const processCollector = {
   ...garbageCollector,
@@ -61,6 +80,8 @@ export const processCollector = {
   },
   shrinkWhenIdle(usedBytes: number): void {
     youngGeneration.shrinkWhenIdle();
-    if (isNodeJs) release.tick(usedBytes);
+    if (!isNodeJs) return;
+    release.tick(usedBytes);
+    watchForEmergency(release.isTight);
   },
 };

@@ -26,7 +26,7 @@ function idleProcess(data = 100, limit = Infinity) {
     }
   }
   run(10);
-  return { state, run };
+  return { state, run, release };
 }
 
 it('returns the garbage of a burst within four seconds, beside light traffic', () => {
@@ -43,6 +43,16 @@ it('does not wait for a calm moment near the limit, and collects only after grow
   Object.assign(state, { garbage: 40, freed: 40, collections: 0 });
   run(20, 1);
   expect(state).toMatchObject({ garbage: 0, freed: 0, collections: 1 });
+});
+
+it('calls memory tight only while the process is busy near its limit', () => {
+  const { state, run, release } = idleProcess(330, 512);
+  expect(release.isTight).toBe(false);
+  run(5, 1);
+  expect(release.isTight).toBe(true);
+  state.data = 100;
+  run(1, 1);
+  expect(release.isTight).toBe(false);
 });
 
 it('returns deleted data, although the process has not grown', () => {

@@ -58,13 +58,20 @@ export class IdleRelease {
   #limitBytes: number | undefined;
   /** The least resident memory since the last collection under load. */
   #lowestBytes = 0;
+  #isTight = false;
 
   constructor(host: IdleReleaseHost) {
     this.#host = host;
   }
 
+  /** Whether the last tick has found the process busy, and near its limit. */
+  get isTight(): boolean {
+    return this.#isTight;
+  }
+
   /** Call it once a second, with an estimate of the memory that the process needs. */
   tick(usedBytes: number): void {
+    this.#isTight = false;
     if (!this.#isCalm()) return this.#releaseIfTight();
     this.#second++;
     if (this.#hasSurplus(usedBytes) && this.#second > spacingSeconds) this.#begin(usedBytes);
@@ -75,9 +82,9 @@ export class IdleRelease {
   /** A cache whose keys give way to large values grows in V8, and leaves gaps in the C library. */
   #releaseIfTight(): void {
     const limitBytes = (this.#limitBytes ??= this.#host.limitBytes());
-    const isTight = this.#host.residentBytes() > limitBytes * tightShare;
-    if (isTight) this.#host.trim();
-    const residentBytes = isTight ? this.#host.residentBytes() : 0;
+    this.#isTight = this.#host.residentBytes() > limitBytes * tightShare;
+    if (this.#isTight) this.#host.trim();
+    const residentBytes = this.#isTight ? this.#host.residentBytes() : 0;
     this.#lowestBytes = Math.min(this.#lowestBytes, residentBytes);
     if (residentBytes - this.#lowestBytes < limitBytes * tightStepShare) return;
     this.#lowestBytes = residentBytes;

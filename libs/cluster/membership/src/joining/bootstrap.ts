@@ -156,7 +156,8 @@ export class Bootstrap {
 function obstacleToElection({ forks = [], uncounted = [], peerAhead }: RaftStatus): string | null {
   if (forks.length > 0)
     return `member ${forks.map(({ peer }) => peer).join(' and ')} has another history`;
-  if (uncounted.length > 0)
-    return `member ${uncounted.join(' and ')} must be rebuilt before its vote counts`;
-  return peerAhead === undefined ? null : `member ${peerAhead} has committed entries that it lacks`;
+  // No further vote would help this node, and `kiwi doctor` recognizes old copies by this reason.
+  if (peerAhead !== undefined) return `member ${peerAhead} has committed entries that it lacks`;
+  if (uncounted.length === 0) return null;
+  return `member ${uncounted.join(' and ')} must be rebuilt before its vote counts`;
 }

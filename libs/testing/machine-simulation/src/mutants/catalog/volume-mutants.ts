@@ -31,6 +31,14 @@ export const volumeMutants: readonly Mutant[] = [
     replace: 'false',
   },
   {
+    name: 'volumes-empty-voter-hides-old-copies',
+    mistake: 'Old copies say only that they wait for an emptied voter.',
+    scenario: cases.standbyBesideAnEmptyVoter,
+    file: 'libs/cluster/membership/src/joining/bootstrap.ts',
+    find: 'if (peerAhead !== undefined)',
+    replace: 'if (peerAhead !== undefined && uncounted.length === 0)',
+  },
+  {
     name: 'volumes-known-commit-ignored',
     mistake: 'Old copies elect a leader that lacks what a peer has committed.',
     scenario: cases.copiesLackTheLastWrites,

@@ -74,9 +74,13 @@ export const standbyKnowsBetter: Scenario = {
 };
 
 /** All voters lack only the last writes, so no record shows that they are old copies. */
-export const standbyHasTheLastWrites: Scenario = {
-  settings: impatient,
-  async play(stage, { leader }) {
+export const standbyHasTheLastWrites = standbyIsAhead({ isOneVoterEmpty: false });
+
+/** The others also miss the vote of the empty one, but that is not why they cannot lead. */
+export const standbyBesideAnEmptyVoter = standbyIsAhead({ isOneVoterEmpty: true });
+
+function standbyIsAhead({ isOneVoterEmpty }: { isOneVoterEmpty: boolean }): Scenario {
+  const play: Scenario['play'] = async (stage, { leader }) => {
     const volumes = begin(stage);
     const voters = stage.cluster.machines;
     stage.cluster.add({ 'cluster-join': leader.machine.address, standby: true }).start();
@@ -85,11 +89,13 @@ export const standbyHasTheLastWrites: Scenario = {
     await volumes.write(leader.machine);
     await stage.scheduler.sleep(500);
     for (const [machine, snapshot] of snapshots) volumes.replace(machine, snapshot);
+    if (isOneVoterEmpty) volumes.replace(leader.machine, null);
     for (const machine of voters) machine.start();
     await expectNoLeader(stage);
     await checkRecovery(stage, volumes);
-  },
-};
+  };
+  return { settings: impatient, play };
+}
 
 /** No record shows that the copies are old, because they lack only the last writes. */
 export const copiesLackTheLastWrites: Scenario = {

@@ -13,6 +13,7 @@ import {
   checkRelease,
   checkVoterRemains,
   findMember,
+  isChanging,
 } from './membership-checks.ts';
 import type { Cluster } from './membership-checks.ts';
 import { checkNodeId, checkPeerAddress, checkVoters } from './request-checks.ts';
@@ -132,9 +133,7 @@ export class ClusterAdmin {
   /** Callers take some refusals to mean that their work is done, which only a commit can tell. */
   #unlessPending(error: unknown): unknown {
     const isAboutMembers = error instanceof ClusterError && aboutMembers.includes(error.reason);
-    const { membership, isMembershipPending = false } = this.#consensus.status;
-    const isChanging = isMembershipPending || membership.outgoing.length > 0;
-    if (!isAboutMembers || !isChanging) return error;
+    if (!isAboutMembers || !isChanging(this.#consensus.status)) return error;
     const text = 'another change of the members is in progress';
     return new ClusterError('change_in_progress', text, { cause: error });
   }

@@ -6,6 +6,11 @@ import { checkNodeId, checkPeerAddress, isPeerAddress } from './request-checks.t
 
 type Members = ConsensusNode['status']['membership']['members'];
 
+/** Whether a change of the members has begun, and is not known to be complete. */
+export function isChanging({ membership, isMembershipPending }: ConsensusNode['status']): boolean {
+  return isMembershipPending === true || membership.outgoing.length > 0;
+}
+
 /** Returns the member with this id. @throws ClusterError when there is none */
 export function findMember(members: Members, nodeId: number): Members[number] {
   checkNodeId(nodeId);

@@ -1,6 +1,6 @@
 import { ClusterError } from './cluster-error.ts';
 import type { ConsensusNode } from './cluster-ports.ts';
-import { findMember } from './membership-checks.ts';
+import { findMember, isChanging } from './membership-checks.ts';
 
 /** Writes pause until the new voters have what they lack. */
 const lagMsMax = 1_000;
@@ -34,14 +34,14 @@ interface Observations {
  * @throws ClusterError `change_in_progress` if it may become possible soon
  */
 export function planSwitchover(
-  { id: own, membership, isMembershipPending, peers = [], uncounted = [] }: ConsensusNode['status'],
+  status: ConsensusNode['status'],
   voters: readonly number[],
   { isHealthy, lagMsOf }: Observations,
 ): { readonly promote: string[]; readonly demote: string[] } {
+  const { id: own, membership, peers = [], uncounted = [] } = status;
   const wanted = voters.map((nodeId) => findMember(membership.members, nodeId));
   const waiting = (text: string) => new ClusterError('change_in_progress', text);
-  if (isMembershipPending === true || membership.outgoing.length > 0)
-    throw waiting('another change of the members is in progress');
+  if (isChanging(status)) throw waiting('another change of the members is in progress');
   const promote = wanted.filter(({ role }) => role === 'learner');
   // A member that is being rebuilt or added would become a voter at the old site later.
   const demote = membership.members.filter(

@@ -4,6 +4,7 @@ import { onAbort } from '../abort.ts';
 import { ReplicaError } from '../errors.ts';
 import { packr } from '../machine/codec.ts';
 import { digestFormat } from '../machine/digest.ts';
+import { listMembers } from '../members/member-list.ts';
 import { memberIdOf } from '../members/node-id.ts';
 import { waitFor } from '../members/wait-for.ts';
 import type { Parts } from '../parts.ts';
@@ -214,9 +215,9 @@ export class Agreement implements StateObserver {
   /** A silent member counts as the oldest, because it may come back with any program. */
   #commonVersion(): number {
     const { node, state } = this.#parts;
-    const { members, leaving = [] } = node.membership;
+    const members = listMembers(node.membership);
     const reports = this.#reports(2 * tickMs);
-    const versions = [...members, ...leaving].map(({ id }) => reports.get(id)?.version ?? 1);
+    const versions = members.map(({ id }) => reports.get(id)?.version ?? 1);
     return Math.min(state.newestVersion, ...versions);
   }
 

@@ -125,14 +125,13 @@ describe('the web console of a node with a password', () => {
 
   it('ends the stream of a user who was deleted, and all streams when the node stops', async () => {
     await redis.call('ACL', 'SETUSER', 'guest', 'on', '>pass');
-    const open = async (authorization: string): Promise<string> =>
-      (await get('/console/stream', { authorization })).text();
-    const guest = open(basic('guest', 'pass'));
-    const stays = open(admin);
+    // The headers arrive once a stream is admitted, and its text once it has ended.
+    const guest = await get('/console/stream', { authorization: basic('guest', 'pass') });
+    const stays = await get('/console/stream', { authorization: admin });
     await redis.call('ACL', 'DELUSER', 'guest');
-    expect(await guest).toMatch(/^: kiwi\n\n/);
+    expect(await guest.text()).toMatch(/^: kiwi\n\n/);
     const stopped = cluster.node(0).stop();
-    expect(await stays).toMatch(/^: kiwi\n\ndata: \{.*"isFirst":true/);
+    expect(await stays.text()).toMatch(/^: kiwi\n\ndata: \{.*"isFirst":true/);
     expect(await stopped).toBe(0);
   });
 });

@@ -85,10 +85,11 @@ export class Account {
   }
 
   #within(capacity: number, free: number, own: number): number {
-    const { share, reserve, bytesMax = Infinity } = this.consumer;
+    const { share, reserve, reserveBytesMin = 0, bytesMax = Infinity } = this.consumer;
     if (share === undefined || reserve === undefined) return free;
     const most = bytesMax < Infinity && this.#ledger.isRefusing() ? bytesMaxWhileFull : bytesMax;
     const reachable = this.consumer.givesWay ? free : free + own;
-    return Math.min(most, capacity * share, Math.max(reachable, capacity * reserve)) - own;
+    const reserved = Math.max(capacity * reserve, reserveBytesMin);
+    return Math.min(most, capacity * share, Math.max(reachable, reserved)) - own;
   }
 }

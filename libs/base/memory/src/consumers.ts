@@ -14,6 +14,8 @@ export interface Consumer {
   readonly overshoot?: number;
   /** What it may take however full the node is, so that an operator can still work. */
   readonly reserve?: number;
+  /** The least reserve, where that fraction of a small heap is less than ordinary use needs. */
+  readonly reserveBytesMin?: number;
   /** Only for replicated state, which every member must hold, and loads in one step. */
   readonly bytesMax?: number;
 }
@@ -55,7 +57,11 @@ const table = {
   watches: clientState('watched keys and waiting commands', 1 / 8, 384 * mebibyte),
   subscriptions: clientState('subscriptions and tracked prefixes', 1 / 4),
   tracking: clientState('tracked keys', 1 / 8),
-  transactions: clientState('open transactions and unfinished commands', 1 / 2),
+  transactions: {
+    ...clientState('open transactions and unfinished commands', 1 / 2),
+    // A refusal ends the connection, which must not depend on where TCP splits an ordinary command.
+    reserveBytesMin: mebibyte,
+  },
 };
 
 export const consumers: Readonly<Record<keyof typeof table, Consumer>> = table;

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { revision } from '@kiwi/keyspace';
+import { encodeCommand } from '@kiwi/resp-protocol';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { sha1 } from '@kiwi/scripting';
@@ -121,6 +122,24 @@ describe('what clients create besides data', () => {
     });
     disconnect();
     await until(() => usedBytes() === before);
+  });
+
+  it('keeps the connection of an ordinary command that reaches a full node in pieces', async () => {
+    const send = await start();
+    const { ledger } = server.redis.context.coordinator.memory;
+    await untilRefused((i) => send('SET', `k${i}`, longName(i, 100_000)));
+    // The data may grow beyond the capacity, for example when the capacity falls.
+    ledger.realHeapCapacity = heapBytes / 2;
+    const [client] = clients as [RespClient];
+    const before = usedBytes();
+    const command = encodeCommand(['SET', 'large', longName(0, 500_000), 'EX', '100']);
+    client.write(command.subarray(0, -5));
+    await until(() => usedBytes() > before);
+    client.write(command.subarray(-5));
+    expect(await client.receive()).toMatchObject({
+      line: expect.stringMatching(/^OOM command not allowed/),
+    });
+    expect(await send('EXISTS', 'k0')).toBe('1');
   });
 
   it('aborts the transaction after a refused WATCH', async () => {

@@ -3,7 +3,7 @@ import type { StorageError } from '@kiwi/kernel';
 import type { Entry, EntryKind, LogIndex, Term } from '@kiwi/raft-core';
 import { entryKey, isEntryKey, numberOfKey } from './keys.ts';
 import type { LogDatabase } from './log-database.ts';
-import { packr } from './record.ts';
+import { packr, unpack } from './record.ts';
 import { damagedEntryError, readError } from './storage-errors.ts';
 
 /*
@@ -52,7 +52,7 @@ export function decodeEntry(key: Buffer, value: Buffer): Entry | null {
   if (value.length < prefixBytes) return null;
   if (value.readUInt32BE(0) !== crc32(value.subarray(checksumBytes), crc32(key))) return null;
   const dataStart = prefixBytes + value.readUInt8(checksumBytes);
-  const [term, kindNumber] = packr.unpack(value.subarray(prefixBytes, dataStart)) as number[];
+  const [term, kindNumber] = unpack(value.subarray(prefixBytes, dataStart)) as number[];
   const kind = kinds[kindNumber ?? -1];
   if (term === undefined || kind === undefined) return null;
   return { index: numberOfKey(key), term, kind, data: value.subarray(dataStart) };

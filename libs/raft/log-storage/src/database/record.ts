@@ -15,6 +15,11 @@ const checksumBytes = 4;
  */
 export const packr = new Packr({ useRecords: false, copyBuffers: true });
 
+/** Decodes a copy, because msgpackr keeps its last input, and so the whole segment around it. */
+export function unpack(bytes: Uint8Array): unknown {
+  return packr.unpack(Buffer.from(bytes));
+}
+
 /** Encodes a small structured value with a checksum that includes its key. */
 export function encodeRecord(key: Buffer, value: unknown): Buffer {
   const packed = packr.pack(value);
@@ -29,5 +34,5 @@ export function decodeRecord(key: Buffer, record: Buffer): { readonly value: unk
   if (record.length <= checksumBytes) return null;
   const packed = record.subarray(checksumBytes);
   if (record.readUInt32BE(0) !== crc32(packed, crc32(key))) return null;
-  return { value: packr.unpack(packed) as unknown };
+  return { value: unpack(packed) };
 }

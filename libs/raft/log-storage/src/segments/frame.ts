@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { packr } from '../database/record.ts';
+import { unpack } from '../database/record.ts';
 import { unpackChange } from './log-change.ts';
 import type { EntryHead, LogChange } from './log-change.ts';
 
@@ -49,7 +49,7 @@ export function decodeFrame(salt: Uint8Array, bytes: Buffer, offset: number): Fr
   const dataOffset = frameHeadBytes + bytes.readUInt32BE(offset + 16);
   const covered = bytes.subarray(offset + 8, offset + dataOffset);
   if (bytes.readUInt32BE(offset + 4) !== crc32(covered, crc32(salt))) return null;
-  const packed = packr.unpack(covered.subarray(frameHeadBytes - 8)) as unknown[][];
+  const packed = unpack(covered.subarray(frameHeadBytes - 8)) as unknown[][];
   const changes: LogChange[] = [];
   for (const change of packed) {
     const unpacked = unpackChange(change);

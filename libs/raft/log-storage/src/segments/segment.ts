@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { LogIndex } from '@kiwi/raft-core';
-import { packr } from '../database/record.ts';
+import { packr, unpack } from '../database/record.ts';
 
 /** A file of the log, in use or used up. */
 export interface Segment {
@@ -91,7 +91,7 @@ function decodeCopy(bytes: Buffer, start: number): SegmentHeader | null {
   const end = start + prefixBytes + bytes.readUInt32BE(start + 8);
   if (end > start + copyBytes || end > bytes.length) return null;
   if (bytes.readUInt32BE(start + 4) !== crc32(bytes.subarray(start + 8, end))) return null;
-  const [format, release, number, firstSequence, salt] = packr.unpack(
+  const [format, release, number, firstSequence, salt] = unpack(
     bytes.subarray(start + prefixBytes, end),
   ) as [number, string, number, number, Buffer];
   return { format, release, number, firstSequence, salt };

@@ -6,8 +6,8 @@ import { journalFile, noteRun } from './soak-journal.mjs';
 import { parseSoakOptions } from './soak-options.mjs';
 import { memoryTest, modelSearch, roundOf, simulations } from './soak-steps.mjs';
 
-/** An interrupted soak repeats at most this many seeds. */
-const seedsPerStep = 100;
+/** An interrupted soak repeats at most this many seeds, but each step warms up V8 anew. */
+const seedsPerStep = 300;
 
 const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
 const head = () => git('rev-parse', '--short', 'HEAD');

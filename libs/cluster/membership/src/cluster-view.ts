@@ -59,6 +59,11 @@ export class ClusterView {
     return this.#members;
   }
 
+  /** Until the members first change, each node takes their addresses from its own configuration. */
+  get recordsAddresses(): boolean {
+    return this.#raft.membership.directories?.hasInitialAddresses === false;
+  }
+
   find(id: string): ClusterMember | null {
     return this.#members.find((member) => String(member.id) === id) ?? null;
   }

@@ -62,6 +62,7 @@ export async function assembleAdministration(
       checkpoint: components.donor,
       clusterId: () => transport.clusterId,
       lacksSpace: () => components.diskWatch.lacksSpace,
+      recordsAddresses: () => components.view.recordsAddresses,
       size: node.size,
       site: () => ({
         joinsAsStandby: cluster.standby,

@@ -142,6 +142,15 @@ describe('a member that no leader contacts', () => {
     expect(dialed).toEqual([]);
   });
 
+  it('prefers the address that the log of a peer records to the configured one', async () => {
+    seeds.push('two:1');
+    const identity = { ...leading([2, 'two:2'], [3, 'old:1']), nodeId: 2 };
+    answers.set('two:2', { ...identity, recordsAddresses: true });
+    announced.set('2', 'two:2');
+    await member.check();
+    expect(dialed).toEqual(['2 two:2']);
+  });
+
   it('looks for a leader that it knows only by an old address from a checkpoint', async () => {
     status.leader = '2';
     answers.set('two:2', { ...leading([2, 'two:2'], [3, 'new:1']), nodeId: 2 });
@@ -171,7 +180,17 @@ describe('a member that no leader contacts', () => {
     expect([asked.length, lastAddress.address]).toEqual([1, 'new:1']);
   });
 
+  it('records its address for a member that lags, if the log has no addresses', async () => {
+    jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
+    await lastAddress.note('old:1');
+    status.leader = '3';
+    answers.set('two:1', { ...leading([3, 'old:1']), committed: { index: 8, term: 1 } });
+    await member.check();
+    expect(changes).toEqual([{ readdress: [{ id: '3', address: 'new:1' }] }]);
+  });
+
   it('records its address itself if a member lacks it although it does not lag', async () => {
+    jest.spyOn(view, 'recordsAddresses', 'get').mockReturnValue(true);
     jest.spyOn(view, 'find').mockReturnValue({ ...self, role: 'voter' });
     await lastAddress.note('old:1');
     status.leader = '3';

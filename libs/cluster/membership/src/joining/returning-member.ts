@@ -106,8 +106,10 @@ export class ReturningMember {
       if (!identity?.members.some(({ nodeId }) => nodeId === view.self.id)) return;
       const own = identity.members.find(({ nodeId }) => nodeId === identity.nodeId);
       const peer = String(identity.nodeId);
-      // The configuration may give a peer another address on purpose, as behind a proxy.
-      const isOnPurpose = configured.includes(view.find(peer)?.address ?? '');
+      // The configuration may give a peer another address on purpose, as behind a proxy. But once
+      // the log records the addresses, they hold for all members, also for one that lacks the log.
+      const isConfigured = configured.includes(view.find(peer)?.address ?? '');
+      const isOnPurpose = isConfigured && identity.recordsAddresses !== true;
       if (isOnPurpose && own?.address === address && !configured.includes(address)) return;
       if (lost.some(({ id }) => id === peer)) transport.alsoDial(peer, address);
     };
@@ -173,8 +175,11 @@ export class ReturningMember {
     const answers = await Promise.all(others.map((one) => this.#identifyPeer(one, ofLeader)));
     const unaware = answers.filter(({ identity }) => identity === null || !knows(identity));
     if (unaware.length === 0) return lastAddress.note(address);
-    // A member that lags may still find the address in the log.
-    if (unaware.every(({ identity }) => (identity?.committed?.index ?? -1) < commitIndex)) return;
+    // A member that lags may still find the address in the log, if that has any.
+    const mayLearn = (identity: NodeIdentity | null): boolean =>
+      identity === null ||
+      (view.recordsAddresses && (identity.committed?.index ?? -1) < commitIndex);
+    if (unaware.every(({ identity }) => mayLearn(identity))) return;
     // The entry has the addresses of all members, so an old one in it would cut that member off.
     const moves = answers.flatMap(({ move }) => move ?? []);
     await this.#recordItself(leader, moves);

@@ -88,6 +88,8 @@ export interface NodeIdentity {
   readonly acceptsStandbys?: boolean;
   /** Shows that its `clusterId` comes from a node that knows the cluster's secret. */
   readonly clusterIdProofs?: readonly Uint8Array[];
+  /** Whether the addresses in `members` come from its log, and not from its configuration. */
+  readonly recordsAddresses?: boolean;
 }
 
 /** Asks for the next piece of a node's checkpoint; see `ReadCheckpoint` in `admin.proto`. */

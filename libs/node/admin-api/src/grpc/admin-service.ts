@@ -48,6 +48,7 @@ export interface AdminServiceOptions {
   readonly clusterId?: () => string;
   /** Whether this node's disk is nearly full or fails. */
   readonly lacksSpace?: () => boolean;
+  readonly recordsAddresses?: () => boolean;
   readonly size?: MachineSize;
   /** What this node tells about standbys and the takeover by their site. */
   readonly site?: () => Pick<
@@ -98,6 +99,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       clusterId: options.clusterId?.() ?? '',
       offersCheckpoint: checkpoint?.isOpen ?? false,
       lacksSpace: options.lacksSpace?.() ?? false,
+      recordsAddresses: options.recordsAddresses?.() ?? false,
       size: options.size,
       ...options.site?.(),
     })),

@@ -115,6 +115,22 @@ export const memberMutants: readonly Mutant[] = [
     replace: 'isRecorded && (isLeading || !hasMoved)',
   },
   {
+    name: 'members-configuration-overrides-log',
+    mistake: 'An emptied member takes the old addresses in its configuration for those of proxies.',
+    scenario: members.emptiedAfterMoves,
+    file: 'libs/cluster/membership/src/joining/returning-member.ts',
+    find: ' && identity.recordsAddresses !== true',
+    replace: '',
+  },
+  {
+    name: 'members-wait-for-unrecorded-address',
+    mistake: 'Moved members expect one that lags to find their addresses in a log that has none.',
+    scenario: members.downDuringMove,
+    file: 'libs/cluster/membership/src/joining/returning-member.ts',
+    find: 'view.recordsAddresses && ',
+    replace: '',
+  },
+  {
     name: 'members-failed-disk-ends-change',
     mistake: 'A change of the members gets an internal error when the disk of the leader fails.',
     scenario: members.diskFailsDuringJoin,

@@ -4,9 +4,10 @@ import { carryAway } from '../../faults/members/member-changes.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { AdminClient } from '../../operator/admin-client.ts';
+import { unrecorded } from '../../operator/directories.ts';
 import { Operator } from '../../operator/operator.ts';
 import type { Stage } from '../../stage/stage.ts';
-import { untilServing } from '../../stage/waiting.ts';
+import { eventually, untilServing } from '../../stage/waiting.ts';
 import {
   all,
   checkpoint,
@@ -270,6 +271,27 @@ export const movedMemberLeads: Scenario = {
     third.machine.kill();
     stage.scheduler.after(10_000, () => third.machine.start());
     await move(stage, [leader.machine], [leader.machine, follower.machine]);
+  },
+};
+
+/** A machine that loses its disk finds the others, although it is configured with old addresses. */
+export const emptiedAfterMoves: Scenario = {
+  async play(stage, { leader, follower, third }) {
+    for (const { machine } of [follower, third]) await move(stage, [machine]);
+    await stage.scheduler.sleep(5_000);
+    leader.machine.losePower();
+    leader.machine.disk.wipe();
+    leader.machine.start();
+    await eventually(stage, () => unrecorded(stage, stage.cluster.machines));
+  },
+};
+
+/** A member that was down while the others moved catches up despite their old addresses. */
+export const downDuringMove: Scenario = {
+  async play(stage, { leader, follower, third }) {
+    third.machine.kill();
+    stage.scheduler.after(30_000, () => third.machine.start());
+    await move(stage, [leader.machine, follower.machine]);
   },
 };
 

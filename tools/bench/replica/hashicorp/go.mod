@@ -1,6 +1,6 @@
 module member
 
-go 1.24
+go 1.27
 
 require (
 	github.com/hashicorp/raft v1.7.3 // The Bolt store does not build with the go-metrics that 1.8.0 needs.

@@ -13,17 +13,23 @@ const compileTo = (type) => [
     // Inline maps would triple the text that V8 scans for every spec.
     sourceMaps: true,
     module: { type },
-    jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+    jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
   },
 ];
+
+const onlyEsModules =
+  'cborg|commander|connect-redis|fast-check|redis-semaphore|robust-predicates|s3mini';
 
 /** Jest loads ES modules only with a flag of Node.js, so `npx jest` gets CommonJS. */
 const stockLoader = {
   setupFiles: [require.resolve('./tools/jest/sandbox.cjs')],
-  // These packages come only as ES modules.
-  transform: { '\\.ts$|node_modules.(cborg|robust-predicates|s3mini).+js$': compileTo('commonjs') },
+  transform: { [`\\.ts$|node_modules.(${onlyEsModules}).+js$`]: compileTo('commonjs') },
   transformIgnorePatterns: [],
-  moduleNameMapper: { '^cborg$': join(__dirname, 'node_modules/cborg/cborg.js') },
+  // These export nothing to `require`.
+  moduleNameMapper: {
+    '^cborg$': join(__dirname, 'node_modules/cborg/cborg.js'),
+    '^connect-redis$': join(__dirname, 'node_modules/connect-redis/dist/connect-redis.js'),
+  },
 };
 
 /** `npm test` sets that flag, and runs many specs in less than half the time. */

@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci && npm run check
 
@@ -34,7 +34,7 @@ jobs:
     timeout-minutes: 120
     container:
       # .ci/run installs Debian's packages as root.
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The tests orphan processes, mount small disks, and keep their files in /dev/shm.
       options: --init --cap-add=SYS_ADMIN --security-opt=apparmor=unconfined --shm-size=8g
     steps:

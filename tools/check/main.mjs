@@ -21,7 +21,7 @@ const quick = [[['lint'], ['build', 'test:quick']]];
 const rest = [
   [['build']],
   [[`test:slow -- --testPathIgnorePatterns=${computingSpecs}`], [inIdleTime]],
-  [['coverage', 'test:versions -- --node=newest --quick']],
+  [['coverage']],
 ];
 
 async function passes(script) {

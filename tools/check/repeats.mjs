@@ -10,4 +10,4 @@ const npm = (...args) => execFileSync('npm', args, { env, stdio: 'inherit' });
 const specs = specsWith(/\binSoak[(<]/).filter((spec) => spec.includes(part));
 if (specs.length === 0) throw new Error(`No spec that calls inSoak matches "${part}".`);
 npm('test', '--', ...specs);
-if (part === '') for (const script of ['test:bare', 'test:versions']) npm('run', script);
+if (part === '') npm('run', 'test:bare');

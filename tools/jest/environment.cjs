@@ -1,19 +1,9 @@
-const { AsyncLocalStorage } = require('node:async_hooks');
 const { ModernFakeTimers } = require('@jest/fake-timers');
 const { ModuleMocker } = require('jest-mock');
 require('./v8-flags.cjs');
 
 /** The symbols under which jest-circus keeps the state of a spec in the global object. */
 const stateOfSpec = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RETRY_.*)$/;
-
-// Jest creates an `AsyncLocalStorage` for each spec and never disables it. Before Node.js 24, every
-// promise pays for each of them, so a worker would get slower with every spec.
-const storages = new Set();
-const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
-  storages.add(this);
-  return run.apply(this, args);
-};
 
 /**
  * Runs specs with the real global object, as the product runs. In Jest's sandbox, each look-up of a
@@ -47,8 +37,6 @@ module.exports = class {
     for (const key of Object.getOwnPropertySymbols(globalThis)) {
       if (stateOfSpec.test(key.description)) delete globalThis[key];
     }
-    for (const storage of storages) storage.disable();
-    storages.clear();
   }
 
   getVmContext() {

@@ -33,7 +33,7 @@ export const commonOptions = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   external: otherProjects,
   plugins: [inlineVersions],
   logLevel: 'warning',

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Usage: build-guest.sh FOLDER NODE
-# Writes the guest's disk, kernel and initrd, and the files of a stand-in for the image node:24-slim.
+# Writes the guest's disk, kernel and initrd, and the files of a stand-in for the image node:26-slim.
 # NODE is the program of Node.js for both. Needs root, debootstrap, mke2fs and micromamba.
 set -euo pipefail
 

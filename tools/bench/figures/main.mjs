@@ -43,10 +43,7 @@ await runProgram(definition, async ({ options }) => {
 function checkNodeRelease() {
   const [, major] = /^FROM node:(\d+)/m.exec(readFileSync(containerfile, 'utf8'));
   if (process.versions.node.startsWith(`${major}.`)) return;
-  throw new Error(
-    `The published figures need Node.js ${major}, as in ${containerfile}. Put the folder that ` +
-      `"node tools/node-versions/main.mjs --node=${major} --path" prints first on the PATH.`,
-  );
+  throw new Error(`The published figures need Node.js ${major}, as in ${containerfile}.`);
 }
 
 function methodOf({ commit, date, cores, cpu, node }) {

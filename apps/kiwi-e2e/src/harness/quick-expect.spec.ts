@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 class Hidden {
   readonly #items: number[];
@@ -42,9 +42,9 @@ describe('the shortcuts of `expect` in tools/jest', () => {
     'toBeLessThanOrEqual',
     'toBeGreaterThan',
     'toBeGreaterThanOrEqual',
-  ] as const)('fail %s whenever Jest does', (name) => {
+  ] as const)('fail %s whenever Jest does', async (name) => {
     const number = fc.constantFrom(-0, 0, 1, NaN);
-    fc.assert(
+    await fc.assert(
       fc.property(number, number, (a, b) => {
         expect(() => [expect(a)[name](b), expect(a).not[name](b)]).toThrow(name);
       }),

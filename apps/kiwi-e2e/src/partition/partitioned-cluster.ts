@@ -21,7 +21,10 @@ export class PartitionedCluster {
     this.#links.onDial = (from, socket) => {
       const chunks: Buffer[] = [];
       this.#sent.push({ from, chunks });
-      socket.on('data', (bytes) => socket.bytesRead <= recordedBytesMax && chunks.push(bytes));
+      socket.on(
+        'data',
+        (bytes: Buffer) => socket.bytesRead <= recordedBytesMax && chunks.push(bytes),
+      );
     };
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { editDistance, nearestName } from './nearest-name.ts';
 
 describe('The distance between names', () => {
@@ -15,9 +15,9 @@ describe('The distance between names', () => {
     expect(editDistance(a, b)).toBe(distance);
   });
 
-  it('is symmetric, and zero only for equal names', () => {
+  it('is symmetric, and zero only for equal names', async () => {
     const word = fc.string({ maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(word, word, (a, b) => {
         expect(editDistance(a, b)).toBe(editDistance(b, a));
         expect(editDistance(a, b) === 0).toBe(a === b);

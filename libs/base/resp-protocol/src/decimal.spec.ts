@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDecimal } from './decimal.ts';
 
 function parse(text: string): number {
@@ -8,8 +8,8 @@ function parse(text: string): number {
 }
 
 describe('parseDecimal', () => {
-  it('parses the output of Redis over the whole safe range', () => {
-    fc.assert(
+  it('parses the output of Redis over the whole safe range', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         expect(parse(String(value))).toBe(value);
       }),

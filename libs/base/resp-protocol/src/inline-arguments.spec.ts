@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { splitInlineArguments } from './inline-arguments.ts';
 
 function split(line: string): string[] | null {
@@ -44,9 +44,9 @@ describe('splitInlineArguments', () => {
     expect(split(line)).toBeNull();
   });
 
-  it('decodes any bytes from hexadecimal escapes', () => {
+  it('decodes any bytes from hexadecimal escapes', async () => {
     const bytes = fc.uint8Array({ maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(bytes, { maxLength: 5 }), (list) => {
         const args = list.map((arg) => Buffer.from(arg).toString('latin1'));
         const quoted = args.map(

@@ -51,14 +51,13 @@ class InlineScanner {
    * argument.
    */
   private argument(): string | null {
-    let plainFrom = this.at;
+    const plainFrom = this.at;
     for (; this.at < this.end; this.at++) {
       const byte = this.peek(0);
       if (isSeparator(byte)) break;
       if (byte !== doubleQuote && byte !== singleQuote) continue;
       const plain = byteString(this.bytes, plainFrom, this.at);
       this.at++;
-      plainFrom = this.at;
       const quoted = byte === doubleQuote ? this.doubleQuoted() : this.singleQuoted();
       return quoted === null ? null : plain + quoted;
     }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ReplyEncoder } from './reply-encoder.ts';
 import { ReplyDecoder } from './reply-decoder.ts';
 import { ErrorReply, plainReply } from './reply.ts';
@@ -122,8 +122,8 @@ function encode(replies: readonly Reply[], protocol: 2 | 3): Buffer {
 }
 
 describe('ReplyDecoder', () => {
-  it('decodes the output of the encoder, in both protocols and however the bytes are split', () => {
-    fc.assert(
+  it('decodes the output of the encoder, in both protocols and however the bytes are split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(reply, { maxLength: 5 }),
         fc.array(fc.nat(), { maxLength: 6 }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ReplyEncoder } from './reply-encoder.ts';
 
 function encoded(write: (reply: ReplyEncoder) => void, protocol: 2 | 3 = 2): string {
@@ -126,7 +126,7 @@ describe('mark and rewind', () => {
     expect(text).toBe('+OK\r\n:7\r\n');
   });
 
-  it('can be nested, and always truncate to the mark', () => {
+  it('can be nested, and always truncate to the mark', async () => {
     const piece = fc.constantFrom(
       '',
       'a',
@@ -140,7 +140,7 @@ describe('mark and rewind', () => {
       fc.record({ do: fc.constant('rewind' as const) }),
     );
     let rewinds = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 25 }), (steps) => {
         const reply = new ReplyEncoder();
         let model = '';
@@ -181,10 +181,10 @@ describe('replies without strings', () => {
     }
   });
 
-  it('print every safe integer', () => {
+  it('print every safe integer', async () => {
     const powers = Array.from({ length: 16 }, (_, digits) => 10 ** digits);
     const edges = [...powers, 2 ** 31, 2 ** 53 - 1].flatMap((n) => [n, n - 1, -n, 1 - n]);
-    for (const n of [-0, ...edges, ...fc.sample(fc.maxSafeInteger(), 500)]) {
+    for (const n of [-0, ...edges, ...(await fc.sample(fc.maxSafeInteger(), { numRuns: 500 }))]) {
       const asBulk = `$${String(n).length}\r\n${n}\r\n`;
       expect(encoded((reply) => reply.integer(n))).toBe(`:${n}\r\n`);
       expect(encoded((reply) => reply.bulkInteger(n))).toBe(asBulk);
@@ -195,9 +195,9 @@ describe('replies without strings', () => {
 });
 
 describe('pooled buffers', () => {
-  it('never mix the output of connections, however much their outlets accept', () => {
+  it('never mix the output of connections, however much their outlets accept', async () => {
     const step = fc.tuple(fc.nat(2), fc.nat(5000), fc.option(fc.nat(8000), { freq: 2 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 30 }), (steps) => {
         const clients = [0, 1, 2].map(() => ({ reply: new ReplyEncoder(), pending: '' }));
         for (const [i, [number, length, accepted]] of steps.entries()) {

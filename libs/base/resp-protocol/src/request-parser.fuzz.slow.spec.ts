@@ -120,7 +120,8 @@ function run(bytes: Buffer, pieceBytes: () => number): Run {
     return { commands, fault: null };
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
-    if (parser.bufferedCapacity !== 0) throw new Error('a failed parser holds on to memory');
+    if (parser.bufferedCapacity !== 0)
+      throw new Error('a failed parser holds on to memory', { cause: error });
     return { commands, fault: error.message };
   }
 }

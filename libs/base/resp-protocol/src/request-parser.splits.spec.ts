@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeCommand } from './encode-command.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { RequestParser } from './request-parser.ts';
@@ -58,9 +58,9 @@ const piece = fc.oneof(
 );
 
 describe('the way bytes are split into chunks', () => {
-  it('makes no difference to commands, frames and faults', () => {
+  it('makes no difference to commands, frames and faults', async () => {
     let commands = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(piece, { maxLength: 12 }),
         fc.array(fc.integer({ min: 1, max: 2000 }), { minLength: 1, maxLength: 8 }),
@@ -96,9 +96,9 @@ describe('the way bytes are split into chunks', () => {
 describe('input that another parser takes over', () => {
   const commands = fc.array(fc.array(argument, { minLength: 1, maxLength: 4 }), { minLength: 1 });
 
-  it('continues with the last command or behind it, wherever the chunks end', () => {
+  it('continues with the last command or behind it, wherever the chunks end', async () => {
     const size = fc.integer({ min: 1, max: 5000 });
-    fc.assert(
+    await fc.assert(
       fc.property(commands, size, fc.nat(), fc.boolean(), (sent, chunkBytes, n, withFrame) => {
         const bytes = Buffer.concat(sent.map((args) => encodeCommand(args)));
         const count = 1 + (n % sent.length);

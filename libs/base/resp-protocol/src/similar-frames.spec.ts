@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeCommand } from './encode-command.ts';
 import { ProtocolError } from './protocol-error.ts';
 import { RequestParser } from './request-parser.ts';
@@ -55,9 +55,9 @@ const pipeline = fc
   });
 
 describe('similar commands', () => {
-  it('have the keys and frames that a full parse finds, whatever the input', () => {
+  it('have the keys and frames that a full parse finds, whatever the input', async () => {
     const optionsFrom = fc.constantFrom(2, 3, Infinity);
-    fc.assert(
+    await fc.assert(
       fc.property(pipeline, fc.integer({ min: 1, max: 600 }), optionsFrom, (bytes, size, from) => {
         const similarity = { ...anyValues, optionsFrom: from };
         expect(outcome(bytes, size, similarity)).toEqual(outcome(bytes, size, null));

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ClusterMap, ShardMember, ShardRecord } from './cluster-map.ts';
 import { nextHandOver } from './rebalancing.ts';
 import { foundingMap } from './placement.ts';
@@ -20,9 +20,9 @@ function elected(
   return { ...map, shards };
 }
 
-it('hand-overs come to an end, and spread the leaders evenly', () => {
+it('hand-overs come to an end, and spread the leaders evenly', async () => {
   const elections = fc.array(fc.nat(2), { minLength: 2, maxLength: 40, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: 12 }), elections, (machines, choices) => {
       let map = elected(machines, choices, 'steady');
       for (let count = 0, next = nextHandOver(map); next !== null; next = nextHandOver(map)) {

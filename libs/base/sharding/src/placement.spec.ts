@@ -1,13 +1,13 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { votersOf } from './cluster-map.ts';
 import { foundingMap, Placement, plannedMoves, strandedShards } from './placement.ts';
 import { machinesUpTo } from './testing/machines.ts';
 
 const upTo = (max: number, min = 1) => fc.integer({ min, max });
 
-it('a grown cluster ends with full shards, and loads that differ by one at most', () => {
-  fc.assert(
+it('a grown cluster ends with full shards, and loads that differ by one at most', async () => {
+  await fc.assert(
     fc.property(upTo(24), upTo(6), upTo(6, 0), upTo(5), (shards, founders, added, replicas) => {
       const founded = foundingMap(machinesUpTo(founders), shards, replicas);
       expect(plannedMoves(founded)).toEqual([]);
@@ -25,8 +25,8 @@ it('a grown cluster ends with full shards, and loads that differ by one at most'
   );
 });
 
-it('no move puts two voters of a shard into one zone', () => {
-  fc.assert(
+it('no move puts two voters of a shard into one zone', async () => {
+  await fc.assert(
     fc.property(upTo(16), upTo(9), upTo(5, 3), (shards, added, zones) => {
       const map = {
         ...foundingMap(machinesUpTo(3, zones), shards, 3),

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parallelTransfers, plannedTransfers } from './resharding-plan.ts';
 import type { Transfer } from './resharding-plan.ts';
 import { differenceOf, intersectionOf, slotCountOf, slotsText, unionOf } from './slot-ranges.ts';
@@ -47,7 +47,7 @@ it('a cluster as it was founded has nothing to move', () => {
   }
 });
 
-it('any series of changes gives even shares, with the fewest moves and few ranges', () => {
+it('any series of changes gives even shares, with the fewest moves and few ranges', async () => {
   const counts = fc.array(upTo(9), { minLength: 1, maxLength: 3 });
   const property = fc.property(upTo(9), counts, (founded, wanted) => {
     let table = SlotTable.founding(founded);
@@ -64,10 +64,10 @@ it('any series of changes gives even shares, with the fewest moves and few range
       expect(plannedTransfers(table, count)).toEqual([]);
     }
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
-it('after any part of any transfer, the plan is the rest', () => {
+it('after any part of any transfer, the plan is the rest', async () => {
   const parts = fc.array(fc.tuple(fc.nat(), upTo(3000)), { maxLength: 6 });
   const property = fc.property(upTo(7), upTo(7), upTo(7), parts, (founded, first, count, steps) => {
     let table = resharded(SlotTable.founding(founded), first);
@@ -84,7 +84,7 @@ it('after any part of any transfer, the plan is the rest', () => {
       expect(plannedTransfers(table, count)).toEqual(expected);
     }
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
 it('a shard that stays keeps its heavy slots, and gives others instead', () => {
@@ -93,7 +93,7 @@ it('a shard that stays keeps its heavy slots, and gives others instead', () => {
   expect(linesOf(transfers)).toEqual(['0>1 8191-8999,9001-16383']);
 });
 
-it('with any heavy slots the plan ends, and the shards that go away are empty', () => {
+it('with any heavy slots the plan ends, and the shards that go away are empty', async () => {
   const range = fc
     .tuple(upTo(slotCount - 1, 0), upTo(9000, 0))
     .map(([first, more]) => ({ first, last: Math.min(slotCount - 1, first + more) }));
@@ -108,5 +108,5 @@ it('with any heavy slots the plan ends, and the shards that go away are empty', 
       expect(differenceOf(own, table.slotsOf(shard))).toEqual([]);
     }
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });

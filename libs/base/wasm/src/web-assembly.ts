@@ -1,4 +1,4 @@
-/** The part of the WebAssembly JavaScript API that is used here. Node.js 20's types lack it. */
+/** The part of the WebAssembly JavaScript API that is used here. The types of Node.js lack it. */
 
 /** Marks a compiled module. */
 export interface WasmModule {

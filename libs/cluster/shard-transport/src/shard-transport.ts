@@ -90,7 +90,8 @@ export class ShardTransport {
     } catch (error) {
       const failure = this.#failures.get(keyOf(address));
       if (failure === undefined) throw error;
-      throw new Error(`${address.host}:${address.port} cannot be used: ${failure.reason}`);
+      const message = `${address.host}:${address.port} cannot be used: ${failure.reason}`;
+      throw new Error(message, { cause: error });
     }
   }
 

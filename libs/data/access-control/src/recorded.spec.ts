@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from '@jest/globals';
 import { CommandError, CommandTable, dataCommands } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { Recording } from '@kiwi/redis-recording';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AccessCheck, commandRuleCheck, detailedDenialText, Users } from './index.ts';
 
 const commands = new CommandTable(dataCommands);
@@ -46,18 +46,17 @@ const rule = fc.oneof(
   },
 );
 
-/** Each case is the rules of several calls of ACL SETUSER for one user. */
-const cases: (readonly [name: string, changes: readonly (readonly string[])[]])[] = [
+/** The rules of several calls of ACL SETUSER for one user. */
+type Changes = readonly (readonly string[])[];
+
+const cases: (readonly [name: string, changes: Changes])[] = [
   ['wrong rules', [['on'], ...wrongRules.map((wrong) => ['~b', wrong])]],
   ['a selector in several arguments', [['(~a', '+get)', '(%W~w*', '+@write', '-del)']]],
-  ...Array.from({ length: 40 }, (_, seed) => {
-    const changes = fc.sample(fc.array(rule, { maxLength: 6 }), { seed, numRuns: 6 });
-    return [`random rules, seed ${seed}`, [['on'], ...changes]] as const;
-  }),
 ];
+const seeds = Array.from({ length: 40 }, (_, seed) => seed);
 
 /** Each change is followed by the list of users and by a dry run of every call. */
-function aclCalls(changes: readonly (readonly string[])[]): string[][] {
+function aclCalls(changes: Changes): string[][] {
   return changes.flatMap((rules) => [
     ['SETUSER', 'u', ...rules],
     ['LIST'],
@@ -92,7 +91,7 @@ describe('rules, compared with a recording of redis-server', () => {
   const recording = new Recording(new URL('../recordings/', import.meta.url), 'Rules');
   afterAll(() => recording.close());
 
-  it.each(cases)('%s', async (name, changes) => {
+  async function compare(name: string, changes: Changes): Promise<void> {
     const asked = aclCalls(changes);
     const theirs = await recording.answerTo(name, asked, async (redis) => {
       const client = await redis.connect(2);
@@ -104,5 +103,12 @@ describe('rules, compared with a recording of redis-server', () => {
     const labelled = (replies: string[]) =>
       replies.map((one, i) => `${asked[i]?.join(' ')}: ${one}`);
     expect(labelled(ours)).toEqual(labelled(theirs));
+  }
+
+  it.each(cases)('%s', compare);
+
+  it.each(seeds)('random rules, seed %i', async (seed) => {
+    const changes = await fc.sample(fc.array(rule, { maxLength: 6 }), { seed, numRuns: 6 });
+    await compare(`random rules, seed ${seed}`, [['on'], ...changes]);
   });
 });

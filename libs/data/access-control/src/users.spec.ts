@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { CommandTable, dataCommands } from '@kiwi/commands';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   commandRuleCheck,
   hashPassword,
@@ -34,8 +34,8 @@ function userWith(rules: readonly string[]): User {
 }
 
 describe('a user', () => {
-  it('is the same after it was stored', () => {
-    fc.assert(
+  it('is the same after it was stored', async () => {
+    await fc.assert(
       fc.property(fc.array(rule, { maxLength: 20 }), (rules) => {
         const user = userWith(rules);
         const stored: unknown = JSON.parse(JSON.stringify(user.store()));
@@ -44,8 +44,8 @@ describe('a user', () => {
     );
   });
 
-  it('gets the same from the log as from the client', () => {
-    fc.assert(
+  it('gets the same from the log as from the client', async () => {
+    await fc.assert(
       fc.property(fc.array(rule, { maxLength: 5 }), fc.array(rule, { maxLength: 5 }), (a, b) => {
         const user = userWith(a);
         const logged = rulesForTheLog('a', b, check);

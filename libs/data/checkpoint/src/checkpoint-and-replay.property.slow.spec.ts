@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { inMemory } from '@kiwi/keyspace';
 import { onDisk, snapshotOf } from '@kiwi/keyspace/testing';
 import type { Entry, SnapshotMeta } from '@kiwi/raft-core';
@@ -226,7 +226,7 @@ describe('A checkpoint and the entries after it', () => {
     let uploadedBytes = 0;
     const steps = fc.array(step, { maxLength: 60, size: 'max' });
     await fc.assert(
-      fc.asyncProperty(steps, async (steps) => {
+      fc.property(steps, async (steps) => {
         const history = new History();
         await history.run(steps);
         loaded += history.loaded;

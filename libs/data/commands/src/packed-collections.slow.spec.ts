@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { packedLengthOf, packValue } from '@kiwi/datatypes';
 import type { HashValue, Latin1Buffer } from '@kiwi/datatypes';
 import { MemoryCheckpoint, MemoryRuns, onDisk } from '@kiwi/keyspace/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dataCommands } from './data-commands.ts';
 import { collectionCommands, collectionKeys } from './testing/collection-commands.ts';
 import { CommandRunner } from './testing/run.ts';
@@ -56,7 +56,7 @@ function loaded(source: MemoryCheckpoint | MemoryRuns, nowMs: number) {
 const runs = { numRuns: 8, endOnFailure: true };
 
 describe('collections that change in the arena equal objects in replies and packed bytes', () => {
-  it('through sweeps and cuts', () => {
+  it('through sweeps and cuts', async () => {
     const property = fc.property(fc.nat(), (seed) => {
       const { runner, model, run } = twins(seed);
       const checkpoint = new MemoryCheckpoint();
@@ -71,24 +71,20 @@ describe('collections that change in the arena equal objects in replies and pack
       runner.run('del', 'gap0', 'gap1', ...collectionKeys);
       expect(runner.db.contents.entries.liveBytes).toBe(0);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   it('in a cache of data on disk', async () => {
-    const property = fc.asyncProperty(
-      fc.nat(),
-      fc.constantFrom(0, 2 ** 24),
-      async (seed, budget) => {
-        const { runner, model, run } = twins(seed);
-        const saved = new MemoryRuns();
-        runner.keyspace.diskSettings = onDisk(budget);
-        for (let round = 0; round < 4; round++) {
-          run(200);
-          await saved.save(runner.keyspace);
-          expect(loaded(saved, model.nowMs)).toEqual(contentOf(model));
-        }
-      },
-    );
+    const property = fc.property(fc.nat(), fc.constantFrom(0, 2 ** 24), async (seed, budget) => {
+      const { runner, model, run } = twins(seed);
+      const saved = new MemoryRuns();
+      runner.keyspace.diskSettings = onDisk(budget);
+      for (let round = 0; round < 4; round++) {
+        run(200);
+        await saved.save(runner.keyspace);
+        expect(loaded(saved, model.nowMs)).toEqual(contentOf(model));
+      }
+    });
     await fc.assert(property, runs);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HashValue } from '@kiwi/datatypes';
 import type { Database } from './database.ts';
 import { keySlot, slotCount } from './key-slot.ts';
@@ -245,8 +245,8 @@ describe('against a plain model', () => {
     fc.record({ name: fc.constant('wait'), key, inMs: fc.nat(20) }),
   );
 
-  it('all methods agree after any sequence of changes', () => {
-    fc.assert(
+  it('all methods agree after any sequence of changes', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 200, size: 'max' }), (actions) => {
         const { clock, db } = createDatabase();
         const model = new Map<string, ModelEntry>();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crc16, keySlot, slotCount } from './key-slot.ts';
 
 /** The definition, bit by bit. */
@@ -20,8 +20,8 @@ describe('crc16', () => {
     expect(crc16('123456789', 0, 9)).toBe(0x31c3);
   });
 
-  it('equals the definition for any bytes', () => {
-    fc.assert(
+  it('equals the definition for any bytes', async () => {
+    await fc.assert(
       fc.property(byteString, (bytes) => {
         expect(crc16(bytes, 0, bytes.length)).toBe(plainCrc16(bytes));
       }),
@@ -46,10 +46,10 @@ describe('keySlot', () => {
     expect(keySlot(key)).toBe(slot);
   });
 
-  it('depends only on the hash tag if there is one', () => {
+  it('depends only on the hash tag if there is one', async () => {
     const tag = byteString.filter((text) => text !== '' && !text.includes('}'));
     const before = byteString.filter((text) => !text.includes('{'));
-    fc.assert(
+    await fc.assert(
       fc.property(before, tag, byteString, (head, hashTag, tail) => {
         expect(keySlot(`${head}{${hashTag}}${tail}`)).toBe(plainCrc16(hashTag) % slotCount);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { boundedJson, surelyFitsJson } from './bounded-json.ts';
 
 describe('boundedJson', () => {
@@ -22,8 +22,8 @@ describe('boundedJson', () => {
 });
 
 describe('surelyFitsJson', () => {
-  it('never accepts a value whose JSON is too long', () => {
-    fc.assert(
+  it('never accepts a value whose JSON is too long', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ stringUnit: 'binary' }), (value) => {
         expect(surelyFitsJson(value, Buffer.byteLength(JSON.stringify(value)) - 1)).toBe(false);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { valuePages, ValueReader } from './value-pages.ts';
 
 function read(pages: Iterable<Uint8Array>): unknown {
@@ -9,8 +9,8 @@ function read(pages: Iterable<Uint8Array>): unknown {
 }
 
 describe('a value in pages', () => {
-  it('is read as it was written', () => {
-    fc.assert(
+  it('is read as it was written', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ stringUnit: 'binary' }), (value) => {
         expect(JSON.stringify(read(valuePages(value)))).toBe(JSON.stringify(value));
       }),

@@ -2,7 +2,7 @@
 // sender. It does neither with the bare handle, so two processes can take turns at one socket.
 import { Socket } from 'node:net';
 import type { ClientSocket } from '@kiwi/redis-server';
-import { canPassSockets, handleOf } from './io-threads/descriptors.ts';
+import { canPassSockets, handleOf, socketOf } from './io-threads/descriptors.ts';
 
 /** Shares the system's sockets between the processes of a machine. */
 export const systemSocketSharing = {
@@ -15,8 +15,7 @@ export const systemSocketSharing = {
   },
 
   open(handle: object): ClientSocket {
-    const options = { handle, allowHalfOpen: true, pauseOnCreate: true };
-    return new Socket(options);
+    return socketOf(handle, { pauseOnCreate: true });
   },
 
   discard(handle: object): void {

@@ -1,7 +1,5 @@
 import { cFunction } from './c-library.ts';
 
-type Execve = (file: string, args: readonly string[], env: NodeJS.ProcessEnv) => void;
-
 const F_SETFD = 2;
 
 /**
@@ -16,9 +14,8 @@ export function replaceProcess(
   env: NodeJS.ProcessEnv,
   descriptors: readonly number[],
 ): void {
-  // Node.js has no `execve` before 22.15, and its own keeps only the standard streams.
-  const builtIn = (process as { execve?: Execve }).execve;
-  if (builtIn !== undefined && descriptors.length === 0) return builtIn(file, args, env);
+  // The `execve` of Node.js keeps only the standard streams.
+  if (descriptors.length === 0) return process.execve?.(file, args, env);
   const fcntl = cFunction('int fcntl(int, int, ...)');
   const execve = cFunction('int execve(const char *, const char **, const char **)');
   // Node.js has marked all of them to be closed.

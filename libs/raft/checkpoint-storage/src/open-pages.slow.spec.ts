@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CheckpointStorage, defaultLimits, nodeFileSystem } from './index.ts';
 import type { CheckpointLimits, CheckpointStorageOptions, FileSystem, OpenPages } from './index.ts';
 import { agedDisk } from './testing/aged-disk.ts';
@@ -108,7 +108,7 @@ describe('Open pages', () => {
     const kinds = fc.constantFrom('write', 'write', 'write', 'fail', 'receive');
     const steps = fc.array(fc.tuple(kinds, changes, fc.boolean(), fc.nat(8)), { minLength: 8 });
     await fc.assert(
-      fc.asyncProperty(steps, fc.nat(), async (history, ageSeed) => {
+      fc.property(steps, fc.nat(), async (history, ageSeed) => {
         const disk = await agedDisk(ageSeed);
         let fails = false;
         const storage = await open(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CheckpointStorage } from './index.ts';
 import { agedDisk } from './testing/aged-disk.ts';
 import { contentOf } from './testing/checkpoint-content.ts';
@@ -86,7 +86,7 @@ const histories = fc.array(fc.array(change, { maxLength: 30 }), { minLength: 1, 
 describe('The disk space of checkpoints', () => {
   it('stays below twice the pages plus one checkpoint for any history, and the pages are correct', async () => {
     await fc.assert(
-      fc.asyncProperty(histories, fc.nat(), async (history, ageSeed) => {
+      fc.property(histories, fc.nat(), async (history, ageSeed) => {
         const disk = await agedDisk(ageSeed);
         const writing = new Writing(await open(disk));
         for (const changes of history) {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { allLogEngines } from './testing/log-engines.ts';
 import type { DurableLog } from './testing/log-engines.ts';
 import { anyLogHistory, ModelLog } from './testing/model-log.ts';
@@ -29,7 +29,7 @@ describe.each(allLogEngines)(
     it('leaves the same log as a plain list, whether read from memory or from disk', async () => {
       const cacheBytesMax = fc.constantFrom(0, 500, 1_000_000);
       await fc.assert(
-        fc.asyncProperty(anyLogHistory({ maxLength: 25, size: 'max' }), cacheBytesMax, check),
+        fc.property(anyLogHistory({ maxLength: 25, size: 'max' }), cacheBytesMax, check),
         {
           numRuns: 30,
         },

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from '@jest/globals';
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Recording } from '@kiwi/redis-recording';
 import { ProtocolError, ReplyEncoder, RequestParser } from '@kiwi/resp-protocol';
 import { plainReply, RespClient } from '@kiwi/resp-protocol/testing';
@@ -112,7 +112,7 @@ describe('RequestParser, compared with a recording of redis-server', () => {
   it('splits inline arguments in the same way', async () => {
     const unit = fc.constantFrom('a', '"', "'", '\\', 'x', '4', 'F', ' ', '\t', '\v', 'n', '\xe9');
     const lines = [
-      ...fc.sample(fc.string({ unit, maxLength: 12 }), { numRuns: 1500, seed: 1 }),
+      ...(await fc.sample(fc.string({ unit, maxLength: 12 }), { numRuns: 1500, seed: 1 })),
       String.raw`"\n\r\t\b\a\x00\xff\q" 'it\'s' a"b c"`,
     ];
     const requestOf = (line: string) => Buffer.from(`EVAL "return ARGV" 0 ${line}\r\n`, 'latin1');
@@ -140,7 +140,7 @@ describe('RequestParser, compared with a recording of redis-server', () => {
 
   it('finds the same quotes unbalanced', async () => {
     const unit = fc.constantFrom('a', '"', "'", '\\', ' ', 'x');
-    const lines = fc.sample(fc.string({ unit, maxLength: 8 }), { numRuns: 600, seed: 2 });
+    const lines = await fc.sample(fc.string({ unit, maxLength: 8 }), { numRuns: 600, seed: 2 });
     const unbalanced = lines.filter((line) => {
       const parser = new RequestParser();
       parser.feed(Buffer.from(`PING ${line}\r\n`));

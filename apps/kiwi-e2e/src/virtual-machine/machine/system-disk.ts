@@ -10,14 +10,12 @@ const cache = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), '
 
 /** Returns the folder that `build-guest.sh` has written. It is built again if a script changes. */
 export function buildSystem(): string {
-  const versions = ['tools/node-versions/main.mjs', '--node=24', '--path'];
-  const node = join(onHost(process.execPath, versions), 'node');
-  const hash = createHash('sha256').update(onHost(node, ['--version']));
+  const hash = createHash('sha256').update(process.version);
   for (const file of ['build-guest.sh', 'agent.sh']) hash.update(readFileSync(join(scripts, file)));
   const folder = join(cache, hash.digest('hex').slice(0, 12));
   if (existsSync(join(folder, 'disk'))) return folder;
   if (process.getuid?.() !== 0) throw new Error('Only root can build the guest with debootstrap.');
   console.log(`Building the guest in ${folder}.`);
-  onHost(join(scripts, 'build-guest.sh'), [folder, node]);
+  onHost(join(scripts, 'build-guest.sh'), [folder, process.execPath]);
   return folder;
 }

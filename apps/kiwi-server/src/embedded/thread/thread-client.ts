@@ -38,7 +38,7 @@ export class ThreadClient {
       stderr: true,
     });
     this.#worker.on('message', (report: Report) => this.#receive(report));
-    this.#worker.on('error', (error) => this.#end(error));
+    this.#worker.on('error', (error: Error) => this.#end(error));
     this.#worker.on('exit', () => this.#end(new Error('The thread of the Kiwi nodes has ended.')));
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'smol-toml';
 import { rewriteToml } from './rewrite-file.ts';
 import type { TomlChange } from './rewrite-file.ts';
@@ -53,7 +53,7 @@ slowlog-max-len = "7"
     expect(() => rewriteToml('[server]\nrequirepass = [\n1]\n', [change])).toThrow(/line 2/);
   });
 
-  it('sets these values and keeps all others', () => {
+  it('sets these values and keeps all others', async () => {
     const value = fc.oneof(fc.string(), fc.integer(), fc.boolean());
     const changes = fc.uniqueArray(
       fc.record({
@@ -63,7 +63,7 @@ slowlog-max-len = "7"
       }),
       { selector: ({ section, key }) => `${section}.${key}` },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (some) => {
         const before = parse(file) as Record<string, Record<string, unknown>>;
         for (const { section, key, value: to } of some) (before[section] ??= {})[key] = to;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatQuantity, parseQuantity } from './quantity.ts';
 import type { Unit } from './quantity.ts';
 
@@ -41,14 +41,14 @@ describe('A quantity', () => {
     expect(parseQuantity(text, unit)).toBeNull();
   });
 
-  it('is formatted so that it is parsed to the same number', () => {
+  it('is formatted so that it is parsed to the same number', async () => {
     const unit = fc.constantFrom<Unit | undefined>(undefined, 'bytes', 'ms', 's', 'minutes');
     const value = fc.oneof(
       fc.nat(),
       fc.nat(1000).map((n) => n * 1024 ** 2),
       fc.nat(100).map((n) => n * 60_000),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(value, unit, (n, u) => {
         expect(parseQuantity(formatQuantity(n, u), u)).toBe(n);
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parse } from 'smol-toml';
 import { parseConfig } from '../index.ts';
 import { tomlLiteral } from '../schema/literals.ts';
@@ -93,11 +93,11 @@ describe('A file that is not quite TOML', () => {
 });
 
 describe('Tidying', () => {
-  it('does not change valid TOML, except in Windows paths', () => {
+  it('does not change valid TOML, except in Windows paths', async () => {
     const text = fc.string({ unit: 'binary' }).filter((one) => !/^(\w:|\\)/.test(one));
     const value = fc.oneof(text, fc.integer(), fc.boolean(), fc.array(text));
     const spaced = fc.constantFrom('', ' ', '\t', '  # comment "\'“', ' # = [');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(value, spaced)), (values) => {
         const lines = values.map(([one, end], i) => `key-${i} = ${tomlLiteral(one)}${end}`);
         const document = `[section] # "\n${lines.join('\n')}\n`;

@@ -51,7 +51,7 @@ export class RespClient {
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.setNoDelay(true);
-    socket.on('data', (chunk) => this.#read(chunk));
+    socket.on('data', (chunk: Buffer) => this.#read(chunk));
     // 'close' follows every error. Without a listener, the error would end the process.
     socket.on('error', () => undefined);
     this.closed = new Promise((resolve) => {

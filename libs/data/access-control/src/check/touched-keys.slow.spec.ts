@@ -3,7 +3,7 @@ import { CommandTable, dataCommands, parseSyntax } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
 import { CommandRunner } from '@kiwi/commands/testing';
 import type { Argument } from '@kiwi/commands/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { User } from '../user/user.ts';
 import { AccessCheck } from './access-check.ts';
 
@@ -107,7 +107,7 @@ describe('A command uses only keys whose permissions were checked', () => {
   // These name no keys, and are allowed or denied as a whole.
   const named = commands.filter(({ wholeDatabases }) => wholeDatabases === undefined);
 
-  it.each(named.map((command) => [command.name, command] as const))('%s', (_, command) => {
+  it.each(named.map((command) => [command.name, command] as const))('%s', async (_, command) => {
     let touches = 0;
     const hasMovingKeys = command.keys.some(({ type }) => type !== 'range');
     const property = fc.property(callsOf(command), (args) => {
@@ -119,7 +119,7 @@ describe('A command uses only keys whose permissions were checked', () => {
       const written = command.name === 'xreadgroup' ? [] : [...changed];
       expect([...unchecked, ...written.filter(readOnly)]).toEqual([]);
     });
-    fc.assert(property, { numRuns: hasMovingKeys ? 500 : 40 });
+    await fc.assert(property, { numRuns: hasMovingKeys ? 500 : 40 });
     expect(touches > 0).toBe(command.keys.length > 0);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { emptyState, logFeatures, scriptKinds } from '@kiwi/state-machine';
 import { decodeCheckpointMeta } from './decode-meta.ts';
 import { encodeCheckpointMeta } from './encode-meta.ts';
@@ -136,8 +136,8 @@ function plain(meta: CheckpointMeta) {
 }
 
 describe('the metadata of a checkpoint', () => {
-  it('is decoded to what was encoded', () => {
-    fc.assert(
+  it('is decoded to what was encoded', async () => {
+    await fc.assert(
       fc.property(anyMeta, (meta) => {
         const { record, lists } = encodeCheckpointMeta(meta);
         expect(plain(decodeCheckpointMeta(record).withLists(lists))).toEqual(plain(meta));
@@ -152,10 +152,10 @@ describe('the metadata of a checkpoint', () => {
     );
   });
 
-  it('has a format of earlier releases until the log enables features', () => {
+  it('has a format of earlier releases until the log enables features', async () => {
     const formatOf = (meta: CheckpointMeta) =>
       (JSON.parse(Buffer.from(recordOf(meta)).toString()) as { format: number }).format;
-    fc.assert(
+    await fc.assert(
       fc.property(anyMeta, (meta) => {
         expect(formatOf({ ...meta, features: [] })).toBeLessThanOrEqual(5);
         expect(formatOf({ ...meta, features: formerFeatures })).toBe(6);
@@ -163,16 +163,16 @@ describe('the metadata of a checkpoint', () => {
     );
   });
 
-  it('is refused with a log feature of a later release', () => {
-    const [meta] = fc.sample(anyMeta, { numRuns: 1, seed: 7 });
+  it('is refused with a log feature of a later release', async () => {
+    const [meta] = await fc.sample(anyMeta, { numRuns: 1, seed: 7 });
     const later = { ...meta, release: '9.1.0', features: ['later'] } as unknown as CheckpointMeta;
     expect(() => decodeCheckpointMeta(recordOf(later))).toThrow(
       "The checkpoint needs the log feature 'later', which this release lacks. Kiwi 9.1.0 wrote it",
     );
   });
 
-  it('is refused if any field is missing', () => {
-    const [meta] = fc.sample(anyMeta, { numRuns: 1, seed: 7 });
+  it('is refused if any field is missing', async () => {
+    const [meta] = await fc.sample(anyMeta, { numRuns: 1, seed: 7 });
     const former = { ...(meta as CheckpointMeta), features: formerFeatures };
     const fields = JSON.parse(Buffer.from(recordOf(former)).toString());
     // Checkpoints of earlier releases lack some of them.

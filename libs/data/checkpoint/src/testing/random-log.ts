@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomWrites } from '@kiwi/redis-oracle';
 import type { LoggedCommand } from '@kiwi/redis-oracle';
 import { encodeCommand } from '@kiwi/resp-protocol';

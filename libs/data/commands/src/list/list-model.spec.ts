@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dataCommands } from '../data-commands.ts';
 import { CommandRunner } from '../testing/run.ts';
 
@@ -132,8 +132,8 @@ function apply(run: (...args: string[]) => unknown, model: string[], one: Step):
   }
 }
 
-it('list commands behave like the documented operations on an array', () => {
-  fc.assert(
+it('list commands behave like the documented operations on an array', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const runner = new CommandRunner(dataCommands);
       const run = (...args: string[]) => runner.run(...args);

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from '@jest/globals';
 import { distinctPositions } from './random-picks.ts';
 
-it('distinct positions are in range, different and ascending for any random numbers', () => {
+it('distinct positions are in range, different and ascending for any random numbers', async () => {
   const randoms = fc.array(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), {
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(50), fc.nat(50), randoms, (a, b, numbers) => {
       const count = Math.min(a, b);
       const size = Math.max(a, b);

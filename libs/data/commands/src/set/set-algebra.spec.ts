@@ -1,6 +1,6 @@
 import { SetValue } from '@kiwi/datatypes';
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Keyspace } from '@kiwi/keyspace';
 import type { CommandContext } from '../table/command.ts';
 import { difference, intersection, intersectionSize, union } from './set-algebra.ts';
@@ -33,8 +33,8 @@ const operandOf = (set: SetValue, i: number): Operand => ({
 const sorted = (members: Iterable<string>) => [...members].sort();
 
 describe('set algebra', () => {
-  it('matches the definitions', () => {
-    fc.assert(
+  it('matches the definitions', async () => {
+    await fc.assert(
       fc.property(operands, (sets) => {
         const given = sets.map(setOf).map(operandOf);
         const [first = new Set<string>(), ...others] = sets;

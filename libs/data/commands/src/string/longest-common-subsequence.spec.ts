@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LongestCommonSubsequence } from './lcs.ts';
 
 function isSubsequence(part: string, whole: string): boolean {
@@ -18,8 +18,8 @@ function lcsLength(a: string, b: string): number {
 const text = fc.string({ unit: fc.constantFrom('a', 'b', 'c'), maxLength: 8 });
 
 describe('LongestCommonSubsequence', () => {
-  it('finds a common subsequence of the greatest length', () => {
-    fc.assert(
+  it('finds a common subsequence of the greatest length', async () => {
+    await fc.assert(
       fc.property(text, text, (a, b) => {
         const lcs = new LongestCommonSubsequence(a, b);
         const found = lcs.text();
@@ -29,8 +29,8 @@ describe('LongestCommonSubsequence', () => {
     );
   });
 
-  it('returns the positions of its runs in both strings, from the last to the first', () => {
-    fc.assert(
+  it('returns the positions of its runs in both strings, from the last to the first', async () => {
+    await fc.assert(
       fc.property(text, text, (a, b) => {
         const lcs = new LongestCommonSubsequence(a, b);
         const runs = lcs.runs();

@@ -1,7 +1,7 @@
 /** No server with these commands is at hand, so a model of their documentation is the judge. */
 import { describe, expect, it } from '@jest/globals';
 import { revision } from '@kiwi/keyspace';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dataCommands } from '../data-commands.ts';
 import { CommandRunner } from '../testing/run.ts';
 import type { DataCommand } from './command.ts';
@@ -47,7 +47,7 @@ const members = fc.array(member, { minLength: 1, maxLength: 6 });
 const count = fc.constantFrom(1, 2, 3, 200);
 const stepsOf = <Step>(step: fc.Arbitrary<Step>) => fc.array(step, { maxLength: 25, size: 'max' });
 
-it('LMOVEM and BLMOVEM move what the documentation says, and keep TTLs', () => {
+it('LMOVEM and BLMOVEM move what the documentation says, and keep TTLs', async () => {
   const end = fc.constantFrom('LEFT', 'RIGHT');
   const step = fc.record({
     source: key,
@@ -60,7 +60,7 @@ it('LMOVEM and BLMOVEM move what the documentation says, and keep TTLs', () => {
     order: fc.constantFrom('OBO', 'BULK'),
     blocks: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(stepsOf(step), (steps) => {
       const pair = new Pair();
       const model: Record<'a' | 'b', string[]> = { a: [], b: [] };
@@ -89,7 +89,7 @@ it('LMOVEM and BLMOVEM move what the documentation says, and keep TTLs', () => {
   );
 });
 
-it('the ZMOVE family moves members with their scores', () => {
+it('the ZMOVE family moves members with their scores', async () => {
   const score = fc.integer({ min: -3, max: 3 });
   const step = fc.record({
     source: key,
@@ -105,7 +105,7 @@ it('the ZMOVE family moves members with their scores', () => {
   const sorted = (set: Map<string, number>) =>
     [...set].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
   const shown = (elements: [string, number][]) => elements.map(([name, x]) => [name, String(x)]);
-  fc.assert(
+  await fc.assert(
     fc.property(stepsOf(step), (steps) => {
       const pair = new Pair();
       const model = { a: new Map<string, number>(), b: new Map<string, number>() };
@@ -147,9 +147,9 @@ it('the ZMOVE family moves members with their scores', () => {
   );
 });
 
-it('SUNIONCARD and SDIFFCARD count what SUNION and SDIFF return, up to the limit', () => {
+it('SUNIONCARD and SDIFFCARD count what SUNION and SDIFF return, up to the limit', async () => {
   const keys = fc.array(fc.constantFrom('a', 'b', 'c', 'missing'), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(members, members, members, keys, fc.nat(4), (a, b, c, names, limit) => {
       const { run } = new Pair();
       for (const [name, set] of Object.entries({ a, b, c })) run('SADD', name, ...set);
@@ -182,8 +182,8 @@ describe.each(['XREAD', 'new', 'claimed', 'pending'])('a limited read (%s)', (ki
     size: fc.option(fc.integer({ min: 1, max: 400 })),
   });
 
-  it('returns the beginning of the full reply, up to the entry that reaches a limit', () => {
-    fc.assert(
+  it('returns the beginning of the full reply, up to the entry that reaches a limit', async () => {
+    await fc.assert(
       fc.property(lengths, lengths, limits, (a, b, { count: each, more, size }) => {
         const pair = new Pair();
         const offered = Object.entries({ a, b }).flatMap(([name, values]) => {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { fitInt64 } from '../number/int64.ts';
 import type { Int64 } from '../number/int64.ts';
 import { addToBitField, fitIntoBitField, readBitField, writeBitField } from './bit-field.ts';
@@ -46,8 +46,8 @@ function limits({ isSigned, bits }: BitFieldType): { min: bigint; max: bigint } 
   return { min, max: min + 2n ** BigInt(bits) - 1n };
 }
 
-it('reads and writes the bits of a field and no others', () => {
-  fc.assert(
+it('reads and writes the bits of a field and no others', async () => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ minLength: 16, maxLength: 16 }),
       fc.nat(64),
@@ -69,8 +69,8 @@ it('reads and writes the bits of a field and no others', () => {
   );
 });
 
-it('adds exactly, and wraps, saturates or fails', () => {
-  fc.assert(
+it('adds exactly, and wraps, saturates or fails', async () => {
+  await fc.assert(
     fc.property(type, int64, int64, (field, any, increment) => {
       const { isSigned, bits } = field;
       const { min, max } = limits(field);
@@ -88,8 +88,8 @@ it('adds exactly, and wraps, saturates or fails', () => {
   );
 });
 
-it('brings any number into a field', () => {
-  fc.assert(
+it('brings any number into a field', async () => {
+  await fc.assert(
     fc.property(type, int64, (field, value) => {
       const { isSigned, bits } = field;
       const { min, max } = limits(field);

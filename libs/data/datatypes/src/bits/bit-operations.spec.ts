@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ByteString, Latin1Buffer } from '../string/byte-strings.ts';
 import { chunkBytes, ChunkedString } from '../string/chunked-string.ts';
 import { plainKernels, webAssemblyKernels } from './bit-kernels.ts';
@@ -38,8 +38,8 @@ describe.each([
   ['WebAssembly', webAssemblyKernels()],
   ['JavaScript', plainKernels()],
 ])('in %s, for strings of any form', (_name, kernels) => {
-  it('populationCount counts the ones of a range', () => {
-    fc.assert(
+  it('populationCount counts the ones of a range', async () => {
+    await fc.assert(
       fc.property(source, offset, offset, ({ bytes, value }, from, length) => {
         let ones = 0;
         for (const byte of bytes.subarray(from, from + length)) {
@@ -51,17 +51,26 @@ describe.each([
     expect(populationCount('\xff'.repeat(1e5), 0, 1e5, kernels)).toBe(8e5);
   });
 
-  it.each(Object.keys(models) as BitOperation[])('%s pads short sources with zeros', (name) => {
-    const length = fc.integer({ min: 1, max: chunkBytes });
-    fc.assert(
-      fc.property(source, source, source, offset, length, (a, b, c, from, count) => {
-        const expected = Buffer.alloc(count).map((_, i) =>
-          models[name](a.bytes[from + i] ?? 0, b.bytes[from + i] ?? 0, c.bytes[from + i] ?? 0),
-        );
-        const block = combinedBlock(name, [a.value, b.value, c.value], from, from + count, kernels);
-        expect(block.equals(expected)).toBe(true);
-      }),
-      { numRuns: 50 },
-    );
-  });
+  it.each(Object.keys(models) as BitOperation[])(
+    '%s pads short sources with zeros',
+    async (name) => {
+      const length = fc.integer({ min: 1, max: chunkBytes });
+      await fc.assert(
+        fc.property(source, source, source, offset, length, (a, b, c, from, count) => {
+          const expected = Buffer.alloc(count).map((_, i) =>
+            models[name](a.bytes[from + i] ?? 0, b.bytes[from + i] ?? 0, c.bytes[from + i] ?? 0),
+          );
+          const block = combinedBlock(
+            name,
+            [a.value, b.value, c.value],
+            from,
+            from + count,
+            kernels,
+          );
+          expect(block.equals(expected)).toBe(true);
+        }),
+        { numRuns: 50 },
+      );
+    },
+  );
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from '@jest/globals';
 import { firstBitOf, firstOtherByte } from './bit-search.ts';
 
@@ -10,8 +10,8 @@ const bytes = fc
 const bitsOf = (all: Uint8Array) =>
   [...all].map((byte) => byte.toString(2).padStart(8, '0')).join('');
 
-it('firstOtherByte skips a run, at any alignment', () => {
-  fc.assert(
+it('firstOtherByte skips a run, at any alignment', async () => {
+  await fc.assert(
     fc.property(bytes, fc.nat(20), fc.nat(9), fc.constantFrom(0, 0xff), (rest, run, from, byte) => {
       const all = new Uint8Array(64).fill(byte);
       all.set(rest.subarray(0, 20), 40 - run);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SizePeaks, sizePeaksOf, storedSizePeaks } from './size-peaks.ts';
 
 it('SizePeaks remember the largest size and the longest element independently', () => {
@@ -12,9 +12,9 @@ it('SizePeaks remember the largest size and the longest element independently', 
   ]);
 });
 
-it('SizePeaks are stored as a number unless they are too large', () => {
+it('SizePeaks are stored as a number unless they are too large', async () => {
   const size = fc.oneof(fc.nat(200), fc.constantFrom(32_767, 32_768, 65_535, 65_536, 2 ** 29));
-  fc.assert(
+  await fc.assert(
     fc.property(size, size, (entries, elementBytes) => {
       const peaks = new SizePeaks();
       peaks.raiseTo(entries, elementBytes);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { distanceBetween } from './distance.ts';
 import {
   cellOf,
@@ -34,8 +34,8 @@ describe('positions and scores', () => {
     expect(scoreOfPosition({ longitude: -180, latitude: -latitudeMax })).toBe(0);
   });
 
-  it('are equal up to the resolution of the grid', () => {
-    fc.assert(
+  it('are equal up to the resolution of the grid', async () => {
+    await fc.assert(
       fc.property(position, (one) => {
         const back = positionOfScore(scoreOfPosition(one));
         expect(Math.abs(back.longitude - one.longitude)).toBeLessThan(360 / 2 ** 26);
@@ -45,8 +45,8 @@ describe('positions and scores', () => {
     );
   });
 
-  it('a cell contains the scores of its positions', () => {
-    fc.assert(
+  it('a cell contains the scores of its positions', async () => {
+    await fc.assert(
       fc.property(position, fc.integer({ min: 1, max: 26 }), (one, steps) => {
         const cell = cellOf(one, steps);
         const score = scoreOfPosition(one);
@@ -74,14 +74,14 @@ describe('distances', () => {
 });
 
 describe('cellsCovering', () => {
-  it('covers a circle: every position in it is in one of the cells', () => {
+  it('covers a circle: every position in it is in one of the cells', async () => {
     const near = fc.double({ min: -1, max: 1, noNaN: true });
     const center = fc.record({
       longitude: fc.double({ min: -170, max: 170, noNaN: true }),
       latitude: fc.double({ min: -60, max: 60, noNaN: true }),
     });
     const radius = fc.double({ min: 1, max: 500_000, noNaN: true });
-    fc.assert(
+    await fc.assert(
       fc.property(center, radius, fc.array(fc.tuple(near, near)), (middle, metres, offsets) => {
         const shape = { center: middle, radius: metres };
         const cells = cellsCovering(shape);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { arcSine, cosine, sine } from './trigonometry.ts';
 
 /** Units in the last place between two doubles of one sign; 0 for zeros of both. */
@@ -41,8 +41,8 @@ describe('sine, cosine and arcSine', () => {
     expect(arcSine(1.0000000000000002)).toBeNaN();
   });
 
-  it('equal the functions of the engine except for the last digits', () => {
-    fc.assert(
+  it('equal the functions of the engine except for the last digits', async () => {
+    await fc.assert(
       fc.property(angle, fc.double({ min: 0, max: 1, noNaN: true }), (value, ratio) => {
         expect(unitsApart(sine(value), Math.sin(value))).toBeLessThanOrEqual(2);
         expect(unitsApart(cosine(value), Math.cos(value))).toBeLessThanOrEqual(2);

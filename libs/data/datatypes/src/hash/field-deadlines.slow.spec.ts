@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FieldDeadlines } from './field-deadlines.ts';
 
 /** Many names make a tree. */
@@ -9,8 +9,8 @@ const change = fc.oneof(
   fc.record({ remove: field }),
 );
 
-it('FieldDeadlines agree with a sorted list', () => {
-  fc.assert(
+it('FieldDeadlines agree with a sorted list', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 150, size: 'max' }), (changes) => {
       let deadlines = new FieldDeadlines();
       const model = new Map<string, number>();

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Part, PartOwner } from '../part/part.ts';
 import { HashValue } from './hash-value.ts';
 import { VisibleHash } from './visible-hash.ts';
@@ -48,8 +48,8 @@ const step = fc.oneof(
   }),
 );
 
-it('a hash agrees with a map of values and deadlines, and announces its changes', () => {
-  fc.assert(
+it('a hash agrees with a map of values and deadlines, and announces its changes', async () => {
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 100 }),
       fc.constantFrom(0, 400, 513, 1400),

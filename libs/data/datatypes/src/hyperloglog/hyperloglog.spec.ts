@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { plainKernels, webAssemblyKernels } from '../bits/bit-kernels.ts';
 import { sliceOf } from '../string/byte-strings.ts';
 import type { ByteRange, Latin1Buffer } from '../string/byte-strings.ts';
@@ -75,8 +75,8 @@ describe('the form of a HyperLogLog', () => {
     );
   });
 
-  it('has the same registers as a plain array, sparse or dense', () => {
-    fc.assert(
+  it('has the same registers as a plain array, sparse or dense', async () => {
+    await fc.assert(
       fc.property(fc.array(register, { maxLength: 300 }), (values) => {
         const model = registersOf(values);
         const sparse = new HyperLogLog(emptyHyperLogLog);
@@ -158,12 +158,12 @@ describe('counting', () => {
   it.each([
     ['WebAssembly', webAssemblyKernels],
     ['JavaScript', plainKernels],
-  ])('and merging in %s agree with plain arrays', (_name, create) => {
+  ])('and merging in %s agree with plain arrays', async (_name, create) => {
     const kernels = create();
     const registers = fc
       .uint8Array({ minLength: 7, maxLength: 99, max: 63 })
       .map((pattern) => Buffer.alloc(registerCount, pattern));
-    fc.assert(
+    await fc.assert(
       fc.property(registers, registers, (a, b) => {
         const counter = denseOf(a);
         expect(cardinalityOf(counter, () => kernels)).toBe(estimateOf(a));
@@ -218,9 +218,9 @@ describe('corrupt registers', () => {
     expect(() => new HyperLogLog(text).makeDense()).toThrow(CorruptHyperLogLog);
   });
 
-  it('are only ever refused, whatever the bytes', () => {
+  it('are only ever refused, whatever the bytes', async () => {
     const byte = fc.integer({ min: 0, max: 255 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { maxLength: 60 }), fc.array(fc.string()), (runs, added) => {
         const text = withRuns(String.fromCharCode(...runs));
         const uses = [

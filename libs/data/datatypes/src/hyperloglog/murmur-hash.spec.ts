@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { murmurHash64 } from './murmur-hash.ts';
 
 const mask = 2n ** 64n - 1n;
@@ -23,9 +23,9 @@ function reference(text: string): bigint {
   return mixed(times(mixed(hash)));
 }
 
-it('equals MurmurHash64A for any number of bytes', () => {
+it('equals MurmurHash64A for any number of bytes', async () => {
   const bytes = fc.array(fc.integer({ min: 0, max: 255 }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (codes) => {
       const text = String.fromCharCode(...codes);
       const { lower, upper } = murmurHash64(text);

@@ -15,8 +15,8 @@ it.each([
   expect(estimateJson(text, Infinity)).toBe(bytesOf(parseJson(text)));
 });
 
-it('never refuses a value that would fit', () => {
-  fc.assert(
+it('never refuses a value that would fit', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       const text = Buffer.from(json).toString('latin1');
       const bytes = bytesOf(parseJson(text));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytesOf, containerBytes } from './item-tree.ts';
 import { formatJson } from './format-json.ts';
 import { JsonArray } from './json-node.ts';
@@ -33,7 +33,7 @@ describe('a long array of floats', () => {
     },
   );
 
-  it('shows the same content, size and digest as plain nodes, through all changes', () => {
+  it('shows the same content, size and digest as plain nodes, through all changes', async () => {
     const other = fc.constantFrom<JsonNode>(
       0,
       -7,
@@ -48,7 +48,7 @@ describe('a long array of floats', () => {
       new WholeFloat(-0),
     );
     const change = fc.tuple(fc.nat(900), fc.nat(100), fc.array(other, { maxLength: 3 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.boolean(), fc.array(change), (isSingle, changes) => {
         const nodes: JsonNode[] = embedding(isSingle ? Math.fround : Number, 900);
         const value = new JsonValue(JsonArray.of(nodes));

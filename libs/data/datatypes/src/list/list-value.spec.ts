@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { atOnce } from '../part/part.ts';
 import type { Part, PartOwner, PartTracker } from '../part/part.ts';
@@ -114,8 +114,8 @@ function change(
 }
 
 describe('ListValue', () => {
-  it('behaves like an array, and its written parts contain the same', () => {
-    fc.assert(
+  it('behaves like an array, and its written parts contain the same', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 60 }), fc.nat(20), (operations, every) => {
         const list = new ListValue();
         const model: string[] = [];
@@ -138,10 +138,10 @@ describe('ListValue', () => {
     );
   });
 
-  it('finds equal elements from both ends', () => {
+  it('finds equal elements from both ends', async () => {
     const elements = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 400 });
     const limits = fc.record({ skip: fc.nat(5), limit: fc.nat(8), lookedAtMax: fc.nat(300) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         elements,
         limits,
@@ -205,7 +205,7 @@ describe('ListValue', () => {
   });
 });
 
-it('a list that replies read often equals one that nobody reads, also in its memory', () => {
+it('a list that replies read often equals one that nobody reads, also in its memory', async () => {
   const change = fc.tuple(fc.nat(5), fc.nat(), fc.constantFrom(1, 30, 200, 9000));
   const property = fc.property(fc.array(change, { minLength: 30 }), (changes) => {
     const read = new ListValue();
@@ -225,7 +225,7 @@ it('a list that replies read often equals one that nobody reads, also in its mem
       expect(read.memoryBytes).toBe(unread.memoryBytes);
     }
   });
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });
 
 function writtenElements(list: ListValue): unknown[] {

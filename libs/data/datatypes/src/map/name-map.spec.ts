@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { cpuUsage } from 'node:process';
 import { describe, expect, it } from '@jest/globals';
 import { hashedLengthMax } from './long-names.ts';
@@ -8,14 +8,16 @@ import { NameMap, NameSet } from './name-map.ts';
 const nameOf = (number: number, length: number) => String(number).padStart(length, 'x');
 
 describe('NameMap', () => {
-  it('behaves as a Map with short and long names mixed, in its order too', () => {
+  it('behaves as a Map with short and long names mixed, in its order too', async () => {
     const lengths = [3, hashedLengthMax, hashedLengthMax + 1, 20_000];
     const names = lengths.flatMap((length) => [0, 1, 2, 3, 4].map((i) => nameOf(i, length)));
     const numbered = (entries: Iterable<[string, number]>) =>
       Array.from(entries, ([name, value]) => [names.indexOf(name), value]);
     const map = new NameMap<number>();
     const model = new Map<string, number>();
-    const changes = fc.sample(fc.tuple(fc.constantFrom(...names), fc.boolean()), 400);
+    const changes = await fc.sample(fc.tuple(fc.constantFrom(...names), fc.boolean()), {
+      numRuns: 400,
+    });
     for (const [step, [name, isSet]] of changes.entries()) {
       if (step % 150 === 149) for (const one of [map, model]) one.clear();
       else if (isSet) for (const one of [map, model]) one.set(name, step);

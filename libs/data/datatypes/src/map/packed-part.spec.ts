@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HashValue } from '../hash/hash-value.ts';
 import { PackedPart } from './packed-part.ts';
 
@@ -19,8 +19,8 @@ const bytes = fc.oneof(
 const action = fc.record({ isDelete: fc.boolean(), key: bytes, value: bytes });
 
 describe('a packed part', () => {
-  it('behaves like a Map', () => {
-    fc.assert(
+  it('behaves like a Map', async () => {
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 40 }), (actions) => {
         const part = new PackedPart();
         const model = new Map<string, string>();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PartitionedMap } from './partitioned-map.ts';
 
 function filled(count: number): PartitionedMap<number> {
@@ -37,12 +37,12 @@ describe('PartitionedMap', () => {
     ]);
   });
 
-  it('agrees with a Map under any sequence of changes, across growing and shrinking', () => {
+  it('agrees with a Map under any sequence of changes, across growing and shrinking', async () => {
     const runs = fc.array(
       fc.record({ from: fc.nat(6000), count: fc.nat(3000), insert: fc.boolean() }),
       { maxLength: 8 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(runs, (steps) => {
         const map = new PartitionedMap<number>();
         const model = new Map<string, number>();
@@ -111,9 +111,9 @@ describe('PartitionedMap.scan', () => {
     expect(page.next).toBeGreaterThan(0);
   });
 
-  it('returns every entry that exists throughout, while others come and go and the map grows and shrinks', () => {
+  it('returns every entry that exists throughout, while others come and go and the map grows and shrinks', async () => {
     const phase = fc.record({ insert: fc.boolean(), perPage: fc.nat(300), count: fc.nat(40) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 500, max: 3000 }), phase, fc.nat(), (stay, change, seed) => {
         const map = filled(stay);
         if (!change.insert) for (let i = 0; i < 6000; i++) map.set(`other:${i}`, i);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatDouble, parseDouble } from './double.ts';
 
 describe('parseDouble', () => {
@@ -67,8 +67,8 @@ describe('formatDouble', () => {
     expect(formatDouble(value)).toBe(text);
   });
 
-  it('writes text that is parsed to the same double', () => {
-    fc.assert(
+  it('writes text that is parsed to the same double', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true }), (value) => {
         expect(parseDouble(formatDouble(value))).toBe(value);
       }),

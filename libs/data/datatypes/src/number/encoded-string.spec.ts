@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { decodeString, encodeString } from './int64.ts';
 
@@ -19,12 +19,14 @@ describe('encodeString', () => {
     },
   );
 
-  it('never changes the bytes', () => {
+  it('never changes the bytes', async () => {
     const text = fc.oneof(
       fc.string({ unit: 'binary-ascii' }),
       fc.maxSafeInteger().map(String),
       fc.stringMatching(/^-?[0-9]{1,20}$/),
     );
-    fc.assert(fc.property(text, (bytes) => expect(decodeString(encodeString(bytes))).toBe(bytes)));
+    await fc.assert(
+      fc.property(text, (bytes) => expect(decodeString(encodeString(bytes))).toBe(bytes)),
+    );
   });
 });

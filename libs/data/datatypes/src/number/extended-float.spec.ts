@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addExtendedFloats, formatExtendedFloat, parseExtendedFloat } from './extended-float.ts';
 
 function add(a: string, b: string): string | null {
@@ -43,18 +43,18 @@ describe('addition', () => {
     expect(add('inf', '-inf')).toBeNull();
   });
 
-  it('of integers is exact', () => {
+  it('of integers is exact', async () => {
     const int = fc.bigInt({ min: -(2n ** 62n), max: 2n ** 62n });
-    fc.assert(
+    await fc.assert(
       fc.property(int, int, (a, b) => {
         expect(add(a.toString(), b.toString())).toBe((a + b).toString());
       }),
     );
   });
 
-  it('equals the sum of doubles if operands and sum are exact as doubles', () => {
+  it('equals the sum of doubles if operands and sum are exact as doubles', async () => {
     const eighth = fc.integer({ min: -(2 ** 40), max: 2 ** 40 }).map((n) => n / 8);
-    fc.assert(
+    await fc.assert(
       fc.property(eighth, eighth, (a, b) => {
         expect(add(String(a), String(b))).toBe(String(a + b));
       }),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addInt64, fitInt64, int64Max, int64Min, negateInt64, parseInt64 } from './int64.ts';
 
 describe('parseInt64', () => {
@@ -30,8 +30,8 @@ describe('parseInt64', () => {
     },
   );
 
-  it('parses every 64-bit integer, as a number only if it is safe', () => {
-    fc.assert(
+  it('parses every 64-bit integer, as a number only if it is safe', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: int64Min, max: int64Max }), (value) => {
         const read = parseInt64(value.toString());
         expect(BigInt(read ?? NaN)).toBe(value);
@@ -53,9 +53,9 @@ describe('addInt64', () => {
     expect(addInt64(int64Max, int64Min)).toBe(-1);
   });
 
-  it('agrees with bigint arithmetic', () => {
+  it('agrees with bigint arithmetic', async () => {
     const int64 = fc.bigInt({ min: int64Min, max: int64Max });
-    fc.assert(
+    await fc.assert(
       fc.property(int64, int64, (a, b) => {
         const sum = addInt64(fitInt64(a) ?? NaN, fitInt64(b) ?? NaN);
         const inRange = a + b >= int64Min && a + b <= int64Max;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { HashValue } from '../hash/hash-value.ts';
 import { bytesOf, depthOf, isJsonContainer } from '../json/item-tree.ts';
@@ -214,7 +214,7 @@ function printed(seen: unknown): string {
 }
 
 describe.each(families)('packed %s', (_, family) => {
-  it('behave like a twin that is never packed, across all limits', () => {
+  it('behave like a twin that is never packed, across all limits', async () => {
     const run = fc.record({
       seed: fc.nat(),
       textBytesMax: fc.constantFrom(4, 12, 70, 200),
@@ -241,7 +241,7 @@ describe.each(families)('packed %s', (_, family) => {
       }
       expect(viewOf(value)).toBe(viewOf(twin));
     });
-    fc.assert(property, { numRuns: 15, endOnFailure: true });
+    await fc.assert(property, { numRuns: 15, endOnFailure: true });
   });
 
   it('are safe to use if damaged bytes pass the check', () => {
@@ -339,12 +339,12 @@ describe('the packed format', () => {
   });
 });
 
-it('builds a hash at once that equals one built field by field, also in its memory', () => {
+it('builds a hash at once that equals one built field by field, also in its memory', async () => {
   const text = fc.oneof(
     { weight: 30, arbitrary: fc.nat(200).map(String) },
     fc.nat(1700).map((length) => 'x'.repeat(length)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(text, text), { maxLength: 24, size: 'max' }), (entries) => {
       const twin = new HashValue();
       for (const [field, value] of entries) twin.set(field, value);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { CountedTree } from './counted-tree.ts';
 import { Leaf, leavesInOrder } from './leaf.ts';
@@ -120,8 +120,8 @@ function apply({ kind, at }: Step, sequence: NumberSequence, model: number[], va
 }
 
 describe('CountedTree', () => {
-  it('behaves like a sequence under any insertions and removals', () => {
-    fc.assert(
+  it('behaves like a sequence under any insertions and removals', async () => {
+    await fc.assert(
       fc.property(histories, (steps) => {
         const sequence = new NumberSequence();
         const model: number[] = [];
@@ -153,7 +153,7 @@ describe('CountedTree', () => {
     }
   });
 
-  it('finds the same leaf with a limit for the first numbers, after any insertions and removals', () => {
+  it('finds the same leaf with a limit for the first numbers, after any insertions and removals', async () => {
     // Elements are ordered by their tens first, so many of them are equal in this respect.
     const tensOf = (item: number) => Math.floor(item / 10);
     const changes = (share: number) =>
@@ -161,7 +161,7 @@ describe('CountedTree', () => {
         minLength: 300,
         maxLength: 1500,
       });
-    fc.assert(
+    await fc.assert(
       fc.property(changes(9), changes(1), changes(6), (first, second, third) => {
         const { tree } = new NumberSequence();
         const present = new Set<number>();
@@ -210,9 +210,9 @@ describe('CountedTree', () => {
     expect(sequence.parts.count).toBe(0);
   });
 
-  it('reports each change before it is made, so that the written parts equal the value', () => {
+  it('reports each change before it is made, so that the written parts equal the value', async () => {
     const cuts = fc.array(fc.nat(300), { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(histories, cuts, (steps, distances) => {
         const sequence = new NumberSequence();
         const model: number[] = [];
@@ -232,8 +232,8 @@ describe('CountedTree', () => {
     );
   });
 
-  it('behaves the same after it was restored', () => {
-    fc.assert(
+  it('behaves the same after it was restored', async () => {
+    await fc.assert(
       fc.property(histories, growing, (steps, later) => {
         const sequence = new NumberSequence();
         const model: number[] = [];

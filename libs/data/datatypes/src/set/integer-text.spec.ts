@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { scratchWith } from '../string/packed-bytes.ts';
 import { addInteger, hasInteger, integerAt, integerText, removeInteger } from './integer-text.ts';
 
@@ -39,8 +39,8 @@ function ascending(values: Iterable<bigint>): string[] {
 }
 
 describe('a text of integers', () => {
-  it('is a set in numeric order for all 64-bit integers', () => {
-    fc.assert(
+  it('is a set in numeric order for all 64-bit integers', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), fc.array(int64), (steps, others) => {
         const model = new Set<bigint>();
         let text = '';
@@ -64,8 +64,8 @@ describe('a text of integers', () => {
     );
   });
 
-  it('does not depend on the order of insertion', () => {
-    fc.assert(
+  it('does not depend on the order of insertion', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(int64), fc.uniqueArray(int64), (values, passing) => {
         const members = values.map(String);
         const gone = passing.filter((value) => !values.includes(value)).map(String);

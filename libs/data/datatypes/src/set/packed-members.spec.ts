@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PackedMembers } from './packed-members.ts';
 
 const membersMax = 40;
@@ -16,8 +16,8 @@ const step = fc.record({
 });
 
 describe('PackedMembers', () => {
-  it('are an array of byte strings', () => {
-    fc.assert(
+  it('are an array of byte strings', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const members = new PackedMembers();
         const model: string[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Part, PartOwner, PartTracker } from '../part/part.ts';
 import { chunkMembers } from './set-chunk.ts';
 import { SetPeaks } from './set-peaks.ts';
@@ -56,8 +56,8 @@ const operation = fc.record({
 });
 
 describe('SetValue', () => {
-  it('behaves like a set, and its written parts contain the same', () => {
-    fc.assert(
+  it('behaves like a set, and its written parts contain the same', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), fc.nat(10), (operations, every) => {
         const set = new SetValue();
         const model = new Set<string>();
@@ -88,9 +88,9 @@ describe('SetValue', () => {
     );
   });
 
-  it('behaves the same after a restart', () => {
+  it('behaves the same after a restart', async () => {
     const step = fc.record({ isAdd: fc.boolean(), n: fc.nat(700) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step), fc.constantFrom(1, 9, 17, 60, 70, 513, 600), (steps, fill) => {
         const original = setOf(...numbers(0, fill));
         const again = restored(original.parts().map((part) => original.contentOf(part)));
@@ -108,9 +108,9 @@ describe('SetValue', () => {
     );
   });
 
-  it('every full scan returns each member that exists throughout, however the set changes', () => {
+  it('every full scan returns each member that exists throughout, however the set changes', async () => {
     const change = fc.record({ from: fc.nat(5000), count: fc.nat(900), isAdd: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(change, { maxLength: 12 }),
         fc.integer({ min: 1, max: 900 }),
@@ -202,11 +202,11 @@ describe('SetValue', () => {
     expect(setOf(...integers(10)).memoryBytes / 10).toBeLessThan(12);
   });
 
-  it('remains a set of integers after a restart', () => {
+  it('remains a set of integers after a restart', async () => {
     const integer = fc.oneof(fc.integer({ min: -600, max: 600 }).map(String), fc.constant('a'));
     const step = fc.record({ isAdd: fc.boolean(), member: integer });
     const steps = fc.array(step, { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, steps, fc.constantFrom(0, 10, 500, 520), (before, after, fill) => {
         const original = setOf('1000', ...Array.from({ length: fill }, (_, i) => String(i)));
         const change = (set: SetValue, { isAdd, member }: { isAdd: boolean; member: string }) =>

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Part, PartOwner, PartTracker } from '../part/part.ts';
 import { belowMember, belowScore, upToMember, upToScore } from './score-order.ts';
 import { SortedSetValue } from './sorted-set-value.ts';
@@ -121,8 +121,8 @@ function change(set: SortedSetValue, model: Model, step: Operation): void {
 }
 
 describe('SortedSetValue', () => {
-  it('behaves like a sorted list of pairs, and its written parts contain the same', () => {
-    fc.assert(
+  it('behaves like a sorted list of pairs, and its written parts contain the same', async () => {
+    await fc.assert(
       fc.property(
         fc.array(operation, { maxLength: 60 }),
         fc.nat(10),
@@ -177,8 +177,8 @@ describe('SortedSetValue', () => {
     );
   });
 
-  it('orders members with equal scores by their bytes', () => {
-    fc.assert(
+  it('orders members with equal scores by their bytes', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(member, { maxLength: 300 }), member, (members, boundary) => {
         const set = new SortedSetValue();
         for (const one of members) set.set(one, 0);

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { formatStreamId, streamIdMax, streamIdMin } from './stream-id.ts';
 import { StreamValue } from './stream-value.ts';
 
@@ -10,8 +10,8 @@ const value = fc
 const fields = fc.array(fc.tuple(fc.constantFrom('f', 'g'), value), { minLength: 1, maxLength: 2 });
 const seq = fc.constantFrom(0, 10, Number.MAX_SAFE_INTEGER, 2n ** 64n - 1n);
 
-it('a cursor writes the entries that were added, also between changes of several streams', () => {
-  fc.assert(
+it('a cursor writes the entries that were added, also between changes of several streams', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), seq, fields), { size: 'medium' }), (entries) => {
       const one = new StreamValue();
       const other = new StreamValue();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import type { Part, PartOwner } from '../part/part.ts';
 import { blockOf, byteOf } from './byte-strings.ts';
@@ -67,8 +67,8 @@ function written(model: string, at: number, part: string): string {
 }
 
 describe('ChunkedString', () => {
-  it('agrees with a plain string, and announces its changes', () => {
-    fc.assert(
+  it('agrees with a plain string, and announces its changes', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 25 }), text, (steps, start) => {
         const value = new ChunkedString(start);
         let model = start;

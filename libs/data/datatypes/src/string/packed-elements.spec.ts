@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { findElement, replaceWithLast } from './element-bytes.ts';
 import { scratchWith } from './packed-bytes.ts';
 import {
@@ -19,8 +19,8 @@ const element = fc.oneof(
   fc.constantFrom(39, 40, 127, 128, 255, 256, 900).map((length) => '\x80'.repeat(length)),
 );
 
-it('elements with any bytes and lengths are found in the packed string', () => {
-  fc.assert(
+it('elements with any bytes and lengths are found in the packed string', async () => {
+  await fc.assert(
     fc.property(fc.array(element, { minLength: 1, maxLength: 8 }), fc.nat(), (elements, n) => {
       const text = packElements(elements);
       expect(elements.map(packElement).join('')).toBe(text);
@@ -43,8 +43,8 @@ it('elements with any bytes and lengths are found in the packed string', () => {
   );
 });
 
-it('a removed element is replaced by the last one', () => {
-  fc.assert(
+it('a removed element is replaced by the last one', async () => {
+  await fc.assert(
     fc.property(fc.array(element, { minLength: 1, maxLength: 8 }), fc.nat(), (elements, n) => {
       const position = n % elements.length;
       const text = packElements(elements);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { completionsOf } from './completions.ts';
 import { SuggestionDictionary } from './suggestion-dictionary.ts';
 
@@ -32,7 +32,7 @@ function naiveScan(model: ReadonlyMap<string, number>, prefix: string, isFuzzy: 
     .map(({ text, score }) => ({ text, score, payload: text.repeat(40) }));
 }
 
-it('equals a naive scan after random changes', () => {
+it('equals a naive scan after random changes', async () => {
   const change = fc.tuple(word(1), fc.option(fc.integer({ min: -2, max: 5 })));
   const query = fc.record({
     prefix: word(0),
@@ -59,5 +59,5 @@ it('equals a naive scan after random changes', () => {
       );
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

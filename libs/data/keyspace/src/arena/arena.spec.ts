@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Arena } from './arena.ts';
 
 describe('Arena', () => {
-  it('keeps the bytes of every item until it is released, and then drops its slabs', () => {
+  it('keeps the bytes of every item until it is released, and then drops its slabs', async () => {
     const step = fc.oneof(fc.integer({ min: 1, max: 40_000 }), fc.integer({ min: -50, max: 0 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
         const arena = new Arena();
         const items: { slab: number; at: number; length: number; mark: number }[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { Keyspace } from '../keyspace.ts';
 import { finish } from '../pages/steps.ts';
@@ -90,8 +90,8 @@ class Subject {
 }
 
 describe('KeyspaceCut', () => {
-  it('contains the state at the cut, whatever is written while its pages are drawn', () => {
-    fc.assert(
+  it('contains the state at the cut, whatever is written while its pages are drawn', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 60, size: 'max' }), (steps) => {
         const subject = new Subject();
         subject.run(steps);
@@ -101,8 +101,8 @@ describe('KeyspaceCut', () => {
     );
   });
 
-  it('contains the state at the cut, whatever small values are overwritten in the meantime', () => {
-    fc.assert(
+  it('contains the state at the cut, whatever small values are overwritten in the meantime', async () => {
+    await fc.assert(
       fc.property(fc.array(smallOperation, { maxLength: 150, size: 'max' }), (steps) => {
         const subject = new Subject();
         subject.run(steps);
@@ -112,10 +112,10 @@ describe('KeyspaceCut', () => {
     );
   });
 
-  it('loads into a keyspace that behaves like the original, with further cuts based on the same pages', () => {
+  it('loads into a keyspace that behaves like the original, with further cuts based on the same pages', async () => {
     const steps = fc.array(operation, { maxLength: 25, size: 'max' });
     const generations = fc.array(steps, { minLength: 2, maxLength: 4, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(generations, (generations) => {
         const original = new Subject();
         let restarted = original;
@@ -133,10 +133,10 @@ describe('KeyspaceCut', () => {
     );
   });
 
-  it('replaces every marked page, whatever was written since, so that its space can be released', () => {
+  it('replaces every marked page, whatever was written since, so that its space can be released', async () => {
     const marks = fc.array(fc.nat(1000), { minLength: 1, maxLength: 8 });
     const steps = fc.array(operation, { maxLength: 25, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, marks, steps, (before, marks, after) => {
         const subject = new Subject();
         subject.run(before);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { HashValue, ListValue, SetValue, SortedSetValue, StreamValue } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
@@ -59,11 +59,11 @@ const step = fc.record({
 });
 
 function itHoldsWith<V extends Collection>(name: string, { create, push, pop }: Stack<V>): void {
-  it(`holds a ${name} that goes back and forth between one part and several`, () => {
+  it(`holds a ${name} that goes back and forth between one part and several`, async () => {
     const sample = create();
     let boundary = 0;
     while (sample.partCount < 2) push(sample, boundary++);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 2, maxLength: 12, size: 'max' }), (steps) => {
         let keyspace = new Keyspace();
         const checkpoint = new MemoryCheckpoint();

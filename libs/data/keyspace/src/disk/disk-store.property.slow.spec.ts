@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { Database } from '../database.ts';
@@ -77,7 +77,7 @@ describe('a keyspace on disk', () => {
   it('holds the same values as one in memory, and so does each of its checkpoints', async () => {
     const steps = fc.array(operation, { maxLength: 50, size: 'max' });
     await fc.assert(
-      fc.asyncProperty(budget, fc.nat(10), steps, async (bytes, movedAt, steps) => {
+      fc.property(budget, fc.nat(10), steps, async (bytes, movedAt, steps) => {
         const twins = new Twins();
         for (const [i, step] of steps.entries()) {
           if (i === movedAt) twins.stored.diskSettings = onDisk(bytes);
@@ -97,7 +97,7 @@ describe('a keyspace on disk', () => {
   it('holds the same values while its keys move to disk', async () => {
     const steps = fc.array(operation, { maxLength: 40, size: 'max' });
     await fc.assert(
-      fc.asyncProperty(fc.nat(25), steps, async (movedAt, steps) => {
+      fc.property(fc.nat(25), steps, async (movedAt, steps) => {
         const twins = new Twins();
         twins.each((keyspace) => playRound(keyspace, new SeededRandom(movedAt), 1));
         for (const [i, step] of steps.entries()) {
@@ -114,7 +114,7 @@ describe('a keyspace on disk', () => {
 
   it('lists, draws and expires the same keys in the same order', async () => {
     await fc.assert(
-      fc.asyncProperty(budget, fc.nat(), async (bytes, seed) => {
+      fc.property(budget, fc.nat(), async (bytes, seed) => {
         const twins = new Twins();
         twins.stored.diskSettings = onDisk(bytes);
         for (let round = 1; round <= 12; round++) {

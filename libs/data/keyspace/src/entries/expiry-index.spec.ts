@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { HashValue } from '@kiwi/datatypes';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Database } from '../database.ts';
 import { Keyspace } from '../keyspace.ts';
 
@@ -11,8 +11,8 @@ const step = fc.record({
 });
 
 describe('the order of expiry', () => {
-  it('is by deadline, then keys before fields, then by key, after any changes', () => {
-    fc.assert(
+  it('is by deadline, then keys before fields, then by key, after any changes', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (steps) => {
         const keyspace = new Keyspace();
         const db = keyspace.databases[0] as Database;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from '@jest/globals';
 import { keyHash } from './key-hash.ts';
 import { expectedKeysMax, KeyWarmer } from './key-warmer.ts';
@@ -14,13 +14,13 @@ const key = fc.oneof(
 );
 
 describe('KeyWarmer', () => {
-  it('returns slot and hash of every key, expected or not', () => {
+  it('returns slot and hash of every key, expected or not', async () => {
     const step = fc.oneof(
       { arbitrary: fc.record({ what: fc.constant('expect' as const), key }), weight: 5 },
       { arbitrary: fc.record({ what: fc.constant('ask' as const), key }), weight: 5 },
       fc.record({ what: fc.constant('warm' as const), key }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (steps) => {
         const table = new Table(new ChangeTracker(seed), 1);
         const keys = new KeyWarmer(seed);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Database } from '../database.ts';
 import { slotCount } from '../key-slot.ts';
 import { Keyspace } from '../keyspace.ts';
@@ -29,9 +29,9 @@ function expectAllOnHeap({ databases }: Keyspace): void {
 }
 
 describe('a round of a sweep', () => {
-  it('meets exactly the keys on the heap, after any changes and after loading a checkpoint', () => {
+  it('meets exactly the keys on the heap, after any changes and after loading a checkpoint', async () => {
     const revisions = fc.constantFrom(revision.second, newestRevision);
-    fc.assert(
+    await fc.assert(
       fc.property(revisions, fc.array(operation, { maxLength: 12 }), (rules, steps) => {
         const keyspace = new Keyspace();
         keyspace.revision = rules;

@@ -7,7 +7,7 @@ import {
   SortedSetValue,
   StreamValue,
 } from '@kiwi/datatypes';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Keyspace } from '../keyspace.ts';
 import { MemoryCheckpoint } from '../testing/memory-checkpoint.ts';
 import { typeOf } from '../value.ts';
@@ -53,12 +53,12 @@ describe('the memory of a database', () => {
     expect(other.memoryBytes).toBe(0);
   });
 
-  it('on the heap equals the sum over its keys after any changes, and is the same after loading a checkpoint', () => {
+  it('on the heap equals the sum over its keys after any changes, and is the same after loading a checkpoint', async () => {
     const key = fc.constantFrom('a', 'b', 'c', 'd{a}', `e{a}${'e'.repeat(300)}`);
     const short = fc.string({ unit: 'binary-ascii', maxLength: 40 });
     const text = fc.oneof(short, fc.constant('x'.repeat(1500)));
     const action = fc.record({ what: fc.nat(9), key, to: key, text });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const keyspace = new Keyspace();
         const [db, other] = keyspace.databases.slice(0, 2) as [DatabaseOf, DatabaseOf];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Database } from '../database.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { changeRange, isRangeChange, rangeChanges } from './range-changes.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Value } from '@kiwi/keyspace';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { writeListpack } from '../packed/listpack.ts';
 import { sealPayload } from '../payload/payload.ts';
 import { portablePayload } from '../payload/portable-payload.ts';
@@ -48,8 +48,8 @@ const text = fc.oneof(fc.string({ maxLength: 100 }), fc.integer().map(String));
 const hash = fc.uniqueArray(fc.tuple(text, text), { minLength: 1, selector: ([name]) => name });
 
 describe('A compact hash of Redis 8.10', () => {
-  it('becomes an ordinary hash, from a file and from each form of payload', () => {
-    fc.assert(
+  it('becomes an ordinary hash, from a file and from each form of payload', async () => {
+    await fc.assert(
       fc.property(hash, (fields) => {
         const names = fields.map(([name]) => name);
         const values = fields.map(([, value]) => value);

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { StreamValue } from '@kiwi/datatypes';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deserialize, MalformedPayload, serialize } from '../index.ts';
 import { crc64, readListpack, sealPayload, writeListpack } from '../testing/index.ts';
 
@@ -24,8 +24,8 @@ it('the checksum is the CRC-64 of Jones', () => {
   expect(crc64(Buffer.from('123456789'))).toBe(0xe9c6d914c4b8d9can);
 });
 
-it('a listpack holds any strings and integers', () => {
-  fc.assert(
+it('a listpack holds any strings and integers', async () => {
+  await fc.assert(
     fc.property(elements, (items) => {
       expect(readListpack(writeListpack(items))).toEqual(items);
     }),
@@ -44,8 +44,8 @@ function wrapped(items: readonly string[]): string {
   return `\x80${String.fromCharCode(length >>> 24, (length >>> 16) & 255, (length >>> 8) & 255, length & 255)}${listpack}`;
 }
 
-it('invalid bytes do not crash the reader', () => {
-  fc.assert(
+it('invalid bytes do not crash the reader', async () => {
+  await fc.assert(
     fc.property(sealed, (payload) => {
       try {
         deserialize(payload);

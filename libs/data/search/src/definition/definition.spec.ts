@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { CommandError } from '@kiwi/commands';
 import { plainReply, ReplyDecoder, ReplyEncoder } from '@kiwi/resp-protocol';
 import type { PlainReply, Reply } from '@kiwi/resp-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { definitionBytesMax, fieldsMax } from '../limits.ts';
 import { argumentsOfInfo } from './arguments-of-info.ts';
 import { argumentsOf } from './definition-arguments.ts';
@@ -107,11 +107,11 @@ describe('the arguments of FT.CREATE', () => {
     expect(errorOf(() => define(`SCHEMA ${long} TAG`))).toContain(`${definitionBytesMax} bytes`);
   });
 
-  it('are refused, or come back as the same definition, whatever is changed in them', () => {
+  it('are refused, or come back as the same definition, whatever is changed in them', async () => {
     const words = everything.split(' ');
     const change = fc.tuple(fc.nat(words.length), fc.nat(2), fc.subarray(words, { maxLength: 1 }));
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 3 }), (changes) => {
         const args = [...words];
         for (const [at, count, added] of changes) args.splice(at, count, ...added);

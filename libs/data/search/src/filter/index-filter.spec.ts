@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { CommandError } from '@kiwi/commands';
 import { HashValue, JsonValue } from '@kiwi/datatypes';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDefinition } from '../definition/parse-definition.ts';
 import { QueriedIndex } from '../testing/queried-index.ts';
 import { checkFilter, verdictOfFilter } from './index-filter.ts';
@@ -36,13 +36,13 @@ describe('FILTER of FT.CREATE', () => {
     expect(() => checkFilter(define('@a == 1', schema))).toThrow('`a`, which is not in the schema');
   });
 
-  it('gives the replies and scores of an index that has only the chosen documents', () => {
+  it('gives the replies and scores of an index that has only the chosen documents', async () => {
     const fields = fc.record(
       { n: fc.nat(5), t: fc.constantFrom('fox', 'red fox', 'hen') },
       { requiredKeys: ['t'] },
     );
     const writes = fc.array(fc.tuple(fc.constantFrom(...'abcde'), fields), { minLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(writes, fc.nat(5), (history, bound) => {
         const index = new QueriedIndex(`FILTER @n<=${bound}&&@__key!='c' SCHEMA t TEXT`, {}, 2);
         for (const [key, value] of history) index.write(key, value);
@@ -58,7 +58,7 @@ describe('FILTER of FT.CREATE', () => {
     );
   });
 
-  it('is refused, or has a verdict for every value, whatever is changed in it', () => {
+  it('is refused, or has a verdict for every value, whatever is changed in it', async () => {
     const tokens =
       'exists( @name ) && ( @age % 7 >= 2 || ! contains( lower( @name ) , substr( @__key , 0 , @age ) ) )'.split(
         ' ',
@@ -74,7 +74,7 @@ describe('FILTER of FT.CREATE', () => {
     );
     const text = fc.oneof(fc.string(), fc.integer().map(String), fc.double().map(String));
     const verdicts = new Set<unknown>();
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(change, { minLength: 1, maxLength: 2 }),
         text,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextSearch } from '../testing/text-search.ts';
 
 const one = (t: string, options = '') =>
@@ -26,11 +26,11 @@ describe('HIGHLIGHT', () => {
     ).toEqual(['<b>我</b>在<b>北京大学</b>用<b>Redis</b>。']);
   });
 
-  it('marks something exactly in the texts that the index finds, and changes nothing else', () => {
+  it('marks something exactly in the texts that the index finds, and changes nothing else', async () => {
     const words = fc.constantFrom('Run', 'runs', 'the', 'dog', 'hound', '北', '北京', 'İ', 'à');
     const unit = fc.oneof(words, fc.constantFrom(' ', '\\', '-', '。'));
     const languages = fc.constantFrom('english', 'german', 'chinese');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit }), words, languages, (text, word, language) => {
         fc.pre(word !== 'the');
         const index = one(text, `LANGUAGE ${language} `);

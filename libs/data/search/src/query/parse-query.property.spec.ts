@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { CommandError } from '@kiwi/commands';
 import { inSoak } from '@kiwi/test-needs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseDefinition } from '../definition/parse-definition.ts';
 import { foldCase } from '../text/fold-case.ts';
 import { parseQuery } from './parse-query.ts';
@@ -92,10 +92,10 @@ const { written } = fc.letrec<{ written: Written }>((tie) => {
 });
 
 describe('the parser of queries', () => {
-  it('gives a sound tree or an error with a place, for any text', () => {
+  it('gives a sound tree or an error with a place, for any text', async () => {
     const numRuns = inSoak(500_000, 5000);
     let parsed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(anyText, damaged), dialects, (text, dialect) => {
         try {
           const { root } = parse(text, dialect);
@@ -113,8 +113,8 @@ describe('the parser of queries', () => {
     expect(parsed / numRuns).toBeGreaterThan(0.1);
   });
 
-  it('reads back every tree, with any escaped bytes in its words and tags', () => {
-    fc.assert(
+  it('reads back every tree, with any escaped bytes in its words and tags', async () => {
+    await fc.assert(
       fc.property(written, dialects, ([text, tree], dialect) => {
         expect(parse(text, dialect).root).toEqual(tree);
       }),
@@ -122,8 +122,8 @@ describe('the parser of queries', () => {
     );
   });
 
-  it('takes a parameter as one word or tag, whatever it contains', () => {
-    fc.assert(
+  it('takes a parameter as one word or tag, whatever it contains', async () => {
+    await fc.assert(
       fc.property(fc.oneof(anyText, damaged), (value) => {
         for (const given of [value.replaceAll('\\', '\\\\'), escaped(value)]) {
           expect(parse('$q', 2, given)).toEqual({ root: wordNode(foldCase(value)), knn: null });

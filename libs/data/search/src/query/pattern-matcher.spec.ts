@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matcherOf } from './pattern-matcher.ts';
 
 const bytes = (characters: readonly string[]) =>
@@ -24,8 +24,8 @@ describe('a pattern', () => {
     expect(matches('infix')).toBe('ab abc cab cabc');
   });
 
-  it('counts the edits of characters, and not of bytes', () => {
-    fc.assert(
+  it('counts the edits of characters, and not of bytes', async () => {
+    await fc.assert(
       fc.property(word, word, fc.integer({ min: 1, max: 3 }), (text, other, distance) => {
         const matches = matcherOf({ kind: 'fuzzy', text: bytes(text), distance });
         expect(matches(bytes(other))).toBe(levenshtein(text, other) <= distance);
@@ -34,9 +34,9 @@ describe('a pattern', () => {
     );
   });
 
-  it('has wildcards that work as in a regular expression', () => {
+  it('has wildcards that work as in a regular expression', async () => {
     const pattern = fc.array(fc.constantFrom('a', 'é', '?', '*', '*'), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(pattern, word, (text, other) => {
         const source = text.join('').replaceAll('?', '.').replaceAll('*', '.*');
         const matches = matcherOf({ kind: 'wildcard', text: bytes(text) });

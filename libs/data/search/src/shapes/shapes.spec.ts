@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { CommandError } from '@kiwi/commands';
 import { finish } from '@kiwi/keyspace';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { shapePointsMax } from '../limits.ts';
 import { Pace } from '../tables/pace.ts';
 import { Dice } from '../testing/dice.ts';
@@ -158,14 +158,14 @@ describe('the text of a shape', () => {
     expect(() => read(star(4000, 0.001), 'FLAT')).toThrow('too many long edges');
   });
 
-  it('is refused, or is a shape that equals itself, whatever is changed in it', () => {
+  it('is refused, or is a shape that equals itself, whatever is changed in it', async () => {
     const piece = fc.oneof(
       fc.constantFrom(...'0123456789(),. -e', '', '180', '90', '1e49', ',1 1', 'nan', '\xff'),
       fc.string({ maxLength: 2 }),
     );
     const changes = fc.array(fc.tuple(fc.nat(), fc.nat(2), piece), { minLength: 1, maxLength: 2 });
     let accepted = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(),
         changes,

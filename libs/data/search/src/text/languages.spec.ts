@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TextSearch } from '../testing/text-search.ts';
 import { languages } from './languages.ts';
 import { stemOfSought } from './stem.ts';
@@ -60,10 +60,10 @@ describe.each(['LANGUAGE chinese', 'LANGUAGE_FIELD l'])('Chinese with %s', (opti
     expect(index.keys(query).sort().join('')).toBe(keys);
   });
 
-  it('finds ideographs exactly where a text has them in a row', () => {
+  it('finds ideographs exactly where a text has them in a row', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'北京北京𠀀。x ') });
     const word = fc.string({ unit: fc.constantFrom(...'北京𠀀'), minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(text, { minLength: 9, maxLength: 9 }), word, (texts, sought) => {
         const having = texts.flatMap((it, i) => (it.includes(sought) ? [String(i)] : []));
         expect(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { finish } from '@kiwi/keyspace';
 import { foldCase, upperCase } from './fold-case.ts';
 import { quoted } from './quoted.ts';
@@ -49,8 +49,8 @@ describe('folding case', () => {
     expect(upperCase('\xe4a\xff')).toBe('\xe4A\xff');
   });
 
-  it('changes nothing the second time', () => {
-    fc.assert(
+  it('changes nothing the second time', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const folded = foldCase(bytes(text));
         expect(foldCase(folded)).toBe(folded);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { finish } from '@kiwi/keyspace';
 import type { VectorShape } from './distance.ts';
 import { createVectorField } from './scanned-field.ts';
@@ -40,8 +40,8 @@ const cases = fc.record({
 });
 
 describe('the exact scan', () => {
-  it('finds what a plain scan finds, for every type, metric and magnitude', () => {
-    fc.assert(
+  it('finds what a plain scan finds, for every type, metric and magnitude', async () => {
+    await fc.assert(
       fc.property(cases, ({ shape, seed, style, changes, count, passing }) => {
         const next = noise(seed);
         const sizes = magnitudes[shape.elementType];

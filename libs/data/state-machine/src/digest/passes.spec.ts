@@ -2,16 +2,16 @@ import { expect, it, jest } from '@jest/globals';
 import { SetValue } from '@kiwi/datatypes';
 import { Keyspace } from '@kiwi/keyspace';
 import type { ContentVisitor } from '@kiwi/keyspace';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ContentHash } from './content-hash.ts';
 import { areaCount, digestStep, startOf } from './digest-step.ts';
 import { Passes } from './passes.ts';
 
 const resultOf = (hash: ContentHash) => [hash.take(), hash.work, hash.needsAnotherPass];
 
-it('passes in one visit give the result of a visit for each', () => {
+it('passes in one visit give the result of a visit for each', async () => {
   const sizes = fc.array(fc.oneof(fc.nat(9_000), fc.nat(300_000)), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.nat(40), fc.nat(1_000), (lengths, first, workLeft) => {
       const texts = lengths.map((length) => ''.padEnd(length, `${length}abcdefg`));
       function show(visitor: ContentVisitor): void {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { encodeCommand } from '@kiwi/resp-protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FrameScanner, readArgumentsMax } from './frame-scanner.ts';
 
 /** The commands that a scanner finds in these pieces, with their number of arguments. */
@@ -25,8 +25,8 @@ const command = fc
   .map(([name, args]) => [name, ...args.map((text) => text.replace(/[^\x20-\x7e]/g, '*'))]);
 
 describe('FrameScanner', () => {
-  it('finds every command, wherever the bytes are cut', () => {
-    fc.assert(
+  it('finds every command, wherever the bytes are cut', async () => {
+    await fc.assert(
       fc.property(fc.array(command), fc.array(fc.nat()), (commands, cuts) => {
         const bytes = Buffer.concat(commands.map((args) => encodeCommand(args)));
         const at = [0, ...cuts.map((cut) => cut % (bytes.length + 1)), bytes.length];

@@ -1,8 +1,7 @@
-import { Socket } from 'node:net';
 import type { Condition } from '@kiwi/admin-api';
 import { onSharedTimer, withTimeout } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
-import { acceptLine, handleOf, offerLine } from '../io-threads/descriptors.ts';
+import { acceptLine, handleOf, offerLine, socketOf } from '../io-threads/descriptors.ts';
 import type { SendHandle } from '../io-threads/descriptors.ts';
 import type { StartThread } from '../io-threads/thread-link.ts';
 import type { SystemListener } from '../network/network.ts';
@@ -103,8 +102,7 @@ export class BusyProbes {
   #takeBack(text: string, handle: object | null): void {
     if (handle === null) return;
     const [index, input = ''] = text.split(' ');
-    const options = { handle, allowHalfOpen: true };
-    const socket = new Socket(options);
+    const socket = socketOf(handle);
     if (this.#isClosed) return void socket.destroy();
     socket.unshift(Buffer.from(input, 'base64'));
     this.#options.listeners[Number(index)]?.accept(socket);

@@ -1,10 +1,9 @@
 // Threads share their descriptors, and each socket object closes its own. So a socket can move to
-// another thread only as a duplicate, which Node.js 20 makes only for the handles that cross an IPC
+// another thread only as a duplicate, which Node.js makes for the handles that cross an IPC
 // pipe. Its public API has such pipes only between processes, so this file uses the bindings.
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
-import type { Socket } from 'node:net';
+import { createServer, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -38,6 +37,10 @@ interface Handle {
 const binding = (name: string) =>
   (process as unknown as { binding(name: string): Bindings }).binding(name);
 export const handleOf = (socket: object) => (socket as { _handle: Handle })._handle;
+
+/** Wraps a handle that has been received. The types of Node.js know only bound handles. */
+export const socketOf = (handle: object, options: { readonly pauseOnCreate?: boolean } = {}) =>
+  new Socket({ handle: handle as never, allowHalfOpen: true, ...options });
 
 /** A server in a worker of node:cluster has none, and sending its handle would abort Node.js. */
 export const hasDescriptor = (server: object) => handleOf(server).fd >= 0;

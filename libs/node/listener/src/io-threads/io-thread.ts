@@ -1,9 +1,9 @@
 // The program of an I/O thread. It reads and writes sockets, and knows nothing of their protocol.
-import { Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { parentPort, workerData } from 'node:worker_threads';
 import { ConnectionMap } from '@kiwi/redis-server/connection';
 import { tlsHandshakes } from '../tls/tls-handshakes.ts';
-import { connectLine } from './descriptors.ts';
+import { connectLine, socketOf } from './descriptors.ts';
 import { order, report } from './messages.ts';
 import type { ThreadData } from './messages.ts';
 import { RingReader, RingWriter } from './ring.ts';
@@ -26,8 +26,7 @@ const shakeHands =
 connectLine(path, (text, handle) => {
   const id = Number.parseInt(text);
   if (handle === null) return reports.send(report.closed, id);
-  const options = { handle, allowHalfOpen: true, pauseOnCreate: true };
-  const socket = new Socket(options);
+  const socket = socketOf(handle, { pauseOnCreate: true });
   sockets.set(id, new ServedSocket(reports, id, socket));
   socket.on('close', () => {
     sockets.delete(id);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { exponentialBounds, FastHistogram } from './histogram.ts';
 
 describe('a fast histogram', () => {
@@ -18,8 +18,8 @@ describe('a fast histogram', () => {
     expect(histogram.sum).toBe(11);
   });
 
-  test('counts each value exactly once', () => {
-    fc.assert(
+  test('counts each value exactly once', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(1000)), (values) => {
         const histogram = new FastHistogram(exponentialBounds(1, 2, 8));
         for (const value of values) histogram.observe(value);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CheckpointStorage, defaultLimits } from '../index.ts';
 import type { CheckpointLimits, FileSystem } from '../index.ts';
 import { agedDisk } from '../testing/aged-disk.ts';
@@ -121,7 +121,7 @@ describe('Rewriting', () => {
     const histories = fc.array(fc.array(key, { maxLength: 4 }), { maxLength: 40, size: 'max' });
     const budgets = fc.constantFrom(1, 100, 500, Infinity);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         histories,
         fc.integer({ min: 1, max: 6 }),
         budgets,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeEntry, EntryEncoder } from './entry-reader.ts';
 import { entryKey, hardStateKey, isEntryKey, numberOfKey, recordKey, termKey } from './keys.ts';
 import { decodeRecord, encodeRecord } from './record.ts';
@@ -8,8 +8,8 @@ import { decodeRecord, encodeRecord } from './record.ts';
 const number = fc.oneof(fc.nat(1000), fc.maxSafeNat());
 
 describe('Keys', () => {
-  it('sort like their numbers, with the hard state directly after its entry', () => {
-    fc.assert(
+  it('sort like their numbers, with the hard state directly after its entry', async () => {
+    await fc.assert(
       fc.property(number, number, (a, b) => {
         fc.pre(a < b);
         const sorted = [entryKey(a), hardStateKey(a), entryKey(b), hardStateKey(b)];
@@ -19,8 +19,8 @@ describe('Keys', () => {
     );
   });
 
-  it('decode to their number and distinguish entries from hard states', () => {
-    fc.assert(
+  it('decode to their number and distinguish entries from hard states', async () => {
+    await fc.assert(
       fc.property(number, (index) => {
         expect(numberOfKey(entryKey(index))).toBe(index);
         expect(numberOfKey(hardStateKey(index))).toBe(index);
@@ -50,8 +50,8 @@ describe('An entry', () => {
     { minLength: 1, maxLength: 5 },
   );
 
-  it('is decoded unchanged, whatever was encoded before it', () => {
-    fc.assert(
+  it('is decoded unchanged, whatever was encoded before it', async () => {
+    await fc.assert(
       fc.property(entries, (list) => {
         const encoder = new EntryEncoder();
         for (const entry of list) {
@@ -63,8 +63,8 @@ describe('An entry', () => {
     );
   });
 
-  it('is rejected when a byte has changed, when it is truncated, or under another key', () => {
-    fc.assert(
+  it('is rejected when a byte has changed, when it is truncated, or under another key', async () => {
+    await fc.assert(
       fc.property(entries, fc.nat(), fc.integer({ min: 1, max: 255 }), ([entry], place, mask) => {
         if (entry === undefined) return;
         const key = entryKey(entry.index);

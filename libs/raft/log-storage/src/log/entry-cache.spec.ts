@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { EntryCache } from './entry-cache.ts';
 
 function entry(index: number, bytes: number): Entry {
@@ -8,13 +8,13 @@ function entry(index: number, bytes: number): Entry {
 }
 
 describe('The cache of recent entries', () => {
-  it('holds the newest entries within its bound, consecutive up to the last', () => {
+  it('holds the newest entries within its bound, consecutive up to the last', async () => {
     const step = fc.oneof(
       fc.record({ do: fc.constant('append' as const), n: fc.nat(800) }),
       fc.record({ do: fc.constant('truncate' as const), n: fc.nat(6) }),
       fc.record({ do: fc.constant('compact' as const), n: fc.nat(6) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const cache = new EntryCache(2000);
         let first = 1;

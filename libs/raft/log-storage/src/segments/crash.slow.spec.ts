@@ -6,7 +6,7 @@ import type { KiwiError } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import type { LogStorage, StoredLog } from '@kiwi/raft-core';
 import { inSoak } from '@kiwi/test-needs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyLogHistory, ModelLog } from '../testing/model-log.ts';
 import type { LogStep } from '../testing/model-log.ts';
 import { SimulatedSegmentDisk } from '../testing/simulated-segment-disk.ts';
@@ -117,7 +117,7 @@ describe('A log in segments', () => {
 
   it('has every acknowledged write after a power loss at any operation, and continues from there', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, steps, point, fc.nat(), async (before, after, share, seed) => {
+      fc.property(steps, steps, point, fc.nat(), async (before, after, share, seed) => {
         const name = `power-${runs++}`;
         const killAt = 1 + Math.floor(share * (await operationsOf(before, `${name}-whole`)));
         const history = new History();
@@ -157,7 +157,7 @@ describe('A log in segments', () => {
 
   it('opens again after any operation that failed, with every acknowledged write on the disk', async () => {
     await fc.assert(
-      fc.asyncProperty(steps, point, fc.nat(), async (list, share, seed) => {
+      fc.property(steps, point, fc.nat(), async (list, share, seed) => {
         const name = `failure-${runs++}`;
         const failAt = 1 + Math.floor(share * (await operationsOf(list, `${name}-whole`)));
         const history = new History();

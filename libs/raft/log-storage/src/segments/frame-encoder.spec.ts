@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { packr } from '../database/record.ts';
 import { FrameEncoder } from './frame-encoder.ts';
 import { decodeFrame, frameHeadBytes } from './frame.ts';
@@ -44,13 +44,18 @@ function check(
   expect(packed.equals(packr.pack(packr.unpack(packed)))).toBe(true);
 }
 
-test.each([32, 100, 4096])('frames have the bytes of msgpackr, with a buffer of %d', (bytes) => {
-  const encoder = new FrameEncoder(bytes);
-  const changes = fc.array(change, { maxLength: 20, size: 'max' });
-  fc.assert(
-    fc.property(number, changes, fc.array(fc.uint8Array()), (...frame) => check(encoder, ...frame)),
-  );
-});
+test.each([32, 100, 4096])(
+  'frames have the bytes of msgpackr, with a buffer of %d',
+  async (bytes) => {
+    const encoder = new FrameEncoder(bytes);
+    const changes = fc.array(change, { maxLength: 20, size: 'max' });
+    await fc.assert(
+      fc.property(fc.tuple(number, changes, fc.array(fc.uint8Array())), (frame) =>
+        check(encoder, ...frame),
+      ),
+    );
+  },
+);
 
 test('a frame holds more entries than an array of 16 bits', () => {
   const entry = { term: 1, kind: 'noop', bytes: 0, checksum: 0 } as const;

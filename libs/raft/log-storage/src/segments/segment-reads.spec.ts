@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Entry } from '@kiwi/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { SimulatedSegmentDisk } from '../testing/simulated-segment-disk.ts';
 import { SegmentLogStorage } from './segment-log-storage.ts';
 
@@ -99,7 +99,7 @@ describe('Reading a log in segments from the disk', () => {
       bytesMax: fc.constantFrom(0, 100, 1_000, 60_000, 100_000, 1e6),
     });
     await fc.assert(
-      fc.asyncProperty(frames, fc.array(range, { maxLength: 6 }), async (lengths, ranges) => {
+      fc.property(frames, fc.array(range, { maxLength: 6 }), async (lengths, ranges) => {
         const { storage, written } = await logOf(lengths);
         for (const { from: share, count, bytesMax } of ranges) {
           const from = 1 + Math.floor(share * written.length);

@@ -8,7 +8,7 @@ import type {
   StoredMembership,
 } from '@kiwi/raft-core';
 import { drawAge } from '@kiwi/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** An operation on a log. */
 export type LogStep =

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Quorum } from './quorum.ts';
 import type { Member, NodeId } from './types.ts';
 
@@ -55,10 +55,10 @@ describe('Quorum', () => {
     expect(quorum(['a']).isOnly('b')).toBe(false);
   });
 
-  it('finds the same value as trying every candidate by brute force', () => {
+  it('finds the same value as trying every candidate by brute force', async () => {
     const half = fc.uniqueArray(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 7 });
     const values = fc.array(fc.nat({ max: 9 }), { minLength: 7, maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(half, fc.option(half), values, (incoming, outgoing, held) => {
         const names = (ids: readonly number[]) => ids.map(String);
         const q = quorum(names(incoming), names(outgoing ?? []));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RaftLog } from './raft-log.ts';
 import { entry } from './testing/test-core.ts';
 import type { Term } from './types.ts';
@@ -157,13 +157,13 @@ describe('RaftLog', () => {
     expect(l.memoryBytes).toBeLessThan(200);
   });
 
-  it('behaves like an array of terms under appends, truncations and eviction', () => {
+  it('behaves like an array of terms under appends, truncations and eviction', async () => {
     const command = fc.oneof(
       fc.record({ type: fc.constant('append'), n: fc.integer({ min: 1, max: 5 }) }),
       fc.record({ type: fc.constant('truncate'), n: fc.integer({ min: 1, max: 5 }) }),
       fc.record({ type: fc.constant('persist'), n: fc.integer({ min: 0, max: 9 }) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
         const l = log([], 1500);
         const model: Term[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ManualClock, promisesSettled } from '@kiwi/kernel/testing';
 import { entry } from '../core/testing/test-core.ts';
 import type { Entry, WriteTicket } from '../core/types.ts';
@@ -112,7 +112,7 @@ describe('DiskWriter', () => {
       expect(await storage.read(1, model.length, Infinity)).toEqual(model);
       expect(storage.writes.length).toBeLessThanOrEqual(2);
     };
-    await fc.assert(fc.asyncProperty(lengths, check), { numRuns: 50 });
+    await fc.assert(fc.property(lengths, check), { numRuns: 50 });
   });
 
   it('measures each write', async () => {

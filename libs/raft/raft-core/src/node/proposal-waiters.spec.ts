@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Entry } from '../core/types.ts';
 import { Proposal } from './gathered-proposals.ts';
 import type { Outcome } from './requests.ts';
@@ -114,8 +114,8 @@ class History {
   }
 }
 
-it('every proposal is settled once: with its result if it was applied, otherwise rejected', () => {
-  fc.assert(
+it('every proposal is settled once: with its result if it was applied, otherwise rejected', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const history = new History();
       for (const next of steps) history.carryOut(next);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bytes } from '../core/testing/test-core.ts';
 import type { NodeId } from '../core/types.ts';
 import { FailingStorage } from './testing/test-storages.ts';
@@ -139,7 +139,7 @@ for (const [size, runs] of [
 ] as const) {
   it(`${size} node(s) keep every acknowledged write exactly once, whichever disks fail and when`, async () => {
     await fc.assert(
-      fc.asyncProperty(actions, fc.boolean(), (list, snapshots) => check(size, list, snapshots)),
+      fc.property(actions, fc.boolean(), (list, snapshots) => check(size, list, snapshots)),
       { numRuns: runs, seed: 20261122 },
     );
   }, 60_000);

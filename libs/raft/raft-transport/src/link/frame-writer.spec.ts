@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FrameBatch } from '../wire/frames.ts';
 import { batchBytesMax, FrameWriter } from './frame-writer.ts';
 
@@ -106,7 +106,7 @@ describe('FrameWriter', () => {
     const size = fc.integer({ min: 1, max: batchBytesMax });
     const step = fc.oneof({ weight: 5, arbitrary: size }, fc.constant('finish' as const));
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
         stream = new HeldStream();
         const writer = new FrameWriter<number>(stream, 8 * batchBytesMax);
         const accepted: number[] = [];

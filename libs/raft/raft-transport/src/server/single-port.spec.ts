@@ -19,7 +19,7 @@ const preface = Buffer.from('PRI * HTTP/2.0');
  * protocols elsewhere.
  */
 function sniff(socket: Socket, transport: GrpcTransport): void {
-  socket.once('data', (chunk) => {
+  socket.once('data', (chunk: Buffer) => {
     socket.pause();
     socket.unshift(chunk);
     if (chunk.subarray(0, preface.length).equals(preface)) transport.server.attach(socket);
@@ -66,7 +66,7 @@ describe('a transport behind a port it does not own', () => {
     const socket = connect(port, '127.0.0.1');
     socket.write('PING\r\n');
     const [reply] = await new Promise<Buffer[]>((resolve) =>
-      socket.once('data', (chunk) => resolve([chunk])),
+      socket.once('data', (chunk: Buffer) => resolve([chunk])),
     );
     expect(reply?.toString()).toBe('+PONG\r\n');
     socket.destroy();

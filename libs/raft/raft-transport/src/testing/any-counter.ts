@@ -1,5 +1,5 @@
 import { ageBoundaries } from '@kiwi/simulation';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** An index, term or id: small, next to a boundary, of ten years of load, or up to 2^53 - 1. */
 export const anyCounter: fc.Arbitrary<number> = fc.oneof(

@@ -43,7 +43,7 @@ transport.onPeerState((_peer, event) => report({ event }));
 process.on('message', (order: ChildOrder) => {
   if ('setPeers' in order) transport.setPeers(order.setPeers);
   else if ('computeMs' in order) compute(order.computeMs);
-  else void transport.stop().then(() => process.disconnect());
+  else void transport.stop().then(() => process.disconnect?.());
 });
 await transport.start({
   message: () => report({ event: 'message' }),

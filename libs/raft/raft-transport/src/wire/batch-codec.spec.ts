@@ -1,6 +1,6 @@
 import type { MethodDefinition } from '@grpc/grpc-js';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCounter } from '../testing/any-counter.ts';
 import { peerBatchCodec, raftBatchCodec } from './batch-codec.ts';
 import type { FrameBatch, PeerFrame, RaftFrame, WireSnapshot } from './frames.ts';
@@ -140,18 +140,18 @@ function bare(value: unknown): unknown {
   return Object.fromEntries(fields.map(([name, field]) => [name, bare(field)]));
 }
 
-function checkAgainst<F extends object>(
+async function checkAgainst<F extends object>(
   generic: Generic<F>,
   codec: ReturnType<typeof raftBatchCodec> | ReturnType<typeof peerBatchCodec>,
   frame: fc.Arbitrary<F>,
-): void {
+): Promise<void> {
   const { encode, decode, encoderOfStream } = codec as unknown as {
     encode(batch: FrameBatch<F>): Buffer;
     decode(bytes: Buffer): FrameBatch<F>;
     encoderOfStream(): (batch: FrameBatch<F>) => Buffer;
   };
   const streamEncode = encoderOfStream();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { maxLength: 6 }), (frames) => {
       const expected = bare({ frames });
       expect(bare(generic.requestDeserialize(encode({ frames })))).toEqual(expected);
@@ -170,12 +170,12 @@ function aSnapshot(bytes: number): WireSnapshot {
 }
 
 describe('the codec of batches', () => {
-  test('agrees with proto-loader on Raft frames, both ways', () => {
-    checkAgainst(genericRaft, raftCodec, raftFrame);
+  test('agrees with proto-loader on Raft frames, both ways', async () => {
+    await checkAgainst(genericRaft, raftCodec, raftFrame);
   });
 
-  test('agrees with proto-loader on peer frames, both ways', () => {
-    checkAgainst(genericPeer, peerCodec, peerFrame);
+  test('agrees with proto-loader on peer frames, both ways', async () => {
+    await checkAgainst(genericPeer, peerCodec, peerFrame);
   });
 
   test('skips fields that a later version may add', () => {
@@ -218,7 +218,7 @@ describe('the codec of batches', () => {
     expect(peerCodec.decode(Buffer.from([0x0a, 0])).frames).toHaveLength(1);
   });
 
-  test('throws on truncated or garbled input, and never reads past the end', () => {
+  test('throws on truncated or garbled input, and never reads past the end', async () => {
     const append = {
       term: 1,
       prevLogIndex: 300,
@@ -233,7 +233,7 @@ describe('the codec of batches', () => {
       }
     }
     let decoded = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => {
         for (const { decode } of [raftCodec, peerCodec]) {
           try {

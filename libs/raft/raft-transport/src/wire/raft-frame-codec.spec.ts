@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Entry, RaftMessage } from '@kiwi/raft-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { anyCounter } from '../testing/any-counter.ts';
 import { frameOfMessage, messageBytes, messageOfFrame } from './raft-frame-codec.ts';
 import { loadNodeServices } from './services.ts';
@@ -124,8 +124,8 @@ const withDirectories = fc
 const anyMessage: fc.Arbitrary<RaftMessage> = fc.oneof(plainMessage, withDirectories);
 
 describe('the wire form of Raft messages', () => {
-  test('returns the original after encoding and decoding, for any message and any batch', () => {
-    fc.assert(
+  test('returns the original after encoding and decoding, for any message and any batch', async () => {
+    await fc.assert(
       fc.property(fc.array(anyMessage, { maxLength: 6 }), (messages) => {
         expect(throughTheWire(messages)).toEqual(messages);
       }),
@@ -133,8 +133,8 @@ describe('the wire form of Raft messages', () => {
     );
   });
 
-  test('is a concatenation: two batches one after the other are one batch', () => {
-    fc.assert(
+  test('is a concatenation: two batches one after the other are one batch', async () => {
+    await fc.assert(
       fc.property(fc.array(anyMessage), fc.array(anyMessage), (first, second) => {
         const encode = (messages: readonly RaftMessage[]): Buffer =>
           replicate.requestSerialize({ frames: messages.map(frameOfMessage) });
@@ -164,8 +164,8 @@ describe('the wire form of Raft messages', () => {
     expect(messageBytes(message)).toBeLessThanOrEqual(bytes + 64 + 32 * entries);
   };
 
-  test('estimates the size of a message within a few per cent, and never far below', () => {
-    fc.assert(fc.property(anyMessage, checkSize));
+  test('estimates the size of a message within a few per cent, and never far below', async () => {
+    await fc.assert(fc.property(anyMessage, checkSize));
   });
 
   test.each([

@@ -1,15 +1,15 @@
 import { deepStrictEqual } from 'node:assert';
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { codecOf } from './codec.ts';
 
 const codec = codecOf('state');
 const copy = <T>(value: T) => codec.decode(codec.encode(value)) as T;
 
-it('keeps plain data exactly', () => {
+it('keeps plain data exactly', async () => {
   const kinds = { withBigInt: true, withMap: true, withSet: true, withNullPrototype: true };
   const isKept = (value: unknown) => deepStrictEqual(copy(value), value);
-  fc.assert(fc.property(fc.anything(kinds), isKept), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.anything(kinds), isKept), { seed: 1, numRuns: 300 });
   isKept([-0, NaN, 2 ** 53, 2n ** 80n, undefined, new Date(5), Buffer.of(1), Uint8Array.of(2)]);
   isKept(['\ud83d'.repeat(99), '\ufeff'.repeat(99), JSON.parse('{"__proto__":{"a":1}}')]);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { codecOf } from './codec.ts';
 import { digestOf } from './digest.ts';
 
@@ -26,12 +26,12 @@ it('is the same in every release of Kiwi and Node.js', () => {
   expect(digestOf(values)).toBe(-933_895_080);
 });
 
-it('survives a snapshot', () => {
+it('survives a snapshot', async () => {
   const codec = codecOf('state');
   const kinds = { withBigInt: true, withMap: true, withSet: true, withNullPrototype: true };
   const isKept = (value: unknown) =>
     digestOf(codec.decode(codec.encode(value))) === digestOf(value);
-  fc.assert(fc.property(fc.anything(kinds), isKept), { seed: 1, numRuns: 300 });
+  await fc.assert(fc.property(fc.anything(kinds), isKept), { seed: 1, numRuns: 300 });
 });
 
 it('ignores the order of keys, and whether equal objects are shared', () => {

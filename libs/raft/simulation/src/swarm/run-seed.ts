@@ -85,7 +85,7 @@ export function runSeed(options: SeedOptions): SeedReport {
   const workload = new Workload(cluster, plan.workload, random.fork());
   const nemesis = new Nemesis(cluster, plan.nemesis, random.fork());
   let violation: ViolationError | null = null;
-  let events = 0;
+  let events: number;
   try {
     if (plan.quiet) runQuietly(cluster, workload, options.events);
     else {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { VirtualTime } from './virtual-time.ts';
 
 describe('VirtualTime', () => {
-  it('returns items by time, and those of the same time in the order of insertion', () => {
-    fc.assert(
+  it('returns items by time, and those of the same time in the order of insertion', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 200 }), (delays) => {
         const time = new VirtualTime<{ at: number; order: number }>();
         delays.forEach((at, order) => time.schedule(at, { at, order }));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeBatch, encodeBatch } from './published-codec.ts';
 
 const bytes = fc.uint8Array().map((array) => Buffer.from(array).toString('latin1'));
@@ -14,8 +14,8 @@ const messages = fc.array(
 );
 
 describe('published messages between nodes', () => {
-  it('arrive unchanged', () => {
-    fc.assert(
+  it('arrive unchanged', async () => {
+    await fc.assert(
       fc.property(messages, (sent) => {
         const batch = { incarnation: 2 ** 50, position: 7, messages: sent };
         expect(decodeBatch(encodeBatch(batch))).toEqual(batch);
@@ -23,8 +23,8 @@ describe('published messages between nodes', () => {
     );
   });
 
-  it('are rejected when truncated, and never read past their end', () => {
-    fc.assert(
+  it('are rejected when truncated, and never read past their end', async () => {
+    await fc.assert(
       fc.property(messages, fc.nat(), (sent, cut) => {
         const whole = encodeBatch({ incarnation: 1, position: 7, messages: sent });
         const part = whole.subarray(0, cut % whole.length);

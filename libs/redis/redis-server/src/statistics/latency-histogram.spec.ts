@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CommandTiming } from './command-timing.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 
@@ -7,8 +7,8 @@ const times = fc.array(fc.double({ min: 0.001, max: 2_000_000, noNaN: true }), {
 const second = 1_000_000;
 
 describe('LatencyHistogram', () => {
-  it('computes percentiles to about 6 %, and counts more than a second as a second', () => {
-    fc.assert(
+  it('computes percentiles to about 6 %, and counts more than a second as a second', async () => {
+    await fc.assert(
       fc.property(times, fc.double({ min: 0, max: 100, noNaN: true }), (all, percent) => {
         const histogram = new LatencyHistogram();
         for (const time of all) histogram.record(time, 1);

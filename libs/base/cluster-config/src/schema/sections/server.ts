@@ -12,7 +12,7 @@ import {
 } from '../declaration.ts';
 
 /**
- * The longest string of Node.js 20 (`buffer.constants.MAX_STRING_LENGTH`), 24 bytes short of the
+ * The longest string of Node.js (`buffer.constants.MAX_STRING_LENGTH`), 24 bytes short of the
  * 512 MB of Redis.
  */
 export const stringBytesMax = 0x1fff_ffe8;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { revision } from '@kiwi/keyspace';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dataCommands } from '../../data-commands.ts';
 import { CommandRunner } from '../../testing/run.ts';
 
@@ -57,9 +57,9 @@ describe.each(types)('$scan', ({ scan, add, remove, step }) => {
     expect(pagesOf(shrunk, 2)).toEqual(pagesOf(filled(namesUpTo(700)), 2));
   });
 
-  it('returns each lasting element once while the collection grows or shrinks', () => {
+  it('returns each lasting element once while the collection grows or shrinks', async () => {
     const sizes = fc.integer({ min: 0, max: 900 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, sizes, fc.integer({ min: 10, max: 60 }), (before, after, count) => {
         const lasting = namesUpTo(100);
         const runner = filled([...lasting, ...namesUpTo(before, String)]);

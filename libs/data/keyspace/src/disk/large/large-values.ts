@@ -121,7 +121,7 @@ export class LargeValues implements BusyOwner {
    * it has crossed the size from which values are indexed, or is indexed in another table.
    */
   formOf(value: HeapValue, indexedBytesMin: number): HeapValue {
-    let form = value;
+    let form: HeapValue;
     if (shouldBeIndexed(value, indexedBytesMin)) {
       form = this.#index(this.early.take(value) ?? indexedCopy(value, this.#recordsFor()));
     } else if (!isIndexedCollection(value)) return value;

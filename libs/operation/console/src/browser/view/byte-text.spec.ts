@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { byteStringOf, shown, textOf } from './byte-text.ts';
 
 describe('text and byte strings', () => {
-  test('any visible text survives the way to the server and back', () => {
-    fc.assert(
+  test('any visible text survives the way to the server and back', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         const byteString = byteStringOf(text);
         expect(byteString).toBe(Buffer.from(text, 'utf8').toString('latin1'));

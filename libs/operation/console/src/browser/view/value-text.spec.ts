@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { editableOf, editedValue } from './value-text.ts';
 
 test.each([
@@ -13,9 +13,9 @@ test.each([
   expect(editedValue(before, text)).toBe(expected);
 });
 
-test('an edit stores the typed text, and an unedited text keeps its bytes', () => {
+test('an edit stores the typed text, and an unedited text keeps its bytes', async () => {
   const values = fc.string({ unit: fc.constantFrom('a', 'b', '\n', '\r\n') });
-  fc.assert(
+  await fc.assert(
     fc.property(values, values, (before, other) => {
       const text = editableOf(other) as string;
       expect(editableOf(editedValue(before, text))).toBe(text);

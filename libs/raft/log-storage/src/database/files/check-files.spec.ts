@@ -2,7 +2,7 @@ import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Level } from 'level';
 import { checkFiles } from './check-files.ts';
 import { firstDamageOfTable, LogFileReader } from './leveldb-files.ts';
@@ -71,25 +71,25 @@ describe('The check of LevelDB’s files', () => {
     expect(await checkFiles(join(directory, 'missing'))).toEqual([]);
   });
 
-  it('finds every changed bit of the blocks of a table', () => {
-    fc.assert(
+  it('finds every changed bit of the blocks of a table', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: table.length - footerBytes - 1 }), bit, (at, which) => {
         expect(firstDamageOfTable(flipped(table, at, which))).not.toBeNull();
       }),
     );
   });
 
-  it('finds a truncated table', () => {
-    fc.assert(
+  it('finds a truncated table', async () => {
+    await fc.assert(
       fc.property(fc.nat({ max: table.length - 1 }), (length) => {
         expect(firstDamageOfTable(table.subarray(0, length))).not.toBeNull();
       }),
     );
   });
 
-  it('finds every changed bit of a log before its last record', () => {
+  it('finds every changed bit of a log before its last record', async () => {
     const lastRecordBytes = 100_000 + 500;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: log.length - lastRecordBytes }), bit, (at, which) => {
         const { damagedAt } = readLogFile(flipped(log, at, which));
         // Up to six meaningless bytes may follow the last fragment of a block.
@@ -100,9 +100,9 @@ describe('The check of LevelDB’s files', () => {
     );
   });
 
-  it('treats a log that ends anywhere as one whose process died, and keeps the records before', () => {
+  it('treats a log that ends anywhere as one whose process died, and keeps the records before', async () => {
     const whole = readLogFile(log).records;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: log.length }), (length) => {
         const { records, damagedAt } = readLogFile(log.subarray(0, length));
         expect(damagedAt).toBeNull();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseScenario, renderScenario } from './scenario-file.ts';
 
 const story = `A title.
@@ -37,9 +37,9 @@ describe('a scenario file', () => {
     );
   });
 
-  it('does not change if its transcripts are as expected', () => {
+  it('does not change if its transcripts are as expected', async () => {
     const line = fc.constantFrom('', 'prose', '> a command', '    output', '  half');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line), (lines) => {
         const text = lines.join('\n');
         const parts = parseScenario(text);

@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { categories } from '@kiwi/access-control';
 import { randomCommands } from '@kiwi/redis-oracle';
 import { plainReply } from '@kiwi/resp-protocol/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describeWithRecording, observing } from '../../testing/recorded-redis.ts';
 
 const seeds = [1, 2, 3, 16];
@@ -82,7 +82,7 @@ describeWithRecording('Random rules', {}, ({ recording, kiwi }) => {
   });
 
   it.each(seeds)('mean the same to redis-server (seed %i)', async (seed) => {
-    const changes = fc.sample(fc.array(rule, { maxLength: 8 }), {
+    const changes = await fc.sample(fc.array(rule, { maxLength: 8 }), {
       seed,
       numRuns: usersPerSeed * 6,
     });

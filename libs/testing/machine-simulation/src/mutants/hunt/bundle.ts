@@ -29,7 +29,7 @@ export async function bundle(edited: ReadonlyMap<string, string>): Promise<strin
     write: false,
     format: 'cjs',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'silent',
   });
   const sections = (outputFiles[0]?.text ?? '').split(/^(?=\/\/ \S+\.[cm]?[jt]s$)/m).map((code) => {

@@ -17,19 +17,14 @@ const compileTo = (type) => [
   },
 ];
 
-const onlyEsModules =
-  'cborg|commander|connect-redis|fast-check|redis-semaphore|robust-predicates|s3mini';
+const onlyEsModules = 'cborg|commander|fast-check|robust-predicates|s3mini';
 
 /** Jest loads ES modules only with a flag of Node.js, so `npx jest` gets CommonJS. */
 const stockLoader = {
   setupFiles: [require.resolve('./tools/jest/sandbox.cjs')],
   transform: { [`\\.ts$|node_modules.(${onlyEsModules}).+js$`]: compileTo('commonjs') },
   transformIgnorePatterns: [],
-  // These export nothing to `require`.
-  moduleNameMapper: {
-    '^cborg$': join(__dirname, 'node_modules/cborg/cborg.js'),
-    '^connect-redis$': join(__dirname, 'node_modules/connect-redis/dist/connect-redis.js'),
-  },
+  moduleNameMapper: { '^cborg$': join(__dirname, 'node_modules/cborg/cborg.js') },
 };
 
 /** `npm test` sets that flag, and runs many specs in less than half the time. */

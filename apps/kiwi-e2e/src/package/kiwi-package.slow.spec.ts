@@ -195,7 +195,8 @@ describe('Kiwi keeps its own timers and clock', () => {
     );
     const limits = ['--testTimeout=50000', '--hookTimeout=50000'];
     const args = ['run', 'vitest.test', '--reporter=json', '--no-cache', ...limits];
-    const report = project.node('node_modules/vitest/vitest.mjs', ...args);
+    project.node('node_modules/vitest/vitest.mjs', ...args, '--outputFile=report.json');
+    const report = await project.read('report.json');
     expect(JSON.parse(report)).toMatchObject({ success: true, numPassedTests: 4 });
   }, 120_000);
 });

@@ -8,7 +8,7 @@ import { RequestParser } from './request-parser.ts';
 function parse(parser: RequestParser, ...chunks: (string | Buffer)[]): string[][] {
   const commands: string[][] = [];
   for (const chunk of chunks) {
-    parser.feed(typeof chunk === 'string' ? Buffer.from(chunk, 'latin1') : chunk);
+    parser.feed(chunk);
     for (let args = parser.next(); args !== null; args = parser.next()) commands.push(args);
   }
   return commands;

@@ -131,9 +131,10 @@ export class RequestParser {
 
   /**
    * Adds the next bytes from the client. The chunk must not be changed afterwards. Ignored after an
-   * error.
+   * error. A string must be a byte string, as from a socket with the encoding `latin1`.
    */
-  feed(chunk: Buffer): void {
+  feed(bytes: Buffer | string): void {
+    const chunk = typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes;
     if (this.fault !== null || chunk.length === 0) return;
     if (this.rest !== null) this.pull(this.rest.length);
     if (this.start === this.end) {

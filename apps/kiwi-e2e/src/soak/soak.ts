@@ -45,8 +45,7 @@ async function run(
   const over = new AbortController();
   const { signal } = over;
   setMaxListeners(0, signal);
-  let end: (error: unknown) => void = () => undefined;
-  const failed = new Promise<never>((_, reject) => (end = reject));
+  const { promise: failed, reject: end } = Promise.withResolvers<never>();
   interrupt?.addEventListener('abort', () => end(interrupt.reason), { signal });
   let hasFailed = false;
   const fail = (error: unknown) => {

@@ -26,8 +26,8 @@ export class LoadingWatch {
   readonly #timer: NodeJS.Timeout;
 
   constructor() {
-    let reject: (error: ConfigError) => void = () => undefined;
-    this.exceeded = new Promise((_resolve, fail) => (reject = fail));
+    const { promise, reject } = Promise.withResolvers<never>();
+    this.exceeded = promise;
     // The promise may reject when it is no longer awaited.
     this.exceeded.catch(() => undefined);
     setSafetyFlags();

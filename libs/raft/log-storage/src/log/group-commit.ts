@@ -92,11 +92,6 @@ export class GroupCommit<Content> {
 }
 
 function newGroup<Content>(content: Content): Group<Content> {
-  let resolve: () => void = () => undefined;
-  let reject: (error: StorageError) => void = () => undefined;
-  const done = new Promise<void>((onDone, onError) => {
-    resolve = onDone;
-    reject = onError;
-  });
+  const { promise: done, resolve, reject } = Promise.withResolvers<void>();
   return { content, bytes: 0, done, resolve, reject };
 }

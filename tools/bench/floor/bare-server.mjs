@@ -79,21 +79,20 @@ function groupCommit(written, synced) {
 }
 
 function follow() {
-  const server = createHttp2Server().on(
-    'stream',
-    (/** @type {import('node:http2').ServerHttp2Stream} */ stream) => {
-      stream.respond();
-      const append = groupCommit(
-        () => undefined,
-        (count) => stream.write(`*1\r\n$${String(count).length}\r\n${count}\r\n`),
-      );
-      const read = commandReader(([, key = '', value = ''], frame) => {
-        data.set(key, value);
-        append(frame);
-      });
-      stream.on('data', read).on('error', () => undefined);
-    },
-  );
+  /** @param {import('node:http2').ServerHttp2Stream} stream */
+  const serve = (stream) => {
+    stream.respond();
+    const append = groupCommit(
+      () => undefined,
+      (count) => stream.write(`*1\r\n$${String(count).length}\r\n${count}\r\n`),
+    );
+    const read = commandReader(([, key = '', value = ''], frame) => {
+      data.set(key, value);
+      append(frame);
+    });
+    stream.on('data', read).on('error', () => undefined);
+  };
+  const server = createHttp2Server().on('stream', serve);
   server.listen(Number(port), '127.0.0.1', () => console.log('listening'));
 }
 

@@ -15,7 +15,7 @@ function serve(socket: Socket): void {
   const reply = new ReplyEncoder();
   reply.protocol = 3;
   socket.on('error', () => undefined);
-  socket.on('data', (chunk: Buffer) => {
+  socket.on('data', (chunk) => {
     parser.feed(chunk);
     for (let args = parser.next(); args !== null; args = parser.next()) {
       if (args[0] === 'ECHO') reply.bulk(args[1] ?? '');

@@ -12,9 +12,8 @@ describe('a selection amid writes, pins and compactions', () => {
   }, 600_000);
 
   it('equals the naive scan in many small histories', async () => {
-    for (const [i, seed] of (
-      await fc.sample(fc.integer(), { numRuns: inSoak(100, 6) })
-    ).entries()) {
+    const seeds = await fc.sample(fc.integer(), { numRuns: inSoak(100, 6) });
+    for (const [i, seed] of seeds.entries()) {
       const size = { keys: 10 + 30 * (i % 3), shards: 1 + (i % 4), queries: 500 };
       expect(checkRandomHistory(seed, size)).toBeGreaterThan(0.3);
     }

@@ -23,7 +23,7 @@ export class PartialRedis {
     const server = createServer((socket) => {
       const parser = new RequestParser();
       socket.on('error', () => undefined);
-      socket.on('data', (chunk: Buffer) => {
+      socket.on('data', (chunk) => {
         parser.feed(chunk);
         for (let args = parser.next(); args !== null; args = parser.next()) {
           const reply = replies[args.join(' ')];

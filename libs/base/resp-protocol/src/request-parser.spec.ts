@@ -8,7 +8,7 @@ import { RequestParser } from './request-parser.ts';
 function parse(parser: RequestParser, ...chunks: (string | Buffer)[]): string[][] {
   const commands: string[][] = [];
   for (const chunk of chunks) {
-    parser.feed(chunk);
+    parser.feed(typeof chunk === 'string' ? Buffer.from(chunk, 'latin1') : chunk);
     for (let args = parser.next(); args !== null; args = parser.next()) commands.push(args);
   }
   return commands;
@@ -26,6 +26,12 @@ function fault(bytes: string, parser = new RequestParser()): string | null {
 }
 
 describe('RequestParser', () => {
+  it('refuses decoded text, whose length differs from that of its bytes', () => {
+    const parser = new RequestParser();
+    expect(() => parser.feed('*1\r\n$2\r\né\r\n')).toThrow(/set no encoding on the socket/);
+    expect(parse(parser, 'PING\r\n')).toEqual([['PING']]);
+  });
+
   it('reads an array of bulk strings', () => {
     expect(parse(new RequestParser(), '*2\r\n$3\r\nGET\r\n$1\r\nk\r\n')).toEqual([['GET', 'k']]);
   });

@@ -131,10 +131,13 @@ export class RequestParser {
 
   /**
    * Adds the next bytes from the client. The chunk must not be changed afterwards. Ignored after an
-   * error. A string must be a byte string, as from a socket with the encoding `latin1`.
+   * error. The type is that of a socket's `data` event, but a string throws a `TypeError`, because
+   * decoding may have changed its bytes.
    */
-  feed(bytes: Buffer | string): void {
-    const chunk = typeof bytes === 'string' ? Buffer.from(bytes, 'latin1') : bytes;
+  feed(chunk: Buffer | string): void {
+    if (typeof chunk === 'string') {
+      throw new TypeError('RequestParser.feed needs a Buffer, so set no encoding on the socket.');
+    }
     if (this.fault !== null || chunk.length === 0) return;
     if (this.rest !== null) this.pull(this.rest.length);
     if (this.start === this.end) {

@@ -1,7 +1,14 @@
 #!/usr/bin/env node
 import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
+import { runtimeProblem } from '@kiwi/process-limits/runtime';
 import type * as Cli from './cli.ts';
 import { loadScript } from './load-script.ts';
+
+const problem = runtimeProblem();
+if (problem !== null) {
+  process.stderr.write(`kiwi: ${problem}\n`);
+  process.exit(1);
+}
 
 const argv = process.argv.slice(2);
 // The process of a node may start anew with other flags, so that comes before anything is loaded.

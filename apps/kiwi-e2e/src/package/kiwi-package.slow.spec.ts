@@ -7,7 +7,7 @@ import { EmptyProject, firstExample, pack, root } from './empty-project.ts';
 
 const manifest = JSON.parse(
   readFileSync(new URL('../../../../package.json', import.meta.url), 'utf8'),
-) as { version: string; dependencies: Record<string, string> };
+) as { version: string; engines: { node: string }; dependencies: Record<string, string> };
 const program = 'node_modules/kiwi/dist/kiwi.js';
 
 let project: EmptyProject;
@@ -129,6 +129,29 @@ void startKiwi({ port: '7379' });
     for (const file of ['types.mts', 'types.cts']) await project.write(file, code);
     await expect(project.compile('types.mts', 'types.cts')).resolves.toBeUndefined();
   }, 60_000);
+});
+
+describe('on a Node.js older than its package allows', () => {
+  const oldest = Number(/\d+/.exec(manifest.engines.node));
+  const older = `${oldest - 1}.9.0`;
+  const pretend = `Object.defineProperty(process.versions, 'node', { value: '${older}' });`;
+  const problem = `Kiwi needs Node.js ${oldest} or newer, but this is Node.js ${older}.`;
+
+  it('the command names the release that it needs', async () => {
+    await project.write('older.cjs', pretend);
+    expect(() => project.node('--require=./older.cjs', program, 'serve', '--help')).toThrow(
+      `kiwi: ${problem}`,
+    );
+  });
+
+  it.each(['startKiwi', 'startCluster'])('%s rejects with the same words', (name) => {
+    const code = `${pretend}
+      const { code, message } = await (await import('kiwi')).${name}().catch((error) => error);
+      console.log(code, message);`;
+    expect(project.node('--input-type=module', '-e', code)).toBe(
+      `KIWI_PLATFORM_UNSUPPORTED ${problem}\n`,
+    );
+  });
 });
 
 describe('Kiwi keeps its own timers and clock', () => {

@@ -1,4 +1,6 @@
 import { inspect } from 'node:util';
+import { ConfigError } from '@kiwi/kernel';
+import { runtimeProblem } from '@kiwi/process-limits/runtime';
 import type { KiwiCluster, KiwiNode } from './types.ts';
 import { badOption, closedError } from './options.ts';
 import type { Plan } from './options.ts';
@@ -7,6 +9,8 @@ import { ThreadClient } from './thread/thread-client.ts';
 
 /** Starts nodes in their thread, and returns the controls for their failures. */
 export async function embeddedCluster(plan: Plan): Promise<KiwiCluster> {
+  const problem = runtimeProblem();
+  if (problem !== null) throw new ConfigError('KIWI_PLATFORM_UNSUPPORTED', problem);
   const thread = ThreadClient.shared;
   const { cluster, nodes: started } = await thread.start(plan);
   const nodes = Object.freeze(started.map((node) => Object.freeze({ ...node })));

@@ -1,6 +1,6 @@
 import { chmod, stat, unlink } from 'node:fs/promises';
-import { createServer, Socket } from 'node:net';
-import type { ListenOptions } from 'node:net';
+import { createServer } from 'node:net';
+import type { ListenOptions, Socket } from 'node:net';
 import { systemNames } from '@kiwi/kernel/names';
 import { systemGrpc } from '@kiwi/raft-transport';
 import { connectSocket } from '@kiwi/redis-client';
@@ -26,7 +26,6 @@ async function listen(place: ListenPlace, accept: (socket: Socket) => void): Pro
 }
 
 async function listenAt(place: ListenOptions, accept: (socket: Socket) => void): Promise<OpenPort> {
-  generalizeSocketConstructor();
   // Half-open sockets are allowed, so that a client that has ended its side still gets its replies.
   const server = createServer({ allowHalfOpen: true }, accept);
   await new Promise<void>((resolve, reject) => {
@@ -40,13 +39,4 @@ async function listenAt(place: ListenOptions, accept: (socket: Socket) => void):
     server,
     close: () => new Promise((resolve) => server.close(() => resolve())),
   };
-}
-
-/**
- * The constructor of `Socket` copies its options with a spread, and adds properties. While that
- * spread has seen few shapes, the V8 of Node.js 20 makes new hidden classes for each copy, and
- * misses its inline caches on them. That takes a fifth of the CPU time of a short connection.
- */
-function generalizeSocketConstructor(): void {
-  for (let i = 0; i < 32; i++) new Socket({ [`shape${i}`]: true });
 }

@@ -5,8 +5,8 @@ let scopes = 0;
 
 /**
  * Tells whether a call comes from within the user's `apply`. After an `await`, it looks for its own
- * frame in V8's asynchronous stack trace. AsyncLocalStorage would slow every promise of the process
- * on Node.js 20, and would also blame unrelated work on a timer or socket that `apply` has created.
+ * frame in V8's asynchronous stack trace. AsyncLocalStorage would blame unrelated work on a timer
+ * or socket that `apply` has created.
  */
 export class ApplyScope {
   readonly #name = `replicaApply${++scopes}`;

@@ -1,7 +1,6 @@
 // The tiers of checks: npm run check, npm run check:all [-- --rest]
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { getPriority, setPriority } from 'node:os';
 
 /**
  * These slow specs only compute, and their results do not depend on the clock. They run at the
@@ -13,12 +12,6 @@ const computingSpecs = [
   'raft/simulation/src/(check|model|mutants|swarm)',
 ].join('|');
 const inIdleTime = `test:slow -- --runInBand --testTimeout=3600000 ${computingSpecs}`;
-
-/**
- * The nice values of scripts. Lint yields a little, so that it also fills the waits of the later
- * quick specs. If it yielded more, it would end last, on one core.
- */
-const niceValues = { lint: 5, [inIdleTime]: 19 };
 
 /**
  * A tier is a list of stages. The lanes of a stage run side by side, because ESLint and the quick
@@ -33,11 +26,9 @@ const rest = [
 
 async function passes(script) {
   const startedMs = Date.now();
-  const npm = spawn('npm', ['run', ...script.split(' ')], { stdio: 'inherit' });
-  await once(npm, 'spawn');
-  // Only root may raise a priority.
-  if (niceValues[script] > getPriority()) setPriority(npm.pid, niceValues[script]);
-  const [code] = await once(npm, 'exit');
+  const npm = ['npm', 'run', ...script.split(' ')];
+  const [program, ...args] = script === inIdleTime ? ['nice', '-n', '19', ...npm] : npm;
+  const [code] = await once(spawn(program, args, { stdio: 'inherit' }), 'exit');
   const seconds = Math.round((Date.now() - startedMs) / 1000);
   console.log(`npm run ${script} ${code === 0 ? 'passed' : 'failed'} after ${seconds} s.`);
   return code === 0;

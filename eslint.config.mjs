@@ -56,8 +56,9 @@ const restrictedSyntax = [
     message: 'Write the properties in place. The spread of a literal only saves lines.',
   },
   {
+    // `:has` is slow, so it comes last.
     selector:
-      ':matches(VariableDeclarator, AssignmentExpression):has(> ArrayPattern) > ArrayExpression:not(:has(> SpreadElement))',
+      'ArrayExpression:matches([parent.id.type="ArrayPattern"], [parent.operator="="][parent.left.type="ArrayPattern"]):not(:has(> SpreadElement))',
     message: 'Write one statement for each variable.',
   },
 ];

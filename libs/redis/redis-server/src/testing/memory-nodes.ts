@@ -28,9 +28,13 @@ export class MemoryNodes {
   static async start(options: MemoryServerOptions = {}): Promise<MemoryNodes> {
     const nodes = new MemoryNodes();
     const network = new MemoryNetwork();
-    void nodes.#runRaftClock();
     for (const id of ids) nodes.servers.push(await nodes.#start(id, network, options));
     for (const connect of nodes.#onLink) connect();
+    // The first election takes no real time.
+    await nodes.#raftClock.until(() =>
+      nodes.servers.some(({ redis }) => redis.context.coordinator.stateMachine.appliedIndex > 0),
+    );
+    void nodes.#runRaftClock();
     await until(() =>
       nodes.servers.every(({ redis }) => redis.context.keyspace.revision === newestRevision),
     );

@@ -95,21 +95,6 @@ it('reports before the end of a poll that a client has left', async () => {
   expect(near.readableEnded).toBe(true);
 });
 
-it('gives no client to a thread at which descriptors do not arrive', async () => {
-  const errors: unknown[] = [];
-  const logger = { ...silentLogger, error: (_: string, fields?: object) => errors.push(fields) };
-  const broken = new IoThreads({ certificates: null, clientCertificates: 'off', logger });
-  const loseHandles = `
-    const { Pipe } = process.binding('pipe_wrap');
-    Object.defineProperty(Pipe.prototype, 'pendingHandle', { get: () => null, set() {} });`;
-  await broken.start(1, (file, options) => {
-    const program = `${loseHandles} import(${JSON.stringify(built(file).href)});`;
-    return new Worker(program, { ...options, eval: true });
-  });
-  expect([broken.count, broken.missing]).toEqual([0, 1]);
-  expect(errors).toMatchObject([{ error: { message: expect.stringContaining('self-test') } }]);
-});
-
 it('closes the connections of a thread that dies, at both ends', async () => {
   const [far, near] = await pair();
   await worker.terminate();

@@ -126,7 +126,9 @@ it('names a fault in one line of INFO', async () => {
   const { port } = server.address() as AddressInfo;
   await ask('CONFIG', 'SET', 'tls-replication', 'yes');
   await ask('REPLICAOF', '127.0.0.1', String(port));
-  await until(async () => /^kiwi_master_link_fault:.*wrong version number/m.test(await info()));
+  // Releases of OpenSSL check the version and the length of a record in different orders.
+  const fault = /^kiwi_master_link_fault:.*(wrong version number|packet length too long)/m;
+  await until(async () => fault.test(await info()));
   expect((await info()).split('\r\n').filter((line) => !/^\w+:.*$|^# |^$/.test(line))).toEqual([]);
   server.close();
 });

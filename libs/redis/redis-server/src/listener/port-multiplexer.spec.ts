@@ -121,7 +121,9 @@ describe('PortMultiplexer', () => {
     const socket = await open({ resp: refuse, grpc: refuse, http: refuse });
     const client = connectTls({ socket, rejectUnauthorized: false });
     const error = await new Promise((resolve) => client.once('error', resolve));
-    expect(error).toMatchObject({ code: 'ERR_SSL_WRONG_VERSION_NUMBER' });
+    // Releases of OpenSSL check the version and the length of a record in different orders.
+    const code = expect.stringMatching(/^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/);
+    expect(error).toMatchObject({ code });
     client.destroy();
   });
 });

@@ -84,7 +84,9 @@ export class ObjectStore {
     const store = new ObjectStore(port, await kind.start(folder, port), folder);
     store.process.stdout.resume();
     store.process.stderr.resume();
-    await waitUntil(`${kind.name} takes a file`, () => store.#takesFile(), 90_000);
+    // SeaweedFS serves its first bucket at once, but blocks writes to others for its first 15 s.
+    for (const bucket of ['first-probe', 'second-probe'])
+      await waitUntil(`${kind.name} takes a file`, () => store.#takesFile(bucket), 90_000);
     return store;
   }
 
@@ -110,8 +112,8 @@ export class ObjectStore {
     });
   }
 
-  async #takesFile(): Promise<boolean> {
-    const bucket = this.#bucket('probe');
+  async #takesFile(name: string): Promise<boolean> {
+    const bucket = this.#bucket(name);
     if (!(await bucket.bucketExists())) await bucket.createBucket();
     return (await bucket.putObject('probe', 'ready')).ok;
   }

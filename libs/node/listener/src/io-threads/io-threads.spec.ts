@@ -10,17 +10,16 @@ import { silentLogger } from '@kiwi/kernel';
 import type { ClientSocket } from '@kiwi/redis-server';
 import { SocketConnection } from '@kiwi/redis-server/connection';
 import { until } from '@kiwi/redis-server/testing';
+import { builtProgram } from '../testing/built-program.ts';
 import { IoThreads } from './io-threads.ts';
 
 let threads: IoThreads;
 let worker: Worker;
 let server: Server;
 
-const built = ({ href }: URL) => new URL(href.replace(/src(?=\/io-threads\/)/, 'dist'));
-
 beforeEach(async () => {
   threads = new IoThreads({ certificates: null, clientCertificates: 'off', logger: silentLogger });
-  await threads.start(1, (file, options) => (worker = new Worker(built(file), options)));
+  await threads.start(1, (file, options) => (worker = new Worker(builtProgram(file), options)));
   server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (socket) =>
     threads.adopt(socket, false, (moved) => server.emit('moved', moved)),
   );

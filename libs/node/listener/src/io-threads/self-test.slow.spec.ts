@@ -1,6 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import { expect, it } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
+import { builtProgram } from '../testing/built-program.ts';
 import { IoThreads } from './io-threads.ts';
 
 it('gives no client to a thread at which descriptors do not arrive', async () => {
@@ -11,8 +12,7 @@ it('gives no client to a thread at which descriptors do not arrive', async () =>
     const { Pipe } = process.binding('pipe_wrap');
     Object.defineProperty(Pipe.prototype, 'pendingHandle', { get: () => null, set() {} });`;
   await broken.start(1, (file, options) => {
-    const built = file.href.replace(/src(?=\/io-threads\/)/, 'dist');
-    const program = `${loseHandles} import(${JSON.stringify(built)});`;
+    const program = `${loseHandles} import(${JSON.stringify(builtProgram(file).href)});`;
     return new Worker(program, { ...options, eval: true });
   });
   expect([broken.count, broken.missing]).toEqual([0, 1]);

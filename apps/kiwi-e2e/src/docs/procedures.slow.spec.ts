@@ -136,7 +136,8 @@ needs(it, 'redis-cli')(
     await run(stop);
     await expect(run(restore)).rejects.toThrow('The old cluster still has a leader');
     await run('kill -9 %1 %2 %3');
-    expect(await run(restore)).toMatch(/^The data reach up to the write of .*\nRestored 2 keys/m);
+    // A restore that takes more than a second prints its progress between these lines.
+    expect(await run(restore)).toMatch(/^The data reach up to the write of [^]*^Restored 2 keys/m);
     await step();
     await terminal.until('kiwi status --address 127.0.0.1:7382', threeReady);
     expect(await run('redis-cli -p 7384 GET balance')).toBe('100');

@@ -11,6 +11,8 @@ import type { PersistenceReport } from './persistence-report.ts';
 /** A probe waits for a second. It counts looks, so that a slow command here does not use it up. */
 const lookMs = 100;
 const looks = 10;
+/** A busy member signals several times within this time. */
+const recentMs = 500;
 
 export interface ReadinessOptions {
   readonly raft: RaftNode;
@@ -35,9 +37,12 @@ export interface ReadinessOptions {
 /** Decides whether this process should get clients, for `/readyz`. */
 export class Readiness {
   readonly #options: ReadinessOptions;
+  /** When Raft last went on waiting for a busy member. */
+  #waitedMs = -Infinity;
 
   constructor(options: ReadinessOptions) {
     this.#options = options;
+    options.raft.on('peerBusy', () => (this.#waitedMs = options.clock.now()));
   }
 
   /** Confirms that the process can serve a linearizable read. */
@@ -99,6 +104,9 @@ export class Readiness {
   /** Why the node cannot read, or null. A busy member delays the reads of all nodes alike. */
   async #readObstacle(): Promise<string | null> {
     const { raft, busySignals, clock } = this.#options;
+    // This node is about to apply that member's slow write too. A probe that waited for another
+    // signal would then get no answer in time.
+    if (clock.now() - this.#waitedMs < recentMs && raft.status.leader !== null) return null;
     const signalsBefore = busySignals();
     const asked = raft.readIndex().then(
       () => null,

@@ -23,7 +23,10 @@ async function withJobs(node: KiwiProcess, action: (moreJobs: () => Promise<unkn
   };
   const moreJobs = (count = done.length + 5) => waitUntil('more jobs', () => done.length >= count);
   try {
-    const acting = Promise.resolve(action(moreJobs)).finally(() => (isOver = true));
+    // The first jobs are part of the start, because every process loads BullMQ's scripts for them.
+    const acting = waitUntil('the first jobs', () => done.length >= 5, 90_000)
+      .then(() => action(moreJobs))
+      .finally(() => (isOver = true));
     await Promise.all([produce(), acting]);
     await waitUntil('all jobs', () => done.length >= added.length, 60_000);
     expect({ done, errors }).toEqual({ done: added, errors: [] });

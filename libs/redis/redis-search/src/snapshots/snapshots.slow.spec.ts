@@ -144,7 +144,8 @@ describe('a query under constant writes', () => {
         i < 40 ? `HSET ${key(i)} n ${n} v ${n}` : `DEL ${key(i)}`,
       );
       await all(['MULTI', ...lines, `HSET d:x${n} t x`, `PEXPIRE d:x${n} 1`, 'EXEC']);
-      time.wallMs++;
+      // The transaction runs a millisecond later if a query has used up the present one.
+      time.wallMs += 2;
       version = n;
     };
     await write();

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ask, KiwiCluster, runProgram, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { Cluster } from 'ioredis';
@@ -70,12 +70,21 @@ async function run(program: string, args: readonly string[], cwd = programs): Pr
   if (code !== 0) throw new Error(output);
 }
 
-needs(it, 'go', 'rq')(
-  'pipelines of four cluster clients keep their order through a killed leader and a resharding',
-  async () => {
+needs(
+  describe,
+  'go',
+  'rq',
+)('pipelines of four cluster clients', () => {
+  let go: string;
+
+  // With an empty cache, Go compiles its standard library, which takes minutes on a busy machine.
+  beforeAll(async () => {
     cluster = await KiwiCluster.start(3, ['--shards=2', secretFlag]);
-    const go = join(cluster.directory, 'once');
+    go = join(cluster.directory, 'once');
     await run(pathOf('go'), ['build', '-o', go, './once']);
+  }, 400_000);
+
+  it('keep their order through a killed leader and a resharding', async () => {
     const ports = cluster.nodes.map(({ port }) => port);
     const lists = ['ioredis', 'node-redis', 'redis-py', 'go-redis'].map(
       (name) => `app:${tag}${name}`,
@@ -110,6 +119,5 @@ needs(it, 'go', 'rq')(
         [],
       ]);
     }
-  },
-  400_000,
-);
+  }, 400_000);
+});

@@ -1,7 +1,7 @@
 /** The release that this process announces to its peers. Patch releases do not differ for them. */
-export const ownRelease = '1.4';
+export const ownRelease = '2.0';
 /** Only consecutive releases work together. Each release raises this; see CONTRIBUTING.md. */
-export const previousRelease = '1.3';
+export const previousRelease = '1.4';
 
 interface Peer {
   readonly release?: string | undefined;

@@ -30,8 +30,13 @@ export const revision = {
   seventh: 7,
   /** Time advances between the commands of an entry, and expiry keeps up with its writes. */
   eighth: 8,
+  /**
+   * Scripts write numbers as C does, and their clock advances with their work. Commands pay for the
+   * memory and time that they take, and a waiter runs only when there is something for it.
+   */
+  ninth: 9,
 } as const;
 
 export type Revision = (typeof revision)[keyof typeof revision];
 
-export const newestRevision: Revision = revision.eighth;
+export const newestRevision: Revision = revision.ninth;

@@ -11,6 +11,7 @@ const revisionFeatures: readonly (readonly [LogFeature, Revision])[] = [
   ['sixthRevision', revision.sixth],
   ['seventhRevision', revision.seventh],
   ['eighthRevision', revision.eighth],
+  ['ninthRevision', revision.ninth],
 ];
 
 /** The feature that begins a revision. The first revision needs none. */

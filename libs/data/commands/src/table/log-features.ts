@@ -28,6 +28,8 @@
  *   with Kiwi 1.3.
  * - `eighthRevision`: the rules of `revision.eighth`, and the frames and stored formats that came
  *   with Kiwi 1.4.
+ * - `ninthRevision`: the rules of `revision.ninth`, and the frames and stored formats that came
+ *   with Kiwi 2.0.
  */
 export const logFeatures = [
   'clock',
@@ -50,6 +52,7 @@ export const logFeatures = [
   'sixthRevision',
   'seventhRevision',
   'eighthRevision',
+  'ninthRevision',
 ] as const;
 
 export type LogFeature = (typeof logFeatures)[number];
@@ -62,4 +65,4 @@ export function isLogFeature(name: unknown): name is LogFeature {
  * The features of this release, which a manual upgrade holds. Every peer supports the others,
  * because older ones are refused. Each release begins this list anew.
  */
-export const newLogFeatures: readonly LogFeature[] = ['eighthRevision'];
+export const newLogFeatures: readonly LogFeature[] = ['ninthRevision'];

@@ -141,7 +141,8 @@ export { areIntegers, SetPeaks } from './set/set-peaks.ts';
 export { SetValue } from './set/set-value.ts';
 export type { ReadonlySetValue } from './set/set-value.ts';
 export { Leaf } from './part/leaf.ts';
-export { formatDouble, parseDouble, shortestDecimal, formatFixed } from './number/double.ts';
+export { formatDouble, parseDouble, shortestDecimal } from './number/double.ts';
+export { formatExponential, formatFixed, formatGeneral } from './number/printf.ts';
 export {
   decodeString,
   encodeString,

@@ -17,6 +17,8 @@ export interface LuaContext {
   readonly followsRedis8: boolean;
   /** Whether the script runs by the rules of the fourth revision, in which all NaNs look alike. */
   readonly followsFourthRevision: boolean;
+  /** Whether the script runs by the rules of the sixth revision, which converts numbers exactly. */
+  readonly followsSixthRevision: boolean;
   /** The memory that Lua may use, in bytes. */
   readonly heapBytesMax: number;
   /** What library functions hold outside of Lua while they run code of the script, in bytes. */

@@ -2,6 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '../node/load-lua.ts';
 import { plainCall } from '../testing/extreme-calls.ts';
+import type { LuaRevision } from './script-call.ts';
 import { ScriptVm } from './script-vm.ts';
 
 const lua = loadLua();
@@ -9,7 +10,7 @@ const newVm = (): ScriptVm => new ScriptVm({ module: lua, redisVersion: '7.2.4' 
 const shared = newVm();
 const spent = 'used up its budget of work';
 
-function run(source: string, revision: 1 | 2 | 3 | 4, budget = 10_000_000, vm = shared): string {
+function run(source: string, revision: LuaRevision, budget = 10_000_000, vm = shared): string {
   const reply = new ReplyEncoder();
   vm.run(vm.compile(source), { ...plainCall, budget, revision }, reply);
   return reply.take().toString();
@@ -174,4 +175,17 @@ it.each([
   `return {[1] = 'in the hash part'}`,
 ])('the fourth revision tells arrays from other tables as the third does: %s', (source) => {
   expect(run(source, 4)).toBe(run(source, 3));
+});
+
+describe('the sixth revision converts numbers as Redis, and the fifth keeps its result', () => {
+  it.each([
+    ['cjson.encode(2.3283064365386963e-10)', '2.3283064365387e-1', '2.3283064365387e-10'],
+    ['cjson.encode(123456789012345678901)', '1.2345678901235e+2', '1.2345678901235e+20'],
+    [`('%g'):format(1.23456e100)`, '1.23456e+1', '1.23456e+100'],
+  ])('%s', (expression, fifth, sixth) => {
+    const source = `return tostring(${expression})`;
+    expect(run(source, 5)).toContain(fifth);
+    expect(run(source, 5)).not.toBe(run(source, 6));
+    expect(run(source, 6)).toBe(`$${sixth.length}\r\n${sixth}\r\n`);
+  });
 });

@@ -71,6 +71,7 @@ export class Sandbox implements LuaContext {
   isFirstRevision = true;
   followsRedis8 = false;
   followsFourthRevision = false;
+  followsSixthRevision = false;
   heapBytesMax = firstHeapBytesMax;
   heldBytes = 0;
   /** Whether the run sees the {@link LaterGlobals}. */
@@ -190,9 +191,15 @@ export class Sandbox implements LuaContext {
     this.isFirstRevision = this.budget.isFirstRevision = revision === 1;
     this.hasLaterGlobals = revision >= 2;
     this.followsRedis8 = revision >= 3;
-    this.followsFourthRevision = revision >= 4;
+    this.followInNumbers(revision);
     this.heapBytesMax = revision === 1 ? firstHeapBytesMax : heapBytesMax;
     this.machine.allow(this.heapBytesMax);
+  }
+
+  /** Sets only the rules for numbers. The code of a library follows no others of its revision. */
+  followInNumbers(revision: LuaRevision): void {
+    this.followsFourthRevision = revision >= 4;
+    this.followsSixthRevision = revision >= 6;
   }
 
   /**

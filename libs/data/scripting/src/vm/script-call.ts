@@ -21,15 +21,16 @@ export interface ScriptCall {
   /** The script's name in error messages. */
   readonly name: string;
   /**
-   * The rules of the run. Default: 5, the newest. The others repeat runs that a log has recorded
+   * The rules of the run. Default: 6, the newest. The others repeat runs that a log has recorded
    * by their rules. Revision 1 charges for less work, gives 64 MiB of memory, and does not convert
    * large numbers, fractions and NaN to integers as C does. Revision 2 lacks what Redis 8.8 has
    * added: the mark of arrays in `cjson`, and the read-only metatable of strings. Revision 3 shows
-   * the sign of a NaN, which depends on the processor. Revision 4 differs only in `compile`.
+   * the sign of a NaN, which depends on the processor. Revision 4 differs from 5 only in `compile`.
+   * Revision 5 writes some exponents wrongly, and converts a few other numbers unlike Redis.
    */
   readonly revision?: LuaRevision;
 }
 
-export type LuaRevision = 1 | 2 | 3 | 4 | 5;
+export type LuaRevision = 1 | 2 | 3 | 4 | 5 | 6;
 
-export const newestLuaRevision: LuaRevision = 5;
+export const newestLuaRevision: LuaRevision = 6;

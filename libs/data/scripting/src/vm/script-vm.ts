@@ -161,7 +161,7 @@ export class ScriptVm {
 
   /**
    * Runs the code of a library, which registers its functions. The result is the same for all
-   * revisions up to the third that accept the library. Load it again for the fourth.
+   * revisions up to the third that accept the library. Load it again for the fourth and the sixth.
    *
    * @throws ScriptSyntaxError, or a FunctionLibraryError if the code fails
    */
@@ -179,7 +179,7 @@ export class ScriptVm {
     const sandbox = this.#sandbox;
     sandbox.begin(sandbox.base, 1);
     sandbox.hasLaterGlobals = hasLaterGlobals;
-    sandbox.followsFourthRevision = revision >= 4;
+    sandbox.followInNumbers(revision);
     this.#compile(source, libraryChunkName);
     const functions = new NameMap<FunctionInfo>();
     return this.#whileLoading(functions, () => {
@@ -204,7 +204,7 @@ export class ScriptVm {
       sandbox.registration.restrictGlobals(this.#machine.state, sandbox.onUndefined);
       this.#compile(source, libraryChunkName);
       sandbox.follow(2);
-      sandbox.followsFourthRevision = revision >= 4;
+      sandbox.followInNumbers(revision);
       sandbox.budget.start(loadUnits);
       this.#runLibrary();
     });

@@ -8,8 +8,12 @@ import { LibraryChanges } from './library-changes.ts';
 import type { LibrariesCopy } from './library-changes.ts';
 import { parseLibraryHeader } from './library-header.ts';
 
-/** The rules that Lua follows at a revision. Only the third has left them as they were. */
+/** The revisions that change what the code of a library computes, from the newest to the oldest. */
+const loadingRevisions = [revision.ninth, revision.fifth];
+
+/** The rules that Lua follows at a revision. Not every revision has changed them. */
 export function luaRevision(rules: Revision): LuaRevision {
+  if (rules >= revision.ninth) return 6;
   if (rules >= revision.sixth) return 5;
   if (rules >= revision.fifth) return 4;
   if (rules >= revision.fourth) return 3;
@@ -172,17 +176,19 @@ export class FunctionStore {
 
   /** Call it when the log has switched, because a library keeps what its code has computed. */
   rulesChanged(former: Revision, rules: Revision): void {
-    if (former >= revision.fifth || rules < revision.fifth) return;
+    if (!loadingRevisions.some((begun) => former < begun && rules >= begun)) return;
     const sources = this.libraries.map(({ source }) => source);
     this.replaceWith(sources, rules);
   }
 
   /** A library that fails by the newer rules keeps those that have accepted it. */
   #runAccepted(code: string, rules: Revision): FunctionLibrary {
-    try {
-      if (rules >= revision.fifth) return this.#run(code, false, rules);
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
+    for (const begun of loadingRevisions) {
+      try {
+        if (rules >= begun) return this.#run(code, false, begun);
+      } catch (error) {
+        if (!(error instanceof CommandError)) throw error;
+      }
     }
     return this.#run(code, false, revision.second);
   }

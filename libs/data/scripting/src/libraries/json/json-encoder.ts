@@ -93,7 +93,8 @@ export class JsonEncoder {
     if (Number.isInteger(value) && value > 0 && value < 10 ** precision) return String(value);
     this.#context.surcharge(unitsOfFloat(value, precision));
     if (Object.is(value, 0)) return '0';
-    return formatFloat(value, { flags: '', width: 0, precision, conversion: 'g' });
+    const directive = { flags: '', width: 0, precision, conversion: 'g' };
+    return formatFloat(value, directive, this.#context.followsSixthRevision);
   }
 
   #writeTable(state: LuaStatePointer, result: TextBuilder, depth: number): void {

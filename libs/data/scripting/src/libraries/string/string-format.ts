@@ -1,12 +1,9 @@
-import { formatFixed } from '@kiwi/datatypes';
+import { formatExponential, formatFixed, formatGeneral } from '@kiwi/datatypes';
 import { toInt64 } from '../c-integers.ts';
 import { cString } from '../library-arguments.ts';
+import { formerExponential, formerGeneral } from './former-floats.ts';
 
 const copiedLengthMin = 100;
-/** The most that `toExponential` gives. A directive asks for up to 99. */
-const exactDigits = 100;
-/** The precision of Lua and of `cjson`. */
-const shortDigits = 14;
 
 /** One directive such as `%-5.2f`. */
 export interface Directive {
@@ -45,16 +42,21 @@ export function unitsOfFloat(value: number, precision: number): number {
   return (isOrdinary ? 40 : 500) + (precision > 20 ? 5 * precision : 0);
 }
 
-/** A floating-point number (`%e`, `%f`, `%g` and their upper-case forms). */
-export function formatFloat(value: number, directive: Directive): string {
+/**
+ * A floating-point number (`%e`, `%f`, `%g` and their upper-case forms).
+ * @param isExact false before the sixth revision
+ */
+export function formatFloat(value: number, directive: Directive, isExact: boolean): string {
   const { flags, conversion } = directive;
   const isNegative = value < 0 || Object.is(value, -0);
   const sign = isNegative ? '-' : flags.includes('+') ? '+' : flags.includes(' ') ? ' ' : '';
   const magnitude = Math.abs(value);
   const precision = directive.precision ?? 6;
+  const exponential = isExact ? formatExponential : formerExponential;
+  const general = isExact ? formatGeneral : formerGeneral;
   let digits: string;
   if (!Number.isFinite(magnitude)) digits = Number.isNaN(magnitude) ? 'nan' : 'inf';
-  else if (conversion.toLowerCase() === 'f') digits = fixed(magnitude, precision);
+  else if (conversion.toLowerCase() === 'f') digits = formatFixed(magnitude, precision);
   else if (conversion.toLowerCase() === 'e') digits = exponential(magnitude, precision);
   else digits = general(magnitude, Math.max(1, precision), flags.includes('#'));
   if (flags.includes('#')) digits = digits.replace(/^\d+(?=e|$)/, '$&.');
@@ -91,40 +93,4 @@ function padded(sign: string, digits: string, directive: Directive, allowsZeros:
     return sign + digits.padStart(width - sign.length, '0');
   }
   return (sign + digits).padStart(width);
-}
-
-/** JavaScript writes at most 100 decimals. `%g` asks for up to 102, which end in zeros. */
-function fixed(value: number, decimals: number): string {
-  const most = exactDigits - 1;
-  return formatFixed(value, Math.min(decimals, most)) + '0'.repeat(Math.max(0, decimals - most));
-}
-
-/** C writes at least two digits of the exponent. */
-function exponential(value: number, digits: number): string {
-  const twoDigits = (text: string): string => text.replace(/([+-])(\d)$/, '$10$2');
-  // Only a number whose next digit is a 5 can be a tie. Finding all digits takes much longer.
-  if (!value.toExponential(digits + 1).includes('5e'))
-    return twoDigits(value.toExponential(digits));
-  const [exact = '', exponent = ''] = value.toExponential(exactDigits).split('e');
-  const kept = exact.slice(0, 2 + digits).replace(/\.$/, '');
-  // JavaScript rounds a tie up, and C to the even digit.
-  const roundsDown = /^50*$/.test(exact.slice(2 + digits)) && /[02468]$/.test(kept);
-  const text = roundsDown ? `${kept}e${exponent}` : value.toExponential(digits);
-  return twoDigits(text);
-}
-
-/** Whether the shortest decimal of a number has no exponent, and needs no rounding. */
-function isShort(value: number): boolean {
-  return value >= 1e-4 && value < 1e14 && String(value).length <= shortDigits;
-}
-
-function general(value: number, precision: number, keepsZeros: boolean): string {
-  if (!keepsZeros && precision === shortDigits && isShort(value)) return String(value);
-  const exponent = value === 0 ? 0 : Number(value.toExponential(precision - 1).split('e')[1]);
-  const isExponential = exponent < -4 || exponent >= precision;
-  const text = isExponential
-    ? exponential(value, precision - 1)
-    : fixed(value, precision - 1 - exponent);
-  if (keepsZeros || !text.includes('.')) return text;
-  return text.replace(/\.?0+(?=e|$)/, '');
 }

@@ -100,7 +100,7 @@ function formatOne(
     return formatUnsigned(context.isFirstRevision ? value : withBitsOfUnsigned(value), directive);
   }
   context.surcharge(unitsOfFloat(value, directive.precision ?? 0));
-  return formatFloat(value, directive);
+  return formatFloat(value, directive, context.followsSixthRevision);
 }
 
 /**

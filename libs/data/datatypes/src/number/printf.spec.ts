@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { formatFixed } from './double.ts';
+import { formatFixed } from './printf.ts';
 
 // Compared with C's printf.
 it.each([

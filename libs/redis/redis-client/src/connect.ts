@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { connect as connectEncrypted } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
-import { operationError } from '@kiwi/kernel';
+import { keepAlive, operationError } from '@kiwi/kernel';
 import { dialError, dialOptions, systemNames } from '@kiwi/kernel/names';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { logIn, LoginError } from './log-in.ts';
@@ -66,7 +66,7 @@ async function untilConnected<S extends DialedSocket>(
 }
 
 const dialMsMax = 10_000;
-const keepAliveMs = 30_000;
+const keepAliveS = 30;
 const lineBytesMax = 64 * 1024;
 
 /**
@@ -108,7 +108,8 @@ async function dial({ host, port, isEncrypted, tls = {} }: ServerAddress): Promi
   const timer = setTimeout(() => overdue.abort(new Error('it does not answer')), dialMsMax);
   try {
     const socket = await openSocket({ host, port, tls: isEncrypted ? tls : null }, overdue.signal);
-    return socket.setKeepAlive(true, keepAliveMs);
+    keepAlive(socket, keepAliveS);
+    return socket;
   } finally {
     clearTimeout(timer);
   }

@@ -1,4 +1,4 @@
-import { pause } from '@kiwi/kernel';
+import { keepAlive, pause } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import { protectedModeText } from './access/access-control.ts';
 import { serveClientTopics } from './commands/connection/serve-client-topics.ts';
@@ -76,7 +76,7 @@ export class RedisServer {
     const refusal = this.#accept(isAdmitted, hasPlace);
     if (refusal !== null) return pendingConnections.refuse(socket, refusal);
     socket.setNoDelay(true);
-    if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
+    keepAlive(socket, settings.tcpKeepaliveS);
     this.#serve(new SocketConnection(socket, unixSocket), unixSocket, portKind);
   }
 

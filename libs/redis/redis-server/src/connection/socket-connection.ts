@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import type { KeepAliveSocket } from '@kiwi/kernel';
 import { endpoint } from './connection.ts';
 import type { Connection, ConnectionListener } from './connection.ts';
 import { DirectWrites } from './direct-writes.ts';
@@ -6,13 +7,12 @@ import { receive } from './shared-reads.ts';
 import type { Receiver } from './shared-reads.ts';
 
 /** The part of `net.Socket` that this library uses. A simulated network needs no more than this. */
-export interface ClientSocket extends Duplex {
+export interface ClientSocket extends Duplex, KeepAliveSocket {
   readonly remoteAddress?: string | undefined;
   readonly remotePort?: number | undefined;
   readonly localAddress?: string | undefined;
   readonly localPort?: number | undefined;
   setNoDelay(noDelay: boolean): unknown;
-  setKeepAlive(enable: boolean, initialDelayMs: number): unknown;
   /** Calls back when nothing was sent or received for this long. */
   setTimeout(ms: number, callback: () => void): unknown;
   /** Closes both directions after everything that was written. */

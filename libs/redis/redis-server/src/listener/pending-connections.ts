@@ -1,3 +1,4 @@
+import { keepAlive } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { ConnectionMap } from '../connection/connection-map.ts';
 import type { ClientSocket } from '../connection/socket-connection.ts';
@@ -67,7 +68,7 @@ export class PendingConnections {
 
   enter(socket: ClientSocket): void {
     const { settings, clock } = this.#options;
-    if (settings.tcpKeepaliveS > 0) socket.setKeepAlive(true, settings.tcpKeepaliveS * 1000);
+    keepAlive(socket, settings.tcpKeepaliveS);
     socket.on('close', () => this.leave(socket));
     if (!this.isFull) {
       const sinceMs = clock.wallClock();

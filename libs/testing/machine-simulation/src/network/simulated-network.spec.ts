@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { Metadata, status } from '@grpc/grpc-js';
 import { describe, expect, test } from '@jest/globals';
 import type { MethodDefinition, sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js';
+import { keepAlive } from '@kiwi/kernel';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { memberCredentials } from '@kiwi/raft-transport';
 import type { ClientSocket } from '@kiwi/redis-server';
@@ -108,6 +109,18 @@ describe('a simulated connection', () => {
     hosts.network.links.impair({ ...everywhere, isCut: true });
     dialer.write('?');
     expect(await failureOf(dialer)).toBe('ETIMEDOUT');
+  });
+
+  scenario('that is idle ends only when all its keepalive probes are lost', async (hosts) => {
+    const { scheduler, network } = hosts;
+    const [, acceptor] = await hosts.connect();
+    keepAlive(acceptor, 300);
+    await scheduler.sleep(295_000);
+    scheduler.after(200_000, network.links.impair({ ...everywhere, isCut: true }));
+    await scheduler.sleep(400_000);
+    expect(acceptor.destroyed).toBe(false);
+    network.links.impair({ ...everywhere, isCut: true });
+    expect(await failureOf(acceptor)).toBe('ETIMEDOUT');
   });
 });
 

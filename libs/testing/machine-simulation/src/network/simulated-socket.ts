@@ -68,8 +68,8 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
     return this;
   }
 
-  setKeepAlive(enable: boolean, initialDelayMs: number): this {
-    this.tcp.keepAlive(enable ? initialDelayMs || 7_200_000 : null);
+  setKeepAlive(enable: boolean, idleMs: number, intervalMs: number, probes: number): this {
+    this.tcp.keepAlive(enable ? { idleMs, intervalMs, probes } : null);
     return this;
   }
 

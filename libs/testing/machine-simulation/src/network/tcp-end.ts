@@ -37,8 +37,11 @@ interface Segment {
   readonly size: number;
 }
 
-/** Node.js sends ten probes, one per second. */
-const keepAliveProbesMs = 10_000;
+interface KeepAlive {
+  readonly idleMs: number;
+  readonly intervalMs: number;
+  readonly probes: number;
+}
 
 /** One end of a TCP connection, as the kernel holds it. It works while its process is paused. */
 export class TcpEnd {
@@ -154,21 +157,21 @@ export class TcpEnd {
     });
   }
 
-  /** Finds out after each interval whether the other end still exists. Null turns that off. */
-  keepAlive(intervalMs: number | null): void {
+  /** Finds out after each idle time whether the other end still exists. Null turns that off. */
+  keepAlive(settings: KeepAlive | null): void {
     this.#stopProbes?.();
-    if (intervalMs === null || !this.#isOpen) return;
+    if (settings === null || !this.#isOpen) return;
     const { scheduler, links } = this.#medium;
     const here = this.local.host;
     const there = this.remote.host;
-    const probe = (leftMs: number): void => {
-      if (links.delivers(here, there) && links.delivers(there, here)) {
+    const probe = (left: number): void => {
+      if (left === 0) this.fail('ETIMEDOUT');
+      else if (links.delivers(here, there) && links.delivers(there, here)) {
         if (this.#peer?.isOpen === false && this.#received.length === 0) this.fail('ECONNRESET');
-        else this.keepAlive(intervalMs);
-      } else if (leftMs === 0) this.fail('ETIMEDOUT');
-      else this.#stopProbes = scheduler.after(1_000, () => probe(leftMs - 1_000));
+        else this.keepAlive(settings);
+      } else this.#stopProbes = scheduler.after(settings.intervalMs, () => probe(left - 1));
     };
-    this.#stopProbes = scheduler.after(intervalMs, () => probe(keepAliveProbesMs));
+    this.#stopProbes = scheduler.after(settings.idleMs, () => probe(settings.probes));
   }
 
   /** What the kernel has accepted is still sent. Unread data makes it a reset, as in Linux. */

@@ -275,8 +275,9 @@ export const server = {
     config: 'set',
     configMax: 2_147_483_647,
     doc:
-      'How long a client connection may be idle before the kernel sends TCP keepalive probes. 0 ' +
-      'disables them.',
+      'How long a client connection may be idle before the kernel sends TCP keepalive probes. As ' +
+      'in Redis, it sends three, a third of this time apart, and closes the connection if none ' +
+      'is answered. 0 disables them. Node.js before 26.4 sends ten, a second apart.',
   }),
   queryBufferBytesMax: bytes({
     default: 1024 * mebibyte,

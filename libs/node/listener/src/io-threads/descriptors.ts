@@ -50,10 +50,11 @@ export const canPassSockets =
   process.platform !== 'win32' && !('bun' in process.versions || 'deno' in process.versions);
 
 /** Stops the reading of a paused socket for good, and returns what it has read. */
-export function takeInput(socket: Pick<Socket, 'read'>): Buffer {
+export function takeInput(socket: Pick<Socket, 'read' | 'readableLength'>): Buffer {
   // The stream starts no read while it believes that one is under way.
   Object.assign(handleOf(socket), { reading: true }).readStop();
-  return (socket.read() as Buffer | null) ?? Buffer.alloc(0);
+  // Without a size, `read` returns only the first chunk.
+  return (socket.read(socket.readableLength) as Buffer | null) ?? Buffer.alloc(0);
 }
 
 /** Sends a duplicate of a handle, with a short text that is not empty. */

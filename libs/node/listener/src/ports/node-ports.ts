@@ -302,7 +302,7 @@ export class NodePorts {
     const elsewhere = this.#threaded(here, acceptPlain);
     return (socket) => {
       if (this.#threads.count === 0) return here(socket);
-      const hello = socket.read() as Buffer;
+      const hello = socket.read(socket.readableLength) as Buffer;
       socket.unshift(hello);
       // Raft's messages must not wait behind the clients' bytes.
       (offersHttp(hello) ? here : elsewhere)(socket);

@@ -40,10 +40,12 @@ describe('a socket that bypasses its stream', () => {
     expect(received() === sent).toBe(true);
   });
 
-  it('first delivers what a handshake has put back', async () => {
-    near.pause().unshift(Buffer.from('first '));
+  it('first delivers what a handshake has put back, in however many chunks', async () => {
+    near.pause().unshift(Buffer.from('st '));
+    near.unshift(Buffer.from('fir'));
     bypassStream(far, () => undefined)('second');
     bypassStream(near, (bytes) => chunks.push(bytes));
+    expect(received()).toBe('first ');
     near.resume();
     await until(() => received().length >= 12);
     expect(received()).toBe('first second');

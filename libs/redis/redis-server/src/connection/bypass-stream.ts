@@ -14,8 +14,8 @@ export function bypassStream(
   socket: Duplex,
   received: (bytes: Buffer) => void,
 ): (text: string) => void {
-  // What was put back into the stream must not be overtaken.
-  if (socket.readableLength > 0) received(socket.read() as Buffer);
+  // What was put back into the stream must not be overtaken. `read` needs the size for all chunks.
+  if (socket.readableLength > 0) received(socket.read(socket.readableLength) as Buffer);
   receive(socket, (bytes, isLent) => received(isLent ? keptCopy(bytes) : bytes));
   const direct = new DirectWrites(socket);
   return (text) => {

@@ -43,6 +43,8 @@ describe('at the switch to the fifth revision, a library', () => {
 it.each([
   [revision.fourth, /the same {hash tag}$/],
   [revision.fifth, /the same {hash tag}, or use a pinned database/],
+  [revision.eighth, /pinned database \(cluster.pinned_databases\)$/],
+  [revision.ninth, /pinned database \(kiwi pin\)$/],
 ])("in revision %i, a script's error about another shard's key matches %s", (rules, advice) => {
   const get = dataCommands.find(({ name }) => name === 'get') as DataCommand;
   const slots = { hasAllKeys: false, pinned: [], isOpen: () => false };

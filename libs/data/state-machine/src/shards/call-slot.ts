@@ -83,9 +83,9 @@ export function refusalInShard(
   const isWrite = command.flags.includes('write');
   if (slotsOfCall(command, args).every((slot) => slots.isOpen(slot, isWrite))) return null;
   // A script can catch the error and store its text.
-  return rules < revision.fifth
-    ? nonLocalKey
-    : `${nonLocalKey}, or use a pinned database (cluster.pinned_databases)`;
+  if (rules < revision.fifth) return nonLocalKey;
+  const remedy = rules < revision.ninth ? 'cluster.pinned_databases' : 'kiwi pin';
+  return `${nonLocalKey}, or use a pinned database (${remedy})`;
 }
 
 /** The part that a shard has of a feed in a database. Null if it has all keys of that database. */

@@ -96,7 +96,7 @@ describe('a pinned database', () => {
     const client = await connect(shards.server(0), 3);
     expect(await run(client, 'MSET a 1 b 2 c 3', 'RENAME a b')).toEqual([
       'OK',
-      error(/^CROSSSLOT Keys in request don't hash to the same slot.*cluster.pinned_databases/),
+      error(/^CROSSSLOT Keys in request don't hash to the same slot.*kiwi pin/),
     ]);
     expect(sizesOf(3)).toEqual([1, 1, 1]);
   });

@@ -22,7 +22,7 @@ export const isOfExtension = ({ group }: CommandInfo): boolean => group === 'sea
 
 /** The refusals begin with Redis's text, because clients compare that. */
 const notOneSlot = "CROSSSLOT Keys in request don't hash to the same slot.";
-const orPin = 'or use a database of cluster.pinned_databases';
+const orPin = 'or use a pinned database (kiwi pin)';
 export const crossSlot = `${notOneSlot} They are used together, so give them the same {hash tag}, ${orPin}`;
 export const crossPinned = `${notOneSlot} A transaction and its watched keys cannot use a pinned database together with one that is not pinned`;
 export const crossSlotSeries = `${notOneSlot} Give them the same {hash tag}, ${orPin}. If such transactions need not be atomic, as in a cache, set server.cross_slot to divide-multi`;

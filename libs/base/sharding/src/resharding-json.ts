@@ -141,6 +141,8 @@ export interface ReshardAnswer {
   readonly mixed_calls: readonly ReshardMixedCall[];
   /** For how long those calls have been counted. Null if they do not matter. */
   readonly counted_for_ms?: number | null;
+  /** For how long all nodes have counted. It is shorter if one of them is new. */
+  readonly all_counted_for_ms?: number | null;
   readonly refusals: readonly ReshardRefusal[];
   /** All refusals in one text, in the state `refused`. */
   readonly error?: { readonly code: 'refused'; readonly message: string };

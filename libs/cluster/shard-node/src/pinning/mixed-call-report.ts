@@ -24,8 +24,10 @@ export interface MixedCallReport {
   readonly calls: readonly MixedCall[];
   /** Such as `node 3`. Their calls are missing. */
   readonly unanswered: readonly string[];
-  /** The shortest time for which a node that has answered has counted. */
+  /** The longest time for which a node that has answered has counted. All calls lie within it. */
   readonly countedForMs: number;
+  /** The shortest such time. Earlier calls may be missing. */
+  readonly allCountedForMs: number;
   /** What must change before slots move. Each text says what to do. */
   readonly obstacles: readonly string[];
 }
@@ -51,6 +53,7 @@ export function mixedCallReport(
       );
     }
   }
+  const periodsMs = [...sinceMs.values()].map((ms) => Math.max(0, nowMs - ms));
   const calls = [...sums.values()].map(
     ({ database, command, refused, divided, lastMs, scope }) => ({
       database,
@@ -64,7 +67,9 @@ export function mixedCallReport(
   return {
     calls: calls.sort((a, b) => b.refused - a.refused || b.divided - a.divided),
     unanswered: [...new Set(missing.map(({ process }) => `node ${process.machine}`))],
-    countedForMs: answers.length === 0 ? 0 : Math.max(0, nowMs - Math.max(...sinceMs.values())),
+    // The counts of scripts outlast a return to one shard, at which a node counts anew.
+    countedForMs: Math.max(0, ...periodsMs, ...calls.map(({ lastMs }) => nowMs - lastMs)),
+    allCountedForMs: answers.length === 0 ? 0 : Math.min(...periodsMs),
     obstacles: [...obstacles],
   };
 }

@@ -18,6 +18,7 @@ export interface MixedCalls {
   /** The processes whose calls are unknown. */
   readonly unanswered: readonly string[];
   readonly countedForMs: number;
+  readonly allCountedForMs: number;
   /** What `force` cannot override. */
   readonly obstacles: readonly string[];
 }
@@ -108,7 +109,11 @@ export function mixedPart(mixed: MixedCalls | null) {
   const calls = (mixed?.calls ?? []).map(({ database, command, refused, divided }) => {
     return { database, command, refused, divided };
   });
-  return { mixed_calls: calls, counted_for_ms: mixed?.countedForMs ?? null };
+  return {
+    mixed_calls: calls,
+    counted_for_ms: mixed?.countedForMs ?? null,
+    all_counted_for_ms: mixed?.allCountedForMs ?? null,
+  };
 }
 
 /** The answer to a request that has begun no change. */

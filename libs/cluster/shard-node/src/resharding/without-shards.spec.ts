@@ -6,7 +6,13 @@ import { withoutShards } from './without-shards.ts';
 async function refusalsWith(...ids: string[]) {
   const membership = { members: ids.map((id) => ({ id }) as Membership['members'][number]) };
   const node = { keyspace: new Keyspace(), sizes: { voters: [] }, raft: { membership } };
-  const mixedCalls = async () => ({ calls: [], unanswered: [], countedForMs: 0, obstacles: [] });
+  const mixedCalls = async () => ({
+    calls: [],
+    unanswered: [],
+    countedForMs: 0,
+    allCountedForMs: 0,
+    obstacles: [],
+  });
   const port = withoutShards(node, { mixedCalls });
   return (await port.start({ shards: 2, dry_run: true }, '')).refusals;
 }

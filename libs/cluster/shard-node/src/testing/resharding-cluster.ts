@@ -38,7 +38,13 @@ export class ReshardingCluster {
     heavy: [] as SlotRanges,
     machines: [] as string[],
     capacity: { obstacles: [] as string[], evictions: [] as string[], unanswered: [] },
-    mixed: { calls: [], unanswered: [], countedForMs: 0, obstacles: [] } as MixedCalls,
+    mixed: {
+      calls: [],
+      unanswered: [],
+      countedForMs: 0,
+      allCountedForMs: 0,
+      obstacles: [],
+    } as MixedCalls,
   };
   /** Whether the answers to moves are lost. */
   losesAnswers = false;

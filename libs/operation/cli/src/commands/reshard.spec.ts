@@ -168,6 +168,14 @@ describe('kiwi reshard', () => {
     },
   );
 
+  it.each([
+    [7_000, /In the last 4 min.*\nOne node has counted for only 7 s/],
+    [239_000, /In the last 4 min.*\n\nNothing stands/],
+  ])('states the period of the counts, which a node has kept for %i ms', async (ms, text) => {
+    const step = answer({ state: 'planned', counted_for_ms: 240_000, all_counted_for_ms: ms });
+    expect((await run('2', [step], { dryRun: true })).stdout).toMatch(text);
+  });
+
   it('names the longest pause, and passes on --allow-divided', async () => {
     const step = answer({ state: 'planned', longest_pause_ms: 2_700 });
     const { stdout, requests } = await run('2', [step], { dryRun: true, allowDivided: true });

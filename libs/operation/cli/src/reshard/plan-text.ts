@@ -71,18 +71,26 @@ function heavyText({ slot, shard, bytes, pause_ms }: HeavySlot): string {
   return `Slot ${slot} in shard ${shard} has ${sizeText(bytes)}. ${fate}`;
 }
 
-/** A restart resets the counts, so their age says how much they are worth. */
-function mixedText({ mixed_calls: calls, counted_for_ms: ms = null }: ReshardAnswer): string[] {
+/** The age of the counts says how much they are worth. */
+function mixedText(answer: ReshardAnswer): string[] {
+  const { counted_for_ms: ms = null, all_counted_for_ms: allMs = null } = answer;
   if (ms === null) return [];
-  const since = `In the last ${durationText(ms)}`;
+  const lines = callLines(answer, `In the last ${durationText(ms)}`);
+  // Nodes that have started together differ a little.
+  if (allMs !== null && allMs < ms * 0.9) {
+    lines.push(`One node has counted for only ${durationText(allMs)}, so calls may be missing.`);
+  }
+  return [lines.join('\n')];
+}
+
+function callLines({ mixed_calls: calls }: ReshardAnswer, since: string): string[] {
   if (calls.length === 0) return [`${since}, Kiwi has seen no call that the change would break.`];
   const rows = calls.map(({ database, command, refused, divided }) =>
     [database, command.toUpperCase(), refused, divided].map(String),
   );
-  const lines = [
+  return [
     `${since}, these calls have used keys of several slots together. Across`,
     'shards, they fail, or are divided and no longer atomic.',
     table([['DATABASE', 'COMMAND', 'REFUSED', 'DIVIDED'], ...rows]),
   ];
-  return [lines.join('\n')];
 }

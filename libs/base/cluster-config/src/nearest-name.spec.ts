@@ -34,6 +34,23 @@ describe('A suggestion', () => {
     expect(nearestName('ELECTION_TIMEOUT_MAX', known)).toBe('election_timeout_max_ms');
   });
 
+  const parameters = [
+    ...['hash-max-ziplist-entries', 'zset-max-ziplist-entries', 'set-max-intset-entries'],
+    ...['list-max-ziplist-size', 'tls-port', 'maxmemory'],
+  ];
+
+  it.each([
+    ['list-max-ziplist-entry', null],
+    ['list-maxziplist-entries', 'list-max-ziplist-size'],
+    ['set-max-ziplist-entries', null],
+    ['json-max-ziplist-entries', null],
+    ['tls-cert', null],
+    ['hsah-max-ziplist-entrys', 'hash-max-ziplist-entries'],
+    ['max-memory', 'maxmemory'],
+  ])('for %s is %s, and never about another type or subject', (name, nearest) => {
+    expect(nearestName(name, parameters)).toBe(nearest);
+  });
+
   it('is not made if no name is close enough', () => {
     expect(nearestName('replication_factor', known)).toBeNull();
     expect(nearestName('x', known)).toBeNull();

@@ -5,8 +5,8 @@
  */
 export function nearestName(name: string, candidates: readonly string[]): string | null {
   let best: string | null = null;
-  let bestDistance = (name.length < 5 ? 1 : Math.max(2, Math.floor(name.length / 3))) + 1;
-  for (const candidate of candidates) {
+  let bestDistance = typosMax(name) + 1;
+  for (const candidate of withSameSubject(name, candidates)) {
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (distance < bestDistance && distance < candidate.length) {
       best = candidate;
@@ -14,6 +14,27 @@ export function nearestName(name: string, candidates: readonly string[]): string
     }
   }
   return best;
+}
+
+function typosMax(text: string): number {
+  return text.length < 5 ? 1 : Math.max(2, Math.floor(text.length / 3));
+}
+
+const wordsOf = (name: string): string[] => name.toLowerCase().split(/[-_]/);
+
+/**
+ * Leaves out the names that differ by a whole word, which is no typing error. So `set-max-…` leads
+ * to no setting of `zset` or `hash`, and `tls-cert` not to `tls-port`.
+ */
+function withSameSubject(name: string, candidates: readonly string[]): readonly string[] {
+  const words = wordsOf(name);
+  const ofSubject = candidates.filter((candidate) => wordsOf(candidate)[0] === words[0]);
+  const isSubjectKnown = words.length > 1 && ofSubject.length > 0;
+  return (isSubjectKnown ? ofSubject : candidates).filter((candidate) => {
+    const others = wordsOf(candidate);
+    if (others.length !== words.length) return true;
+    return words.every((word, i) => editDistance(word, others[i] ?? '') <= typosMax(word));
+  });
 }
 
 /** `; did you mean X?`, or an empty string. */

@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { parseConfig } from '../parse-config.ts';
 import { settingsByFlag } from '../schema/names.ts';
 import { findOtherDirective, otherDirectives } from './other-directives.ts';
 
@@ -10,4 +11,14 @@ it('A directive with an equivalent setting is not listed as specific to Redis', 
 it('Every directive is listed once', () => {
   const names = otherDirectives.flatMap((one) => one.names);
   expect(new Set(names).size).toBe(names.length);
+});
+
+it.each([
+  'list-max-ziplist-entries 512',
+  'list-max-ziplist-value 64',
+  'lua-replicate-commands yes',
+  'io-threads-do-reads yes',
+])('%s is obsolete, and ignored as in Redis 8', (text) => {
+  const { notices } = parseConfig({ file: { name: 'redis.conf', text }, env: {}, argv: [] });
+  expect(notices).toEqual([expect.stringContaining(`need none: ${text.split(' ')[0]}`)]);
 });

@@ -149,6 +149,16 @@ export const otherDirectives: readonly OtherDirectives[] = [
     instead: '',
   },
   {
+    // Redis 8 ignores these too.
+    names: [
+      'list-max-ziplist-entries',
+      'list-max-ziplist-value',
+      'lua-replicate-commands',
+      'io-threads-do-reads',
+    ],
+    instead: '',
+  },
+  {
     // How Redis saves, replicates and schedules. Kiwi does this in other ways.
     names: [
       'save',
@@ -201,7 +211,6 @@ export const otherDirectives: readonly OtherDirectives[] = [
       'maxmemory-eviction-tenacity',
       'hz',
       'dynamic-hz',
-      'io-threads-do-reads',
       'lookahead',
       'prefetch-batch-max-size',
       '*cpulist',

@@ -41,8 +41,11 @@ export interface ConfigurationSources {
    * checked.
    */
   readonly parameterRules?: ParameterRules;
-  /** Whether any member will do, as for a client. Then `cluster.node_id` may be missing. */
-  readonly isAnyNode?: boolean;
+  /**
+   * Whether a client reads the settings of a running node. That node's flags and variables may
+   * complete them, so they need not agree with each other, and `cluster.node_id` may be missing.
+   */
+  readonly isForClient?: boolean;
 }
 
 /**
@@ -52,7 +55,7 @@ export interface ConfigurationSources {
  *   found, what is allowed.
  */
 export function parseConfig(sources: ConfigurationSources): Configuration {
-  const { file, env, argv, parameterRules = null } = sources;
+  const { file, env, argv, parameterRules = null, isForClient = false } = sources;
   const findings = new Findings(parameterRules);
   readDefaults(env, findings);
   if (file?.text.trim() === '') {
@@ -63,16 +66,17 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   readFlags(argv, findings);
 
   const merged = new MergedSettings(findings);
+  checkBackup(merged);
+  const members = checkMembers(merged);
+  const ofSingleValues = [...merged.faults];
   checkRelations(merged);
   checkRecovery(merged);
   checkSkipCommands(merged);
   checkSecret(merged);
-  checkBackup(merged);
   checkListeners(merged, findings);
   checkTls(merged);
   checkAccess(merged);
-  const members = checkMembers(merged);
-  if (sources.isAnyNode === true) assumeNodeId(merged, members);
+  if (isForClient) assumeNodeId(merged, members);
   const joinsAs = checkJoin(merged, members);
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
   if (own !== null) checkOwnPort(merged, own);
@@ -87,7 +91,8 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
     const text = 'this has no effect without cluster.enabled, so the node is standalone';
     findings.notice(merged.origin(path).label, path, text);
   }
-  if (merged.faults.length > 0) throw faultsError(merged.faults);
+  const faults = isForClient ? ofSingleValues : merged.faults;
+  if (faults.length > 0) throw faultsError(faults);
   const parameters = [...findings.parameters];
   return {
     ...configurationOf(merged, members, joinsAs),

@@ -20,15 +20,13 @@ export async function loadConfiguration(
 /**
  * Reads the configuration for a command that asks a running node. It does not check the parameters
  * of CONFIG SET, because their rules take longer to load than the node to answer.
- *
- * @param isAnyNode false for a command that needs the node of this machine
  */
 export async function loadClientConfiguration(
   file: string | null,
   environment: CliEnvironment,
-  isAnyNode = true,
+  argv: readonly string[] = [],
 ): Promise<Configuration> {
-  const sources = { ...(await readFiles(file)), env: environment.env, argv: [], isAnyNode };
+  const sources = { ...(await readFiles(file)), env: environment.env, argv, isForClient: true };
   try {
     return parseConfig(sources);
   } catch {

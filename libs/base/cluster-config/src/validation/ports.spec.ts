@@ -12,6 +12,8 @@ it.each([
   ['--port=7379', 0, 0],
   ['--port=0', 0, 0],
   ['--shards=4', 17_379, 0],
+  ['--server-cluster-port=9000', 0, 0],
+  ['--server-cluster-port=9000 --shards=2', 9000, 0],
   [apart, 0, 27_379],
   [`${apart} --shards=4`, 17_379, 27_379],
   [`${apart} --shards=4 --server-mode=redirect`, 0, 27_379],
@@ -35,7 +37,7 @@ it.each([
 });
 
 it.each([
-  ['--server-cluster-port=9000', 'only a cluster with shards needs it'],
+  ['--server-cluster-port=7379', 'a port other than'],
   ['--shards=4 --server-cluster-port=7382', 'a port at least 4 away'],
   ['--shards=4 --server-cluster-port=65533', 'a port up to 65532'],
   ['--shards=4 --server-cluster-port=9000 --server-replica-port=9003', 'a port at least 4 away'],

@@ -104,9 +104,6 @@ const portMax = 65_535;
 export function checkExtraPorts(merged: MergedSettings): void {
   if (!merged.sound(shards, ...ownPorts)) return;
   const count = merged.integer(shards);
-  if (count === 1 && merged.integer(clusterPort) > 0) {
-    return merged.refuse(clusterPort, `-1 or 0, because only a cluster with shards needs it`);
-  }
   for (const path of [clusterPort, replicaPort]) {
     const port = merged.integer(path);
     if (port <= 0) continue;
@@ -145,8 +142,10 @@ export function extraPortsOf(
   const clusterPortOf = (main: number) =>
     needsClusterPort ? automaticClusterPort(main, count) : 0;
   const forReplica = merged.boolean('cluster.enabled') ? automaticReplicaPort(port, count) : 0;
+  const forCluster = choose(clusterPort, clusterPortOf(port), named);
   return {
-    clusterPort: choose(clusterPort, clusterPortOf(port), named),
+    // The port may be set before the node has shards.
+    clusterPort: count > 1 ? forCluster : { ...forCluster, port: 0 },
     replicaPort: choose(replicaPort, forReplica, [...named, ...ofHost.map(clusterPortOf)]),
   };
 }

@@ -3,7 +3,7 @@ import { parseConfig } from '@kiwi/cluster-config';
 import { configuredTargets } from './own-node.ts';
 
 const originsOf = async (...argv: string[]): Promise<readonly string[]> =>
-  (await configuredTargets(parseConfig({ env: {}, argv, isAnyNode: true }))).map(
+  (await configuredTargets(parseConfig({ env: {}, argv, isForClient: true }))).map(
     ({ origin }) => origin,
   );
 
@@ -39,6 +39,16 @@ it.each<[string, string[], string[]]>([
     ['--cluster-enabled=true', '--cluster-join=10.0.0.1:7000'],
     ['http://127.0.0.1:7379'],
   ],
+  // The flags of the running node supply what these lack.
+  ['a port for shards', ['--server-cluster-port=9000'], ['http://127.0.0.1:7379']],
+  [
+    'shards without their secret',
+    [...cluster, '--shards=2'],
+    ['http://127.0.0.1:7000', 'http://10.0.0.1:7000'],
+  ],
+  ['a cluster without its members', cluster.slice(0, 2), ['http://127.0.0.1:7379']],
+  ['a certificate without its key', ['--tls-certificate=a.pem'], ['https://127.0.0.1:7379']],
+  ['TLS without its certificate', ['--tls-clients=required'], ['https://127.0.0.1:7379']],
 ])('a node is found by %s', async (_, argv, origins) => {
   expect(await originsOf(...argv)).toEqual(origins);
 });
@@ -52,4 +62,12 @@ it('the password is the one of the configuration', async () => {
 
 it('a node that chooses its port must be named', async () => {
   await expect(originsOf('--server-port=0')).rejects.toThrow(/Name it by --address/);
+});
+
+it.each([
+  ['--server-port=99999', /server.port: found/],
+  ['--cluster-members=1:nowhere', /cluster.members: found/],
+  ['--tls-client-certificates=required', /tls.certificate and tls.key/],
+])('%s is still refused', async (flag, text) => {
+  await expect(originsOf(flag)).rejects.toThrow(text);
 });

@@ -20,7 +20,11 @@ export async function ownNode(
   if (port === 0) {
     throw new CliError('The configuration lets the node choose its port. Name it by --address.');
   }
-  const isEncrypted = tls.certificate !== '' && tls.clients !== 'off';
+  // The node may have got its certificate by a flag. Its password must still be encrypted.
+  const files = [tls.certificate, tls.key, tls.ca, tls.caDir];
+  const isRequired = [tls.clients, tls.clientCertificates].includes('required') || tls.members;
+  const hasTls = isRequired || tls.port !== 0 || files.some((file) => file !== '');
+  const isEncrypted = hasTls && tls.clients !== 'off';
   return {
     host: hostOf(configuration, binding, isEncrypted),
     port,
@@ -33,18 +37,20 @@ export async function ownNode(
 
 const everyInterface: ReadonlySet<string> = new Set(['0.0.0.0', '::', '*']);
 
-function hostOf(
-  { cluster, server, settings }: Configuration,
-  binding: string,
-  isEncrypted: boolean,
-): string {
+/** Whether the file is one that all members share, so that it is read as that of any of them. */
+export function isIdAssumed({ settings }: Configuration): boolean {
+  return settings.some(
+    ({ path, origin }) => path === 'cluster.node_id' && origin.kind === 'member',
+  );
+}
+
+function hostOf(configuration: Configuration, binding: string, isEncrypted: boolean): string {
+  const { cluster, server } = configuration;
   const own = cluster.joinsAs ?? cluster.members.find(({ id }) => id === cluster.nodeId);
   const local = everyInterface.has(binding) ? '127.0.0.1' : binding;
   // Without an id, the node may be on another machine, unless HTTP listens only at one address.
-  const isAssumed = settings.some(
-    ({ path, origin }) => path === 'cluster.node_id' && origin.kind === 'member',
-  );
-  const isElsewhere = isAssumed && cluster.joinsAs === null && local !== server.adminBinding;
+  const isElsewhere =
+    isIdAssumed(configuration) && cluster.joinsAs === null && local !== server.adminBinding;
   // A certificate is valid for the host that the other members use.
   return isEncrypted || isElsewhere ? (own?.host ?? local) : local;
 }
@@ -62,6 +68,12 @@ async function clientFiles(tls: TlsConfiguration): Promise<TlsFiles> {
     tls.outgoingCertificate === ''
       ? [tls.certificate, tls.key, tls.keyPassword]
       : [tls.outgoingCertificate, tls.outgoingKey, tls.outgoingKeyPassword];
+  if (tls.clientCertificates === 'required' && (certificate === '' || key === '')) {
+    throw new CliError(
+      'The node requires a client certificate. Set tls.certificate and tls.key in the file, or ' +
+        'in KIWI_TLS_CERTIFICATE and KIWI_TLS_KEY.',
+    );
+  }
   return {
     ...(ca.length > 0 && { ca }),
     ...(tls.clientCertificates === 'required' && {

@@ -79,7 +79,8 @@ export const server = {
       'The port to which a sharded cluster directs cluster clients. It serves a single shard, ' +
       'as in "redirect" mode, so that these clients list each key once. 0 disables it. -1 means ' +
       'server.port + 10000, or server.port - 10000 if the sum exceeds 32767. With -1, it is ' +
-      'disabled in "redirect" mode and behind a port mapping (cluster.announce_port).',
+      'disabled in "redirect" mode and behind a port mapping (cluster.announce_port). A node ' +
+      'opens it only if cluster.shards is above 1.',
   }),
   replicaPort: integer({
     default: -1,

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
+import { completeEngineFlags, replaceEngineFlags } from '@kiwi/process-limits/engine-flags';
 import { runtimeProblem } from '@kiwi/process-limits/runtime';
 import type * as Cli from './cli.ts';
 import { loadScript } from './load-script.ts';
@@ -13,6 +13,7 @@ if (problem !== null) {
 const argv = process.argv.slice(2);
 // The process of a node may start anew with other flags, so that comes before anything is loaded.
 if (/^(serve$|-)/.test(argv[0] ?? 'serve')) replaceEngineFlags();
+completeEngineFlags();
 
 // One script with V8's code cache starts several times as fast as the modules that it consists of.
 // Only the modules have source maps.

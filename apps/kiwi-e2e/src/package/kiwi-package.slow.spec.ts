@@ -132,8 +132,8 @@ void startKiwi({ port: '7379' });
 });
 
 describe('on a Node.js older than its package allows', () => {
-  const oldest = Number(/\d+/.exec(manifest.engines.node));
-  const older = `${oldest - 1}.9.0`;
+  const oldest = manifest.engines.node.replace('>=', '');
+  const older = `${Number.parseInt(oldest, 10) - 1}.9.0`;
   const pretend = `Object.defineProperty(process.versions, 'node', { value: '${older}' });`;
   const problem = `Kiwi needs Node.js ${oldest} or newer, but this is Node.js ${older}.`;
 

@@ -38,6 +38,27 @@ it('refuses writes in time when Node.js overrides the size of the heap', async (
   expect(count).toBeGreaterThan(200);
 }, 60_000);
 
+it('gives its threads a small young generation, whatever the main thread has', async () => {
+  const tell = script(
+    'tell.cjs',
+    `const tell = (name, heap) => console.log(name, heap.heap_size_limit / 2 ** 20 - 300);
+    process.on('worker', (thread) => thread.once('online', async () => {
+      tell('main', require('node:v8').getHeapStatistics());
+      tell('thread', await thread.getHeapStatistics());
+    }));`,
+  );
+  node.variables = {
+    NODE_OPTIONS: `--max-old-space-size=300 --require ${tell}`,
+    KIWI_IO_THREADS: '2',
+  };
+  await node.start();
+  const youngMebibytes = (name: string) =>
+    [...node.output.matchAll(new RegExp(`^${name} ([\\d.]+)$`, 'gm'))].map(([, n]) => Number(n));
+  await waitUntil('the watchdog and the I/O thread run', () => youngMebibytes('thread').length > 1);
+  expect(Math.max(...youngMebibytes('thread'))).toBeLessThanOrEqual(3);
+  expect(youngMebibytes('main')[0]).toBe(3 * 8);
+}, 60_000);
+
 it('keeps inherited pipes and files when it restarts Node.js', async () => {
   const line = 'echo aclfile /dev/fd/4 | "$0" "$1" --check-config /dev/fd/3 3<&0 4<"$2"';
   const args = ['-c', line, process.execPath, serverProgram, script('users', 'user app onn')];

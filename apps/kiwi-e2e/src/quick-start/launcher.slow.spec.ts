@@ -38,8 +38,6 @@ describe('The command kiwi', () => {
       env.TEXT,
       expect.stringMatching(heap),
       '--max-semi-space-size=8',
-      '--no-detect-ineffective-gcs-near-heap-limit',
-      ...(/^v2[56]\./.test(process.version) ? ['--no-turbo-fast-api-calls'] : []),
     ]);
   });
 });

@@ -35,7 +35,7 @@ export class ApplyWatchdog {
     const workerData: WatchdogData = { memory: this.#position.memory, noteFile: this.#noteFile };
     const url = new URL('./watchdog-thread.js', import.meta.url);
     // The default range would take 512 MiB of `ulimit -d`.
-    const resourceLimits = { codeRangeSizeMb: 64 };
+    const resourceLimits = { codeRangeSizeMb: 64, maxYoungGenerationSizeMb: 1 };
     this.#thread = startThread(url, { workerData, resourceLimits, execArgv: [], env: {} });
     this.#thread.on('error', (error) => this.#logger.error('watchdog_failed', { error }));
     this.#thread.unref();

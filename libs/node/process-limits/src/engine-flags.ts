@@ -19,16 +19,10 @@ const heapShare = 0.5;
 export const fullHeapFlag = '--no-detect-ineffective-gcs-near-heap-limit';
 
 /**
- * These releases of Node.js abort if a collection discards optimized code during a fast call into
- * C++, such as `Buffer.copy`. The list is closed, because a later release may not know the flag.
+ * Node.js 26 aborts if a collection discards optimized code during a fast call into C++, such as
+ * `Buffer.copy`. No later release is known to be safe.
  */
-const withUnsafeFastCalls = /^(25|26)\./;
-
-/** The flags that keep V8 from ending a healthy process. They also work after the start. */
-export function safetyFlags(nodeVersion = process.versions.node): readonly string[] {
-  const isUnsafe = withUnsafeFastCalls.test(nodeVersion);
-  return [fullHeapFlag, ...(isUnsafe ? ['--no-turbo-fast-api-calls'] : [])];
-}
+const slowCallsFlag = '--no-turbo-fast-api-calls';
 
 /** The heap that Kiwi chooses. By default, V8 limits it to 4 GiB whatever the machine has. */
 export function suitableHeapBytes(memoryBytes: number): number {
@@ -63,14 +57,17 @@ export function lacksEngineFlags(): boolean {
   return isNodeJs && !hasSize && flagValue(startFlags(), 'max-heap-size') === 0;
 }
 
-/** The flags and variables for the process of a node. A heap size from `NODE_OPTIONS` stays. */
+/**
+ * The flags and variables for the process of a node. A heap size from `NODE_OPTIONS` stays. Only
+ * flags that Node.js documents belong here, because it exits if it does not know one.
+ */
 export function engineOptions(): { execArgv: string[]; env: NodeJS.ProcessEnv } {
   const tuning = dataLimitBytes() < Infinity ? underDataLimit : withHugePages;
   const env = { ...tuning.env, ...process.env };
   if (!lacksEngineFlags()) return { execArgv: process.execArgv, env };
   const heapBytes = configuredHeapBytes() ?? suitableHeapBytes(availableMemoryBytes());
   // A size of 0 would make the new process start anew as well.
-  const flags = [heapFlag(Math.max(1, heapBytes)), youngFlag, ...safetyFlags()];
+  const flags = [heapFlag(Math.max(1, heapBytes)), youngFlag];
   return { execArgv: [...tuning.flags, ...process.execArgv, ...flags], env };
 }
 
@@ -89,10 +86,24 @@ export function replaceEngineFlags(): void {
   }
 }
 
-/** Sets only those that are missing, because V8 rejects all cached code after a change. */
+/**
+ * Keeps V8 from ending a healthy process. These flags are internal, so a later release may lack
+ * one. After the start, it then only prints a message.
+ */
 export function setSafetyFlags(): void {
   if (!isNodeJs) return;
-  for (const flag of safetyFlags()) if (!process.execArgv.includes(flag)) setFlagsFromString(flag);
+  for (const flag of [fullHeapFlag, slowCallsFlag]) setFlagsFromString(flag);
+}
+
+/**
+ * Completes the flags of a process that has its heap size. Call it before any code is loaded,
+ * because V8 rejects all cached code after a change.
+ */
+export function completeEngineFlags(): void {
+  if (!isNodeJs || lacksEngineFlags()) return;
+  setSafetyFlags();
+  // The main thread keeps its young generation. For others, the flag would cancel `resourceLimits`.
+  setFlagsFromString('--max-semi-space-size=0');
 }
 
 /** V8 otherwise lets the heap grow to four times what the last collection has left. */

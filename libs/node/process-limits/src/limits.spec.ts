@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { diskSettings } from './disk-settings.ts';
-import { safetyFlags, suitableHeapBytes } from './engine-flags.ts';
+import { suitableHeapBytes } from './engine-flags.ts';
 import { memoryCapacity, shardCapacity } from './memory-capacity.ts';
 import { clientsAllowedBy, openFilesLimit } from './open-files.ts';
 
@@ -35,14 +35,6 @@ describe('the budget for data in memory', () => {
 describe('the size of the heap', () => {
   it('is half of the memory when Kiwi chooses it', () => {
     expect(suitableHeapBytes(24 * gibibyte)).toBe(12 * gibibyte);
-  });
-});
-
-describe('fast calls into C++', () => {
-  it('are off only in the releases of Node.js that can abort in them', () => {
-    const releases = ['20.19.0', '22.25.0', '24.26.0', '25.0.0', '26.15.0', '27.0.0'];
-    const areOff = (release: string) => safetyFlags(release).includes('--no-turbo-fast-api-calls');
-    expect(releases.filter(areOff)).toEqual(['25.0.0', '26.15.0']);
   });
 });
 

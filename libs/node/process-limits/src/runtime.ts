@@ -1,7 +1,12 @@
 type Versions = Pick<NodeJS.ProcessVersions, 'node'>;
 
-/** The major release in `engines` of package.json, about which npm only warns. */
-const oldestNodeJs = 26;
+/** The release in `engines` of package.json, about which npm only warns. */
+const oldestNodeJs = '26.1';
+
+function rankOf(release: string): number {
+  const [major = 0, minor = 0] = release.split('.').map(Number);
+  return major * 1000 + minor;
+}
 
 const isOfNodeJs = (versions: Versions): boolean => !('bun' in versions || 'deno' in versions);
 
@@ -13,6 +18,6 @@ export const isNodeJs = isOfNodeJs(process.versions);
  * uses a function that it lacks. The release that Bun and Deno report says little about theirs.
  */
 export function runtimeProblem(versions: Versions = process.versions): string | null {
-  if (!isOfNodeJs(versions) || Number.parseInt(versions.node, 10) >= oldestNodeJs) return null;
+  if (!isOfNodeJs(versions) || rankOf(versions.node) >= rankOf(oldestNodeJs)) return null;
   return `Kiwi needs Node.js ${oldestNodeJs} or newer, but this is Node.js ${versions.node}.`;
 }

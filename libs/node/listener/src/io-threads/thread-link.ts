@@ -14,8 +14,11 @@ import { ThreadSocket } from './thread-socket.ts';
 /** The thread's program lies beside this module, in the build and in a bundle. */
 const program = new URL('./io-thread.js', import.meta.url);
 
-/** The default range would take 512 MiB of `ulimit -d`. */
-const resourceLimits = { codeRangeSizeMb: 64 };
+/**
+ * The default range would take 512 MiB of `ulimit -d`, and the default young generation more than
+ * the memory that is set aside for the whole thread.
+ */
+const resourceLimits = { codeRangeSizeMb: 64, maxYoungGenerationSizeMb: 1 };
 
 export type StartThread = (file: URL, options: WorkerOptions) => Worker;
 export type TlsData = Pick<ThreadData, 'certificate' | 'clientCertificates'>;

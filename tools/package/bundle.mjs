@@ -1,6 +1,7 @@
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { replaceFile } from './replace-file.mjs';
 import { root, rootManifest } from './workspace.mjs';
 
 export const server = join(root, 'apps/kiwi-server/dist');
@@ -44,13 +45,18 @@ export const commonOptions = {
 /** The files of the web console are for browsers, so they are only copied. */
 export function copyConsole(folder) {
   for (const files of ['page', 'dist/browser']) {
+    const source = join(root, 'libs/operation/console', files);
     const copy = join(folder, 'console', files);
-    rmSync(copy, { recursive: true, force: true });
-    cpSync(join(root, 'libs/operation/console', files), copy, {
-      recursive: true,
-      filter: (file) => !/\.d\.ts$|tsbuildinfo$/.test(file),
-    });
+    const names = fileNamesIn(source).filter((name) => !/\.d\.ts$|tsbuildinfo$/.test(name));
+    for (const name of names) replaceFile(join(copy, name), readFileSync(join(source, name)));
+    for (const name of fileNamesIn(copy)) if (!names.includes(name)) rmSync(join(copy, name));
   }
+}
+
+function fileNamesIn(folder) {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)));
 }
 
 /** Adds to `index.js` its types, and its counterpart for CommonJS. */

@@ -2,9 +2,10 @@ import { execFileSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { root } from './workspace.mjs';
 
+export const tsc = join(root, 'node_modules/@typescript/native/bin/tsc');
+
 /** Compiles projects and what they refer to. It does almost nothing when they are up to date. */
 export function compile(configs) {
-  const tsc = join(root, 'node_modules/@typescript/native/bin/tsc');
   run(process.execPath, [tsc, '--build', ...configs]);
 }
 

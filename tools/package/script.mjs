@@ -1,9 +1,10 @@
 // Puts the compiled program and all packages that it uses into one script, for which V8 can keep a
 // code cache. `main.ts` of kiwi-server loads it.
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { commonOptions, copyConsole, otherProjects, server, threads } from './bundle.mjs';
+import { replaceFile } from './replace-file.mjs';
 import { packagePattern } from './third-party-licenses.mjs';
 import { root } from './workspace.mjs';
 
@@ -69,9 +70,14 @@ const importAtOnce = {
  * Returns the files that it bundles.
  */
 export async function buildScript(folder) {
-  mkdirSync(folder, { recursive: true });
   copyConsole(folder);
-  const ofThreads = await build({ ...commonOptions, entryPoints: threads, outdir: folder });
+  const ofThreads = await build({
+    ...commonOptions,
+    entryPoints: threads,
+    outdir: folder,
+    write: false,
+  });
+  for (const { path, contents } of ofThreads.outputFiles) replaceFile(path, contents);
   const { metafile, outputFiles } = await build({
     ...commonOptions,
     entryPoints: [join(server, 'cli.js')],
@@ -91,9 +97,6 @@ export async function buildScript(folder) {
   const text = outputFiles[0].text.replace(/^ *(?:\/?\*|\/\/).*/gm, (comment) =>
     comment.replace(/\P{ASCII}/gu, '?'),
   );
-  // A server that starts during the build must find a whole script.
-  const unfinished = join(folder, `kiwi.cjs.${process.pid}`);
-  writeFileSync(unfinished, text);
-  renameSync(unfinished, join(folder, 'kiwi.cjs'));
+  replaceFile(join(folder, 'kiwi.cjs'), text);
   return Object.keys({ ...ofThreads.metafile.inputs, ...metafile.inputs });
 }

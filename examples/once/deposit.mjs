@@ -8,7 +8,7 @@ const client = new Redis(KIWI_URL);
 client.on('error', (error) => console.error(error.message));
 
 const isTemporary = ({ name, message }) =>
-  name !== 'ReplyError' || /^(INDETERMINATE|CLUSTERDOWN|LOADING) /.test(message);
+  name !== 'ReplyError' || /^(INDETERMINATE|CLUSTERDOWN|LOADING|UNAVAILABLE) /.test(message);
 
 /** ioredis resends after a broken connection. This also retries after errors, within the TTL. */
 async function once(...command) {

@@ -10,7 +10,8 @@ client = redis.Redis.from_url(os.environ.get("KIWI_URL", "redis://127.0.0.1:7379
 
 def is_temporary(error):
     kinds = (redis.ConnectionError, redis.TimeoutError, redis.exceptions.ClusterDownError)
-    return isinstance(error, kinds) or str(error).startswith(("INDETERMINATE", "CLUSTERDOWN"))
+    codes = ("INDETERMINATE", "CLUSTERDOWN", "UNAVAILABLE")
+    return isinstance(error, kinds) or str(error).startswith(codes)
 
 
 def once(*command):

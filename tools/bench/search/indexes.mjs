@@ -60,7 +60,7 @@ export async function searchable(port, index, size) {
   for (;;) {
     const reply = await request(port, ['FT.SEARCH', index, '*', 'LIMIT', '0', '0'], 600_000);
     if (reply?.startsWith('*')) break;
-    if (reply === null || !/^-(LOADING|CLUSTERDOWN|TRYAGAIN)/.test(reply)) {
+    if (reply === null || !/^-(LOADING|CLUSTERDOWN|TRYAGAIN|UNAVAILABLE)/.test(reply)) {
       throw new Error(`FT.SEARCH was answered with ${reply}.`);
     }
     await pause(5);

@@ -2,7 +2,7 @@ import { RespClient } from '@kiwi/resp-protocol/testing';
 import { sleep } from '@kiwi/test-cluster';
 
 /** Errors that mean that the command was not executed and is safe to retry. */
-const retriable = /^(CLUSTERDOWN|TRYAGAIN|LOADING) /;
+const retriable = /^(CLUSTERDOWN|TRYAGAIN|LOADING|UNAVAILABLE) /;
 
 /** One connection that increments a counter, one command at a time, and counts the outcomes. */
 export class IncrementLoad {

@@ -40,7 +40,7 @@ describe('An empty configuration', () => {
       searchTimeoutMs: 0,
       crossSlot: 'divide',
       readMode: 'read_index',
-      requestTimeoutMs: 10_000,
+      requestTimeoutMs: 4_000,
       tcpKeepaliveS: 300,
       queryBufferBytesMax: 1_073_741_824,
       outputBufferBytesMax: 1_073_741_824,

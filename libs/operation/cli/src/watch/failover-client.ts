@@ -10,7 +10,8 @@ const answerMs = 10_000;
 const retryMs = 100;
 const retryMsMax = 1000;
 /** Another node, or the same one a moment later, may serve the command. */
-const passing = /^(?:CLUSTERDOWN|INDETERMINATE|LOADING|BUSY|UNBLOCKED|MISCONF|IOERR|TRYAGAIN)\b/;
+const passing =
+  /^(?:CLUSTERDOWN|INDETERMINATE|LOADING|BUSY|UNBLOCKED|MISCONF|IOERR|TRYAGAIN|UNAVAILABLE)\b/;
 
 type Member = Pick<ServerAddress, 'host' | 'port'>;
 type SlotRange = [first: number, last: number, ...members: [host: string, port: number][]];

@@ -83,5 +83,5 @@ export async function run(database: number, ...command: Command): Promise<Comman
 export function inWords(line: string): string {
   const moved = /^MOVED \d+ (\S+)/.exec(line)?.[1];
   if (moved !== undefined) return `The leader serves this: open ${location.protocol}//${moved}/.`;
-  return line.replace(/^(ERR|NOPERM|WRONGPASS|LOADING|CLUSTERDOWN) /, '');
+  return line.replace(/^(ERR|NOPERM|WRONGPASS|LOADING|CLUSTERDOWN|UNAVAILABLE) /, '');
 }

@@ -8,6 +8,9 @@ import type { Task } from './task.ts';
 const timedOut = new CommandError('Timeout limit was reached');
 const abandoned = new CommandError('ERR The client has left');
 
+/** Each wait may take this share of the time limit. */
+const lastWaitShare = 1 / 8;
+
 export interface CallOptions {
   /** It is null for work that another process has asked for, or the node itself. */
   readonly session?: Session | null;
@@ -31,6 +34,8 @@ export class Call {
   readonly #clock: Clock;
   readonly #isCancelled: (() => boolean) | undefined;
   readonly #startedMs: number;
+  /** It is earlier than the start if the call has waited behind others of its pipeline. */
+  readonly #arrivedMs: number;
   #timeoutMs = 0;
   #endedSlicesMs = 0;
   /** When the running slice began, or null between two. */
@@ -45,6 +50,8 @@ export class Call {
     this.#isCancelled = isCancelled;
     this.isImmediate = isImmediate;
     this.#startedMs = clock.now();
+    const queuedMs = session === null ? 0 : clock.wallClock() - session.traffic.lastInputMs;
+    this.#arrivedMs = this.#startedMs - Math.max(0, queuedMs);
   }
 
   get ageMs(): number {
@@ -73,10 +80,15 @@ export class Call {
     this.#timeoutMs = timeoutMs ?? 0;
   }
 
-  /** Runs a task that ends with this error after `defaultMs`, or after a longer TIMEOUT. */
+  /**
+   * Runs a task that ends with this error `defaultMs` after the call's arrival, or after a longer
+   * TIMEOUT. A call that has used up that time otherwise may still wait for a moment.
+   */
   *waitingAtMost<T>(defaultMs: number, error: () => CommandError, task: Task<T>): Task<T> {
     const { workMs } = this;
-    this.#wait = { endMs: this.#clock.now() + Math.max(defaultMs, this.#timeoutMs), error };
+    const limitMs = Math.max(defaultMs, this.#timeoutMs);
+    const endMs = Math.max(this.#arrivedMs + limitMs, this.#clock.now() + limitMs * lastWaitShare);
+    this.#wait = { endMs, error };
     try {
       return yield* task;
     } finally {

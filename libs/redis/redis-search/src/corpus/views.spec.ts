@@ -7,6 +7,8 @@ import { countAll, createIndex, listAll, SearchServers } from '../testing/search
 const { start, stopAll } = new SearchServers();
 afterEach(stopAll);
 
+const unbuilt = (code: string) => expect.stringMatching(`^-${code} The index is being built`);
+
 describe('a query', () => {
   it('sees the earlier writes of its pipeline, and no later one', async () => {
     const { all } = await start();
@@ -66,14 +68,29 @@ describe('a query', () => {
     time.skippedMs += 30_000;
     const late = await impatient;
     const counting = info('i');
-    const loading = expect.stringMatching(/^-LOADING The index is being built/);
-    expect([inMulti, late]).toEqual([[loading], loading]);
+    expect([inMulti, late]).toEqual([[unbuilt('UNAVAILABLE')], unbuilt('LOADING')]);
     expect(search.obstacle).toMatch(/being built/);
     expect([await waiting, (await counting)['num_docs']]).toEqual([[4000], 4000]);
     expect(search.obstacle).toBeNull();
     await ask('FT.ALTER i SCHEMA ADD m TAG');
     await until(() => search.indexes()[0]?.state === 'building');
     expect(search.obstacle).toBeNull();
+  });
+
+  it('gets LOADING only if the client may repeat its whole pipeline', async () => {
+    const { ask, all, fill, connect, info, search, time } = await start({ stepsPerSlice: 1 });
+    search.tick = () => undefined;
+    await fill(4000);
+    await ask(createIndex);
+    const afterWrite = (await connect()).all(['INCR a', countAll]);
+    const beforeWrite = (await connect()).all([countAll, countAll, 'INCR b']);
+    await until(async () => (await ask('GET a')) === '1');
+    expect(await info('i NOWAIT')).toMatchObject({ indexing: 1 });
+    time.skippedMs += 30_000;
+    const refused = expect.stringMatching(/^-CLUSTERDOWN .* not executed/);
+    expect(await afterWrite).toEqual([1, unbuilt('UNAVAILABLE')]);
+    expect(await beforeWrite).toEqual([unbuilt('LOADING'), refused, refused]);
+    expect(await all(['GET a', 'GET b'])).toEqual(['1', null]);
   });
 
   it('loads documents of one moment, while others keep changing them', async () => {

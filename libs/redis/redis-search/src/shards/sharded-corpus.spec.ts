@@ -121,8 +121,8 @@ describe('a query with shards', () => {
     shards.requestTimeoutMs = 30;
     shards.unreachable.add(2);
     const client = await connect(shards.server(0));
-    for (const reply of await client.all([countAll, 'FT.INFO i', 'FT.TAGVALS i t']))
-      expect(reply).toMatch(/^-CLUSTERDOWN No member of shard 2/);
+    for (const line of [countAll, 'FT.INFO i', 'FT.TAGVALS i t'])
+      expect(await client.ask(line)).toMatch(/^-CLUSTERDOWN No member of shard 2/);
     shards.unreachable.clear();
     for await (const step of shards.move({ first: 0, last: 9 }, 0, 1))
       if (step === 'RELEASE') break;

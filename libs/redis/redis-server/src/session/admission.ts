@@ -47,7 +47,7 @@ export class Admission {
 
   admit(command: RegisteredCommand, args: readonly string[]): Route {
     const session = this.session;
-    const { context, destination, publisher } = session;
+    const { context, destination, publisher, pipeline } = session;
     if (publisher.isPlainDue && publisher.holds(command)) return later;
     let refusal = this.refusalOfClient(command, args);
     if (refusal === later) return later;
@@ -62,6 +62,7 @@ export class Admission {
       refusal ??= command.checkOnArrival(args, context.coordinator.memory, route === here);
     }
     if (route === here) refusal ??= this.refusalOfNode(command, args);
+    refusal ??= pipeline.refusalOf(command);
     const { catchUp, configured } = context.access;
     if (refusal === null && (!catchUp.isDone || configured.arePending)) {
       const outcome = (this.presentUsers ??= new PresentUsers(session)).check(command);
@@ -84,7 +85,9 @@ export class Admission {
       this.awaitsEviction(command, args)
     )
       return later;
-    return context.sessions.pause.isActive && this.isPaused(command, args) ? later : route;
+    if (context.sessions.pause.isActive && this.isPaused(command, args)) return later;
+    pipeline.admitted(command);
+    return route;
   }
 
   /**
@@ -222,7 +225,6 @@ function notWhenSubscribed({ info }: RegisteredCommand): string {
   return `ERR Can't execute '${info.name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`;
 }
 
-const configuredUsersWaitMs = 5_000;
 const usersPending =
   'TRYAGAIN The cluster does not have the configured users of this node yet; it needs a leader, and this release on every member';
 
@@ -241,12 +243,12 @@ class PresentUsers {
 
   /** An error line, `later`, or null if a command may run. */
   check({ data, session: own, whileBusy }: RegisteredCommand): string | typeof later | null {
-    const { access, clock, node, shards } = this.session.context;
+    const { access, clock, coordinator, node, shards } = this.session.context;
     const { catchUp } = access;
     const isLogged = own?.logged !== undefined;
     // The configured users would get lost by a change of users, or undo it.
     if (isLogged && own.logFeature === undefined && access.configured.arePending) {
-      const timeout = () => pause(clock, configuredUsersWaitMs).then(() => usersPending);
+      const timeout = () => pause(clock, coordinator.requestTimeoutMs).then(() => usersPending);
       return this.wait(() => Promise.race([access.configured.settled.then(() => null), timeout()]));
     }
     // With shards, a process admits nobody before it has the users.

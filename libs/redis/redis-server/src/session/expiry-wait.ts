@@ -2,7 +2,8 @@ import type { Barrier } from './input-gate.ts';
 import type { Services } from './server-context.ts';
 
 const lookMs = 5;
-const waitMsMax = 5_000;
+/** Common clients give up after five seconds, and send the write again. */
+const waitMsMax = 4_000;
 /** The leader checks its memory ten times a second, and its verdict must reach this node. */
 const verdictMs = 250;
 /** On a node that is really full, some key may expire at any time. Its refusals must stay quick. */

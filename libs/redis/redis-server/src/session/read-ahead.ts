@@ -12,6 +12,11 @@ export class ReadAhead {
   bytes = 0;
   readonly #chunks = new Queue<Buffer>();
 
+  /** The input itself. */
+  get length(): number {
+    return this.bytes - this.#chunks.length * chunkOverheadBytes;
+  }
+
   add(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.bytes += chunk.length + chunkOverheadBytes;

@@ -1,12 +1,14 @@
 import type { RequestParser } from '@kiwi/resp-protocol';
 import type { Connection } from '../connection/connection.ts';
 import { keptCopy } from '../connection/shared-reads.ts';
-import type { InputGate } from './input-gate.ts';
+import type { HeldBy, InputGate } from './input-gate.ts';
 import type { PendingLimit } from './pending-limit.ts';
+import type { Pipeline } from './pipeline.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { Services } from './server-context.ts';
 import type { SessionOutput } from './session-output.ts';
 import type { SessionReply } from './session-reply.ts';
+import { freeBytes, UnfinishedInput } from './unfinished-input.ts';
 
 interface Dispatcher {
   dispatch(args: string[]): boolean;
@@ -19,12 +21,14 @@ interface InputClient {
   readonly address: string;
   readonly closed: boolean;
   readonly pending: number;
+  readonly unanswered: number;
   readonly isEnding: boolean;
   readonly isBlocked: boolean;
   readonly waitsForClient: boolean;
   readonly parser: RequestParser;
   readonly gate: InputGate;
   readonly reply: SessionReply;
+  readonly pipeline: Pick<Pipeline, 'begin' | 'commands'>;
   readonly output: Pick<SessionOutput, 'flush' | 'flushMessages' | 'stalledSeconds'>;
   readonly transactions: { readonly isOpen: boolean };
   readonly traffic: Record<'bytesIn' | 'commands' | 'lastInputMs', number> & {
@@ -45,6 +49,9 @@ interface InputClient {
  */
 const blockedInputBytesMax = 1024 * 1024;
 
+/** The next command waits for the replies to earlier ones, which an outage delays. */
+const behindReplies = new Set<HeldBy | null>(['order', 'shards', 'pendingLimit', 'skippedReply']);
+
 /**
  * The input of one client. Commands run as they arrive, or stay unread while a limit or an earlier
  * command holds them back.
@@ -62,6 +69,10 @@ export class SessionInput {
   private paused = false;
   /** While it exists, all input passes through it. */
   private ahead: ReadAhead | null = null;
+  /** The count of commands at the last `tick` at which input was waiting. */
+  private waitingAt = -1;
+  /** The last count that two such ticks have seen. */
+  private stalledAt = -1;
 
   constructor(
     session: InputClient,
@@ -86,9 +97,33 @@ export class SessionInput {
     return this.ahead?.bytes ?? 0;
   }
 
-  /** Reads on if the client may be waiting for that. Call it once a second. */
+  /** What has been received behind the command that was read last. */
+  get unrunBytes(): number {
+    return this.parser.buffered + (this.ahead?.length ?? 0);
+  }
+
+  /** Whether a command, or a part of one, has been received and has not run. */
+  get hasUnrun(): boolean {
+    return this.held !== null || this.unrunBytes > 0;
+  }
+
+  get isPaused(): boolean {
+    return this.paused;
+  }
+
+  /** Whether its next command has waited for a second or more. */
+  get isStalled(): boolean {
+    return this.stalledAt === this.session.traffic.commands;
+  }
+
+  /** Reads on if the client may be waiting for that, or may leave. Call it once a second. */
   tick(): void {
-    if (!this.paused || !this.mayReadAhead()) return;
+    const { commands } = this.session.traffic;
+    if (this.waitingAt === commands) this.stalledAt = commands;
+    this.waitingAt = this.isWaiting ? commands : -1;
+    if (!this.paused) return;
+    if (this.isStalled && this.readsOnWhileWaiting()) return this.resume();
+    if (!this.mayReadAhead()) return;
     this.ahead ??= new ReadAhead();
     this.resume();
   }
@@ -99,6 +134,8 @@ export class SessionInput {
     if (session.isEnding) return;
     const { settings, clock, logger, coordinator } = session.context;
     coordinator.wake();
+    if (!this.hasUnrun && session.unanswered === 0 && session.gate.barrier === null)
+      session.pipeline.begin(false);
     session.totals.bytesIn += bytes.length;
     session.traffic.bytesIn += bytes.length;
     session.traffic.lastInputMs = clock.wallClock();
@@ -131,6 +168,7 @@ export class SessionInput {
 
   /** Takes what another process has received and counted. It runs with the next `process`. */
   adopt(bytes: Buffer): void {
+    this.session.pipeline.begin(true);
     this.parser.feed(bytes);
   }
 
@@ -174,6 +212,7 @@ export class SessionInput {
     const session = this.session;
     const args = this.held ?? this.nextCommand();
     if (args === null) return false;
+    if (this.held === null) session.pipeline.commands++;
     const isDispatched =
       session.reply.mode === 'skipNext'
         ? this.dispatchSkipping(args)
@@ -236,7 +275,8 @@ export class SessionInput {
   private readsOnWhileWaiting(): boolean {
     if (this.ahead !== null && this.mayReadAhead()) return true;
     const { waitsForClient, gate, context } = this.session;
-    if (!waitsForClient && gate.barrier !== 'laterReply') return false;
+    const mayWaitLong = waitsForClient || gate.barrier === 'laterReply';
+    if (!mayWaitLong && !(this.isStalled && behindReplies.has(gate.heldBy))) return false;
     const buffered = this.parser.buffered + this.readAheadBytes;
     if (buffered <= freeBytes) return true;
     // Input that is read ahead gives way to the data, so waiting clients cannot fill the node.
@@ -254,31 +294,5 @@ export class SessionInput {
     if (!this.paused) return;
     this.paused = false;
     this.connection.resume();
-  }
-}
-
-/** Any pipeline ends in an unfinished command now and then. Up to this size, it is not counted. */
-const freeBytes = 16 * 1024;
-
-/** Counts the arguments that a connection has sent of a command whose end is still missing. */
-class UnfinishedInput {
-  private readonly session: InputClient;
-  private bytes = 0;
-
-  constructor(session: InputClient) {
-    this.session = session;
-  }
-
-  /** Ends the connection with an error if there is no memory for this much. */
-  changed(bytes: number): void {
-    const session = this.session;
-    const counted = bytes > freeBytes && !session.closed ? bytes : 0;
-    if (counted === this.bytes) return;
-    const { accounts, held } = session.context.memory;
-    const grownBytes = counted - this.bytes;
-    const refusal = session.closed ? null : accounts.transactions.refusalOf(grownBytes);
-    held.transactions += grownBytes;
-    this.bytes = counted;
-    if (refusal !== null) session.refuseUnfinished(refusal);
   }
 }

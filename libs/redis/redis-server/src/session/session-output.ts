@@ -5,6 +5,7 @@ import type { DownstreamReplica } from '../replication/downstream-replica.ts';
 import type { ClientEviction } from './client-eviction.ts';
 import { OutputQueue } from './output-queue.ts';
 import type { PendingLimit } from './pending-limit.ts';
+import type { Pipeline } from './pipeline.ts';
 import type { Services } from './server-context.ts';
 import type { SessionReply } from './session-reply.ts';
 
@@ -14,6 +15,7 @@ interface OutputClient extends Pick<CoordinatorClient, 'pending' | 'turnBacks'> 
   readonly closed: boolean;
   readonly access: { readonly isAuthenticated: boolean };
   readonly reply: SessionReply;
+  readonly pipeline: Pick<Pipeline, 'checkFirst'>;
   readonly traffic: { bytesOut: number };
   readonly totals: { bytesOut: number };
   readonly destination: { divert?(): void };
@@ -146,6 +148,7 @@ export class SessionOutput {
     if (session.closed || this.placeholders !== null) return;
     if (reply.isDropped) reply.discard();
     if (session.turnBacks?.hasAny === true) session.destination.divert?.();
+    session.pipeline.checkFirst(reply);
     if (this.pushes.length > 0) this.sendMessages(this.pushes.splice(0));
     else if (reply.length > 0) this.sendReply();
   }

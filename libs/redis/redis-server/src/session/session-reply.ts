@@ -8,6 +8,7 @@ interface RepliedClient extends Caller {
   readonly isBlocked: boolean;
   readonly unanswered: number;
   readonly publisher: { outcomeUnknown(): void };
+  readonly pipeline: { errorLine(line: string): string };
   readonly wait: { dropsError(line: string): boolean };
 }
 
@@ -48,9 +49,15 @@ export class SessionReply extends CountedReply {
       this.hasUnknownOutcome = true;
       this.#session.publisher.outcomeUnknown();
     }
-    const { isBlocked, unanswered, wait } = this.#session;
+    const { isBlocked, unanswered, wait, pipeline } = this.#session;
     // A blocking command is the last one that its client has in flight.
     if (isBlocked && unanswered === 1 && wait.dropsError(line)) return;
-    super.error(line);
+    super.error(pipeline.errorLine(line));
+  }
+
+  /** Appends one reply that a shard has encoded, and whose error it has counted. */
+  relay(encoded: string): void {
+    if (encoded[0] !== '-') this.raw(encoded);
+    else this.raw(`-${this.#session.pipeline.errorLine(encoded.slice(1))}`);
   }
 }

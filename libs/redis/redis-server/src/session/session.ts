@@ -20,6 +20,7 @@ import { LaterReply } from './later-reply.ts';
 import type { Unblock } from './later-reply.ts';
 import { LocalDestination } from './local-destination.ts';
 import { PendingLimit } from './pending-limit.ts';
+import { Pipeline } from './pipeline.ts';
 import type { ServerContext } from './server-context.ts';
 import { SessionAccess } from './session-access.ts';
 import { SessionClosing } from './session-closing.ts';
@@ -92,6 +93,7 @@ export class Session implements Client, CoordinatorClient {
   readonly subscriptions: SessionSubscriptions;
   readonly publisher = new SessionPublisher(this);
   readonly wait = new SessionWait(this);
+  readonly pipeline: Pipeline = new Pipeline(this);
   readonly traffic = { bytesIn: 0, bytesOut: 0, commands: 0, lastCommand: 'NULL', lastInputMs: 0 };
   // Only the session changes these four. Each command reads them, so they have no getters.
   context: ServerContext;

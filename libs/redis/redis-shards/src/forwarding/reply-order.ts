@@ -63,7 +63,8 @@ export class ReplyOrder {
     this.isDiverting = pending > 0;
     if (reply.length === 0) return;
     const written = new OrderedCall();
-    written.reply = reply.take();
+    // As pieces, they do not count as one reply of a shard.
+    written.reply = [reply.take()].flat();
     this.early.push(written);
   }
 
@@ -100,7 +101,7 @@ export class ReplyOrder {
         const { reply } = next;
         if (reply === null) break;
         hasPipelineEnded ||= next.endsPipeline;
-        if (typeof reply === 'string') output.raw(reply);
+        if (typeof reply === 'string') output.relay(reply);
         else for (const piece of reply) output.raw(piece);
         this.requestBytes -= next.requestBytes;
         this.deliveries++;

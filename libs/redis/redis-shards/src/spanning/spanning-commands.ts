@@ -100,7 +100,7 @@ export function runSpanning(
     (reply) => () => {
       if (mayBlock && isError(reply) && session.wait.dropsError(reply.slice(1)))
         return session.wait.ended(command);
-      session.reply.raw(reply);
+      session.reply.relay(reply);
       // No shard tracks a whole feed, so a client must not cache what it has read of one.
       const feeds = feedKeysOf(command.info, args);
       if (feeds.length > 0) session.tracking?.invalidate(feeds);

@@ -25,6 +25,7 @@ export function isExcluded(outcome: Outcome): boolean {
 const refusals = [
   /^CLUSTERDOWN /,
   /^LOADING /,
+  /^UNAVAILABLE /,
   /^MISCONF Kiwi cannot (write to its disk|read all of its data)/,
   /^MISCONF The disk of member \d+ is nearly full/,
   // A script gets this text for a full disk too, before its first write.

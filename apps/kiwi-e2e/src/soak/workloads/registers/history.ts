@@ -18,7 +18,7 @@ export interface Operation extends Request {
 }
 
 /** These errors promise that the command has not run, and never will. */
-const refusal = /^(CLUSTERDOWN|LOADING|MISCONF|MOVED|TRYAGAIN) /;
+const refusal = /^(CLUSTERDOWN|LOADING|MISCONF|MOVED|TRYAGAIN|UNAVAILABLE) /;
 
 const nowMicroseconds = () => Math.floor(1000 * performance.now());
 

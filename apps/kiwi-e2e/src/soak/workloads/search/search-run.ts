@@ -16,7 +16,7 @@ const queries = [
   'FT.SEARCH articles @kind:{plum} SORTBY n DESC LIMIT 5 10',
   'FT.AGGREGATE articles * GROUPBY 1 @kind REDUCE SUM 1 @n AS sum SORTBY 2 @kind ASC',
 ];
-const unavailable = /^(CLUSTERDOWN|INDETERMINATE|LOADING) /;
+const unavailable = /^(CLUSTERDOWN|INDETERMINATE|LOADING|UNAVAILABLE) /;
 
 /**
  * A client at each node writes and deletes notes, and must see each change in its next query.

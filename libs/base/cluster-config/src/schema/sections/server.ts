@@ -251,12 +251,13 @@ export const server = {
       'suspended or migrated, and make every failover take the full election timeout.',
   }),
   requestTimeoutMs: milliseconds({
-    default: 10_000,
+    default: 4_000,
     range: [100, 3_600_000],
     doc:
       'How long a command may wait for a leader and for its commit before the client gets an ' +
-      "error. The timer pauses while this node's earlier writes are being committed, and while " +
-      'a slow command blocks all clients.',
+      "error. Keep it a second below your clients' timeouts, because many clients send a command " +
+      "again when they give up. The timer pauses while this node's earlier writes are being " +
+      'committed, and while a slow command blocks all clients.',
   }),
   ioThreads: integer({
     default: 1,

@@ -6,7 +6,7 @@ import { plural } from '../view/format.ts';
 import type { KeyScan } from './key-scan.ts';
 
 /** These errors promise that the command has not run. */
-const refusal = /^(NOPERM|WRONGPASS|READONLY|MOVED|CLUSTERDOWN|LOADING|MISCONF) /;
+const refusal = /^(NOPERM|WRONGPASS|READONLY|MOVED|CLUSTERDOWN|LOADING|UNAVAILABLE|MISCONF) /;
 
 export interface DeletionOptions {
   readonly scan: KeyScan;

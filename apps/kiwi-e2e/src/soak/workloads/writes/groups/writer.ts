@@ -8,7 +8,7 @@ import type { GroupPool, WritableGroup } from './group-pool.ts';
 
 const depths = [1, 4, 16, 32, 64];
 /** Errors that mean that the command was not executed. */
-const notExecuted = /^(CLUSTERDOWN|TRYAGAIN|LOADING|MISCONF|EXECABORT|MOVED) /;
+const notExecuted = /^(CLUSTERDOWN|TRYAGAIN|LOADING|UNAVAILABLE|MISCONF|EXECABORT|MOVED) /;
 const retryMs = 20;
 
 export interface WriterContext {

@@ -152,3 +152,11 @@ function isShorter(long: string, short: string): boolean {
 function jsonOf(reply: Reply): unknown {
   return reply.type === 'integer' ? { ...reply, value: String(reply.value) } : reply;
 }
+
+/** Redis does not always find the shortest digits that read back as the same double. */
+export function withShortestDigits(text: string): string {
+  const digitsOf = (one: string) => one.replace(/e.*|\D/g, '').replace(/^0+|0+$/g, '');
+  const value = Number(text);
+  const isLonger = Number.isFinite(value) && digitsOf(text) !== digitsOf(value.toExponential());
+  return isLonger ? formatDouble(value) : text;
+}

@@ -2,8 +2,9 @@ export * from '@kiwi/redis-recording';
 export { arityScripts, oracleCases } from './cases.ts';
 export { luaCases } from './cases/lua-cases.ts';
 export { OptionCoverage } from './coverage/option-coverage.ts';
-export { decodeReply, itemsOf } from './compare.ts';
+export { decodeReply, itemsOf, withShortestDigits } from './compare.ts';
 export { groupsWithoutServer } from './differences.ts';
+export { RandomNumbers } from './grammar/random-numbers.ts';
 export { recordScript, runAgainstRecording } from './recording/recorded-script.ts';
 export {
   forNewestRedis,

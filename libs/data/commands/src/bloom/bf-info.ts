@@ -1,5 +1,7 @@
-import { bloomErrorRate, bloomTotal, formatDouble } from '@kiwi/datatypes';
+import { bloomErrorRate, bloomTotal, formatDouble, formatGeneral } from '@kiwi/datatypes';
 import type { BloomLayer, ReadonlyBloomFilter } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { byDemand } from '../limits/work.ts';
 import { wrongArgumentCount } from '../table/arguments.ts';
@@ -97,23 +99,27 @@ export const bfDebug: DataCommand = {
   summary: 'Describes each layer of a Bloom filter.',
   complexity: 'O(N) where N is the number of layers.',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
+  handler: ({ db, keyspace }, args, reply) => {
     const { layers } = existingBloomAt(db, args[1] as string);
     reply.array(1 + layers.length);
     reply.bulk(`size:${bloomTotal(layers, 'count')}`);
-    for (const layer of layers) reply.bulk(described(layer));
+    for (const layer of layers) reply.bulk(described(layer, keyspace.revision));
   },
 };
 
-function described({ bytes, hashes, capacity, count, errorRate }: BloomLayer): string {
+function described(
+  { bytes, hashes, capacity, count, errorRate }: BloomLayer,
+  rules: Revision,
+): string {
   return (
     `bytes:${bytes} bits:${8 * bytes} hashes:${hashes} hashwidth:64 capacity:${capacity} ` +
-    `size:${count} ratio:${rateText(errorRate)}`
+    `size:${count} ratio:${rateText(errorRate, rules)}`
   );
 }
 
-/** A number below 1 with six digits, as C's `%g` writes it. */
-function rateText(rate: number): string {
+/** C's `%g`. Earlier revisions round a tie up. */
+function rateText(rate: number, rules: Revision): string {
+  if (rules >= revision.ninth) return formatGeneral(rate, 6);
   const rounded = Number(rate.toPrecision(6));
   return rounded >= 1e-4 ? String(rounded) : rounded.toExponential().replace(/-(\d)$/, '-0$1');
 }

@@ -93,7 +93,7 @@ export class RedisLibrary implements LuaLibrary {
     if (textBytes > argumentBytesMax) refuse(this.#context, state, 'not enough memory');
     // A command may keep its arguments, so the budget also limits what a script can store at once.
     this.#context.surcharge(textBytes);
-    const args = stack.texts(state);
+    const args = stack.texts(state, this.#context.followsSixthRevision);
     if (args === null) return null;
     let bytes = 0;
     for (let i = 0; i < args.length; i++) bytes += (args[i] as string).length;

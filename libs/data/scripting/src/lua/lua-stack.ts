@@ -28,8 +28,11 @@ export class LuaStack {
     this.#cache = new TextCache(memory);
   }
 
-  /** All arguments of the running function as Redis converts them; null if one has another type. */
-  texts(state: LuaStatePointer): string[] | null {
+  /**
+   * All arguments of the running function as Redis converts them; null if one has another type.
+   * @param hasOneZero whether -0 becomes `0`, as from the sixth revision on
+   */
+  texts(state: LuaStatePointer, hasOneZero: boolean): string[] | null {
     const { words, doubles } = this.#memory;
     const start = words[(state + stateOffsets.base) >> 2] as number;
     const count = ((words[(state + stateOffsets.top) >> 2] as number) - start) / valueBytes;
@@ -38,8 +41,10 @@ export class LuaStack {
       const at = start + i * valueBytes;
       const type = words[(at + typeAt) >> 2];
       if (type === luaType.string) texts[i] = this.#cache.textOf(words, words[at >> 2] as number);
-      else if (type === luaType.number) texts[i] = formatDouble(doubles[at >> 3] as number);
-      else return null;
+      else if (type === luaType.number) {
+        const number = doubles[at >> 3] as number;
+        texts[i] = number === 0 && hasOneZero ? '0' : formatDouble(number);
+      } else return null;
     }
     return texts;
   }

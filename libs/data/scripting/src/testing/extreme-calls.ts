@@ -98,3 +98,9 @@ export function* extremeCalls(names: readonly string[], seed: number): Generator
     yield `${prelude} f = ${name}\nlocal r = {pcall(f, ${args.join(', ')})}\n${sequels} return r`;
   }
 }
+
+/** Answers every command with its first argument. */
+export const echoingHost: ScriptHost = {
+  ...plainCall.host,
+  call: ([, text = ''], reply) => reply.bulk(text),
+};

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '../node/load-lua.ts';
-import { plainCall } from '../testing/extreme-calls.ts';
+import { echoingHost, plainCall } from '../testing/extreme-calls.ts';
 import type { LuaRevision } from './script-call.ts';
 import { ScriptVm } from './script-vm.ts';
 
@@ -182,10 +182,23 @@ describe('the sixth revision converts numbers as Redis, and the fifth keeps its 
     ['cjson.encode(2.3283064365386963e-10)', '2.3283064365387e-1', '2.3283064365387e-10'],
     ['cjson.encode(123456789012345678901)', '1.2345678901235e+2', '1.2345678901235e+20'],
     [`('%g'):format(1.23456e100)`, '1.23456e+1', '1.23456e+100'],
+    ['select(2, pcall(cjson.encode, {[2^32] = 1}))', 'sparse array', '{"4294967296":1}'],
+    [`cjson.decode('0x1.8p2000')`, 'nan', 'inf'],
+    ['#cmsgpack.pack(-2^63)', '5', '9'],
   ])('%s', (expression, fifth, sixth) => {
     const source = `return tostring(${expression})`;
     expect(run(source, 5)).toContain(fifth);
     expect(run(source, 5)).not.toBe(run(source, 6));
     expect(run(source, 6)).toBe(`$${sixth.length}\r\n${sixth}\r\n`);
+  });
+
+  it.each([
+    [5, '-0'],
+    [6, '0'],
+  ] as const)('revision %i passes a negated zero to a command as %s', (revision, text) => {
+    const script = shared.compile(`local x = 0 return redis.call('ECHO', -x)`);
+    const reply = new ReplyEncoder();
+    shared.run(script, { ...plainCall, host: echoingHost, revision }, reply);
+    expect(reply.take().toString()).toBe(`$${text.length}\r\n${text}\r\n`);
   });
 });

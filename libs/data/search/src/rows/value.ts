@@ -1,4 +1,4 @@
-import { formatDouble, parseDouble } from '@kiwi/datatypes';
+import { formatDouble, formatGeneral, parseDouble } from '@kiwi/datatypes';
 
 /** Strings are byte strings. */
 export type Scalar = string | number | null;
@@ -50,12 +50,7 @@ export function formatExact(number: number): string {
 export function formatRounded(number: number): string {
   if (!Number.isFinite(number) || Number.isSafeInteger(number)) return formatExact(number);
   if (Number.isInteger(number) && Math.abs(number) < 2 ** 63) return String(BigInt(number));
-  const [mantissa = '', power = ''] = number.toExponential(significantDigits - 1).split('e');
-  const exponent = Number(power);
-  if (exponent >= -4 && exponent < significantDigits) {
-    return String(Number(`${mantissa}e${power}`));
-  }
-  return `${Number(mantissa)}e${power.charAt(0)}${power.slice(1).padStart(2, '0')}`;
+  return formatGeneral(number, significantDigits);
 }
 
 /** A total order: numbers, NaN, strings, lists, and last nothing. */

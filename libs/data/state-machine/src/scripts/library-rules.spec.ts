@@ -61,3 +61,26 @@ describe('from the second revision on', () => {
     expect(nameAfterRestart(source)).toBe('a');
   });
 });
+
+describe('at the switch to the ninth revision', () => {
+  const eighth = { command: 'load', rules: revision.eighth } as const;
+  const number = `('%g'):format(1.23456e20)`;
+
+  it('a library computes its numbers again, as it would after a restart', () => {
+    const store = newStore();
+    const source = `#!lua name=a
+      redis.register_function{function_name='f', callback=function() end, description=${number}}`;
+    store.add(source, false, eighth);
+    expect(store.find('f', revision.eighth)?.info.description).toBe('1.23456e+2');
+    store.rulesChanged(revision.eighth, revision.ninth);
+    expect(store.find('f', revision.ninth)?.info.description).toBe('1.23456e+20');
+  });
+
+  it('a library that would then fail stays as it is', () => {
+    const store = newStore();
+    const code = `if ${number} ~= '1.23456e+2' then missing() end`;
+    store.add(libraryOf('lua name=a', 'f', code), false, eighth);
+    store.rulesChanged(revision.eighth, revision.ninth);
+    expect(store.find('f', revision.ninth)?.name).toBe('f');
+  });
+});

@@ -205,7 +205,17 @@ export class JsonDecoder {
     this.#context.surcharge(unitsPerRead + numeral.length);
     this.#at += numeral.length;
     if (/nan/i.test(numeral)) return { kind: 'number', value: NaN };
-    return { kind: 'number', value: parseDouble(numeral) ?? Number(numeral) };
+    return { kind: 'number', value: parseDouble(numeral) ?? this.#extreme(numeral) };
+  }
+
+  /** A number near or beyond the limits of a double. `Number` reads no hexadecimal fraction. */
+  #extreme(numeral: string): number {
+    if (!this.#context.followsSixthRevision) return Number(numeral);
+    const { machine } = this.#context;
+    machine.pushText(this.#state, numeral);
+    const value = machine.api.lua_tonumber(this.#state, -1);
+    machine.api.lua_settop(this.#state, -2);
+    return value;
   }
 
   #string(): Token {

@@ -147,13 +147,15 @@ export class JsonEncoder {
   /** The length of the table as an array; 0 if it is an object. */
   #arrayLength(state: LuaStatePointer): number {
     const { api } = this.#context.machine;
+    // Redis counts the elements of an array in an `int`.
+    const indexMax = this.#context.followsSixthRevision ? 2 ** 31 - 1 : Infinity;
     let largest = 0;
     let count = 0;
     api.lua_pushnil(state);
     while (api.lua_next(state, -2) !== 0) {
       api.lua_settop(state, -2);
       const key = api.lua_type(state, -1) === luaType.number ? api.lua_tonumber(state, -1) : 0;
-      if (key < 1 || !Number.isInteger(key)) {
+      if (key < 1 || key > indexMax || !Number.isInteger(key)) {
         api.lua_settop(state, -2);
         return 0;
       }

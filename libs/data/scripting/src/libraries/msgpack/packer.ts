@@ -40,8 +40,10 @@ export class Packer {
   }
 
   #packNumber(value: number): void {
-    const isReplaced = Number.isNaN(value) && this.#context.followsFourthRevision;
-    this.result.add(isReplaced ? packedNan : packedNumber(value));
+    const { followsFourthRevision, followsSixthRevision } = this.#context;
+    if (Number.isNaN(value) && followsFourthRevision) this.result.add(packedNan);
+    else if (value === -(2 ** 63) && followsSixthRevision) this.result.add(packedSigned(value));
+    else this.result.add(packedNumber(value));
   }
 
   #packTable(level: number): void {

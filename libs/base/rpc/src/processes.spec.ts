@@ -52,10 +52,11 @@ it('gathering names those that are missing, and tells an older release from a fa
 });
 
 it.each([
-  [{ release: '1.3' }, false],
+  [{ release: '1.3' }, true],
+  [{ release: '1.4' }, false],
   [{ release: '1.10' }, false],
-  [{ logFeatures: ['sixthRevision', 'seventhRevision'] }, false],
-  [{ logFeatures: ['sixthRevision'] }, true],
+  [{ logFeatures: ['seventhRevision', 'eighthRevision'] }, false],
+  [{ logFeatures: ['seventhRevision'] }, true],
   [{}, true],
 ])('a peer that announces %j is refused: %s', (peer, isRefused) => {
   expect(objectionToRelease(peer) !== null).toBe(isRefused);

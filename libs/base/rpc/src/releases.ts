@@ -10,7 +10,7 @@ interface Peer {
 
 /** A greeting before 1.3 has no number. Neither has a node's identity, so a log feature tells. */
 function releaseOf({ release, logFeatures = [] }: Peer): string {
-  return release ?? (logFeatures.includes('seventhRevision') ? '1.3' : '1.2 or older');
+  return release ?? (logFeatures.includes('eighthRevision') ? '1.4' : '1.3 or older');
 }
 
 /** Why this process does not work with a peer, or null. A newer peer decides for itself. */

@@ -22,7 +22,7 @@ it('each topic reaches its own handler', async () => {
   expect(await caller.call(receiver.self, whoAsks, { client, args: null })).toEqual(['h:1']);
 });
 
-it('a topic travels as release 1.3 sends and answers it', async () => {
+it('a topic travels as release 1.4 sends and answers it', async () => {
   const sent = { topic: 'doubles', words: ['1', '4'], clientId: 7, clientAddress: 'h:1' };
   expect(doubles.encodeRequest({ client, args: [1, 4] })).toEqual(sent);
   const { receiver } = twoProcesses();

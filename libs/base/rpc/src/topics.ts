@@ -1,4 +1,4 @@
-// A topic is a call that travels as lists of words inside the call `ask`. Release 1.3 sends the
+// A topic is a call that travels as lists of words inside the call `ask`. Release 1.4 sends the
 // calls about clients and statistics in that form. A new call is declared with `rpc`.
 import { rpc } from './rpc.ts';
 import type { Call } from './rpc.ts';

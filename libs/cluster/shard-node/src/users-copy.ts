@@ -90,7 +90,7 @@ export class UsersCopy implements SharedUsers {
       this.#digest = digest;
       this.isFollowing = answer.isFollowing;
       this.subscribedBytes = answer.subscribedBytes;
-      this.isFinalized = newLogFeatures.every((one) => answer.enabledFeatures?.includes(one));
+      this.isFinalized = newLogFeatures.every((one) => answer.enabledFeatures.includes(one));
       this.parameters.isEnabled = parameters !== undefined;
       this.parameters.copy.replaceWith(parameters ?? []);
       if (users !== null) this.copy.replaceWith(users);

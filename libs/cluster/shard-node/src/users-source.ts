@@ -26,10 +26,8 @@ export const readUsers = rpc(
     parameters: orMissing(changes),
     isFollowing: flag,
     subscribedBytes: integer,
-    /** Only Kiwi 1.3 reads it, as whether the log has enabled the features of that release. */
-    isFinalized: orMissing(flag),
-    /** Those of shard 0. Kiwi 1.3 names none. */
-    enabledFeatures: orMissing(repeated(text)),
+    /** Those of shard 0. */
+    enabledFeatures: repeated(text),
   }),
 );
 /** A voter of shard 0 logs configured users. The response is an error line or null. */
@@ -62,7 +60,6 @@ export function serveUsers(
       parameters: isEnabled ? copy.list : undefined,
       isFollowing: followed.isFollowing,
       subscribedBytes: redis.context.pubsub.census.loggedBytes,
-      isFinalized: features.has('seventhRevision'),
       enabledFeatures: features.list(),
     };
   });

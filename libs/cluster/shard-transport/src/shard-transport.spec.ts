@@ -128,8 +128,8 @@ it.each([
   expect(await echo(transportOf(identity), 1)).toBe(1);
 });
 
-it('a process of Kiwi 1.2 gets no stream, and the caller learns why', async () => {
-  const older = transportOf({ shard: 1, release: undefined });
+it('a process of Kiwi 1.3 gets no stream, and the caller learns why', async () => {
+  const older = transportOf({ shard: 1, release: '1.3' });
   server
     .removeAllListeners('connection')
     .on('connection', (socket: Socket) => older.attach(socket));
@@ -137,7 +137,7 @@ it('a process of Kiwi 1.2 gets no stream, and the caller learns why', async () =
   onSession = () => void streams++;
   const transport = transportOf();
   const outcome = outcomeOf(transport.open(address));
-  await expect(echo(transport, 1)).rejects.toThrow('it runs Kiwi 1.2 or older, but 1.4 needs 1.3');
+  await expect(echo(transport, 1)).rejects.toThrow('it runs Kiwi 1.3, but 2.0 needs 1.4');
   expect([streams, (await outcome).isOrderly]).toEqual([0, true]);
 });
 

@@ -6,7 +6,7 @@ import { FeedMember } from './testing/feed-member.ts';
 const times = (count: number, line: (i: number) => string) =>
   Array.from({ length: count }, (_, i) => line(i));
 const fields = `FIELDS 700 ${times(700, (i) => `f${i} v`).join(' ')}`;
-const earlierFeatures = logFeatures.filter((one) => one !== 'eighthRevision');
+const earlierFeatures = logFeatures.slice(0, logFeatures.indexOf('eighthRevision'));
 
 /** How many of 5,000 expired keys one entry with these commands deletes. */
 function deletedBy(commands: readonly string[], features: typeof earlierFeatures | null = null) {

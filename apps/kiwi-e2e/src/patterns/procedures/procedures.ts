@@ -5,7 +5,6 @@ import { ask, KiwiCluster, serverProgram } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { buildPreviousRelease } from '../../releases/previous-build.ts';
 import { operate, outputOfKiwi, preparedMachine } from '../../shards/machines.ts';
-import { sitePatterns } from './site.ts';
 import type { Site } from './site.ts';
 
 /** The leader loses its disk, and then a follower returns from an old snapshot of its own. */
@@ -87,12 +86,8 @@ export async function verifyAndRestore(site: Site): Promise<void> {
   }
 }
 
-/** The rules of 1.3 give these wrong outcomes, and they apply until an upgrade is finalized. */
-const wrongBeforeSwitch = ['sliding-window', 'request-log', 'time-ids', 'leaderboard'];
-
 export async function upgradeWithRollback(site: Site): Promise<void> {
   const [first, ...rest] = site.cluster.nodes as [KiwiProcess, KiwiProcess, KiwiProcess];
-  const names = sitePatterns.filter((name) => !wrongBeforeSwitch.includes(name));
   const previous = buildPreviousRelease();
   for (const node of site.cluster.nodes) node.program = previous;
   await site.start(site.cluster.nodes);
@@ -106,10 +101,10 @@ export async function upgradeWithRollback(site: Site): Promise<void> {
         await site.start([node], ...flags);
       }
     };
-    await site.withClientsAt(first, () => restart(rest), names);
-    await site.withClientsAt(rest[0], () => restart([first]), names);
+    await site.withClientsAt(first, () => restart(rest));
+    await site.withClientsAt(rest[0], () => restart([first]));
   }
-  await site.withClientsAt(first, () => operate(first, 'upgrade', '--finalize'), names);
+  await site.withClientsAt(first, () => operate(first, 'upgrade', '--finalize'));
   await site.withClientsAt(first, () => operate(first, 'backup'));
   await site.untilHealthy();
 }

@@ -14,7 +14,7 @@ export interface Setup {
 }
 
 /** The cache is left out, because it needs a small `maxmemory`. */
-export const sitePatterns = Object.keys(patterns).filter((name) => name !== 'cache');
+const sitePatterns = Object.keys(patterns).filter((name) => name !== 'cache');
 
 const waitMs = 120_000;
 
@@ -56,9 +56,8 @@ export class Site {
   withClientsAt(
     { port }: KiwiProcess,
     procedure: () => Promise<unknown>,
-    names = sitePatterns,
   ): Promise<void> {
-    return whileRunning({ port, authority: this.#authority, patterns: names }, procedure);
+    return whileRunning({ port, authority: this.#authority, patterns: sitePatterns }, procedure);
   }
 
   async untilHealthy(): Promise<void> {

@@ -5,8 +5,6 @@ import { sourceOf } from './releases.ts';
 export async function buildImages(guest: Guest): Promise<void> {
   const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
   await guest.run(`docker import --change 'ENV PATH=${path}' /inputs/base.tar node:26-slim`);
-  // The Containerfile of 1.3 names this one.
-  await guest.run('docker tag node:26-slim node:24-slim');
   const build = 'docker build --file deploy/container/Containerfile --progress plain';
   await guest.run(`cd ${sourceOf('present')} && ${build} --tag kiwi:present .`, 3600);
   // The host has compiled the previous release, so its build stage is replaced.

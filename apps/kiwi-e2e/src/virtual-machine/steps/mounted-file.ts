@@ -1,7 +1,6 @@
-import { deepEqual, equal, match } from 'node:assert/strict';
+import { deepEqual } from 'node:assert/strict';
 import type { Guest } from '../machine/guest.ts';
 import { redisCli, untilHealthy, untilReady } from './probes.ts';
-import type { Release } from './releases.ts';
 
 const address = '127.0.0.1:7400';
 const withFile = `--env KIWI_REQUIREPASS --env KIWI_CONFIG=/etc/kiwi.conf --network host \
@@ -12,16 +11,7 @@ export async function mountedFile(guest: Guest): Promise<void> {
   await guest.run(`mkdir -p /mounted
     printf '[server]\\nbinding = "127.0.0.1"\\nport = 7400\\n' >/mounted/kiwi.conf
     printf '[cluster]\\ndata_dir = "/var/lib/kiwi"\\n' >>/mounted/kiwi.conf`);
-  deepEqual(await outcomeOf(guest, 'present'), { listens: address, kept: 'value' });
-  // The image of 1.3 has this bug, which shows that the check can fail.
-  deepEqual(await outcomeOf(guest, 'previous'), { listens: '0.0.0.0:7400', kept: '' });
-
-  // That image has left its data in /data, which the file would now hide.
-  const upgrade = await guest.attempt(
-    `docker run --rm --volumes-from node ${withFile} kiwi:present`,
-  );
-  equal(upgrade.code, 1);
-  match(upgrade.output, /\/data/);
+  deepEqual(await outcomeOf(guest), { listens: address, kept: 'value' });
 
   await guest.run(`docker rm --force --volumes node
     docker run --detach --name node --network host --read-only --tmpfs /other:uid=1000 \
@@ -32,9 +22,9 @@ export async function mountedFile(guest: Guest): Promise<void> {
 }
 
 /** Writes a key, and reads it from a new container, which stays behind. */
-async function outcomeOf(guest: Guest, release: Release): Promise<object> {
+async function outcomeOf(guest: Guest): Promise<object> {
   const start = `docker rm --force --volumes node
-    docker run --detach --name node ${withFile} kiwi:${release}`;
+    docker run --detach --name node ${withFile} kiwi:present`;
   await guest.run(`docker rm --force --volumes node
     rm -rf /mounted/data
     install --directory --owner=1000 /mounted/data
@@ -44,7 +34,7 @@ async function outcomeOf(guest: Guest, release: Release): Promise<object> {
   await untilReady(guest, address);
   const listens = await guest.run(`ss --no-header -ltn 'sport = 7400' | awk '{ print $4 }'`);
   const kept = await guest.run(`${redisCli(address)} GET key`);
-  if (release === 'present') await untilHealthy(guest, 'node');
+  await untilHealthy(guest, 'node');
   await guest.run('docker stop -t 30 node');
   return { listens, kept };
 }

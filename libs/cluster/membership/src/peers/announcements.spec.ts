@@ -68,8 +68,8 @@ describe('Announcements', () => {
 
   it('object to a peer before the previous release until it is upgraded', () => {
     const { announcements, announce } = node();
-    announce({ host: 'two', port: 1, logFeatures: ['sixthRevision'] });
-    expect(announcements.objections.get('2')).toMatch(/runs Kiwi 1.2 or older, but 1.4 needs 1.3/);
+    announce({ host: 'two', port: 1, release: '1.3' });
+    expect(announcements.objections.get('2')).toMatch(/runs Kiwi 1.3, but 2.0 needs 1.4/);
     announce({ host: 'two', port: 1, release: previousRelease });
     expect(announcements.objections.size).toBe(0);
   });

@@ -7,7 +7,7 @@ import type { Coordinator } from '@kiwi/coordinator';
 import { messageOf, pause } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { reachReadPoint } from '@kiwi/redis-server';
-import { integer, message, repeated, rpc, text } from '@kiwi/rpc';
+import { integer, message, orMissing, repeated, rpc, text } from '@kiwi/rpc';
 import { allShards } from '@kiwi/sharding';
 import type { ShardPeers } from '../shard-peers.ts';
 
@@ -19,8 +19,8 @@ const retryMs = 100;
 const spreadCopies = rpc(
   'spreadCopies',
   text,
-  // The list is always empty, but Kiwi 1.3 requires it.
-  message({ unsupported: repeated(integer) }),
+  // The list is always empty, but Kiwi 1.4 requires it.
+  message({ unsupported: orMissing(repeated(integer)) }),
 );
 
 /** One kind of definitions, as a member of shard 0 sees it. */

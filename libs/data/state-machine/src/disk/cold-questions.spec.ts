@@ -147,6 +147,7 @@ describe('questions about a large value on disk', () => {
       'sixthRevision',
       'seventhRevision',
       'eighthRevision',
+      'ninthRevision',
     );
     await member.write(...filling);
     expect(await member.ask('TYPE set')).toEqual(['+set', false]);

@@ -131,6 +131,7 @@ describe('the limits of size in apply', () => {
       'sixthRevision',
       'seventhRevision',
       'eighthRevision',
+      'ninthRevision',
     );
     expect(former.call('EVAL', callArguments, '0', 'ZADD', 'zset', '1', 'new')).toBe(':1');
     expect(former.call('EVAL', callArguments, '0', 'COPY', 'list', 'copy')).toMatch(/^-ERR COPY/);

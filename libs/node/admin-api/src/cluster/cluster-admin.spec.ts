@@ -48,7 +48,7 @@ describe('ClusterAdmin', () => {
     cluster.identities.set(address, {
       nodeId: 2,
       members: [],
-      logFeatures: ['later', 'seventhRevision', 'clock'],
+      logFeatures: ['later', 'eighthRevision', 'clock'],
     });
     await cluster.node('1').execute(add(2, address));
     expect(cluster.calls).toEqual(['1: add 2 for promotion']);
@@ -57,8 +57,8 @@ describe('ClusterAdmin', () => {
   test('adds no node that is older than the previous release', async () => {
     const cluster = new FakeCluster(1);
     const address = cluster.launch(2);
-    cluster.identities.set(address, { nodeId: 2, members: [], logFeatures: ['sixthRevision'] });
-    await expect(cluster.node('1').execute(add(2, address))).rejects.toThrow('runs Kiwi 1.2');
+    cluster.identities.set(address, { nodeId: 2, members: [], logFeatures: ['seventhRevision'] });
+    await expect(cluster.node('1').execute(add(2, address))).rejects.toThrow('runs Kiwi 1.3');
   });
 
   test('waits for a leader to be elected', async () => {

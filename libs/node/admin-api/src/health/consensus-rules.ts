@@ -53,7 +53,7 @@ function outsiderFinding({ node_id: id, rebuild }: ClusterView['status']): Findi
 }
 
 function releaseFinding({ members }: ClusterView): Finding | null {
-  const releases = new Set(members.flatMap((one) => one.status?.version ?? one.olderRelease ?? []));
+  const releases = new Set(members.flatMap((one) => one.status?.version ?? []));
   if (releases.size < 2) return null;
   return {
     code: 'different_releases',

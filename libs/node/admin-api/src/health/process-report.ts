@@ -23,8 +23,6 @@ export interface ProcessReport {
   readonly metrics: Metrics | null;
   /** Why the process refused a part of this. */
   readonly refusal: string | null;
-  /** The release of a process that is too old to tell the console its status. */
-  readonly olderRelease?: string;
 }
 
 export const noReport: ProcessReport = {

@@ -72,7 +72,7 @@ export class FakeCluster implements RemoteNodes {
     const error = new ClusterError('unreachable', `no Kiwi node answers at ${address}`);
     return identity === undefined
       ? Promise.reject(error)
-      : Promise.resolve({ logFeatures: ['seventhRevision'], ...identity });
+      : Promise.resolve({ logFeatures: ['eighthRevision'], ...identity });
   }
 
   execute(address: string, request: ClusterRequest): Promise<ClusterAnswer> {

@@ -9,7 +9,6 @@ import { MemoryProcess } from '@kiwi/rpc/testing';
 import { healthyState } from '../testing/made-up-machines.ts';
 import { clusterUpdate } from './cluster-update.ts';
 import { observe } from './node-report.ts';
-import type { NodeReport } from './node-report.ts';
 import { OwnRecord } from './own-record.ts';
 import { Reports } from './reports.ts';
 
@@ -119,7 +118,7 @@ function doctor(cluster: MadeUpCluster) {
 }
 
 /** The findings on the page of member 1, which asks the others. */
-async function page(cluster: MadeUpCluster, sent = (answer: NodeReport) => answer) {
+async function page(cluster: MadeUpCluster) {
   const { status, reports } = madeUpReports(cluster);
   const groupAt = (self: number) => ({
     term: status.term,
@@ -135,7 +134,7 @@ async function page(cluster: MadeUpCluster, sent = (answer: NodeReport) => answe
     new MemoryProcess({ machine: nodeId, shard: 0 }, processes).serve(observe, (question) => {
       if (report === undefined) throw new Error('it timed out');
       const node = { nodeId, state, report: () => report, counters: () => ({}) as never };
-      return sent({ ...new OwnRecord(node, () => nowMs).report(question), group: groupAt(nodeId) });
+      return { ...new OwnRecord(node, () => nowMs).report(question), group: groupAt(nodeId) };
     });
   }
   const answers = new Reports(processes[0] as MemoryProcess, () => nowMs);
@@ -156,13 +155,5 @@ describe('the console finds what the doctor finds', () => {
 
   it('nothing in a healthy cluster', async () => {
     expect(await page({})).toEqual([]);
-  });
-
-  it('also about a member of release 1.3, which sends only its own findings', async () => {
-    const cluster = second({ status: { version: '1.3.0' }, metrics: { kiwi_disk_slow: 1 } });
-    const asOlder = ({ report, ...rest }: NodeReport): NodeReport =>
-      report === undefined || rest.state.version === '1.3.0' ? rest : { ...rest, report };
-    expect(doctor(cluster)).toHaveLength(2);
-    expect(await page(cluster, asOlder)).toEqual(doctor(cluster));
   });
 });

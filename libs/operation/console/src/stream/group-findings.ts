@@ -8,23 +8,18 @@ import type { NodeReport } from './node-report.ts';
  */
 export function groupFindings(answers: readonly NodeReport[], nowMs: number): Finding[] {
   const reports = new Map(answers.flatMap(reportByMember));
-  // Release 1.3 tells only what it has found about itself.
-  const ofOlder = answers.flatMap(({ report, state }) => (report ? [] : (state.findings ?? [])));
   const statuses = [...reports.values()].flatMap(({ status }) => status ?? []);
   // A process that has left the group may still know an outdated list of members.
   const [newest] = statuses.sort((a, b) => b.term - a.term || b.commit_index - a.commit_index);
-  if (newest === undefined) return ofOlder as Finding[];
+  if (newest === undefined) return [];
   const view = combineReports(newest, ({ node_id }) => reports.get(node_id) ?? noReport);
   // This one is about the network between the command line and a member.
-  const found = groupHealth(view, nowMs).findings.filter(
+  return groupHealth(view, nowMs).findings.filter(
     ({ code }) => code !== 'member_out_of_reach',
   );
-  return [...found, ...(ofOlder as Finding[])];
 }
 
-function reportByMember({ report, group, state }: NodeReport): [number, ProcessReport][] {
-  if (report?.status)
-    return [[report.status.node_id, { ...report, metrics: new Map(report.metrics) }]];
-  const self = group?.members.find(({ isSelf }) => isSelf);
-  return self === undefined ? [] : [[self.id, { ...noReport, olderRelease: state.version }]];
+function reportByMember({ report }: NodeReport): [number, ProcessReport][] {
+  if (report.status === null) return [];
+  return [[report.status.node_id, { ...report, metrics: new Map(report.metrics) }]];
 }

@@ -27,8 +27,8 @@ export interface NodeReport {
   /** The clock of the node that reports. */
   readonly nowMs: number;
   readonly state: NodeState;
-  /** What the health rules read. Release 1.3 does not tell it. */
-  readonly report?: Omit<ProcessReport, 'metrics'> & {
+  /** What the health rules read. */
+  readonly report: Omit<ProcessReport, 'metrics'> & {
     readonly metrics: readonly EntryOf<Metrics>[];
   };
   readonly points: readonly LoadPoint[];
@@ -60,12 +60,10 @@ export const observe = rpc(
 const report = message({
   nowMs: float,
   state: message({ uptimeMs: float, warnings: repeated(text), lagEntries: message({}) }),
-  report: orMissing(
-    message({
+  report: message({
       status: orNull(message({ term: integer, members: repeated(message({})) })),
       metrics: repeated(anyValue),
     }),
-  ),
   points: repeated(message({ atMs: float })),
   events: repeated(message({ atMs: float })),
   group: orMissing(message({ term: integer, members: repeated(message({ id: integer })) })),

@@ -1,3 +1,4 @@
+import { noReport } from '@kiwi/admin-api/health';
 import { Processes } from '@kiwi/rpc';
 import type { ProcessName } from '@kiwi/rpc';
 import {
@@ -170,6 +171,7 @@ export class MadeUpMachines extends Processes {
     return {
       nowMs: this.nowMs,
       state: { ...healthyState, ...state },
+      report: { ...noReport, metrics: [] },
       points: points.filter(({ atMs }) => atMs > question.pointsAfterMs),
       events: events.filter(({ atMs }) => atMs > question.eventsAfterMs),
       group:

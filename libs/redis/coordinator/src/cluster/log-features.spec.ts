@@ -16,21 +16,21 @@ function featuresOf(membership: Membership, announced: Record<string, string[]>)
 describe('a log feature', () => {
   it('is supported by a single node', () => {
     expect(
-      featuresOf({ members: [member('1')], outgoing: [] }, {}).isSupported('eighthRevision'),
+      featuresOf({ members: [member('1')], outgoing: [] }, {}).isSupported('ninthRevision'),
     ).toBe(true);
   });
 
   it('is supported once all others have announced it, including learners', () => {
     const membership = { members: ['1', '2'].map((id) => member(id)), outgoing: [] };
     const withLearner = { members: [...membership.members, member('3', 'learner')], outgoing: [] };
-    const announced = { '2': ['other', 'eighthRevision'] };
-    expect(featuresOf(membership, announced).isSupported('eighthRevision')).toBe(true);
-    expect(featuresOf(withLearner, announced).unsupportedBy('eighthRevision')).toEqual(['3']);
+    const announced = { '2': ['other', 'ninthRevision'] };
+    expect(featuresOf(membership, announced).isSupported('ninthRevision')).toBe(true);
+    expect(featuresOf(withLearner, announced).unsupportedBy('ninthRevision')).toEqual(['3']);
   });
 
   it('is not supported while a leaving member or one of an earlier release lacks it', () => {
     const membership = { members: ['1', '2'].map((id) => member(id)), outgoing: ['1', '4'] };
     const announced = { '2': ['other'] };
-    expect(featuresOf(membership, announced).unsupportedBy('eighthRevision')).toEqual(['2', '4']);
+    expect(featuresOf(membership, announced).unsupportedBy('ninthRevision')).toEqual(['2', '4']);
   });
 });

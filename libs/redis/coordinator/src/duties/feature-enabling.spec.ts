@@ -98,7 +98,7 @@ describe('a manual upgrade', () => {
     await cluster.sleep(1_000);
     expect(revisions()).toEqual(Array(3).fill(revision.seventh));
     const supported = cluster.nodes.map(({ coordinator }) =>
-      coordinator.logFeatures.isSupported('eighthRevision'),
+      coordinator.logFeatures.isSupported('ninthRevision'),
     );
     expect(supported).toEqual([false, false, false]);
     leader.coordinator.finalizeUpgrade();
@@ -131,7 +131,7 @@ describe('an enabled feature', () => {
     cluster.unheard.add(dead.id);
     await cluster.leader();
     const supported = cluster.nodes.map(({ coordinator }) =>
-      coordinator.logFeatures.isSupported('eighthRevision'),
+      coordinator.logFeatures.isSupported('ninthRevision'),
     );
     expect(supported).toEqual([true, true]);
   });

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { dataCommands } from '@kiwi/commands';
 import { newestRedis, OracleServer } from '@kiwi/redis-recording';
+import type { Subject } from '@kiwi/redis-recording';
 import { needs } from '@kiwi/test-needs';
 import { decodeReply, withShortestDigits } from './compare.ts';
 import { RandomNumbers } from './grammar/random-numbers.ts';
@@ -19,12 +20,13 @@ const extended = [...numbers.decimals(5000), ...numbers.hexadecimals(16_500)].fi
   random.chance(0.004),
 );
 
-const shortest = (reply) =>
+const textOf = (reply: string) => (decodeReply(reply) as { value: string }).value;
+const shortest = (reply: string) =>
   reply.replaceAll(/\$\d+\r\n(.*)/g, (_, text) => withShortestDigits(text));
 
 needs(describe, newestRedis.program)('commands convert numbers as Redis', () => {
-  let server;
-  let redis;
+  let server: OracleServer;
+  let redis: Subject;
 
   beforeAll(async () => {
     server = await OracleServer.start({}, newestRedis);
@@ -33,16 +35,21 @@ needs(describe, newestRedis.program)('commands convert numbers as Redis', () => 
   afterAll(() => server.stop());
 
   /** Runs the calls of each case on an empty key `k`. */
-  async function differences(cases, comparable = (reply) => reply) {
+  async function differences(cases: string[][], comparable = (reply: string) => reply) {
     const kiwi = new HandlerSubject(dataCommands, 2, Date.now);
     const calls = cases.flatMap((lines) => ['UNLINK k', ...lines]);
     await redis.raw(['FLUSHALL']);
-    const [ours, theirs] = await Promise.all(
+    const [ours = [], theirs = []] = await Promise.all(
       [kiwi, redis].map((one) => Promise.all(calls.map((call) => one.raw(call.split(' '))))),
     );
     expect(theirs.filter((reply) => !reply.startsWith('-')).length).toBeGreaterThan(cases.length);
     return calls
-      .map((call, i) => ({ after: calls[i - 1], call, ours: ours[i], theirs: theirs[i] }))
+      .map((call, i) => ({
+        after: calls[i - 1],
+        call,
+        ours: ours[i] ?? '',
+        theirs: theirs[i] ?? '',
+      }))
       .filter(({ ours, theirs }) => ours !== theirs && comparable(ours) !== comparable(theirs))
       .slice(0, 5);
   }
@@ -90,7 +97,7 @@ needs(describe, newestRedis.program)('commands convert numbers as Redis', () => 
   });
 
   it('coordinates and distances', async () => {
-    const degrees = (max) => random.between(-max, max) / 10 ** random.pick([0, 0, 1, 3, 6]);
+    const degrees = (max: number) => random.between(-max, max) / 10 ** random.pick([0, 0, 1, 3, 6]);
     const cases = Array.from({ length: 500 }, () => [
       `GEOADD k ${degrees(180)} ${degrees(85)} a ${degrees(180)} ${degrees(85)} b`,
       'GEOPOS k a b',
@@ -98,21 +105,21 @@ needs(describe, newestRedis.program)('commands convert numbers as Redis', () => 
       `GEOADD k ${random.pick(doubles)} 90 c`,
     ]);
     // Kiwi writes 17 decimals, as Redis 7.2 does.
-    const rounded = (reply) =>
+    const rounded = (reply: string) =>
       reply.replaceAll(/\$\d+\r\n([\d.e-]{10,})/g, (_, text) => Number(text).toFixed(17));
     expect(await differences(cases, rounded)).toEqual([]);
   });
 
   /** No server with JSON is at hand, so C writes and reads the numbers in a script. */
-  async function inC(format, texts) {
+  async function inC(format: string, texts: string[]) {
     const source = `for i, x in ipairs(ARGV) do ARGV[i] = KEYS[1]:format(x) end
       return table.concat(ARGV, ',')`;
-    return decodeReply(await redis.raw(['EVAL', source, '1', format, ...texts])).value.split(',');
+    return textOf(await redis.raw(['EVAL', source, '1', format, ...texts])).split(',');
   }
 
   it('the floats of JSON, also through a payload of RDB', async () => {
     const kiwi = new HandlerSubject(dataCommands, 2, Date.now);
-    const valueOf = async (...call) => decodeReply(await kiwi.raw(call)).value;
+    const valueOf = async (...call: string[]) => textOf(await kiwi.raw(call));
     const texts = [...(await inC('%.16e', doubles)), ...numbers.decimals(305)];
     await kiwi.raw(['JSON.SET', 'k', '$', `[${texts.join()}]`]);
     await kiwi.raw(['RESTORE', 'copy', '0', await valueOf('DUMP', 'k')]);
@@ -130,13 +137,13 @@ needs(describe, newestRedis.program)('commands convert numbers as Redis', () => 
     const values = doubles.map(Number).filter((one) => Number.isFinite(round(one)));
     const array = `[${values.map((one) => one.toExponential()).join()}]`;
     await kiwi.raw(['JSON.SET', 'k', '$', array, 'FPHA', type]);
-    const shown = JSON.parse(decodeReply(await kiwi.raw(['JSON.GET', 'k'])).value);
+    const shown = JSON.parse(textOf(await kiwi.raw(['JSON.GET', 'k']))) as number[];
     expect(shown.map((one) => round(one))).toEqual(values.map((one) => round(one)));
   });
 
   it('the error rates of Bloom filters', async () => {
     const kiwi = new HandlerSubject(dataCommands, 2, Date.now);
-    const rates = doubles.filter((text) => text > 1e-300 && text <= 0.25);
+    const rates = doubles.filter((text) => Number(text) > 1e-300 && Number(text) <= 0.25);
     rates.push(String(2 ** -10));
     const shown = [];
     for (const rate of rates) {
@@ -149,8 +156,10 @@ needs(describe, newestRedis.program)('commands convert numbers as Redis', () => 
   // Small collections are packed, and large ones are not.
   it.each([50, 10_000])('the payloads of RDB, with %i numbers each', async (size) => {
     const kiwi = new HandlerSubject(dataCommands, 2, Date.now);
-    const parts = (texts) => Object.values(Object.groupBy(texts, (_, i) => Math.floor(i / size)));
-    const scored = (part) => part.flatMap((score, i) => [score, `m${i}`]);
+    const parts = (texts: string[]) => [
+      ...Map.groupBy(texts, (_, i) => Math.floor(i / size)).values(),
+    ];
+    const scored = (part: string[]) => part.flatMap((score, i) => [score, `m${i}`]);
     const cases = [
       ...parts(doubles).map((part) => [
         ['ZADD', 'k', ...scored(part)],
@@ -170,13 +179,13 @@ needs(describe, newestRedis.program)('commands convert numbers as Redis', () => 
     const directions = [
       [kiwi, redis],
       [redis, kiwi],
-    ];
-    for (const [write, read] of cases) {
+    ] as const;
+    for (const [write = [], read = []] of cases) {
       for (const [from, to] of directions) {
         await from.raw(['DEL', 'k']);
         await from.raw(write);
         const expected = shortest(await from.raw(read));
-        const { value: payload } = decodeReply(await from.raw(['DUMP', 'k']));
+        const payload = textOf(await from.raw(['DUMP', 'k']));
         expect(await to.raw(['RESTORE', 'k', '0', payload, 'REPLACE'])).toBe('+OK\r\n');
         expect(shortest(await to.raw(read))).toBe(expected);
       }

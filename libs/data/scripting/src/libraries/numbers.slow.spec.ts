@@ -7,6 +7,7 @@ import {
   RandomNumbers,
   withShortestDigits,
 } from '@kiwi/redis-oracle';
+import type { Subject } from '@kiwi/redis-oracle';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { needs } from '@kiwi/test-needs';
 import { loadLua } from '../node/load-lua.ts';
@@ -22,10 +23,16 @@ const integers = numbers.integers();
 const numerals = [...numbers.decimals(330), ...numbers.hexadecimals(1100), ...integers.map(String)];
 
 /** The bytes of a double, which reach a script without any conversion. */
-const bytesOf = (value) => Buffer.from(Float64Array.of(value).buffer).toString('latin1');
-const wordOf = (integer) => Buffer.from(BigUint64Array.of(integer).buffer).toString('latin1');
+const bytesOf = (value: number) => Buffer.from(Float64Array.of(value).buffer).toString('latin1');
+const wordOf = (integer: bigint) =>
+  Buffer.from(BigUint64Array.of(integer).buffer).toString('latin1');
 
-function directive(conversions, precisionMax) {
+type Sameness = (ours: string, theirs: string) => boolean;
+
+const textsOf = (reply: string) =>
+  itemsOf(decodeReply(reply)).map((item) => String((item as { value: unknown }).value));
+
+function directive(conversions: string, precisionMax: number) {
   const flags = [...'-+ #0'].filter(() => random.chance(0.15)).join('');
   const width = random.chance(0.2) ? random.integer(1, 30) : '';
   const precision = random.chance(0.9) ? `.${random.integer(0, precisionMax)}` : '';
@@ -33,8 +40,8 @@ function directive(conversions, precisionMax) {
 }
 
 needs(describe, newestRedis.program)('scripts convert numbers as Redis and its C library', () => {
-  let server;
-  let redis;
+  let server: OracleServer;
+  let redis: Subject;
 
   beforeAll(async () => {
     server = await OracleServer.start({}, newestRedis);
@@ -43,7 +50,7 @@ needs(describe, newestRedis.program)('scripts convert numbers as Redis and its C
   afterAll(() => server.stop());
 
   /** The inputs `[x, y]` for which the two disagree. An error counts as one result. */
-  async function differences(expression, inputs, isSame = (a, b) => a.value === b.value) {
+  async function differences(expression: string, inputs: string[][], isSame: Sameness = Object.is) {
     const source = `
       local function bytes(n) return n == n and struct.pack('d', n) or 'nan' end
       local function convert(x, y) ${expression} end
@@ -53,20 +60,20 @@ needs(describe, newestRedis.program)('scripts convert numbers as Redis and its C
         results[#results + 1] = ok and result or 'error'
       end
       return results`;
-    const args = inputs.flatMap(([x, y = '']) => [x, y]);
+    const args = inputs.flatMap(([x = '', y = '']) => [x, y]);
     const reply = new ReplyEncoder();
     vm.run(vm.compile(source), { ...plainCall, host: echoingHost, args, budget: 1e9 }, reply);
-    const ours = itemsOf(decodeReply([reply.take()].flat().join('')));
-    const theirs = itemsOf(decodeReply(await redis.raw(['EVAL', source, '0', ...args])));
+    const ours = textsOf([reply.take()].flat().join(''));
+    const theirs = textsOf(await redis.raw(['EVAL', source, '0', ...args]));
     expect([ours.length, theirs.length]).toEqual([inputs.length, inputs.length]);
-    expect(theirs.some(({ value }) => value !== 'error')).toBe(true);
+    expect(theirs.some((text) => text !== 'error')).toBe(true);
     return inputs
-      .map((input, i) => ({ input, ours: ours[i], theirs: theirs[i] }))
+      .map((input, i) => ({ input, ours: ours[i] ?? '', theirs: theirs[i] ?? '' }))
       .filter(({ ours, theirs }) => !isSame(ours, theirs))
       .slice(0, 5);
   }
 
-  const ofDoubles = (expression, y = () => '', isSame = undefined) =>
+  const ofDoubles = (expression: string, y = () => '', isSame?: Sameness) =>
     differences(
       `x = struct.unpack('d', x) ${expression}`,
       [...doubles, ...integers.map(Number)].map((one) => [bytesOf(one), y()]),
@@ -99,7 +106,7 @@ needs(describe, newestRedis.program)('scripts convert numbers as Redis and its C
   ])('string.format with %s, and a precision up to %i', async (conversions, precisionMax) => {
     const format = () => directive(conversions, precisionMax);
     // glibc writes `%#.5g` of 99999.9 as `1.e+05`, although the standard keeps the zeros.
-    const isSame = ({ value: ours }, { value: theirs }) =>
+    const isSame: Sameness = (ours, theirs) =>
       ours === theirs || (/1\.e/i.test(theirs) && Number(ours) === Number(theirs));
     expect(await ofDoubles('return y:format(x)', format, isSame)).toEqual([]);
   });
@@ -119,7 +126,7 @@ needs(describe, newestRedis.program)('scripts convert numbers as Redis and its C
   });
 
   it('the arguments of commands', async () => {
-    const isSame = (ours, theirs) => ours.value === withShortestDigits(theirs.value);
+    const isSame: Sameness = (ours, theirs) => ours === withShortestDigits(theirs);
     expect(await ofDoubles(`return redis.call('ECHO', x)`, undefined, isSame)).toEqual([]);
   });
 
@@ -144,7 +151,7 @@ needs(describe, newestRedis.program)('scripts convert numbers as Redis and its C
         return [String.fromCharCode(0xca + i) + bytes];
       }),
     );
-    const signed = packed.filter(([text]) => !/^\xcf[\x80-\xff]/.test(text));
+    const signed = packed.filter(([text = '']) => !/^\xcf[\x80-\xff]/.test(text));
     expect(await differences('return bytes(cmsgpack.unpack(x))', signed)).toEqual([]);
   });
 });

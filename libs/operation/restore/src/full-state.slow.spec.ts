@@ -82,7 +82,11 @@ const byName = ([a]: [string, unknown], [b]: [string, unknown]) => (a < b ? -1 :
 
 // The first case is a cluster whose checkpoints have failed under 1.2.
 it.each([
-  ['before the seventh revision', null, (feature: string) => !/^(seventh|eighth|ninth)/.test(feature)],
+  [
+    'before the seventh revision',
+    null,
+    (feature: string) => !/^(seventh|eighth|ninth)/.test(feature),
+  ],
   ...inSoak([['with data on disk', 0, () => true] as const], []),
 ])(
   'all replicated state at its limits is saved, loaded, sent and restored %s',

@@ -53,10 +53,7 @@ export class Site {
   }
 
   /** A client that loses its connection repeats its commands, so the node must keep running. */
-  withClientsAt(
-    { port }: KiwiProcess,
-    procedure: () => Promise<unknown>,
-  ): Promise<void> {
+  withClientsAt({ port }: KiwiProcess, procedure: () => Promise<unknown>): Promise<void> {
     return whileRunning({ port, authority: this.#authority, patterns: sitePatterns }, procedure);
   }
 

@@ -14,9 +14,7 @@ export function groupFindings(answers: readonly NodeReport[], nowMs: number): Fi
   if (newest === undefined) return [];
   const view = combineReports(newest, ({ node_id }) => reports.get(node_id) ?? noReport);
   // This one is about the network between the command line and a member.
-  return groupHealth(view, nowMs).findings.filter(
-    ({ code }) => code !== 'member_out_of_reach',
-  );
+  return groupHealth(view, nowMs).findings.filter(({ code }) => code !== 'member_out_of_reach');
 }
 
 function reportByMember({ report }: NodeReport): [number, ProcessReport][] {

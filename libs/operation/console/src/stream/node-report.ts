@@ -61,9 +61,9 @@ const report = message({
   nowMs: float,
   state: message({ uptimeMs: float, warnings: repeated(text), lagEntries: message({}) }),
   report: message({
-      status: orNull(message({ term: integer, members: repeated(message({})) })),
-      metrics: repeated(anyValue),
-    }),
+    status: orNull(message({ term: integer, members: repeated(message({})) })),
+    metrics: repeated(anyValue),
+  }),
   points: repeated(message({ atMs: float })),
   events: repeated(message({ atMs: float })),
   group: orMissing(message({ term: integer, members: repeated(message({ id: integer })) })),

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { noReport } from '@kiwi/admin-api/health';
 import type { Finding } from '../browser/console-data.ts';
 import { verdictOf } from '../browser/live/verdict.ts';
 import { healthyState } from '../testing/made-up-machines.ts';
@@ -20,13 +21,17 @@ function cluster(
     roundTripMs: null,
     ...({ role: 'voter', health: failed.includes(id) ? 'failed' : 'healthy' } as const),
   }));
-  const of = (id: number) => ({ state: { ...healthyState, findings: id === 2 ? findings : [] } });
+  const of = (id: number) => ({
+    state: { ...healthyState, findings: id === 2 ? findings : [] },
+    report: noReport,
+  });
   const reports = { of, recordOf: () => undefined, wallClock: () => 0 } as unknown as Reports;
-  return clusterUpdate(
+  const update = clusterUpdate(
     { term: 1, leaderId: 1, mode: 'cluster', members, ...change },
     reports,
     new Map(),
   );
+  return { ...update, findings: [...update.findings, ...findings] };
 }
 
 const finding = (code: string, severity: Finding['severity'] = 'warning', failed: number[] = []) =>

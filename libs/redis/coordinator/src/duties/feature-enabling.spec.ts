@@ -66,7 +66,7 @@ describe('a cluster with a member of an earlier release', () => {
     cluster.earlierReleases.add(leader.id === '1' ? '2' : '1');
     await cluster.sleep(1_000);
     expect(await enablingEntries(leader)).toEqual([true, false]);
-    expect(revisions()).toEqual(Array(3).fill(revision.seventh));
+    expect(revisions()).toEqual(Array(3).fill(revision.eighth));
     cluster.earlierReleases.clear();
     await allNewest();
     expect(await enablingEntries(leader)).toEqual([true, false, true]);
@@ -96,7 +96,7 @@ describe('a manual upgrade', () => {
     const leader = await cluster.leader();
     cluster.holding.delete(leader.id);
     await cluster.sleep(1_000);
-    expect(revisions()).toEqual(Array(3).fill(revision.seventh));
+    expect(revisions()).toEqual(Array(3).fill(revision.eighth));
     const supported = cluster.nodes.map(({ coordinator }) =>
       coordinator.logFeatures.isSupported('ninthRevision'),
     );
@@ -108,7 +108,7 @@ describe('a manual upgrade', () => {
   it('holds them in a standalone node', async () => {
     cluster = await MemoryCluster.start(1, {}, { holding: ['1'] });
     await cluster.client(await cluster.leader()).run('SET', 'a', '1');
-    expect(revisions()).toEqual([revision.seventh]);
+    expect(revisions()).toEqual([revision.eighth]);
   });
 
   it('is not finalized beside a member of the previous release, not even later', async () => {
@@ -118,7 +118,7 @@ describe('a manual upgrade', () => {
     leader.coordinator.finalizeUpgrade();
     cluster.earlierReleases.clear();
     await cluster.sleep(1_000);
-    expect(revisions()).toEqual(Array(3).fill(revision.seventh));
+    expect(revisions()).toEqual(Array(3).fill(revision.eighth));
   });
 });
 

@@ -55,7 +55,9 @@ it('gives its threads a small young generation, whatever the main thread has', a
   const youngMebibytes = (name: string) =>
     [...node.output.matchAll(new RegExp(`^${name} ([\\d.]+)$`, 'gm'))].map(([, n]) => Number(n));
   await waitUntil('the watchdog and the I/O thread run', () => youngMebibytes('thread').length > 1);
-  expect(Math.max(...youngMebibytes('thread'))).toBeLessThanOrEqual(3);
+  const [watchdog, io] = youngMebibytes('thread').sort((a, b) => a - b);
+  expect(watchdog).toBeLessThanOrEqual(3);
+  expect(io).toBeLessThanOrEqual(6);
   expect(youngMebibytes('main')[0]).toBe(3 * 8);
 }, 60_000);
 

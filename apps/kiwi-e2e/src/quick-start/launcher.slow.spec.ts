@@ -40,6 +40,21 @@ describe('The command kiwi', () => {
       '--max-semi-space-size=8',
     ]);
   });
+
+  it("sets V8's internal flags after the start, where an unknown one cannot end it", async () => {
+    // This stands in for a release of Node.js that has dropped them.
+    writeFileSync(
+      join(cwd, 'future.cjs'),
+      `const v8 = require('node:v8');
+      const set = v8.setFlagsFromString;
+      v8.setFlagsFromString = (flag) => set(flag.replace(/^--no-.*/, '$&-dropped'));`,
+    );
+    const env = { NODE_OPTIONS: '--require ./future.cjs' };
+    const { code, output } = await node(env, serverProgram, 'serve', '--version');
+    expect(code).toBe(0);
+    expect(output).toContain('unrecognized flag --no-turbo-fast-api-calls-dropped');
+    expect(output).toContain('--no-detect-ineffective-gcs-near-heap-limit-dropped');
+  });
 });
 
 it('needs LevelDB only for a data directory', async () => {

@@ -16,9 +16,9 @@ const program = new URL('./io-thread.js', import.meta.url);
 
 /**
  * The default range would take 512 MiB of `ulimit -d`, and the default young generation more than
- * the memory that is set aside for the whole thread.
+ * the memory that is set aside for the whole thread. A smaller one costs CPU time.
  */
-const resourceLimits = { codeRangeSizeMb: 64, maxYoungGenerationSizeMb: 1 };
+const resourceLimits = { codeRangeSizeMb: 64, maxYoungGenerationSizeMb: 6 };
 
 export type StartThread = (file: URL, options: WorkerOptions) => Worker;
 export type TlsData = Pick<ThreadData, 'certificate' | 'clientCertificates'>;

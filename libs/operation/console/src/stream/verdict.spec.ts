@@ -31,7 +31,7 @@ function cluster(
     reports,
     new Map(),
   );
-  return { ...update, findings: [...update.findings, ...findings] };
+  return { ...update, findings: [...findings, ...update.findings] };
 }
 
 const finding = (code: string, severity: Finding['severity'] = 'warning', failed: number[] = []) =>

@@ -3,9 +3,7 @@ import type { Clock } from '@kiwi/raft-core';
 import type { LocalWaiters, RewindableReply, Taken } from '@kiwi/state-machine';
 import type { Forwarder, CoordinatorClient } from '../operations/client.ts';
 import { UnheardReply } from '../operations/unheard-operation.ts';
-
-/** The longest delay of a timer. For longer waits the timer is set again. */
-const timerMsMax = 2 ** 30;
+import { WaitTimers } from './wait-timers.ts';
 
 const endUnknown =
   'INDETERMINATE No majority confirmed in time that the command found nothing; an element that it takes later is put back';
@@ -47,8 +45,6 @@ export interface BlockedOperationsHost {
 }
 
 interface Blocked extends BlockingOperation {
-  /** The command times out at this time, in monotonic ms. */
-  readonly untilMs: number;
   cancelTimer: () => void;
 }
 
@@ -56,6 +52,9 @@ interface Blocked extends BlockingOperation {
 export class BlockedOperations implements LocalWaiters {
   readonly #host: BlockedOperationsHost;
   readonly #blocked = new Map<number, Blocked>();
+  readonly #timers: WaitTimers;
+  /** The waiting clients of each process that forwards, by its id. */
+  readonly #forwarded = new Map<number, Set<CoordinatorClient>>();
   /** The number of each client's last wait. */
   readonly #idOf = new WeakMap<CoordinatorClient, number>();
   /**
@@ -66,6 +65,7 @@ export class BlockedOperations implements LocalWaiters {
 
   constructor(host: BlockedOperationsHost) {
     this.#host = host;
+    this.#timers = new WaitTimers(host.clock);
   }
 
   get size(): number {
@@ -74,12 +74,19 @@ export class BlockedOperations implements LocalWaiters {
 
   /** Adds a command that waits up to `timeoutMs` (0: forever). */
   add(operation: BlockingOperation, timeoutMs: number): void {
-    const untilMs = timeoutMs === 0 ? Infinity : operation.submittedMs + timeoutMs;
-    const blocked = { ...operation, untilMs, cancelTimer: () => undefined };
+    const { client } = operation;
+    const blocked = { ...operation, cancelTimer: () => undefined };
     this.#blocked.set(operation.id, blocked);
-    this.#idOf.set(operation.client, operation.id);
-    if (operation.client.closed !== true) {
-      this.#setTimer(blocked);
+    this.#idOf.set(client, operation.id);
+    if (client.forwarder) {
+      const { id } = client.forwarder;
+      this.#forwarded.set(
+        id,
+        (this.#forwarded.get(id) ?? new Set<CoordinatorClient>()).add(client),
+      );
+    }
+    if (client.closed !== true) {
+      if (timeoutMs > 0) this.#setTimer(blocked, timeoutMs);
       return;
     }
     this.#end(blocked, () => undefined);
@@ -136,10 +143,7 @@ export class BlockedOperations implements LocalWaiters {
 
   /** A process that forwards one of the waiting commands. */
   forwarderOf(id: number): Forwarder | null {
-    for (const { client } of this.#blocked.values()) {
-      if (client.forwarder?.id === id) return client.forwarder;
-    }
-    return null;
+    return this.#forwarded.get(id)?.values().next().value?.forwarder ?? null;
   }
 
   answered(id: number, taken: Taken | null = null): void {
@@ -184,6 +188,7 @@ export class BlockedOperations implements LocalWaiters {
     const blocked = this.#blocked.get(id);
     if (blocked === undefined) return undefined;
     this.#blocked.delete(id);
+    this.#dropForwarded(blocked);
     this.#ending.delete(id);
     blocked.cancelTimer();
     return blocked;
@@ -207,19 +212,22 @@ export class BlockedOperations implements LocalWaiters {
 
   /** The client stops waiting. The command continues to wait until its end is in the log. */
   #leave(blocked: Blocked): void {
+    this.#dropForwarded(blocked);
     this.#blocked.set(blocked.id, { ...blocked, client: newHeir() });
     this.#host.answered(blocked.client, null);
   }
 
-  #setTimer(blocked: Blocked): void {
-    if (blocked.untilMs === Infinity) return;
-    const { clock } = this.#host;
-    const remainingMs = blocked.untilMs - clock.now();
-    blocked.cancelTimer = clock.schedule(Math.min(Math.max(0, remainingMs), timerMsMax), () => {
-      if (clock.now() < blocked.untilMs) return this.#setTimer(blocked);
+  #setTimer(blocked: Blocked, timeoutMs: number): void {
+    blocked.cancelTimer = this.#timers.add(blocked.submittedMs, timeoutMs, () => {
       this.#expectEnd(blocked);
       this.#host.timeOut(blocked.id);
     });
+  }
+
+  #dropForwarded({ client }: Blocked): void {
+    const id = client.forwarder?.id ?? 0;
+    const clients = this.#forwarded.get(id);
+    if (clients?.delete(client) === true && clients.size === 0) this.#forwarded.delete(id);
   }
 }
 

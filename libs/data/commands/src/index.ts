@@ -39,7 +39,6 @@ export type {
   CommandInfo,
   DataCommand,
   Divisible,
-  DueTime,
   KeyFlag,
   KeySpec,
   Work,
@@ -88,7 +87,11 @@ export { decodePage, feedPage, pageArguments, raisesFeedClock } from './feed/fee
 export type { FeedPage, PageRecord, PageRequest } from './feed/feed-page.ts';
 export { feedRangeOf, feedReadOf } from './feed/whole-feed-call.ts';
 export type { FeedRange } from './feed/whole-feed-call.ts';
-export { beyondClockError, trimmedError } from './stream/feed-positions.ts';
+export { claimableEntries, nextClaimMs } from './stream/delivery-limit.ts';
+export { beyondClockError, floorOf, trimmedError } from './stream/feed-positions.ts';
+export { countUnread } from './stream/group-reading.ts';
+export { anyElement } from './table/want.ts';
+export type { ConsumerWant, Want } from './table/want.ts';
 export { beginStream, beginStreams } from './stream/write-entries.ts';
 export {
   fitSynonymLimits,

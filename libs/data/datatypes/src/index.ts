@@ -187,6 +187,7 @@ export { ConsumerGroup } from './stream/consumer-group.ts';
 export type { PendingEntry, PendingPlace } from './stream/consumer-group.ts';
 export type { EntryCursor } from './stream/entry-cursor.ts';
 export type { TrimFilter, TrimOptions } from './stream/entry-log.ts';
+export type { GroupChanges, GroupListener } from './stream/group-changes.ts';
 export { GroupPart } from './stream/group-part.ts';
 export { idleEntries, idleTime, nextIdleMs } from './stream/idle-entries.ts';
 export type { IdleSearch } from './stream/idle-entries.ts';

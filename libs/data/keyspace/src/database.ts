@@ -80,6 +80,16 @@ export class Database extends DatabaseReader {
     return this.open(slotIndex, key, this.table.lent.lend(key), type, otherTypes);
   }
 
+  /** Works like {@link lookupForWrite}, for upkeep that counts as neither a change nor an access. */
+  lookupForUpkeep(key: string): Value | undefined {
+    if (this.observers !== null) this.willChange(key);
+    const slotIndex = this.expected.slotOf(key);
+    const value = this.find(slotIndex, key);
+    if (typeof value === 'object')
+      this.table.lent.open(slotIndex, key, this.expected.hashOf(key), value);
+    return value;
+  }
+
   /**
    * The bytes of a string that the caller is about to change in place. The key counts as written,
    * as by {@link putKeepingTtl}. Requires that `lookupBytes` gives bytes for it.

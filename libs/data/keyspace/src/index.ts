@@ -64,3 +64,4 @@ export type { FeedSummary } from './feeds/feed-summary.ts';
 export { feedEvents, recordBytes } from './feeds/feed.ts';
 export type { Feed, FeedDefinition, FeedEvent } from './feeds/feed.ts';
 export type { StoredFeeds } from './feeds/feeds.ts';
+export type { WaitingConsumers } from './waiting-consumers.ts';

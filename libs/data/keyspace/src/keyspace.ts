@@ -28,6 +28,7 @@ import type { Revision } from './revision.ts';
 import { ChangeTracker } from './table/change-tracker.ts';
 import { Table } from './table/table.ts';
 import { WriteLoadMeter } from './table/write-load.ts';
+import type { WaitingConsumers } from './waiting-consumers.ts';
 
 /** The number of databases for SELECT. */
 export const databaseCount = 16;
@@ -61,6 +62,7 @@ export class Keyspace {
    * replicated state, which the state machine sets.
    */
   resting: SlotRange | null = null;
+  waitingConsumers: WaitingConsumers | null = null;
   readonly #expected: KeyWarmer;
   readonly databases: readonly Database[];
   readonly feeds: Feeds;

@@ -483,7 +483,7 @@ export class KiwiStateMachine implements StateMachine {
     this.#expireDue(expiryQuota(this.keyspace, this.#expiredPerEntryMax, commandCount, ttlsSet));
     this.keyspace.feeds.trim(this.keyspace.clock.appliedMs);
     if (this.waiters.hasReady) this.waits.serveReady();
-    if (this.waiters.timed.nextMs <= this.keyspace.clock.appliedMs) this.#serveDueWaiters();
+    if (this.waiters.timed.nextMs <= this.keyspace.clock.appliedMs) this.waits.serveDue();
     this.keyspace.settle();
     return null;
   }
@@ -536,12 +536,6 @@ export class KiwiStateMachine implements StateMachine {
     this.waiters.incarnationBegan(run);
     this.taken.incarnationBegan(run);
     this.uploads.incarnationBegan(run);
-  }
-
-  #serveDueWaiters(): void {
-    // A read of this node may have moved the clock, and all members must see the same keys.
-    this.executor.continueEntry();
-    this.waits.serveDue(this.executor.nowMs);
   }
 
   /** Sets the number of shards in use. A repeated frame has no effect. */

@@ -78,10 +78,10 @@ export interface StateView
   readonly scripts: Scripts | null;
   readonly origins: Figures<Machine['origins'], 'list' | 'lastSequence' | 'lastIncarnation'>;
   readonly watches: Figures<Machine['watches'], 'list' | 'has'>;
-  readonly waiters: Figures<
-    Machine['waiters'],
-    'list' | 'find' | 'runs' | 'areAllAt' | 'waitingAnywhere'
-  > & { readonly timed: Figures<Machine['waiters']['timed']> };
+  readonly waiters: Figures<Machine['waiters'], 'list' | 'find' | 'runs' | 'areAllAt'> & {
+    readonly timed: Figures<Machine['waiters']['timed']>;
+    readonly homes: Figures<Machine['waiters']['homes'], 'servedBy'>;
+  };
   readonly subscribers: Figures<Machine['subscribers']>;
   readonly taken: Figures<Machine['taken'], 'stored'>;
   readonly uploads: Figures<Machine['uploads'], 'list'>;

@@ -74,8 +74,9 @@ export function decodeWaiter(value: unknown): StoredWaiter {
   if (!isIndex(db) || !areTexts(keys) || !areTexts(args))
     throw corrupt('has no command that waits');
   if (!isObject(rest)) throw corrupt('has no waiter');
-  const { name = '', forwarder = 0, reservation } = rest;
+  const { name = '', forwarder = 0, reservation, seenMs } = rest;
   if (typeof name !== 'string' || !isIndex(forwarder)) throw corrupt('has no client that waits');
+  if (seenMs !== undefined && !isIndex(seenMs)) throw corrupt('has no seen-time of a waiter');
   return {
     node,
     incarnation,
@@ -85,6 +86,7 @@ export function decodeWaiter(value: unknown): StoredWaiter {
     args,
     ...(name !== '' && { name, forwarder }),
     ...(reservation !== undefined && { reservation: decodeReservation(reservation) }),
+    ...(seenMs !== undefined && { seenMs }),
   };
 }
 

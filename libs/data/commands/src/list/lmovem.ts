@@ -7,6 +7,7 @@ import type { CommandContext } from '../table/command.ts';
 import { listCommand } from '../table/definition.ts';
 import { deadlineEffect, inCommands } from '../table/effects.ts';
 import { positiveCount } from '../table/pop-first.ts';
+import type { Want } from '../table/want.ts';
 import { isList, listAt, listEnd, listForWrite, push } from './list-at.ts';
 import { keys } from './lmove.ts';
 import type { Move } from './lmove.ts';
@@ -79,6 +80,11 @@ function moveElements(context: CommandContext, move: MultiMove, count: number, r
   for (const element of to === 'left' ? elements.toReversed() : elements) reply.bulk(element);
 }
 
+function wantOf(args: readonly string[]): Want {
+  const { count, isExact } = multiMoveOf(args, 6);
+  return { kind: 'elements', exactCount: isExact ? count : null };
+}
+
 const ends = 'source#0 destination#1 wherefrom(LEFT | RIGHT) whereto(LEFT | RIGHT)';
 const howMany =
   '[how-many{selector(COUNT count:integer | EXACTLY exactly:integer) ordering(OBO | BULK)}]';
@@ -114,7 +120,7 @@ export const blmovem = listCommand({
   flags: ['write', 'denyoom', 'blocking'],
   summary: 'Moves elements like LMOVEM. Blocks until there are enough.',
   timeoutAt: 5,
-  waitsFor: { type: 'list', needsSeveral: (args) => args[6]?.toLowerCase() === 'exactly' },
+  waitsFor: { type: 'list', wantOf },
   handler: (context, args, reply) => {
     const move = multiMoveOf(args, 6);
     const timeoutMs = timeoutArgument(args[5] as string);

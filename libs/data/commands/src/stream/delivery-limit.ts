@@ -14,8 +14,7 @@ import type {
 import { revision } from '@kiwi/keyspace';
 import { harmlessBytes, needMemory } from '../limits/reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from '../limits/size-budget.ts';
-import type { CommandContext, DueTime } from '../table/command.ts';
-import { namesClaim, readArguments } from './read-arguments.ts';
+import type { CommandContext } from '../table/command.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { isStream } from './stream-at.ts';
 
@@ -32,17 +31,15 @@ export function claimableEntries(
   return idleEntries(leaves, searchIn(stream, minIdleMs, nowMs), count);
 }
 
-/** Says when a waiting XREADGROUP can claim an entry. Null for a call without CLAIM. */
-export function claimTimeOf(args: readonly string[]): DueTime | null {
-  if (!namesClaim(args)) return null;
-  const { keys, group: wanted, claimAfterMs } = readArguments(args, 'xreadgroup');
-  return (db, nowMs) =>
-    keys.reduce((dueMs, key) => {
-      const stream = db.peek(key);
-      if (stream === undefined || !isStream(stream) || stream.length === 0) return dueMs;
-      const leaves = stream.group(wanted?.name ?? '')?.pendingLeavesFrom(stream.firstId) ?? [];
-      return Math.min(dueMs, nextIdleMs(leaves, searchIn(stream, claimAfterMs ?? 0, nowMs)));
-    }, Infinity);
+/** The first time from `nowMs` on when CLAIM finds an entry, unless the stream changes before. */
+export function nextClaimMs(
+  stream: ReadonlyStreamValue,
+  group: ReadonlyConsumerGroup,
+  minIdleMs: number,
+  nowMs: number,
+): number {
+  if (stream.length === 0) return Infinity;
+  return nextIdleMs(group.pendingLeavesFrom(stream.firstId), searchIn(stream, minIdleMs, nowMs));
 }
 
 function searchIn(stream: ReadonlyStreamValue, minIdleMs: number, nowMs: number): IdleSearch {

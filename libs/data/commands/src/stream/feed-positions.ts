@@ -57,7 +57,7 @@ export function markOf(keyspace: Keyspace): number | undefined {
 }
 
 /** The floor for a reader of the feed's key. A group goes by its own position instead. */
-function floorOf(feed: Feed): StreamId {
+export function floorOf(feed: Feed): StreamId {
   return feed.part === null ? feed.wholeFloor : feed.floor;
 }
 

@@ -1,8 +1,10 @@
-import { idleTime, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import { compareStreamIds, idleTime, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
 import type {
   Consumer,
   ConsumerGroup,
   PendingPlace,
+  ReadonlyConsumerGroup,
+  ReadonlyStreamValue,
   StreamId,
   StreamValue,
   Uint64,
@@ -62,15 +64,21 @@ export function countNew(
   { claimAfterMs, count: countMax }: ReadArguments,
   nowMs: number,
 ): number {
-  let count =
+  const claimable =
     claimAfterMs === null
       ? 0
       : claimableEntries(stream, group, claimAfterMs, nowMs, countMax).length;
-  const start = streamIdAfter(group.lastId);
-  if (start === null) return count;
-  const cursor = stream.entries(start, streamIdMax);
-  while (count < countMax && cursor.next()) count++;
-  return count;
+  return claimable + countUnread(stream, group, countMax - claimable);
+}
+
+/** Counts the entries that no consumer of a group has received, up to `countMax`. */
+export function countUnread(
+  stream: ReadonlyStreamValue,
+  { lastId }: ReadonlyConsumerGroup,
+  countMax: number,
+): number {
+  const start = compareStreamIds(lastId, stream.lastId) < 0 ? streamIdAfter(lastId) : null;
+  return start === null ? 0 : stream.entries(start, streamIdMax).countUpTo(countMax);
 }
 
 /** Delivers the consumer's pending entries with ids above `after` again. */

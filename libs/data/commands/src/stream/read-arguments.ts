@@ -132,7 +132,7 @@ function blockArgument(text: string): number {
 }
 
 /** Whether a call of XREADGROUP has the option CLAIM. */
-export function namesClaim(args: readonly string[]): boolean {
+function namesClaim(args: readonly string[]): boolean {
   return namesOption(args, (word) => word === 'claim');
 }
 

@@ -7,8 +7,15 @@ import type {
 } from '@kiwi/datatypes';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import type { CommandContext } from '../table/command.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { signed, writeFacts } from './write-entries.ts';
+
+/** Returns what tells the seen-time of each consumer of a group, including those that wait. */
+export function seenTimesOf({ db, keyspace }: CommandContext, key: string, group: string) {
+  const waiting = keyspace.waitingConsumers?.seenTimes(db.index, key, group);
+  return ({ name, seenMs }: Consumer): number => Math.max(seenMs, waiting?.get(name) ?? seenMs);
+}
 
 /** Writes three fields of a map that describe how far a group has read. */
 export function writeProgress(
@@ -30,7 +37,8 @@ export function writeProgress(
  * group and of each consumer.
  */
 export function writeFullGroup(
-  keyspace: Keyspace,
+  context: CommandContext,
+  key: string,
   stream: ReadonlyStreamValue,
   group: ReadonlyConsumerGroup,
   countMax: number,
@@ -39,7 +47,7 @@ export function writeFullGroup(
   const hasLaterFields = stream.hasLaterState;
   reply.map(hasLaterFields ? 8 : 7);
   writeFacts(reply, { name: group.name });
-  writeProgress(keyspace, stream, group, reply);
+  writeProgress(context.keyspace, stream, group, reply);
   writeFacts(reply, { 'pel-count': group.pendingCount });
   if (hasLaterFields) {
     writeFacts(reply, { 'nacked-count': group.releasedCount });
@@ -55,19 +63,22 @@ export function writeFullGroup(
   }
   reply.bulk('consumers');
   reply.array(group.consumerCount);
-  for (const consumer of group.consumers()) writeFullConsumer(group, consumer, countMax, reply);
+  const seenMsOf = seenTimesOf(context, key, group.name);
+  for (const consumer of group.consumers())
+    writeFullConsumer(group, consumer, seenMsOf(consumer), countMax, reply);
 }
 
 function writeFullConsumer(
   group: ReadonlyConsumerGroup,
   consumer: Consumer,
+  seenMs: number,
   countMax: number,
   reply: ReplySink,
 ): void {
   reply.map(5);
   writeFacts(reply, {
     name: consumer.name,
-    'seen-time': consumer.seenMs,
+    'seen-time': seenMs,
     'active-time': consumer.activeMs,
     'pel-count': consumer.pendingCount,
   });

@@ -208,6 +208,7 @@ export const xadd = streamCommand({
     stream.append(id, args, fields);
     stream.producers?.removeExpired(nowMs);
     if (sent !== null) stream.producersOrNew().record(...sent, id);
+    keyspace.waitingConsumers?.entryAdded(db.index, key);
     db.notify('t', 'xadd', key);
     const references = trim.referencesOf(stream);
     const isTrimmed = trim.trim(stream, references) > 0;

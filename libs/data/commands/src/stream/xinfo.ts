@@ -11,7 +11,7 @@ import { noSuchGroup, streamAt } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
 import { perStream } from './stream-work.ts';
 import { entriesBudget, signed, writeEntries, writeEntry, writeFacts } from './write-entries.ts';
-import { writeFullGroup, writeProgress } from './write-group.ts';
+import { seenTimesOf, writeFullGroup, writeProgress } from './write-group.ts';
 
 /** Default number of entries and pending entries that FULL shows. */
 const defaultCount = 10;
@@ -94,8 +94,9 @@ const stream = streamCommand({
   summary: 'Describes a stream and, with FULL, its groups, consumers and pending entries.',
   work: perStream(({ producers }) => producers?.size ?? 0),
   handler: (context, args, reply) => {
-    const { db, keyspace, nowMs } = context;
-    const value = existingStream(db, args[2] as string);
+    const { db, nowMs } = context;
+    const key = args[2] as string;
+    const value = existingStream(db, key);
     const count = fullCount(args);
     // Some clients read the fields by position or refuse unknown ones. So only a stream that uses
     // the features of Redis 8 gets their fields.
@@ -115,7 +116,7 @@ const stream = streamCommand({
     writeEntries(value.entries(streamIdMin, streamIdMax), count, entriesBudget(context), reply);
     reply.bulk('groups');
     reply.array(value.groups.length);
-    for (const group of value.groups) writeFullGroup(keyspace, value, group, count, reply);
+    for (const group of value.groups) writeFullGroup(context, key, value, group, count, reply);
   },
 });
 
@@ -153,18 +154,20 @@ const consumers = streamCommand({
   summary: 'Describes the consumers of a group.',
   tips: ['nondeterministic_output'],
   work: 'constant',
-  handler: ({ db, nowMs }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, nowMs } = context;
     const [, , key = '', name = ''] = args;
     const group = existingStream(db, key).group(name);
     if (group === undefined) throw noSuchGroup(key, name);
+    const seenMsOf = seenTimesOf(context, key, name);
     reply.array(group.consumerCount);
     for (const consumer of group.consumers()) {
-      const { activeMs, seenMs } = consumer;
+      const { activeMs } = consumer;
       reply.map(4);
       writeFacts(reply, {
         name: consumer.name,
         pending: consumer.pendingCount,
-        idle: Math.max(0, nowMs - seenMs),
+        idle: Math.max(0, nowMs - seenMsOf(consumer)),
         inactive: activeMs === -1 ? -1 : Math.max(0, nowMs - activeMs),
       });
     }

@@ -13,6 +13,7 @@ import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext, CommandHandler } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 import { lengthReader } from '../table/length-reader.ts';
+import type { Want } from '../table/want.ts';
 import { findsRecords, rangeOnFeed, readOnFeeds } from './feed-positions.ts';
 import { idArgument, intervalEnd, intervalStart } from './id-arguments.ts';
 import {
@@ -123,6 +124,11 @@ function waitOrNull(
   else blocking.block(keys, blockMs, withIds(args, after.map(formatStreamId)));
 }
 
+function wantOf(args: readonly string[]): Want {
+  const { ids } = readArguments(args, 'xread');
+  return { kind: 'entries', after: ids.map((text) => readAfter(text, undefined)) };
+}
+
 export const xread = streamCommand({
   name: 'xread',
   syntax:
@@ -139,7 +145,7 @@ export const xread = streamCommand({
   mayBlock: namesBlock,
   revisionOf: revisionOfRead,
   needsNoWait: findsRecords,
-  waitsFor: { type: 'stream' },
+  waitsFor: { type: 'stream', wantOf },
   work: 'constant',
   handler: (context, args, reply) => {
     const { db } = context;

@@ -4,9 +4,10 @@ import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
+import type { Want } from '../table/want.ts';
 import { groupReadOnFeeds } from './feed-positions.ts';
 import { beginDeliveries, hasLaterStreams } from './deliveries.ts';
-import { checkGroupRead, claimTimeOf } from './delivery-limit.ts';
+import { checkGroupRead } from './delivery-limit.ts';
 import { groupBefore, groupEffects } from './group-effects.ts';
 import type { GroupBefore } from './group-effects.ts';
 import { countNew, readHistory, readNew } from './group-reading.ts';
@@ -165,6 +166,12 @@ function effectsOf(
   );
 }
 
+function wantOf(args: readonly string[]): Want {
+  const { group, claimAfterMs } = readArguments(args, 'xreadgroup');
+  const { name = '', consumer = '' } = group ?? {};
+  return { kind: 'consumer', group: name, consumer, claimAfterMs };
+}
+
 export const xreadgroup = streamCommand({
   name: 'xreadgroup',
   syntax:
@@ -179,7 +186,7 @@ export const xreadgroup = streamCommand({
   summary: 'Returns new entries of streams for a consumer of a group, or its pending entries.',
   complexity: 'O(N) for N returned entries.',
   mayBlock: namesBlock,
-  waitsFor: { type: 'stream', orNothing: true, dueTimeOf: claimTimeOf },
+  waitsFor: { type: 'stream', wantOf },
   revisionOf: revisionOfRead,
   work: claimingWork,
   handler: (context, args, reply) => {

@@ -5,6 +5,7 @@ import type { EncodingLimits } from './encoding-limits.ts';
 import type { Fieldsets } from './fieldsets.ts';
 import type { LogFeature } from './log-features.ts';
 import type { CommandCapacity } from './capacity.ts';
+import type { Want } from './want.ts';
 
 /** Redis's command flags, as COMMAND reports them. */
 export type CommandFlag =
@@ -244,22 +245,9 @@ export interface CommandContext {
 interface WaitsFor {
   /** The key must hold a value of this type. */
   readonly type: ValueType;
-  /**
-   * Also run it again when the key is deleted or holds another type, because then the command must
-   * fail.
-   */
-  readonly orNothing?: boolean;
-  /** Whether a call may go on waiting although the key has elements for later calls. */
-  readonly needsSeveral?: (args: readonly string[]) => boolean;
-  /** For a call that time alone can serve, it returns what says when. Null for any other call. */
-  readonly dueTimeOf?: (args: readonly string[]) => DueTime | null;
+  /** Default: any element. It gets the arguments with which the command waits. */
+  readonly wantOf?: (args: readonly string[]) => Want;
 }
-
-/**
- * The first time from `nowMs` on when a waiting command has something to reply, unless its keys
- * change before; Infinity for never. It follows from the data alone, and changes nothing.
- */
-export type DueTime = (db: Database, nowMs: number) => number;
 
 /** Lets a command wait. */
 export interface Blocking {
@@ -269,8 +257,8 @@ export interface Blocking {
    */
   readonly isRetry: boolean;
   /**
-   * Makes the command wait instead of replying. It runs again whenever one of `keys` has changed,
-   * until it replies.
+   * Makes the command wait instead of replying. It runs again when one of `keys` has something
+   * for it (see `WaitsFor`), until it replies.
    * @param timeoutMs maximum waiting time since the first call; 0 means forever
    * @param args the arguments for the next run, if the client's would have another meaning then,
    *   such as XREAD's `$`

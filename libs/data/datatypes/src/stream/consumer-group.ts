@@ -13,6 +13,7 @@ import { leavesInOrder } from '../part/leaf.ts';
 import type { PartList } from '../part/part-list.ts';
 import type { Part } from '../part/part.ts';
 import { Consumer, ConsumerLeaf } from './consumer.ts';
+import type { GroupChanges } from './group-changes.ts';
 import type { GroupPart } from './group-part.ts';
 import { idsPerLeafMax } from './id-leaf.ts';
 import { IdTree } from './id-tree.ts';
@@ -56,6 +57,7 @@ export type PendingPlace = LeafPlace<PendingLeaf>;
 export class ConsumerGroup {
   private readonly parts: PartList;
   private readonly part: GroupPart;
+  private readonly changes: GroupChanges;
   private readonly consumerTree: CountedTree<ConsumerLeaf>;
   private readonly byName = new NameMap<Consumer>();
   private readonly byNumber = new Map<number, Consumer>();
@@ -67,7 +69,8 @@ export class ConsumerGroup {
   /** Its share of `PartList.furtherBytes`. */
   private spareBytes = 0;
 
-  constructor(parts: PartList, part: GroupPart) {
+  constructor(parts: PartList, part: GroupPart, changes: GroupChanges) {
+    this.changes = changes;
     this.parts = parts;
     this.part = part;
     this.consumerTree = new CountedTree(parts, new ConsumerLeaf(part.number));
@@ -129,6 +132,7 @@ export class ConsumerGroup {
     this.parts.willChange(this.part);
     this.part.lastId = lastId;
     this.part.entriesRead = entriesRead;
+    this.changes.listener?.groupChanged(this.name);
   }
 
   /** Counts turns from now on, which members of earlier releases cannot store. */
@@ -170,6 +174,7 @@ export class ConsumerGroup {
     this.parts.contentBytes -= consumerBytes + stringBytes(consumer.name.length);
     this.parts.contentBytes -= pendingCount * pendingBytes;
     this.countSpare(0);
+    this.changes.listener?.consumerDeleted(this.name, consumer.name);
     return pendingCount;
   }
 
@@ -259,6 +264,8 @@ export class ConsumerGroup {
 
   /** Removes the group from the list of parts. The object must not be used afterwards. */
   drop(): void {
+    this.changes.listener?.consumerDeleted(this.name, null);
+    this.changes.listener?.groupChanged(this.name);
     this.consumerTree.drop();
     this.pending.drop();
     this.parts.remove(this.part);
@@ -387,6 +394,7 @@ export class ConsumerGroup {
 
   private nextDelivery(consumer: Consumer | null, timeMs: number, count: Uint64): Delivery {
     const { part } = this;
+    this.changes.listener?.groupChanged(part.name);
     const turn = part.nextTurn;
     if (turn > 0) {
       this.parts.willChange(part);

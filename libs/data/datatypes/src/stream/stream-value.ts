@@ -3,7 +3,7 @@ import { arrayBytes, heapNumberBytes, mapBytes, objectBytes } from '../memory/he
 import { incrementUint64 } from '../number/int64.ts';
 import type { Uint64 } from '../number/int64.ts';
 import { rootBytes } from '../part/branch.ts';
-import { Leaf, leavesInOrder, leavesPerStep } from '../part/leaf.ts';
+import { Leaf, leavesInOrder } from '../part/leaf.ts';
 import type { PageableValue, Pager } from '../part/pager.ts';
 import { PartList } from '../part/part-list.ts';
 import type { NumberedPart } from '../part/part-list.ts';
@@ -15,6 +15,7 @@ import type { Consumer } from './consumer.ts';
 import type { EntryCursor } from './entry-cursor.ts';
 import { EntryLog } from './entry-log.ts';
 import type { TrimOptions } from './entry-log.ts';
+import type { GroupChanges } from './group-changes.ts';
 import { GroupPart } from './group-part.ts';
 import { entriesReadAfter, entriesUpTo, lagOf } from './group-progress.ts';
 import { PendingLeaf } from './pending-leaf.ts';
@@ -22,6 +23,7 @@ import { ProducersPart } from './producers/producers-part.ts';
 import { Producers } from './producers/producers.ts';
 import type { ReadonlyProducers } from './producers/producers.ts';
 import { RecordLeaf } from './producers/record-leaf.ts';
+import { sortedParts } from './sorted-parts.ts';
 import { compareStreamIds, streamIdMin } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
 import { StreamNode } from './stream-node.ts';
@@ -48,6 +50,7 @@ const partSpareBytes = 160;
  */
 export class StreamValue implements PageableValue {
   readonly type = 'stream' as const;
+  readonly groupChanges: GroupChanges = { listener: null };
   private readonly list = new PartList(this, precedingLeaf);
   private readonly log = new EntryLog(this.list);
   private last: StreamId = streamIdMin;
@@ -162,6 +165,9 @@ export class StreamValue implements PageableValue {
    */
   setCounts(lastId: StreamId, entriesAdded: Uint64 | null, maxDeletedId: StreamId | null): void {
     this.headerWillChange();
+    const isGapHigher = compareStreamIds(maxDeletedId ?? streamIdMin, this.maxDeleted) > 0;
+    if (isGapHigher || compareStreamIds(lastId, this.last) < 0)
+      this.groupChanges.listener?.allGroupsChanged();
     this.last = lastId;
     if (entriesAdded !== null) this.added = entriesAdded;
     if (maxDeletedId !== null) this.maxDeleted = maxDeletedId;
@@ -181,7 +187,7 @@ export class StreamValue implements PageableValue {
     this.headerWillChange();
     const part = new GroupPart(this.nextGroup++, name, lastId, entriesRead);
     this.list.add(part);
-    const group = new ConsumerGroup(this.list, part);
+    const group = new ConsumerGroup(this.list, part, this.groupChanges);
     this.insertGroup(group);
     return group;
   }
@@ -315,7 +321,7 @@ export class StreamValue implements PageableValue {
     const header = parts[0]?.header ?? null;
     if (header === null) throw new RangeError('the header is missing');
     this.takeHeader(header);
-    const { nodes, groups, consumers, pending, producers, records } = yield* sorted(parts);
+    const { nodes, groups, consumers, pending, producers, records } = yield* sortedParts(parts);
     const inOrder = yield* leavesInOrder(nodes);
     yield* this.log.restore(inOrder);
     if (compareStreamIds(inOrder[inOrder.length - 1]?.lastKnownId ?? streamIdMin, this.last) > 0) {
@@ -324,7 +330,7 @@ export class StreamValue implements PageableValue {
     for (const part of groups) {
       yield;
       this.checkGroup(part);
-      const group = new ConsumerGroup(this.list, part);
+      const group = new ConsumerGroup(this.list, part, this.groupChanges);
       yield* group.restore(consumers.get(part.number) ?? [], pending.get(part.number) ?? []);
       consumers.delete(part.number);
       pending.delete(part.number);
@@ -366,7 +372,7 @@ export class StreamValue implements PageableValue {
     else if (part instanceof GroupPart) {
       this.checkGroup(part);
       this.list.add(part);
-      this.insertGroup(new ConsumerGroup(this.list, part));
+      this.insertGroup(new ConsumerGroup(this.list, part, this.groupChanges));
     } else if (part instanceof ProducersPart && producers === null) {
       this.list.add(part);
       this.knownProducers = new Producers(this.list, part);
@@ -421,44 +427,6 @@ function precedingLeaf(part: NumberedPart): Part | null {
   return part instanceof Leaf ? part.previous : null;
 }
 
-/** The parts of a stream grouped by kind, each in the order of the numbers. */
-interface SortedParts {
-  readonly nodes: StreamNode[];
-  readonly groups: GroupPart[];
-  readonly producers: ProducersPart[];
-  readonly records: RecordLeaf[];
-  /** The keys of these maps are the numbers of the groups. */
-  readonly consumers: Map<number, ConsumerLeaf[]>;
-  readonly pending: Map<number, PendingLeaf[]>;
-}
-
-function* sorted(parts: readonly StreamPart[]): Generator<undefined, SortedParts, undefined> {
-  const sorted: SortedParts = {
-    nodes: [],
-    groups: [],
-    producers: [],
-    records: [],
-    consumers: new Map(),
-    pending: new Map(),
-  };
-  for (const [i, part] of parts.entries()) {
-    if (i % leavesPerStep === leavesPerStep - 1) yield;
-    if (part instanceof StreamNode) sorted.nodes.push(part);
-    else if (part instanceof GroupPart) sorted.groups.push(part);
-    else if (part instanceof ConsumerLeaf) addTo(sorted.consumers, part);
-    else if (part instanceof PendingLeaf) addTo(sorted.pending, part);
-    else if (part instanceof ProducersPart) sorted.producers.push(part);
-    else if (part instanceof RecordLeaf) sorted.records.push(part);
-  }
-  return sorted;
-}
-
-function addTo<L extends ConsumerLeaf | PendingLeaf>(groups: Map<number, L[]>, leaf: L): void {
-  const list = groups.get(leaf.group);
-  if (list === undefined) groups.set(leaf.group, [leaf]);
-  else list.push(leaf);
-}
-
 /** A consumer group that may be read but not changed. */
 export type ReadonlyConsumerGroup = Pick<
   ConsumerGroup,
@@ -499,6 +467,7 @@ export type ReadonlyStreamValue = Pick<
   | 'lagOf'
   | 'clone'
   | 'hasLaterState'
+  | 'groupChanges'
 > & {
   readonly producers: ReadonlyProducers | null;
   readonly groups: readonly ReadonlyConsumerGroup[];

@@ -59,7 +59,8 @@ export class ExpiringElements {
     const value = this.needsCopies(db, key) ? database?.peek(key) : undefined;
     if (value === undefined && waiters.reservations.copiedBytes === 0) return;
     const copier = value === undefined ? null : new Copier(key, value);
-    for (const waiter of waiters.waitingFor({ db, key })) {
+    const reserved = [...(waiters.waitingFor({ db, key })?.reserved ?? [])];
+    for (const waiter of reserved.sort((a, b) => a.order - b.order)) {
       const { reservation } = waiter;
       if (reservation?.key !== key) continue;
       if (this.hasExpired(reservation)) {

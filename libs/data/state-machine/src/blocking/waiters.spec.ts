@@ -41,7 +41,7 @@ describe('waiting commands', () => {
     db(0).putKeepingTtl('other', 'v');
     db(0).putKeepingTtl('a', 'v');
     expect(served(waiters)).toEqual(['b', 'a']);
-    expect([...waiters.waitingFor({ db: 0, key: 'b' })]).toEqual([first, second]);
+    expect([...(waiters.waitingFor({ db: 0, key: 'b' })?.all ?? [])]).toEqual([first, second]);
   });
 
   it('keep their order through a checkpoint', () => {
@@ -50,7 +50,8 @@ describe('waiting commands', () => {
     const restored = new Waiters(keyspace);
     restored.replaceWith(waiters.list());
     expect(restored.list()).toEqual(waiters.list());
-    const ids = (of: Waiters) => Array.from(of.waitingFor({ db: 0, key: 'a' }), ({ id }) => id);
+    const ids = (of: Waiters) =>
+      Array.from(of.waitingFor({ db: 0, key: 'a' })?.all ?? [], ({ id }) => id);
     expect(ids(restored)).toEqual(ids(waiters));
   });
 

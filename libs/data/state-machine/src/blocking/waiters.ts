@@ -1,10 +1,15 @@
-import type { DataCommand } from '@kiwi/commands';
+import { anyElement } from '@kiwi/commands';
+import type { DataCommand, Want } from '@kiwi/commands';
 import { NameMap, NameSet } from '@kiwi/datatypes';
 import type { Keyspace, KeyObserver } from '@kiwi/keyspace';
+import { KeyWaiters } from './key-waiters.ts';
+import type { LineHost } from './line.ts';
 import type { Home } from './presence.ts';
 import { Reservations } from './reservations.ts';
 import type { Reservation } from './reservations.ts';
+import { SeenTimes } from './seen-times.ts';
 import { TimedWaiters } from './timed-waiters.ts';
+import { WaitingHomes } from './waiting-homes.ts';
 import type { Incarnation } from '../sessions/watches.ts';
 import { observedKeyBytes } from '../sessions/watches.ts';
 
@@ -17,6 +22,8 @@ export interface StoredWaiter extends Home {
   readonly keys: readonly string[];
   readonly args: readonly string[];
   readonly reservation?: Reservation | undefined;
+  /** The seen-time of its consumer, if that has moved during the wait; see `SeenTimes`. */
+  readonly seenMs?: number | undefined;
 }
 
 /** A command that waits for one of its keys to change. */
@@ -24,9 +31,14 @@ export interface Waiter extends StoredWaiter {
   /** Commands that wait for the same key run again in this order. */
   readonly order: number;
   readonly command: DataCommand | undefined;
+  readonly want: Want;
   /** Only `Waiters` changes it. */
   reservation: Reservation | undefined;
 }
+
+/** Memory of the lines and homes of a key, and of the further lines of a consumer. */
+const keyBytes = 700;
+const consumerBytes = 600;
 
 interface OfIncarnation {
   readonly incarnation: number;
@@ -42,17 +54,19 @@ export interface ReadyKey {
 /**
  * The waiting commands (BLPOP, XREAD BLOCK ...) of the clients of all nodes, part of the replicated
  * state. The entry of a command that finds nothing adds the command here. The entry that later
- * changes one of its keys runs it again, first come, first served. Time-outs and disconnected
+ * brings something for it runs it again, first come, first served. Time-outs and disconnected
  * clients are entries too. So all nodes agree on who gets what. Keys are observed only while
  * commands wait.
  */
-export class Waiters implements KeyObserver {
-  readonly timed: TimedWaiters;
+export class Waiters implements KeyObserver, LineHost {
+  readonly timed = new TimedWaiters();
+  readonly homes = new WaitingHomes();
+  readonly seen = new SeenTimes(this, (db, key) => this.#byKey[db]?.get(key));
   readonly reservations = new Reservations();
-  readonly #keyspace: Keyspace;
+  readonly keyspace: Keyspace;
   readonly #incarnations = new Map<number, OfIncarnation>();
-  /** The waiters of each key, by database, in order of arrival. */
-  readonly #byKey: NameMap<Set<Waiter>>[];
+  /** The waiters of each key, by database. */
+  readonly #byKey: NameMap<KeyWaiters>[];
   readonly #commandOf: (args: readonly string[]) => DataCommand | undefined;
   readonly #ready: ReadyKey[] = [];
   /** Holds the keys of `#ready`, one set for each database. */
@@ -67,8 +81,7 @@ export class Waiters implements KeyObserver {
     keyspace: Keyspace,
     commandOf: (args: readonly string[]) => DataCommand | undefined = () => undefined,
   ) {
-    this.#keyspace = keyspace;
-    this.timed = new TimedWaiters(keyspace);
+    this.keyspace = keyspace;
     this.#commandOf = commandOf;
     this.#byKey = keyspace.databases.map(() => new NameMap());
     this.#readyKeys = keyspace.databases.map(() => new NameSet());
@@ -88,10 +101,15 @@ export class Waiters implements KeyObserver {
     return this.#ready.length > 0;
   }
 
+  nextOrder(): number {
+    return ++this.#lastOrder;
+  }
+
   add(stored: StoredWaiter): Waiter {
     const command = this.#commandOf(stored.args);
-    const { node, incarnation, forwarder = 0, id, name = '', db, keys, args } = stored;
-    const order = ++this.#lastOrder;
+    const { node, incarnation, forwarder = 0, id, name = '', db, keys, args, seenMs } = stored;
+    const want = command?.waitsFor?.wantOf?.(args) ?? anyElement;
+    const order = this.nextOrder();
     const reservation = undefined;
     const waiter = {
       node,
@@ -104,7 +122,9 @@ export class Waiters implements KeyObserver {
       args,
       order,
       command,
+      want,
       reservation,
+      seenMs,
     };
     this.incarnationBegan(stored);
     let run = this.#incarnations.get(node);
@@ -112,23 +132,30 @@ export class Waiters implements KeyObserver {
       this.#incarnations.set(node, (run = { incarnation, waiters: new Map() }));
     run.waiters.set(stored.id, waiter);
     const byKey = this.#byKey[stored.db];
-    for (const key of stored.keys) {
-      const waiters = byKey?.get(key) ?? new Set();
-      waiters.add(waiter);
-      byKey?.set(key, waiters);
+    for (const key of keys) {
+      if (byKey?.has(key) === false) {
+        byKey.set(key, new KeyWaiters(this, db, key));
+        this.#memoryBytes += keyBytes;
+      }
+      byKey?.get(key)?.all.add(waiter);
     }
-    this.timed.add(waiter);
+    this.#joinLines(waiter);
+    this.homes.count(waiter, 1);
     this.#size++;
     if (forwarder > 0) this.#forwarded++;
-    this.#memoryBytes += waitingBytes(waiter.args);
-    if (this.#size === 1) this.#keyspace.addKeyObserver(this);
+    this.#memoryBytes += bytesOf(waiter);
+    if (this.#size === 1) {
+      this.keyspace.addKeyObserver(this);
+      this.keyspace.waitingConsumers = this.seen;
+    }
     if (stored.reservation !== undefined) this.reserve(waiter, stored.reservation);
     return waiter;
   }
 
   /** Gives a waiter a reservation, in place of the one that it has. */
   reserve(waiter: Waiter, reservation: Reservation): void {
-    if (waiter.reservation !== undefined) this.reservations.remove(waiter, waiter.reservation);
+    if (waiter.reservation !== undefined) this.#free(waiter, waiter.reservation);
+    else for (const key of waiter.keys) this.#byKey[waiter.db]?.get(key)?.stepAside(waiter);
     waiter.reservation = reservation;
     this.reservations.add(waiter, reservation);
   }
@@ -138,7 +165,8 @@ export class Waiters implements KeyObserver {
     const { reservation } = waiter;
     if (reservation === undefined) return;
     waiter.reservation = undefined;
-    this.reservations.remove(waiter, reservation);
+    this.#free(waiter, reservation);
+    if (this.isWaiting(waiter)) this.#joinLines(waiter);
     this.keyChanged(waiter.db, reservation.key);
   }
 
@@ -153,16 +181,21 @@ export class Waiters implements KeyObserver {
     if (this.#incarnations.get(node)?.waiters.delete(id) !== true) return false;
     const byKey = this.#byKey[db];
     for (const key of keys) {
-      const waiters = byKey?.get(key);
-      waiters?.delete(waiter);
-      if (waiters?.size === 0) byKey?.delete(key);
+      const ofKey = byKey?.get(key);
+      ofKey?.delete(waiter);
+      if (ofKey?.all.size !== 0) continue;
+      byKey?.delete(key);
+      this.#memoryBytes -= keyBytes;
     }
-    this.timed.remove(waiter);
+    this.homes.count(waiter, -1);
     this.release(waiter);
     this.#size--;
     if (forwarder > 0) this.#forwarded--;
-    this.#memoryBytes -= waitingBytes(waiter.args);
-    if (this.#size === 0) this.#keyspace.removeKeyObserver(this);
+    this.#memoryBytes -= bytesOf(waiter);
+    if (this.#size === 0) {
+      this.keyspace.removeKeyObserver(this);
+      this.keyspace.waitingConsumers = null;
+    }
     return true;
   }
 
@@ -207,16 +240,8 @@ export class Waiters implements KeyObserver {
     for (const { db, key } of this.#ready.splice(mark)) this.#readyKeys[db]?.delete(key);
   }
 
-  /** The waiters of a key, in order. They may be removed during the iteration. */
-  waitingFor({ db, key }: ReadyKey): Iterable<Waiter> {
-    return this.#byKey[db]?.get(key) ?? [];
-  }
-
-  /** The waiters of a key in any database. Without a key, all waiters. */
-  *waitingAnywhere(key?: string): Generator<Waiter, void, undefined> {
-    if (key === undefined)
-      for (const { waiters } of this.#incarnations.values()) yield* waiters.values();
-    else for (const byKey of this.#byKey) if (byKey.size > 0) yield* byKey.get(key) ?? [];
+  waitingFor({ db, key }: ReadyKey): KeyWaiters | undefined {
+    return this.#byKey[db]?.get(key);
   }
 
   /** Whether all waiters belong to clients that are connected to this node itself. */
@@ -242,7 +267,7 @@ export class Waiters implements KeyObserver {
     this.#byKey.forEach((byKey, index) => {
       if (db !== null && db !== index) return;
       for (const key of inOrder(byKey)) {
-        if (this.#keyspace.databases[index]?.has(key) === true) this.keyChanged(index, key);
+        if (this.keyspace.databases[index]?.has(key) === true) this.keyChanged(index, key);
       }
     });
   }
@@ -259,16 +284,22 @@ export class Waiters implements KeyObserver {
     return [...this.#incarnations.values()]
       .flatMap(({ waiters }) => [...waiters.values()])
       .sort((a, b) => a.order - b.order)
-      .map(({ node, incarnation, forwarder = 0, id, name = '', db, keys, args, reservation }) => ({
-        node,
-        incarnation,
-        id,
-        db,
-        keys,
-        args,
-        ...(name !== '' && { name, forwarder }),
-        ...(reservation !== undefined && { reservation }),
-      }));
+      .map((waiter) => {
+        const { node, incarnation, forwarder = 0, id, name = '', db, keys, args } = waiter;
+        const { reservation } = waiter;
+        const seenMs = this.seen.of(waiter);
+        return {
+          node,
+          incarnation,
+          id,
+          db,
+          keys,
+          args,
+          ...(name !== '' && { name, forwarder }),
+          ...(reservation !== undefined && { reservation }),
+          ...(seenMs !== undefined && { seenMs }),
+        };
+      });
   }
 
   /** Restores the result of `list`, possibly from another node. */
@@ -276,6 +307,16 @@ export class Waiters implements KeyObserver {
     for (const [node, run] of this.#incarnations) this.#drop(node, run);
     this.rewind(0);
     for (const waiter of waiters) this.add(waiter);
+  }
+
+  #joinLines(waiter: Waiter): void {
+    const byKey = this.#byKey[waiter.db];
+    waiter.keys.forEach((key, i) => byKey?.get(key)?.joinLine(waiter, i));
+  }
+
+  #free(waiter: Waiter, reservation: Reservation): void {
+    this.reservations.remove(waiter, reservation);
+    this.#byKey[waiter.db]?.get(reservation.key)?.groups?.groupChanged(reservation.group);
   }
 
   #drop(node: number, run: OfIncarnation): readonly Waiter[] {
@@ -289,6 +330,10 @@ export class Waiters implements KeyObserver {
 /** Memory of a waiting command. Each of its arguments may be a key. */
 export function waitingBytes(args: readonly string[]): number {
   return args.reduce((sum, arg) => sum + observedKeyBytes(arg), 0);
+}
+
+function bytesOf({ args, keys, want }: Waiter): number {
+  return waitingBytes(args) + (want.kind === 'consumer' ? keys.length * consumerBytes : 0);
 }
 
 /** Sorts keys by their bytes. A node that was restored from a checkpoint gets the same order. */

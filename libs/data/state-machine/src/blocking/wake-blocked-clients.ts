@@ -1,10 +1,12 @@
 import type { DataCommand } from '@kiwi/commands';
-import { isFeedKey, revision, typeOf } from '@kiwi/keyspace';
-import type { Keyspace, ValueType } from '@kiwi/keyspace';
+import { revision } from '@kiwi/keyspace';
+import type { Keyspace } from '@kiwi/keyspace';
 import type { EnabledFeatures } from '../enabled-features.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
 import type { Executor, RewindableReply } from '../executor.ts';
 import { ExpiringElements } from './expiring-elements.ts';
+import { runAllWaiters } from './former-wakeup.ts';
+import type { KeyWaiters } from './key-waiters.ts';
 import { Presence } from './presence.ts';
 import type { Home } from './presence.ts';
 import { Grants } from './reservations.ts';
@@ -120,7 +122,9 @@ export class WaiterWakeup {
   /** Ends the wait of a command. Returns false when it has already been served. */
   unblock(run: Incarnation, id: number): boolean {
     const waiter = this.#waiters.find(run, id);
-    return waiter !== undefined && this.#waiters.remove(waiter);
+    if (waiter === undefined) return false;
+    this.#waiters.seen.keep(waiter);
+    return this.#waiters.remove(waiter);
   }
 
   /** Works like `unblock`. But a command whose element has come in time goes on waiting for it. */
@@ -149,46 +153,52 @@ export class WaiterWakeup {
 
   #endWaits(isConcerned: (waiter: StoredWaiter) => boolean): void {
     for (const waiter of this.#waiters.list().filter(isConcerned)) {
-      if (this.unblock(waiter, waiter.id)) this.#localOf(waiter)?.lost(waiter.id);
+      // Its keys may be leaving, so they must stay as they are.
+      const waiting = this.#waiters.find(waiter, waiter.id);
+      if (waiting && this.#waiters.remove(waiting)) this.#localOf(waiter)?.lost(waiter.id);
     }
   }
 
-  /**
-   * Runs the commands that wait for changed keys, until none of them succeeds. Call it after each
-   * command or transaction.
-   */
+  /** Runs the commands for which there is something. Call it after each command or transaction. */
   serveReady(): void {
-    const waiters = this.#waiters;
-    for (let ready = waiters.takeReady(); ready !== undefined; ready = waiters.takeReady()) {
-      this.#renewCopies(ready);
-      let type = this.#typeAt(ready);
-      const wasThere = type !== null;
-      const isFeed = isFeedKey(ready.key) && this.#host.keyspace.revision >= revision.fourth;
-      for (const waiter of waiters.waitingFor(ready)) {
-        const waitsFor = waiter.command?.waitsFor;
-        if (waiter.reservation !== undefined) continue;
-        // A feed is no key, and a reader of one that was dropped must get its error.
-        const isThere = waitsFor?.type === type || (isFeed && waitsFor?.type === 'stream');
-        if (waitsFor !== undefined && !isThere && waitsFor.orNothing !== true) continue;
-        const hasFound = this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
-        // All elements are reserved. Only the readers of a stream do not compete for the same.
-        const isUsedUp = !hasFound && waitsFor?.needsSeveral?.(waiter.args) !== true;
-        if (isUsedUp && type !== 'stream' && waitsFor?.type === type && !isFeed) break;
-        type = this.#typeAt(ready);
-        // Nothing is left for the other waiting commands. If the deletion ends their wait, it has
-        // marked the key as ready again.
-        if (wasThere && type === null) break;
-      }
-    }
+    this.#serveChangedKeys();
+    // XNACK or XCLAIM may have made an entry due.
+    if (this.#host.keyspace.revision >= revision.ninth) this.serveDue();
   }
 
   /** Runs the commands whose time has come, and those that their changes wake. */
-  serveDue(nowMs: number): void {
-    for (const waiter of this.#waiters.timed.due(nowMs)) {
-      if (waiter.reservation !== undefined) continue;
-      this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
-      this.serveReady();
+  serveDue(): void {
+    const { executor } = this.#host;
+    const { timed } = this.#waiters;
+    // A read of this node may have moved the clock, and all members must see the same keys.
+    executor.continueEntry();
+    if (timed.nextMs > executor.nowMs) return;
+    for (const waiter of timed.due(executor.nowMs)) {
+      this.#wake(waiter);
+      this.#serveChangedKeys();
     }
+  }
+
+  #serveChangedKeys(): void {
+    const waiters = this.#waiters;
+    for (let ready = waiters.takeReady(); ready !== undefined; ready = waiters.takeReady()) {
+      this.#renewCopies(ready);
+      const ofKey = waiters.waitingFor(ready);
+      if (ofKey === undefined) continue;
+      if (this.#host.keyspace.revision >= revision.ninth) this.#serve(ofKey);
+      else runAllWaiters(ofKey, (waiter) => this.#wake(waiter));
+    }
+  }
+
+  #serve(ofKey: KeyWaiters): void {
+    const hasNewEntry = this.#waiters.seen.noteAttempt(ofKey);
+    for (const waiter of ofKey.servable()) this.#wake(waiter);
+    // As in Redis, a new entry brings back the deleted consumer of a waiting client.
+    if (hasNewEntry) ofKey.groups?.takeWithoutConsumer().forEach((waiter) => this.#wake(waiter));
+  }
+
+  #wake(waiter: Waiter): boolean {
+    return this.#runAgain(waiter, this.#isPresent(waiter), Infinity);
   }
 
   /** Returns whether the command has replied or has got a reservation. */
@@ -208,7 +218,6 @@ export class WaiterWakeup {
       return true;
     }
     waiters.rewind(ready);
-    waiters.timed.reset(waiter);
     if (grants.wanted === null) return false;
     this.#reserve(waiter, grants.wanted);
     local?.reserved(id);
@@ -240,10 +249,5 @@ export class WaiterWakeup {
   #localOf({ node, incarnation }: Incarnation): LocalWaiters | undefined {
     const { local } = this.#host;
     return node === local?.node && incarnation === local.incarnation ? local.waiting : undefined;
-  }
-
-  #typeAt({ db, key }: ReadyKey): ValueType | null {
-    const value = this.#host.keyspace.databases[db]?.peek(key);
-    return value === undefined ? null : typeOf(value);
   }
 }

@@ -229,6 +229,7 @@ export class FeedRecorder implements KeyObserver {
         else if (mayMakeRoom) this.#keyspace.makeRoom();
       }
       feeds.clock.endStep();
+      this.#keyspace.waitingConsumers?.entryAdded(feed.definition.db, feed.key);
       feeds.changed(feed);
     }
   }

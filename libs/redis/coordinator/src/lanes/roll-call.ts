@@ -20,7 +20,7 @@ import type { Message } from '../messages/catalog.ts';
 import type { WriteBatch } from '../operations/batch.ts';
 import type { Forwarder } from '../operations/client.ts';
 import { isLogged } from '../operations/operation.ts';
-import type { CommandStep, Operation } from '../operations/operation.ts';
+import type { Operation } from '../operations/operation.ts';
 import { isAwaited } from '../operations/unheard-operation.ts';
 
 /** A batch waits this long for an answer. */
@@ -195,7 +195,7 @@ function servedHomes(
     const { kind, client, submission } = operation;
     if (kind !== 'write' || !isAwaited(operation)) continue;
     for (const { command, args } of submission?.steps.filter(isLogged) ?? [operation]) {
-      for (const key of command === null ? [] : keysOf({ command, args })) {
+      for (const key of command === null ? [] : (fedKeys(commands, command, args) ?? [undefined])) {
         const sender = client.forwarder?.id ?? 0;
         fed.set(sender, (fed.get(sender) ?? new Set<string | undefined>()).add(key));
       }
@@ -205,21 +205,12 @@ function servedHomes(
   const unsure = new Set<string>();
   for (const [sender, keys] of fed) {
     for (const key of keys) {
-      for (const waiter of waiters.waitingAnywhere(key)) {
-        const { command, args, node, forwarder = 0 } = waiter;
-        if (command?.flags.includes('write') !== true) continue;
-        for (const target of keysOf({ command, args })) keys.add(target);
-        if (node !== run.node) unsure.add(homeName(waiter));
-        else if (forwarder > 0) (forwarder === sender ? present : unsure).add(homeName(waiter));
+      for (const home of waiters.homes.servedBy(key)) {
+        const { node, forwarder } = readHomeName(home);
+        if (node !== run.node) unsure.add(home);
+        else if (forwarder > 0) (forwarder === sender ? present : unsure).add(home);
       }
     }
   }
   return { present: [...present].filter((home) => !unsure.has(home)), unsure: [...unsure] };
-
-  function keysOf({
-    command,
-    args,
-  }: Pick<CommandStep, 'command' | 'args'>): readonly (string | undefined)[] {
-    return fedKeys(commands, command, args) ?? [undefined];
-  }
 }

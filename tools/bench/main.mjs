@@ -23,6 +23,7 @@ const benchmarks = {
   search: ['search/main.mjs', 'vector queries and indexes, beside Redis and faiss'],
   datasets: ['datasets/main.mjs', 'memory and restart with real data, beside redis-server'],
   expiry: ['expiry/main.mjs', 'how fast many keys with one expiry time go, and who waits for it'],
+  waiters: ['waiters/main.mjs', 'CPU time of 200 and 2,000 blocked clients, beside Redis'],
   failover: ['failover/main.mjs', 'how long writes pause when the leader dies'],
   backup: ['backup/main.mjs', 'memory, pauses and requests of a leader beside a long backup'],
   disk: ['disk/main.mjs', 'data larger than memory, beside Kvrocks'],

@@ -43,11 +43,23 @@ export function unpackNode(text: string, at = 0): JsonNode {
   return tag === tags.array ? new PackedArray(packed) : new PackedObject(packed);
 }
 
+/** An array or object that was unpacked from an offset, and those before it. */
+interface Unpacked {
+  readonly at: number;
+  readonly node: JsonNode;
+  readonly next: Unpacked | null;
+}
+
 /** The nodes of one packed array or object. */
 class PackedNodes {
   readonly text: string;
   readonly figures: ReturnType<typeof containerAt>;
   private decoded: readonly Item[] | null = null;
+  /**
+   * Each array and object in the text is unpacked once. A path can lead to one in millions of ways,
+   * and its matches pay only for their references.
+   */
+  private unpacked: Unpacked | null = null;
   /** Changed copies inherit the count, so that a command with many changes decodes too. */
   private uses: number;
   /** The last node that was found, and its offset. */
@@ -66,8 +78,9 @@ class PackedNodes {
     const { text } = this;
     const nodes: JsonNode[] = [];
     for (let at = this.figures.first; at < text.length; at = nodeEnd(text, at)) {
-      nodes.push(unpackNode(text, at));
+      nodes.push(this.knownAt(at) ?? unpackNode(text, at));
     }
+    this.unpacked = null;
     return (this.decoded = itemsOf(nodes));
   }
 
@@ -77,7 +90,12 @@ class PackedNodes {
   }
 
   nodeAt(position: number): JsonNode {
-    return unpackNode(this.text, this.offsetOf(position));
+    const at = this.offsetOf(position);
+    const known = this.knownAt(at);
+    if (known !== undefined) return known;
+    const node = unpackNode(this.text, at);
+    if (isJsonContainer(node)) this.unpacked = { at, node, next: this.unpacked };
+    return node;
   }
 
   /** The number of the object's member with this name; -1 if there is none. */
@@ -135,6 +153,12 @@ class PackedNodes {
     };
     const copy = packContainer(text.charCodeAt(0), changed, nodes + text.slice(to));
     return new PackedNodes(copy, this.uses);
+  }
+
+  private knownAt(at: number): JsonNode | undefined {
+    let one = this.unpacked;
+    while (one !== null && one.at !== at) one = one.next;
+    return one?.node;
   }
 
   private offsetOf(position: number): number {

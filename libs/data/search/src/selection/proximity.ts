@@ -6,6 +6,7 @@ import type { TextIndex } from '../index/text-index.ts';
 import type { Blobs } from '../tables/blobs.ts';
 import type { DocumentSet } from '../tables/document-set.ts';
 import type { Evaluation } from './evaluation.ts';
+import { ExactPhrase } from './exact-phrase.ts';
 import type { AndClause, Clause, Proximity } from './plan.ts';
 
 /** A reason why a term gives a position to a child. */
@@ -29,7 +30,7 @@ export function* collectClose(
   into: DocumentSet,
 ): Steps {
   const placed = children.filter(mayHavePositions);
-  const walk = new Walk(view.tables.text, proximity, placed.length);
+  const walk = new Walk(view.tables.text, proximity, placed);
   for (const [child, clause] of placed.entries()) {
     for (const [term, source] of sourcesOf(clause, child, [])) {
       walk.addSource(term, source);
@@ -56,6 +57,8 @@ class Walk {
   private readonly streams: Blobs;
   private readonly stems: Stems;
   private readonly proximity: Proximity;
+  /** If it is set, it takes the place of the marks. */
+  private readonly phrase: ExactPhrase | null;
   /** By term, in the order of the children. */
   private readonly sources = new Map<number, Source[]>();
   /** Spares most look-ups: 1 at the low bits of each term that has sources. */
@@ -75,13 +78,14 @@ class Walk {
   private field = 0;
   private position = 0;
 
-  constructor({ streams, stems }: TextIndex, proximity: Proximity, children: number) {
+  constructor({ streams, stems }: TextIndex, proximity: Proximity, children: readonly Clause[]) {
     this.streams = streams;
     this.stems = stems;
     this.proximity = proximity;
-    this.ranks = Array.from({ length: children }, (_, child) => child);
+    this.phrase = ExactPhrase.of(children, proximity);
+    this.ranks = children.map((_, child) => child);
     this.marks = this.ranks.map(() => 0);
-    this.counted = children;
+    this.counted = children.length;
   }
 
   addSource(term: number, source: Source): void {
@@ -98,7 +102,8 @@ class Walk {
       this.counted = 0;
       for (const [child, rank] of ranks.entries()) if (rank >= 0) ranks[child] = this.counted++;
     }
-    this.marks.fill(0);
+    if (this.phrase === null) this.marks.fill(0);
+    else this.phrase.reset();
     this.isSurvey = isSurvey;
     this.document = document;
     this.read = 0;
@@ -119,15 +124,19 @@ class Walk {
         continue;
       }
       const sources = this.sieve[word & 1023] === 1 ? this.sources.get(word) : undefined;
-      if (sources !== undefined) work += this.note(sources);
+      if (sources !== undefined) work += this.note(word, sources);
       this.position++;
     }
     this.isEnded = this.isClose || this.read === length;
     return work;
   }
 
-  private note(sources: readonly Source[]): number {
-    const { marks, ranks, position, counted } = this;
+  private note(term: number, sources: readonly Source[]): number {
+    const { marks, ranks, position, counted, phrase } = this;
+    if (phrase !== null) {
+      this.isClose = phrase.take(term, this.field, position);
+      return 40;
+    }
     const { inOrder, slop } = this.proximity;
     let work = 30 + 3 * counted;
     // Later children come first, so that one word does not serve two links of a chain.

@@ -16,7 +16,7 @@ import type { Revision } from './revision.ts';
 import { keysOfSlot, scanTable } from './table/key-order.ts';
 import type { ListedKey } from './table/key-order.ts';
 import { keyUsage } from './table/key-usage.ts';
-import { drawKey, sampleExpiringKeys, sampleKeys } from './table/random-key.ts';
+import { drawKey, firstKey, sampleExpiringKeys, sampleKeys } from './table/random-key.ts';
 import { heapKeyBytes, heapValueBytes } from './table/table-memory.ts';
 import type { Table } from './table/table.ts';
 import { lengthOf, typeWithTag } from './types/value-types.ts';
@@ -442,14 +442,16 @@ export class DatabaseReader {
    * key in scan order.
    *
    * @param random uniform in [0, 1)
+   * @param onSearch is called before that search, which may pass all keys
    */
-  randomKey(random: () => number): string | undefined {
+  randomKey(random: () => number, onSearch?: () => void): string | undefined {
     if (this.shownSize === 0) return undefined;
     for (let tries = 0; tries < randomKeyTries; tries++) {
       const drawn = drawKey(this.table, random, this.shownSlots);
       if (drawn !== undefined && !this.hides(drawn.deadlineMs)) return drawn.key;
     }
-    return this.keys().next().value ?? undefined;
+    onSearch?.();
+    return firstKey(this.table, this.shownSlots, (deadlineMs) => !this.hides(deadlineMs))?.key;
   }
 
   /**

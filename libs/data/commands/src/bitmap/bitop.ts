@@ -1,14 +1,16 @@
-import { chunkBytes, ChunkedString, combinedBlock, firstOtherByte } from '@kiwi/datatypes';
-import type { BitOperation, ByteString, ReadonlyChunkedString } from '@kiwi/datatypes';
+import { chunkBytes, ChunkedString, combinedBlock, firstOtherByte, NameMap } from '@kiwi/datatypes';
+import type { BitOperation, ReadonlyChunkedString } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReadonlyValue } from '@kiwi/keyspace';
 import { reservedBytesOf } from '../limits/reserving.ts';
-import { heldValues, sourcesAt } from '../limits/sources.ts';
+import { distinct, heldValues, sourcesAt, timesNamed } from '../limits/sources.ts';
 import type { Source } from '../limits/sources.ts';
 import { perElement } from '../limits/work.ts';
 import { asByteString, chunkedBytes, plainStringBytesMax } from '../string/string-value.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import { bitmapCommand, keyAt, keysFrom } from '../table/definition.ts';
+
+type Bits = string | ReadonlyChunkedString;
 
 /** These set the first source against the union of the others. */
 const contrasts = ['DIFF', 'DIFF1', 'ANDOR'] as const;
@@ -47,14 +49,15 @@ export const bitop = bitmapCommand({
     }
     if (operation === 'NOT' && args.length !== 4) throw oneSourceOnly;
     const key = args[2] as string;
-    let filledBytes = 0;
-    const sizeOf = (value: string | ReadonlyChunkedString) => {
-      filledBytes += reservedBytesOf(value);
+    const bytesByKey = new NameMap<number>();
+    const sizeOf = (value: Bits, source: string) => {
+      bytesByKey.set(source, reservedBytesOf(value));
       return value.length;
     };
     const from = (value: ReadonlyValue = '') => asByteString(value);
-    const sources = sourcesAt(context, args.slice(3), { from, sizeOf });
-    const length = sources.reduce((longest, { size }) => Math.max(longest, size), 0);
+    const named = sourcesAt(context, args.slice(3), { from, sizeOf });
+    const filledBytes = named.reduce((sum, source) => sum + (bytesByKey.get(source.key) ?? 0), 0);
+    const length = named.reduce((longest, { size }) => Math.max(longest, size), 0);
     // Only NOT fills the gaps of a sparse string. The last chunk takes its full size.
     const filled = operation === 'NOT' ? length : Math.min(length, filledBytes);
     if (length > 0)
@@ -63,6 +66,7 @@ export const bitop = bitmapCommand({
         key,
         chunkedBytes(length, filled + Math.min(length, chunkBytes)),
       );
+    const sources = withoutRepeats(operation, named);
     const value = sources.every(({ isHeld }) => isHeld)
       ? combined(operation, heldValues(sources), length)
       : folded(operation, sources, length);
@@ -78,44 +82,65 @@ export const bitop = bitmapCommand({
   },
 });
 
+/** The sources that give the same result, each at most twice. */
+function withoutRepeats(operation: BitOperation, sources: readonly Source<Bits>[]): Source<Bits>[] {
+  if (isContrast(operation)) return [...sources.slice(0, 1), ...distinct(sources.slice(1))];
+  return [...timesNamed(sources)].flatMap(([source, times]) => {
+    const isTwice = operation === 'XOR' ? times % 2 === 0 : operation === 'ONE' && times > 1;
+    return isTwice ? [source, source] : [source];
+  });
+}
+
 /** Gives the same result as {@link combined}, but needs only one source at a time. */
 function folded(
   operation: BitOperation,
-  sources: readonly Source<ByteString>[],
+  sources: readonly Source<Bits>[],
   length: number,
 ): string | ChunkedString {
-  const [first, ...others] = sources as [Source<ByteString>, ...Source<ByteString>[]];
-  const of = (step: BitOperation, ...values: ByteString[]) => combined(step, values, length);
   if (isContrast(operation)) {
-    const union = folded('OR', others, length);
-    return of(operation, first.value(), union);
+    const union = folded('OR', sources.slice(1), length);
+    return combined(operation, [(sources[0] as Source<Bits>).value(), union], length);
   }
-  let all = of(operation, first.value());
-  let repeated: ByteString = '';
+  // The shortest comes first, so that no step is longer than its source.
+  const [first, ...others] = sources.toSorted((a, b) => a.size - b.size);
+  let all = (first as Source<Bits>).value();
+  let repeated: Bits = '';
   for (const other of others) {
+    const of = (step: BitOperation, ...values: Bits[]) => combined(step, values, other.size);
     if (operation === 'ONE') repeated = of('OR', repeated, of('AND', all, other.value()));
     all = of(operation === 'ONE' ? 'OR' : operation, all, other.value());
   }
-  return operation === 'ONE' ? of('DIFF', all, repeated) : all;
+  return combined(operation === 'NOT' ? 'NOT' : 'DIFF', [all, repeated], length);
 }
 
 function combined(
   operation: BitOperation,
-  sources: readonly ByteString[],
+  sources: readonly Bits[],
   length: number,
 ): string | ChunkedString {
-  const blockAt = (at: number) =>
-    combinedBlock(operation, sources, at, Math.min(at + chunkBytes, length));
+  const blockOf = (operands: readonly Bits[], at: number) =>
+    combinedBlock(operation, operands, at, Math.min(at + chunkBytes, length));
   if (length <= plainStringBytesMax) {
     let text = '';
-    for (let at = 0; at < length; at += chunkBytes) text += blockAt(at).toString('latin1');
+    for (let at = 0; at < length; at += chunkBytes) text += blockOf(sources, at).toString('latin1');
     return text;
   }
   const value = new ChunkedString();
+  // The first source may have a role of its own. Among the others, one of zeros stands for all such.
+  const [first = '', ...others] = sources;
+  let unended = others;
   for (let at = 0; at < length; at += chunkBytes) {
-    const block = blockAt(at);
+    unended = unended.filter((source) => at < source.length);
+    const filled = unended.filter((source) => isFilledAt(source, at));
+    if (filled.length === 0 && !isFilledAt(first, at) && operation !== 'NOT') continue;
+    if (filled.length < others.length) filled.push('');
+    const block = blockOf([first, ...filled], at);
     if (firstOtherByte(block, 0) < block.length) value.writeBytes(at, block);
   }
   value.growTo(length);
   return value;
+}
+
+function isFilledAt(source: Bits, at: number): boolean {
+  return at < source.length && (typeof source === 'string' || !source.isGapAt(at));
 }

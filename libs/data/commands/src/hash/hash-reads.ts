@@ -1,13 +1,14 @@
-import { countedPage, HashValue } from '@kiwi/datatypes';
+import { countedPage, HashValue, VisibleHash } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import { checkDraws, fittingPage } from '../limits/gathering.ts';
+import { checkDraws, checkFieldValues, fittingPage } from '../limits/gathering.ts';
 import {
   beginPage,
   honoursCount,
   scanCursor,
   scanOptions,
 } from '../generic/iteration/scan-arguments.ts';
+import { chargeScript, checkRepeatedBytes } from '../limits/work-limit.ts';
 import { perPage } from '../limits/work.ts';
 import { distinctPositions, randomCount, randomPositions } from '../random/random-picks.ts';
 import type { RandomCount } from '../random/random-picks.ts';
@@ -52,8 +53,9 @@ export const hmget = hashCommand({
   summary: 'Returns the values of several fields of a hash.',
   complexity: 'O(N) where N is the number of fields asked for.',
   work: 'constant',
-  handler: ({ db }, args, reply) => {
-    const hash = hashAt(db, args[1] as string);
+  handler: (context, args, reply) => {
+    const hash = hashAt(context.db, args[1] as string);
+    checkFieldValues(context, hash, args, 2);
     reply.array(args.length - 2);
     for (let i = 2; i < args.length; i++) writeValue(reply, hash, args[i] as string);
   },
@@ -81,6 +83,17 @@ export const hstrlen = hashCommand({
   },
 });
 
+const unitsPerExpiredField = 10;
+
+/** Works like {@link hashAt} for a command that passes over expired fields to find others. */
+function listedHashAt(context: CommandContext, key: string): ReadonlyHashValue | undefined {
+  const hash = hashAt(context.db, key);
+  if (hash instanceof VisibleHash) {
+    chargeScript(context, unitsPerExpiredField * hash.dueCount(context.keyspace.clock.nowMs));
+  }
+  return hash;
+}
+
 const ofAllFields = {
   syntax: 'key',
   arity: 2,
@@ -97,8 +110,8 @@ export const hgetall = hashCommand({
   ...ofAllFields,
   name: 'hgetall',
   summary: 'Returns all fields and values of a hash.',
-  handler: ({ db }, args, reply) => {
-    const hash = hashAt(db, args[1] as string);
+  handler: (context, args, reply) => {
+    const hash = listedHashAt(context, args[1] as string);
     reply.map(hash?.size ?? 0);
     hash?.writeAll('both', new ElementReply(reply));
   },
@@ -108,8 +121,8 @@ export const hkeys = hashCommand({
   ...ofAllFields,
   name: 'hkeys',
   summary: 'Returns all fields of a hash.',
-  handler: ({ db }, args, reply) => {
-    const hash = hashAt(db, args[1] as string);
+  handler: (context, args, reply) => {
+    const hash = listedHashAt(context, args[1] as string);
     reply.array(hash?.size ?? 0);
     hash?.writeAll('fields', new ElementReply(reply));
   },
@@ -119,8 +132,8 @@ export const hvals = hashCommand({
   ...ofAllFields,
   name: 'hvals',
   summary: 'Returns all values of a hash.',
-  handler: ({ db }, args, reply) => {
-    const hash = hashAt(db, args[1] as string);
+  handler: (context, args, reply) => {
+    const hash = listedHashAt(context, args[1] as string);
     reply.array(hash?.size ?? 0);
     hash?.writeAll('values', new ElementReply(reply));
   },
@@ -150,6 +163,11 @@ function writeRandomFields(
   const found = repeat
     ? repeated(hash, randomPositions(count, hash.size, random))
     : hash.entriesAt(distinctPositions(Math.min(count, hash.size), hash.size, random));
+  if (repeat) {
+    const add = (sum: number, entry: readonly [string, string]) =>
+      sum + entry[0].length + (withValues ? entry[1].length : 0);
+    checkRepeatedBytes(context, found.reduce(add, 0));
+  }
   const pairs = withValues && reply.protocol === 3;
   reply.array(withValues && !pairs ? 2 * found.length : found.length);
   for (const entry of found) {
@@ -215,7 +233,12 @@ export const hscan = hashCommand({
     const hash = hashAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (hash === undefined) return beginPage(reply, 0, 0);
-    const { count: wanted, pattern, matches, noValues } = scanOptions(args, 3, false, 'novalues');
+    const {
+      count: wanted,
+      pattern,
+      matches,
+      noValues,
+    } = scanOptions(context, args, 3, false, 'novalues');
     const count = fittingPage(context, args[1] as string, hash, wanted);
     const isCounted = honoursCount(context, hash);
     if (!isCounted && pattern === '*' && hash instanceof HashValue && hash.packedBytes !== null) {

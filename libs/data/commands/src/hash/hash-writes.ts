@@ -5,6 +5,8 @@ import {
   parseExtendedFloat,
   parseInt64,
 } from '@kiwi/datatypes';
+import { chargeScript } from '../limits/work-limit.ts';
+import { unitsPerDigit } from '../limits/work.ts';
 import { integerArgument, wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError, notAFloat } from '../table/command-error.ts';
 import { hashCommand, oneKey } from '../table/definition.ts';
@@ -163,6 +165,7 @@ export const hincrbyfloat = hashCommand({
     const sum = addExtendedFloats(value, increment);
     if (sum === null) throw sumNotFinite;
     const result = formatExtendedFloat(sum);
+    chargeScript(context, unitsPerDigit * result.length);
     setFields(context, key, [field, result], 0, true);
     db.notify('h', 'hincrbyfloat', key, [field]);
     effects?.replace(['HSET', key, field, result], ...fieldEffects(db, key, [field]));

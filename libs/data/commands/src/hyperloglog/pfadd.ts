@@ -8,11 +8,13 @@ import {
   HyperLogLog,
   isDenseHyperLogLog,
   isHyperLogLog,
+  NameSet,
 } from '@kiwi/datatypes';
 import type { ByteString } from '@kiwi/datatypes';
 import { StringBytes } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { reserveResult } from '../limits/reserving.ts';
+import { chargeScript } from '../limits/work-limit.ts';
 import { perHyperLogLog } from '../limits/work.ts';
 import { byteStringAt } from '../string/string-value.ts';
 import { CommandError } from '../table/command-error.ts';
@@ -20,6 +22,9 @@ import { hyperLogLogCommand, keyAt, keysFrom, oneKey } from '../table/definition
 
 const notHyperLogLog = new CommandError('WRONGTYPE Key is not a valid HyperLogLog string value.');
 const corrupted = new CommandError('INVALIDOBJ Corrupted HLL object detected');
+
+/** Each register that is set in a sparse value searches and moves its bytes. */
+const unitsPerSparseByte = 50;
 
 /** Reused by every command, one at a time. */
 const union = new HyperLogLog(emptyHyperLogLog);
@@ -123,9 +128,12 @@ function countOfAll(db: Database, args: readonly string[]): number {
 function unite(db: Database, args: readonly string[]): boolean {
   let isDense = false;
   union.clear();
+  const seen = new NameSet();
   for (let i = 1; i < args.length; i++) {
-    const counter = hyperLogLogAt(db, args[i] as string);
-    if (counter === undefined) continue;
+    const key = args[i] as string;
+    const counter = hyperLogLogAt(db, key);
+    if (counter === undefined || seen.has(key)) continue;
+    seen.add(key);
     isDense ||= isDenseHyperLogLog(counter);
     union.merge(counter);
   }
@@ -147,6 +155,7 @@ export const pfmerge = hyperLogLogCommand({
     const key = args[1] as string;
     try {
       const result = merged(db, args);
+      if (!isDenseHyperLogLog(result)) chargeScript(context, unitsPerSparseByte * result.length);
       reserveResult(context, key, result);
       db.putKeepingTtl(key, result);
       db.notify('$', 'pfadd', key);

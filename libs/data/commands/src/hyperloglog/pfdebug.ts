@@ -8,6 +8,7 @@ import {
 } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { chargeScript } from '../limits/work-limit.ts';
 import { CommandError } from '../table/command-error.ts';
 import { hyperLogLogCommand, keyAt } from '../table/definition.ts';
 import { hyperLogLogAt, registerError } from './pfadd.ts';
@@ -76,6 +77,7 @@ function makeDense(db: Database, key: string, text: string): HyperLogLog {
 const elementsMax = 20_000;
 /** Six times the standard error, which is 1.04 / sqrt(16384). */
 const errorMax = 6 * 0.008125;
+const selfTestUnits = 2_000_000;
 
 export const pfselftest = hyperLogLogCommand({
   name: 'pfselftest',
@@ -88,7 +90,8 @@ export const pfselftest = hyperLogLogCommand({
   summary: 'Checks that dense and sparse HyperLogLogs agree and estimate well.',
   complexity: 'N/A',
   work: 'constant',
-  handler: (_context, _args, reply) => {
+  handler: (context, _args, reply) => {
+    chargeScript(context, selfTestUnits);
     const either = new HyperLogLog(emptyHyperLogLog);
     const dense = new HyperLogLog(emptyHyperLogLog);
     dense.makeDense();

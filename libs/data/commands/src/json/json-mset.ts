@@ -7,6 +7,9 @@ import {
   unshared,
 } from '@kiwi/datatypes';
 import type { JsonArray, JsonNode } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
+import { WorkingMemory } from '../limits/reserving.ts';
+import { copyBytesMax } from '../limits/sources.ts';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { allKeys } from '../table/definition.ts';
 import { failIfRepeated, jsonCommand, missingPath, putRoot, rootForWrite } from './json-command.ts';
@@ -67,8 +70,10 @@ export const jsonMset = jsonCommand({
 
 /** Each path sees the changes before it, and must lead somewhere. */
 function setInTurn(call: JsonCall, triplets: readonly Triplet[]): Outcome {
-  const { work } = call;
+  const { work, context } = call;
   const { memory } = work;
+  // A small document may be packed, and then the command holds a copy.
+  const copies = context.keyspace.revision >= revision.ninth ? new WorkingMemory(context) : null;
   const roots = new NameMap<JsonNode>();
   const changedKeys = triplets.map(([key]) => key);
   // All documents stay in memory to the end, and the next one may be as large as any.
@@ -81,6 +86,7 @@ function setInTurn(call: JsonCall, triplets: readonly Triplet[]): Outcome {
     const path = parsePath(pathText, work);
     const isKept = root !== undefined && path.steps.length > 0 && !roots.has(key);
     if (holdsDocuments && isKept) memory.hold(jsonBytesOf(root));
+    if (isKept && jsonBytesOf(root) <= copyBytesMax) copies?.hold(jsonBytesOf(root));
     const next = withValue(root, path, value, null, work);
     if (next === undefined) throw missingPath;
     memory.checkChange(key, root, next);

@@ -1,9 +1,11 @@
+import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ValueOfType } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { needMemory } from './reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from './size-budget.ts';
+import { checkRepeatedBytes, repeatedBytesMax } from './work-limit.ts';
 
 // A hash, set or sorted set may be larger than memory, but what one command gathers of it may not.
 // These checks go by the content alone, so all members agree.
@@ -52,9 +54,27 @@ export function checkDraws(
   { count, repeat }: { readonly count: number; readonly repeat: boolean },
 ): void {
   checkRandomCount(context, key, value, count);
-  if (repeat && count > value.size) {
-    needMemory(context, count * (value.type === 'set' ? positionBytes : drawnBytes));
+  if (!repeat || count <= value.size) return;
+  needMemory(context, count * (value.type === 'set' ? positionBytes : drawnBytes));
+  // The average member stands for all. A hash's reply may lack the values, so its command counts.
+  if (value.type !== 'hash' && count * value.peaks.elementBytes > repeatedBytesMax) {
+    checkRepeatedBytes(context, (count * value.usageBytes) / value.size);
   }
+}
+
+/** Throws if the values of these fields, which may repeat, are too long for one reply. */
+export function checkFieldValues(
+  context: CommandContext,
+  hash: ReadonlyHashValue | undefined,
+  fields: readonly string[],
+  first = 0,
+): void {
+  if (hash === undefined || fields.length * hash.peaks.elementBytes <= repeatedBytesMax) return;
+  const lengths = fields.slice(first).map((field) => hash.lengthOf(field) ?? 0);
+  checkRepeatedBytes(
+    context,
+    lengths.reduce((sum, length) => sum + length, 0),
+  );
 }
 
 /** Up to this size, each page of a scan looks at all members. */

@@ -1,4 +1,5 @@
 import { stringBytesMax } from '@kiwi/datatypes';
+import { revision } from '@kiwi/keyspace';
 import { keyArguments } from '../table/command-keys.ts';
 import type { CommandContext, CommandInfo, Work } from '../table/command.ts';
 import { bytesPerElement, paidSizeOf } from '../table/value-types.ts';
@@ -7,8 +8,12 @@ import { bytesPerElement, paidSizeOf } from '../table/value-types.ts';
 const defaultPage = 10;
 /** Work to compare a key or an element with a pattern. */
 export const unitsPerKey = 50;
+/** Work for each digit of a sum of floats, which can have thousands. */
+export const unitsPerDigit = 5;
 const namesPerPart = 1024;
 const unitsPerName = 10;
+/** Long elements count as one for each so many bytes. A typical one takes less memory. */
+const bytesPerLongElement = 256;
 
 /**
  * Units for each element of all values that a command reads. If it stores them, a unit should buy
@@ -23,8 +28,11 @@ export const perElement =
 export const perElementOfSmallest =
   (units: number): Work =>
   (context, args, command) => {
-    const sizes = sizesOf(context, args, command);
-    return sizes.length === 0 ? 0 : units * sizes.length * Math.min(...sizes);
+    const keys = keysReadBy(command, args);
+    if (keys.length === 0) return 0;
+    const sizes = keys.map((key) => paidSizeOf(context.db.peek(key)));
+    const smallest = keys[sizes.indexOf(Math.min(...sizes))] as string;
+    return units * keys.length * paidElementsAt(context, smallest);
   };
 
 /** Units for each element that a scan asks for. A negative count gives negative units. */
@@ -54,8 +62,12 @@ export function growthWork(
 }
 
 /** Units for each pair of a byte of one string and a byte of another. */
-export const perPairOfBytes: Work = (context, args, command) =>
-  bytesPerElement ** 2 * sizesOf(context, args, command).reduce((area, size) => area * size, 1);
+export const perPairOfBytes: Work = (context, args, command) => {
+  // A number and a missing key have no size, but the other string is read all the same.
+  const least = context.keyspace.revision >= revision.ninth ? 1 : 0;
+  const sizes = sizesOf(context, args, command);
+  return bytesPerElement ** 2 * sizes.reduce((area, size) => area * (size || least), 1);
+};
 
 /** Units for reading the HyperLogLog of each argument. */
 export const perHyperLogLog: Work = (_, args) => 4_000 * (args.length - 1);
@@ -66,12 +78,26 @@ export const byDemand: Work = ({ db }, args, { demandOf }) => {
   return bytes / 2 + steps;
 };
 
+/** The elements that a script pays for when a command visits all of a key. */
+export function paidElementsAt({ db, keyspace }: CommandContext, key: string): number {
+  const value = db.peek(key);
+  const size = paidSizeOf(value);
+  if (keyspace.revision < revision.ninth || typeof value !== 'object') return size;
+  return 'usageBytes' in value
+    ? Math.max(size, Math.floor(value.usageBytes / bytesPerLongElement))
+    : size;
+}
+
 function sizesOf(
-  { db }: CommandContext,
+  context: CommandContext,
   args: readonly string[],
   command: CommandInfo,
 ): readonly number[] {
+  return keysReadBy(command, args).map((key) => paidElementsAt(context, key));
+}
+
+function keysReadBy(command: CommandInfo, args: readonly string[]): string[] {
   return (keyArguments(command, args) ?? [])
     .filter(({ flags }) => !flags.includes('OW'))
-    .map(({ key }) => paidSizeOf(db.peek(key)));
+    .map(({ key }) => key);
 }

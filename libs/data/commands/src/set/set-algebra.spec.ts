@@ -27,6 +27,7 @@ const operands = fc.array(
 const operandOf = (set: SetValue, i: number): Operand => ({
   key: String(i),
   size: set.size,
+  bytes: set.size,
   isHeld: i % 2 === 0,
   value: () => (set.size === 0 ? undefined : set),
 });

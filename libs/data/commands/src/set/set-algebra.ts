@@ -8,7 +8,7 @@ import {
   stringOverheadBytes,
 } from '../limits/reserving.ts';
 import { resultTooLarge, SizeBudget } from '../limits/size-budget.ts';
-import { batchBytes, heldValues, sourcesAt } from '../limits/sources.ts';
+import { batchBytes, distinct, heldValues, sourcesAt } from '../limits/sources.ts';
 import type { Source, SourceKind } from '../limits/sources.ts';
 import { perElement, perElementOfSmallest } from '../limits/work.ts';
 import { wrongType } from '../table/command-error.ts';
@@ -16,6 +16,7 @@ import type { CommandContext, DataCommand, KeyFlag } from '../table/command.ts';
 import { allKeys, keyAt, keysFrom } from '../table/definition.ts';
 import { ElementReply } from '../table/element-reply.ts';
 import { isSet } from './set-at.ts';
+import { subtractSmall } from './subtraction.ts';
 
 /** Its value is undefined for a missing key, which counts as an empty set. */
 export type Operand = Source<ReadonlySetValue | undefined>;
@@ -71,10 +72,10 @@ function forCommonMembers(
   limit: number,
   visit: (member: string) => void,
 ): number {
-  const [smallest, ...others] = [...sets].sort((a, b) => a.size - b.size);
+  const [smallest, ...others] = distinct(sets).sort((a, b) => a.size - b.size);
   const held = heldValues(others);
   let count = 0;
-  for (const member of sifted(smallest as Operand, others, true)) {
+  for (const member of sifted(smallest?.value()?.members() ?? [], others, true)) {
     if (!held.every((set) => set?.has(member) === true)) continue;
     visit(member);
     if (++count >= limit) break;
@@ -89,7 +90,7 @@ export function union(
   result = new SetValue(),
 ): SetValue {
   const budget = resultBudget(sets, context);
-  for (const operand of sets) {
+  for (const operand of distinct(sets)) {
     const set = operand.value();
     const isShared = set?.isPacked === true;
     set?.forEach((member) => {
@@ -107,7 +108,7 @@ export function unionSize(
 ): number {
   const budget = resultBudget(sets, context);
   const seen = SetValue.temporary();
-  for (const operand of sets) {
+  for (const operand of distinct(sets)) {
     for (const member of operand.value()?.members() ?? []) {
       if (seen.add(copied(member))) budget.spend(member);
       if (seen.size >= limit) return limit;
@@ -119,18 +120,31 @@ export function unionSize(
 /** The size of the difference, up to a positive limit. It needs no memory for the members. */
 export function differenceSize(sets: readonly Operand[], limit: number): number {
   const [first, ...others] = sets as [Operand, ...Operand[]];
-  const largestFirst = heldValues(others.sort((a, b) => b.size - a.size));
   let count = 0;
-  for (const member of sifted(first, others, false)) {
-    if (!largestFirst.some((set) => set?.has(member) === true) && ++count >= limit) break;
-  }
+  forOwnMembers(first, others, () => ++count < limit);
   return count;
+}
+
+/** Visits the members of the first set that no other has, by position, while `visit` says so. */
+function forOwnMembers(
+  first: Operand,
+  others: readonly Operand[],
+  visit: (member: string) => boolean,
+): void {
+  const { isRemoved, rest } = subtractSmall(first, others);
+  const largestFirst = heldValues(rest.sort((a, b) => b.size - a.size));
+  const members = Iterator.from(first.value()?.members() ?? []);
+  const left = members.filter((_, position) => !isRemoved(position));
+  for (const member of sifted(left, rest, false)) {
+    if (!largestFirst.some((set) => set?.has(member) === true) && !visit(member)) return;
+  }
 }
 
 /**
  * The members of the first set that no other set contains. Either looks up each of its members in
  * the other sets, or removes all of their members from a copy, whichever is less work. A look-up
- * counts half, because it stops at the first set that contains the member.
+ * counts half, because it stops at the first set that contains the member. The choice decides the
+ * order of the result, so a change of it needs a new revision.
  */
 export function difference(
   sets: readonly Operand[],
@@ -143,22 +157,24 @@ export function difference(
   const budget = resultBudget(sets, context);
   if (first.size === 0 || others.some(({ key }) => key === first.key)) return result;
   if (lookups <= removals || exceedsLimit(context, first.value() as ReadonlySetValue)) {
-    const largestFirst = heldValues(others.sort((a, b) => b.size - a.size));
-    for (const member of sifted(first, others, false)) {
-      if (!largestFirst.some((set) => set?.has(member) === true))
-        result.addNew(budget.spend(member));
-    }
+    forOwnMembers(first, others, (member) => {
+      result.addNew(budget.spend(member));
+      return true;
+    });
     return result;
   }
   needMemory(context, reservedBytesOf(first.value()));
   first.value()?.forEach((member) => result.addNew(member));
-  for (const set of others) set.value()?.forEach((member) => result.delete(member));
+  for (const set of distinct(others)) set.value()?.forEach((member) => result.delete(member));
   return result;
 }
 
-/** The members of a set that all or none of those others contain that are not held. */
-function sifted(first: Operand, others: readonly Operand[], isWanted: boolean): Iterable<string> {
-  const members = first.value()?.members() ?? [];
+/** The members that all or none of those others contain that are not held. */
+function sifted(
+  members: Iterable<string>,
+  others: readonly Operand[],
+  isWanted: boolean,
+): Iterable<string> {
   const unheld = others.filter(({ isHeld }) => !isHeld);
   return unheld.length === 0 ? members : siftedInBatches(members, unheld, isWanted);
 }

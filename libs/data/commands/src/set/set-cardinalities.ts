@@ -1,11 +1,11 @@
 import { cardinalityOf, emptyHyperLogLog, HyperLogLog } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
-import { perElement, perElementOfSmallest } from '../limits/work.ts';
+import { distinct } from '../limits/sources.ts';
+import { paidElementsAt, perElement, perElementOfSmallest } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 import { setCommand } from '../table/definition.ts';
-import { paidSizeOf } from '../table/value-types.ts';
 import { differenceSize, intersectionSize, operandsAt, unionSize } from './set-algebra.ts';
 import type { Operand } from './set-algebra.ts';
 
@@ -34,7 +34,7 @@ function requestOf(context: CommandContext, args: readonly string[], mayEstimate
 
 function estimatedUnionSize(sets: readonly Operand[]): number {
   const counter = HyperLogLog.temporary(emptyHyperLogLog);
-  for (const operand of sets) operand.value()?.forEach((member) => counter.add(member));
+  for (const operand of distinct(sets)) operand.value()?.forEach((member) => counter.add(member));
   return cardinalityOf(counter);
 }
 
@@ -81,8 +81,9 @@ export const sdiffcard = setCommand({
   since: '8.10.0',
   revision: revision.seventh,
   summary: 'Counts the members of the first set that are in none of the others, up to a limit.',
-  complexity: 'O(N*M) where N is the number of members of the first set and M the number of sets.',
-  work: ({ db }, args) => 60 * (args.length - 2) * paidSizeOf(db.peek(args[2] as string)),
+  complexity: 'O(N) where N is the number of members of all sets.',
+  // Lookups in large sets, or subtractions of small ones, never exceed this by much.
+  work: (context, args) => 60 * (args.length - 2) * paidElementsAt(context, args[2] as string),
   handler: (context, args, reply) => {
     const { sets, limit } = requestOf(context, args);
     reply.integer(differenceSize(sets, limit));

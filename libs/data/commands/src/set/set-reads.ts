@@ -102,7 +102,7 @@ export const sscan = setCommand({
     const set = setAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (set === undefined) return beginPage(reply, 0, 0);
-    const { count: asked, pattern, matches } = scanOptions(args, 3, false);
+    const { count: asked, pattern, matches } = scanOptions(context, args, 3, false);
     const count = fittingPage(context, args[1] as string, set, asked);
     const isCounted = honoursCount(context, set);
     if (!isCounted && pattern === '*' && set.isPacked) {

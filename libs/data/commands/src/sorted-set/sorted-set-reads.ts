@@ -204,7 +204,7 @@ export const zscan = sortedSetCommand({
     const set = sortedSetAt(context.db, args[1] as string);
     // As in Redis, the options are not checked when the key does not exist.
     if (set === undefined) return beginPage(reply, 0, 0);
-    const { count: wanted, matches, noValues } = scanOptions(args, 3, false, 'noscores');
+    const { count: wanted, matches, noValues } = scanOptions(context, args, 3, false, 'noscores');
     const count = fittingPage(context, args[1] as string, set, wanted);
     const page = honoursCount(context, set)
       ? countedPage(set.scan.bind(set), ([member]) => member, cursor, count)

@@ -3,7 +3,7 @@ import { keysOf } from '../table/command-keys.ts';
 import type { Work } from '../table/command.ts';
 
 /** Work to look an id up in a group. */
-const unitsPerLookup = 10;
+export const unitsPerLookup = 10;
 /** The options of XADD, XTRIM and XREADGROUP are among this many arguments. */
 const optionsMax = 16;
 

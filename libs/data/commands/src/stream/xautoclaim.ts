@@ -8,6 +8,7 @@ import type {
   StreamValue,
 } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { chargeScript } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
@@ -28,6 +29,8 @@ const defaultCount = 100;
 const countMax = 2n ** 59n - 1n;
 /** Checks up to this many pending entries per requested one. */
 const attemptsPerCount = 10;
+/** Each attempt searches the stream for its entry. */
+const unitsPerAttempt = 300;
 
 interface Claim {
   readonly minIdleMs: Int64;
@@ -65,14 +68,16 @@ function claimEntries(
   group: ConsumerGroup,
   consumer: Consumer,
   { minIdleMs, start, count, onlyIds }: Claim,
-  { keyspace, nowMs }: CommandContext,
+  context: CommandContext,
 ): Result {
+  const { keyspace, nowMs } = context;
   beginDeliveries(keyspace, group);
   const claimed: StreamId[] = [];
   const deleted: StreamId[] = [];
   let attempts = count * attemptsPerCount;
   let place: PendingPlace | null = group.pendingFrom(start);
   while (place !== null && attempts-- > 0 && claimed.length + deleted.length < count) {
+    chargeScript(context, unitsPerAttempt);
     const entry = group.pendingAt(place);
     const { id, count: deliveries } = entry;
     if (!stream.has(id)) {

@@ -3,10 +3,13 @@ import type {
   Consumer,
   ConsumerGroup,
   Int64,
+  ReadonlyStreamValue,
   StreamId,
   StreamValue,
   Uint64,
 } from '@kiwi/datatypes';
+import { stringOverheadBytes } from '../limits/reserving.ts';
+import { checkRepeatedBytes } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
@@ -82,6 +85,26 @@ function unknownOption(option: string): CommandError {
   return new CommandError(`ERR Unrecognized XCLAIM option '${cString(option)}'`);
 }
 
+/** What the reply takes for ids that come again. It reads each such entry once. */
+function repeatedBytesOf(stream: ReadonlyStreamValue, ids: readonly StreamId[]): number {
+  let total = 0;
+  let previous: StreamId | null = null;
+  let bytes: number | null = null;
+  for (const id of ids.toSorted(compareStreamIds)) {
+    if (previous !== null && compareStreamIds(previous, id) === 0)
+      total += bytes ??= bytesOfEntry(stream, id);
+    else bytes = null;
+    previous = id;
+  }
+  return total;
+}
+
+function bytesOfEntry(stream: ReadonlyStreamValue, id: StreamId): number {
+  const cursor = stream.entries(id, id);
+  const fields = cursor.next() ? cursor.fields() : [];
+  return fields.reduce((sum, { length }) => sum + length + stringOverheadBytes, 0);
+}
+
 /** Assigns the entries to the consumer. Returns the ids of the claimed ones. */
 function claimEntries(
   stream: StreamValue,
@@ -131,9 +154,12 @@ export const xclaim = streamCommand({
   handler: (context, args, reply) => {
     const { db, nowMs, effects } = context;
     const [, key = '', groupName = '', consumerName = ''] = args;
-    groupAt(db, key, groupName);
+    const found = groupAt(db, key, groupName);
     const claim = claimArguments(args, nowMs);
-    if (!claim.onlyIds && claim.ids.length > 1) checkClaim(context, key, claim.ids);
+    if (!claim.onlyIds && claim.ids.length > 1) {
+      checkRepeatedBytes(context, repeatedBytesOf(found.stream, claim.ids));
+      checkClaim(context, key, claim.ids);
+    }
     const stream = streamForWrite(db, key) as StreamValue;
     const group = stream.group(groupName) as ConsumerGroup;
     const before = groupBefore(group, consumerName);

@@ -2,6 +2,7 @@ import { compareStreamIds, formatStreamId, streamIdMax } from '@kiwi/datatypes';
 import type { ConsumerGroup, StreamId, StreamValue, TrimFilter } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { checkWork } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
@@ -10,7 +11,7 @@ import { hasLaterStreams } from './deliveries.ts';
 import { idArgument } from './id-arguments.ts';
 import { streamAt, streamForWrite } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
-import { deletingWork, trimmingWork } from './stream-work.ts';
+import { deletingWork, trimmingWork, unitsPerLookup } from './stream-work.ts';
 import { TrimArguments, trimEffects } from './trim-arguments.ts';
 
 /**
@@ -31,12 +32,15 @@ export class References implements TrimFilter {
   readonly upTo: StreamId = streamIdMax;
   /** The ids that {@link takes} has allowed to go. */
   readonly taken: StreamId[] = [];
+  /** The groups in which it looks up ids: those with pending entries, if the policy asks. */
   private readonly groups: readonly ConsumerGroup[];
   private readonly policy: ReferencePolicy;
   private readonly acknowledged = new Map<ConsumerGroup, StreamId[]>();
+  /** No id from the first of these to before the second is pending in any group. */
+  private gap = [streamIdMax, streamIdMax] as [StreamId, StreamId];
 
   constructor({ groups }: StreamValue, policy: ReferencePolicy) {
-    this.groups = groups;
+    this.groups = policy === 'keepref' ? [] : groups.filter((group) => group.pendingCount > 0);
     this.policy = policy;
     if (policy !== 'acked') return;
     for (const { lastId } of groups) {
@@ -47,7 +51,9 @@ export class References implements TrimFilter {
   /** Whether the entry may be deleted. */
   takes(id: StreamId): boolean {
     if (this.policy === 'acked' && this.isNeeded(id)) return false;
-    if (this.policy === 'delref') for (const group of this.groups) this.acknowledge(group, id);
+    if (this.policy === 'delref' && !this.isInGap(id)) {
+      for (const group of this.groups) this.acknowledge(group, id);
+    }
     this.taken.push(id);
     return true;
   }
@@ -73,7 +79,22 @@ export class References implements TrimFilter {
 
   private isNeeded(id: StreamId): boolean {
     if (compareStreamIds(id, this.upTo) > 0) return true;
-    return this.groups.some((group) => group.findPending(id) !== null);
+    return !this.isInGap(id) && this.groups.some((group) => group.findPending(id) !== null);
+  }
+
+  /** A trim passes long runs of ids that are not pending, and asks the groups once for each run. */
+  private isInGap(id: StreamId): boolean {
+    const [from, to] = this.gap;
+    if (compareStreamIds(from, id) <= 0 && compareStreamIds(id, to) < 0) return true;
+    let next = streamIdMax;
+    for (const group of this.groups) {
+      const place = group.pendingFrom(id);
+      const pending = place === null ? next : group.pendingAt(place).id;
+      if (compareStreamIds(pending, id) === 0) return false;
+      if (compareStreamIds(pending, next) < 0) next = pending;
+    }
+    this.gap = [id, next];
+    return true;
   }
 }
 
@@ -203,11 +224,12 @@ function deletionArguments(args: readonly string[], from: number): Deletion {
 
 /** @param groupName the group that acknowledges the entries first. Only its pending ones go. */
 function deleteEntries(
-  { db, effects }: CommandContext,
+  context: CommandContext,
   args: readonly string[],
   groupName: string | null,
   reply: ReplySink,
 ): void {
+  const { db, effects } = context;
   const key = args[1] as string;
   const existing = streamAt(db, key);
   const { policy, ids: texts } = deletionArguments(args, groupName === null ? 2 : 3);
@@ -218,6 +240,10 @@ function deleteEntries(
     return;
   }
   const ids = texts.map((text) => idArgument(text));
+  if (policy !== 'keepref') {
+    const groups = existing.groups.filter(({ pendingCount }) => pendingCount > 0).length;
+    checkWork(context, unitsPerLookup * groups * ids.length, 'Delete fewer entries at a time.');
+  }
   const stream = streamForWrite(db, key) as StreamValue;
   const group = groupName === null ? undefined : stream.group(groupName);
   const references = new References(stream, policy);

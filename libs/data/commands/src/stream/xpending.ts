@@ -8,13 +8,16 @@ import type {
   StreamId,
 } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { chargeScript } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
+import type { CommandContext } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 import { isIdleFor } from './deliveries.ts';
 import { intervalEnd, intervalStart } from './id-arguments.ts';
 import { groupAt } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
+import { unitsPerLookup } from './stream-work.ts';
 import { signed } from './write-entries.ts';
 
 /** The requested pending entries. */
@@ -44,7 +47,11 @@ function wantedEntries(args: readonly string[]): Wanted | null {
   return { start, end, count, minIdleMs, consumer: args[at + 3] };
 }
 
-function writeSummary(group: ReadonlyConsumerGroup, reply: ReplySink): void {
+function writeSummary(
+  context: CommandContext,
+  group: ReadonlyConsumerGroup,
+  reply: ReplySink,
+): void {
   reply.array(4);
   reply.integer(group.pendingCount);
   const { firstPendingId, lastPendingId } = group;
@@ -58,6 +65,7 @@ function writeSummary(group: ReadonlyConsumerGroup, reply: ReplySink): void {
   reply.bulk(formatStreamId(lastPendingId));
   const consumers: Consumer[] = [];
   for (const consumer of group.consumers()) {
+    chargeScript(context, unitsPerLookup);
     if (consumer.pendingCount > 0) consumers.push(consumer);
   }
   reply.array(consumers.length);
@@ -72,13 +80,14 @@ function writeSummary(group: ReadonlyConsumerGroup, reply: ReplySink): void {
 function pendingEntries(
   group: ReadonlyConsumerGroup,
   { start, end, count, minIdleMs, consumer: name }: Wanted,
-  nowMs: number,
+  context: CommandContext,
 ): PendingEntry[] {
   const found: PendingEntry[] = [];
   const add = (place: PendingPlace): boolean => {
+    chargeScript(context, unitsPerLookup);
     const entry = group.pendingAt(place);
     if (compareStreamIds(entry.id, end) > 0) return false;
-    if (isIdleFor(entry, minIdleMs, nowMs)) found.push(entry);
+    if (isIdleFor(entry, minIdleMs, context.nowMs)) found.push(entry);
     return found.length < count;
   };
   if (count === 0) return found;
@@ -112,11 +121,12 @@ export const xpending = streamCommand({
   complexity: 'O(N) for N visited entries, or for N consumers in the summary.',
   tips: ['nondeterministic_output'],
   work: 'constant',
-  handler: ({ db, nowMs }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, nowMs } = context;
     const wanted = wantedEntries(args);
     const { group } = groupAt(db, args[1] as string, args[2] as string);
-    if (wanted === null) return writeSummary(group, reply);
-    const entries = pendingEntries(group, wanted, nowMs);
+    if (wanted === null) return writeSummary(context, group, reply);
+    const entries = pendingEntries(group, wanted, context);
     reply.array(entries.length);
     for (const { id, consumer, timeMs, count } of entries) {
       reply.array(4);

@@ -10,15 +10,23 @@ import { lengthReader } from '../table/length-reader.ts';
 import { parseExtendedOptions } from './extended-options.ts';
 import { stringAt } from './string-value.ts';
 
-/** Writes the string at a key, or null. Returns false, and writes nothing, for another type. */
-export function replyWithString(db: Database, key: string, reply: ReplySink): boolean {
+/**
+ * Writes the string at a key, or null. Returns its length, or 0 for a number. Returns -1, and writes
+ * nothing, for another type.
+ */
+export function replyWithString(db: Database, key: string, reply: ReplySink): number {
   const value = db.lookupBytes(key);
-  if (value instanceof StringBytes) writeBulkBytes(reply, value.view, value.from, value.to);
-  else if (value === undefined) reply.null();
+  if (value instanceof StringBytes) {
+    writeBulkBytes(reply, value.view, value.from, value.to);
+    return value.to - value.from;
+  }
+  if (value === undefined) reply.null();
   else if (typeof value === 'number') writeBulkInteger(reply, value);
-  else if (typeof value === 'string' || value.type === 'string') reply.bulk(value.toString());
-  else return false;
-  return true;
+  else if (typeof value === 'string' || value.type === 'string') {
+    reply.bulk(value.toString());
+    return value.length;
+  } else return -1;
+  return 0;
 }
 
 export const get = stringCommand({
@@ -32,7 +40,7 @@ export const get = stringCommand({
   complexity: 'O(1)',
   work: 'constant',
   handler: (context, args, reply) => {
-    if (!replyWithString(context.db, args[1] as string, reply)) throw wrongType;
+    if (replyWithString(context.db, args[1] as string, reply) < 0) throw wrongType;
   },
 });
 

@@ -10,6 +10,8 @@ import {
 import type { Int64 } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { chargeScript } from '../limits/work-limit.ts';
+import { unitsPerDigit } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, notAFloat, notAnInteger } from '../table/command-error.ts';
 import { oneKey, stringCommand } from '../table/definition.ts';
@@ -98,7 +100,8 @@ export const incrbyfloat = stringCommand({
   arity: 3,
   since: '2.6.0',
   summary: 'Adds to the number at a key; a missing key counts as 0.',
-  handler: ({ db, effects }, args, reply) => {
+  handler: (context, args, reply) => {
+    const { db, effects } = context;
     const key = args[1] as string;
     const old = storedStringAt(db, key) ?? 0;
     const value = typeof old === 'object' ? null : parseExtendedFloat(decodeString(old));
@@ -107,6 +110,7 @@ export const incrbyfloat = stringCommand({
     const sum = addExtendedFloats(value, increment);
     if (sum === null) throw notFinite;
     const text = formatExtendedFloat(sum);
+    chargeScript(context, unitsPerDigit * text.length);
     // As in Redis, the result is stored as text, even when it is an integer.
     db.putKeepingTtl(key, text);
     effects?.replace(['SET', key, text, 'KEEPTTL']);

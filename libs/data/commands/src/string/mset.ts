@@ -1,5 +1,6 @@
 import { encodeString } from '@kiwi/datatypes';
 import { expectedKeysMax, revision } from '@kiwi/keyspace';
+import { checkRepeatedBytes } from '../limits/work-limit.ts';
 import {
   deadlineArgument,
   integerArgumentBetween,
@@ -94,6 +95,9 @@ function setPairs(context: CommandContext, args: readonly string[]): void {
   }
 }
 
+/** MGET measures all of its values once it has written so many bytes. */
+const unmeasuredBytesMax = 16 * 1024 * 1024;
+
 export const mget = stringCommand({
   name: 'mget',
   syntax: 'key...',
@@ -108,12 +112,26 @@ export const mget = stringCommand({
   division: { width: 1, reply: 'values' },
   handler: (context, args, reply) => {
     reply.array(args.length - 1);
+    // A script pays for each value as it arrives.
+    let bytesLeft = context.isInScript === true ? Infinity : unmeasuredBytesMax;
     for (let i = 1; i < args.length; i++) {
       warmKeys(context, args, i, 1);
-      if (!replyWithString(context.db, args[i] as string, reply)) reply.null();
+      const length = replyWithString(context.db, args[i] as string, reply);
+      if (length < 0) reply.null();
+      else if ((bytesLeft -= length) < 0) {
+        checkRepeatedBytes(context, bytesOfStrings(context, args.slice(1)));
+        bytesLeft = Infinity;
+      }
     }
   },
 });
+
+function bytesOfStrings({ db }: CommandContext, keys: readonly string[]): number {
+  return keys.reduce((sum, key) => {
+    const facts = db.factsOf(key);
+    return facts?.type === 'string' ? sum + facts.length : sum;
+  }, 0);
+}
 
 const invalidCount = new CommandError('ERR invalid numkeys value');
 const missingPairs = new CommandError('ERR wrong number of key-value pairs');

@@ -1,5 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { globMatch, literalPrefix } from './glob-match.ts';
+import * as fc from 'fast-check';
+import { globMatch, literalPrefix, shortenedPattern } from './glob-match.ts';
 
 it.each([
   ['user:*', 'user:'],
@@ -84,5 +85,50 @@ describe('globMatch', () => {
     const text = 'a'.repeat(5000);
     expect(globMatch('a*'.repeat(500) + 'b', text)).toBe(false);
     expect(globMatch('*?'.repeat(500), text)).toBe(true);
+  });
+
+  it('tries the part after the last star at one place only', () => {
+    let steps = 0;
+    const charge = (count: number) => void (steps += count);
+    expect(globMatch(`*${'a'.repeat(5000)}b`, 'a'.repeat(10_000), false, charge)).toBe(false);
+    expect(steps).toBeLessThan(3 * 5000);
+  });
+
+  /** Each element with the regular expression that it stands for. */
+  const elements = fc.constantFrom<[string, string]>(
+    ['a', 'a'],
+    ['b', 'b'],
+    ['?', '.'],
+    ['*', '.*'],
+    ['*'.repeat(70), '.*'],
+    ['\\*', '\\*'],
+    ['[*a]', '[*a]'],
+    [`[${'a\\]'.repeat(30)}]`, '[a\\]]'],
+    [`[^${'a-b'.repeat(200)}]`, '[^ab]'],
+  );
+  const texts = fc.string({
+    unit: fc.constantFrom('a', 'b', '*', ']'),
+    minLength: 1,
+    maxLength: 5,
+  });
+
+  it('agrees with regular expressions, also for a shortened pattern', () => {
+    fc.assert(
+      fc.property(fc.array(elements, { maxLength: 5 }), fc.array(texts), (parts, names) => {
+        const pattern = parts.map(([glob]) => glob).join('');
+        const short = shortenedPattern(pattern, () => undefined);
+        const expression = new RegExp(`^${parts.map(([, source]) => source).join('')}$`);
+        for (const name of names) {
+          const isMatch = expression.test(name);
+          expect([globMatch(pattern, name), globMatch(short, name)]).toEqual([isMatch, isMatch]);
+        }
+      }),
+      { numRuns: 500 },
+    );
+  });
+
+  it('shortens long classes and runs of stars', () => {
+    const pattern = `${'*'.repeat(5000)}[${'z'.repeat(5000)}]x`;
+    expect(shortenedPattern(pattern, () => undefined)).toBe('*[\\z]x');
   });
 });

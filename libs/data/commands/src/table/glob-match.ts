@@ -8,6 +8,15 @@ const backslash = 92;
 const closeBracket = 93;
 const caret = 94;
 
+/** Steps are reported in portions of at least this size. Logs replay with their count. */
+const chargedStepsMin = 256;
+/** A class of up to this many bytes is never rewritten. */
+const shortClassBytes = 64;
+const byteValues = 256;
+
+/** Receives a number of steps, which are bytes of a pattern. It may throw. */
+type Charge = (steps: number) => void;
+
 /**
  * Whether a byte string matches a glob pattern by the rules of Redis's `stringmatchlen`: `*`, `?`,
  * `[abc]`, `[^a-z]`, and `\` to escape the next character. Its peculiarities are kept:
@@ -18,27 +27,49 @@ const caret = 94;
  *   C's `char` is signed on the relevant platforms;
  * - `ignoreCase` folds ASCII letters, except escaped ones within a class.
  *
- * Takes O(pattern * text) steps in the worst case. After a mismatch, only the last `*` can help by
- * matching one more character: an earlier one would only leave less text for the rest. So one
- * position to backtrack to is enough.
+ * Takes O(pattern * text) steps in the worst case, which needs a long part between two stars. After
+ * a mismatch, only the latest `*` can help by matching one more character: an earlier one would
+ * only leave less text for the rest. So one position to backtrack to is enough.
  */
-export function globMatch(pattern: string, text: string, ignoreCase = false): boolean {
+export function globMatch(
+  pattern: string,
+  text: string,
+  ignoreCase = false,
+  charge: Charge | null = null,
+): boolean {
   if (text === '') return pattern === '';
   let p = 0;
   let t = 0;
   let afterStar = -1;
   let starEnd = 0;
+  let steps = 0;
   while (t < text.length) {
+    if (steps >= chargedStepsMin) {
+      charge?.(steps);
+      steps = 0;
+    }
     if (p < pattern.length && pattern.charCodeAt(p) === star) {
       p = skipStars(pattern, p);
       if (p === pattern.length) return true;
-      afterStar = p;
-      starEnd = t;
+      // The elements up to the next star take one character each.
+      let end = p;
+      let spare = text.length - t;
+      for (; spare >= 0 && end < pattern.length && pattern.charCodeAt(end) !== star; spare--) {
+        end = elementEnd(pattern, end);
+      }
+      if (end - p >= chargedStepsMin) charge?.(end - p);
+      if (spare < 0) return false;
+      // Those after the last star can only match the end of the text.
+      const isLast = end === pattern.length;
+      afterStar = isLast ? -1 : p;
+      starEnd = t += isLast ? spare : 0;
       continue;
     }
-    p = p === pattern.length ? -1 : matchOne(pattern, p, text.charCodeAt(t), ignoreCase);
+    const next = p === pattern.length ? ~p : matchOne(pattern, p, text.charCodeAt(t), ignoreCase);
+    steps += (next < 0 ? ~next : next) - p;
+    p = next;
     t++;
-    if (p === -1) {
+    if (p < 0) {
       if (afterStar === -1) return false;
       p = afterStar;
       t = ++starEnd;
@@ -48,10 +79,45 @@ export function globMatch(pattern: string, text: string, ignoreCase = false): bo
   return skipStars(pattern, p) === pattern.length;
 }
 
+/**
+ * A pattern that matches the same texts with case, but has no repeated stars and no class beyond
+ * about 500 bytes. It pays if many texts are tested.
+ */
+export function shortenedPattern(pattern: string, charge: Charge): string {
+  if (pattern.length <= shortClassBytes) return pattern;
+  // A buffer, because a text of millions of pieces would fill the heap.
+  const short = Buffer.from(pattern, 'latin1');
+  let length = 0;
+  for (let p = 0; p < pattern.length;) {
+    const isStar = pattern.charCodeAt(p) === star;
+    const end = isStar ? skipStars(pattern, p) : elementEnd(pattern, p);
+    const element = isStar ? '*' : shortenedElement(pattern.slice(p, end), charge);
+    for (let i = 0; i < element.length; i++) short[length++] = element.charCodeAt(i);
+    p = end;
+  }
+  return short.toString('latin1', 0, length);
+}
+
+function shortenedElement(element: string, charge: Charge): string {
+  if (element.length <= shortClassBytes) return element;
+  charge(byteValues * element.length);
+  let members = '';
+  for (let code = 0; code < byteValues; code++) {
+    if (matchOne(element, 0, code, false) >= 0) members += `\\${String.fromCharCode(code)}`;
+  }
+  return members.length + 2 < element.length ? `[${members}]` : element;
+}
+
 /** The characters before the first special one. Every text that matches begins with them. */
 export function literalPrefix(pattern: string): string {
   const end = pattern.search(/[*?[\\]/);
   return end < 0 ? pattern : pattern.slice(0, end);
+}
+
+/** The position after the element at `p`, which is not a star. */
+function elementEnd(pattern: string, p: number): number {
+  const end = matchOne(pattern, p, 0, false);
+  return end < 0 ? ~end : end;
 }
 
 function skipStars(pattern: string, from: number): number {
@@ -62,7 +128,7 @@ function skipStars(pattern: string, from: number): number {
 
 /**
  * Matches one character with the pattern element at `p`, which is not a star. Returns the position
- * of the next element, or -1.
+ * of the next element, or its complement (`~`) if the character does not match.
  */
 function matchOne(pattern: string, p: number, code: number, ignoreCase: boolean): number {
   let at = p;
@@ -71,7 +137,7 @@ function matchOne(pattern: string, p: number, code: number, ignoreCase: boolean)
   if (element === openBracket) return matchClass(pattern, at + 1, code, ignoreCase);
   if (element === backslash && at + 1 < pattern.length) element = pattern.charCodeAt(++at);
   const equal = ignoreCase ? lower(element) === lower(code) : element === code;
-  return equal ? at + 1 : -1;
+  return equal ? at + 1 : ~(at + 1);
 }
 
 /** Works like `matchOne`, for a class. `from` is the position after its `[`. */
@@ -93,8 +159,8 @@ function matchClass(pattern: string, from: number, code: number, ignoreCase: boo
     }
     p++;
   }
-  if (found === negated) return -1;
-  return Math.min(p + 1, pattern.length);
+  const end = Math.min(p + 1, pattern.length);
+  return found === negated ? ~end : end;
 }
 
 function inRange(first: number, last: number, code: number, ignoreCase: boolean): boolean {

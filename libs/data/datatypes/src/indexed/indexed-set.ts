@@ -57,6 +57,10 @@ export class IndexedSet extends IndexedValue implements ReadonlySetValue {
     return this.names.get(member) !== undefined;
   }
 
+  positionOf(member: string): number | undefined {
+    return this.names.get(member)?.number;
+  }
+
   at(position: number): string | undefined {
     if (position >= this.size) return undefined;
     const [member] = this.order.at(position);

@@ -182,7 +182,7 @@ export class SetTable {
     return chunk;
   }
 
-  private positionOf(member: string): number | undefined {
+  positionOf(member: string): number | undefined {
     if (this.index !== null) return this.index.positionOf(member);
     const chunk = this.partList.at(0) as SetChunk;
     for (let number = 0; number < chunk.size; number++) {

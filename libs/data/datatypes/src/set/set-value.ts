@@ -122,6 +122,13 @@ export class SetValue extends CompactValue<SetTable> {
       : findElement(body.read(), member, false) >= 0;
   }
 
+  /** The position of a member; undefined if the set lacks it. */
+  positionOf(member: string): number | undefined {
+    const { body } = this;
+    if (!(body instanceof PackedBytes)) return body.positionOf(member);
+    return this.has(member) ? this.all().indexOf(member) : undefined;
+  }
+
   /** The member at a position; undefined past the end. */
   at(position: number): string | undefined {
     const { body, count } = this;
@@ -373,6 +380,7 @@ export type ReadonlySetValue = Pick<
   | 'usageBytes'
   | 'peaks'
   | 'has'
+  | 'positionOf'
   | 'at'
   | 'forEach'
   | 'writeAll'

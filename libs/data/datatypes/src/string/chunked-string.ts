@@ -59,6 +59,7 @@ export type ReadonlyChunkedString = Pick<
   | 'heapBytes'
   | 'byteAt'
   | 'blockAt'
+  | 'isGapAt'
   | 'slice'
   | 'toString'
   | 'clone'
@@ -120,6 +121,11 @@ export class ChunkedString implements PartedValue {
     const at = from % chunkBytes;
     const to = Math.min(chunkBytes, at + Math.min(end, this.bytes) - from);
     return (chunk ? chunk.bytes : zeros).subarray(at, to);
+  }
+
+  /** Whether the chunk with this index was never written, so that it has only zeros. */
+  isGapAt(index: number): boolean {
+    return !this.chunks[Math.floor(index / chunkBytes)];
   }
 
   /** Like a JavaScript string's `slice`, for non-negative indexes. */

@@ -1,8 +1,9 @@
 import { cursorEnd } from '@kiwi/datatypes';
 import { slotCount } from '../key-slot.ts';
 import type { SlotFilter } from '../key-slot.ts';
-import { keysByPlace, keysByRank } from './key-order.ts';
+import { keysByPlace, keysByRank, keysOfSlot } from './key-order.ts';
 import type { ListedKey } from './key-order.ts';
+import type { SlotPart } from './slot-part.ts';
 import type { Table } from './table.ts';
 
 /** A slot with more keys is not counted through. */
@@ -30,6 +31,28 @@ export function drawKey(
   if (!table.tracker.isCompact) return rankedKey(table, slot, number);
   if (counts.inSlot(slot) <= countedKeysMax) return keyBehind(table, slot, 0, number);
   return keyBehind(table, slot, Math.floor(random() * cursorEnd), number % neighbours);
+}
+
+/** The first key in the order of a scan whose deadline is wanted. */
+export function firstKey(
+  table: Table,
+  isShown: SlotFilter | null,
+  isWanted: (deadlineMs: number) => boolean,
+): ListedKey | undefined {
+  const { counts, entries, slots, stored } = table;
+  // Deadlines alone are read far faster than keys are listed and sorted.
+  const hasWanted = (part: SlotPart) => {
+    let isFound = false;
+    part.forEachEntry((slab, at) => (isFound ||= isWanted(entries.deadlineAt(slab, at))));
+    return isFound;
+  };
+  let slot = counts.nextShownSlot(0, isShown);
+  for (; slot < slotCount; slot = counts.nextShownSlot(slot + 1, isShown)) {
+    if (stored?.hasRecords(slot) !== true && slots[slot]?.parts().some(hasWanted) !== true)
+      continue;
+    for (const listed of keysOfSlot(table, slot)) if (isWanted(listed.deadlineMs)) return listed;
+  }
+  return undefined;
 }
 
 /** The key after `skipped` others from a place on. The slot's first key follows its last. */

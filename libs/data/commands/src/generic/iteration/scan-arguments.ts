@@ -5,8 +5,8 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
-import { globMatch } from '../../table/glob-match.ts';
 import { encodingOf } from '../../table/value-types.ts';
+import { nameMatcher } from './name-matcher.ts';
 
 /** The default page size of SCAN and its variants. */
 const defaultCount = 10;
@@ -21,7 +21,7 @@ const invalidCursor = new CommandError('ERR invalid cursor');
 export interface ScanOptions {
   readonly count: number;
   readonly pattern: string;
-  /** Whether an element matches MATCH. Always true without MATCH. */
+  /** Whether an element matches MATCH. Always true without MATCH. It throws beyond the limit of work. */
   matches(element: string): boolean;
   /** The type name given with TYPE, in lower case. Null without TYPE. */
   readonly type: string | null;
@@ -48,6 +48,7 @@ export function scanCursor(text: string): number {
  * @param namesOnly the option that leaves out the values, if the command has one
  */
 export function scanOptions(
+  context: CommandContext,
   args: readonly string[],
   first: number,
   allowType: boolean,
@@ -81,8 +82,7 @@ export function scanOptions(
         throw syntaxError;
     }
   }
-  const matches = (element: string) => pattern === '*' || globMatch(pattern, element);
-  return { count, pattern, matches, type, noValues };
+  return { count, pattern, matches: nameMatcher(context, pattern), type, noValues };
 }
 
 /**

@@ -2,9 +2,11 @@ import { ArenaKey, prefetchPage } from '@kiwi/keyspace';
 import { writeBulkBytes } from '@kiwi/resp-protocol';
 import { needMemory, WorkingMemory, stringOverheadBytes } from '../../limits/reserving.ts';
 import { ReplyBudget } from '../../limits/size-budget.ts';
+import { chargeScript } from '../../limits/work-limit.ts';
 import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
-import { globMatch, literalPrefix } from '../../table/glob-match.ts';
+import { literalPrefix } from '../../table/glob-match.ts';
+import { nameMatcher } from './name-matcher.ts';
 import { beginPage, scanCursor, scanOptions } from './scan-arguments.ts';
 
 /**
@@ -29,7 +31,7 @@ export const scan = genericCommand({
   handler: (context, args, reply) => {
     const { db } = context;
     const cursor = scanCursor(args[1] as string);
-    const { count, pattern, matches, type } = scanOptions(args, 2, true);
+    const { count, pattern, matches, type } = scanOptions(context, args, 2, true);
     needMemory(context, Math.min(count, db.size) * stringOverheadBytes);
     const prefix = literalPrefix(pattern);
     const page = db.scanInPlace(cursor, count, prefix);
@@ -76,11 +78,12 @@ export const keys = genericCommand({
     const budget = new ReplyBudget(context, 'Use SCAN.');
     const memory = new WorkingMemory(context);
     const prefix = literalPrefix(pattern);
+    const matches = nameMatcher(context, pattern);
     let cursor = 0;
     do {
       const page = context.db.scan(cursor, keysPerPage, prefix);
       for (const key of page.keys) {
-        if (pattern !== '*' && !globMatch(pattern, key)) continue;
+        if (!matches(key)) continue;
         found.push(budget.spend(key));
         memory.hold(key.length + stringOverheadBytes);
       }
@@ -103,6 +106,8 @@ export const randomkey = genericCommand({
   work: 'constant',
   wholeDatabases: 'selected',
   handler: (context, _args, reply) => {
-    reply.bulkOrNull(context.db.randomKey(() => context.random()));
+    const { db } = context;
+    const onSearch = () => chargeScript(context, (unitsPerKey / 2) * db.size);
+    reply.bulkOrNull(db.randomKey(() => context.random(), onSearch));
   },
 });

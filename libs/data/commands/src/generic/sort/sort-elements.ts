@@ -2,6 +2,7 @@ import { parseDouble } from '@kiwi/datatypes';
 import type { ReadonlyListValue, ReadonlySetValue, ReadonlySortedSetValue } from '@kiwi/datatypes';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import type { SizeBudget } from '../../limits/size-budget.ts';
+import type { WorkMeter } from '../../limits/work-limit.ts';
 import { CommandError, wrongType } from '../../table/command-error.ts';
 import type { SortOptions } from './sort-options.ts';
 
@@ -51,11 +52,17 @@ export function sorted(
   elements: readonly string[],
   { by, isAlphabetic, isDescending, target }: SortOptions,
   budget: SizeBudget,
+  work: WorkMeter,
 ): string[] {
   const sign = isDescending ? -1 : 1;
-  const weightOf = (element: string) => (by === null ? element : by.lookup(db, element));
+  const weightOf = (element: string) => (by === null ? element : by.lookup(db, element, work));
   if (!isAlphabetic) {
-    const weighed = elements.map((element) => ({ element, weight: number(weightOf(element)) }));
+    const weighed = elements.map((element) => {
+      const text = weightOf(element);
+      // Many elements can lead to one long value, and each parses it.
+      if (by !== null) work.charge((text?.length ?? 0) / 2);
+      return { element, weight: number(text) };
+    });
     weighed.sort((a, b) => {
       const order = a.weight - b.weight;
       // Subtracting equal infinities gives NaN. Redis compares equal weights by the elements'

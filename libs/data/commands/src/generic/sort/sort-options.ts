@@ -1,8 +1,13 @@
 import { lookUp } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
-import { isString, textOf } from '../../string/string-value.ts';
+import { bytesPerUnit } from '../../limits/work-limit.ts';
+import type { WorkMeter } from '../../limits/work-limit.ts';
+import { bytesOf, isString, textOf } from '../../string/string-value.ts';
 import { integerArgument } from '../../table/arguments.ts';
 import { syntaxError } from '../../table/command-error.ts';
+
+/** The work of a lookup, beyond the bytes of its names and its value. */
+const unitsPerLookup = 30;
 
 /**
  * What SORT's BY and GET look up for an element: a string key or a hash field, with the element
@@ -30,14 +35,23 @@ class SortPattern {
   }
 
   /** The value for an element, or undefined when there is none. */
-  lookup(db: Database, element: string): string | undefined {
+  lookup(db: Database, element: string, work: WorkMeter): string | undefined {
     if (this.isElement) return element;
     if (!this.isVariable) return undefined;
-    const value = db.lookup(this.prefix + element + this.postfix);
+    const key = this.prefix + element + this.postfix;
+    // Names are hashed, which takes longer than a copy.
+    work.charge(unitsPerLookup + (key.length + (this.field?.length ?? 0)) / 2);
+    const value = db.lookup(key);
     if (value === undefined) return undefined;
-    if (this.field === null) return isString(value) ? textOf(value) : undefined;
+    if (this.field === null) {
+      if (!isString(value)) return undefined;
+      work.charge(bytesOf(value) / bytesPerUnit);
+      return textOf(value);
+    }
     if (typeof value !== 'object' || value.type !== 'hash') return undefined;
-    return db.visibleHash(value).get(this.field);
+    const text = db.visibleHash(value).get(this.field);
+    work.charge((text?.length ?? 0) / bytesPerUnit);
+    return text;
   }
 }
 

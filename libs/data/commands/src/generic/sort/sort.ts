@@ -3,6 +3,7 @@ import { revision } from '@kiwi/keyspace';
 import { serialize } from '@kiwi/rdb';
 import { reserveResult, stringOverheadBytes } from '../../limits/reserving.ts';
 import { quoted, SizeBudget, sizeLimit } from '../../limits/size-budget.ts';
+import { WorkMeter } from '../../limits/work-limit.ts';
 import { perElement } from '../../limits/work.ts';
 import type { CommandContext, CommandHandler, KeySpec } from '../../table/command.ts';
 import { genericCommand, keyAt } from '../../table/definition.ts';
@@ -17,6 +18,7 @@ function selected(
   value: Sortable,
   options: SortOptions,
   budget: SizeBudget,
+  work: WorkMeter,
 ): string[] {
   const { by, isDescending, target, offset, count } = options;
   const { size } = value;
@@ -24,7 +26,7 @@ function selected(
   const wanted = count < 0 ? size - start : Math.min(count, size - start);
   const sortedBy = (order: SortOptions): string[] => {
     const elements = elementsInOrder(value, 0, size, false, budget);
-    return sorted(context.db, elements, order, budget).slice(start, start + wanted);
+    return sorted(context.db, elements, order, budget, work).slice(start, start + wanted);
   };
   if (by === null || by.isVariable) return sortedBy(options);
   const isForScript = context.isInScript === true && context.keyspace.revision >= revision.second;
@@ -37,14 +39,23 @@ function selected(
 
 /** The reply items of each element: the element itself, or the result of each GET. */
 function outputsOf(
-  { db }: CommandContext,
+  context: CommandContext,
   elements: readonly string[],
   { gets }: SortOptions,
   budget: SizeBudget,
+  work: WorkMeter,
 ): readonly (string | undefined)[] {
   if (gets.length === 0) return elements;
-  return elements.flatMap((element) => gets.map((get) => budget.spend(get.lookup(db, element))));
+  const outputOf = (get: SortOptions['gets'][number], element: string) => {
+    work.charge(unitsPerOutput);
+    return budget.spend(get.lookup(context.db, element, work));
+  };
+  return elements.flatMap((element) => gets.map((get) => outputOf(get, element)));
 }
+
+const unitsPerOutput = 20;
+/** So much is enough for BY and a few GETs, so that no collection is too large for them. */
+const allowedUnitsPerElement = 500;
 
 /** What an element takes with its weight while it is sorted, beyond its bytes. */
 const elementWorkingBytes = 128;
@@ -61,8 +72,10 @@ function sortHandler(allowStore: boolean): CommandHandler {
     const options = sortOptions(args, allowStore);
     const value = sortableAt(db, args[1] as string);
     const budget = budgetOf(context, args[1] as string);
-    const elements = value === undefined ? [] : selected(context, value, options, budget);
-    const outputs = outputsOf(context, elements, options, budget);
+    const work = new WorkMeter(context, 'Use fewer patterns, or smaller values for them.');
+    work.allow(allowedUnitsPerElement * (value?.size ?? 0));
+    const elements = value === undefined ? [] : selected(context, value, options, budget, work);
+    const outputs = outputsOf(context, elements, options, budget, work);
     const { length } = outputs;
     if (options.target === null) {
       reply.array(length);

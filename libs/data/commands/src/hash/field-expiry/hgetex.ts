@@ -2,6 +2,7 @@ import { lookUp, NameSet } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { checkFieldValues } from '../../limits/gathering.ts';
 import { stringOverheadBytes } from '../../limits/reserving.ts';
 import { obeysSizeLimits, tooManyElements } from '../../limits/size-budget.ts';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
@@ -115,7 +116,9 @@ export function getex(
   const key = args[1] as string;
   const found = hashAt(db, key);
   const { fields, deadlineMs, persist } = getexOptions(args, context, grammar);
-  checkReplySize(context, key, found, fields, db.hasPassed(deadlineMs ?? Infinity));
+  const isDeleting = db.hasPassed(deadlineMs ?? Infinity);
+  checkReplySize(context, key, found, fields, isDeleting);
+  if (!isDeleting) checkFieldValues(context, found, fields);
   expireDueFields(context, key, fields);
   const isRead = deadlineMs === null && !persist;
   const hash = found === undefined || isRead ? undefined : hashForWrite(db, key);

@@ -1,13 +1,21 @@
 import { SortedSetValue } from '@kiwi/datatypes';
 import type { ScoredMember } from '@kiwi/datatypes';
+import { checkWork } from '../../limits/work-limit.ts';
 import { perElement, perElementOfSmallest } from '../../limits/work.ts';
-import type { DataCommand, KeySpec, Work } from '../../table/command.ts';
+import type { CommandContext, DataCommand, KeySpec, Work } from '../../table/command.ts';
 import { keyAt, sortedSetCommand } from '../../table/definition.ts';
 import { beginElements } from '../score-reply.ts';
 import { storeEffects, storeSortedSet } from '../sorted-set-at.ts';
 import { algebraRequest, revisionOfAlgebra } from './algebra-arguments.ts';
 import type { AlgebraForm, AlgebraRequest } from './algebra-arguments.ts';
-import { difference, intersection, intersectionSize, union } from './combine.ts';
+import {
+  difference,
+  intersection,
+  intersectionSize,
+  repeatedIntersectionWork,
+  repeatedUnionWork,
+  union,
+} from './combine.ts';
 import type { Emit } from './combine.ts';
 
 type Operation = (request: AlgebraRequest, emit: Emit) => void;
@@ -35,14 +43,26 @@ function formOf(name: string, isWeighted: boolean, returnsElements: boolean): Al
 /** What the two commands of an operation share. */
 interface Algebra {
   readonly operation: Operation;
+  /** The work for keys that are named again, if they cause any. */
+  readonly repeatedWork?: (request: AlgebraRequest) => number;
   readonly isWeighted: boolean;
   /** What the result holds, as the end of a sentence. */
   readonly result: string;
   readonly complexity: string;
 }
 
+function combine(
+  context: CommandContext,
+  algebra: Algebra,
+  request: AlgebraRequest,
+  emit: Emit,
+): void {
+  checkWork(context, algebra.repeatedWork?.(request) ?? 0, 'Name each key once, and use WEIGHTS.');
+  algebra.operation(request, emit);
+}
+
 function answering(name: string, algebra: Algebra, work: Work): DataCommand {
-  const { operation, isWeighted, complexity } = algebra;
+  const { isWeighted, complexity } = algebra;
   const form = formOf(name, isWeighted, true);
   return sortedSetCommand({
     name,
@@ -58,7 +78,7 @@ function answering(name: string, algebra: Algebra, work: Work): DataCommand {
     handler: (context, args, reply) => {
       const request = algebraRequest(context, args, 1, form);
       const result = new SortedSetValue();
-      operation(request, (member, score) => result.set(member, score));
+      combine(context, algebra, request, (member, score) => result.set(member, score));
       const { withScores } = request;
       result.writeRange(0, result.size, false, beginElements(reply, result.size, withScores));
     },
@@ -66,7 +86,7 @@ function answering(name: string, algebra: Algebra, work: Work): DataCommand {
 }
 
 function storing(name: string, algebra: Algebra, since: string, work: Work): DataCommand {
-  const { operation, isWeighted, complexity } = algebra;
+  const { isWeighted, complexity } = algebra;
   const form = formOf(name, isWeighted, false);
   return sortedSetCommand({
     name,
@@ -83,7 +103,7 @@ function storing(name: string, algebra: Algebra, since: string, work: Work): Dat
       const { db, effects } = context;
       const request = algebraRequest(context, args, 2, form);
       const result: ScoredMember[] = [];
-      operation(request, (member, score) => result.push([member, score]));
+      combine(context, algebra, request, (member, score) => result.push([member, score]));
       reply.integer(storeSortedSet(context, args[1] as string, result, name));
       if (request.aggregate === 'count') effects?.replaceAll(storeEffects(db, args[1] as string));
     },
@@ -92,6 +112,7 @@ function storing(name: string, algebra: Algebra, since: string, work: Work): Dat
 
 const ofAll: Algebra = {
   operation: union,
+  repeatedWork: repeatedUnionWork,
   isWeighted: true,
   result: 'the members of several sorted sets, with scores made of theirs.',
   complexity:
@@ -99,6 +120,7 @@ const ofAll: Algebra = {
 };
 const ofEach: Algebra = {
   operation: intersection,
+  repeatedWork: repeatedIntersectionWork,
   isWeighted: true,
   result: 'the members that several sorted sets have in common, with scores made of theirs.',
   complexity:
@@ -109,7 +131,7 @@ const ofFirst: Algebra = {
   isWeighted: false,
   result: 'the elements of a sorted set whose members are in none of the others.',
   complexity:
-    'O(N*K + M*log M) where N is the size of the first input, K the number of inputs and M the size of the result.',
+    'O(N + M*log M) where N is the number of elements of all inputs and M that of the result.',
 };
 
 export const zunion = answering('zunion', ofAll, perElement(60));

@@ -14,14 +14,16 @@ describe('a difference whose other inputs are not held', () => {
     let heldMax = 0;
     const first: Input = {
       size: 200,
+      usageBytes: () => 0,
       scoreOf: () => undefined,
+      positionOf: () => undefined,
       forEach(visit) {
         while (visited < this.size) visit(padding, visited++);
       },
     };
     const other: Input = { ...first, size: 1 };
     const inputs = [first, other, other].map((value) => ({
-      input: { key: '', size: value.size, isHeld: value === first, value: () => value },
+      input: { key: '', size: value.size, bytes: 0, isHeld: value === first, value: () => value },
       weight: 1,
     }));
     const request: AlgebraRequest = {

@@ -1,9 +1,11 @@
 import { NameMap } from '@kiwi/datatypes';
 import type { ScoredMember } from '@kiwi/datatypes';
 import type { ReadonlyValue } from '@kiwi/keyspace';
-import { batchBytes, sourcesAt } from '../../limits/sources.ts';
+import { batchBytes, distinct, sourcesAt, timesNamed } from '../../limits/sources.ts';
 import type { Source, SourceKind } from '../../limits/sources.ts';
+import { bytesPerUnit } from '../../limits/work-limit.ts';
 import { isSet } from '../../set/set-at.ts';
+import { subtractSmall } from '../../set/subtraction.ts';
 import { wrongType } from '../../table/command-error.ts';
 import type { CommandContext } from '../../table/command.ts';
 import { isSortedSet } from '../sorted-set-at.ts';
@@ -14,7 +16,10 @@ import type { Aggregate, AlgebraRequest, WeightedInput } from './algebra-argumen
  */
 export interface Input {
   readonly size: number;
+  /** It follows from the content alone. */
+  usageBytes(): number;
   scoreOf(member: string): number | undefined;
+  positionOf(member: string): number | undefined;
   /** It ends soon after `isDone` returns true. */
   forEach(visit: (member: string, score: number) => void, isDone?: () => boolean): void;
 }
@@ -23,8 +28,16 @@ export interface Input {
 const visitedAtOnce = 128;
 /** The memory of an element in a batch beyond its member's bytes. */
 const batchedBytes = 200;
+/** The work to look up a member and to aggregate its score, beyond its bytes. */
+const unitsPerMember = 5;
 
-const emptyInput: Input = { size: 0, scoreOf: () => undefined, forEach: () => undefined };
+const emptyInput: Input = {
+  size: 0,
+  usageBytes: () => 0,
+  scoreOf: () => undefined,
+  positionOf: () => undefined,
+  forEach: () => undefined,
+};
 
 const inputKind: SourceKind<Input> = {
   from: (value) => (value === undefined ? emptyInput : inputOf(value)),
@@ -40,7 +53,9 @@ function inputOf(value: ReadonlyValue): Input {
   if (isSet(value)) {
     return {
       size: value.size,
+      usageBytes: () => value.usageBytes,
       scoreOf: (member) => (value.has(member) ? 1 : undefined),
+      positionOf: (member) => value.positionOf(member),
       forEach: (visit, isDone) => {
         if (isDone === undefined) return value.forEach((member) => visit(member, 1));
         for (const member of value.members()) {
@@ -53,7 +68,9 @@ function inputOf(value: ReadonlyValue): Input {
   if (!isSortedSet(value)) throw wrongType;
   return {
     size: value.size,
+    usageBytes: () => value.usageBytes,
     scoreOf: (member) => value.scoreOf(member),
+    positionOf: (member) => value.rankOf(member),
     forEach: (visit, isDone) => {
       const { size } = value;
       if (isDone === undefined) return value.forRange(0, size, visit);
@@ -95,6 +112,30 @@ function weigh(aggregate: Aggregate, weight: number, score: number): number {
  */
 function bySize(inputs: readonly WeightedInput[]): WeightedInput[] {
   return [...inputs].sort((a, b) => a.input.size - b.input.size);
+}
+
+const sourcesOf = (inputs: readonly WeightedInput[]) => inputs.map(({ input }) => input);
+const unweighted = (input: Source<Input>): WeightedInput => ({ input, weight: 1 });
+
+/** The work of so many visits of all members of an input. */
+function unitsOfVisits(input: Source<Input>, visits: number): number {
+  if (visits === 0) return 0;
+  return visits * (unitsPerMember * input.size + input.value().usageBytes() / bytesPerUnit);
+}
+
+/** The work of a union for keys that are named again. A sum of doubles needs each of its steps. */
+export function repeatedUnionWork({ inputs }: AlgebraRequest): number {
+  let units = 0;
+  for (const [input, times] of timesNamed(sourcesOf(inputs)))
+    units += unitsOfVisits(input, times - 1);
+  return units;
+}
+
+/** Works like {@link repeatedUnionWork} for an intersection. */
+export function repeatedIntersectionWork({ inputs }: AlgebraRequest): number {
+  const sources = distinct(sourcesOf(inputs));
+  const smallest = sources.reduce((least, input) => (input.size < least.size ? input : least));
+  return unitsOfVisits(smallest, inputs.length - sources.length);
 }
 
 /** Receives an element of the result. */
@@ -189,7 +230,7 @@ export function intersectionSize({ inputs, limit }: AlgebraRequest): number {
   let size = 0;
   const isDone = () => size >= limit;
   sift(
-    bySize(inputs),
+    bySize(distinct(sourcesOf(inputs)).map(unweighted)),
     () => 0,
     (_, score) => score,
     () => size++,
@@ -200,9 +241,12 @@ export function intersectionSize({ inputs, limit }: AlgebraRequest): number {
 
 /** The members of the first input that no other input contains. */
 export function difference({ inputs, budget }: AlgebraRequest, emit: Emit): void {
+  const [first, ...others] = sourcesOf(inputs) as [Source<Input>, ...Source<Input>[]];
+  const { isRemoved, rest } = subtractSmall(first, others);
+  let position = 0;
   sift(
-    inputs,
-    (_, score) => score,
+    [first, ...rest].map(unweighted),
+    (_, score) => (isRemoved(position++) ? undefined : score),
     (own, score) => (score === undefined ? own : undefined),
     (member, score) => emit(budget.spend(member), score),
   );

@@ -19,6 +19,7 @@ import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
 import type { ExpiryCleanup } from './duties/expiry-cleanup.ts';
 import { Housekeeping } from './housekeeping.ts';
+import { withdrawAbandoned } from './lanes/withdrawal.ts';
 import type { CoordinatorClient } from './operations/client.ts';
 import { Operation } from './operations/operation.ts';
 import type { LocalAction } from './operations/operation.ts';
@@ -437,6 +438,7 @@ export class Coordinator implements LocalBatches {
 
   #leaderChanged(leader: NodeId | null): void {
     const { consensus, link, writes } = this.#components;
+    if (consensus.leader === null) withdrawAbandoned(this.#components);
     consensus.leader = leader;
     link.leaderChanged();
     this.#components.enabling.leaderChanged();

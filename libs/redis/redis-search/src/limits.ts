@@ -14,7 +14,7 @@ export const serverLimits = {
   unpausedMsMin: 5,
   /** A query in MULTI finishes a backfill itself if database 0 has no more keys than this. */
   keysBuiltInMulti: 2_048,
-  /** A query ends after this time if its client has ended its side of the connection. */
+  /** A query ends after this time if its client has ended its side, and sent nothing after it. */
   leftClientMs: 1_000,
   /** With more changed keys, an index forgets them and begins a new backfill. */
   notedKeys: 8_000_000,

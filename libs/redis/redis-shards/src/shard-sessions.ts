@@ -168,8 +168,12 @@ export class ShardSessions implements Routing {
       proxy.forwarder.followReplies();
       if (!isServing || proxy.isEnding || proxy.holdsUpLane) proxy.dismiss();
     }
+    const nowMs = this.#context.clock.now();
     for (const session of this.#context.sessions) {
       if (!isServing) routerOf(session).moveBlocked();
+      // A command such as WAIT may take as long as its client likes.
+      const isSpanning = session.gate.barrier === 'laterReply' && !session.waitsForClient;
+      if (session.unanswered > 0 || isSpanning) routerOf(session).channels.tick(nowMs);
       // A slow shard must not hold back the replies that came before its own.
       if (session.pending === 0 && session.reply.length > 0) session.settled();
     }

@@ -11,6 +11,8 @@ import type { RingWriter } from './ring.ts';
  */
 const unconfirmedBytesMax = 32 * 1024;
 
+const closedByThread = new Error('the I/O thread has lost the connection');
+
 /** The main thread's end of a socket that an I/O thread reads and writes. */
 export class ThreadSocket extends Duplex implements ClientSocket {
   readonly remoteAddress: string | undefined;
@@ -44,7 +46,8 @@ export class ThreadSocket extends Duplex implements ClientSocket {
     if (kind === report.closed) {
       this.#isClosedByThread = true;
       this.#closed?.();
-      this.destroy();
+      // After an error, a session still runs the commands that it has received.
+      this.destroy(this.#borrower === null ? undefined : closedByThread);
     } else if (this.destroyed) return;
     else if (kind === report.input) {
       this.#timeout?.refresh();

@@ -206,6 +206,27 @@ describe('the time-out of a request, without a leader', () => {
     expect(await early.run('EXISTS', 'early')).toBe(':0\r\n');
   });
 
+  it('ends with the outage for the unsent writes of a client that has left', async () => {
+    const node = await start();
+    cluster.cutAllLinks();
+    await cluster.leaderLost();
+    const [closed, ended, waiting] = [1, 2, 3].map(() => cluster.client(node)) as [
+      TestClient,
+      TestClient,
+      TestClient,
+    ];
+    for (const client of [closed, ended, waiting]) {
+      client.submit('GET', 'none');
+      client.submit('INCR', 'n');
+      client.submit('PING');
+    }
+    closed.closed = ended.hasEnded = true;
+    cluster.heal();
+    expect(await waiting.answers()).toBe('$-1\r\n:1\r\n+PING\r\n');
+    expect(await ended.answers()).toMatch(/^\$-1\r\n-CLUSTERDOWN .* not executed\r\n\+PING\r\n$/);
+    expect(await ended.run('INCR', 'n')).toBe(':2\r\n');
+  });
+
   it('applies to transactions and watched keys, too', async () => {
     const node = await start();
     const client = cluster.client(node);

@@ -94,8 +94,8 @@ export class WriteBatch {
   }
 
   /** Removes an operation from a batch that was never sent. */
-  withdraw(position: number): void {
-    this.operations[position] = noOperation;
+  withdraw(position: number, replacement = noOperation): void {
+    this.operations[position] = replacement;
     this.#isThinned = true;
   }
 

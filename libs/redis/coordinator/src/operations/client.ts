@@ -34,6 +34,14 @@ export interface TurnBacks {
   action(action: () => void): void;
 }
 
+/** The end of a connection, for writes that wait for a leader; see `withdrawAbandoned`. */
+export interface Closing {
+  /** Whether the sender of this call has closed the connection, or its own side of it. */
+  hasLeft(args: readonly string[]): boolean;
+  /** One of its writes will not run, so its later commands must not run either. */
+  withdrawn(): void;
+}
+
 /**
  * A connection, as the coordinator sees it. Replies are written to `reply` in the order in which
  * operations were submitted. The coordinator updates the three counters. The client initialises
@@ -91,6 +99,8 @@ export interface CoordinatorClient {
   readonly turnBacks?: TurnBacks | null;
   /** Whether the connection is closed, so that nobody waits for replies. */
   readonly closed?: boolean;
+  /** Without it, its writes are never withdrawn. */
+  readonly closing?: Closing;
   /** Sends its replies before `settled`. It is called outside `apply`, when none is pending. */
   flush?(): void;
   /**

@@ -119,6 +119,14 @@ export class LargeCommands {
     }
   }
 
+  /** Answers the clients that have left with an error. */
+  withdrawAbandoned(line: string): void {
+    for (const command of this.#waiting.filter(({ client }) => client.closing?.hasLeft([]))) {
+      command.client.closing?.withdrawn();
+      this.#fail(command, line);
+    }
+  }
+
   /** On the leader, aborts the uploads of nodes that are presumably lost for good. */
   abortLost(peers: readonly PeerStatus[]): void {
     const { run, stateMachine, log } = this.#host;

@@ -15,6 +15,9 @@ export class TestClient implements CoordinatorClient {
   isHeldBack = false;
   /** Whether its connection is closed. */
   closed = false;
+  /** Whether it has ended its side of the connection. */
+  hasEnded = false;
+  readonly closing = { hasLeft: () => this.closed || this.hasEnded, withdrawn: () => undefined };
   output = '';
   readonly #coordinator: Coordinator;
   #onSettled: () => void = () => undefined;

@@ -103,8 +103,8 @@ export class Call {
     const { session } = this;
     const ageMs = nowMs - this.#startedMs;
     // A client may end its side and still read, but one that has died looks the same.
-    if (session?.gate.hasClientEnded === true && ageMs > serverLimits.leftClientMs)
-      session.destroy();
+    const hasLeft = session?.gate.hasClientEnded === true && ageMs > serverLimits.leftClientMs;
+    if (hasLeft && !session.input.hasUnrun) session.destroy();
     if (session?.closed === true || this.#isCancelled?.() === true) return abandoned;
     if (this.#wait !== null) return nowMs >= this.#wait.endMs ? this.#wait.error() : null;
     return this.#timeoutMs > 0 && this.workMs - this.#excusedMs >= this.#timeoutMs

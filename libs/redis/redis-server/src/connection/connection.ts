@@ -34,6 +34,11 @@ export interface ConnectionListener {
   readonly drained: () => void;
   /** The client sends nothing more, but still reads. */
   readonly ended: () => void;
+  /**
+   * The client reads no more, so all output is dropped. What it has sent still arrives, and `ended`
+   * follows. The connection stays until `end` or `destroy`.
+   */
+  readonly broken?: () => void;
   /** It is called once, and never from within a method of the connection. */
   readonly closed: () => void;
 }

@@ -11,6 +11,8 @@ const hasDescriptors = !('bun' in process.versions || 'deno' in process.versions
  * when the call returns, so the caller can reuse its buffer at once.
  */
 export class DirectWrites {
+  /** Whether a write has found that the other side has closed the connection. */
+  isRefused = false;
   readonly #socket: Socket;
   /** It is negative with TLS, on Windows, and for a stream that is no socket of the system. */
   readonly #descriptor: number;
@@ -36,7 +38,9 @@ export class DirectWrites {
       return (
         this.#socket.tryWrite?.(bytes, length) ?? writeSync(this.#descriptor, bytes, 0, length)
       );
-    } catch {
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      this.isRefused = code === 'EPIPE' || code === 'ECONNRESET';
       // The stream waits if the system's buffer is full, and meets and handles any other error.
       return 0;
     }

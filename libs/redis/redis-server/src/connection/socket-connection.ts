@@ -34,7 +34,13 @@ export class SocketConnection implements Connection {
   readonly localAddress: string;
   readonly #socket: ClientSocket;
   readonly #direct: DirectWrites;
-  #closed: (() => void) | null = null;
+  /** It is null before `listen`, and once the close has been reported. */
+  #listener: ConnectionListener | null = null;
+  /** Whether the client takes no more output. */
+  #isBroken = false;
+  /** Whether an error has closed the socket. The session then decides when the connection ends. */
+  #hasFailed = false;
+  #isEnding = false;
 
   /** @param unixSocket the path of the Unix socket; null for TCP */
   constructor(socket: ClientSocket, unixSocket: string | null) {
@@ -50,31 +56,39 @@ export class SocketConnection implements Connection {
   }
 
   get unsentBytes(): number {
-    return this.#socket.writableLength;
+    return this.#isBroken ? 0 : this.#socket.writableLength;
   }
 
   get unreadBytes(): number {
     return this.#socket.readableLength;
   }
 
-  listen({ received, drained, ended, closed }: ConnectionListener): void {
+  listen(listener: ConnectionListener): void {
+    const { received, drained, ended } = (this.#listener = listener);
     const socket = this.#socket;
     receive(socket, received);
     socket.lendInput?.(received);
     socket.on('drain', drained);
-    this.#closed = closed;
-    socket.on('error', () => this.destroy());
+    socket.on('error', () => this.#failed());
     socket.on('end', ended);
-    socket.on('close', () => this.#reportClosed());
+    socket.on('close', () => {
+      if (!this.#hasFailed) this.#reportClosed();
+    });
     socket.resume();
   }
 
   write(bytes: string | Buffer): void {
-    this.#socket.write(bytes, 'latin1');
+    if (!this.#isBroken) this.#socket.write(bytes, 'latin1');
   }
 
   tryWrite(bytes: Buffer, length: number): number {
-    return this.#direct.write(bytes, length);
+    if (this.#isBroken) return length;
+    const sent = this.#direct.write(bytes, length);
+    if (!this.#direct.isRefused) return sent;
+    // The stream would close the socket, with the input that the system still has.
+    this.#isBroken = true;
+    queueMicrotask(() => this.#reportBroken());
+    return length;
   }
 
   poll(done: () => void): void {
@@ -95,6 +109,8 @@ export class SocketConnection implements Connection {
   }
 
   end(): void {
+    this.#isEnding = true;
+    if (this.#isBroken) return this.destroy();
     // Without unread input, the system sends the rest after the close, so no shutdown is needed.
     if (this.#socket.readableEnded && this.#direct.isReady) this.#socket.destroy();
     else this.#socket.destroySoon();
@@ -106,9 +122,27 @@ export class SocketConnection implements Connection {
     queueMicrotask(() => this.#reportClosed());
   }
 
+  /** The socket is of no more use, but the commands that it has brought must still run. */
+  #failed(): void {
+    const socket = this.#socket;
+    if (this.#isEnding) return this.destroy();
+    this.#isBroken = this.#hasFailed = true;
+    socket.removeAllListeners('data').destroy();
+    this.#reportBroken();
+    while (this.#listener !== null && socket.readableLength > 0) {
+      this.#listener.received(socket.read(socket.readableLength) as Buffer, false);
+    }
+    this.#listener?.ended();
+  }
+
+  #reportBroken(): void {
+    this.#listener?.broken?.();
+    this.#listener?.drained();
+  }
+
   #reportClosed(): void {
-    const closed = this.#closed;
-    this.#closed = null;
-    closed?.();
+    const listener = this.#listener;
+    this.#listener = null;
+    listener?.closed();
   }
 }

@@ -48,6 +48,7 @@ export class Admission {
   admit(command: RegisteredCommand, args: readonly string[]): Route {
     const session = this.session;
     const { context, destination, publisher, pipeline } = session;
+    if (session.closing.isBroken && this.isOnlyForReply(command)) return refused;
     if (publisher.isPlainDue && publisher.holds(command)) return later;
     let refusal = this.refusalOfClient(command, args);
     if (refusal === later) return later;
@@ -105,6 +106,11 @@ export class Admission {
       context.clock.atEndOfTurn(() => (this.hasCaughtUp = false));
     });
     return true;
+  }
+
+  /** In MULTI and with a wait, even a read decides whether later commands run. */
+  private isOnlyForReply({ data, write, blocking }: RegisteredCommand): boolean {
+    return data !== null && !write && !blocking && !this.session.transactions.isOpen;
   }
 
   private awaitsExpiry(command: RegisteredCommand, args: readonly string[]): boolean {

@@ -8,7 +8,7 @@ export type Route = number | object;
 export const here = -1;
 /** The command must come again when the session's barrier has fallen. */
 export const later = -2;
-/** The command has got its error. */
+/** The command has got its error, or needs no reply. */
 export const refused = -3;
 
 /** Where the commands of a session run: all on this node (`LocalDestination`), or in shards. */
@@ -53,6 +53,12 @@ export interface Destination {
   divert?(): void;
   /** Goes on with the replies that the client can take by now. */
   resume?(): void;
+  /** Tells the shards that the client has left, so that they withdraw what waits for a leader. */
+  clientLeft?(): void;
+  /** For a proxy: whether the client that has sent this call has left its own process. */
+  hasLeft?(args: readonly string[]): boolean;
+  /** For a proxy: whether it serves many clients. */
+  readonly isShared?: boolean;
   /** Drops the client's calls and state. */
   close?(): void;
   /**

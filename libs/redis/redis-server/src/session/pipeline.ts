@@ -32,6 +32,7 @@ interface PipelineClient {
   readonly isProxy: boolean;
   readonly traffic: { readonly bytesIn: number; readonly lastInputMs: number };
   readonly input: Readonly<{ unrunBytes: number } & Record<InputFlag, boolean>>;
+  readonly closing: { hasLeft(): boolean };
   readonly output: { readonly placeholders: object | null };
   readonly transactions: {
     readonly isRunning: boolean;
@@ -68,6 +69,11 @@ export class Pipeline {
     this.mayFollowWrite = isRest;
   }
 
+  /** No further command of the connection may use data. */
+  refuseRest(): void {
+    this.refusedBytes = Infinity;
+  }
+
   /** The error line for the command that was read last, or null if it may run. */
   refusalOf(command: RegisteredCommand): string | null {
     if (this.refusedBytes === 0) return null;
@@ -97,13 +103,17 @@ export class Pipeline {
 
   /** Takes the line of an error when it is written, and returns what the client gets. */
   errorLine(line: string): string {
-    const { transactions, output, input, traffic, isProxy } = this.session;
+    const { transactions, output, input, traffic, closing, isProxy } = this.session;
     if (transactions.isRunning || output.placeholders !== null) return unavailable(line);
     const isLoading = line.startsWith('LOADING ');
     if (nothingRan.test(line)) this.refusals++;
     const hasOtherWrite = this.mayFollowWrite || (this.writes > 0 && this.commands > 1);
     const keepsCode = !isLoading || !hasOtherWrite || isProxy;
-    if ((isLoading && keepsCode) || (input.isStalled && (isLoading || timeOut.test(line))))
+    const isOutage = isLoading || timeOut.test(line);
+    if (
+      (isLoading && keepsCode) ||
+      (isOutage && (input.isStalled || (!isProxy && closing.hasLeft())))
+    )
       this.refusedBytes = Math.max(this.refusedBytes, traffic.bytesIn);
     return keepsCode ? line : unavailable(line);
   }

@@ -1,4 +1,5 @@
 import type { Connection } from '../connection/connection.ts';
+import { lacksLeader } from './session-wait.ts';
 import type { Session } from './session.ts';
 
 /** How long a client may be idle before it has read its last replies. */
@@ -10,6 +11,8 @@ export class SessionClosing {
   hasBegun = false;
   /** Whether the connection is closed. No further output counts as sent. */
   isClosed = false;
+  /** Whether the client reads no more. Its commands still run, and their replies are dropped. */
+  isBroken = false;
   readonly #session: Session;
   readonly #connection: Connection;
   #isSendingLastReplies = false;
@@ -30,6 +33,34 @@ export class SessionClosing {
     // A client that never reads its last replies must not keep the connection forever.
     if (!this.#isSendingLastReplies) this.#connection.closeWhenStalled(lastReplyMs);
     this.#isSendingLastReplies = true;
+  }
+
+  /** See `Closing` in `@kiwi/coordinator`. */
+  hasLeft(args: readonly string[] = []): boolean {
+    const { gate, destination } = this.#session;
+    const hasLeftHere = this.isClosed || this.isBroken || gate.hasClientEnded;
+    return hasLeftHere || destination.hasLeft?.(args) === true;
+  }
+
+  withdrawn(): void {
+    const { destination, pipeline } = this.#session;
+    if (destination.isShared !== true) pipeline.refuseRest();
+  }
+
+  /** The client sends nothing more. If it has given up, it may send its commands again elsewhere. */
+  clientLeft(): void {
+    const { context, destination, pipeline, unanswered } = this.#session;
+    if (lacksLeader(context)) pipeline.refuseRest();
+    if (unanswered > 0) destination.clientLeft?.();
+  }
+
+  connectionBroke(): void {
+    const session = this.#session;
+    if (this.isClosed || this.isBroken) return;
+    this.isBroken = true;
+    if (session.waitsForClient || session.downstream !== null) return session.destroy();
+    session.output.discard();
+    this.clientLeft();
   }
 
   connectionClosed(): void {

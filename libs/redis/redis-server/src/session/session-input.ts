@@ -25,6 +25,7 @@ interface InputClient {
   readonly isEnding: boolean;
   readonly isBlocked: boolean;
   readonly waitsForClient: boolean;
+  readonly closing: { readonly isBroken: boolean; clientLeft(): void };
   readonly parser: RequestParser;
   readonly gate: InputGate;
   readonly reply: SessionReply;
@@ -177,6 +178,7 @@ export class SessionInput {
     // A waiting command must not remove any data, because nobody is left to receive it.
     if (this.session.waitsForClient) this.session.destroy();
     this.session.gate.hasClientEnded = true;
+    this.session.closing.clientLeft();
     this.process();
   }
 
@@ -199,6 +201,7 @@ export class SessionInput {
     if (!this.awaitsExec()) this.session.output.flush();
     // The command was held until after the client had left, as on a node that catches up.
     if (this.session.gate.hasClientEnded && this.session.isBlocked) this.session.destroy();
+    else if (this.session.closing.isBroken && this.session.waitsForClient) this.session.destroy();
   }
 
   /** A client that has sent EXEC needs no QUEUED before its reply, which saves a system call. */

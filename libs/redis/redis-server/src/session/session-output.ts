@@ -146,7 +146,7 @@ export class SessionOutput {
     const session = this.session;
     const { reply } = session;
     if (session.closed || this.placeholders !== null) return;
-    if (reply.isDropped) reply.discard();
+    if (reply.isDropped || reply.isAbandoned) reply.discard();
     if (session.turnBacks?.hasAny === true) session.destination.divert?.();
     session.pipeline.checkFirst(reply);
     if (this.pushes.length > 0) this.sendMessages(this.pushes.splice(0));

@@ -4,7 +4,7 @@ import type { Services } from './server-context.ts';
 
 interface RepliedClient extends Caller {
   readonly context: Services<'statistics'>;
-  readonly closed: boolean;
+  readonly closing: { readonly isClosed: boolean; readonly isBroken: boolean };
   readonly isBlocked: boolean;
   readonly unanswered: number;
   readonly publisher: { outcomeUnknown(): void };
@@ -41,7 +41,8 @@ export class SessionReply extends CountedReply {
   }
 
   get isAbandoned(): boolean {
-    return this.#session.closed;
+    const { isClosed, isBroken } = this.#session.closing;
+    return isClosed || isBroken;
   }
 
   override error(line: string): void {

@@ -138,9 +138,17 @@ export class SessionWait {
 
 /** Whether this process has not heard of the cluster for the time-out of a request. */
 export function isStranded({ coordinator, shards }: WaitContext): boolean {
-  // No client depends on a group that is not in use, and a new one has no leader at first.
-  if (shards === null || (shards.isServing && shards.index < shards.count))
-    return coordinator.isStranded;
+  if (shards === null || isInUse(shards)) return coordinator.isStranded;
   // A process that only forwards has no leader, but asks shard 0 for the users every second.
   return shards.users.failingMs >= coordinator.requestTimeoutMs;
+}
+
+/** Whether the writes that run in this process must wait for a leader now. */
+export function lacksLeader({ coordinator, shards }: WaitContext): boolean {
+  return (shards === null || isInUse(shards)) && coordinator.leader === null;
+}
+
+/** No client depends on a group that is not in use, and a new one has no leader at first. */
+function isInUse({ isServing, index, count }: NonNullable<WaitContext['shards']>): boolean {
+  return isServing && index < count;
 }

@@ -142,6 +142,7 @@ export class Session implements Client, CoordinatorClient {
       received: (bytes, isLent) => this.input.received(bytes, isLent),
       drained: () => this.drained(),
       ended: () => this.input.ended(),
+      broken: () => this.closing.connectionBroke(),
       closed: () => this.closing.connectionClosed(),
     });
   }

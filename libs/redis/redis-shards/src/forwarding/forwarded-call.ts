@@ -79,7 +79,7 @@ export class ForwardedCall extends OrderedCall {
   sequence = 0;
   /** The name of a pop at the proxy that has it. Empty if that proxy knows no names. */
   popName = '';
-  /** Since when no member accepts it, in monotonic ms. */
+  /** Since when it waits for a member that answers, in monotonic ms; see `Stranding`. */
   strandedSinceMs: number | null = null;
   /** Whether a member was lost that may have executed it. */
   isInDoubt = false;
@@ -122,4 +122,9 @@ export class ForwardedCall extends OrderedCall {
     this.turnedBackMs = null;
     this.onWaiting?.();
   }
+}
+
+export function cancelWithdrawal(call: ForwardedCall): void {
+  call.onEnded?.(false);
+  call.onEnded = call.replyIfDropped = null;
 }

@@ -15,9 +15,10 @@ import { Queue } from '@kiwi/redis-server';
 import { textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import type { Fence } from '@kiwi/state-machine';
+import { outcomeUnknown } from '../replies.ts';
+import type { ChannelOwner } from './channel-owner.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
-import { outcomeUnknown } from './shard-channel.ts';
-import type { ChannelOwner, ShardChannel } from './shard-channel.ts';
+import type { ShardChannel } from './shard-channel.ts';
 import type { LaneClient, SharedLane } from '../lanes/shared-lane.ts';
 
 /** A deeper pipeline gains nothing from a lane. */
@@ -28,7 +29,10 @@ const callsAfterMixing = 256;
 const callsAfterOverflow = 65_536;
 
 /** The client's side of its lanes. */
-export interface LaneOwner extends Pick<ChannelOwner, 'stateVersion' | 'progressed' | 'gaveUp'> {
+export interface LaneOwner extends Pick<
+  ChannelOwner<ShardChannel>,
+  'stateVersion' | 'progressed' | 'gaveUp'
+> {
   /** The `proxyRequest.from` that names the client. */
   originRequest(): string;
   /** Null if the client cannot share a lane now. */
@@ -47,6 +51,8 @@ export class LaneChannel implements LaneClient {
   private chosenFor = { kind: '', stateVersion: -1, routedAt: null as number | null };
   private readonly inLane = new Queue<ForwardedCall>();
   private behind: ForwardedCall[] = [];
+  /** The last `tick` at which calls were waiting there, in monotonic ms. */
+  private behindMs: number | null = null;
   private unsharedCalls = 0;
   /** Whether the client has left with calls in a lane. */
   private isAbandoned = false;
@@ -77,6 +83,22 @@ export class LaneChannel implements LaneClient {
     else this.own.send(call);
   }
 
+  /** See `ShardChannel.tick`. */
+  tick(nowMs: number): void {
+    this.own.tick(nowMs);
+    if (this.behind.length === 0) return;
+    if (this.behindMs === null) this.own.stranding.end();
+    this.own.stranding.tick((this.behindMs = nowMs));
+  }
+
+  /** Tells the proxies that have calls of the client, or may get some. */
+  clientLeft(): void {
+    this.origin = this.owner.originRequest();
+    this.own.stranding.hasClientLeft = true;
+    this.own.tell(this.origin);
+    if (this.inLane.length > 0) this.lane?.name(this);
+  }
+
   /** Drops the calls that have not left. */
   close(): void {
     this.behind = [];
@@ -92,7 +114,11 @@ export class LaneChannel implements LaneClient {
     else {
       if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) this.leaveWriteWith(proxy);
       call.answer(reply);
+      const { behindMs, own } = this;
+      if (type === '-' && behindMs !== null && own.stranding.isTimeOut(reply, behindMs))
+        for (const next of this.behind.splice(0)) own.giveUp(next);
     }
+    this.behindMs = null;
     if (this.inLane.length === 0 && this.behind.length > 0) this.sendBehind();
   }
 
@@ -155,6 +181,7 @@ export class LaneChannel implements LaneClient {
   }
 
   private sendBehind(): void {
+    this.behindMs = null;
     for (const call of this.behind.splice(0)) this.own.send(call);
   }
 }

@@ -5,12 +5,12 @@ import { encodeRequest, proxyRequest } from '../proxy/proxy-protocol.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import { ShardChannel } from './shard-channel.ts';
-import type { ChannelOwner } from './shard-channel.ts';
+import type { ChannelOwner } from './channel-owner.ts';
 
 const retryMs = 1_000;
 
 const ignore = (): void => undefined;
-const nobody: ChannelOwner = {
+const nobody: ChannelOwner<ShardChannel> = {
   stateVersion: 0,
   stateFor: () => '',
   subscriptionsFor: () => [],

@@ -12,6 +12,7 @@ import type { SharedLane } from '../lanes/shared-lane.ts';
 import type { SharedLanes } from '../lanes/shared-lanes.ts';
 import {
   encodeRequest,
+  leftMark,
   proxyNotice,
   proxyRequest,
   sharedStateRequest,
@@ -25,7 +26,7 @@ import { putBackLostPop } from './lost-pop.ts';
 import type { LostWrite } from '../loan-protocol.ts';
 import { ReplyOrder } from './reply-order.ts';
 import { ShardChannel } from './shard-channel.ts';
-import type { ChannelOwner } from './shard-channel.ts';
+import type { ChannelOwner } from './channel-owner.ts';
 
 /**
  * Up to this size, replies wait for the rest of their pipeline, so that they leave in one write.
@@ -45,7 +46,7 @@ interface Retrier {
  * The channels of one client, one for each shard that it uses. A client that listens to messages
  * has a proxy in every shard, because they may come from any of them.
  */
-export class SessionChannels implements ChannelOwner, LaneOwner {
+export class SessionChannels implements ChannelOwner<ShardChannel>, LaneOwner {
   readonly network: ShardNetwork;
   readonly order: ReplyOrder;
   /** The table by which the client's commands are routed; see {@link takeTable}. */
@@ -59,6 +60,7 @@ export class SessionChannels implements ChannelOwner, LaneOwner {
   /** The shards without slots whose proxies are being replaced, so that no message is lost. */
   readonly attaching = new Set<number>();
   private isClosing = false;
+  private hasClientLeft = false;
   private readonly session: Session;
   private readonly lanes: SharedLanes;
   private readonly channels: LaneChannel[] = [];
@@ -255,17 +257,31 @@ export class SessionChannels implements ChannelOwner, LaneOwner {
     this.isClosing = false;
   }
 
+  /** See `Destination.clientLeft`. */
+  clientLeft(): void {
+    this.hasClientLeft = true;
+    this.channels.forEach((channel) => channel.clientLeft());
+  }
+
+  /** See `ShardChannel.tick`. */
+  tick(nowMs: number): void {
+    this.channels.forEach((channel) => channel.tick(nowMs));
+  }
+
   /** Lets the shards go on whose replies the client can take by now. */
   resume(): void {
     if (this.paused.size > 0) for (const channel of this.paused) this.throttle(channel);
   }
 
   stateFor(shard: number): string {
-    return stateRequest(this.session, this.isDistant(shard));
+    const state = stateRequest(this.session, this.isDistant(shard));
+    return this.hasClientLeft ? state + this.originRequest() : state;
   }
 
   originRequest(): string {
-    return encodeRequest(proxyRequest.from, this.session.address, this.session.attributes.name);
+    const { address, attributes } = this.session;
+    const marks = this.hasClientLeft ? [leftMark] : [];
+    return encodeRequest(proxyRequest.from, address, attributes.name, ...marks);
   }
 
   laneFor(shard: number, carriesReads: boolean): SharedLane | null {
@@ -348,6 +364,7 @@ export class SessionChannels implements ChannelOwner, LaneOwner {
 
   private add(shard: number): LaneChannel {
     const own = new ShardChannel(shard, this.network, this, this.session.context);
+    own.stranding.hasClientLeft = this.hasClientLeft;
     return (this.channels[shard] = new LaneChannel(shard, own, this));
   }
 

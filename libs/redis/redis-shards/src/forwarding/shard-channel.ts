@@ -26,15 +26,14 @@
  * - A read that is repeated never sees a later write of its client.
  * - `-CLUSTERDOWN` is never the reply to a write that may have run.
  *
- * Time only limits how long the channel tries.
+ * Time only limits how long the channel tries (`stranding.ts`).
  */
 import { Queue } from '@kiwi/redis-server';
-import type { Publisher, ServerEnvironment } from '@kiwi/redis-server';
+import type { ServerEnvironment } from '@kiwi/redis-server';
 import { byteString, contentOf, ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
 import { retryWindowMs } from '@kiwi/state-machine';
-import type { Fence } from '@kiwi/state-machine';
 import {
   encodeRequest,
   parseIntroduction,
@@ -42,9 +41,13 @@ import {
   proxyRequest,
   turnedBackReply,
 } from '../proxy/proxy-protocol.ts';
+import { notExecuted, outcomeUnknown, positionUnknown } from '../replies.ts';
 import type { ShardNetwork } from '../shard-network.ts';
+import type { ChannelOwner } from './channel-owner.ts';
+import { cancelWithdrawal } from './forwarded-call.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
 import { LostWrites } from './lost-writes.ts';
+import { Stranding } from './stranding.ts';
 
 /** The delay between two attempts grows by this step, up to the maximum. */
 const retryStepMs = 10;
@@ -65,34 +68,9 @@ interface Introduction {
   readonly atMs: number;
 }
 
-/** The client's side of a channel. */
-export interface ChannelOwner {
-  /** Increases whenever `stateFor` may have changed. */
-  readonly stateVersion: number;
-  readonly publisher?: Publisher;
-  /** The request that brings a proxy up to date. */
-  stateFor(shard: number): string;
-  /** The requests that give a new proxy the client's subscriptions. */
-  subscriptionsFor(shard: number): readonly Buffer[];
-  /** Whether the client needs a proxy even while it sends nothing. */
-  needsProxy(shard: number): boolean;
-  notice(shard: number, notice: string): void;
-  /** Calls may have got their replies. */
-  progressed(channel: ShardChannel): void;
-  /** A proxy is gone, with everything that it watched and tracked. */
-  proxyLost(shard: number): void;
-  /** The pop with this name may have taken elements. `proxy` is null if it is not lost itself. */
-  popLost?(shard: number, proxy: Fence | null, name: string): void;
-  /** A pop has its reply. `settle` hears whether the client gets it. */
-  popAnswered?(settle: (isSent: boolean) => void): void;
-  /** The call has not run, and must be routed again. */
-  turnedBack?(shard: number, call: ForwardedCall): void;
-  /** The channel has answered a call itself, because no proxy has. */
-  gaveUp(call: ForwardedCall): void;
-}
-
 export class ShardChannel {
   readonly lostWrites = new LostWrites();
+  readonly stranding: Stranding;
   /** Increases with each proxy. */
   epoch = 0;
   /** What has arrived since the channel was last idle. */
@@ -100,7 +78,7 @@ export class ShardChannel {
   isAccepted = false;
   private readonly shard: number;
   private readonly network: Members;
-  private readonly owner: ChannelOwner;
+  private readonly owner: ChannelOwner<ShardChannel>;
   private readonly environment: Environment;
   /** The calls without a reply. The present proxy has received the first `sent` of them. */
   private readonly calls = new Queue<ForwardedCall>();
@@ -131,12 +109,13 @@ export class ShardChannel {
   constructor(
     shard: number,
     network: Members,
-    owner: ChannelOwner,
+    owner: ChannelOwner<ShardChannel>,
     { clock, random, serialsFrom = 0 }: Environment,
   ) {
     this.shard = shard;
     this.network = network;
     this.owner = owner;
+    this.stranding = new Stranding(network);
     this.environment = { clock, random };
     this.lastPop = this.lastSequence = this.answeredSequence = serialsFrom;
   }
@@ -153,9 +132,26 @@ export class ShardChannel {
 
   send(call: ForwardedCall): void {
     if (this.isRemote && this.hasShorterPath()) this.dropProxy();
-    if (this.calls.length === 0) this.receivedBytes = 0;
+    if (this.calls.length === 0) {
+      this.receivedBytes = 0;
+      this.stranding.end();
+    } else if (this.stranding.isLimiting) call.strandedSinceMs = this.environment.clock.now();
     this.calls.push(call);
     this.connect();
+  }
+
+  /** Call it ten times a second while the client has calls without a reply. */
+  tick(nowMs: number): void {
+    const call = this.awaited;
+    if (call === undefined) return;
+    this.stranding.tick(nowMs);
+    if (this.stream !== null && this.stranding.isOverdue(call, nowMs)) this.closed(false);
+  }
+
+  /** Answers a call that no proxy has now. */
+  giveUp(call: ForwardedCall): void {
+    call.answer(call.isInDoubt ? outcomeUnknown(this.shard) : notExecuted(this.shard));
+    this.owner.gaveUp(call);
   }
 
   /** Sends a request without a reply to the present proxy, if there is one. */
@@ -236,6 +232,7 @@ export class ShardChannel {
   }
 
   setPaused(isPaused: boolean): void {
+    this.stranding.end();
     if (isPaused) this.stream?.pause();
     else this.stream?.resume();
   }
@@ -317,10 +314,15 @@ export class ShardChannel {
 
   /** After an error, the next call tries again. */
   private fenceAnswered(line: string): void {
-    if (line[0] === '+') return this.lostWrites.fenced();
-    for (const call of this.calls.takeAll()) {
-      call.answer(call.isInDoubt ? outcomeUnknown(this.shard) : notExecuted(this.shard));
-      this.owner.gaveUp(call);
+    if (line[0] === '+') this.lostWrites.fenced();
+    else this.giveUpUnsent();
+  }
+
+  private giveUpUnsent(): void {
+    if (this.sent === this.calls.length) return;
+    for (const [position, call] of this.calls.takeAll().entries()) {
+      if (position < this.sent) this.calls.push(call);
+      else this.giveUp(call);
     }
   }
 
@@ -378,6 +380,9 @@ export class ShardChannel {
     this.leadingRepliesSeen = 0;
     this.calls.shift();
     this.sent--;
+    const { stranding, environment } = this;
+    if (type === '-' && stranding.isTimeOut(reply, environment.clock.now())) this.giveUpUnsent();
+    stranding.end();
     if (call === this.wideRead) this.wideRead = null;
     if (call.kind === 'read') this.sentReads--;
     else if (type === '-' && textOf(reply).startsWith('-INDETERMINATE')) {
@@ -416,7 +421,10 @@ export class ShardChannel {
   }
 
   private noticed(notice: string): void {
-    if (notice[0] === proxyNotice.waiting) return this.awaited?.waitBegan(notice.slice(1));
+    if (notice[0] === proxyNotice.waiting) {
+      this.stranding.end();
+      return this.awaited?.waitBegan(notice.slice(1));
+    }
     if (notice !== proxyNotice.accepted) return this.owner.notice(this.shard, notice);
     this.isAccepted = true;
     this.attempt = 0;
@@ -428,11 +436,11 @@ export class ShardChannel {
     const inFlight = isOrderly ? 0 : this.sent;
     const lastChange = calls.slice(0, inFlight).findLastIndex(({ kind }) => kind !== 'read');
     if (lastChange >= 0) this.lostWrites.leftWithProxy();
+    this.stranding.proxyLost(calls, nowMs, isOrderly && this.isAccepted);
     for (const [position, call] of calls.entries()) {
       if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
       if (call.isInDoubt && call.popName !== '' && this.lostWrites.proxy !== null)
         this.owner.popLost?.(this.shard, this.lostWrites.proxy, call.popName);
-      if (this.isAccepted || call.strandedSinceMs === null) call.strandedSinceMs = nowMs;
       const mayHaveBegun = this.isAccepted && position < this.sent;
       if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
       const isOvertaken = call.kind === 'read' && position < lastChange;
@@ -458,7 +466,7 @@ export class ShardChannel {
 
   /** Returns null when the call goes to another member. */
   private finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
-    const isLate = nowMs - (call.strandedSinceMs ?? nowMs) >= this.network.requestTimeoutMs;
+    const isLate = this.stranding.isLate(call, nowMs);
     if (!call.isInDoubt) {
       const isInVain = isLate || call.silences >= silencesMax;
       return call.replyIfDropped ?? (isInVain ? notExecuted(this.shard) : null);
@@ -487,21 +495,4 @@ export class ShardChannel {
       action();
     });
   }
-}
-
-function cancelWithdrawal(call: ForwardedCall): void {
-  call.onEnded?.(false);
-  call.onEnded = call.replyIfDropped = null;
-}
-
-function notExecuted(shard: number): string {
-  return `-CLUSTERDOWN No member of shard ${shard} answered; the command was not executed\r\n`;
-}
-
-function positionUnknown(shard: number): string {
-  return `-CLUSTERDOWN A member of shard ${shard} was lost before it had told the position in the stream; read again from the last id that you know\r\n`;
-}
-
-export function outcomeUnknown(shard: number): string {
-  return `-INDETERMINATE A member of shard ${shard} was lost; the command may or may not take effect\r\n`;
 }

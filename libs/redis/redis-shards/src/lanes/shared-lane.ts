@@ -65,14 +65,17 @@ export class SharedLane {
   }
 
   send(client: LaneClient, request: string): void {
-    const { origin } = client;
-    if (origin !== this.lastOrigin) {
-      this.lastOrigin = origin;
-      this.stream.write(origin);
-    }
+    this.name(client);
     this.stream.write(request);
     this.clients.push(client);
     this.isUsed = true;
+  }
+
+  /** Tells the proxy whose calls follow, or that a client has left. */
+  name({ origin }: LaneClient): void {
+    if (origin === this.lastOrigin) return;
+    this.lastOrigin = origin;
+    this.stream.write(origin);
   }
 
   /** Takes no more calls, and ends when the proxy has answered what it has begun. */

@@ -36,6 +36,8 @@ export class ProxyDestination extends LocalDestination {
 
   /** The slots that the next command sees. Null: all that the shard has. */
   private narrowedTo: SlotRanges | null = null;
+  /** Whether its client has left, or any client of its lane. */
+  private hasAnyLeft = false;
 
   constructor(session: Session) {
     super(session);
@@ -47,6 +49,20 @@ export class ProxyDestination extends LocalDestination {
 
   override readonly redirects = (): boolean => false;
   override readonly mayRedirect = (): boolean => false;
+
+  get isShared(): boolean {
+    return this.origins !== null;
+  }
+
+  /** The client that was named last has left its own process. */
+  noteLeft(): void {
+    this.hasAnyLeft = true;
+    this.origins?.presentLeft();
+  }
+
+  hasLeft(args: readonly string[]): boolean {
+    return this.hasAnyLeft && (this.origins?.hasLeft(args) ?? true);
+  }
 
   setTicket(ticket: Ticket | null, serialBefore = Infinity): void {
     this.ticket = ticket;

@@ -40,7 +40,7 @@ export const proxyRequest = {
   introduce: '@introduce',
   /** Makes it the proxy of a `SharedLane`. It answers like `introduce`. */
   share: '@share',
-  /** The address and the name of the client that has sent a lane's next commands. */
+  /** The address and the name of the client that has sent the next commands, then `leftMark`. */
   from: '@from',
   /** The fields of a `Fence`. Answers when it is in the log. */
   fence: '@fence',
@@ -61,6 +61,9 @@ export const proxyRequest = {
   /** As UNLINK in database 0, whatever the user may do. */
   unlink: '@unlink',
 } as const;
+
+/** It ends a `proxyRequest.from` once the client has left. A process of 1.4 ignores it. */
+export const leftMark = 'left';
 
 /** What the extension of a server with shards has in addition. */
 export interface ShardedExtension extends Extension {

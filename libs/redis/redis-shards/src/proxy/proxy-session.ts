@@ -11,7 +11,13 @@ import { ProxyConnection, ProxyForwarder } from './proxy-connection.ts';
 import { ProxyDestination } from './proxy-destination.ts';
 import { ProxyFeeds } from './proxy-feeds.ts';
 import { ProxyMessages, ProxyPublisher, ProxyTracking, notify } from './proxy-messages.ts';
-import { encodeNotice, proxyNotice, proxyRequest, withoutSlots } from './proxy-protocol.ts';
+import {
+  encodeNotice,
+  leftMark,
+  proxyNotice,
+  proxyRequest,
+  withoutSlots,
+} from './proxy-protocol.ts';
 import type { ProxyState, ShardedExtension } from './proxy-protocol.ts';
 
 /** The session in this shard of a client that is connected to another process. */
@@ -72,7 +78,9 @@ export class ProxySession extends Session {
   handle([name, first = '', ...rest]: readonly string[]): false | void {
     switch (name) {
       case proxyRequest.from:
-        return this.#from({ address: first, name: rest[0] ?? '' });
+        this.#from({ address: first, name: rest[0] ?? '' });
+        if (rest[1] === leftMark) this.destination.noteLeft();
+        return;
       case proxyRequest.share:
         this.destination.origins = new LaneOrigins();
         return this.#introduce();

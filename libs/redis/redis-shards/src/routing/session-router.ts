@@ -306,6 +306,10 @@ export class SessionRouter implements Destination {
     this.mover?.progressed();
   }
 
+  clientLeft(): void {
+    this.channels.clientLeft();
+  }
+
   close(): void {
     this.retries.close();
     this.channels.close();

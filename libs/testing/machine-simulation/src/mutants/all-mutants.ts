@@ -26,6 +26,7 @@ import { replicaRecoveryMutants } from './catalog/replica-recovery-mutants.ts';
 import { reshardedReaderMutants } from './catalog/resharded-reader-mutants.ts';
 import { searchMutants } from './catalog/search-mutants.ts';
 import { sessionMutants } from './catalog/session-mutants.ts';
+import { impatientMutants } from './catalog/impatient-mutants.ts';
 import { connectionMutants } from './catalog/connection-mutants.ts';
 import { slownessMutants, totalsMutants } from './catalog/slowness-mutants.ts';
 import { cachingMutants } from './catalog/caching-mutants.ts';
@@ -76,6 +77,7 @@ export const allMutants: readonly Mutant[] = [
   diskMutants,
   slownessMutants,
   connectionMutants,
+  impatientMutants,
   totalsMutants,
   messageMutants,
   checkpointMutants,

@@ -148,7 +148,7 @@ export class SimulatedSocket extends Duplex implements ClientSocket {
       throw new Violation('one reader', `two processes use the socket of ${this.remotePort}`);
     tcp.reader = this.#reader;
     tcp.useIn(this.#loop);
-    if (!tcp.isOpen) this.#loop.after(0, () => this.destroy());
+    if (!tcp.isOpen) this.#loop.after(0, () => this.destroy(new Error('read ECONNRESET')));
   }
 
   #take(chunk: Buffer | null): void {

@@ -11,6 +11,7 @@ import {
   expectReply,
   isForwarder,
   keyOf,
+  longTimeOut,
   neighbourOf,
   reset,
   restartFromCheckpoint,
@@ -25,6 +26,7 @@ const oneMachine = { shards: 2, machines: 1 };
 /** A write to another machine runs once, although its reply is lost and it is repeated. */
 export const forwardedReplyIsLost: Scenario = {
   ...withForwarder,
+  settings: longTimeOut,
   async play(stage, { forwarder }) {
     const client = await clientAt(stage, forwarder);
     await expectReply(client, `INCR ${key}`, 1);
@@ -231,6 +233,7 @@ export const readerIsNotAnswered: Scenario = {
 /** Writes and reads in turn need few round trips, and a repeated read sees no later write. */
 export const alternatingPipeline: Scenario = {
   ...withForwarder,
+  settings: longTimeOut,
   async play(stage, { forwarder }) {
     const client = await clientAt(stage, forwarder);
     await expectReply(client, `SET ${key} 0`, 'OK');

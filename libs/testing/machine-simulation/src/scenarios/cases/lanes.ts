@@ -21,7 +21,7 @@ const key = keyOf(0);
 const oneMachine = { shards: 2, machines: 1 };
 
 /** Two clients whose next reads and writes of this key's shard take lanes. */
-async function sharingClients(
+export async function sharingClients(
   stage: Stage,
   process: SimulatedProcess,
   options: ClientOptions = {},

@@ -21,12 +21,16 @@ async function keepBusy(client: SimulatedClient): Promise<void> {
 }
 
 /** The first busy client stays, so this one is lent once it is busy. */
-async function secondClient(stage: Stage, lender: SimulatedProcess, options: ClientOptions = {}) {
+export async function secondClient(
+  stage: Stage,
+  lender: SimulatedProcess,
+  options: ClientOptions = {},
+) {
   await keepBusy(await clientAt(stage, lender));
   return clientAt(stage, lender, options);
 }
 
-async function lend(client: SimulatedClient, lender: SimulatedProcess): Promise<void> {
+export async function lend(client: SimulatedClient, lender: SimulatedProcess): Promise<void> {
   await keepBusy(client);
   assert.equal(borrowedBy(lender), 1, 'the socket is not lent');
 }

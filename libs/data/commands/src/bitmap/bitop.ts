@@ -126,7 +126,7 @@ function combined(
     return text;
   }
   const value = new ChunkedString();
-  // The first source may have a role of its own. Among the others, one of zeros stands for all such.
+  // The first source may have a role of its own. One empty source stands for all other gaps.
   const [first = '', ...others] = sources;
   let unended = others;
   for (let at = 0; at < length; at += chunkBytes) {

@@ -5,7 +5,7 @@ import type { CommandContext } from '../table/command.ts';
 
 /** With data on disk, a command holds sources up to this share of the budget until its end. */
 const heldShare = 1 / 4;
-/** A value of up to this size may be a copy of a packed one, which fills the heap while it is held. */
+/** A value of up to this size may be a copy of a packed one, which adds to the heap. */
 export const copyBytesMax = 16 * 1024;
 const heldCopiesBytesMax = 16 * 1024 * 1024;
 /** So much of a source is gathered at a time, to be looked up in those that are not held. */

@@ -74,6 +74,8 @@ describe('a command whose arguments multiply its work', () => {
     ['ZRANDMEMBER', ['longZset', '-5000']],
     ['SORT', ['list', 'ALPHA', ...times(50, 'GET', 't*t'), 'STORE', 'to']],
     ['XCLAIM', ['stream', 'g', 'c', '0', ...times(5000, '1'), 'FORCE']],
+    ['XREAD', ['STREAMS', ...times(5000, 'stream'), ...times(5000, '0')]],
+    ['XREADGROUP', ['GROUP', '0', 'c', 'STREAMS', ...times(5000, 'stream'), ...times(5000, '0')]],
     ['XDELEX', ['stream', 'DELREF', 'IDS', '20000', ...times(20_000, '1')]],
     ['KEYS', [`[${long.repeat(4)}]`]],
   ])('%s is refused, and changes nothing', (name, args) => {

@@ -3,8 +3,8 @@ import { CommandError } from '../table/command-error.ts';
 import type { CommandContext } from '../table/command.ts';
 
 // A command may visit each of its values once, because the writes that stored them have paid for
-// that. This file limits the work beyond it, which arguments can multiply at will. The figures follow
-// from content alone, and logs replay with them, so a change needs a new revision.
+// that. This file limits the work beyond it, which arguments can multiply at will. The figures
+// follow from content alone, and logs replay with them, so a change needs a new revision.
 
 /** As much as a script may do without a pause. A unit is about one Lua instruction. */
 const unitsMax = 500_000_000;

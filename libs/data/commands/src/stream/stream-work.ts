@@ -1,6 +1,9 @@
+import { NameSet } from '@kiwi/datatypes';
 import type { ReadonlyStreamValue } from '@kiwi/datatypes';
+import { reservedBytesOf } from '../limits/reserving.ts';
+import { bytesPerUnit, checkWork } from '../limits/work-limit.ts';
 import { keysOf } from '../table/command-keys.ts';
-import type { Work } from '../table/command.ts';
+import type { CommandContext, Work } from '../table/command.ts';
 
 /** Work to look an id up in a group. */
 export const unitsPerLookup = 10;
@@ -15,6 +18,23 @@ export const perStream =
       const value = db.peek(key);
       return typeof value === 'object' && value.type === 'stream' ? sum + work(value, args) : sum;
     }, 0);
+
+/** Work to write an entry into a reply, beyond its bytes. */
+const unitsPerEntry = 50;
+
+/** Throws if a read names its streams so often that all their entries would be too much work. */
+export function checkRepeatedStreams(context: CommandContext, keys: readonly string[]): void {
+  if (keys.length === 1) return;
+  const seen = new NameSet();
+  let units = 0;
+  for (const key of keys) {
+    const value = seen.has(key) ? context.db.peek(key) : undefined;
+    seen.add(key);
+    if (typeof value !== 'object' || value.type !== 'stream') continue;
+    units += unitsPerEntry * value.length + reservedBytesOf(value) / bytesPerUnit;
+  }
+  checkWork(context, units, 'Name each stream once.');
+}
 
 function names(args: readonly string[], option: string): boolean {
   for (let i = 2; i < Math.min(args.length, optionsMax); i++) {

@@ -27,6 +27,7 @@ import type { ReadArguments } from './read-arguments.ts';
 import { ReadLimit } from './read-limit.ts';
 import { streamAt } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
+import { checkRepeatedStreams } from './stream-work.ts';
 import { beginStream, beginStreams, entriesBudget, writeEntries } from './write-entries.ts';
 
 /** Reads any number of `COUNT count`. Infinity without one. Negative counts mean 0. */
@@ -152,6 +153,7 @@ export const xread = streamCommand({
     const request = readArguments(args, 'xread', context.keyspace.revision);
     const { keys, ids, count, blockMs } = request;
     if (blockMs !== null && blockMs > int64Max - context.nowMs) throw timeoutOutOfRange;
+    checkRepeatedStreams(context, keys);
     const starts: StreamId[] = [];
     const found: { key: string; cursor: EntryCursor; countMax: number }[] = [];
     const limit = ReadLimit.of(request, context.keyspace.revision);

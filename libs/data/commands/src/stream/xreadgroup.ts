@@ -18,7 +18,7 @@ import type { ReadArguments } from './read-arguments.ts';
 import { ReadLimit } from './read-limit.ts';
 import { consumerOf, cString, streamAt, streamForWrite } from './stream-at.ts';
 import { streamCommand } from './stream-command.ts';
-import { claimingWork } from './stream-work.ts';
+import { checkRepeatedStreams, claimingWork } from './stream-work.ts';
 import { beginStream, beginStreams, signed } from './write-entries.ts';
 
 const lastIdMeaningless = new CommandError(
@@ -70,6 +70,7 @@ function sourcesOf(context: CommandContext, request: ReadArguments): Source[] {
   const { db, keyspace, nowMs } = context;
   const { keys, group: wanted } = request;
   const after = afterIds(db, request);
+  checkRepeatedStreams(context, keys);
   checkGroupRead(context, request, after);
   const sources: Source[] = [];
   const limit = ReadLimit.of(request, keyspace.revision);

@@ -11,8 +11,8 @@ import { parseExtendedOptions } from './extended-options.ts';
 import { stringAt } from './string-value.ts';
 
 /**
- * Writes the string at a key, or null. Returns its length, or 0 for a number. Returns -1, and writes
- * nothing, for another type.
+ * Writes the string at a key, or null. Returns its length, or 0 for a number. For another type,
+ * it writes nothing and returns -1.
  */
 export function replyWithString(db: Database, key: string, reply: ReplySink): number {
   const value = db.lookupBytes(key);

@@ -21,7 +21,7 @@ const invalidCursor = new CommandError('ERR invalid cursor');
 export interface ScanOptions {
   readonly count: number;
   readonly pattern: string;
-  /** Whether an element matches MATCH. Always true without MATCH. It throws beyond the limit of work. */
+  /** Whether an element matches MATCH, if there is one. It throws beyond the limit of work. */
   matches(element: string): boolean;
   /** The type name given with TYPE, in lower case. Null without TYPE. */
   readonly type: string | null;

@@ -35,7 +35,75 @@ function timesIn(reply: string): number[] {
 
 const recorded = (at = member) => timesIn(at.read('LRANGE b 0 -1'));
 
-describe('TIME in logged scripts', () => {
+function stayBefore(...features: readonly string[]): void {
+  member.machine.features.replaceWith(logFeatures.filter((one) => !features.includes(one)));
+}
+
+describe('the work of scripts', () => {
+  const gaps = (times: number[]) => times.slice(1).map((timeUs, i) => timeUs - (times[i] ?? 0));
+  const busy = ['EVAL', 'for i = 1, 1e5 do end', '0'];
+
+  it('lets at most 200 scripts see one millisecond, as in Redis', () => {
+    apply(records(500));
+    apply(records(500));
+    expect(recorded()).toHaveLength(1000);
+    expect(Math.min(...gaps(recorded()))).toBeGreaterThanOrEqual(5);
+    expect(Math.max(...gaps(recorded()))).toBeLessThan(10);
+  });
+
+  it('advances the clock, but not within a script or transaction', () => {
+    const twice = ['EVAL', `${record[1]} ${busy[1]} ${record[1]}`, '1', 'b'];
+    apply([...framesOf(twice), ...transactionFrames(null, framesOf(record, busy, record))]);
+    apply(records(1));
+    const taken = expect.closeTo(200, -2);
+    expect(gaps(recorded())).toEqual([0, taken, 0, taken]);
+  });
+
+  it('costs a short script that does not ask for the time one microsecond', () => {
+    apply([...framesOf(['EVAL', 'return 1', '0'], ['EVAL', 'return 1', '0']), ...records(1)]);
+    expect(recorded()).toEqual([2]);
+  });
+
+  it('counts for the TTLs and stream ids behind it', () => {
+    const after = framesOf(['PSETEX', 'k', '10', '1'], ['XADD', 's', '*', 'f', 'v']);
+    apply([...framesOf(busy), ...after], 999);
+    expect(member.keyspace.databases[0]?.deadline('k')).toBe(startMs + 11);
+    expect(member.read('XRANGE s - +')).toContain(`${startMs + 1}-0`);
+  });
+
+  it("counts for 2 ms at most, because the leader's clock measures longer work", () => {
+    const long = framesOf(['EVAL', 'for i = 1, 3e6 do end', '0']);
+    apply([...transactionFrames(null, [...long, ...long]), ...records(1)]);
+    while (member.machine.isPaused) member.applyEntry(encodeScriptEntry('continue', startMs));
+    expect(recorded()).toEqual([2_001]);
+  });
+
+  it('is part of a checkpoint', () => {
+    apply(records(300));
+    const restarted = new ShardMember(loadLua);
+    restarted.keyspace.clock.appliedMs = member.keyspace.clock.appliedMs;
+    restarted.machine.load(member.machine.appliedIndex, member.machine.save());
+    apply(records(1), 0, restarted);
+    sequence--;
+    apply(records(1));
+    expect(recorded(restarted)).toEqual(recorded().slice(-1));
+  });
+
+  it('shows no two shards the same microsecond', () => {
+    const source = `${timeInLua} redis.call('RPUSH', KEYS[1], us)`;
+    const times = ['b', 'a'].flatMap((key, index) => {
+      const shard = new ShardMember(loadLua, { index, count: 2 });
+      sequence = 0;
+      apply(framesOf(...Array.from({ length: 50 }, () => ['EVAL', source, '1', key])), 0, shard);
+      return timesIn(shard.read(`LRANGE ${key} 0 -1`));
+    });
+    expect(new Set(times).size).toBe(100);
+  });
+});
+
+describe('TIME in logged scripts, apart from their work', () => {
+  beforeEach(() => stayBefore('ninthRevision'));
+
   it("begins at the entry's timestamp, and advances with each script", () => {
     apply(records(3), 5_998);
     expect(recorded()).toEqual([5_998, 5_999, 6_000]);
@@ -94,7 +162,7 @@ describe('TIME in logged scripts', () => {
   });
 
   it("is the entry's millisecond in a log before the eighth revision", () => {
-    member.machine.features.replaceWith(logFeatures.filter((one) => one !== 'eighthRevision'));
+    stayBefore('eighthRevision', 'ninthRevision');
     apply(records(2), 5_998);
     expect([recorded(), member.machine.save().microsecond]).toEqual([[5_000, 5_000], 0]);
   });
@@ -117,13 +185,14 @@ describe('the commands behind a long script', () => {
   });
 
   it("count them from the entry's timestamp before the eighth revision", () => {
-    member.machine.features.replaceWith(logFeatures.filter((one) => one !== 'eighthRevision'));
+    stayBefore('eighthRevision', 'ninthRevision');
     runLong();
     expect(deadlines()).toEqual([9000, 100]);
   });
 });
 
 describe('TIME outside the log', () => {
+  beforeEach(() => stayBefore('ninthRevision'));
   const next = (afterUs: number) =>
     member.machine.executor.time.nextLocal(startMs * 1000 + afterUs) - startMs * 1000;
 

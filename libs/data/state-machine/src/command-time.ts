@@ -1,17 +1,37 @@
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
+import type { Shard } from '@kiwi/sharding';
 import { clockLeadMaxMs } from './entry/batch-header.ts';
+
+/**
+ * A script that calls TIME takes at least this long. Generators of ids count on the number of
+ * scripts that Redis can run in a millisecond, which is about 200.
+ */
+const timedScriptUs = 5;
+/** About the speed of Lua in Redis, so the clock rarely gains on real time. */
+const unitsPerUs = 500;
+/** An entry pauses after more work than this stands for, and goes on at the leader's time. */
+const workUsMax = 2_000;
+/** Up to this many shards take turns at microseconds. With more, each would get too few. */
+const turnsMax = 16;
 
 /**
  * What TIME returns, in Unix microseconds. Programs use it to name and order their requests, so
  * the scripts of a batch must not share one value.
  *
- * Each logged script or transaction takes the next unused microsecond of the log's clock. That
- * clock cannot run ahead of real time, because either takes longer than a microsecond.
+ * Each logged script or transaction takes the next unused microsecond of the log's clock. As in
+ * Redis, the clock stands still while it runs. From the ninth revision on, the clock then advances
+ * by its work. The leader keeps that from outrunning real time; see `ScriptPace`.
  */
 export class CommandTime {
   /** The next unused microsecond after `clock.appliedMs`, up to 1,000. It is replicated state. */
   microsecond = 0;
+  /** How far the work of scripts has advanced the log's clock since the start of this node. */
+  workedUs = 0;
+  /** The time that the running script or transaction has taken, beyond its first microsecond. */
+  owedUs = 0;
+  /** The time of the running transaction, which all its commands see, as in Redis. Else 0. */
+  transactionUs = 0;
   readonly #keyspace: Keyspace;
   #lastLocalUs = 0;
 
@@ -41,20 +61,52 @@ export class CommandTime {
     return clock.appliedMs * 1000 + this.microsecond++;
   }
 
+  /** The first microsecond from this one on that belongs to this shard. */
+  turnOf({ index, count }: Shard, timeUs: number): number {
+    if (count === 1 || this.#keyspace.revision < revision.ninth) return timeUs;
+    const turns = Math.min(count, turnsMax);
+    return timeUs + (((index % turns) + turns - (timeUs % turns)) % turns);
+  }
+
   /**
-   * The time of a command that runs on this node alone. It is later than any that this node has
-   * returned, unless that came from a wrong clock.
+   * A logged script has done this work. The clock stays as it is until {@link settle}.
+   * @param seenUs what TIME has returned to it, or 0 if it has not asked
+   */
+  charge(units: number, seenUs: number): void {
+    if (this.#keyspace.revision < revision.ninth) return;
+    if (seenUs > 0 && this.transactionUs > 0) this.transactionUs = seenUs;
+    const owedUs = Math.max(this.owedUs, seenUs + timedScriptUs - this.#loggedUs);
+    this.owedUs = Math.min(owedUs + Math.floor(units / unitsPerUs), workUsMax);
+  }
+
+  /** The script or transaction has ended, so the time that it has taken passes. */
+  settle(): void {
+    const afterUs = this.microsecond + this.owedUs;
+    this.advanceTo(this.#keyspace.clock.appliedMs + Math.floor(afterUs / 1000), afterUs % 1000);
+    this.workedUs += this.owedUs + 1;
+    this.owedUs = 0;
+  }
+
+  /**
+   * The time of a command that runs on this node alone. Outside a transaction, it is later than any
+   * that this node has returned, unless that came from a wrong clock.
    *
    * @param clockUs the time by the command's own clock
    */
   nextLocal(clockUs: number): number {
-    const loggedUs = this.#keyspace.clock.appliedMs * 1000 + this.microsecond;
+    if (this.transactionUs > 0 && this.#keyspace.revision >= revision.ninth)
+      return this.transactionUs;
+    const loggedUs = this.#loggedUs;
     const latestUs = clockUs + clockLeadMaxMs * 1000;
     let timeUs = clockUs;
     if (loggedUs <= latestUs) timeUs = Math.max(timeUs, loggedUs);
     if (this.#lastLocalUs < latestUs) timeUs = Math.max(timeUs, this.#lastLocalUs + 1);
     this.#lastLocalUs = timeUs;
     return timeUs;
+  }
+
+  get #loggedUs(): number {
+    return this.#keyspace.clock.appliedMs * 1000 + this.microsecond;
   }
 }
 

@@ -10,6 +10,7 @@ import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
 import type { ReplyEncoder, ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
+import type { Shard } from '@kiwi/sharding';
 import type { CommandChecks } from './command-checks.ts';
 import { CommandTime } from './command-time.ts';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
@@ -102,8 +103,6 @@ export class Executor {
   private effects: EffectRecorder | null = null;
   private feedRecorder: FeedRecorder | null = null;
   private isInTransaction = false;
-  /** As in Redis, all scripts of a transaction see the time at which it began. */
-  private transactionUs = 0;
   private readonly checks: Checks;
   private readonly scriptWork: ScriptWork | null;
   /** The memory that logged commands may take. */
@@ -192,7 +191,7 @@ export class Executor {
    * share one limit of work.
    */
   beginTransaction(): void {
-    this.transactionUs = this.nextLoggedTime();
+    this.time.transactionUs = this.nextLoggedTime();
     this.scriptWork?.transactionBegins();
     this.effects?.beginTransaction();
     this.isInTransaction = true;
@@ -202,6 +201,7 @@ export class Executor {
     this.scriptWork?.transactionEnds();
     this.effects?.endTransaction();
     this.isInTransaction = false;
+    this.time.transactionUs = 0;
     this.endStep();
   }
 
@@ -235,6 +235,7 @@ export class Executor {
     this.isPaused = false;
     this.pausedArgs = null;
     this.isInTransaction = false;
+    this.time.owedUs = this.time.transactionUs = 0;
   }
 
   /** Forgets a read that has paused, because it will run elsewhere. */
@@ -257,9 +258,12 @@ export class Executor {
   }
 
   /** What TIME returns within the script that begins now, in Unix microseconds. */
-  timeOfScript(): number {
+  timeOfScript(shard: Shard): number {
     if (!this.isLogged) return this.time.nextLocal(this.context.nowMs * 1000);
-    return this.isInTransaction ? this.transactionUs : this.nextLoggedTime();
+    return this.time.turnOf(
+      shard,
+      this.isInTransaction ? this.time.transactionUs : this.nextLoggedTime(),
+    );
   }
 
   private nextLoggedTime(): number {
@@ -500,12 +504,15 @@ export class Executor {
   }
 
   /**
-   * A step of the feeds is a command, a script or a transaction, on every member alike. A pause
-   * does not end it.
+   * A step of the feeds and the clock is a command, a script or a transaction, on every member
+   * alike. A pause does not end it.
    */
   private endStep(): void {
-    if (this.feedRecorder === null || this.isInTransaction || this.pausedArgs !== null) return;
-    this.feedRecorder.endStep();
+    if (this.isInTransaction || this.pausedArgs !== null) return;
+    this.feedRecorder?.endStep();
+    if (this.time.owedUs === 0) return;
+    this.time.settle();
+    this.continueEntry();
   }
 
   /**

@@ -230,7 +230,8 @@ export class KiwiStateMachine implements StateMachine {
     this.executor = executor;
     if (options.scripts !== undefined) {
       options.scripts.isLogged = () => executor.isLogged;
-      options.scripts.timeOfScript = () => executor.timeOfScript();
+      options.scripts.timeOfScript = () => executor.timeOfScript(this.slots);
+      options.scripts.time = executor.time;
     }
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);

@@ -20,7 +20,7 @@ export type Reader = View<Executor, 'read' | 'readTogether' | 'takeBack' | 'forg
   View<Executor, 'beginReads' | 'nowMs' | 'tickWanted' | 'isPaused' | 'expect' | 'warm'> &
   View<Executor, 'position' | 'messagesAfter'> &
   View<Executor, 'observe' | 'useEncodingLimits' | 'replyCapacity'> & {
-    readonly time: View<Executor['time'], 'nextLocal'>;
+    readonly time: View<Executor['time'], 'nextLocal' | 'workedUs'>;
     readonly capacity: Figures<Executor['capacity'], 'left' | 'reservedSince'>;
   };
 
@@ -52,7 +52,7 @@ export type UsersView = Figures<
   'onChanged'
 >;
 
-type Scripts = Figures<ScriptEngine, 'commands' | 'list' | 'declaresNoWrites'> &
+type Scripts = Figures<ScriptEngine, 'commands' | 'list' | 'declaresNoWrites' | 'mayCallTime'> &
   View<ScriptEngine, 'observe', 'mayMoveToLog' | 'onDenied' | 'runningMs' | 'liveSubscribers'> & {
     readonly store: Figures<ScriptEngine['store'], 'growthBy'>;
     readonly functions: Figures<ScriptEngine['functions'], 'libraries'> & {

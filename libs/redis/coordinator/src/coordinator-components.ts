@@ -92,7 +92,7 @@ export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfT
   });
   lanes.link.beforeAppend(() => capacityLogging.beforeBatch());
   lanes.link.aroundScripts({
-    prepare: () => subscribers.beforeScript(),
+    prepare: () => foundation.clocks.pace.admits() && subscribers.beforeScript(),
     appended: (batch) => scriptsInFlight.appended(batch),
   });
   return { ...features, forgetting, timeOuts, comparison, capacityLogging };

@@ -7,6 +7,7 @@ import type { FunctionInfo, FunctionLibrary, LuaRevision, ScriptVm } from '@kiwi
 import { LibraryChanges } from './library-changes.ts';
 import type { LibrariesCopy } from './library-changes.ts';
 import { parseLibraryHeader } from './library-header.ts';
+import { callsTime } from './only-reads.ts';
 
 /** The revisions that change what the code of a library computes, from the newest to the oldest. */
 const loadingRevisions = [revision.ninth, revision.fifth];
@@ -44,6 +45,7 @@ export interface StoredLibrary {
   readonly names: NameMap<string>;
   /** The memory of what describes its functions. */
   readonly infoBytes: number;
+  readonly callsTime: boolean;
 }
 
 /** A function and its library. */
@@ -52,6 +54,8 @@ export interface StoredFunction {
   readonly name: string;
   readonly library: FunctionLibrary;
   readonly info: FunctionInfo;
+  /** Whether any function of its library calls TIME. */
+  readonly callsTime: boolean;
 }
 
 /** Why a library is added. One that was accepted before must be accepted again. */
@@ -92,9 +96,10 @@ export class FunctionStore {
 
   /** The exact name comes first, because the first revision accepts names that differ in case. */
   find(name: string, rules: Revision): StoredFunction | undefined {
-    for (const { library } of this.#libraries.values()) {
+    for (const stored of this.#libraries.values()) {
+      const { library } = stored;
       const info = library.functions.get(name);
-      if (info !== undefined) return { name, library, info };
+      if (info !== undefined) return { name, library, info, callsTime: stored.callsTime };
     }
     if (rules < revision.second) return undefined;
     const lowerCase = name.toLowerCase();
@@ -248,5 +253,5 @@ function storedLibrary(name: string, source: string, library: FunctionLibrary): 
     names.set(one.toLowerCase(), one);
     infoBytes += functionBytes + 2 * one.length + (description?.length ?? 0);
   }
-  return { name, source, library, names, infoBytes };
+  return { name, source, library, names, infoBytes, callsTime: callsTime(source) };
 }

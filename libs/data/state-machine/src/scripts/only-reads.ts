@@ -49,6 +49,14 @@ export function onlyReads(source: string, commands: CommandTable): boolean {
   });
 }
 
+/** Any function counts, because scripts often give `redis.call` a shorter name. */
+const timeCall = /(?:\(|call)\s*(?:"time"|'time'|\[\[time\]\])(?!\s*,)/i;
+
+/** Whether a script or library has a call of TIME in which it spells out that name. */
+export function callsTime(source: string): boolean {
+  return timeCall.test(source);
+}
+
 function isRead(name: string, commands: CommandTable): boolean {
   const command = commands.find(name);
   if (command === undefined || command.subcommands !== undefined) return false;

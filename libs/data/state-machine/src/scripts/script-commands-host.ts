@@ -83,6 +83,8 @@ export class ScriptCommandsHost implements ScriptHost {
   readonly #options: ScriptCommandsOptions;
   #deferred: DeferredReply | null = null;
   #hasWritten = false;
+  /** What TIME has returned, or 0 if the script has not called it. */
+  seenUs = 0;
 
   constructor(options: ScriptCommandsOptions) {
     this.#options = options;
@@ -291,8 +293,9 @@ export class ScriptCommandsHost implements ScriptHost {
         reply.bulk(first);
         return;
       case 'time':
+        this.seenUs = this.#options.timeUs;
         reply.array(2);
-        for (const part of timeReply(this.#options.timeUs)) reply.bulk(part);
+        for (const part of timeReply(this.seenUs)) reply.bulk(part);
         return;
       case 'select': {
         const db = /^\d+$/.test(first) ? keyspace.databases[Number(first)] : undefined;

@@ -8,6 +8,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { ScriptVm, sha1 } from '@kiwi/scripting';
 import type { ScriptCall, WasmModule } from '@kiwi/scripting';
 import type { Shard } from '@kiwi/sharding';
+import type { CommandTime } from '../command-time.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { commandPaused } from '../executor.ts';
@@ -22,7 +23,7 @@ import { CompiledScripts } from './compiled-scripts.ts';
 import { userDescribedBy } from './described-user.ts';
 import { functionCommands } from './function-commands.ts';
 import { FunctionStore, luaRevision } from './function-store.ts';
-import { onlyReads } from './only-reads.ts';
+import { callsTime, onlyReads } from './only-reads.ts';
 import { ScriptCommandsHost } from './script-commands-host.ts';
 import type { ScriptCallObserver } from './script-commands-host.ts';
 import { scriptCommands } from './script-commands.ts';
@@ -86,6 +87,8 @@ export class ScriptEngine {
   isLogged: () => boolean = () => true;
   /** What TIME returns within the script that begins now, in Unix microseconds. */
   timeOfScript = (context: CommandContext): number => context.nowMs * 1000;
+  /** The log's clock, which advances with the work of scripts. */
+  time: Pick<CommandTime, 'charge'> | null = null;
   /** Whether a call that is not logged could be logged instead, if it takes long. */
   mayMoveToLog: (args: readonly string[]) => boolean = () => false;
   /** The time that the paused script has been running, in ms. Only FUNCTION STATS shows it. */
@@ -183,6 +186,19 @@ export class ScriptEngine {
     return (script.onlyReads ??= onlyReads(script.source, this.#options.commands()));
   }
 
+  /**
+   * Whether a call of a script or function may read the clock. A node that lags does not know all
+   * scripts yet, so an unknown one may.
+   */
+  mayCallTime(command: string, subject: string): boolean {
+    if (command === 'eval' || command === 'eval_ro') return callsTime(subject);
+    if (command.startsWith('fcall')) {
+      return this.functions.find(subject, newestRevision)?.callsTime !== false;
+    }
+    const script = this.store.find(subject) ?? this.store.find(subject.toLowerCase());
+    return script === undefined || (script.callsTime ??= callsTime(script.source));
+  }
+
   /** Whether the script or function of a call of EVAL, EVALSHA or FCALL declares `no-writes`. */
   declaresNoWrites(command: string, subject: string): boolean {
     if (command === 'fcall') {
@@ -238,6 +254,7 @@ export class ScriptEngine {
   ): void {
     const isLogged = this.isLogged();
     this.work.done(isLogged, units);
+    if (isLogged) this.time?.charge(units, host.seenUs);
     if (!this.#machine().isPaused) return;
     // A read begins again in the log.
     if (!isLogged) this.#machine().abandon();

@@ -33,6 +33,8 @@ export interface KnownScript {
   use: number;
   /** Whether it can only read. Null until this node has looked. */
   onlyReads: boolean | null;
+  /** Whether it calls TIME. Null until this node has looked. */
+  callsTime: boolean | null;
 }
 
 /**
@@ -83,7 +85,7 @@ export class ScriptStore {
   load(sha: string, source: string): void {
     this.#forgetEvaluated(sha);
     if (!this.#loaded.has(sha)) this.#loadedBytes += scriptBytes(source);
-    this.#loaded.set(sha, { sha, source, use: Infinity, onlyReads: null });
+    this.#loaded.set(sha, { sha, source, use: Infinity, onlyReads: null, callsTime: null });
   }
 
   /**
@@ -93,7 +95,7 @@ export class ScriptStore {
   used(sha: string, source: string, limitsBytes = false): void {
     if (this.#loaded.has(sha)) return;
     const known = this.#evaluated.get(sha);
-    const script = known ?? { sha, source, use: 0, onlyReads: null };
+    const script = known ?? { sha, source, use: 0, onlyReads: null, callsTime: null };
     // The script of the last use is at the end already, and moving it makes V8 rebuild the map.
     if (known?.use !== this.#uses) {
       if (!this.#evaluated.delete(sha)) this.#evaluatedBytes += scriptBytes(source);

@@ -140,8 +140,9 @@ export class TimeOuts {
   #failIn(batch: WriteBatch, position: number, operation: Operation, wasSent: boolean): void {
     if (wasSent) batch.operations[position] = unheard(operation);
     else batch.withdraw(position);
-    const mayTakeEffect =
-      wasSent && operation.kind === 'write' && operation.submission?.onlyReads !== true;
+    const onlyReads =
+      operation.submission?.onlyReads ?? operation.command?.flags.includes('readonly');
+    const mayTakeEffect = wasSent && operation.kind === 'write' && onlyReads !== true;
     this.#timedOut[mayTakeEffect ? 'outcomeUnknown' : 'notExecuted']++;
     const refusal = this.#host.consensus.suspension?.writeRefusal ?? this.#notExecuted;
     this.#host.answered.fail(operation, mayTakeEffect ? outcomeUnknown : refusal, true);

@@ -3,6 +3,7 @@ import { clockLeadMaxMs } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import { LogClock } from './log-clock.ts';
 import { clockToleranceMs, MemberClocks } from './member-clocks.ts';
+import { ScriptPace } from './script-pace.ts';
 
 /** Shorter differences are not logged, because the members notice a step at different times. */
 const lastingMs = 2_000;
@@ -10,7 +11,7 @@ const lastingMs = 2_000;
 const warnEveryMs = 600_000;
 
 export interface ClocksHost extends Host<
-  'clock' | 'keyspace' | 'consensus' | 'peers' | 'turn' | 'logger'
+  'clock' | 'keyspace' | 'stateMachine' | 'consensus' | 'peers' | 'turn' | 'logger'
 > {
   /** Returns the time in Unix ms. */
   readonly wallClock: () => number;
@@ -22,6 +23,7 @@ export interface ClocksHost extends Host<
  */
 export class Clocks {
   readonly members: MemberClocks;
+  readonly pace: ScriptPace;
   readonly #host: ClocksHost;
   readonly #log: LogClock;
   /** The time since which each condition holds, by event. */
@@ -33,6 +35,7 @@ export class Clocks {
     this.#host = host;
     this.members = new MemberClocks(host);
     this.#log = new LogClock({ ...host, members: this.members });
+    this.pace = new ScriptPace({ ...host, aheadMs: () => this.#log.aheadMs });
   }
 
   /**
@@ -92,6 +95,7 @@ export class Clocks {
   refresh(): void {
     const { offsetMs, logAheadMs } = this;
     this.members.refresh();
+    this.pace.refresh();
     this.#warnIf('clock_differs', isWrong(offsetMs), () => ({ offsetMs }));
     this.#warnIf('log_clock_ahead', logAheadMs > clockLeadMaxMs, () => ({
       aheadMs: logAheadMs,

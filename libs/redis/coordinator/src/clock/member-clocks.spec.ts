@@ -41,3 +41,32 @@ describe('the time in microseconds', () => {
     }
   });
 });
+
+describe("the leader's time on a follower", () => {
+  const leaderMs = 1_800_000_000_000;
+
+  /** The leader answers after 1 ms, and its answer takes another. */
+  function timeWithSkew(skewMs: number): number {
+    let nowMs = 0;
+    const host = {
+      clock: { now: () => nowMs },
+      wallClock: () => leaderMs + nowMs + skewMs,
+      peers: { send: () => true },
+      consensus: {
+        node: '1',
+        leader: '2',
+        isStandby: () => false,
+        raft: { membership: { members: [{ id: '1' }, { id: '2' }] } },
+      },
+    };
+    const clocks = new MemberClocks(host as unknown as MemberClocksHost);
+    clocks.refresh();
+    nowMs = 2;
+    clocks.answered('2', { askedMs: 0, unixMs: leaderMs + 1 });
+    return clocks.leaderNowUs() / 1000 - leaderMs - nowMs;
+  }
+
+  it('is its own while the clocks agree, and else at most a round trip early', () => {
+    expect([0, 300, -300].map(timeWithSkew)).toEqual([0, -1, -1]);
+  });
+});

@@ -30,6 +30,8 @@ export interface MemberClocksHost extends Host<'clock' | 'consensus' | 'peers'> 
 export class MemberClocks {
   readonly #host: MemberClocksHost;
   readonly #offsets = new Map<NodeId, number>();
+  /** The round trip in which each offset was measured. It is the width of its uncertainty. */
+  readonly #roundTripsMs = new Map<NodeId, number>();
   #askedMs = -Infinity;
   #isAskingDue = true;
   /** Offset of the time on which a majority last agreed. Null before that. */
@@ -73,6 +75,22 @@ export class MemberClocks {
   }
 
   /**
+   * What `nowUs` returns on the leader. It is this node's time, unless the last comparison rules
+   * that out. Then it is the earliest that the comparison allows, so that no script which the
+   * leader stamps afterwards sees an earlier one.
+   */
+  leaderNowUs(): number {
+    const { clock, consensus } = this.#host;
+    const ownUs = this.nowUs();
+    const leader = consensus.leader ?? '';
+    const offset = this.#offsets.get(leader);
+    if (offset === undefined || !this.#isRight(offset)) return ownUs;
+    const leaderUs = (offset + clock.now()) * 1000;
+    const errorUs = (this.#roundTripsMs.get(leader) ?? 0) * 500;
+    return Math.abs(ownUs - leaderUs) <= errorUs ? ownUs : Math.floor(leaderUs - errorUs);
+  }
+
+  /**
    * How far this node's clock is ahead of the time on which a majority agrees, in ms. Without such
    * a majority, it is compared with the leader's clock. Null while neither is known.
    */
@@ -90,20 +108,30 @@ export class MemberClocks {
   /** Call it ten times a second. It asks the other members for their time at intervals. */
   refresh(): void {
     const { clock, wallClock, consensus, peers } = this.#host;
+    // Each reading makes the microseconds more precise.
+    this.nowUs();
     const nowMs = clock.now();
     const everyMs = this.#isRight(wallClock() - nowMs) ? askEveryMs : askEveryInDoubtMs;
     if (!this.#isAskingDue && nowMs - this.#askedMs < everyMs) return;
     this.#isAskingDue = false;
     this.#askedMs = nowMs;
     const ids = new Set(consensus.raft.membership.members.map(({ id }) => id));
-    for (const id of this.#offsets.keys()) if (!ids.has(id)) this.#offsets.delete(id);
+    for (const id of this.#offsets.keys()) {
+      if (ids.has(id)) continue;
+      this.#offsets.delete(id);
+      this.#roundTripsMs.delete(id);
+    }
     ids.delete(consensus.node);
     for (const id of ids) peers.send(id, ...peerMessage.clockQuestion.of({ askedMs: nowMs }));
   }
 
   questioned(from: NodeId, askedMs: number): void {
     const { peers, wallClock } = this.#host;
-    peers.send(from, ...peerMessage.clockAnswer.of({ askedMs, unixMs: wallClock() }));
+    const ownMs = wallClock();
+    const preciseMs = this.nowUs() / 1000;
+    // They differ further if this node does not follow its own clock, which the others must learn.
+    const unixMs = Math.abs(preciseMs - ownMs) < 2 ? preciseMs : ownMs;
+    peers.send(from, ...peerMessage.clockAnswer.of({ askedMs, unixMs }));
   }
 
   answered(from: NodeId, { askedMs, unixMs: theirMs }: Message<'clockAnswer'>): void {
@@ -111,6 +139,7 @@ export class MemberClocks {
     const nowMs = this.#host.clock.now();
     if (nowMs - this.#askedMs > roundTripMaxMs || !Number.isFinite(theirMs)) return;
     this.#offsets.set(from, theirMs - (this.#askedMs + nowMs) / 2);
+    this.#roundTripsMs.set(from, nowMs - this.#askedMs);
     this.#judge(this.#host.wallClock() - nowMs);
   }
 

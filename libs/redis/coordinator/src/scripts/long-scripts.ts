@@ -37,7 +37,7 @@ export interface LongScriptsHost extends Host<
   'clock' | 'stateMachine' | 'consensus' | 'peers' | 'turn'
 > {
   /** The leader's clock. */
-  readonly clocks: Pick<Clocks, 'now'>;
+  readonly clocks: Pick<Clocks, 'now' | 'pace'>;
   readonly memory: MemoryGuard;
   readonly writes: WriteLane;
 }
@@ -106,7 +106,7 @@ export class LongScripts {
     if (!stateMachine.isPaused || stateMachine.skips.isHolding) return;
     const { term, index } = this.#appended;
     const isUnderWay = term === consensus.raft.term && stateMachine.appliedIndex < index;
-    if (isUnderWay) return;
+    if (isUnderWay || !this.#host.clocks.pace.admits()) return;
     const hasWritten = this.#running?.host.hasWritten === true;
     this.#append(hasWritten && memory.isUsedUp ? 'stop' : 'continue');
   }

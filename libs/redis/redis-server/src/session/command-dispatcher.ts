@@ -8,6 +8,7 @@ import type { RegisteredCommand } from './command-registry.ts';
 import { here, later, refused } from './destination.ts';
 import type { Route } from './destination.ts';
 import { queueConditions } from './exec-conditions.ts';
+import { isTimeInPipeline } from './logged-time.ts';
 import { refusalUnderOnce } from './once-calls.ts';
 import type { Session } from './session.ts';
 
@@ -117,6 +118,9 @@ export class CommandDispatcher {
     if (command.publishes) {
       if (route === here && publisher.prefersLog) return transactions.runAlone(command, args);
       publisher.dispatched(route === here);
+    }
+    if (command.isTime && route === here && isTimeInPipeline(this.session)) {
+      return transactions.runAlone(command, args);
     }
     if (command.watch !== null && route === here) command.watch(this.session, args);
     if (transactions.isOpen && command.session?.runsInTransaction !== true) {

@@ -34,6 +34,8 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether its first argument is its only key, which cannot be a feed. */
   readonly hasOnlyFirstKey: boolean;
   readonly isAudited: boolean;
+  readonly isTime: boolean;
+  readonly isScripting: boolean;
   /** Whether it is OBJECT IDLETIME. */
   readonly needsAllReads: boolean;
   /** Whether it may be refused between MULTI and EXEC. */
@@ -64,11 +66,13 @@ export class RegisteredCommand extends CountedCommand {
     this.isOnce = info.name === 'once';
     this.isEval = info.name === 'eval';
     this.isExec = info.name === 'exec';
+    this.isTime = info.name === 'time';
+    this.isScripting = info.group === 'scripting';
     this.usesFieldsets = info.name.startsWith('himport|');
     this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
     this.isAudited = isAudited(info.name);
     this.needsAllReads = info.name === 'object|idletime';
-    const hasState = this.blocking || this.usesFieldsets || info.group === 'scripting';
+    const hasState = this.blocking || this.usesFieldsets || this.isScripting;
     this.needsOnlyKeys =
       this.data !== null && info.keys.length > 0 && !hasState && !this.needsAllReads;
     const [key, otherKey] = info.keys;

@@ -6,6 +6,7 @@ import { here } from './destination.ts';
 import type { Destination, Route } from './destination.ts';
 import { loggedCallOf, ownFrame } from './logged-call.ts';
 import type { UnencodedCall } from './logged-call.ts';
+import { isTimedScript } from './logged-time.ts';
 import { onceCall, onceTransaction } from './once-calls.ts';
 import { executeSessionCommand } from './session-command.ts';
 import type { SessionCommand } from './session-command.ts';
@@ -109,7 +110,9 @@ export class LocalDestination implements Destination {
   protected submit(command: RegisteredCommand, args: string[], logged: UnencodedCall | null): void {
     const { session } = this;
     const data = command.data as DataCommand;
-    if (logged !== null) return this.submitLogged(logged, command.write);
+    if (logged !== null) {
+      return this.submitLogged(logged, command.write || isTimedScript(session, command, args));
+    }
     // A reader that is behind needs no wait, and so costs no log entry.
     if (command.mayBlock(args) && data.needsNoWait?.(session.context.keyspace, args) !== true) {
       session.block(command, args);
@@ -117,8 +120,9 @@ export class LocalDestination implements Destination {
       return session.context.coordinator.blocking(session, data, args, session.db, frame);
     }
     const reading = command.write ? (command.readingForm?.(args) ?? null) : data;
-    if (reading === null) this.write(data, args);
-    else this.read(reading, args);
+    if (reading === null || (command.isScripting && isTimedScript(session, command, args))) {
+      this.write(data, args);
+    } else this.read(reading, args);
   }
 
   private runData(command: RegisteredCommand, args: string[]): void {

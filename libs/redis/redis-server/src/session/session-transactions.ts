@@ -7,6 +7,7 @@ import type { Once } from '../once/once-arguments.ts';
 import { redirectionOf } from './cluster-view.ts';
 import type { RegisteredCommand } from './command-registry.ts';
 import { changesSomething, loggedCallOf, ownFrame } from './logged-call.ts';
+import { isTimedScript } from './logged-time.ts';
 import { refusalOfOnceExec, refusalUnderOnce } from './once-calls.ts';
 import { executeSessionCommand } from './session-command.ts';
 import type { SessionCommand } from './session-command.ts';
@@ -168,6 +169,7 @@ export class SessionTransactions {
     return queue.steps(session.db, {
       refuse: ({ command, args }, db) => this.refusalInTransaction(command, args, db),
       logged: ({ command, args }) => loggedCallOf(session, command, args),
+      isTimed: ({ command, args }) => command.isScripting && isTimedScript(session, command, args),
       own: ({ command, args }, db) => command.session?.stepInMulti?.(session, args, db),
       run: ({ command, args }) => this.runStep(command.session as SessionCommand, args),
     });

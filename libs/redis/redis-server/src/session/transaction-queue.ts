@@ -29,6 +29,8 @@ export interface QueuedCommandRunner {
   refuse(queued: QueuedCommand, db: number): (() => void) | null;
   /** Returns the form in which the command enters the log; see `loggedCallOf`. */
   logged(queued: QueuedCommand): LoggedCall | null;
+  /** Whether it is logged although it only reads; see `isTimedScript`. */
+  isTimed(queued: QueuedCommand): boolean;
   /** Returns the step of a connection command that has its own; see `stepInMulti`. */
   own(queued: QueuedCommand, db: number): Step | undefined;
   /** Runs a connection command. */
@@ -110,18 +112,17 @@ export class TransactionQueue {
   /**
    * The steps of the transaction, each with its database. SELECT applies to the steps after it.
    */
-  steps(db: number, { refuse, logged, own, run }: QueuedCommandRunner): Step[] {
+  steps(db: number, { refuse, logged, isTimed, own, run }: QueuedCommandRunner): Step[] {
     let current = db;
     return this.sent.map((queued) => {
       const { command, args, frame } = queued;
       const refusal = refuse(queued, current);
       if (refusal !== null) return { action: refusal };
       const call = logged(queued);
-      if (call !== null) {
-        return { ...call, db: current, isLogged: command.write || command.data === null };
-      }
+      const isLogged = command.write || command.data === null || isTimed(queued);
+      if (call !== null) return { ...call, db: current, isLogged };
       if (command.data !== null) {
-        return { command: command.data, args, db: current, isLogged: command.write, frame };
+        return { command: command.data, args, db: current, isLogged, frame };
       }
       if (command.info.name === 'select') current = selectedDatabase(args[1]) ?? current;
       const action = () => run(queued);

@@ -10,10 +10,13 @@ export const time: ServerCommand<'coordinator'> = {
   flags: ['loading', 'stale', 'fast'],
   categories: ['fast'],
   since: '2.6.0',
-  summary: 'Returns the time of this node: Unix seconds and microseconds.',
+  summary: "Returns the leader's time: Unix seconds and microseconds.",
   tips: ['nondeterministic_output'],
   run({ context, reply }) {
     const { clocks, stateMachine } = context.coordinator;
-    writeTexts(reply, timeReply(stateMachine.executor.time.nextLocal(clocks.nowUs())));
+    writeTexts(
+      reply,
+      timeReply(stateMachine.executor.time.nextLocal(clocks.members.leaderNowUs())),
+    );
   },
 };

@@ -1,5 +1,6 @@
+import assert from 'node:assert/strict';
 import { replyOf } from '../../clients/call.ts';
-import { checkTimeAdvances, timedCall } from '../../workloads/deadlines/script-time.ts';
+import { checkTimeAdvances, timedCall, timedRead } from '../../workloads/deadlines/script-time.ts';
 import { castOf, clientAt, expectReply, restartFromCheckpoint } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
@@ -51,11 +52,39 @@ export const clockWasAhead: Scenario = {
   },
 };
 
-/** The scripts of one batch see different times. */
+/** The scripts of one batch see times that are as far apart as in Redis. */
 export const scriptsOfOneBatch: Scenario = {
   async play(stage, { follower }) {
     const client = await clientAt(stage, follower);
-    checkTimeAdvances(await client.pipeline(Array.from({ length: 20 }, () => timedCall('key'))));
+    const calls = Array.from({ length: 20 }, () => timedCall('key'));
+    checkTimeAdvances(await client.pipeline(calls), 5);
+  },
+};
+
+/** Scripts that only read share that sequence, on whichever node they run. */
+export const readsOnAllNodes: Scenario = {
+  async play(stage, { leader, follower, third }) {
+    const clients = await Promise.all([leader, follower, third].map((one) => clientAt(stage, one)));
+    const reads = Array.from({ length: 20 }, () => timedRead('key'));
+    const calls = await Promise.all(
+      clients.map((client) => client.pipeline([timedCall('key'), ...reads, timedCall('key')])),
+    );
+    checkTimeAdvances(calls.flat(), 5);
+  },
+};
+
+/** Scripts take no simulated time, as on an infinitely fast machine. A lock lasts all the same. */
+export const scriptsOutrunTheClock: Scenario = {
+  machines: 1,
+  async play(stage, { leader }) {
+    const client = await clientAt(stage, leader);
+    const busy = Array.from({ length: 20 }, () => ['EVAL', 'for i = 1, 9e5 do end', '0']);
+    const startMs = stage.scheduler.now;
+    await expectReply(client, 'SET lock holder PX 10000', 'OK');
+    for (let round = 0; round < 5; round++) await client.pipeline(busy);
+    const passedMs = 10_000 - Number(replyOf(await client.send(['PTTL', 'lock'])));
+    const leadMs = passedMs - (stage.scheduler.now - startMs);
+    assert.ok(leadMs < 30, `the log's clock is ${leadMs} ms ahead`);
   },
 };
 

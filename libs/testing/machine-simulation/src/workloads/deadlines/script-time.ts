@@ -12,16 +12,26 @@ export function timedCall(key: string): Command {
   return ['EVAL', script, '2', `{${key}}`, `{${key}}time`];
 }
 
-/** Each of these calls must have seen a later time than the one that ran before it. */
-export function checkTimeAdvances(calls: readonly Call[]): void {
+/** It only reads. Its place is between those of two calls that write. */
+export function timedRead(key: string): Command {
+  const source = `local t = redis.call('TIME') return {redis.call('GET', KEYS[1]) or 0, t[1], t[2], 0}`;
+  return ['EVAL_RO', source, '1', `{${key}}`];
+}
+
+/**
+ * Each of these calls must have seen a later time than the one that ran before it.
+ * @param gapUs by at least this much
+ */
+export function checkTimeAdvances(calls: readonly Call[], gapUs = 1): void {
   const seen = calls.map((call) => {
-    const [place, seconds, microseconds] = replyOf(call) as [number, string, string];
+    const [count, seconds, microseconds, written] = replyOf(call) as unknown[];
+    const place = Number(count) + (written === 0 ? 0.5 : 0);
     return { call, place, timeUs: Number(seconds) * 1e6 + Number(microseconds) };
   });
-  seen.sort((a, b) => a.place - b.place);
+  seen.sort((a, b) => a.place - b.place || a.timeUs - b.timeUs);
   for (const [i, { call, timeUs }] of seen.entries()) {
     const before = seen[i - 1];
-    if (before !== undefined && timeUs <= before.timeUs) {
+    if (before !== undefined && timeUs < before.timeUs + gapUs) {
       throw violationBy('expiry', 'TIME did not advance between two scripts', before.call, call);
     }
   }

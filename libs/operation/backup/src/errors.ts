@@ -17,6 +17,19 @@ export function listingError(target: string, path: string): StorageError {
   );
 }
 
+/** The target lacks a file that this leader has copied: `KIWI_BACKUP_TARGET`. */
+export class LostFileError extends StorageError {
+  /** Whether the whole target has changed, as when its volume was unmounted. */
+  readonly wasExchanged: boolean;
+
+  constructor(target: string, path: string, wasExchanged: boolean) {
+    const cause = wasExchanged ? 'was exchanged, emptied or rolled back, and ' : '';
+    const text = `The backup in ${target} ${cause}lacks ${path}. The leader copies again what a restore needs.`;
+    super('KIWI_BACKUP_TARGET', text, { details: { target, path } });
+    this.wasExchanged = wasExchanged;
+  }
+}
+
 /** The place holds the backup of another cluster: `KIWI_BACKUP_FOREIGN`. */
 export function foreignError(target: string, what: string): StorageError {
   return new StorageError(

@@ -10,6 +10,8 @@ export interface LoadingProgress {
 export interface BackupProgress {
   /** Whether this node copies. The others stand by. */
   readonly isCopying: boolean;
+  /** Whether it has found that a restore works. */
+  readonly isRestorable: boolean;
   /** Age of the oldest write that is not copied yet. */
   readonly lagMs: number;
   /** The time of the last success in Unix ms, or null if there was none. */

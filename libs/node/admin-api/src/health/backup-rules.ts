@@ -44,7 +44,19 @@ export function backupFindings(view: Members): readonly Finding[] {
   }
   for (const one of view.members) {
     const lost = one.metrics?.get('kiwi_backup_lost_files') ?? 0;
-    if (lost > 0) {
+    const isFailing = one.metrics?.get('kiwi_backup_failing') === 1;
+    if (one.metrics?.get('kiwi_backup_target_exchanged') === 1) {
+      findings.push(
+        warning(
+          'backup_exchanged',
+          `${nameOf(one)} has found the backup's target exchanged, emptied or rolled back.`,
+          isFailing
+            ? 'A restore may fail until the leader has copied the missing files again.'
+            : 'The present can be restored again, but some earlier points in time may be lost.',
+          'Check that backup.target is the same mounted volume or bucket on all members. See docs/reference/backup.md.',
+        ),
+      );
+    } else if (lost > 0) {
       findings.push(
         warning(
           'backup_files_lost',
@@ -56,7 +68,7 @@ export function backupFindings(view: Members): readonly Finding[] {
     }
     const lag = Math.round(one.metrics?.get('kiwi_backup_lag_seconds') ?? 0);
     const advice = 'See backup_last_error in INFO persistence on this member.';
-    if (one.metrics?.get('kiwi_backup_failing') === 1) {
+    if (isFailing) {
       const what = `${nameOf(one)} cannot write the backup, or cannot find it as a restore would.`;
       const risk = 'A restore may fail, or miss the latest writes.';
       findings.push(warning('backup_fails', what, risk, advice));

@@ -154,6 +154,12 @@ describe('kiwi doctor', () => {
     ['following_link_down', cluster(3, { 2: { metrics: { kiwi_following_link_up: 0 } } })],
     ['backup_lags', cluster(3, { 1: { metrics: { kiwi_backup_lag_seconds: 900 } } })],
     ['backup_files_lost', cluster(3, { 1: { metrics: { kiwi_backup_lost_files: 2 } } })],
+    [
+      'backup_exchanged',
+      cluster(3, {
+        1: { metrics: { kiwi_backup_target_exchanged: 1, kiwi_backup_lost_files: 2 } },
+      }),
+    ],
     ['backup_keys_differ', cluster(3, { 2: { metrics: { kiwi_backup_keys_checksum: 7 } } })],
     ['backup_fails', cluster(3, { 1: { metrics: { kiwi_backup_failing: 1 } } })],
     ['open_to_clients', cluster(3, { 1: { metrics: { kiwi_open_to_clients: 1 } } })],

@@ -3,6 +3,7 @@ import type { MemberView } from './cluster-view.ts';
 
 /** Stable, for programs. The console has a spec for each of them. */
 export type FindingCode =
+  | 'backup_exchanged'
   | 'backup_fails'
   | 'backup_files_lost'
   | 'backup_keys_differ'

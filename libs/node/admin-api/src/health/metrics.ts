@@ -9,6 +9,7 @@ export const summedMetrics = [
   'kiwi_backup_lag_seconds',
   'kiwi_backup_last_success_timestamp_seconds',
   'kiwi_backup_lost_files',
+  'kiwi_backup_target_exchanged',
   'kiwi_certificate_expiry_timestamp_seconds',
   'kiwi_clock_offset_seconds',
   'kiwi_cluster_detecting_clients',

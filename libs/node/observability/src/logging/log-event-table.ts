@@ -281,7 +281,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
   },
   Backup: {
     warn: {
-      backup_failed: 'The target of the backup refused, with the reason. The leader tries again.',
+      backup_failed:
+        'The target of the backup refused, or was exchanged, with the reason. The leader tries again.',
       backup_files_lost:
         'Something else has removed or archived files of the backup. The leader copies again what the present needs.',
       backup_claim_lost:

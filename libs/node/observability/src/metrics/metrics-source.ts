@@ -144,6 +144,7 @@ export interface BackupSample {
   readonly copiedBytes: number;
   /** Files that something else has removed or archived. Omitted means none. */
   readonly lostFiles?: number;
+  readonly wasExchanged?: boolean;
   readonly keysChecksum?: number;
   /** Why the last attempt failed. Null or omitted if it succeeded. */
   readonly lastError?: string | null;

@@ -11,6 +11,7 @@ import type { Progress, RemovedNames, StoredProgress } from '../format/progress.
 import type { BackupTarget } from '../backup-target.ts';
 import type { BackupSource } from './backup-source.ts';
 import type { CheckpointCopier } from './checkpoint-copier.ts';
+import type { Continuity } from './continuity.ts';
 import type { Inventory } from './inventory.ts';
 import { LogCopier } from './log-copier.ts';
 import type { Ownership } from './ownership.ts';
@@ -37,6 +38,7 @@ export interface SessionComponents {
   readonly source: BackupSource;
   readonly target: BackupTarget;
   readonly checkpoints: CheckpointCopier;
+  readonly continuity: Continuity;
   readonly retention: Retention;
   readonly collector: PieceCollector;
   readonly afterRetention: (() => Promise<unknown>) | undefined;
@@ -98,6 +100,7 @@ export class BackupSession {
       copied: (piece, bytes) => {
         inventory.log.expect(piece);
         components.restoreCheck.written(piece);
+        components.continuity.wrotePiece(piece);
         components.copied(bytes);
       },
     });
@@ -137,17 +140,20 @@ export class BackupSession {
    * @param occasion after a `routine` copy another follows soon, and none after the `last`
    */
   async copyLog(occasion: 'routine' | 'request' | 'last' = 'request'): Promise<void> {
-    const { source, target } = this.#components;
+    const { source, target, continuity } = this.#components;
+    const { nextIndex } = this;
     // A leader that is deposed meanwhile must not claim its successor's term.
     const term = source.isLeader ? source.term : undefined;
     const progress = await source.confirmProgress();
     const lineage = source.lineage?.slice(-recordedTerms).map((one) => ({ ...one }));
     await this.#log.copy();
-    if (progress === null) return;
-    const record = { ...this.#recordOf(progress, term, occasion === 'last'), lineage };
-    if (occasion === 'routine' && this.#canWait(record)) return;
-    await writeProgress(target, source.clusterId, record);
-    this.#recorded = record;
+    const record = progress && { ...this.#recordOf(progress, term, occasion === 'last'), lineage };
+    if (record !== null && (occasion !== 'routine' || !this.#canWait(record))) {
+      await writeProgress(target, source.clusterId, record);
+      this.#recorded = record;
+      continuity.wroteProgress(record);
+    } else if (this.nextIndex === nextIndex) return;
+    await continuity.confirm();
   }
 
   #recordOf(progress: Progress, term: Term | undefined, isLast: boolean): StoredProgress {
@@ -239,20 +245,23 @@ export class BackupSession {
 
   /** Resolves with whether it has copied a checkpoint to make up for a lost file. */
   async #checkRestore(): Promise<boolean> {
-    const { source, restoreCheck, wallClock } = this.#components;
+    const { source, restoreCheck, continuity, wallClock } = this.#components;
     const run = async (): Promise<true> => {
       if (this.#checkpoint !== null) await restoreCheck.run(this.#checkpoint, this.nextIndex - 1);
       return true;
     };
     const isBroken = (await run().catch(nullIfUnreadable)) === null;
     if (isBroken) {
+      this.#foundBroken();
       await this.#check();
       await source.save();
       await this.#copyHeld();
       await this.#verify();
       await run();
     }
+    this.#ended.signal.throwIfAborted();
     this.#restorableMs = wallClock();
+    if (this.#checkpoint !== null) continuity.foundCheckpoint(this.#checkpoint);
     return isBroken;
   }
 
@@ -330,9 +339,15 @@ export class BackupSession {
     );
     this.#ended.signal.throwIfAborted();
     this.#checkpoint = restorable;
+    if (restorable === null) this.#foundBroken();
     this.#checkedMs = nowMs;
     checked(lost);
     return lost;
+  }
+
+  #foundBroken(): void {
+    this.#restorableMs = -Infinity;
+    this.#components.continuity.forgetFiles();
   }
 
   async #copyHeld(): Promise<boolean> {

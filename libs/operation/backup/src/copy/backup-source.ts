@@ -61,7 +61,9 @@ export interface CheckpointFile {
 export interface BackupStatus {
   /** Whether this node copies now. */
   readonly isCopying: boolean;
-  /** How long ago the oldest write was made that is not copied yet; 0 when everything is. */
+  /** Whether it has found that a restore works, and has seen nothing against that since. */
+  readonly isRestorable: boolean;
+  /** How long ago the oldest write was made that a restore would lack; 0 when it lacks none. */
   readonly lagMs: number;
   /** When this node last had copied everything, in Unix ms. Null before the first time. */
   readonly lastSuccessMs: number | null;
@@ -72,6 +74,8 @@ export interface BackupStatus {
    * log counts as one.
    */
   readonly lostFiles: number;
+  /** Whether an exchange of the target explains the present failure or the lost files. */
+  readonly wasExchanged: boolean;
   readonly failures: number;
   readonly checkpoints: number;
   readonly copiedBytes: number;

@@ -12,14 +12,16 @@ import { RaftError } from '@kiwi/raft-core';
 import type { LogIndex } from '@kiwi/raft-core';
 import type { BackupTarget } from '../backup-target.ts';
 import { neededKeys } from '../encryption/key-history.ts';
-import { targetError } from '../errors.ts';
+import { LostFileError, targetError } from '../errors.ts';
 import type { RemovedNames, StoredProgress } from '../format/progress.ts';
 import { withoutRemoved } from '../format/unlisted.ts';
 import { PagedReader } from '../restore/backup-reader.ts';
+import { BackupHealth } from './backup-health.ts';
 import { BackupSession } from './backup-session.ts';
 import type { SessionComponents } from './backup-session.ts';
 import type { BackupSource, BackupStatus } from './backup-source.ts';
 import { CheckpointCopier } from './checkpoint-copier.ts';
+import { Continuity } from './continuity.ts';
 import { Inventory } from './inventory.ts';
 import { Ownership } from './ownership.ts';
 import { PieceCollector } from './piece-collector.ts';
@@ -91,11 +93,16 @@ export class Backup {
   readonly #removed: RemovedNames = {};
   /** Its listings begin after the removed files. */
   readonly #target: BackupTarget;
+  readonly #health: BackupHealth;
+  #continuity: Continuity;
   #inventory: Inventory;
   #collector: PieceCollector;
   #isClearingBacklog = false;
-  #lostFiles = 0;
   #session: Promise<BackupSession> | null = null;
+  /** The session that has copied the log last, until it ends. */
+  #working: BackupSession | null = null;
+  /** One copy of the log runs at a time, so that each knows what the target must have. */
+  #copyingLog: Promise<unknown> = Promise.resolve();
   #isCopyingCheckpoint = false;
   /** A failed copy of a checkpoint is not repeated before this time of the monotonic clock. */
   #checkpointRetryMs = -Infinity;
@@ -106,13 +113,9 @@ export class Backup {
   #uncopiedBytes = 0;
   #wake: () => void = () => undefined;
   #running: Promise<void> = Promise.resolve();
-  /** Everything that was applied at this time is copied. Null while another node copies. */
+  /** A restore has everything that was applied at this time. Null while another node copies. */
   #caughtUpMs: number | null = null;
   #nextIndex: LogIndex = 0;
-  #lastSuccessMs: number | null = null;
-  #lastError: string | null = null;
-  #failuresInARow = 0;
-  #failures = 0;
   #checkpointCount = 0;
   #copiedBytes = 0;
 
@@ -124,6 +127,8 @@ export class Backup {
     const target = withoutRemoved(options.target, this.#removed);
     this.#target = target;
     this.#checkpoints = new CheckpointCopier(target, this.#clock, this.#copied);
+    this.#health = new BackupHealth(this.#logger);
+    this.#continuity = new Continuity(target);
     this.#inventory = new Inventory(target);
     this.#collector = new PieceCollector(target);
     const keepMs = options.keepDays === 0 ? Infinity : options.keepDays * dayMs;
@@ -138,14 +143,18 @@ export class Backup {
   get status(): BackupStatus {
     const { source, wallClock } = this.#options;
     const sinceMs = this.#isMine ? this.#caughtUpMs : null;
-    const isBehind = sinceMs !== null && this.#nextIndex <= source.appliedIndex;
+    const isRestorable = this.#working?.isRestorable === true;
+    const isBehind = sinceMs !== null && (!isRestorable || this.#nextIndex <= source.appliedIndex);
+    const { lastSuccessMs, lastError, lostFiles, wasExchanged, failures } = this.#health;
     return {
       isCopying: this.#isMine,
+      isRestorable,
       lagMs: isBehind ? Math.max(0, wallClock() - sinceMs) : 0,
-      lastSuccessMs: this.#lastSuccessMs,
-      lastError: this.#lastError,
-      lostFiles: this.#lostFiles,
-      failures: this.#failures,
+      lastSuccessMs,
+      lastError,
+      lostFiles,
+      wasExchanged,
+      failures,
       checkpoints: this.#checkpointCount,
       copiedBytes: this.#copiedBytes,
       keysChecksum: this.#options.target.keys?.checksum ?? 0,
@@ -157,7 +166,7 @@ export class Backup {
    * checkpoint. It is Infinity while the target fails or is far behind.
    */
   get firstNeededIndex(): LogIndex {
-    const isKeepingUp = this.#failuresInARow === 0 && this.#uncopiedBytes <= heldBytesMax;
+    const isKeepingUp = this.#health.failuresInARow === 0 && this.#uncopiedBytes <= heldBytesMax;
     return this.#isMine && isKeepingUp ? Math.max(1, this.#nextIndex) : Infinity;
   }
 
@@ -169,7 +178,7 @@ export class Backup {
   written(bytes: number): void {
     this.#writtenBytes += bytes;
     this.#uncopiedBytes += bytes;
-    if (this.#writtenBytes >= urgentBytes && this.#failuresInARow === 0) this.#wake();
+    if (this.#writtenBytes >= urgentBytes && this.#health.failuresInARow === 0) this.#wake();
   }
 
   /** Copies the rest of the log, so that the backup of a stopped cluster is complete. */
@@ -179,7 +188,7 @@ export class Backup {
     await this.#running;
     if (this.#isMine) {
       await this.#copyLog();
-      await this.#copyFirstCheckpoint();
+      await this.#copyMissingCheckpoint();
     } else if (this.#options.source.isLeader) {
       this.#logger.warn('backup_incomplete', { reason: 'the cluster has no id yet' });
     }
@@ -218,25 +227,28 @@ export class Backup {
     }
     let session: BackupSession | undefined;
     try {
-      session = await this.#claimedSession();
       // First the log, because a checkpoint may shorten it.
-      await session.copyLog();
+      session = await this.#copyLogInTurn('request');
       await source.save();
       const index = source.appliedIndex;
       await this.#copyCheckpoint(session, true);
-      await session.copyLog();
+      if ((await this.#copyLogInTurn('request')) !== session) {
+        return this.#health.lastError ?? 'something else has changed it';
+      }
       this.#succeeded(session);
       return {
         target: target.name,
         index,
-        lostFiles: this.#lostFiles,
+        lostFiles: this.#health.lostFiles,
         ...(await this.#neededKeys()),
       };
     } catch (error) {
       // The continuous copy has ended the session, and has reported the reason.
-      if (session?.isEnded === true && !this.#isStopped) return this.#lastError ?? messageOf(error);
+      if (session?.isEnded === true && !this.#isStopped)
+        return this.#health.lastError ?? messageOf(error);
       this.#failed(error);
-      if (error instanceof RaftError && error.code === 'RAFT_COMPACTED') return error.message;
+      const isGap = error instanceof RaftError && error.code === 'RAFT_COMPACTED';
+      if (isGap || error instanceof LostFileError) return error.message;
       throw error;
     }
   }
@@ -270,7 +282,7 @@ export class Backup {
         continue;
       }
       await this.#copyLog();
-      const pauseMs = Math.min(intervalMs * 2 ** this.#failuresInARow, pauseMaxMs);
+      const pauseMs = Math.min(intervalMs * 2 ** this.#health.failuresInARow, pauseMaxMs);
       await this.#pause(Math.max(pauseMs, intervalMs));
     }
   }
@@ -280,21 +292,40 @@ export class Backup {
     const dueBytes = this.#uncopiedBytes;
     this.#caughtUpMs ??= beganMs;
     try {
-      const session = await this.#claimedSession();
-      await session.copyLog(this.#isStopped ? 'last' : 'routine');
-      this.#caughtUpMs = beganMs;
+      const session = await this.#copyLogInTurn(this.#isStopped ? 'last' : 'routine');
+      if (session.isRestorable) this.#caughtUpMs = beganMs;
       this.#uncopiedBytes = Math.max(0, this.#uncopiedBytes - dueBytes);
       const isDue = session.isCheckpointDue && this.#monotonicClock() >= this.#checkpointRetryMs;
       if (isDue && !this.#isCopyingCheckpoint && !this.#isStopped) {
         // Meanwhile the log continues, because the node keeps only the newest part of its own.
-        this.#copyCheckpoint(session, false).catch((error: unknown) => {
-          if (!session.isEnded) this.#failed(error);
-        });
+        void this.#copyDueCheckpoint(session);
       }
       if (!this.#isClearingBacklog && !this.#isStopped) void this.#clearBacklog(session);
       this.#succeeded(session);
     } catch (error) {
       this.#failed(error);
+    }
+  }
+
+  #copyLogInTurn(occasion: Parameters<BackupSession['copyLog']>[0]): Promise<BackupSession> {
+    const copied = this.#copyingLog.then(async () => {
+      const session = await this.#claimedSession();
+      await session.copyLog(occasion);
+      if (!session.isEnded) this.#working = session;
+      return session;
+    });
+    this.#copyingLog = copied.catch(() => undefined);
+    return copied;
+  }
+
+  async #copyDueCheckpoint(session: BackupSession): Promise<void> {
+    const wasRestorable = session.isRestorable;
+    try {
+      await this.#copyCheckpoint(session, false);
+      // The next copy of the log reports the success.
+      if (!wasRestorable && session.isRestorable) this.#wake();
+    } catch (error) {
+      if (!session.isEnded) this.#failed(error);
     }
   }
 
@@ -306,11 +337,13 @@ export class Backup {
     this.#isClearingBacklog = false;
   }
 
-  /** The log alone restores nothing. */
-  async #copyFirstCheckpoint(): Promise<void> {
-    if (this.#session === null || this.#inventory.hasCheckpoints) return;
+  /** The log alone restores nothing, and after a failure it may have a gap. */
+  async #copyMissingCheckpoint(): Promise<void> {
+    const session = this.#working;
+    if (session === null || session.isRestorable) return;
+    if (this.#inventory.hasCheckpoints && this.#health.lastError === null) return;
     try {
-      await this.#copyCheckpoint(await this.#session, false);
+      await this.#copyCheckpoint(session, false);
     } catch (error) {
       this.#failed(error);
     }
@@ -335,11 +368,24 @@ export class Backup {
     if (keys !== undefined) await keys.refresh();
     if (keys?.current.id !== key) this.#endSession();
     const progress = await this.#ownProgress();
+    await this.#checkContinuity(progress);
     const session = await this.#begunSession(progress);
     if (await session.isClaimed()) return session;
     this.#logger.warn('backup_claim_lost');
     if (!session.isEnded) this.#endSession();
     return this.#begunSession(progress);
+  }
+
+  /** The copy goes on at once in whatever the target is now. */
+  async #checkContinuity(progress: StoredProgress | null): Promise<void> {
+    try {
+      if (await this.#continuity.isUnchanged(progress)) return;
+      this.#endSession();
+      this.#collector = new PieceCollector(this.#target);
+    } catch (error) {
+      if (!(error instanceof LostFileError)) throw error;
+      this.#failed(error);
+    }
   }
 
   /** Waits until the target is free. @throws StorageError `KIWI_BACKUP_FOREIGN` */
@@ -363,6 +409,7 @@ export class Backup {
       wallClock,
       afterRetention,
       checkpoints: this.#checkpoints,
+      continuity: this.#continuity,
       retention: this.#retention,
       collector: this.#collector,
       inventory: this.#inventory,
@@ -371,7 +418,7 @@ export class Backup {
       removed: this.#removed,
       writerId: this.#writerId,
       copied: this.#copied,
-      checked: (lost) => this.#checked(lost),
+      checked: (lost) => this.#health.checked(lost),
       logger: this.#logger,
     };
     return (this.#session ??= BackupSession.begin(components, progress));
@@ -382,12 +429,11 @@ export class Backup {
     // The next leader removes old files without telling this node.
     this.#inventory = new Inventory(this.#target);
     this.#collector = new PieceCollector(this.#target);
-    this.#lostFiles = 0;
+    this.#continuity = new Continuity(this.#target);
+    this.#health.forget();
     this.#caughtUpMs = null;
     this.#nextIndex = 0;
     this.#uncopiedBytes = 0;
-    this.#lastError = null;
-    this.#failuresInARow = 0;
   }
 
   /** The next session looks again at what is there. */
@@ -396,40 +442,31 @@ export class Backup {
       (session) => session.end(),
       () => undefined,
     );
-    this.#session = null;
+    this.#session = this.#working = null;
   }
 
   readonly #copied = (bytes: number): void => void (this.#copiedBytes += bytes);
 
-  #checked(lost: readonly string[]): void {
-    if (lost.length > this.#lostFiles) {
-      this.#logger.warn('backup_files_lost', { files: lost.length, first: lost[0] });
-    }
-    this.#lostFiles = lost.length;
-  }
-
   /** The log is copied. */
   #succeeded(session: BackupSession): void {
+    if (session !== this.#working) return;
     this.#nextIndex = session.nextIndex;
-    this.#failuresInARow = 0;
-    if (session.isRestorable) this.#lastSuccessMs = this.#options.wallClock();
-    if (session.isCheckpointDue || this.#lastError === null) return;
-    this.#lastError = null;
-    this.#logger.info('backup_recovered');
+    this.#health.failuresInARow = 0;
+    if (session.isRestorable) this.#health.lastSuccessMs = this.#options.wallClock();
+    if (!session.isCheckpointDue) this.#health.recovered();
   }
 
   #failed(error: unknown): void {
-    const reason = messageOf(error);
-    // The same reason is logged once.
-    if (reason !== this.#lastError) this.#logger.warn('backup_failed', { reason });
-    this.#lastError = reason;
-    this.#failures++;
-    this.#failuresInARow++;
+    this.#health.failed(error);
     this.#endSession();
+    if (!(error instanceof LostFileError)) return;
+    this.#checkpointRetryMs = -Infinity;
+    // What no checkpoint of one place uses, those of another may need.
+    this.#collector = new PieceCollector(this.#target);
   }
 
   #pause(ms: number): Promise<void> {
-    const isUrgent = this.#writtenBytes >= urgentBytes && this.#failuresInARow === 0;
+    const isUrgent = this.#writtenBytes >= urgentBytes && this.#health.failuresInARow === 0;
     if (this.#isStopped || isUrgent) return Promise.resolve();
     return new Promise((resolve) => {
       const cancel = this.#clock.schedule(ms, resolve);

@@ -1,11 +1,11 @@
 import type { Clock } from '@kiwi/kernel';
-import { damagedError } from '../errors.ts';
+import { damagedError, LostFileError } from '../errors.ts';
 import { encodeCheckpointRecord } from '../format/checkpoint-record.ts';
 import type { RecordedFile } from '../format/checkpoint-record.ts';
 import { checkpointPath, dataFolder, dataPath } from '../format/names.ts';
 import type { StoredCheckpoint } from '../format/names.ts';
 import { sha256 } from '../format/digest.ts';
-import { readableOf } from '../format/listing.ts';
+import { firstMissing, readableOf } from '../format/listing.ts';
 import type { BackupTarget } from '../backup-target.ts';
 import type { CheckpointFile, HeldCheckpoint } from './backup-source.ts';
 
@@ -54,6 +54,10 @@ export class CheckpointCopier {
     }
     // A rotation ends the session.
     if (key !== this.#target.keys?.current.id) signal.throwIfAborted();
+    // The target may have been another one for a part of the copy.
+    const pieces = [...files.values()].flatMap((file) => file.pieces);
+    const missing = await firstMissing(this.#target, dataFolder, pieces);
+    if (missing !== null) throw new LostFileError(this.#target.name, missing, true);
     this.#files = files;
     const record = encodeCheckpointRecord({ clusterId, files: [...files.values()], earlier });
     await this.#target.write(checkpointPath(checkpoint), record);

@@ -80,7 +80,7 @@ describe.each([
     await backup.now();
     source.write('b');
     backup.start();
-    await until(() => keysOf('log/').length === 2);
+    await until(() => backup.firstNeededIndex === 3);
     lose(keysOf('log/')[1] ?? '');
     clockMs += hourMs;
     await until(() => backup.status.checkpoints === 2);

@@ -132,6 +132,22 @@ export async function readableOf(
   return found;
 }
 
+/** The path of the first of these files that is gone, or null. Only a read proves that. */
+export async function firstMissing(
+  target: BackupTarget,
+  folder: string,
+  names: readonly string[],
+): Promise<string | null> {
+  const listed = await readableOf(target, folder, names);
+  for (const name of names.filter((one) => !listed.has(one))) {
+    const [next] = await pageOf(target, folder, { after: name.slice(0, -1), limit: 1 });
+    const path = `${folder}/${name}`;
+    // An archived file is there, although a read would fail.
+    if (next?.name !== name && (await target.read(path)) === null) return path;
+  }
+  return null;
+}
+
 /** Hides the latency of a store. */
 const removalsAtOnce = 8;
 /** The most files that one step of a cleanup removes. Other work gets its turn between two. */

@@ -32,8 +32,8 @@ function linesOf({ target, index, lostFiles = 0, keys }: MadeBackup): string[] {
   const needs = named === undefined ? '' : ` Its files need these keys: ${named.join(', ')}.`;
   const done = `The backup in ${target} contains everything up to log entry ${index}.${needs}`;
   const warning =
-    `Warning: something else has removed or archived ${lostFiles} of its files, so some earlier ` +
-    'moments cannot be restored. See docs/operating/backup.md.';
+    `Warning: something else has removed or archived ${lostFiles} of its files, or has exchanged ` +
+    'the target, so some earlier moments cannot be restored. See docs/operating/backup.md.';
   return lostFiles === 0 ? [done] : [done, warning];
 }
 

@@ -34,6 +34,7 @@ const ofShards = 'It needs shards: see shards-watch.spec.ts.';
 
 /** A cluster with that finding, or why this spec has none. */
 const cases: Record<FindingCode, MadeUpCluster | string> = {
+  backup_exchanged: withMetrics({ kiwi_backup_target_exchanged: 1 }),
   backup_fails: withMetrics({ kiwi_backup_failing: 1 }),
   backup_files_lost: withMetrics({ kiwi_backup_lost_files: 2 }),
   backup_keys_differ: withMetrics({ kiwi_backup_keys_checksum: 7 }),

@@ -106,6 +106,13 @@ export class SimulatedBackupStore {
     this.#objects.delete(path);
   }
 
+  /** Hides all objects. When they return, those that were written meanwhile are gone. */
+  unmount(): Cancel {
+    const objects = this.#objects;
+    this.#objects = new Map();
+    return () => void (this.#objects = objects);
+  }
+
   /** The path of an object that has this text, also compressed. */
   pathWith(text: string): string | undefined {
     const plain = (bytes: Buffer) => (bytes[0] === 0x1f ? gunzipSync(bytes) : bytes);

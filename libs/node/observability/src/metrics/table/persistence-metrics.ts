@@ -74,6 +74,10 @@ export const persistenceMetrics: readonly MetricDefinition[] = [
       ({ lostFiles = 0 }) => lostFiles,
       'Files of the backup that something else has removed or archived.',
     ],
+    kiwi_backup_target_exchanged: [
+      ({ wasExchanged = false }) => wasExchanged,
+      '1 while the backup fails or lacks files because its target was exchanged, emptied or rolled back.',
+    ],
     kiwi_backup_keys_checksum: [
       ({ keysChecksum = 0 }) => keysChecksum,
       'Equal on nodes whose key files have the same keys in the same order. 0 without encryption.',

@@ -63,10 +63,11 @@ export function persistenceFields(
 }
 
 function backupFields(backup: BackupProgress): InfoFields {
-  const { isCopying, lagMs, lastSuccessMs, lastError, lostFiles } = backup;
+  const { isCopying, isRestorable, lagMs, lastSuccessMs, lastError, lostFiles } = backup;
+  const status = isCopying && !isRestorable ? 'pending' : 'ok';
   return [
     ['backup_state', isCopying ? 'copying' : 'standby'],
-    ['backup_last_status', lastError === null ? 'ok' : 'err'],
+    ['backup_last_status', lastError === null ? status : 'err'],
     ['backup_lag_seconds', seconds(lagMs)],
     ['backup_last_success_time', seconds(lastSuccessMs)],
     ['backup_lost_files', lostFiles],

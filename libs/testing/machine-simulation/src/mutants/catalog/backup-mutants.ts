@@ -22,7 +22,7 @@ export const backupMutants: readonly Mutant[] = [
     scenario: restores.rotatedKey,
     file: `${backup}/copy/backup.ts`,
     find: 'if (keys !== undefined) await keys.refresh();',
-    replace: 'if (this.#failures === 0) await keys?.refresh();',
+    replace: 'if (this.#health.failures === 0) await keys?.refresh();',
   },
   {
     name: 'restore-reports-newest-shard',
@@ -144,6 +144,13 @@ export const backupMutants: readonly Mutant[] = [
     file: `${backup}/copy/log-copier.ts`,
     find: 'await target.write(logPath(piece), bytes);',
     replace: 'await target.write(logPath(piece), bytes).catch(() => undefined);',
+    also: [
+      {
+        file: `${backup}/copy/backup-session.ts`,
+        find: 'await continuity.confirm();',
+        replace: '',
+      },
+    ],
   },
   {
     name: 'backup-keeps-checkpoint-before-gap',
@@ -161,8 +168,8 @@ export const backupMutants: readonly Mutant[] = [
     mistake: 'A backup never recovers from a failure at the beginning of its session.',
     scenario: restores.backupStoreFails,
     file: `${backup}/copy/backup.ts`,
-    find: 'this.#failuresInARow++;\n    this.#endSession();',
-    replace: 'this.#failuresInARow++;',
+    find: 'this.#health.failed(error);\n    this.#endSession();',
+    replace: 'this.#health.failed(error);',
   },
   {
     name: 'restore-reads-inner-piece-first',

@@ -54,6 +54,29 @@ export const backupTargetMutants: readonly Mutant[] = [
     replace: 'false',
   },
   {
+    name: 'target-exchange-unnoticed',
+    mistake: 'After an unmount, the leader continues the backup of the empty directory.',
+    scenario: targets.unmountedTarget,
+    file: `${backup}/copy/continuity.ts`,
+    find: 'if (path !== null) throw this.#lost(path, true);\n    return false;',
+    replace: 'return true;',
+    also: [
+      {
+        file: `${backup}/copy/backup-session.ts`,
+        find: 'await continuity.confirm();',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'target-exchange-within-copy',
+    mistake: 'The leader does not look whether the log that it has written is in the target.',
+    scenario: targets.unmountWithinCopy,
+    file: `${backup}/copy/backup-session.ts`,
+    find: 'await continuity.confirm();',
+    replace: '',
+  },
+  {
     name: 'target-clone-passes-after-compaction',
     mistake: 'A clone takes over the target once it has compacted the entry that differs.',
     scenario: targets.cloneOfStoppedOriginal,

@@ -126,7 +126,7 @@ export const emptyListings: Scenario = {
   },
 };
 
-/** The newest piece of the log disappears. A checkpoint makes up for it within the stated time. */
+/** A recent piece of the log disappears. A checkpoint makes up for it within the stated time. */
 export const lostEndOfLog: Scenario = {
   machines: 1,
   settings,
@@ -134,10 +134,57 @@ export const lostEndOfLog: Scenario = {
     const history = new LongHistory(stage, leader.machine, await clientAt(stage, leader));
     await history.pass(1);
     await stage.scheduler.sleep(2_000);
-    stage.backupStore.lose(stage.backupStore.paths.findLast((path) => /\.gz$/.test(path)) ?? '');
+    const piece = stage.backupStore.paths.findLast((path) => /\.gz$/.test(path));
+    // Each copy looks for the newest piece.
+    await history.write();
+    await stage.scheduler.sleep(2_000);
+    stage.backupStore.lose(piece ?? '');
     leader.machine.clock.stepMs += noticeMs;
     await stage.scheduler.sleep(3_000);
     assert.ok(isReported(leader.machine), 'the backup counts as healthy');
+    await history.expectLatest();
+  },
+};
+
+/** A volume is unmounted for some seconds, which leaves an empty directory. */
+export const unmountedTarget: Scenario = {
+  machines: 1,
+  settings,
+  async play(stage, { leader }) {
+    const history = new LongHistory(stage, leader.machine, await clientAt(stage, leader));
+    await history.pass(1);
+    await stage.scheduler.sleep(2_000);
+    const mount = stage.backupStore.unmount();
+    await history.write();
+    await stage.scheduler.sleep(3_000);
+    mount();
+    await history.write();
+    await stage.scheduler.sleep(5_000);
+    assert.equal(statusOf(leader.machine).lastError, null);
+    await history.expectLatest();
+  },
+};
+
+/** Only one piece of the log goes to the empty directory. */
+export const unmountWithinCopy: Scenario = {
+  machines: 1,
+  settings,
+  async play(stage, { leader }) {
+    const { backupStore, scheduler } = stage;
+    const history = new LongHistory(stage, leader.machine, await clientAt(stage, leader));
+    await history.pass(1);
+    await scheduler.sleep(2_000);
+    const before = new Set(backupStore.paths);
+    const stop = backupStore.onWritten(() => {
+      const piece = backupStore.paths.find((path) => /\.gz$/.test(path) && !before.has(path));
+      if (piece === undefined) return;
+      backupStore.lose(piece);
+      stop();
+    });
+    await history.write();
+    await scheduler.sleep(10_000);
+    await history.write();
+    await scheduler.sleep(3_000);
     await history.expectLatest();
   },
 };

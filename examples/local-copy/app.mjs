@@ -3,7 +3,7 @@ import { keepCopy } from './copy.mjs';
 
 const { KIWI_URL = 'redis://127.0.0.1:7379' } = process.env;
 // The time-out replaces a connection whose node hangs.
-const client = new Redis(KIWI_URL, { maxRetriesPerRequest: null, socketTimeout: 15_000 });
+const client = new Redis(KIWI_URL, { socketTimeout: 15_000 });
 client.on('error', (error) => console.error(error.message));
 
 await client.call('FEED', 'CREATE', 'config', 'PREFIX', 'config:').catch((error) => {

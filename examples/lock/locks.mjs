@@ -4,11 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 
 const { KIWI_URL = 'redis://127.0.0.1:7379' } = process.env;
-const isTemporary = /^(?:INDETERMINATE|CLUSTERDOWN|TRYAGAIN|LOADING) /;
+const isTemporary = ({ name, message }) =>
+  name === 'MaxRetriesPerRequestError' ||
+  /^(?:INDETERMINATE|CLUSTERDOWN|TRYAGAIN|LOADING|UNAVAILABLE) /.test(message);
 
 /** A client of `locks.lua`. It waits on its connection, so each task needs its own. */
 export class Locks {
-  #redis = new Redis(KIWI_URL, { maxRetriesPerRequest: null });
+  #redis = new Redis(KIWI_URL);
 
   static async connect() {
     const locks = new Locks();
@@ -56,7 +58,7 @@ export class Locks {
       try {
         return await this.#redis.call(...command);
       } catch (error) {
-        if (!isTemporary.test(error.message)) throw error;
+        if (!isTemporary(error)) throw error;
         await sleep(100);
       }
     }

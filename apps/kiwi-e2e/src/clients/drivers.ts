@@ -26,7 +26,6 @@ export interface Driver {
 type Client = Redis | Cluster;
 
 const host = '127.0.0.1';
-const retryMs = 50;
 
 class IoredisConnection implements DriverConnection {
   readonly #client: Client;
@@ -74,20 +73,13 @@ function results(replies: [error: Error | null, result: unknown][] | null): unkn
   });
 }
 
-/**
- * After a broken connection, the library sends unanswered commands again, so a command may run
- * twice.
- */
-function options(protocol: 2 | 3) {
-  return { protocol, retryStrategy: () => retryMs, maxRetriesPerRequest: null };
-}
-
+/** After a broken connection, it sends unanswered commands again, so a command may run twice. */
 function ioredisDriver(protocol: 2 | 3): Driver {
   return {
     name: `ioredis, RESP${protocol}`,
     isCluster: false,
     async connect([port = 0]) {
-      const client = new Redis({ ...options(protocol), host, port, lazyConnect: true });
+      const client = new Redis({ protocol, host, port, lazyConnect: true });
       await client.connect();
       return new IoredisConnection(client);
     },
@@ -101,14 +93,7 @@ function ioredisClusterDriver(protocol: 2 | 3): Driver {
     async connect(ports) {
       const client = new Cluster(
         ports.map((port) => ({ host, port })),
-        {
-          redisOptions: options(protocol),
-          lazyConnect: true,
-          clusterRetryStrategy: () => retryMs,
-          retryDelayOnFailover: retryMs,
-          retryDelayOnClusterDown: retryMs,
-          slotsRefreshTimeout: 5_000,
-        },
+        { redisOptions: { protocol }, lazyConnect: true },
       );
       const connection = new IoredisConnection(client);
       await client.connect();
@@ -152,8 +137,7 @@ export function nodeRedisDriver(RESP: 2 | 3): Driver {
     name: `node-redis, RESP${RESP}`,
     isCluster: false,
     connect([port = 0]) {
-      const socket = { host, port, reconnectStrategy: () => retryMs };
-      const client = original.duplicate({ socket });
+      const client = original.duplicate({ socket: { host, port } });
       return nodeRedisConnection(client, {
         call: (...args) => client.sendCommand(args),
         transaction(commands) {
@@ -176,8 +160,7 @@ function nodeRedisClusterDriver(RESP: 2 | 3): Driver {
     isCluster: true,
     connect(ports) {
       const rootNodes = ports.map((port) => ({ url: `redis://${host}:${port}` }));
-      const defaults = { socket: { reconnectStrategy: () => retryMs } };
-      const client = original.duplicate({ rootNodes, defaults });
+      const client = original.duplicate({ rootNodes });
       return nodeRedisConnection(client, {
         call: (...args) => client.sendCommand(keyOf(args), false, args),
         transaction(commands) {

@@ -40,7 +40,8 @@ export class JobQueue {
     const record = async (job: Job) => void this.runs.push({ job, startedMs: Date.now() });
     for (let i = 0; i < Math.min(connections, workersMax); i++) {
       const worker = new Worker(name, record, {
-        connection: await clients.connect(),
+        // BullMQ requires that a worker's commands are retried forever.
+        connection: await clients.connect({ maxRetriesPerRequest: null }),
         prefix: clients.key(name),
         concurrency: Math.min(depth, concurrencyMax),
         ...patient,

@@ -5,7 +5,10 @@ import { createClient } from 'redis';
 import type { Load } from './loads.ts';
 import { Pool } from './pool.ts';
 
-type Options = Pick<RedisOptions, 'db' | 'enableAutoPipelining' | 'retryStrategy'>;
+type Options = Pick<
+  RedisOptions,
+  'db' | 'enableAutoPipelining' | 'maxRetriesPerRequest' | 'retryStrategy'
+>;
 
 /** What one run of a pattern may use. Its connections go to the addresses in turn. */
 export class Clients {
@@ -27,10 +30,8 @@ export class Clients {
 
   /** One connection of ioredis. */
   async connect(options: Options = {}): Promise<Redis> {
-    // BullMQ requires that commands are retried forever.
     const redis = new Redis(this.#nextUrl(), {
       lazyConnect: true,
-      maxRetriesPerRequest: null,
       ...options,
     });
     redis.on('error', ignore);

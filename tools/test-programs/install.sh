@@ -47,6 +47,11 @@ from_conda_forge redis-server-8.8 redis-server 8.8.0
 from_conda_forge valkey-server-9.1 valkey-server 9.1
 from_conda_forge grpcurl grpcurl 1
 from_conda_forge go go 1.27
+if ! has javac; then
+  from_conda_forge javac javac 25 openjdk
+  ln -sf "$prefix/lib/javac/bin/java" "$prefix/bin"
+fi
+from_conda_forge mvn mvn 3 maven
 from_conda_forge helm helm 4.2 kubernetes-helm
 from_conda_forge etcd etcd 3.4
 # Two S3-compatible stores. The second is SeaweedFS.

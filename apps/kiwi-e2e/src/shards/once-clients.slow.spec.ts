@@ -1,14 +1,12 @@
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ask, KiwiCluster, runProgram, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { Cluster } from 'ioredis';
 import { createCluster } from 'redis';
-import { pathOf, pythonOf } from '../harness/programs.ts';
+import { buildGo, buildMsMax, sourceOf } from '../harness/builds.ts';
+import { pythonOf } from '../harness/programs.ts';
 import { layoutOf, operate } from './machines.ts';
 
-const programs = fileURLToPath(new URL('../../reshard-programs/', import.meta.url));
 const total = 10_000;
 /** The slot of this tag goes from shard 1 to shard 0. */
 const tag = '{a}';
@@ -64,9 +62,8 @@ async function withNodeRedis(ports: readonly number[]): Promise<void> {
   client.destroy();
 }
 
-async function run(program: string, args: readonly string[], cwd = programs): Promise<void> {
-  const options = { cwd, timeoutMs: 300_000, env: { CGO_ENABLED: '0' } };
-  const { code, output } = await runProgram(program, args, options);
+async function run(program: string, args: readonly string[]): Promise<void> {
+  const { code, output } = await runProgram(program, args, { timeoutMs: 300_000 });
   if (code !== 0) throw new Error(output);
 }
 
@@ -77,12 +74,10 @@ needs(
 )('pipelines of four cluster clients', () => {
   let go: string;
 
-  // With an empty cache, Go compiles its standard library, which takes minutes on a busy machine.
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3, ['--shards=2', secretFlag]);
-    go = join(cluster.directory, 'once');
-    await run(pathOf('go'), ['build', '-o', go, './once']);
-  }, 400_000);
+    go = await buildGo('client-programs/once', cluster.directory);
+  }, buildMsMax);
 
   it('keep their order through a killed leader and a resharding', async () => {
     const ports = cluster.nodes.map(({ port }) => port);
@@ -92,7 +87,11 @@ needs(
     const pushing = Promise.all([
       withIoredis(ports),
       withNodeRedis(ports),
-      run(pythonOf('rq'), ['once.py', lists[2] as string, ...ports.map(String)]),
+      run(pythonOf('rq'), [
+        sourceOf('client-programs/once.py'),
+        lists[2] as string,
+        ...ports.map(String),
+      ]),
       run(go, [lists[3] as string, ...ports.map(String)]),
     ]);
     const lengths = () => Promise.all(lists.map((list) => ask(cluster.node(0), 'LLEN', list)));

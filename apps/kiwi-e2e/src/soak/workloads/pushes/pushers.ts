@@ -1,18 +1,16 @@
 /** Clients that push rising numbers, one at a time, in turn to lists all over the slots. */
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { runProgram, sleep, startChild } from '@kiwi/test-cluster';
+import { sleep, startChild } from '@kiwi/test-cluster';
 import type { KiwiCluster } from '@kiwi/test-cluster';
 import { Cluster } from 'ioredis';
+import { buildGo, sourceOf } from '../../../harness/builds.ts';
 import { outcomeOf } from '../../../harness/outcome.ts';
-import { pathOf, pythonOf } from '../../../harness/programs.ts';
+import { pythonOf } from '../../../harness/programs.ts';
 import type { Push } from './push-ledger.ts';
 
 export const listCount = 500;
 const pauseMs = 10;
-const programs = fileURLToPath(new URL('../../../../reshard-programs/', import.meta.url));
 
 interface Pushing {
   readonly cluster: KiwiCluster;
@@ -92,21 +90,14 @@ const redisPy: Pusher = {
   retries: true,
   // The environment of RQ has redis-py.
   start: (pushing) =>
-    Promise.resolve(startProgram(pushing, pythonOf('rq'), join(programs, 'push.py'))),
+    Promise.resolve(startProgram(pushing, pythonOf('rq'), sourceOf('client-programs/push.py'))),
 };
 
 const goRedis: Pusher = {
   name: 'go-redis',
   retries: true,
   async start(pushing) {
-    const program = join(pushing.cluster.directory, 'push');
-    const { code, output } = await runProgram(pathOf('go'), ['build', '-o', program, '.'], {
-      cwd: programs,
-      timeoutMs: 600_000,
-      env: { CGO_ENABLED: '0' },
-    });
-    if (code !== 0) throw new Error(`go build: ${output}`);
-    startProgram(pushing, program);
+    startProgram(pushing, await buildGo('client-programs/push', pushing.cluster.directory));
   },
 };
 

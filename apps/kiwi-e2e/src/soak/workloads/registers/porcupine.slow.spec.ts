@@ -6,6 +6,7 @@ import { ReplyDecoder } from '@kiwi/resp-protocol/testing';
 import type { Reply } from '@kiwi/resp-protocol/testing';
 import { sleep } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
+import { buildMsMax } from '../../../harness/builds.ts';
 import { History } from './history.ts';
 import type { Operation, Request } from './history.ts';
 import { Porcupine } from './porcupine.ts';
@@ -43,7 +44,7 @@ needs(describe, 'go')('Porcupine', () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'kiwi-porcupine-'));
     porcupine = await Porcupine.builtIn(folder);
-  }, 600_000);
+  }, buildMsMax);
   afterAll(() => rm(folder, { recursive: true }));
 
   it.each<[string, Step[]]>([

@@ -1,11 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { runProgram } from '@kiwi/test-cluster';
-import { pathOf } from '../../../harness/programs.ts';
+import { buildGo } from '../../../harness/builds.ts';
 import type { Operation } from './history.ts';
 
-const sources = fileURLToPath(new URL('../../../../porcupine/', import.meta.url));
 const programTimeoutMs = 600_000;
 
 /** Runs Porcupine, a linearizability checker that shares no code or author with Kiwi. */
@@ -13,19 +11,14 @@ export class Porcupine {
   readonly #program: string;
   readonly #historyFile: string;
 
-  private constructor(folder: string) {
-    this.#program = join(folder, 'check-history');
+  private constructor(program: string, folder: string) {
+    this.#program = program;
     this.#historyFile = join(folder, 'history.json');
   }
 
   /** The folder gets the program, the history, and the diagram of a violation. */
   static async builtIn(folder: string): Promise<Porcupine> {
-    const porcupine = new Porcupine(folder);
-    const args = ['build', '-buildvcs=false', '-o', porcupine.#program];
-    const options = { cwd: sources, timeoutMs: programTimeoutMs, env: { CGO_ENABLED: '0' } };
-    const { code, output } = await runProgram(pathOf('go'), args, options);
-    if (code !== 0) throw new Error(`go build: ${output}`);
-    return porcupine;
+    return new Porcupine(await buildGo('porcupine', folder), folder);
   }
 
   /** Returns what was checked. A key that stays undecided proves nothing, so it throws as well. */

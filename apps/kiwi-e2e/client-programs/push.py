@@ -11,8 +11,7 @@ from redis.cluster import ClusterNode, RedisCluster
 
 prefix, lists, *ports = sys.argv[1:]
 nodes = [ClusterNode("127.0.0.1", int(port)) for port in ports]
-# After a timeout the library would send a push again, and a busy machine causes timeouts.
-client = RedisCluster(startup_nodes=nodes, socket_timeout=None)
+client = RedisCluster(startup_nodes=nodes)
 
 for number in itertools.count():
     began, error = time.time(), ""

@@ -1,4 +1,4 @@
-module push
+module client-programs
 
 go 1.27
 

@@ -17,7 +17,7 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	options := redis.ClusterOptions{MaxRedirects: 16, ReadTimeout: -1}
+	options := redis.ClusterOptions{MaxRedirects: 16}
 	for _, port := range os.Args[3:] {
 		options.Addrs = append(options.Addrs, "127.0.0.1:"+port)
 	}

@@ -1,7 +1,7 @@
 type Versions = Pick<NodeJS.ProcessVersions, 'node'>;
 
 /** The release in `engines` of package.json, about which npm only warns. */
-const oldestNodeJs = '26.1';
+const oldestNodeJs = '26.4';
 
 function rankOf(release: string): number {
   const [major = 0, minor = 0] = release.split('.').map(Number);

@@ -279,7 +279,7 @@ export const server = {
     doc:
       'How long a client connection may be idle before the kernel sends TCP keepalive probes. As ' +
       'in Redis, it sends three, a third of this time apart, and closes the connection if none ' +
-      'is answered. 0 disables them. Node.js before 26.4 sends ten, a second apart.',
+      'is answered. 0 disables them.',
   }),
   queryBufferBytesMax: bytes({
     default: 1024 * mebibyte,

@@ -127,7 +127,7 @@ export class MemoryGuard {
     ledger.realHeapCapacity =
       this.#realHeap?.capacityFor(estimate + ledger.droppable.heapBytes) ?? Infinity;
     ledger.accounts.cursors.shrink();
-    this.limitOutput();
+    this.#order.limitOutput(true);
     this.#host.followPolicy(ledger.settings);
     if (!this.#isLeader && this.#host.now() - this.#heardMs > validMs.complaint) this.#adopt();
     this.#review();

@@ -24,7 +24,7 @@ const noOutput = { bytes: 0, heapBytes: 0 };
  * 6. Only then do all members refuse writes.
  */
 export class PressureOrder {
-  disconnect: (limitBytes: number) => Usage = () => noOutput;
+  disconnect: (limitBytes: number, isRoutine: boolean) => Usage = () => noOutput;
   readonly #host: MemoryHost;
   readonly #ledger: Ledger;
   readonly #members: MemberReports;
@@ -39,9 +39,10 @@ export class PressureOrder {
     this.#feeds = new FeedCapacity(host, ledger, members);
   }
 
-  limitOutput(): Usage {
+  /** @param isRoutine whether only the time asks for it, and no growth or question */
+  limitOutput(isRoutine = false): Usage {
     const { output } = this.#ledger.accounts;
-    const unread = this.disconnect(output.remainingBeside(noOutput));
+    const unread = this.disconnect(output.remainingBeside(noOutput), isRoutine);
     output.measure();
     return unread;
   }

@@ -29,7 +29,7 @@ interface MemorySources {
   readonly sessions: Iterable<{ readonly queryBufferBytes: number }> & {
     readonly relayedBytes: number;
   };
-  readonly unread: Readonly<Record<'bytes' | 'heapBytes', number>>;
+  readonly unread: Readonly<Record<'bytes' | 'heapBytes', number> & { isCalm: boolean }>;
   readonly backlog: Backlog;
   readonly process: ProcessView;
   readonly pubsub: PubSub;
@@ -59,7 +59,9 @@ export class ServerMemory {
     const startupBytes = Math.max(0, heapUsed + external - keyspace.memoryBytes);
     accounts.startup.measureWith(() => Math.min(startupBytes, startupBytesMax));
     accounts.connections.measureWith(() =>
-      sumOf(sessions, (one) => connectionBytes + one.queryBufferBytes),
+      sources.unread.isCalm
+        ? accounts.connections.bytes
+        : sumOf(sessions, (one) => connectionBytes + one.queryBufferBytes),
     );
     accounts.output.measureWith(
       () =>

@@ -37,6 +37,9 @@ const outputHeapBytesMax = 2 * mebibyte;
 const stalledSecondsMax = 5;
 /** Redis raises a lower `maxmemory-clients` to this, so that an operator can still connect. */
 const clientsBytesMin = 128 * 1024;
+/** With so many clients and no unread output, this many routine measurements are left out. */
+const crowd = 500;
+const calmSkipsMax = 4;
 
 interface EvictableClient {
   readonly address: string;
@@ -68,8 +71,11 @@ interface EvictionHost {
 
 export class ClientEviction {
   readonly messages = new SharedMessages();
-  /** The unread output after the last `enforce`. A message for many clients counts once. */
-  readonly unread = { bytes: 0, heapBytes: 0 };
+  /**
+   * The unread output after the last `enforce`. A message for many clients counts once. While it is
+   * calm, no connection has reported growth since, so others need not visit them either.
+   */
+  readonly unread = { bytes: 0, heapBytes: 0, isCalm: false };
   /** The reads of a client wait while it has more unread output than this. */
   allowanceBytes = pendingReplyBytesMax;
   /** See `OutputQueue`. */
@@ -79,6 +85,7 @@ export class ClientEviction {
   #host: EvictionHost;
   /** A measurement visits each connection, so the next waits until this much has been added. */
   #stepBytes = 0;
+  #skipsLeft = 0;
   /** The output that was dropped lately. It stays resident until the next major collection. */
   #garbageBytes = 0;
 
@@ -102,11 +109,14 @@ export class ClientEviction {
 
   /** A client holds this much more. */
   grew(bytes: number): void {
+    this.#skipsLeft = 0;
     if ((this.#stepBytes -= bytes) < 0) this.#host.memory.limitOutput();
   }
 
   /** The guard calls it ten times a second, and during a burst of output even within a command. */
-  readonly enforce = (roomBytes: number): ClientEviction['unread'] => {
+  readonly enforce = (roomBytes: number, isRoutine = false): ClientEviction['unread'] => {
+    this.unread.isCalm = isRoutine && this.#skipsLeft-- > 0;
+    if (this.unread.isCalm) return this.unread;
     const { clients, settings, process } = this.#host;
     const usage = new Usage(clients(), this.messages);
     const configuredBytes = clientsBytesMaxOf(settings);
@@ -115,6 +125,8 @@ export class ClientEviction {
     if (usage.bytes > limitBytes) this.#keepLimit(usage, limitBytes);
     this.#pace(usage, Math.min(limitBytes, configuredBytes));
     this.isWithinLimit = usage.bytes <= limitBytes;
+    const isCalm = usage.bytes === 0 && configuredBytes === Infinity;
+    this.#skipsLeft = isCalm && usage.clients.length >= crowd ? calmSkipsMax : 0;
     this.unread.bytes = usage.bytes;
     this.unread.heapBytes = usage.heapBytes;
     return this.unread;

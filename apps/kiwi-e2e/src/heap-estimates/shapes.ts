@@ -241,6 +241,11 @@ const inMemory: Readonly<Record<string, Shape>> = {
   watchers: shape(1000, (i) => [`KIWI.WATCH ${i} ${text(i)}`]),
   'watched keys': shape(2000, (i) => [`KIWI.WATCH 1 ${text(i)}`]),
   waiters: shape(1000, (i) => [`KIWI.BLOCK ${i}`, `BLPOP ${text(i)} 0`]),
+  'waiting consumers': shape(1000, (i) => [
+    `XGROUP CREATE ${text(i)} g $ MKSTREAM`,
+    `KIWI.BLOCK ${i}`,
+    `XREADGROUP GROUP g c BLOCK 0 CLAIM 1000 STREAMS ${text(i)} >`,
+  ]),
   'awaited keys': shape(1, () => ['KIWI.BLOCK 1', `BLPOP ${new Elements(0, 5000).words()} 0`]),
   'receipts of many senders': shape(2500, (i) => [forwarded(i, 1, 'INCR', 'k')]),
   'receipts of one sender': shape(5000, (i) => [forwarded(0, i + 1, 'GETSET', 'k', text(i))]),

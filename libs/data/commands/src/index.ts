@@ -87,9 +87,8 @@ export { decodePage, feedPage, pageArguments, raisesFeedClock } from './feed/fee
 export type { FeedPage, PageRecord, PageRequest } from './feed/feed-page.ts';
 export { feedRangeOf, feedReadOf } from './feed/whole-feed-call.ts';
 export type { FeedRange } from './feed/whole-feed-call.ts';
-export { claimableEntries, nextClaimMs } from './stream/delivery-limit.ts';
+export { claimableEntries, countUnread, nextClaimMs } from './stream/delivery-limit.ts';
 export { beyondClockError, floorOf, trimmedError } from './stream/feed-positions.ts';
-export { countUnread } from './stream/group-reading.ts';
 export { anyElement } from './table/want.ts';
 export type { ConsumerWant, Want } from './table/want.ts';
 export { beginStream, beginStreams } from './stream/write-entries.ts';

@@ -18,6 +18,16 @@ import type { CommandContext } from '../table/command.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { isStream } from './stream-at.ts';
 
+/** Counts the entries that no consumer of a group has received, up to `countMax`. */
+export function countUnread(
+  stream: ReadonlyStreamValue,
+  { lastId }: ReadonlyConsumerGroup,
+  countMax: number,
+): number {
+  const start = compareStreamIds(lastId, stream.lastId) < 0 ? streamIdAfter(lastId) : null;
+  return start === null ? 0 : stream.entries(start, streamIdMax).countUpTo(countMax);
+}
+
 /** Up to `count` pending entries that CLAIM takes, in the order in which it does. */
 export function claimableEntries(
   stream: ReadonlyStreamValue,
@@ -124,8 +134,7 @@ function deliveriesMax(
     if (after[i] !== null) {
       return sum + Math.min(count, group.consumer(wanted?.consumer ?? '')?.pendingCount ?? 0);
     }
-    const start = streamIdAfter(group.lastId);
-    const unread = start === null ? 0 : stream.entries(start, streamIdMax).countUpTo(count);
+    const unread = countUnread(stream, group, count);
     return sum + Math.min(count, unread + (claimAfterMs === null ? 0 : group.pendingCount));
   }, 0);
 }

@@ -1,10 +1,8 @@
-import { compareStreamIds, idleTime, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
+import { idleTime, streamIdAfter, streamIdMax } from '@kiwi/datatypes';
 import type {
   Consumer,
   ConsumerGroup,
   PendingPlace,
-  ReadonlyConsumerGroup,
-  ReadonlyStreamValue,
   StreamId,
   StreamValue,
   Uint64,
@@ -12,7 +10,7 @@ import type {
 import type { CommandContext } from '../table/command.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { countAfterDelivery } from './deliveries.ts';
-import { claimableEntries } from './delivery-limit.ts';
+import { claimableEntries, countUnread } from './delivery-limit.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import type { ReadLimit } from './read-limit.ts';
 
@@ -69,16 +67,6 @@ export function countNew(
       ? 0
       : claimableEntries(stream, group, claimAfterMs, nowMs, countMax).length;
   return claimable + countUnread(stream, group, countMax - claimable);
-}
-
-/** Counts the entries that no consumer of a group has received, up to `countMax`. */
-export function countUnread(
-  stream: ReadonlyStreamValue,
-  { lastId }: ReadonlyConsumerGroup,
-  countMax: number,
-): number {
-  const start = compareStreamIds(lastId, stream.lastId) < 0 ? streamIdAfter(lastId) : null;
-  return start === null ? 0 : stream.entries(start, streamIdMax).countUpTo(countMax);
 }
 
 /** Delivers the consumer's pending entries with ids above `after` again. */

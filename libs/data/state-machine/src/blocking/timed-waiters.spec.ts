@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import { Keyspace, revision } from '@kiwi/keyspace';
+import type { Revision } from '@kiwi/keyspace';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '../entry/batch-builder.ts';
 import { stampBatch } from '../entry/batch-header.ts';
@@ -13,13 +14,13 @@ class Member {
   readonly machine: KiwiStateMachine;
   #index = 0;
 
-  constructor() {
+  constructor(rules: Revision) {
     const keyspace = new Keyspace();
     this.machine = new KiwiStateMachine({
       keyspace,
       commands: new CommandTable(dataCommands),
     });
-    keyspace.revision = revision.second;
+    keyspace.revision = rules;
     this.at(0, 'XADD s 1 f v', 'XGROUP CREATE s g 0', 'XREADGROUP GROUP g first STREAMS s >');
   }
 
@@ -42,9 +43,13 @@ const waits = (id: number, consumer: string, minIdleMs: number) => [
   `XREADGROUP GROUP g ${consumer} BLOCK 0 CLAIM ${minIdleMs} STREAMS s >`,
 ];
 
-describe.each([false, true])('a waiting XREADGROUP with CLAIM (restored: %s)', (isRestored) => {
+const cases = [revision.second, revision.ninth].flatMap((rules) =>
+  [false, true].map((isRestored) => [rules, isRestored] as const),
+);
+
+describe.each(cases)('a waiting CLAIM (revision %d, restored: %s)', (rules, isRestored) => {
   function waiting(): Member {
-    const member = new Member();
+    const member = new Member(rules);
     member.at(10, ...waits(1, 'slow', 5000), ...waits(2, 'a', 100), ...waits(3, 'b', 100));
     if (isRestored) member.machine.waiters.replaceWith(member.machine.waiters.list());
     return member;
@@ -63,6 +68,7 @@ describe.each([false, true])('a waiting XREADGROUP with CLAIM (restored: %s)', (
 
   it('is served at once by XNACK', () => {
     expect(waiting().at(20, 'XNACK s g FAIL IDS 1 1')).toEqual(['a', 'b']);
+    expect(waiting().at(20, 'XNACK s g FAIL IDS 1 1', 'XACK s g 1')).toEqual(['a', 'b']);
   });
 
   it('follows a change of the delivery time', () => {
@@ -71,9 +77,11 @@ describe.each([false, true])('a waiting XREADGROUP with CLAIM (restored: %s)', (
     expect(member.at(30)).toEqual(['slow', 'b']);
   });
 
-  it.each(['XACK s g 1', 'XDEL s 1'])('asks for no entry after %s', (line) => {
+  it.each(['XACK s g 1', 'XDEL s 1'])('stops asking for entries after %s', (line) => {
     const member = waiting();
     member.at(20, line);
+    // It spares each XACK a search of the pending entries, and asks for one entry in vain instead.
+    if (rules >= revision.ninth) member.at(100);
     expect(member.machine.waiters.timed.nextMs).toBe(Infinity);
     expect(member.at(9000)).toHaveLength(3);
   });

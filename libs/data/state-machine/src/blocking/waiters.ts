@@ -36,9 +36,8 @@ export interface Waiter extends StoredWaiter {
   reservation: Reservation | undefined;
 }
 
-/** Memory of the lines and homes of a key, and of the further lines of a consumer. */
-const keyBytes = 700;
-const consumerBytes = 600;
+/** What the lines and homes of a key take beyond `waitingBytes`. */
+const keyBytes = 300;
 
 interface OfIncarnation {
   readonly incarnation: number;
@@ -143,7 +142,7 @@ export class Waiters implements KeyObserver, LineHost {
     this.homes.count(waiter, 1);
     this.#size++;
     if (forwarder > 0) this.#forwarded++;
-    this.#memoryBytes += bytesOf(waiter);
+    this.#memoryBytes += waitingBytes(waiter.args);
     if (this.#size === 1) {
       this.keyspace.addKeyObserver(this);
       this.keyspace.waitingConsumers = this.seen;
@@ -191,7 +190,7 @@ export class Waiters implements KeyObserver, LineHost {
     this.release(waiter);
     this.#size--;
     if (forwarder > 0) this.#forwarded--;
-    this.#memoryBytes -= bytesOf(waiter);
+    this.#memoryBytes -= waitingBytes(waiter.args);
     if (this.#size === 0) {
       this.keyspace.removeKeyObserver(this);
       this.keyspace.waitingConsumers = null;
@@ -330,10 +329,6 @@ export class Waiters implements KeyObserver, LineHost {
 /** Memory of a waiting command. Each of its arguments may be a key. */
 export function waitingBytes(args: readonly string[]): number {
   return args.reduce((sum, arg) => sum + observedKeyBytes(arg), 0);
-}
-
-function bytesOf({ args, keys, want }: Waiter): number {
-  return waitingBytes(args) + (want.kind === 'consumer' ? keys.length * consumerBytes : 0);
 }
 
 /** Sorts keys by their bytes. A node that was restored from a checkpoint gets the same order. */

@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { encode } from '../common/request.mjs';
 
-const timeoutMs = 2_000;
 /** More connections at once would overflow the server's backlog. */
 const connectingMax = 100;
 
@@ -12,6 +11,7 @@ export class Crowd {
   served = 0;
   #kind;
   #key;
+  #timeoutMs;
   /** @type {import('node:net').Socket[]} */
   #sockets = [];
   /** @type {PromiseWithResolvers<void>} */
@@ -21,8 +21,10 @@ export class Crowd {
   /**
    * @param {import('./kinds.mjs').Kind} kind
    * @param {string} key
+   * @param {number} timeoutMs
    */
-  constructor(kind, key) {
+  constructor(kind, key, timeoutMs) {
+    this.#timeoutMs = timeoutMs;
     this.#kind = kind;
     this.#key = key;
     this.#failed.promise.catch(() => undefined);
@@ -43,7 +45,7 @@ export class Crowd {
       if (waiter % connectingMax === 0 || waiter === count - 1) await once(socket, 'connect');
     }
     for (let waiter = 0; waiter < count; waiter++)
-      this.#wait(waiter, Math.ceil((timeoutMs * (waiter + 1)) / count));
+      this.#wait(waiter, Math.ceil((this.#timeoutMs * (waiter + 1)) / count));
   }
 
   /**
@@ -71,7 +73,7 @@ export class Crowd {
     if (reply.startsWith('-')) return this.#failed.reject(new Error(`A waiter got ${reply}`));
     const hasTimedOut = reply.slice(1) === '-1\r\n';
     if (!hasTimedOut) this.served++;
-    this.#wait(waiter, timeoutMs);
+    this.#wait(waiter, this.#timeoutMs);
     if (!hasTimedOut) this.#onServed();
   }
 

@@ -27,7 +27,7 @@ const definition = {
 const settleMs = 300;
 
 /**
- * @typedef {{ seconds: number, requests: number }} Lengths
+ * @typedef {{ seconds: number, requests: number, timeoutMs?: number }} Lengths
  * @typedef {{ idleShare: number, changeUs: number, serveUs: number }} Costs
  */
 
@@ -46,8 +46,9 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   const rows = [['Command', ...heads]];
   for (const [name, kind] of Object.entries(kinds)) {
     if (!options.kinds.includes(name)) continue;
-    // Kiwi compiles its code in a first round.
-    await measure(kiwi, kind, options.waiters, { seconds: 0, requests: options.requests });
+    // Short time-outs bring Kiwi's code to the state that it has after a minute of long ones.
+    const seconds = rows.length === 1 ? 5 : 0.5;
+    await measure(kiwi, kind, 100, { seconds, requests: options.requests, timeoutMs: 1 });
     const own = await cellsOf(kiwi, kind, counts, options);
     const other = kind.isKiwiOnly ? null : await cellsOf(redis, kind, counts, options);
     rows.push([name, ...own.map((cell, i) => (other ? `${cell} (${other[i]})` : cell))]);
@@ -83,12 +84,12 @@ async function cellsOf(deployment, kind, counts, lengths) {
  * @param {Lengths} lengths
  * @returns {Promise<Costs>}
  */
-async function measure(deployment, kind, count, { seconds, requests }) {
+async function measure(deployment, kind, count, { seconds, requests, timeoutMs = 2_000 }) {
   const key = `key${++lastKey}`;
   /** @type {number[]} */
   const ports = deployment.servers.map((/** @type {{ port: number }} */ { port }) => port);
   const connection = new Connection(ports[0] ?? 0);
-  const crowd = new Crowd(kind, key);
+  const crowd = new Crowd(kind, key, timeoutMs);
   /** @param {string[]} calls */
   const send = (calls) =>
     connection.send(Buffer.concat(calls.map((call) => encode(call.split(' ')))), calls.length);

@@ -16,7 +16,8 @@ export class Crowd {
   #sockets = [];
   /** @type {PromiseWithResolvers<void>} */
   #failed = Promise.withResolvers();
-  #onServed = () => {};
+  /** @type {() => void} */
+  #onServed = () => undefined;
 
   /**
    * @param {import('./kinds.mjs').Kind} kind

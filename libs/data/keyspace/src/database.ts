@@ -80,7 +80,7 @@ export class Database extends DatabaseReader {
     return this.open(slotIndex, key, this.table.lent.lend(key), type, otherTypes);
   }
 
-  /** Works like {@link lookupForWrite}, for upkeep that counts as neither a change nor an access. */
+  /** Works like {@link lookupForWrite}, for upkeep that is neither a change nor an access. */
   lookupForUpkeep(key: string): Value | undefined {
     if (this.observers !== null) this.willChange(key);
     const slotIndex = this.expected.slotOf(key);

@@ -17,7 +17,8 @@ it('finds what a search of all items finds', () => {
       needs.set(item, random.below(100));
       tree.set(item, needs.get(item) ?? 0);
     }
-    const [offer, after] = [random.below(30), random.below(60)];
+    const offer = random.below(30);
+    const after = random.below(60);
     const first = items.find((one) => one.order > after && (needs.get(one) ?? Infinity) <= offer);
     expect(tree.first((need) => need <= offer, after)).toBe(first);
     expect(tree.least ?? Infinity).toBe(Math.min(...needs.values()));

@@ -24,7 +24,8 @@ describe.each(seeds)('random waits (seed %d)', (seed) => {
     'run alike in revision %d on a member that loads checkpoints',
     (rules) => {
       const random = new SeededRandom(seed);
-      const [steady, restarting] = [new WaitingMember(rules), new WaitingMember(rules)];
+      const steady = new WaitingMember(rules);
+      const restarting = new WaitingMember(rules);
       for (const step of randomWaits(random, 300)) {
         for (const member of [steady, restarting]) apply(member, step);
         expect({ step, ...stateOf(restarting) }).toEqual({ step, ...stateOf(steady) });

@@ -3,7 +3,7 @@ import { ManualClock } from '@kiwi/kernel/testing';
 import { WaitTimers } from './wait-timers.ts';
 
 /** Begins a wait in each millisecond. Returns when each has ended, and how late. */
-async function endsOf(count: number, timeoutMs: number, isCancelled = (_: number) => false) {
+async function endsOf(count: number, timeoutMs: number, isCancelled?: (i: number) => boolean) {
   const clock = new ManualClock();
   const timers = new WaitTimers(clock);
   const ends: { atMs: number; lateMs: number }[] = [];
@@ -12,7 +12,7 @@ async function endsOf(count: number, timeoutMs: number, isCancelled = (_: number
     const cancel = timers.add(beganMs, timeoutMs, () =>
       ends.push({ atMs: clock.now(), lateMs: clock.now() - beganMs - timeoutMs }),
     );
-    if (isCancelled(i)) cancel();
+    if (isCancelled?.(i) === true) cancel();
     await clock.advance(1);
   }
   await clock.advance(2 * timeoutMs);

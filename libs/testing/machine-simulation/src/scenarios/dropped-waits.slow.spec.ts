@@ -12,6 +12,7 @@ import {
   expectReply,
   isolate,
   keyOf,
+  longTimeOut,
   neighbourOf,
   withForwarder,
 } from './cast.ts';
@@ -142,7 +143,7 @@ describe.each(places)('at a %s', (_name, layout, pick) => {
     }));
 
   it('a partition closes them after the time-out of a request, and costs no element', () =>
-    runScenario(layout, async (stage) => {
+    runScenario({ ...layout, settings: longTimeOut }, async (stage) => {
       const { process, producer, answered, open } = await beginWaits(stage);
       await stage.scheduler.sleep(10_000);
       const heal = isolate(stage, process);

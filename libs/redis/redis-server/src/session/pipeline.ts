@@ -101,6 +101,12 @@ export class Pipeline {
     }
   }
 
+  /** Counts a command that is like the one admitted last, and has bypassed the input. */
+  repeated(command: RegisteredCommand): void {
+    this.commands++;
+    if (command.write) this.writes++;
+  }
+
   /** Takes the line of an error when it is written, and returns what the client gets. */
   errorLine(line: string): string {
     const { transactions, output, input, traffic, closing, isProxy } = this.session;

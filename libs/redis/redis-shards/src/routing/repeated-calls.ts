@@ -20,7 +20,7 @@ export function forwardRepeats(
   command: RegisteredCommand,
   argCount: number,
 ): void {
-  const { parser, traffic } = session;
+  const { parser, traffic, pipeline } = session;
   if (parser.buffered === 0 || !command.hasOnlyFirstKey) return;
   const { table, order } = channels;
   const isBySlot = table.isSettled && !table.hasOneOwner && !table.pinned.includes(session.db);
@@ -32,6 +32,7 @@ export function forwardRepeats(
     const key = parser.nextSimilar();
     if (key === null) return;
     traffic.commands++;
+    pipeline.repeated(command);
     const call = new ForwardedCall(command.write ? 'write' : 'read', parser.frameText());
     call.mayBeLogged = command.isFastRead;
     call.fitsLane = true;

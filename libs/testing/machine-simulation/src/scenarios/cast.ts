@@ -12,7 +12,7 @@ import { eventually, untilServing } from '../stage/waiting.ts';
 export const shortLog = { 'checkpoint-trailing-bytes': 0 };
 /** With a budget of zero, the keys leave memory soon after their checkpoint. */
 export const noMemory = { 'storage-memory-bytes': 0 };
-/** With this time-out, a command outlasts a link that stays cut after its silence is noticed. */
+/** With this time-out, commands and subscribers outlast a partition of several seconds. */
 export const longTimeOut = { 'server-request-timeout-ms': 10_000 };
 /** One process of these machines has no member of shard 0. */
 export const withForwarder = { shards: 2, machines: 4 };

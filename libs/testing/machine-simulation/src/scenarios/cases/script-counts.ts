@@ -12,6 +12,7 @@ import {
   expectReply,
   isolate,
   keyOf,
+  longTimeOut,
   reset,
 } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
@@ -102,6 +103,7 @@ export const scriptInFlight: Scenario = {
 
 /** A subscriber counts through a short partition and a failover, but not long after its death. */
 export const lostSubscriber: Scenario = {
+  settings: longTimeOut,
   async play(stage, { leader, follower, third }) {
     const client = await clientAt(stage, third);
     const { texts } = await subscribe(stage, follower);

@@ -47,7 +47,7 @@ export class SessionClosing {
     if (destination.isShared !== true) pipeline.refuseRest();
   }
 
-  /** The client sends nothing more. If it has given up, it may send its commands again elsewhere. */
+  /** The client sends nothing more. If it has given up, it may send its commands again. */
   clientLeft(): void {
     const { context, destination, pipeline, unanswered } = this.#session;
     if (lacksLeader(context)) pipeline.refuseRest();

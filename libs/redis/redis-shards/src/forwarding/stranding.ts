@@ -66,7 +66,7 @@ export class Stranding {
     return this.isLate(call, nowMs - slackMs);
   }
 
-  /** Whether an error has taken so long that the calls behind it have no time for their own wait. */
+  /** Whether an error has taken so long that the calls behind it have no time left. */
   isTimeOut(error: RawReply, nowMs: number): boolean {
     return nowMs - (this.quietSinceMs ?? nowMs) >= passingMs && outage.test(textOf(error));
   }

@@ -85,7 +85,8 @@ export const pipelinesAcrossShards: Scenario = {
 export const silentShard: Scenario = {
   ...withForwarder,
   async play(stage, { leader, follower, forwarder }) {
-    const [writer, reader] = [await clientAt(stage, forwarder), await clientAt(stage, forwarder)];
+    const writer = await clientAt(stage, forwarder);
+    const reader = await clientAt(stage, forwarder);
     await expectReply(writer, `INCR ${key}`, 1);
     await expectReply(reader, `GET ${key}`, '1');
     for (const member of [leader, follower]) isolate(stage, member);

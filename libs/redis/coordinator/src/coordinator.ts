@@ -19,7 +19,7 @@ import type { StateComparison } from './comparison/state-comparison.ts';
 import type { FlowControl } from './disk/flow-control.ts';
 import type { ExpiryCleanup } from './duties/expiry-cleanup.ts';
 import { Housekeeping } from './housekeeping.ts';
-import { withdrawAbandoned } from './lanes/withdrawal.ts';
+import { withdrawAbandoned } from './submitting/withdrawal.ts';
 import type { CoordinatorClient } from './operations/client.ts';
 import { Operation } from './operations/operation.ts';
 import type { LocalAction } from './operations/operation.ts';

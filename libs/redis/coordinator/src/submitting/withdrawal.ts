@@ -1,7 +1,7 @@
 import type { OpenBatches } from '../batching/open-batches.ts';
 import { Operation } from '../operations/operation.ts';
-import type { LargeCommands } from '../submitting/large-commands.ts';
-import type { WriteLane } from './write-lane.ts';
+import type { LargeCommands } from './large-commands.ts';
+import type { WriteLane } from '../lanes/write-lane.ts';
 
 /** Only a client that has ended just its own side reads it. */
 const withdrawn =

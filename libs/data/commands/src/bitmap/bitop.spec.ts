@@ -25,8 +25,8 @@ const keys = fc.array(fc.nat(3), { minLength: 2, maxLength: 7 });
 describe('BITOP', () => {
   it.each([null, 0])(
     'follows its definition with repeats and gaps, with a budget of %p',
-    (memoryBytes) => {
-      fc.assert(
+    async (memoryBytes) => {
+      await fc.assert(
         fc.property(bitmaps, keys, (sets, sources) => {
           const runner = new CommandRunner(dataCommands);
           runner.keyspace.diskSettings = { ...inMemory, memoryBytes };

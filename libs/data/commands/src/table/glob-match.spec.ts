@@ -112,8 +112,8 @@ describe('globMatch', () => {
     maxLength: 5,
   });
 
-  it('agrees with regular expressions, also for a shortened pattern', () => {
-    fc.assert(
+  it('agrees with regular expressions, also for a shortened pattern', async () => {
+    await fc.assert(
       fc.property(fc.array(elements, { maxLength: 5 }), fc.array(texts), (parts, names) => {
         const pattern = parts.map(([glob]) => glob).join('');
         const short = shortenedPattern(pattern, () => undefined);

@@ -35,7 +35,7 @@ export interface TurnBacks {
 }
 
 /** The end of a connection, for writes that wait for a leader; see `withdrawAbandoned`. */
-export interface Closing {
+interface Closing {
   /** Whether the sender of this call has closed the connection, or its own side of it. */
   hasLeft(args: readonly string[]): boolean;
   /** One of its writes will not run, so its later commands must not run either. */

@@ -13,7 +13,7 @@ export type OperationKind = 'write' | 'read' | 'local';
 export type LocalAction = () => void;
 
 /** A data command among other steps. */
-export interface CommandStep extends EncodedFrame {
+interface CommandStep extends EncodedFrame {
   readonly command: DataCommand;
   /** False for a read, which runs only on the client's node. */
   readonly isLogged?: boolean;

@@ -5,7 +5,8 @@ import { ListValue, SetValue, SortedSetValue, streamIdMin, StreamValue } from '@
 import type { Database } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
-import { batchOf, FaultyMember, framesOf } from '../testing/faulty-member.ts';
+import { encodeScriptEntry } from '../entry/control-entries.ts';
+import { batchOf, entryOf, FaultyMember, framesOf } from '../testing/faulty-member.ts';
 
 const text = 'x'.repeat(1024 * 1024);
 /** They share the memory of their text, until somebody compares them. */
@@ -121,7 +122,12 @@ describe('the limits of size in apply', () => {
   it('leave a cluster without a budget its larger limits', () => {
     const unlimited = new FullMember('sizeLimits');
     expect(unlimited.call('ZADD', 'zset', '1', 'new')).toBe(':1');
-    expect(unlimited.call('EVAL', callArguments, '0', 'COPY', 'list', 'copy')).toBe(':1');
+    // The script pays for so many bytes that it yields before its reply.
+    const script = ['EVAL', `redis.call('SET', 'result', redis.call(unpack(ARGV)))`, '0'];
+    unlimited.machine.apply([batchOf(1, framesOf([...script, 'COPY', 'list', 'copy']))]);
+    for (let index = 2; unlimited.machine.isPaused; index++)
+      unlimited.machine.apply([entryOf(index, encodeScriptEntry('continue', 0))]);
+    expect(unlimited.call('INCRBY', 'result', '0')).toBe(':1');
   });
 
   it('bind only scripts before the fourth revision, and not in their growth', () => {

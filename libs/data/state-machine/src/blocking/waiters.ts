@@ -37,7 +37,7 @@ export interface Waiter extends StoredWaiter {
 }
 
 /** What the lines and homes of a key take beyond `waitingBytes`. */
-const keyBytes = 300;
+const keyBytes = 550;
 
 interface OfIncarnation {
   readonly incarnation: number;

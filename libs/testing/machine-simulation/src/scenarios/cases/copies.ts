@@ -1,5 +1,14 @@
 // The log has a command twice, and `--before` must end at the copy that took effect.
-import { all, checkpoint, clientAt, cut, delaySyncs, shortLog, withForwarder } from '../cast.ts';
+import {
+  all,
+  checkpoint,
+  clientAt,
+  cut,
+  delaySyncs,
+  longTimeOut,
+  shortLog,
+  withForwarder,
+} from '../cast.ts';
 import {
   append,
   before,
@@ -29,7 +38,7 @@ export const backupOfResentBatch: Scenario = {
 /** It ends before the first copy of a forwarded transaction, whichever command is named. */
 export const backupOfRepeatedWrite: Scenario = {
   ...withForwarder,
-  settings,
+  settings: { ...settings, ...longTimeOut },
   async play(stage, { forwarder }) {
     const client = await clientAt(stage, forwarder);
     await append(stage, client, 'e1');

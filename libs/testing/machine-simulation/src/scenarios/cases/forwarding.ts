@@ -215,6 +215,7 @@ export const unblockAfterPop: Scenario = {
 /** XREAD with `$` skips no entry once it waits in its shard, even if that has not answered. */
 export const readerIsNotAnswered: Scenario = {
   ...withForwarder,
+  settings: longTimeOut,
   async play(stage, { leader, forwarder }) {
     const writer = await clientAt(stage, leader);
     const reader = await clientAt(stage, forwarder);

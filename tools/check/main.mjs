@@ -20,8 +20,7 @@ const inIdleTime = `test:slow -- --runInBand --testTimeout=3600000 ${computingSp
 const quick = [[['lint'], ['build', 'test:quick']]];
 const rest = [
   [['build']],
-  [[`test:slow -- --testPathIgnorePatterns=${computingSpecs}`], [inIdleTime]],
-  [['coverage']],
+  [[`test:slow -- --testPathIgnorePatterns=${computingSpecs}`, 'coverage'], [inIdleTime]],
 ];
 
 async function passes(script) {

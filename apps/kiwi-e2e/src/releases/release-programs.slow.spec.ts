@@ -2,11 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
+import { previousRelease } from '@kiwi/rpc';
 import { ProgramFolder } from '../docs/program-folder.ts';
 import { readExports } from './library-surface.ts';
-import { recordOf, releases } from './release-list.ts';
+import { recordOf } from './release-list.ts';
 import { readPrograms, recordPrograms } from './release-programs.ts';
 import { signatureProgram } from './signature-program.ts';
+import { UpgradeSteps } from './upgrade-steps.ts';
 
 const folder = new ProgramFolder();
 const next = mkdtempSync(join(tmpdir(), 'next-'));
@@ -15,11 +17,17 @@ afterAll(() => {
   rmSync(next, { recursive: true });
 });
 
-it('the programs of each release compile, and so do those that the next would record', async () => {
+/** The compiler's errors for an export or a member that does not exist, with its name. */
+const missingName =
+  /^\S+ error TS(?:2305|2339|2551|2694|2724): .*?(?:Property|member|named) '(\w+)'/;
+
+it('the programs of the previous release compile, and so do those that this one would record', async () => {
   recordPrograms(next);
-  const programs = [...releases.map(({ number }) => recordOf(number)), next].map(readPrograms);
+  const programs = [recordOf(previousRelease), next].map(readPrograms);
   for (const ofRelease of programs) expect(ofRelease.length).toBeGreaterThan(5);
-  expect(await folder.compile(programs.flat())).toBe('');
+  const steps = new UpgradeSteps();
+  const errors = (await folder.compile(programs.flat())).split(/\n(?! )/).filter(Boolean);
+  expect(errors.filter((error) => !steps.name(missingName.exec(error)?.[1] ?? ''))).toEqual([]);
 }, 240_000);
 
 it('the check refuses each change that breaks a caller, and accepts additions', async () => {

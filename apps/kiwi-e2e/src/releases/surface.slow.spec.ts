@@ -1,14 +1,13 @@
-import { beforeAll, expect, it } from '@jest/globals';
-import { recordOf, releases } from './release-list.ts';
+import { expect, it } from '@jest/globals';
+import { previousRelease } from '@kiwi/rpc';
+import { recordOf } from './release-list.ts';
 import { presentSurface, readSurface } from './surface.ts';
+import { UpgradeSteps } from './upgrade-steps.ts';
 
-let present: ReadonlySet<string>;
-beforeAll(async () => {
-  present = await presentSurface();
-}, 120_000);
-
-it.each(releases)('everything that release $number offered is still there', ({ number }) => {
-  const recorded = readSurface(recordOf(number));
+it('everything that the previous release offered is still there, or has an upgrade step', async () => {
+  const present = await presentSurface();
+  const recorded = readSurface(recordOf(previousRelease));
+  const steps = new UpgradeSteps();
   expect(recorded).toContain('command get');
-  expect(recorded.filter((line) => !present.has(line))).toEqual([]);
-});
+  expect(recorded.filter((line) => !present.has(line) && !steps.cover(line))).toEqual([]);
+}, 120_000);

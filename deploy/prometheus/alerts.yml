@@ -286,7 +286,7 @@ groups:
         expr: kiwi_index_failed == 1
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.instance }} has lost the search index {{ $labels.index }}.'
+          summary: '{{ $labels.instance }} has lost a search index{{ with $labels.index }} ({{ . }}){{ end }}.'
           description: Queries through it get an error. kiwi doctor gives the reason.
 
       - alert: KiwiCertificateExpires

@@ -10,7 +10,7 @@ scrape_configs:
   - job_name: kiwi
     static_configs:
       - targets: ['127.0.0.1:7379', '127.0.0.1:7380', '127.0.0.1:7381']
-    # Needed only with server.public_metrics = false.
+    # Needed only for the names of feeds and indexes, or with server.public_metrics = false.
     # basic_auth: { username: monitor, password_file: /etc/prometheus/kiwi-password }
     # Needed only with tls.clients = "required". With server.admin_port, the targets are that port.
     # scheme: https

@@ -128,6 +128,7 @@ export function targetsRoute(peers: ShardPeers, adminPort: number): AdminRoute {
     method: 'GET',
     path: '/metrics/targets',
     purpose: 'metrics',
+    isForScrapers: true,
     summary: 'The processes of all shards and machines, for the HTTP discovery of Prometheus.',
     handle: () => json([{ targets: scrapeTargets(peers.map, adminPort) }]),
   };

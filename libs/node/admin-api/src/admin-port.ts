@@ -23,8 +23,11 @@ export interface AdminPort {
    * unless the scope is `process`.
    */
   ready(scope?: 'machine' | 'process'): Condition | Promise<Condition>;
-  /** The metrics in a Prometheus exposition format. */
-  metrics(): Promise<{ readonly contentType: string; readonly text: string }>;
+  /**
+   * The metrics in a Prometheus exposition format.
+   * @param showsNames whether labels may hold text that users have chosen
+   */
+  metrics(showsNames: boolean): Promise<{ readonly contentType: string; readonly text: string }>;
 }
 
 /** A finished backup. */

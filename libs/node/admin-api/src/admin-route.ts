@@ -30,6 +30,8 @@ export interface AdminRoute {
   /** Without it, `GET /` does not list the route. */
   readonly summary?: string;
   readonly purpose: AccessPurpose;
+  /** Whether it accepts any host name, because scrapers use names that the node cannot know. */
+  readonly isForScrapers?: boolean;
   /** Maximum size of the body. Default: 64 KiB. */
   readonly bodyBytesMax?: number;
   /** May throw a ClusterError. */

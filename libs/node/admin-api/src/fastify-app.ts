@@ -10,7 +10,7 @@ import type { AdminPort } from './admin-port.ts';
 import { apiError, clusterApiError, renderBody } from './api-error.ts';
 import { ClusterError, codesOfReason } from './cluster/cluster-error.ts';
 import type { AdminRoute } from './admin-route.ts';
-import { callerOf, purposeOf, RouteTable } from './routes.ts';
+import { acceptsAnyHost, callerOf, purposeOf, RouteTable } from './routes.ts';
 
 /** Maximum size of a request body. */
 const bodyBytesMax = 64 * 1024;
@@ -27,9 +27,14 @@ export interface FastifyAppOptions {
   readonly serverFactory: FastifyServerFactory<Server>;
 }
 
+/** See {@link foreignPage}. */
+type PageOf = (request: FastifyRequest) => string | null;
+
 /** The application behind the HTTP server: routes, error responses and request logging. */
 export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
-  const { logger } = options;
+  const { logger, access, hostNames } = options;
+  const names = hostNames === null ? null : new Set(hostNames.map((name) => name.toLowerCase()));
+  const pageOf: PageOf = ({ raw }) => names && foreignPage(raw.headers, names);
   const table = new RouteTable(options.port, options.routes);
   // A node loads the package for its first request, so that it starts sooner.
   const fastify = createRequire(import.meta.url)('fastify') as typeof createFastify;
@@ -49,7 +54,7 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
     },
   });
   app.setReplySerializer((payload) => renderBody(payload));
-  guardRoutes(app, options);
+  guardRoutes(app, access, pageOf);
   acceptJsonOnly(app);
   app.addHook('onSend', async (_request, reply) => {
     reply.header('cache-control', 'no-store');
@@ -82,18 +87,19 @@ export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
     logger.error('http_request_failed', { method: request.method, url: request.url, error });
     return reply.code(500).send(apiError(500, 'The node failed to answer; its log says why.'));
   });
-  table.register(app, options.access);
+  table.register(
+    app,
+    (request, purpose) =>
+      pageOf(request) === null && access.refusalOf(purpose, callerOf(request)) === null,
+  );
   return app;
 }
 
 /** Refuses requests of web pages, and of users who may not send them. */
-function guardRoutes(app: FastifyInstance, { access, hostNames }: FastifyAppOptions): void {
-  const names = hostNames === null ? null : new Set(hostNames.map((name) => name.toLowerCase()));
+function guardRoutes(app: FastifyInstance, access: AdminAccess, pageOf: PageOf): void {
   app.addHook('onRequest', async (request, reply) => {
-    const { headers } = request.raw;
     const purpose = purposeOf(request);
-    const isForPrograms = purpose === 'health' || purpose === 'metrics';
-    const page = names === null || isForPrograms ? null : foreignPage(headers, names);
+    const page = acceptsAnyHost(request) ? null : pageOf(request);
     if (page !== null) return reply.code(403).send(clusterApiError('denied', page));
     const refusal = access.refusalOf(purpose, callerOf(request));
     if (refusal === null) return undefined;

@@ -1,15 +1,16 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { AccessPurpose, AdminAccess, AdminCaller } from './access/admin-access.ts';
+import type { AccessPurpose, AdminCaller } from './access/admin-access.ts';
 import type { AdminPort, Condition } from './admin-port.ts';
 import type { AdminRoute } from './admin-route.ts';
 import { readJoin, readLeave, readSwitchover, readTransfer } from './cluster/request-checks.ts';
-import { memberJson, readinessJson, statusJson } from './status-json.ts';
+import { memberJson, readinessJson, statusJson, withoutIndexNames } from './status-json.ts';
 
 interface Route {
   readonly method: 'DELETE' | 'GET' | 'OPTIONS' | 'POST';
   readonly path: string;
   readonly summary: string;
   readonly purpose: AccessPurpose;
+  readonly isForScrapers?: boolean;
   /** @param may tells whether the caller also has access for another purpose */
   readonly handle: (
     port: AdminPort,
@@ -36,11 +37,11 @@ const ownRoutes: readonly Route[] = [
     purpose: 'read',
     summary: 'This node and its view of consensus.',
     handle: (port, _reply, _body, may) => {
-      const status = statusJson(port.status(), port.members());
-      // The names and sizes of indexes tell of the data, so they are as private as the metrics.
-      return status.indexes === undefined || may('metrics')
-        ? status
-        : { ...status, indexes: undefined };
+      const status = port.status();
+      const isWhole = status.indexes === undefined || may('names');
+      const json = statusJson(isWhole ? status : withoutIndexNames(status), port.members());
+      // The sizes of indexes tell of the data, so they are as private as the metrics.
+      return isWhole || may('metrics') ? json : { ...json, indexes: undefined };
     },
   },
   {
@@ -107,9 +108,10 @@ const ownRoutes: readonly Route[] = [
     method: 'GET',
     path: '/metrics',
     purpose: 'metrics',
+    isForScrapers: true,
     summary: 'Metrics for Prometheus.',
-    handle: async (port, reply) => {
-      const { contentType, text } = await port.metrics();
+    handle: async (port, reply, _body, may) => {
+      const { contentType, text } = await port.metrics(may('names'));
       return reply.header('content-type', contentType).send(text);
     },
   },
@@ -156,7 +158,11 @@ export class RouteTable {
     this.#entries = [indexRoute, ...ownRoutes, ...this.#added];
   }
 
-  register(app: FastifyInstance, access: AdminAccess): void {
+  /** @param may tells whether a request has access for a purpose */
+  register(
+    app: FastifyInstance,
+    may: (request: FastifyRequest, purpose: AccessPurpose) => boolean,
+  ): void {
     const port = this.#port;
     const { purpose } = this.#page ?? indexRoute;
     app.get('/', { config: { purpose } }, async (request, reply) => {
@@ -166,26 +172,21 @@ export class RouteTable {
       reply.header('vary', 'accept');
       return wantsPage ? respond(this.#page, request, reply) : this.#index();
     });
-    for (const { method, path: url, purpose, handle } of ownRoutes) {
-      const config = { purpose };
+    for (const { method, path: url, purpose, isForScrapers, handle } of ownRoutes) {
+      const config = { purpose, isForScrapers };
       app.route({
         method,
         url,
         config,
         handler: async (request, reply) =>
-          handle(
-            port,
-            reply,
-            request.body,
-            (other) => access.refusalOf(other, callerOf(request)) === null,
-          ),
+          handle(port, reply, request.body, (other) => may(request, other)),
       });
     }
     for (const route of this.#added) {
       app.route({
         method: route.method,
         url: route.path,
-        config: { purpose: route.purpose },
+        config: { purpose: route.purpose, isForScrapers: route.isForScrapers },
         ...(route.bodyBytesMax !== undefined && { bodyLimit: route.bodyBytesMax }),
         handler: async (request, reply) => respond(route, request, reply),
       });
@@ -215,6 +216,12 @@ export function purposeOf(request: FastifyRequest): AccessPurpose {
   if (request.is404) return 'user';
   const { purpose = 'change' } = request.routeOptions.config as { purpose?: AccessPurpose };
   return purpose;
+}
+
+/** Whether a request is answered under any host name. Such a response holds no text of users. */
+export function acceptsAnyHost(request: FastifyRequest): boolean {
+  const { isForScrapers } = request.routeOptions.config as { isForScrapers?: boolean };
+  return isForScrapers === true || purposeOf(request) === 'health';
 }
 
 export function callerOf({ raw }: FastifyRequest): AdminCaller {

@@ -75,6 +75,15 @@ export function statusJson(status: NodeStatus, members: readonly MemberStatus[])
   };
 }
 
+/** For a caller without a login, indexes have numbers. A fault may quote a definition or a key. */
+export function withoutIndexNames({ indexes = [], ...status }: NodeStatus): NodeStatus {
+  const fault = 'Log in to see the reason.';
+  return {
+    ...status,
+    indexes: indexes.map((one, i) => ({ ...one, name: `#${i + 1}`, fault: one.fault && fault })),
+  };
+}
+
 /** The JSON of `GET /readyz`, and with other words that of `GET /healthz`. */
 export function readinessJson(condition: Condition, good = 'ready', bad = 'not_ready') {
   const { ok, reason, loading, warnings = [] } = condition;

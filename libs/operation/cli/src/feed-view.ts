@@ -4,6 +4,9 @@ import { table } from './output.ts';
 
 type Labels = Readonly<Record<string, string | undefined>>;
 
+/** Without a login, the metrics merge all feeds and groups, and their labels are empty. */
+const merged = '(all)';
+
 interface GroupState {
   readonly name: string;
   lag_records: number;
@@ -30,11 +33,11 @@ export function feedsOf(shards: readonly (ClusterView | null)[]): FeedState[] {
   const feeds: FeedState[] = [];
   const all = (name: Parameters<typeof seriesOf>[1]) =>
     shards.flatMap((view) => seriesOf(metricsOf(view), name));
-  const feedOf = ({ feed: name = '' }: Labels) =>
-    foundOrAdded(feeds, { name, records: 0, bytes: 0, groups: [] });
+  const feedOf = ({ feed = '' }: Labels) =>
+    foundOrAdded(feeds, { name: feed || merged, records: 0, bytes: 0, groups: [] });
   const groupOf = (labels: Labels) =>
     foundOrAdded(feedOf(labels).groups, {
-      name: labels['group'] ?? '',
+      name: labels['feed'] ? (labels['group'] ?? '') : merged,
       lag_records: 0,
       is_trimmed: false,
     });

@@ -173,8 +173,8 @@ export class AdminView implements AdminPort {
     this.#onReadiness = listener;
   }
 
-  async metrics(): ReturnType<AdminPort['metrics']> {
+  async metrics(showsNames = false): ReturnType<AdminPort['metrics']> {
     const { metrics } = this.#options;
-    return { contentType: metrics.contentType, text: await metrics.scrape() };
+    return { contentType: metrics.contentType, text: await metrics.scrape({ showsNames }) };
   }
 }

@@ -193,6 +193,20 @@ export class AccessCheck {
     return members.every((command) => this.allowsCommand(user, command));
   }
 
+  /** Whether one selector lets a user run every ordinary read on every key of every database. */
+  readsAllKeys(user: User): boolean {
+    if (user.isUnrestricted) return true;
+    const reads = this.#commands().list.filter(
+      ({ categories }) => categories.includes('read') && !categories.includes('dangerous'),
+    );
+    return user.selectors.some(
+      (one) =>
+        one.databases.isAll &&
+        one.keys.allowsEvery(keyAccess.read) &&
+        reads.every((command) => this.#permissionsOf(one).allows(command, [])),
+    );
+  }
+
   /** Whether a user may run a command, at least on some keys. */
   allowsCommand(user: User, command: CommandInfo): boolean {
     return user.selectors.some((selector) => this.#permissionsOf(selector).allows(command, []));

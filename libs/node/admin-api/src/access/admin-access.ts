@@ -3,12 +3,14 @@ import type { ClusterErrorReason } from '../cluster/cluster-error.ts';
 /**
  * What a request needs. `health`: nothing, so that probes always work. `identity`: what other nodes
  * must know before they become members. `user`: any user, whose own permissions are checked later.
+ * `names`: a login, to see text that users have chosen in a response that is otherwise public.
  * `member`: the cluster's secret, or what `change` needs if there is none.
  */
 export type AccessPurpose =
   | 'health'
   | 'identity'
   | 'metrics'
+  | 'names'
   | 'read'
   | 'user'
   | 'change'

@@ -9,21 +9,32 @@ import type { AccessPurpose } from './admin-access.ts';
 let api: AdminApi;
 let client: HttpConnection;
 let asked: AccessPurpose[];
-let refused: AccessPurpose | null;
+let refused: AccessPurpose[];
 let node: FakeNode;
 
 beforeEach(async () => {
   asked = [];
-  refused = null;
+  refused = [];
   node = new FakeNode();
   api = await createAdminApi({
     port: node,
     logger: silentLogger,
-    routes: [{ method: 'GET', path: '/console/session', purpose: 'user', handle: () => ({}) }],
+    routes: [
+      { method: 'GET', path: '/console/session', purpose: 'user', handle: () => ({}) },
+      { method: 'GET', path: '/cluster/settings', purpose: 'metrics', handle: () => ({}) },
+      {
+        method: 'GET',
+        path: '/metrics/targets',
+        purpose: 'metrics',
+        isForScrapers: true,
+        handle: () => ({}),
+      },
+    ],
+    hostNames: [],
     access: {
       refusalOf(purpose) {
         asked.push(purpose);
-        return purpose === refused ? { reason: 'denied', message: 'No.' } : null;
+        return refused.includes(purpose) ? { reason: 'denied', message: 'No.' } : null;
       },
     },
   });
@@ -48,19 +59,55 @@ it.each([
   ['DELETE', '/healthz', 'user'],
 ])('%s %s needs access for the purpose %s', async (method, target, purpose) => {
   await client.request(method, target);
-  expect(asked).toEqual([purpose]);
+  expect(asked.filter((one) => one !== 'names')).toEqual([purpose]);
 });
 
-it('the status names indexes only to those who may read the metrics', async () => {
-  const figures = { progress: 1, documents: 1, failures: 0, bytes: 1, fault: null };
+it('the status shows indexes to readers of the metrics, and names them only after a login', async () => {
+  const figures = {
+    progress: 1,
+    documents: 1,
+    failures: 0,
+    bytes: 1,
+    fault: 'patients:7 is too large',
+  };
   const indexes = [{ name: 'patients', state: 'ready', ...figures }] as const;
   const status = { ...node.status(), indexes };
   node.status = () => status;
   expect(JSON.stringify(await client.request('GET', '/cluster/status'))).toContain('patients');
-  refused = 'metrics';
+  refused = ['names'];
+  const numbered = JSON.stringify(await client.request('GET', '/cluster/status'));
+  expect(numbered).toContain('#1');
+  expect(numbered).not.toContain('patients');
+  refused = ['names', 'metrics'];
   const response = await client.request('GET', '/cluster/status');
   expect(response.status).toBe(200);
-  expect(JSON.stringify(response)).not.toContain('patients');
+  expect(JSON.stringify(response)).not.toContain('indexes');
+});
+
+function underForeignName(path: string) {
+  client.send(`GET ${path} HTTP/1.1\r\nHost: foreign.example\r\n\r\n`);
+  return client.answer();
+}
+
+it('the metrics have names only after a login, under a known host name', async () => {
+  node.metrics = (showsNames = false) =>
+    Promise.resolve({ contentType: 'text/plain', text: showsNames ? 'named' : 'merged' });
+  const scrape = async (...headers: string[]) =>
+    (await client.request('GET', '/metrics', headers)).body;
+  expect(await scrape()).toBe('named');
+  expect((await underForeignName('/metrics')).body).toBe('merged');
+  expect(await scrape('Origin: http://foreign.example')).toBe('merged');
+  refused = ['names'];
+  expect(await scrape()).toBe('merged');
+});
+
+it.each([
+  ['/cluster/settings', 403],
+  ['/cluster/status', 403],
+  ['/metrics/targets', 200],
+  ['/healthz', 200],
+])('under a foreign host name, %s has the status %d', async (path, status) => {
+  expect((await underForeignName(path)).status).toBe(status);
 });
 
 it('a POST needs the content type of JSON, however its path is spelled', async () => {

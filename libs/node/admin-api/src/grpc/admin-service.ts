@@ -79,11 +79,14 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       });
     };
   const read =
-    (purpose: AccessPurpose, respond: () => object | Promise<object>): Handler<object> =>
+    (
+      purpose: AccessPurpose,
+      respond: (caller: AdminCaller) => object | Promise<object>,
+    ): Handler<object> =>
     (call, callback) =>
       answer(callback, () => {
         check(purpose, call);
-        return respond();
+        return respond(callerOf(call));
       });
   const readCheckpoint: Handler<PieceRequest> = (call, callback) =>
     answer(callback, () => {
@@ -105,7 +108,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
     })),
     Members: read('read', () => ({ members: port.members().map(memberMessage) })),
     Leader: read('read', () => leaderMessage(port)),
-    Metrics: read('metrics', () => port.metrics()),
+    Metrics: read('metrics', (caller) => port.metrics(access.refusalOf('names', caller) === null)),
     Initialize: change(() => ({ type: 'initialize' })),
     TransferLeader: change<TransferLeaderMessage>(({ nodeId }) => ({
       type: 'transferLeader',

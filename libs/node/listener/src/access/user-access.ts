@@ -46,7 +46,11 @@ export class UserAccess implements AdminAccess {
     const user =
       caller.authorization === undefined ? defaultUser : this.#logIn(caller.authorization, caller);
     if (user === null) return unauthenticated('The name or the password is wrong.');
-    const needsOnlyLogin = purpose === 'metrics' || purpose === 'user';
+    // Anybody can be a user without a password, so that counts only if the data is open anyway.
+    if (purpose === 'names' && user.isOpen && !access.check.readsAllKeys(user)) {
+      return unauthenticated('This needs a password.');
+    }
+    const needsOnlyLogin = purpose === 'metrics' || purpose === 'names' || purpose === 'user';
     if (needsOnlyLogin || access.mayAdminister(user)) return null;
     const message = `The user "${user.name}" may not change the cluster; that needs +@admin.`;
     return { reason: 'denied', message };

@@ -92,8 +92,10 @@ function setUp(): {
 }
 
 /** The samples of a scrape, `name{labels}` to value. */
-async function scrape(metrics: KiwiMetrics): Promise<Map<string, number>> {
-  const lines = (await metrics.scrape()).split('\n').filter((l) => l !== '' && !l.startsWith('#'));
+async function scrape(metrics: KiwiMetrics, showsNames = false): Promise<Map<string, number>> {
+  const lines = (await metrics.scrape({ showsNames }))
+    .split('\n')
+    .filter((l) => l !== '' && !l.startsWith('#'));
   return new Map(
     lines.map((line) => {
       const space = line.lastIndexOf(' ');
@@ -101,6 +103,54 @@ async function scrape(metrics: KiwiMetrics): Promise<Map<string, number>> {
     }),
   );
 }
+
+describe('text that users have chosen', () => {
+  function withNames(): KiwiMetrics {
+    const { source, errors } = setUp();
+    for (const line of ['ann@secret.example', 'SECRET word', 'WRONGTYPE no']) errors.count(line);
+    const groups = ['secret-g', 'secret-h'].map((name) => ({ name, lag: 2, isTrimmed: true }));
+    const feed = { records: 3, bytes: 10, groupCount: 2, groups };
+    const index = {
+      state: 'failed',
+      documents: 4,
+      bytes: 1,
+      notedKeys: 0,
+      failures: 0,
+      fault: null,
+    } as const;
+    const feeds = () => ['secret-a', 'secret-b'].map((name) => ({ ...feed, name }));
+    const indexes = () =>
+      [0.5, 1].map((progress) => ({ ...index, name: `secret${progress}`, progress }));
+    return new KiwiMetrics({
+      source: { ...source, feeds, indexes },
+      version: '1',
+      processMetrics: false,
+    });
+  }
+
+  test('appears only on request, also if scrapes overlap', async () => {
+    const metrics = withNames();
+    const [before, named, after] = await Promise.all(
+      [false, true, false].map((showsNames) => metrics.scrape({ showsNames })),
+    );
+    expect(`${before}${after}`).not.toMatch(/^kiwi.*\{.*secret/im);
+    expect(named).toContain('kiwi_error_replies_total{prefix="ann@secret.example"} 1');
+    expect(named).toContain('kiwi_feed_group_lag_records{feed="secret-b",group="secret-h"} 2');
+  });
+
+  test('is merged so that amounts add up, and flags and ratios keep their range', async () => {
+    expect(Object.fromEntries(await scrape(withNames()))).toMatchObject({
+      'kiwi_error_replies_total{prefix="other"}': 2,
+      'kiwi_error_replies_total{prefix="WRONGTYPE"}': 1,
+      'kiwi_feed_records{feed=""}': 6,
+      'kiwi_feed_group_lag_records{feed="",group=""}': 8,
+      'kiwi_feed_group_trimmed{feed="",group=""}': 1,
+      'kiwi_index_documents{index=""}': 8,
+      'kiwi_index_backfill_ratio{index=""}': 0.5,
+      'kiwi_index_failed{index=""}': 1,
+    });
+  });
+});
 
 describe('the metrics', () => {
   test('show consensus as the source sees it', async () => {

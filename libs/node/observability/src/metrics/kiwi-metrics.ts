@@ -1,5 +1,6 @@
 import { Gauge, Registry } from 'prom-client';
-import { registerSourced } from './sourced-metric.ts';
+import type { Metric } from 'prom-client';
+import { anonymous, registerSourced } from './sourced-metric.ts';
 import { metricTable } from './table/metric-table.ts';
 import type { MetricsSample } from './table/metric-definition.ts';
 import type { MetricsSource } from './metrics-source.ts';
@@ -22,10 +23,12 @@ export interface KiwiMetricsOptions {
  * @example
  * const metrics = new KiwiMetrics({ source, version: '0.1.0' });
  * response.setHeader('content-type', metrics.contentType);
- * response.end(await metrics.scrape());
+ * response.end(await metrics.scrape({ showsNames: false }));
  */
 export class KiwiMetrics {
   readonly #registry = new Registry();
+  /** It has the same metrics, but no text that users have chosen. */
+  readonly #anonymous = new Registry();
   readonly #source: MetricsSource;
   #sample: MetricsSample | null = null;
 
@@ -42,6 +45,14 @@ export class KiwiMetrics {
       registers: [this.#registry],
     }).set({ version: options.version }, 1);
     if (options.processMetrics ?? true) registerProcessMetrics(this.#registry);
+
+    this.#anonymous.setDefaultLabels(options.labels ?? {});
+    for (const { name } of this.#registry.getMetricsAsArray()) {
+      const named = metricTable.find((one) => one.name === name && one.withoutNames !== undefined);
+      if (named === undefined)
+        this.#anonymous.registerMetric(this.#registry.getSingleMetric(name) as Metric);
+      else registerSourced(anonymous(named), this.#anonymous, () => this.#current());
+    }
   }
 
   /** The content type of the result of `scrape`. */
@@ -49,11 +60,14 @@ export class KiwiMetrics {
     return this.#registry.contentType;
   }
 
-  /** All metrics at one moment, in the Prometheus text format. */
-  async scrape(): Promise<string> {
+  /**
+   * All metrics at one moment, in the Prometheus text format. Without `showsNames`, no label holds
+   * text that users have chosen.
+   */
+  async scrape({ showsNames } = { showsNames: false }): Promise<string> {
     // Before rendering, so that an error of the source is an error of the scrape.
     this.#sample = this.#take();
-    return this.#registry.metrics();
+    return (showsNames ? this.#registry : this.#anonymous).metrics();
   }
 
   /** The gauges and counters, without those of feeds, indexes and shards, which take long. */

@@ -5,6 +5,13 @@ import type { MetricDefinition, MetricsSample, Series } from './table/metric-def
 
 type HistogramDefinition = Extract<MetricDefinition, { type: 'histogram' }>;
 
+/** The metric as a caller without a login gets it. A counter adds up series with equal labels. */
+export function anonymous(definition: MetricDefinition): MetricDefinition {
+  if (definition.type === 'histogram' || definition.withoutNames === undefined) return definition;
+  const { read, withoutNames } = definition;
+  return { ...definition, read: (sample: MetricsSample) => withoutNames(read(sample)) };
+}
+
 /** Registers a metric that is kept elsewhere. Each scrape replaces prom-client's own values. */
 export function registerSourced(
   definition: MetricDefinition,

@@ -96,7 +96,7 @@ export const server = {
       'The host names that HTTP clients may use for this node, in addition to IP addresses, ' +
       '"localhost", its own host in cluster.members, and cluster.announce_host. Other names are ' +
       'rejected, so that websites cannot reach the node through a browser (DNS rebinding). ' +
-      'Health checks and metrics accept any name.',
+      'Health checks and metrics accept any name, but metrics then name no feed or index.',
   }),
   publicMetrics: boolean({
     default: true,

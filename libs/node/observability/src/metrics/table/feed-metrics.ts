@@ -1,4 +1,5 @@
 import type { FeedSample } from '../metrics-source.ts';
+import { greatest, sum } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 
 type Group = FeedSample['groups'][number];
@@ -9,15 +10,22 @@ const ofFeed = (name: string, figure: (feed: FeedSample) => number, help: string
     type: 'gauge',
     help,
     labels: ['feed'],
+    withoutNames: sum,
     read: ({ feeds = [] }) => feeds.map((feed) => [[feed.name], figure(feed)]),
   }) satisfies MetricDefinition;
 
-const ofGroup = (name: string, figure: (group: Group) => number, help: string) =>
+const ofGroup = (
+  name: string,
+  figure: (group: Group) => number,
+  help: string,
+  withoutNames = sum,
+) =>
   ({
     name,
     type: 'gauge',
     help,
     labels: ['feed', 'group'],
+    withoutNames,
     read: ({ feeds = [] }) =>
       feeds.flatMap((feed) =>
         feed.groups.map((group) => [[feed.name, group.name], figure(group)] as const),
@@ -38,5 +46,6 @@ export const feedMetrics: readonly MetricDefinition[] = [
     'kiwi_feed_group_trimmed',
     ({ isTrimmed }) => Number(isTrimmed),
     '1 while such a group has missed records and gets -TRIMMED, or a pending one is gone.',
+    greatest,
   ),
 ];

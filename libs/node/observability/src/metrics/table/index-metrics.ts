@@ -1,12 +1,19 @@
 import type { IndexSample } from '../metrics-source.ts';
+import { greatest, least, sum } from './metric-definition.ts';
 import type { MetricDefinition } from './metric-definition.ts';
 
-const ofIndex = (name: string, figure: (index: IndexSample) => number, help: string) =>
+const ofIndex = (
+  name: string,
+  figure: (index: IndexSample) => number,
+  help: string,
+  withoutNames = sum,
+) =>
   ({
     name,
     type: 'gauge',
     help,
     labels: ['index'],
+    withoutNames,
     read: ({ indexes = [] }) => indexes.map((index) => [[index.name], figure(index)]),
   }) satisfies MetricDefinition;
 
@@ -18,6 +25,7 @@ export const indexMetrics: readonly MetricDefinition[] = [
     'kiwi_index_backfill_ratio',
     ({ progress }) => progress,
     'Share of the keys that the backfill of an index has seen. Queries wait until it is 1.',
+    least,
   ),
   ofIndex(
     'kiwi_index_pending_keys',
@@ -33,5 +41,6 @@ export const indexMetrics: readonly MetricDefinition[] = [
     'kiwi_index_failed',
     ({ state }) => Number(state === 'failed'),
     '1 while an index has failed on this node, so that its queries get an error.',
+    greatest,
   ),
 ];

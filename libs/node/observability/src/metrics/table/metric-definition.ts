@@ -17,6 +17,8 @@ interface MetricBase<Type extends string, Value> {
   readonly help: string;
   readonly labels: readonly string[];
   readonly read: (sample: MetricsSample) => Series<Value>;
+  /** For labels with text of users: the series that a caller without a login gets instead. */
+  readonly withoutNames?: (series: Series<Value>) => Series<Value>;
 }
 
 /** A metric and how it is read from a sample. */
@@ -24,6 +26,18 @@ export type MetricDefinition =
   | MetricBase<'gauge', number>
   | MetricBase<'counter', number>
   | MetricBase<'histogram', HistogramSource>;
+
+/** Makes one series of all. Its labels are empty, which Prometheus treats as missing. */
+function mergedBy(merge: (one: number, other: number) => number) {
+  return (series: Series<number>): Series<number> => {
+    const values = series.map(([, value]) => value);
+    return values.length === 0 ? [] : [[[], values.reduce((one, other) => merge(one, other))]];
+  };
+}
+
+export const sum = mergedBy((one, other) => one + other);
+export const least = mergedBy(Math.min);
+export const greatest = mergedBy(Math.max);
 
 type Figure = number | boolean | null | undefined;
 

@@ -1,3 +1,4 @@
+import { ownPrefixOf } from './error-prefixes.ts';
 import { commandKinds } from '../metrics-source.ts';
 import { numbersOf } from './metric-definition.ts';
 import type { MetricDefinition, Series } from './metric-definition.ts';
@@ -183,6 +184,8 @@ export const serviceMetrics: readonly MetricDefinition[] = [
     type: 'counter',
     help: 'Error replies, by their first word.',
     labels: ['prefix'],
+    withoutNames: (series) =>
+      series.map(([[prefix = ''], count]) => [[ownPrefixOf(prefix)], count]),
     read: ({ commands }) => [...commands.errors].map(([prefix, count]) => [[prefix], count]),
   },
 ];

@@ -106,7 +106,8 @@ needs(
     await leader.kill();
     await leader.start();
     await reach(1_000);
-    await operate(cluster.node(0), 'reshard', '1', '--force');
+    // The tokens make the slot heavy, perhaps only after the change has been planned.
+    await operate(cluster.node(0), 'reshard', '1', '--force', '--allow-pause');
     await pushing;
     const expected = Array.from({ length: total + 1 }, (_, i) => String(i));
     for (const list of lists) {

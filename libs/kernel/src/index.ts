@@ -16,6 +16,7 @@ export { boundedJson, surelyFitsJson } from './large-values/bounded-json.ts';
 export { valuePages, ValueReader } from './large-values/value-pages.ts';
 export { silentLogger } from './logger.ts';
 export type { LogFields, Logger } from './logger.ts';
+export { isLoopback } from './loopback.ts';
 export { release } from './release.ts';
 export { proofOf, provenSecret } from './secret-proof.ts';
 export { sumOf } from './sum.ts';

@@ -1,5 +1,6 @@
+import { randomBytes } from 'node:crypto';
 import { inspect } from 'node:util';
-import { suggestion } from '@kiwi/cluster-config';
+import { settingPathOf, suggestion } from '@kiwi/cluster-config';
 import { ConfigError, KiwiError } from '@kiwi/kernel';
 import type { ClusterOptions, CommonOptions, KiwiOptions } from './types.ts';
 
@@ -53,7 +54,16 @@ export function checkClusterOptions(options: ClusterOptions): Plan {
   if (ports === null && options.dataDirectory !== undefined) {
     throw badOption('The option dataDirectory needs ports, because the data names the members.');
   }
-  return { ...copyOf(rest), isCluster: true, nodes, ports: ports && [...ports] };
+  return { ...withSecret(copyOf(rest)), isCluster: true, nodes, ports: ports && [...ports] };
+}
+
+/** All nodes run in this process, so nobody else needs to know their secret. */
+function withSecret({ settings = {}, ...rest }: CommonOptions): CommonOptions {
+  const isGiven = Object.keys(settings).some((name) =>
+    settingPathOf(name)?.startsWith('cluster.secret'),
+  );
+  const secret = !isGiven && { 'cluster-secret': randomBytes(24).toString('hex') };
+  return { ...rest, settings: { ...settings, ...secret } };
 }
 
 /** A message to a thread cannot carry a proxy, which libraries for configuration often return. */

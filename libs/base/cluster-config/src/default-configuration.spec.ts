@@ -73,7 +73,6 @@ describe('An empty configuration', () => {
       logEngine: 'segments',
       secret: '',
       secretFile: '',
-      secretRequired: true,
       shards: 1,
       pinnedDatabases: [],
       preferredLeaders: [],

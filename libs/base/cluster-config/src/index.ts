@@ -7,7 +7,8 @@ export type {
   ServerConfiguration,
   TlsConfiguration,
 } from './configuration.ts';
-export { formatAddress, isLoopback, isServiceName, parseMember } from './member-address.ts';
+export { isLoopback } from '@kiwi/kernel';
+export { formatAddress, isServiceName, parseMember } from './member-address.ts';
 export type { MemberAddress } from './member-address.ts';
 export {
   foundingMachines,
@@ -37,5 +38,6 @@ export type { ConfigurationFile } from './sources/toml-file.ts';
 export { withoutPasswords } from './sources/without-passwords.ts';
 export { helpText, sampleConfiguration, printConfiguration } from './text/help-text.ts';
 export { settingsReference } from './text/reference.ts';
+export { secretAdvice } from './validation/secret.ts';
 export { findOtherDirective } from './redis/other-directives.ts';
 export { addressFileVariable } from './sources/environment.ts';

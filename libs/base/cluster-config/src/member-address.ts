@@ -53,11 +53,6 @@ export function parseMember(text: string): MemberAddress | string {
   return { id, host, port, address: formatAddress(host, port) };
 }
 
-const loopback = /^(?:localhost|127(?:\.\d+){3}|::1)$/i;
-
-/** Whether only this machine reaches a server that listens on `host`. */
-export const isLoopback = (host: string): boolean => loopback.test(host);
-
 /** Whether a text names SRV records, as `_kiwi._tcp.example.com` does. Those give the ports. */
 export function isServiceName(text: string): boolean {
   return /^_[\w-]+\._tcp(\.[\w-]+)+\.?$/i.test(text);

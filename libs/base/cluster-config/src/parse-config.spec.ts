@@ -148,7 +148,6 @@ describe('The file of a three-node cluster', () => {
       logEngine: 'segments',
       secret: '',
       secretFile: '',
-      secretRequired: true,
       shards: 1,
       pinnedDatabases: [],
       preferredLeaders: [],

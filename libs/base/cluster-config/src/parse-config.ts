@@ -17,7 +17,6 @@ import {
   checkOwnPort,
   checkRecovery,
   checkRelations,
-  checkSecret,
   checkSkipCommands,
   renamedCommandsOf,
   usersOf,
@@ -27,8 +26,9 @@ import { faultsError, Findings, formatFault } from './sources/findings.ts';
 import { checkExtraPorts, checkListeners, extraPortsOf } from './validation/ports.ts';
 import { MergedSettings } from './validation/merged-settings.ts';
 import { checkPreferredLeaders } from './validation/preferred-leaders.ts';
+import { checkSecret, secretAdvice } from './validation/secret.ts';
 import { checkShards, pinnedOf, zonesOf } from './validation/shards.ts';
-import { checkTls, protocolsOf } from './validation/tls.ts';
+import { checkTls, plainClientsNotice, protocolsOf } from './validation/tls.ts';
 
 /** The sources of a configuration, weakest first. */
 export interface ConfigurationSources {
@@ -72,7 +72,6 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   checkRelations(merged);
   checkRecovery(merged);
   checkSkipCommands(merged);
-  checkSecret(merged);
   checkListeners(merged, findings);
   checkTls(merged);
   checkAccess(merged);
@@ -80,6 +79,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   const joinsAs = checkJoin(merged, members);
   const own = joinsAs === null ? checkOwnMember(merged, members) : null;
   if (own !== null) checkOwnPort(merged, own);
+  const lacksSecret = checkSecret(merged, joinsAs ?? own);
   checkShards(merged, members);
   checkPreferredLeaders(merged);
   checkExtraPorts(merged);
@@ -92,7 +92,12 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
     findings.notice(merged.origin(path).label, path, text);
   }
   const faults = isForClient ? ofSingleValues : merged.faults;
-  if (faults.length > 0) throw faultsError(faults);
+  const ofTls = [plainClientsNotice(merged) ?? []].flat();
+  findings.notices.push(...ofTls);
+  if (faults.length > 0) {
+    const advice = [...ofTls.map(formatFault), ...(lacksSecret ? secretAdvice : [])];
+    throw faultsError(faults, isForClient ? [] : advice);
+  }
   const parameters = [...findings.parameters];
   return {
     ...configurationOf(merged, members, joinsAs),

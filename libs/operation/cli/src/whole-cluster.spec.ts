@@ -95,9 +95,9 @@ describe('a whole cluster', () => {
     expect((await kiwi('status', '--address', address)).stdout).toMatch(/3 members, 3 answering/);
   });
 
-  it('has ten faults, and the doctor names each', async () => {
+  it('has many faults, and the doctor names each', async () => {
     const [address = ''] = await startCluster([
-      { metrics: { kiwi_open_to_clients: 1, kiwi_open_to_members: 1 } },
+      { metrics: { kiwi_open_to_clients: 1 } },
       {
         version: '0.9.0',
         lag: 30_000,
@@ -116,7 +116,6 @@ describe('a whole cluster', () => {
     expect(exitCode).toBe(1);
     for (const fault of [
       /CRITICAL: Member 1 can be used from the network without a password/,
-      /Member 1 can be reached from the network without a cluster secret/,
       /4 voters, an even number/,
       /different releases: 0\.9\.0, 1\.0\.0/,
       /Member 2 .* a clock that differs by 2\.0 s/,

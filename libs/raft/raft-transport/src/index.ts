@@ -19,7 +19,12 @@ export type {
 export { systemGrpc } from './system-grpc.ts';
 export { GrpcServer } from './server/grpc-server.ts';
 export type { GrpcServerOptions } from './server/grpc-server.ts';
-export { defaultLimits, defaultTiming, messageBytesCeiling } from './transport-options.ts';
+export {
+  defaultLimits,
+  defaultTiming,
+  messageBytesCeiling,
+  objectionToListening,
+} from './transport-options.ts';
 export type {
   GrpcTransportOptions,
   MemberSecrets,

@@ -40,3 +40,12 @@ describe('the options of a transport', () => {
     );
   });
 });
+
+it('listens beyond loopback only with a secret', () => {
+  const options = { id: 'a', address: '10.0.0.1:7001', listen: { host: '0.0.0.0', port: 7001 } };
+  const withSecrets = (...accepted: string[]) =>
+    resolveSettings({ ...options, secrets: () => ({ accepted, isRequired: true }) });
+  expect(() => resolveSettings(options)).toThrow('listens on 0.0.0.0 needs a secret');
+  expect(() => withSecrets()).toThrow('needs a secret');
+  expect(() => withSecrets('the secret')).not.toThrow();
+});

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials } from '@grpc/grpc-js';
-import { ConfigError, messageOf, silentLogger } from '@kiwi/kernel';
+import { ConfigError, isLoopback, messageOf, silentLogger } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { systemRandom, unrefClock } from '@kiwi/raft-core';
 import type { Clock, NodeId, Random } from '@kiwi/raft-core';
@@ -103,7 +103,7 @@ export interface GrpcTransportOptions {
   readonly credentials?: () => ChannelCredentials;
   /**
    * The secrets of the cluster, read at each handshake, so they can be exchanged while the nodes
-   * run. Without them, the transport believes every node who it is.
+   * run. Without them, the transport believes every node who it is, so `listen` must be loopback.
    */
   readonly secrets?: () => MemberSecrets;
   /**
@@ -184,7 +184,9 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
   checkRange('controlQueueBytesMax', limits.controlQueueBytesMax, 1, Number.MAX_SAFE_INTEGER);
   checkRange('receiveWindowBytes', limits.receiveWindowBytes, 65_535, windowBytesCeiling);
   for (const [name, value] of Object.entries(timing)) checkRange(name, value, 1, 3_600_000);
-  const { tls } = options;
+  const { tls, listen, secrets = () => noSecrets } = options;
+  const exposure = listen && objectionToListening(listen.host, secrets().accepted.length > 0);
+  if (exposure) throw invalid('secrets', `must return one: ${exposure}`);
   const busySigns = options.busySigns
     ? { ...(tls && { certificate: () => tls }), ...options.busySigns }
     : null;
@@ -194,7 +196,7 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     clusterId: options.clusterId ?? '',
     address: options.address,
     credentials: credentialsOf(options),
-    secrets: options.secrets ?? (() => noSecrets),
+    secrets,
     accepts: options.accepts ?? (() => true),
     refuses: options.refuses ?? (() => false),
     busySigns: busySigns?.busyTimeoutMs === 0 ? null : busySigns,
@@ -206,6 +208,11 @@ export function resolveSettings(options: GrpcTransportOptions): TransportSetting
     randomBytes: options.randomBytes ?? randomBytes,
     grpc: options.grpc ?? systemGrpc,
   };
+}
+
+/** Says why a member must not listen on a host, or returns null. */
+export function objectionToListening(host: string, hasSecret: boolean): string | null {
+  return hasSecret || isLoopback(host) ? null : `a member that listens on ${host} needs a secret`;
 }
 
 function credentialsOf({

@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { isLoopback, isServiceName, parseMember } from '@kiwi/cluster-config';
+import { isServiceName, parseMember } from '@kiwi/cluster-config';
 import { messageOf, silentLogger } from '@kiwi/kernel';
 import type { LogFields, Logger } from '@kiwi/kernel';
+import { objectionToListening } from '@kiwi/raft-transport';
 import { checkSignal } from './abort.ts';
 import { demand, demandOnly } from './errors.ts';
 import { checkMachine } from './machine/machine.ts';
@@ -99,9 +100,9 @@ export function settingsOf(options: ReplicaOptions & { readonly machine: AnyMach
   const seeds = [options.join ?? []].flat();
   for (const seed of seeds) if (!isServiceName(seed)) placeOf('join', seed);
   demand(typeof listen.host === 'string' && listen.port > 0, 'listen needs a host and a port');
-  if (secret === undefined) {
-    demand(isLoopback(listen.host), `a member that listens on ${listen.host} needs a secret`);
-  } else {
+  const exposure = objectionToListening(listen.host, secret !== undefined);
+  if (exposure !== null) demand(false, exposure);
+  if (secret !== undefined) {
     demand(typeof secret === 'string' && secret.length >= 16, 'secret needs 16 characters or more');
   }
   if (tls !== undefined) checkTls(tls);

@@ -21,6 +21,12 @@ const diskFlags = [`--storage-memory-bytes=${testMemoryBytes}`, '--checkpoint-lo
 const testIoThreads = process.env['TEST_IO_THREADS'];
 export const secretFlag = '--cluster-secret=the-secret-of-the-tests';
 
+/** Whether these flags give a member passwords or users, but not the secret that it then needs. */
+function lacksSecret(flags: readonly string[]): boolean {
+  const has = (name: RegExp) => flags.some((flag) => name.test(flag));
+  return has(/^--(server-)?(requirepass|users?|acl-?file)\b/) && !has(/^--cluster-secret/);
+}
+
 /** A cluster whose nodes run in their own processes, with data in a temporary directory. */
 export class KiwiCluster {
   readonly nodes: readonly KiwiProcess[];
@@ -61,6 +67,8 @@ export class KiwiCluster {
       ...(testIoThreads === undefined ? [] : [`--io-threads=${testIoThreads}`]),
       ...given,
     ];
+    if (count > 1 && lacksSecret([...flags, ...Object.values(givenById).flat()]))
+      flags.push(secretFlag);
     const directory = await mkdtemp(join(tmpdir(), 'kiwi-e2e-'));
     const ports = await freePorts(count, shardCountOf(flags));
     const nodes = ports.map((port, i) => {

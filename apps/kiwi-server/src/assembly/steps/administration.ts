@@ -110,7 +110,7 @@ function attachMetrics(
   { configuration, world, shard, metrics }: NodeContext,
   components: EarlierParts,
 ): void {
-  const { raft, coordinator, redis, peerWatch, persistence, secrets, certificates } = components;
+  const { raft, coordinator, redis, peerWatch, persistence, certificates } = components;
   const { diskWatch, bootstrap, rebuild } = components;
   metrics.attach({
     raft,
@@ -122,7 +122,7 @@ function attachMetrics(
     health: peerWatch.monitor,
     clocks: coordinator.clocks,
     standbys: coordinator.standbys,
-    exposure: () => exposureOf(configuration, redis.context, secrets, certificates),
+    exposure: () => exposureOf(configuration, redis.context, certificates),
     clock: world.clock,
     diskSpace: () => world.disk.space(configuration.dataDirectory),
     shard,

@@ -58,7 +58,9 @@ export async function assembleTransport(
     credentials,
     clusterId: clusterId.id,
     secrets: () => secrets.current,
-    accepts: (peer) => listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
+    // A standalone node has no secret to tell members by.
+    accepts: (peer) =>
+      cluster.enabled && listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
     refuses: (peer): boolean => announcements.objections.has(peer),
     id: nodeId,
     address: self.address,

@@ -74,8 +74,14 @@ describe('The users of a redis.conf', () => {
 
 it.each([
   [`${files}tls-auth-clients yes\ntls-clients allowed`, 'tls.clients: found "allowed"'],
-  [`${files}${cluster}port 0\ntls-port 6380`, 'tls.members: found false; allowed: true if'],
-  [`${files}shards 2\ntls-auth-clients yes`, 'tls.members: found false; allowed: true if'],
+  [
+    `${files}${cluster}port 0\ntls-port 6380\ntls-cluster no`,
+    'tls.members: found false; allowed: true if',
+  ],
+  [
+    `${files}shards 2\ntls-auth-clients yes\ntls-cluster no`,
+    'tls.members: found false; allowed: true if',
+  ],
   [`${files}tls-port 6380\ntls-clients off`, 'is the only port'],
   [`${files}port 6379\ntls-port 6380\nshards 2`, 'tls.port: found 6380'],
   [`${files}tls-protocols TLSv1.1`, 'tls.protocols: found'],

@@ -10,6 +10,8 @@ export interface Origin {
   readonly kind: (typeof originKinds)[number];
   /** The name of the origin in messages: `default`, `kiwi.toml:7`, `KIWI_SERVER_PORT`, `--port`. */
   readonly label: string;
+  /** The setting from which the value follows, if nobody has set it. */
+  readonly cause?: string;
 }
 
 /** The value of a setting in one source. */
@@ -54,15 +56,15 @@ export function formatFault(fault: Fault): string {
 
 /**
  * Combines all faults into one error with the code `KIWI_CONFIG_INVALID`. After the first line,
- * there is one line for each fault.
+ * there is one line for each fault. The lines of `advice` follow.
  */
-export function faultsError(found: readonly Fault[]): ConfigError {
+export function faultsError(found: readonly Fault[], advice: readonly string[] = []): ConfigError {
   const faults = found.map((fault) => ({ ...fault, text: withoutLogins(fault.text) }));
   const count = faults.length === 1 ? '1 fault' : `${faults.length} faults`;
   const lines = faults.map((fault) => `  ${formatFault(fault)}`);
   return new ConfigError(
     'KIWI_CONFIG_INVALID',
-    [`The configuration is not valid (${count}):`, ...lines].join('\n'),
+    [`The configuration is not valid (${count}):`, ...lines, ...advice].join('\n'),
     { details: { faults } },
   );
 }

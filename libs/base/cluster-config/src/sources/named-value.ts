@@ -3,6 +3,7 @@ import { parseRedisConf, redisConfWord } from '../redis/redis-conf.ts';
 import { settingsByFlag, suggestedFlag } from '../schema/names.ts';
 import type { Setting } from '../schema/settings.ts';
 import type { Findings, Origin } from './findings.ts';
+import { removalOf } from './removed-settings.ts';
 import { acceptText, acceptTyped } from './setting-value.ts';
 import type { ConfigurationFile } from './toml-file.ts';
 import { withoutPasswords } from './without-passwords.ts';
@@ -19,7 +20,9 @@ export function acceptNamed(
   findings: Findings,
 ): boolean {
   const setting = settingsByFlag.get(name);
+  const removal = removalOf(name);
   if (setting !== undefined) acceptSetting(setting, name, words, origin, findings);
+  else if (removal !== null) findings.refuse(origin.label, name, removal);
   else if (repeatedDirectives.has(name)) acceptRepeated(name, words, origin, findings);
   else if (findings.parameterNames.includes(name)) acceptParameter(name, words, origin, findings);
   else return acceptOther(name, words.join(' '), origin, findings);

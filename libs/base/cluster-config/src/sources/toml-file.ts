@@ -4,6 +4,7 @@ import { suggestion } from '../nearest-name.ts';
 import type { Findings } from './findings.ts';
 import { acceptTyped, describe } from './setting-value.ts';
 import { acceptNamed } from './named-value.ts';
+import { removalOf } from './removed-settings.ts';
 import { tidyToml } from './tidy-toml.ts';
 
 /** A configuration file that the application has read. */
@@ -81,7 +82,7 @@ function readSection(
     const hint = findings.parameterNames.includes(key)
       ? `; it belongs to [${parametersSection}]`
       : keyHint(key, section);
-    findings.refuse(where(path), path, `unknown key${hint}`);
+    findings.refuse(where(path), path, removalOf(path) ?? `unknown key${hint}`);
   }
 }
 

@@ -44,15 +44,6 @@ export function checkRecovery(merged: MergedSettings): void {
   );
 }
 
-/** With both, nobody could say which of them counts. */
-export function checkSecret(merged: MergedSettings): void {
-  const secret = 'cluster.secret';
-  const file = 'cluster.secret_file';
-  if (!merged.sound(secret, file)) return;
-  if (merged.string(secret) === '' || merged.string(file) === '') return;
-  merged.refuse(file, `nothing when ${secret} is set`);
-}
-
 /**
  * The other members connect to the port of this node's entry in `cluster.members`. So this must be
  * `server.port`, `server.raft_port`, or a port that is mapped (`cluster.announce_port`). The entry

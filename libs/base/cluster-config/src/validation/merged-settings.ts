@@ -50,7 +50,8 @@ export class MergedSettings {
   imply(path: string, value: SettingValue, cause: string): void {
     if (this.origin(path).kind !== 'default') return;
     const { kind, label } = this.origin(cause);
-    this.override({ path, value, origin: { kind, label: `follows from ${cause}, ${label}` } });
+    const origin = { kind, label: `follows from ${cause}, ${label}`, cause };
+    this.override({ path, value, origin });
   }
 
   integer(path: string): number {

@@ -67,10 +67,6 @@ function serveOnlyTls(merged: MergedSettings): void {
   if (merged.string(clients) !== 'required') {
     merged.refuse(clients, `"required" if ${merged.quote(tlsPort)} is the only port`);
   }
-  // Plain gRPC is for members, and this node has none. Required certificates close it anyway.
-  if (!hasMembers(merged) && merged.string(asked) !== 'required') {
-    merged.imply('tls.members', true, tlsPort);
-  }
   merged.override({ path: port, value: merged.integer(tlsPort), origin });
   merged.override({ path: tlsPort, value: 0, origin });
 }

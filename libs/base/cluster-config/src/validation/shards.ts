@@ -33,11 +33,6 @@ export function checkShards(merged: MergedSettings, members: readonly MemberAddr
     merged.refuse('cluster.node_id', `at most ${machineIdMax} ${reason}`);
   }
   if (!merged.boolean('cluster.enabled')) return;
-  // A process runs commands in the name of any user for the others, so they must prove who they
-  // are.
-  if (merged.string('cluster.secret') + merged.string('cluster.secret_file') === '') {
-    merged.refuse('cluster.secret', `a secret, or cluster.secret_file, ${reason}`, 'no value');
-  }
   checkMachines(merged, members, reason);
 }
 

@@ -15,6 +15,24 @@ it.each([
   expect(() => parse(...flags)).toThrow(`${path}:`);
 });
 
-it('a certificate with its key is enough for TLS', () => {
-  expect(parse(...pair).tls).toMatchObject({ clients: 'allowed', members: false });
+const member = ['--cluster-enabled', '--node-id=1', '--cluster-members=1:127.0.0.1:7379'];
+
+it.each([
+  [[], 'required', false, false],
+  [['--shards=2'], 'required', false, false],
+  [['--tls-clients=allowed'], 'allowed', false, true],
+  [member, 'required', true, false],
+  [[...member, '--tls-clients=allowed'], 'allowed', true, false],
+  [[...member, '--tls-members=false'], 'required', false, true],
+  [[...member, '--tls-plain-grpc'], 'required', true, true],
+  [[...member, '--port=7379', '--tls-port=7380', '--tls-ca=ca.crt'], 'allowed', true, false],
+])('a certificate encrypts as far as %j allows', (flags, clients, members, plainGrpc) => {
+  expect(parse(...pair, ...flags).tls).toMatchObject({ clients, members, plainGrpc });
+});
+
+it.each([
+  [[...member, '--tls-members=false', '--tls-plain-grpc=false']],
+  [['--tls-ca=ca.crt', '--tls-client-certificates=required', '--tls-plain-grpc']],
+])('refuses %j, which contradict each other', (flags) => {
+  expect(() => parse(...pair, ...flags)).toThrow('tls.plain_grpc:');
 });

@@ -1,15 +1,18 @@
 import type { TlsConfiguration } from '../configuration.ts';
+import type { Fault } from '../sources/findings.ts';
 import type { MergedSettings } from './merged-settings.ts';
 
 const clients = 'tls.clients';
 const asked = 'tls.client_certificates';
 const members = 'tls.members';
+const plainGrpc = 'tls.plain_grpc';
+const certificate = 'tls.certificate';
 const versions = ['TLSv1.2', 'TLSv1.3'] as const;
 
 /** Checks that every demand on TLS can be met, and sets what follows from one. */
 export function checkTls(merged: MergedSettings): void {
-  if (merged.string('tls.certificate') === '') return checkWithoutCertificate(merged);
-  checkPair(merged, 'tls.certificate', 'tls.key');
+  if (merged.string(certificate) === '') return checkWithoutCertificate(merged);
+  checkPair(merged, certificate, 'tls.key');
   checkPair(merged, 'tls.outgoing_certificate', 'tls.outgoing_key');
   checkProtocols(merged);
   // Otherwise every certificate of a public authority would do.
@@ -19,7 +22,22 @@ export function checkTls(merged: MergedSettings): void {
   }
   // Who names both ports wants a plain one.
   const hasPlainPort = merged.integer('tls.port') !== 0 && merged.string(clients) !== 'required';
+  const isCluster = merged.boolean('cluster.enabled');
+  if (isCluster) merged.imply(members, true, certificate);
   if (merged.string(asked) === 'required' && !hasPlainPort) refusePlainConnections(merged);
+  if (!hasPlainPort) merged.imply(clients, 'required', certificate);
+  if (merged.boolean(members)) merged.imply(plainGrpc, false, members);
+  else if (!isCluster && merged.string(clients) === 'required')
+    merged.imply(plainGrpc, false, clients);
+  else if (isCluster && !merged.boolean(plainGrpc) && merged.sound(members))
+    merged.refuse(plainGrpc, `true if ${merged.quote(members)}`);
+}
+
+/** What the certificate alone has decided, for an operator whose clients connect without TLS. */
+export function plainClientsNotice(merged: MergedSettings): Fault | null {
+  if (merged.origin(clients).cause !== certificate) return null;
+  const text = 'clients without TLS are refused; tls.clients = "allowed" serves them too';
+  return { where: merged.origin(certificate).label, path: certificate, text };
 }
 
 function checkWithoutCertificate(merged: MergedSettings): void {
@@ -29,13 +47,14 @@ function checkWithoutCertificate(merged: MergedSettings): void {
     ...(merged.integer('tls.port') === 0 ? [] : ['tls.port']),
     ...[clients, asked].filter((path) => merged.string(path) === 'required'),
     ...(merged.boolean(members) ? [members] : []),
+    ...(merged.boolean(plainGrpc) ? [] : [plainGrpc]),
   ];
-  if (first !== undefined) merged.refuse('tls.certificate', `a file if ${merged.quote(first)}`);
+  if (first !== undefined) merged.refuse(certificate, `a file if ${merged.quote(first)}`);
   checkProtocols(merged);
 }
 
-function checkPair(merged: MergedSettings, certificate: string, key: string): void {
-  const [given, missing] = merged.string(key) === '' ? [certificate, key] : [key, certificate];
+function checkPair(merged: MergedSettings, chain: string, key: string): void {
+  const [given, missing] = merged.string(key) === '' ? [chain, key] : [key, chain];
   if (merged.string(given) === '' || merged.string(missing) !== '') return;
   merged.refuse(missing, `a file if ${merged.quote(given)}`);
 }
@@ -61,6 +80,9 @@ function refusePlainConnections(merged: MergedSettings): void {
     merged.refuse(clients, `"required" ${reason}; or "off", so that only members need one`);
   }
   const hasMembers = merged.boolean('cluster.enabled') || merged.integer('cluster.shards') > 1;
+  if (hasMembers) merged.imply(members, true, asked);
+  merged.imply(plainGrpc, false, asked);
+  if (merged.boolean(plainGrpc)) merged.refuse(plainGrpc, `false ${reason}`);
   if (hasMembers && !merged.boolean(members)) {
     merged.refuse(members, `true ${reason}, because members and shards need a certificate, too`);
   }

@@ -120,7 +120,7 @@ function errorOf(address: string, failure: ServiceError): ClusterError {
   const { code, details, metadata } = failure;
   const reason = clusterErrorReason(String(metadata.get(reasonKey)[0] ?? ''));
   if (reason === 'unauthenticated' || reason === 'denied') {
-    const text = `the node at ${address} refuses requests of this node, which needs the same server.requirepass: ${details}`;
+    const text = `the node at ${address} refuses requests of this node, which needs the same cluster secret: ${details}`;
     return new ClusterError('refused', text, { cause: failure });
   }
   if (reason !== null) return new ClusterError(reason, details, { cause: failure });

@@ -2,7 +2,7 @@ import type { Members, MemberView } from './cluster-view.ts';
 import { innerNameOf, namesOf } from './finding.ts';
 import type { Finding } from './finding.ts';
 import { seriesOf } from './metrics.ts';
-import type { LabelledMetric, MetricName } from './metrics.ts';
+import type { LabelledMetric } from './metrics.ts';
 
 const dayMs = 24 * 3_600_000;
 /** Tools that renew certificates do so earlier. */
@@ -24,38 +24,23 @@ const otherFault = ['unusable', 'cannot be used', 'Check its files and its key.'
 /** Whether the right people can use the cluster, and only they. */
 export function accessFindings({ members }: Members, nowMs: number): (Finding | null)[] {
   return [
-    ...openFindings(members),
+    openFinding(members),
     ...members.map((one) => certificateFinding(one, nowMs)),
     ...members.flatMap(certificateFaultFindings),
     refusalFinding(members),
   ];
 }
 
-function openFindings(members: readonly MemberView[]): Finding[] {
-  const having = (metric: MetricName): MemberView[] =>
-    members.filter(({ metrics }) => metrics?.get(metric) === 1);
-  const findings: Finding[] = [];
-  const toClients = having('kiwi_open_to_clients');
-  if (toClients.length > 0) {
-    findings.push({
-      code: 'open_to_clients',
-      severity: 'critical',
-      what: `${namesOf(toClients)} can be used from the network without a password.`,
-      why: 'Anyone on that network can read, change and delete the data.',
-      advice: 'Set server.requirepass on all members. See docs/operating/security.md.',
-    });
-  }
-  const toMembers = having('kiwi_open_to_members');
-  if (toMembers.length > 0) {
-    findings.push({
-      code: 'open_to_members',
-      severity: 'warning',
-      what: `${namesOf(toMembers)} can be reached from the network without a cluster secret.`,
-      why: 'Anyone on that network could pose as a member, and read or change the data.',
-      advice: 'Set cluster.secret_file and cluster.secret_required on all members.',
-    });
-  }
-  return findings;
+function openFinding(members: readonly MemberView[]): Finding | null {
+  const open = members.filter(({ metrics }) => metrics?.get('kiwi_open_to_clients') === 1);
+  if (open.length === 0) return null;
+  return {
+    code: 'open_to_clients',
+    severity: 'critical',
+    what: `${namesOf(open)} can be used from the network without a password.`,
+    why: 'Anyone on that network can read, change and delete the data.',
+    advice: 'Set server.requirepass on all members. See docs/operating/security.md.',
+  };
 }
 
 function certificateFinding(one: MemberView, nowMs: number): Finding | null {

@@ -163,7 +163,6 @@ describe('kiwi doctor', () => {
     ['backup_keys_differ', cluster(3, { 2: { metrics: { kiwi_backup_keys_checksum: 7 } } })],
     ['backup_fails', cluster(3, { 1: { metrics: { kiwi_backup_failing: 1 } } })],
     ['open_to_clients', cluster(3, { 1: { metrics: { kiwi_open_to_clients: 1 } } })],
-    ['open_to_members', cluster(3, { 1: { metrics: { kiwi_open_to_members: 1 } } })],
     ['certificate_expires', cluster(3, { 1: { metrics: expiry(13) } })],
     [
       'certificate_refused',

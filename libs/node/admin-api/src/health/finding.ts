@@ -52,7 +52,6 @@ export type FindingCode =
   | 'not_a_member'
   | 'not_examined'
   | 'open_to_clients'
-  | 'open_to_members'
   | 'other_cluster'
   | 'process_silent'
   | 'quorum_lost'

@@ -33,7 +33,6 @@ export const summedMetrics = [
   'kiwi_main_thread_busy_ratio',
   'kiwi_max_clients',
   'kiwi_open_to_clients',
-  'kiwi_open_to_members',
   'kiwi_recent_commands_per_second',
   'kiwi_storage_budget_bytes',
   'kiwi_storage_data_bytes',

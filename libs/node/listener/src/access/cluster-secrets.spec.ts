@@ -26,7 +26,7 @@ describe('the file with the secrets of a cluster', () => {
   });
 
   const open = async (): Promise<ClusterSecrets> => {
-    const settings = { secret: '', secretFile, secretRequired: true };
+    const settings = { secret: '', secretFile };
     return (opened = await ClusterSecrets.open(settings, silentLogger, world));
   };
 

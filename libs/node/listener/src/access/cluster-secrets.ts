@@ -9,7 +9,7 @@ const checkMs = 2_000;
 const charactersMin = 16;
 const secretsMax = 4;
 
-type SecretSettings = Pick<ClusterConfiguration, 'secret' | 'secretFile' | 'secretRequired'>;
+type SecretSettings = Pick<ClusterConfiguration, 'secret' | 'secretFile'>;
 type World = { readonly clock: Timers; readonly disk: Pick<Disk, 'readFile'> };
 
 /**
@@ -32,7 +32,7 @@ export class ClusterSecrets {
   ) {
     this.#settings = settings;
     this.#logger = logger;
-    this.#current = { accepted, isRequired: settings.secretRequired };
+    this.#current = { accepted, isRequired: true };
     this.#disk = disk;
     this.#cancelChecks =
       settings.secretFile === '' ? null : repeat(clock, checkMs, () => void this.refresh());
@@ -55,12 +55,12 @@ export class ClusterSecrets {
 
   /** Reads the file again. A file that cannot be used changes nothing. */
   async refresh(): Promise<void> {
-    const { secretFile, secretRequired } = this.#settings;
+    const { secretFile } = this.#settings;
     try {
       const accepted = await read(this.#disk, secretFile);
       this.#lastProblem = '';
       if (accepted.join(' ') === this.#current.accepted.join(' ')) return;
-      this.#current = { accepted, isRequired: secretRequired };
+      this.#current = { accepted, isRequired: true };
       this.#logger.info('secret_changed', { file: secretFile, secrets: accepted.length });
     } catch (error) {
       const { message } = error as Error;

@@ -6,14 +6,14 @@ interface Situation {
   readonly flags?: readonly string[];
   readonly hasPassword?: boolean;
   readonly isProtected?: boolean;
-  readonly hasSecret?: boolean;
 }
 
-function sampleOf({ flags = [], hasPassword, isProtected, hasSecret }: Situation) {
+function sampleOf({ flags = [], hasPassword, isProtected }: Situation) {
   const argv = [
     '--cluster-enabled=true',
     '--node-id=1',
     '--cluster-members=1:10.0.0.1:7379',
+    '--cluster-secret-file=secret',
     ...flags,
   ];
   return exposureOf(
@@ -22,30 +22,26 @@ function sampleOf({ flags = [], hasPassword, isProtected, hasSecret }: Situation
       access: { defaultUser: { isOpen: !hasPassword } },
       settings: { protectedMode: isProtected === true },
     },
-    { current: { accepted: hasSecret ? ['a'.repeat(16)] : [], isRequired: true } },
     null,
   );
 }
 
 const network = ['--server-binding=10.0.0.1'];
 
-it.each<[string, Situation, boolean, boolean]>([
-  ['in the network', { flags: network }, true, true],
-  ['on its own machine', {}, false, false],
-  ['with a second address', { flags: ['--bind', '127.0.0.1', '-10.0.0.1'] }, true, true],
-  ['with a password', { flags: network, hasPassword: true }, false, true],
-  ['in protected mode', { flags: network, isProtected: true }, false, true],
-  ['with a secret', { flags: network, hasSecret: true }, true, false],
+it.each<[string, Situation, boolean]>([
+  ['in the network', { flags: network }, true],
+  ['on its own machine', {}, false],
+  ['with a second address', { flags: ['--bind', '127.0.0.1', '-10.0.0.1'] }, true],
+  ['with a password', { flags: network, hasPassword: true }, false],
+  ['in protected mode', { flags: network, isProtected: true }, false],
   [
     'with members in the network',
     { flags: ['--server-raft-port=7379', '--server-port=7000', '--server-raft-binding=10.0.0.1'] },
     false,
-    true,
   ],
-])('a node %s', (_, situation, isOpenToClients, isOpenToMembers) => {
+])('a node %s', (_, situation, isOpenToClients) => {
   expect(sampleOf(situation)).toEqual({
     isOpenToClients,
-    isOpenToMembers,
     certificateExpiresAtMs: null,
   });
 });

@@ -22,7 +22,6 @@ import { IoThreads } from '../io-threads/io-threads.ts';
 import type { StartThread } from '../io-threads/thread-link.ts';
 import type { NodeWorld } from '../network/network.ts';
 import type { Certificates } from '../tls/certificates.ts';
-import { servesPlainGrpc } from '../tls/tls-options.ts';
 import { offersHttp, tlsHandshakes } from '../tls/tls-handshakes.ts';
 import { listenOnAll, listenUnix, refuseGrpc, refuseHttp, refuseResp } from './listen.ts';
 import type { Listener } from './listen.ts';
@@ -249,7 +248,7 @@ export class NodePorts {
     const { binding, extraBindings } = this.#configuration.server;
     const resp = this.#threaded(handlers.resp);
     const multiplexer = new PortMultiplexer(
-      this.#withLinks(this.#plain({ ...handlers, resp }, clients)),
+      this.#plain(this.#withLinks({ ...handlers, resp }), clients),
       this.#components.redis.context.pendingConnections,
       this.#tls(handlers, clients),
     );
@@ -273,12 +272,23 @@ export class NodePorts {
   }
 
   /** Returns the handlers for connections without TLS. */
-  #plain(handlers: Handlers, clients: TlsConfiguration['clients']): Handlers {
-    const grpc = servesPlainGrpc(this.#configuration.tls) ? handlers.grpc : refuseGrpc;
-    if (clients !== 'required') return { ...handlers, grpc };
+  #plain(
+    handlers: PortHandlers<ClientSocket>,
+    clients: TlsConfiguration['clients'],
+  ): PortHandlers<ClientSocket> {
+    const { members, plainGrpc } = this.#configuration.tls;
+    const { grpc, link } = handlers;
+    const ofMembers = (handler: Handler): Handler => (plainGrpc ? handler : refuseGrpc);
+    const served = {
+      ...handlers,
+      grpc: ofMembers(grpc),
+      // The shards of a standalone machine need no TLS between them.
+      ...(link && members && { link: ofMembers(link) }),
+    };
+    if (clients !== 'required') return served;
     return {
+      ...served,
       resp: refuseResp(this.#world.clock, 'This node serves only TLS connections'),
-      grpc,
       http: this.#probesOnly('This node serves only TLS connections: use https://.'),
     };
   }

@@ -80,11 +80,3 @@ async function filesIn(disk: Disk, directory: string): Promise<string[]> {
   const found = await Promise.all(paths.map((path) => disk.status(path).catch(() => null)));
   return paths.filter((_, i) => found[i]?.isFile === true);
 }
-
-/** Whether the node serves gRPC and links between shards without TLS, as some members need. */
-export function servesPlainGrpc(tls: TlsConfiguration): boolean {
-  const { clients, clientCertificates, members, port } = tls;
-  if (clientCertificates !== 'required') return !members || clients !== 'required';
-  // Only a plain port beside `tls.port` is open without a certificate.
-  return !members && port !== 0 && clients !== 'required';
-}

@@ -242,7 +242,6 @@ describe('the metrics', () => {
     const { source } = setUp();
     const access = {
       isOpenToClients: true,
-      isOpenToMembers: false,
       certificateExpiresAtMs: 5_000,
       certificateFaults: { refused: 'expired', kept: 'unusable' } as const,
     };
@@ -253,7 +252,6 @@ describe('the metrics', () => {
     });
     const samples = await scrape(metrics);
     expect(samples.get('kiwi_open_to_clients')).toBe(1);
-    expect(samples.get('kiwi_open_to_members')).toBe(0);
     expect(samples.get('kiwi_certificate_refused{reason="expired"}')).toBe(1);
     expect(samples.get('kiwi_certificate_kept{reason="unusable"}')).toBe(1);
     expect(samples.get('kiwi_certificate_expiry_timestamp_seconds')).toBe(5);

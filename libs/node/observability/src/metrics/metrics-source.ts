@@ -163,8 +163,6 @@ export interface FollowingSample {
 export interface AccessSample {
   /** Whether clients in the network need no password. */
   readonly isOpenToClients: boolean;
-  /** Whether members in the network need no secret. */
-  readonly isOpenToMembers: boolean;
   /** Unix ms; null without a certificate. */
   readonly certificateExpiresAtMs: number | null;
   readonly certificateFaults?: CertificateFaults;

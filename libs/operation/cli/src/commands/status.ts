@@ -34,7 +34,7 @@ import { summarize, summaryJson, summaryLines, summaryTable } from '../shards/sh
 import { viewShards } from '../shards/shard-views.ts';
 
 /** These concern how a cluster is set up, and not how it runs, so only the JSON has them. */
-const setupCodes: readonly FindingCode[] = ['no_backup', 'open_to_clients', 'open_to_members'];
+const setupCodes: readonly FindingCode[] = ['no_backup', 'open_to_clients'];
 const mebibyte = 1024 * 1024;
 
 /** Shows the cluster at a glance. */

@@ -91,7 +91,6 @@ const cases: Record<FindingCode, MadeUpCluster | string> = {
   not_a_member: 'The first line of the page says it, with its own advice: see verdict.spec.ts.',
   not_examined: ofConnection,
   open_to_clients: withMetrics({ kiwi_open_to_clients: 1 }),
-  open_to_members: withMetrics({ kiwi_open_to_members: 1 }),
   other_cluster: withStatus({ other_cluster: [3] }),
   process_silent: ofShards,
   quorum_lost: { status: noLeader, changes: { 2: empty, 3: empty } },

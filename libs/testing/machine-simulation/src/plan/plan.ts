@@ -175,8 +175,7 @@ export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
     ...(further.chance(0.25) && { 'preferred-leaders': further.pick(['1', '2,3']) }),
   };
   const resharding = drawReshardingPlan(further, shape, reshards);
-  const needsSecret = shards > 1 || resharding !== null || shape.password !== '';
-  const secret = needsSecret && { 'cluster-secret': 'secret-of-the-members' };
+  const secret = { 'cluster-secret': 'secret-of-the-members' };
   const ages = drawAges(further, quietMs + troubleMs);
   const bootstrap = { 'cluster-bootstrap': further.pick(['majority', 'all']) };
   const keys = further.chance(0.5) && encryption;

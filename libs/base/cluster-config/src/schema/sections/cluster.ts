@@ -111,20 +111,14 @@ export const cluster = {
     secret: true,
     doc:
       'The cluster secret, of at least 16 characters, with which members authenticate each ' +
-      'other. Without one, any program that reaches the port can pose as a member. Prefer ' +
-      'secret_file, which you can change without a restart.',
+      'other. A member needs it if it has passwords, users or shards, or if members can reach ' +
+      'it from other hosts. Prefer secret_file, which you can change without a restart.',
   }),
   secretFile: text({
     doc:
       'A file that contains the cluster secret, instead of cluster.secret. The node reloads it ' +
       'when it changes. To rotate the secret, add the new one above the old one on every node, ' +
       'then remove the old one.',
-  }),
-  secretRequired: boolean({
-    default: true,
-    doc:
-      'Whether to reject members that have no secret. Set it to false only while you add a ' +
-      'secret to a running cluster.',
   }),
   dataDir: text({
     default: './kiwi-data',

@@ -6,7 +6,8 @@ export const tls = {
     config: 'get',
     doc:
       "The PEM file with this node's certificate, followed by any intermediate certificates. " +
-      'Setting it enables TLS. The node reloads its TLS files when they change.',
+      'Setting it makes clients and members use TLS. The node reloads its TLS files when they ' +
+      'change.',
   }),
   key: text({
     redisName: 'tls-key-file',
@@ -60,9 +61,9 @@ export const tls = {
     choices: ['off', 'allowed', 'required'],
     doc:
       'Whether clients use TLS for RESP and HTTP, provided that the node has a certificate. ' +
-      'With "allowed", the same port accepts both TLS and plain connections. With "required", ' +
-      'the node rejects plain connections except on the Unix socket, and also rejects plain ' +
-      'gRPC if tls.members is enabled.',
+      'A certificate makes "required" the default, unless both server.port and tls.port are set. ' +
+      'The node then rejects plain connections except on the Unix socket. With "allowed", the ' +
+      'same port accepts both TLS and plain connections.',
   }),
   clientCertificates: choice({
     default: 'off',
@@ -80,8 +81,15 @@ export const tls = {
     default: false,
     redisName: 'tls-cluster',
     doc:
-      'Whether this node connects to other members over TLS. First give every member a ' +
-      'certificate that is valid for the host in its address.',
+      'Whether this node connects to other members over TLS. A certificate makes true the ' +
+      'default in a cluster, and must then be valid for the host in the address of its member.',
+  }),
+  plainGrpc: boolean({
+    default: true,
+    doc:
+      'Whether the node accepts gRPC without TLS, from members and from clients of the admin ' +
+      'API. The default is false with tls.members, and on a standalone node that requires TLS ' +
+      'of its clients. Set it to true while you enable TLS on a running cluster.',
   }),
   replication: boolean({
     default: false,

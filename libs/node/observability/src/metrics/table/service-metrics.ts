@@ -57,10 +57,6 @@ export const serviceMetrics: readonly MetricDefinition[] = [
   }),
   ...ofAccess({
     kiwi_open_to_clients: ['isOpenToClients', '1 while clients in the network need no password.'],
-    kiwi_open_to_members: [
-      'isOpenToMembers',
-      '1 while nodes in the network need no secret to pose as members.',
-    ],
     kiwi_certificate_expiry_timestamp_seconds: [
       'certificateExpiresAtMs',
       'Unix time at which the certificate of this node, an intermediate or its authority expires. Missing without TLS.',

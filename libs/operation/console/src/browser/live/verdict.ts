@@ -18,7 +18,7 @@ interface Problem extends Omit<Verdict, 'level'> {
 }
 
 /** These concern how a cluster is set up, and not how it runs, so the first line omits them. */
-const setupCodes = ['no_backup', 'open_to_clients', 'open_to_members'];
+const setupCodes = ['no_backup', 'open_to_clients'];
 
 /** Whether the cluster is healthy, in one line, and what follows from it. */
 export function verdictOf(update: ConsoleUpdate): Verdict {

@@ -36,6 +36,6 @@ export function tlsFlags({ ca, certificate, key }) {
     `--tls-ca=${ca}`,
     `--tls-certificate=${certificate}`,
     `--tls-key=${key}`,
-    '--tls-members=true',
+    '--tls-clients=allowed',
   ];
 }

@@ -27,6 +27,7 @@ requirepass = "a password"
 enabled = true
 node_id = 1
 members = [${members}]
+secret = "the-secret-of-the-tests"
 [tls]
 certificate = "${certificate}"
 key = "${key}"

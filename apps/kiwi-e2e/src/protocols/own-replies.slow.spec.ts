@@ -124,6 +124,7 @@ needs(describe, 'openssl')('beside slow readers, TLS, overwrites and compaction'
       const authority = new CertificateAuthority(directory);
       const { certificate, key } = authority.issue('node');
       const tls = [`--tls-certificate=${certificate}`, `--tls-key=${key}`];
+      tls.push(`--tls-ca=${authority.certificate}`, '--tls-clients=allowed');
       cluster = await KiwiCluster.start(nodes, [...flags, ...tls, '--checkpoint-log-bytes=4mb']);
       const ca = readFileSync(authority.certificate);
       const seeds = new SeededRandom(Number(process.env['TEST_SEED'] ?? 1));

@@ -140,27 +140,3 @@ describe('a cluster with a secret', () => {
     expect(await findLosses(leader.port, ledger)).toEqual([]);
   }, 90_000);
 });
-
-it('a running cluster gets a secret, one node at a time', async () => {
-  cluster = await KiwiCluster.start(3);
-  const ledger = new WriteLedger();
-  for (const extra of [['--cluster-secret-required=false'], []]) {
-    for (const [i, node] of cluster.nodes.entries()) {
-      const other = cluster.node((i + 1) % 3);
-      let isOver = false;
-      const load = writeLoad(other.port, `${extra.length} ${i}`, 1, ledger, () => isOver);
-      expect(await node.stop()).toBe(0);
-      node.launch([`--cluster-secret=${secret}`, ...extra]);
-      await node.ready(60_000);
-      isOver = true;
-      await load;
-    }
-  }
-  expect(ledger.errors).toEqual([]);
-  expect(await findLosses(cluster.node(0).port, ledger)).toEqual([]);
-  const stranger = await intruder('2', cluster.node(0), []);
-  await waitUntil('a node without the secret is refused', () =>
-    Promise.resolve(cluster.node(0).output.includes('node 2 does not prove that it is a member')),
-  );
-  expect(isConnected(stranger)).toBe(false);
-}, 180_000);

@@ -3,7 +3,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { request } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster, runProgram } from '@kiwi/test-cluster';
+import { KiwiCluster, runProgram, secretFlag } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { needs } from '@kiwi/test-needs';
 
@@ -40,6 +40,7 @@ describe('a cluster with a password', () => {
   beforeAll(async () => {
     process.env['KIWI_REQUIREPASS'] = password;
     cluster = await KiwiCluster.start(3, [
+      secretFlag,
       '--server-host-names=kiwi.example',
       '--server-public-metrics=false',
     ]);

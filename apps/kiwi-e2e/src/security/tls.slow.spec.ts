@@ -26,9 +26,7 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
       `--tls-certificate=${certificate}`,
       `--tls-key=${key}`,
       `--tls-ca=${authority.certificate}`,
-      '--tls-clients=required',
       '--tls-client-certificates=allowed',
-      '--tls-members=true',
       `--io-threads=${threads}`,
     ]);
     for (const node of cluster.nodes) node.launch();

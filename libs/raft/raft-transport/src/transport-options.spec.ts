@@ -41,7 +41,7 @@ describe('the options of a transport', () => {
   });
 });
 
-it('listens beyond loopback only with a secret', () => {
+test('a transport listens beyond loopback only with a secret', () => {
   const options = { id: 'a', address: '10.0.0.1:7001', listen: { host: '0.0.0.0', port: 7001 } };
   const withSecrets = (...accepted: string[]) =>
     resolveSettings({ ...options, secrets: () => ({ accepted, isRequired: true }) });

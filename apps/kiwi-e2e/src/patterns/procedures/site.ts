@@ -39,7 +39,11 @@ export class Site {
     const { certificate, key } = authority.issue('node');
     this.#authority = authority.certificate;
     this.#flags.push(`--tls-certificate=${certificate}`, `--tls-key=${key}`);
-    this.#flags.push(`--tls-ca=${authority.certificate}`, '--tls-members=true');
+    this.#flags.push(
+      `--tls-ca=${authority.certificate}`,
+      '--tls-members=true',
+      '--tls-clients=allowed',
+    );
   }
 
   /** Three members that have not started yet. */

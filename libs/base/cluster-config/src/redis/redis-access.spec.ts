@@ -20,7 +20,7 @@ describe('The ports of a redis.conf', () => {
 
   it('serve no plain gRPC either if certificates are optional', () => {
     const { tls } = parse(`port 0\ntls-port 6380\ntls-auth-clients no\n${files}`);
-    expect(tls).toMatchObject({ clients: 'required', clientCertificates: 'off', members: true });
+    expect(tls).toMatchObject({ clients: 'required', clientCertificates: 'off', plainGrpc: false });
   });
 
   it('keep a plain port beside tls-port, and say so', () => {

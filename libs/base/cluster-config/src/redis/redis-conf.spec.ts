@@ -173,7 +173,7 @@ describe('A redis.conf', () => {
       ca: 'ca.crt',
       clients: 'allowed',
       clientCertificates: 'allowed',
-      members: true,
+      plainGrpc: false,
       replication: true,
     });
     expect(faultsOf('tls-cluster yes\n')).toEqual([

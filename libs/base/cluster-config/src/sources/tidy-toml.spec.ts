@@ -5,7 +5,8 @@ import { parseConfig } from '../index.ts';
 import { tomlLiteral } from '../schema/literals.ts';
 import { tidyToml } from './tidy-toml.ts';
 
-const file = (text: string) => ({ file: { name: 'cluster.conf', text }, env: {}, argv: [] });
+const env = { KIWI_CLUSTER_SECRET_FILE: 'secret' };
+const file = (text: string) => ({ file: { name: 'cluster.conf', text }, env, argv: [] });
 
 const clean = `[server]
 port = 7379

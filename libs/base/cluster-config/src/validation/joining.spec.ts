@@ -39,7 +39,10 @@ describe('cluster.join', () => {
 
   it('gives peers the announced address', () => {
     const argv = ['--binding=0.0.0.0', '--cluster-announce-host=db4', '--cluster-announce-port=9'];
-    const { cluster } = parse('node_id = 4\njoin = ["10.0.0.1:7379"]\n', argv);
+    const { cluster } = parse('node_id = 4\njoin = ["10.0.0.1:7379"]\n', [
+      ...argv,
+      '--cluster-secret-file=secret',
+    ]);
     expect(cluster.joinsAs?.address).toBe('db4:9');
   });
 

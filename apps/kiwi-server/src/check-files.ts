@@ -1,10 +1,10 @@
+import { join } from 'node:path';
 import { checkTarget } from '@kiwi/backup';
-import { ownMember } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
 import { CommandTable } from '@kiwi/commands';
-import { realDisk } from '@kiwi/data-directory';
+import { dataFiles, exists, readOlderPeers, realDisk } from '@kiwi/data-directory';
 import { realClock, silentLogger } from '@kiwi/kernel';
-import { aclFile, Certificates, ClusterSecrets } from '@kiwi/listener';
+import { aclFile, ClusterSecrets, openCertificates } from '@kiwi/listener';
 import { searchCommands } from '@kiwi/redis-search';
 import { checkAccessSettings, configuredSettings } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
@@ -31,16 +31,23 @@ export async function checkFiles(
   );
   (await ClusterSecrets.open(cluster, silentLogger, world)).stop();
   return [
+    ...(await checkOlderData(configuration)),
     ...(await checkCertificates(configuration)),
     ...(backup.target === '' ? [] : await checkTarget(backup.target, backup, env)),
   ];
 }
 
+/** The users are in the data, which the running node has locked. */
+async function checkOlderData({ cluster, dataDirectory }: Configuration): Promise<string[]> {
+  if (!cluster.enabled || cluster.secret + cluster.secretFile !== '') return [];
+  if ((await readOlderPeers(dataDirectory, realDisk)) === 'none') return [];
+  if (!(await exists(realDisk, join(dataDirectory, dataFiles.log)))) return [];
+  return ['cluster.secret_file: this member needs it if ACL LIST shows a user with a password'];
+}
+
 async function checkCertificates(configuration: Configuration): Promise<readonly string[]> {
-  const { tls, cluster } = configuration;
-  if (tls.certificate === '') return [];
-  const host = cluster.enabled ? ownMember(configuration).host : null;
-  const certificates = await Certificates.open(tls, silentLogger, world, host);
+  const certificates = await openCertificates(configuration, silentLogger, world);
+  if (certificates === null) return [];
   certificates.stop();
   const { refused } = certificates.faults;
   return refused === null ? [] : [`tls.certificate: peers would refuse it (${refused})`];

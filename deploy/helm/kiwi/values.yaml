@@ -49,7 +49,7 @@ tls:
   existingSecret: ''
   # Whether clients use TLS: "required", "allowed" or "off".
   clients: required
-  # Whether members use TLS among themselves.
+  # Whether members use TLS among themselves, and refuse gRPC without it.
   members: true
 
 # Either existingClaim or s3.url turns the continuous backup on.

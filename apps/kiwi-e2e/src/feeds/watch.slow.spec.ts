@@ -1,5 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster, runKiwi, serverProgram, startChild, waitUntil } from '@kiwi/test-cluster';
+import {
+  KiwiCluster,
+  runKiwi,
+  secretFlag,
+  serverProgram,
+  startChild,
+  waitUntil,
+} from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { ExampleProcess } from '../examples/example-process.ts';
 import { Connections } from '../shards/connections.ts';
@@ -40,7 +47,7 @@ async function watch(address: string, ...args: string[]) {
 const at = ({ port }: KiwiProcess) => `127.0.0.1:${port}`;
 
 beforeAll(async () => {
-  cluster = await KiwiCluster.start(3);
+  cluster = await KiwiCluster.start(3, [secretFlag]);
   leader = await cluster.leader();
   [follower] = (await cluster.followers()) as [KiwiProcess];
   kiwi = await connections.open(follower.port);

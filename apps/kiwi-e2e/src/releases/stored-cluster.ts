@@ -1,4 +1,4 @@
-import { isFree, KiwiCluster, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
+import { isFree, KiwiCluster, KiwiProcess, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import type { Variables } from './record-clock.ts';
 
 /** Data directories contain the addresses of their members, so the ports are fixed. */
@@ -64,22 +64,22 @@ export async function storedCluster(
   const areFree = async () => (await Promise.all(ports.map(isFree))).every(Boolean);
   await waitUntil(`the ports ${ports.join(', ')} are free`, areFree, 60_000);
   const members = flagsOfMembers[kind];
-  const nodes = ports
-    .slice(0, members?.length ?? 1)
-    .map(
-      (port, i) =>
-        new KiwiProcess(port, [
-          `--port=${port}`,
-          '--binding=127.0.0.1',
-          '--enable-debug-command=local',
-          `--cluster-enabled=${members !== undefined}`,
-          `--cluster-node-id=${i + 1}`,
-          `--cluster-data-dir=${directory}`,
-          ...flagsOfKinds[kind],
-          ...(members?.[i] ?? []),
-          ...flags,
-        ]),
-    );
+  const nodes = ports.slice(0, members?.length ?? 1).map(
+    (port, i) =>
+      new KiwiProcess(port, [
+        `--port=${port}`,
+        '--binding=127.0.0.1',
+        '--enable-debug-command=local',
+        `--cluster-enabled=${members !== undefined}`,
+        `--cluster-node-id=${i + 1}`,
+        `--cluster-data-dir=${directory}`,
+        ...flagsOfKinds[kind],
+        // The sample has a user with a password.
+        ...(members === undefined ? [] : [secretFlag]),
+        ...(members?.[i] ?? []),
+        ...flags,
+      ]),
+  );
   for (const node of nodes) node.variables = clock;
   return new KiwiCluster(nodes, directory);
 }

@@ -58,7 +58,7 @@ function batchOf(node: number, sequence: number, ...args: string[]): Buffer {
   return builder.build({ node, incarnation: Date.now() * 2, sequence }, Date.UTC(2100, 0));
 }
 
-it('a program that is no member cannot connect, even without a secret', async () => {
+it('nobody can pose as a member of a standalone node, which needs no secret', async () => {
   cluster = await KiwiCluster.start(1);
   const { term } = await cluster.node(0).status();
   const stranger = await intruder('9', cluster.node(0), []);

@@ -98,7 +98,8 @@ function flagsOf(plan: Plan): string[] {
   const isPinned =
     plan.shards[0] !== 1 && plan.workloads.some((name) => allWorkloads[name]?.isPinned);
   return [
-    ...(processes > 1 ? [`--shards=${processes}`, secretFlag] : []),
+    secretFlag,
+    ...(processes > 1 ? [`--shards=${processes}`] : []),
     ...(isPinned ? [`--cluster-pinned-databases=${pinnedDatabase}`] : []),
     ...choicesOf(plan).flatMap(([, { flags = [] }]) => flags),
     ...plan.serverFlags,

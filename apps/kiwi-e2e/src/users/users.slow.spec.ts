@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ErrorReply, RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import type { Reply } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster } from '@kiwi/test-cluster';
+import { KiwiCluster, secretFlag } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 
 const password = 'correct horse battery staple';
@@ -51,7 +51,7 @@ async function filesIn(directory: string): Promise<Buffer[]> {
 describe('users of a cluster', () => {
   let cluster: KiwiCluster;
   beforeAll(async () => {
-    cluster = await KiwiCluster.start(3);
+    cluster = await KiwiCluster.start(3, [secretFlag]);
   }, 60_000);
   afterAll(() => cluster.destroy());
 

@@ -3,7 +3,7 @@ import type { Configuration } from '@kiwi/cluster-config';
 import type { Founding, NodeData } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import type { Certificates } from '@kiwi/listener';
-import type { Announcements, MemberLifecycle } from '@kiwi/membership';
+import type { Announcements, MemberLifecycle, OlderPeers } from '@kiwi/membership';
 import type { MachineSize } from '@kiwi/memory';
 import { ServerMetrics } from '@kiwi/node-status';
 import { AuditLog } from '@kiwi/observability';
@@ -31,6 +31,7 @@ export interface Predecessor {
   readonly mixedCalls: MixedCalls;
   readonly certificates: Certificates | null;
   readonly announcements: Announcements;
+  readonly olderPeers: OlderPeers;
 }
 
 /** What all steps of the assembly share. */

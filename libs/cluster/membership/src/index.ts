@@ -29,4 +29,5 @@ export { fetchBeforeStart } from './repair/fetch-checkpoint.ts';
 export { SelfRepair } from './repair/self-repair.ts';
 export { SetAsideSpace } from './repair/set-aside-space.ts';
 export { ClusterUpgrade } from './upgrades/cluster-upgrade.ts';
+export { OlderPeers } from './upgrades/older-peers.ts';
 export { SuccessorWatch } from './sites/successor-watch.ts';

@@ -48,7 +48,7 @@ export type KeyspaceView = Figures<Keyspace, 'nextDeadline' | 'tidy' | 'trackAcc
 
 export type UsersView = Figures<
   Machine['users'],
-  'default' | 'all' | 'list' | 'find' | 'changed' | 'growthBy',
+  'default' | 'all' | 'list' | 'find' | 'changed' | 'growthBy' | 'memoryBytes',
   'onChanged'
 >;
 

@@ -14,6 +14,8 @@ export {
   markProtected,
   reportProtection,
 } from './files/defaults-by-release.ts';
+export { readOlderPeers, writeOlderPeers } from './files/older-peers-file.ts';
+export type { OlderPeersState } from './files/older-peers-file.ts';
 export { Founding } from './files/founding.ts';
 export type { Served } from './files/defaults-by-release.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';

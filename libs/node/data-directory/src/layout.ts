@@ -25,6 +25,8 @@ export const dataFiles = {
   rebuilt: 'rebuilt',
   /** The release whose upgrade the node has held, and since when. */
   heldUpgrade: 'held-upgrade',
+  /** Whether members of Kiwi 1.4 may still lack the secret or TLS. */
+  olderPeers: 'older-peers',
   /** It names the cluster that has taken over from this one after the loss of a site. */
   superseded: 'superseded',
   /** The end of the stream to Redis replicas. */

@@ -16,6 +16,7 @@ import type { RestoreWorld } from './restore-world.ts';
 /** The directory is of no use before the last of these is in place. */
 const content = [
   dataFiles.protected,
+  dataFiles.olderPeers,
   dataFiles.extraPorts,
   dataFiles.clusterId,
   dataFiles.checkpoint,

@@ -31,6 +31,8 @@ export interface PeerStatus {
   readonly isOtherCluster?: boolean;
   /** It is true if a node answers at its address, and refuses the connection for any reason. */
   readonly isRefused?: boolean;
+  /** It is true if this node has a secret, and the peer has answered without proving one. */
+  readonly isUnproven?: boolean;
 }
 
 export interface TransportStatus {
@@ -143,7 +145,8 @@ export class GrpcTransport implements Transport {
       const state = isConnected ? 'connected' : 'disconnected';
       const other = link.isOtherCluster && { isOtherCluster: true };
       const refused = link.isRefused && { isRefused: true };
-      return { id, address, state, roundTripMs, pendingBytes, ...other, ...refused };
+      const unproven = link.isUnproven && { isUnproven: true };
+      return { id, address, state, roundTripMs, pendingBytes, ...other, ...refused, ...unproven };
     });
     return { state: this.#state, port: this.server.port, peers };
   }

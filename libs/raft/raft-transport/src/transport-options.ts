@@ -45,7 +45,7 @@ export interface MemberSecrets {
   readonly accepted: readonly string[];
   /**
    * Whether a node that proves nothing is refused. If false, nodes with and without a secret work
-   * together, but anybody can claim to have none.
+   * together, but anybody can claim to have none. Once it is true, their connections end.
    */
   readonly isRequired: boolean;
 }
@@ -104,8 +104,9 @@ export interface GrpcTransportOptions {
   /**
    * The secrets of the cluster, read at each handshake, so they can be exchanged while the nodes
    * run. Without them, the transport believes every node who it is, so `listen` must be loopback.
+   * `unprovenDialer` is given when a node has dialed this one without a proof.
    */
-  readonly secrets?: () => MemberSecrets;
+  readonly secrets?: (unprovenDialer?: NodeId) => MemberSecrets;
   /**
    * Whether to listen to a node, for example because it is a member. Default: to every node. It is
    * asked for each stream and each message of the application; `RaftNode` judges Raft's own.

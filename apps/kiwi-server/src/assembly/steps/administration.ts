@@ -2,7 +2,7 @@ import { acceptsStandbys, adminService, deferredAdminApi } from '@kiwi/admin-api
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
-import { exposureOf, isMemberProof, UserAccess } from '@kiwi/listener';
+import { exposureOf, isMemberProof, UserAccess, watchStoredPasswords } from '@kiwi/listener';
 import { ClusterUpgrade } from '@kiwi/membership';
 import { AdminView, ConsoleView, indexFigures, settingsRoute } from '@kiwi/node-status';
 import { KiwiMetrics } from '@kiwi/observability';
@@ -45,12 +45,13 @@ export async function assembleAdministration(
   attachMetrics(node, components);
   const { processes } = redis.context.sessions;
   const upgrade = new ClusterUpgrade(node, components.coordinator, processes);
+  guardMembers(node, components, upgrade);
   const adminView = createAdminView(node, components, upgrade);
   transport.server.followReadiness(async () => (await adminView.ready()).ok);
   const access = new UserAccess({
     context: redis.context,
     publicMetrics: server.publicMetrics,
-    hasSecret: () => secrets.current.accepted.length > 0,
+    hasSecret: () => secrets.current.accepted.length > 0 && !components.olderPeers.mayLackSecret,
     isMember: (proof) => isMemberProof(proof, secrets.current.accepted, world.clock.wallClock()),
   });
   transport.server.addService(
@@ -104,6 +105,28 @@ export async function assembleAdministration(
     hostNames: [self.host, cluster.announceHost, ...server.hostNames].filter((name) => name !== ''),
   });
   return { admin, adminView, console, pinning, upgrade };
+}
+
+/** Starts what decides whether peers must have the secret and TLS. */
+function guardMembers(
+  { configuration, world, lifecycle }: NodeContext,
+  { transport, announcements, secrets, olderPeers, coordinator, persistence }: EarlierParts,
+  upgrade: ClusterUpgrade,
+): void {
+  const hasSecret = secrets.current.accepted.length > 0;
+  olderPeers.follow({
+    transport,
+    announcements,
+    hasSecret,
+    isFinalized: () => coordinator.logFeatures.isFinalized,
+    isComplete: () => upgrade.isComplete(),
+  });
+  if (hasSecret || !configuration.cluster.enabled) return;
+  watchStoredPasswords(
+    () => (persistence.loading === null ? coordinator.stateMachine.users : null),
+    world.clock,
+    (error) => lifecycle.dispatch({ type: 'failed', error }),
+  );
 }
 
 function attachMetrics(

@@ -45,7 +45,8 @@ export async function assembleMembership(
   const { raft, coordinator } = consensus;
   const { comparison } = coordinator;
   const adminMethods = adminDefinition();
-  const remote = remoteNodes({ credentials, secrets, password }, world, adminMethods);
+  const ofOlderPeers = () => (peers.olderPeers.mayLackSecret ? password() : '');
+  const remote = remoteNodes({ credentials, secrets, password: ofOlderPeers }, world, adminMethods);
   const clusterAdmin = new ClusterAdmin({
     clock: world.clock,
     consensus: raft,

@@ -1,7 +1,8 @@
 import { ClusterIdFile } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
-import { Certificates, ClusterSecrets } from '@kiwi/listener';
-import { Announcements, watchPeers } from '@kiwi/membership';
+import { ClusterSecrets, openCertificates } from '@kiwi/listener';
+import type { Certificates } from '@kiwi/listener';
+import { Announcements, OlderPeers, watchPeers } from '@kiwi/membership';
 import type { PeerWatch } from '@kiwi/membership';
 import {
   defaultTiming,
@@ -20,6 +21,7 @@ export interface TransportComponents {
   readonly certificates: Certificates | null;
   readonly credentials: ReturnType<typeof memberCredentials>;
   readonly secrets: ClusterSecrets;
+  readonly olderPeers: OlderPeers;
   readonly clusterId: ClusterIdFile;
   readonly peerWatch: PeerWatch;
   /** The address that clients are given for this node. */
@@ -37,18 +39,12 @@ export async function assembleTransport(
   const { cluster, server } = configuration;
   const certificates =
     predecessor?.certificates ??
-    (configuration.tls.certificate === ''
-      ? null
-      : await Certificates.open(
-          configuration.tls,
-          logger.child({ component: 'tls' }),
-          world,
-          cluster.enabled ? self.host : null,
-        ));
+    (await openCertificates(configuration, logger.child({ component: 'tls' }), world));
   const ofMembers = configuration.tls.members ? certificates : null;
   const credentials = memberCredentials(ofMembers && (() => ofMembers.context));
   const transportLog = logger.child({ component: 'transport' });
   const secrets = await ClusterSecrets.open(cluster, transportLog, world);
+  const olderPeers = predecessor?.olderPeers ?? (await OlderPeers.open(node));
   const clusterId = await ClusterIdFile.open(configuration.dataDirectory, world.disk);
   const transport = new GrpcTransport({
     grpc: world.network.grpc,
@@ -57,7 +53,7 @@ export async function assembleTransport(
     randomBytes: world.random.bytes,
     credentials,
     clusterId: clusterId.id,
-    secrets: () => secrets.current,
+    secrets: (dialer) => ({ ...secrets.current, isRequired: !olderPeers.excuses(dialer) }),
     // A standalone node has no secret to tell members by.
     accepts: (peer) =>
       cluster.enabled && listensTo(peer) && shard?.listensTo(Number(peer)) !== false,
@@ -88,6 +84,7 @@ export async function assembleTransport(
     cluster.finalizeUpgrades === 'manual',
     transportLog,
   );
+  announcements.hadSecret = () => olderPeers.hadSecret;
   // A successor keeps the ports of its process.
   announcements.replicaPort = predecessor?.announcements.replicaPort ?? 0;
   return {
@@ -95,6 +92,7 @@ export async function assembleTransport(
     certificates,
     credentials,
     secrets,
+    olderPeers,
     clusterId,
     peerWatch,
     announced,

@@ -171,9 +171,9 @@ describe('A redis.conf', () => {
       certificate: 'a.crt',
       key: 'a.key',
       ca: 'ca.crt',
-      clients: 'allowed',
+      clients: 'required',
       clientCertificates: 'allowed',
-      plainGrpc: false,
+      members: true,
       replication: true,
     });
     expect(faultsOf('tls-cluster yes\n')).toEqual([

@@ -1,15 +1,17 @@
 import { adminProtoFile, adminServiceName, GrpcRemoteNodes } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
+import { readOlderPeers } from '@kiwi/data-directory';
 import type { Logger } from '@kiwi/kernel';
 import { basicAuthorization, Certificates, ClusterSecrets, memberProof } from '@kiwi/listener';
 import type { NodeWorld } from '@kiwi/listener';
 import { loadServices, memberCredentials } from '@kiwi/raft-transport';
+import { mayLackSecret } from '../upgrades/older-peers.ts';
 
 /** What a node shows to the admin service of another one. Each call reads it anew. */
 export interface CallerIdentity {
   readonly credentials: ReturnType<typeof memberCredentials>;
   readonly secrets: ClusterSecrets;
-  /** Returns `requirepass` as a byte string (latin1). */
+  /** Returns `requirepass` as a byte string (latin1) while `OlderPeers` may lack the secret. */
   readonly password: () => string;
 }
 
@@ -28,7 +30,7 @@ export function remoteNodes(
 
 /** Creates that client for a node that has not started yet, from its configuration alone. */
 export async function remoteNodesBeforeStart(
-  { cluster, server, tls }: Configuration,
+  { cluster, server, tls, machineDirectory }: Configuration,
   logger: Logger,
   world: NodeWorld,
 ): Promise<GrpcRemoteNodes> {
@@ -37,7 +39,8 @@ export async function remoteNodesBeforeStart(
   const secrets = await ClusterSecrets.open(cluster, logger, world);
   secrets.stop();
   const credentials = memberCredentials(certificates && (() => certificates.context));
-  const password = () => Buffer.from(server.requirepass, 'utf8').toString('latin1');
+  const isNeeded = mayLackSecret(await readOlderPeers(machineDirectory, world.disk));
+  const password = () => Buffer.from(isNeeded ? server.requirepass : '').toString('latin1');
   return remoteNodes({ credentials, secrets, password }, world);
 }
 

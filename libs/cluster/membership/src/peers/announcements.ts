@@ -34,6 +34,8 @@ interface Announcement extends Announced {
   readonly size?: MachineSize | undefined;
   /** It is true if the cluster map has the receiver as a machine with shards. */
   readonly expectsShards?: boolean | undefined;
+  /** It is true during an upgrade if the members of the previous release had the secret. */
+  readonly hadSecret?: boolean | undefined;
 }
 
 export const machineSize = message<MachineSize>({
@@ -52,6 +54,7 @@ const announcement = message<Announcement>({
   heldFeatures: orMissing(repeated(text)),
   size: orMissing(machineSize),
   expectsShards: orMissing(flag),
+  hadSecret: orMissing(flag),
 });
 
 export type PeerMessages = Pick<GrpcTransport, 'onPeerState' | 'onPeerMessage' | 'sendPeer'>;
@@ -73,6 +76,8 @@ export class Announcements {
   hasShards: (peer: NodeId) => boolean = () => false;
   /** Called when a peer says that about this node. */
   onShardsExpected: () => void = () => undefined;
+  /** See `OlderPeers`. */
+  hadSecret: () => boolean = () => false;
   readonly #others = new Map<string, Announcement>();
   /** Why this node exchanges no Raft messages with a peer. */
   readonly objections = new Map<NodeId, string>();
@@ -94,6 +99,7 @@ export class Announcements {
         heldFeatures,
         replicaPort: this.replicaPort,
         expectsShards: this.hasShards(peer),
+        ...(this.hadSecret() && { hadSecret: true }),
       };
       transport.sendPeer(peer, ...peerMessage.announced.of(sent));
     });

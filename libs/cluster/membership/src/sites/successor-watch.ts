@@ -72,7 +72,7 @@ export class SuccessorWatch {
     const { clusterId: successor = '', clusterIdProofs: proofs = [] } = identity ?? {};
     if (this.#cancel === null || !isSuccessor(successor, transport.clusterId)) return;
     const { accepted } = secrets.current;
-    // Without a secret, any program that reaches the port can pose as a member anyway.
+    // Without a secret, any program on this host can pose as a member anyway.
     if (accepted.length > 0 && provenSecret(accepted, statementOf(successor), proofs) === null)
       return;
     this.stop();

@@ -86,6 +86,12 @@ export class ClusterUpgrade {
     this.#isStopped = true;
   }
 
+  /** Whether all shards have made the switch, and no machine runs the previous release. */
+  async isComplete(): Promise<boolean> {
+    const { is_finalized: isFinalized, nodes } = await this.#ask(false);
+    return isFinalized && nodes.every(({ release }) => release === ownRelease);
+  }
+
   async #finalize(client: string) {
     const {
       world: { clock },

@@ -6,6 +6,7 @@ import { ensurePrivate, exists } from '../disk/disk.ts';
 import type { Disk } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles } from '../layout.ts';
+import { markWithoutOlderPeers } from './older-peers-file.ts';
 
 const markText =
   'Without a password, this node serves only its own machine, unless server.protected_mode says otherwise.\n';
@@ -88,5 +89,6 @@ export async function withExtraPorts(
 /** Marks a new data directory, and creates it if necessary. */
 export async function markExtraPorts(directory: string, disk: Disk): Promise<void> {
   await ensurePrivate(disk, directory);
+  await markWithoutOlderPeers(directory, disk);
   await disk.replaceFile(join(directory, dataFiles.extraPorts), extraPortsText);
 }

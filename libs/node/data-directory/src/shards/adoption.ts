@@ -21,6 +21,7 @@ const ofMachine: readonly string[] = [
   dataFiles.machine,
   dataFiles.protected,
   dataFiles.extraPorts,
+  dataFiles.olderPeers,
   dataFiles.configuredUsers,
   dataFiles.configuredParameters,
   dataFiles.mixedCalls,

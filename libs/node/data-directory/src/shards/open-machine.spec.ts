@@ -45,7 +45,7 @@ describe('a machine with shards', () => {
     await writeMachineFile('/d', { ...file, map }, disk);
     await open(1);
     expect(await stored()).toMatchObject({ format: 3 });
-    expect(await namesIn('/d')).toEqual(['extra-ports', 'shard-2', 'shards.json']);
+    expect(await namesIn('/d')).toEqual(['extra-ports', 'older-peers', 'shard-2', 'shards.json']);
     await expect(openWithoutShards(configured(1), disk)).rejects.toThrow('holds shards');
   });
 });

@@ -7,7 +7,7 @@ export interface UserAccessOptions {
   readonly context: Pick<ServerContext, 'access' | 'shards' | 'statistics' | 'audit'>;
   /** Whether a proof comes from a node that knows the cluster's secret. */
   readonly isMember: (proof: string | undefined) => boolean;
-  /** Whether the cluster has a secret. Default: it has none. */
+  /** Whether all members have the secret. Default: they have none. */
   readonly hasSecret?: () => boolean;
   /** Whether metrics need no password. */
   readonly publicMetrics: boolean;
@@ -71,7 +71,7 @@ export class UserAccess implements AdminAccess {
   }
 }
 
-/** What a node sends to other nodes. They have the same `requirepass`. */
+/** The login of `default`, by which a peer of Kiwi 1.4 without the secret knows a member. */
 export function basicAuthorization(requirepass: string): string | null {
   if (requirepass === '') return null;
   return `Basic ${Buffer.from(`default:${requirepass}`, 'latin1').toString('base64')}`;

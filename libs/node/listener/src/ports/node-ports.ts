@@ -35,6 +35,7 @@ export interface ServedComponents {
   readonly announcements: { replicaPort: number };
   /** Null without TLS. */
   readonly certificates: Certificates | null;
+  readonly olderPeers: { admitsPlain(socket: ClientSocket): boolean };
   /** Null in a cluster with one shard. */
   readonly shard: {
     readonly index: number;
@@ -278,7 +279,11 @@ export class NodePorts {
   ): PortHandlers<ClientSocket> {
     const { members, plainGrpc } = this.#configuration.tls;
     const { grpc, link } = handlers;
-    const ofMembers = (handler: Handler): Handler => (plainGrpc ? handler : refuseGrpc);
+    const ofMembers = (handler: Handler): Handler => {
+      if (plainGrpc) return handler;
+      return (socket) =>
+        (this.#components.olderPeers.admitsPlain(socket) ? handler : refuseGrpc)(socket);
+    };
     const served = {
       ...handlers,
       grpc: ofMembers(grpc),

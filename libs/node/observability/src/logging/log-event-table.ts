@@ -350,6 +350,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       certificate_expired:
         'The certificate of this node, an intermediate or its authority has expired.',
       certificate_refused: 'Peers will refuse the certificate in use, for the given `reason`.',
+      older_peers_not_saved:
+        'The node could not record that it no longer admits members of the previous release. After a restart, it learns that again.',
       secret_kept:
         'The file with the cluster secret cannot be used. The earlier secret stays in use.',
     },

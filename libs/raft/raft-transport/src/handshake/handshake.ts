@@ -71,6 +71,7 @@ export class DialingHandshake {
   readonly #self: Self;
   #answer: HelloFrame | null = null;
   #announcedAddress = '';
+  #isExcused = false;
 
   constructor(peer: NodeId, self: Self) {
     this.#peer = peer;
@@ -81,6 +82,16 @@ export class DialingHandshake {
   /** The address that the other side has named as its own. It is empty until it has answered. */
   get announcedAddress(): string {
     return this.#announcedAddress;
+  }
+
+  /** Whether this node has a secret, and has accepted the other side without a proof. */
+  get isExcused(): boolean {
+    return this.#isExcused;
+  }
+
+  /** Whether this node has since begun to require the proof. */
+  get hasLapsed(): boolean {
+    return this.#isExcused && this.#self.secrets().isRequired;
   }
 
   receive({ hello, proof }: HandshakeFrame): HandshakeStep {
@@ -100,6 +111,7 @@ export class DialingHandshake {
     this.#announcedAddress = hello.address;
     if (!hasNonce(hello) || !hasNonce(this.hello)) {
       const isRefused = isRequired && accepted.length > 0;
+      this.#isExcused = !isRequired && accepted.length > 0;
       return isRefused ? { objection: noSecret(this.#peer) } : { answer: null, isDone: true };
     }
     this.#answer = hello;
@@ -117,14 +129,22 @@ export class AcceptingHandshake {
   readonly #self: Self;
   readonly #isClone: CloneCheck;
   #greetings: { readonly dialer: HelloFrame; readonly acceptor: HelloFrame } | null = null;
+  /** The dialer, if this node has a secret and has accepted it without a proof. */
+  #excused: NodeId | null = null;
 
   constructor(self: Self, isClone: CloneCheck = () => false) {
     this.#self = self;
     this.#isClone = isClone;
   }
 
+  /** Why a stream that was accepted must end now, or null. */
+  get lateObjection(): string | null {
+    const dialer = this.#excused;
+    return dialer !== null && this.#self.secrets(dialer).isRequired ? noSecret(dialer) : null;
+  }
+
   receive({ hello, proof }: HandshakeFrame): HandshakeStep {
-    const { accepted, isRequired } = this.#self.secrets();
+    const { accepted } = this.#self.secrets();
     if (this.#greetings !== null) {
       const { dialer } = this.#greetings;
       const secret =
@@ -143,7 +163,10 @@ export class AcceptingHandshake {
       this.#greetings = { dialer: hello, acceptor: answer };
       return { answer: { hello: answer }, isDone: false };
     }
-    if (isRequired && accepted.length > 0) return { objection: noSecret(fromId) };
+    if (accepted.length > 0) {
+      if (this.#self.secrets(fromId).isRequired) return { objection: noSecret(fromId) };
+      this.#excused = fromId;
+    }
     return this.#accept(hello, { hello: helloTo(fromId, this.#self) });
   }
 

@@ -109,6 +109,10 @@ export class OutgoingConnection {
     return this.#awaitedHandshakes === 0 && !this.#isOver;
   }
 
+  get isUnproven(): boolean {
+    return this.isReady && this.#controlHandshake.isExcused;
+  }
+
   /** Size of the data queued for the peer on all streams. */
   get pendingBytes(): number {
     return (

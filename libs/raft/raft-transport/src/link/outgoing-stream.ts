@@ -61,6 +61,7 @@ export class OutgoingStream<F extends HandshakeFrame> {
   }
 
   #receive(batch: FrameBatch<F>): void {
+    if (this.#handshake.hasLapsed) return this.cancel();
     for (const frame of batch.frames) {
       if (this.#isReady) this.#events.frame(frame);
       else if (!this.#shakeHands(frame)) return;

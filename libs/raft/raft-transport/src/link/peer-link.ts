@@ -83,6 +83,10 @@ export class PeerLink {
     return this.#isRefused && !this.isConnected;
   }
 
+  get isUnproven(): boolean {
+    return this.#connection?.isUnproven ?? false;
+  }
+
   get pendingBytes(): number {
     return this.#connection?.pendingBytes ?? 0;
   }

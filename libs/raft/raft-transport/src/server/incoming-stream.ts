@@ -80,6 +80,8 @@ export class IncomingStream<F extends HandshakeFrame> {
   }
 
   #receive(batch: FrameBatch<F>): void {
+    const objection = this.#state === 'accepted' ? this.#handshake.lateObjection : null;
+    if (objection !== null) return this.refuse(objection);
     for (const frame of batch.frames) {
       if (this.#state === 'ended') return;
       if (this.#state === 'accepted') this.#events.frame(frame);

@@ -1,4 +1,4 @@
-import { pause } from '@kiwi/kernel';
+import { pause, sumOf } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import { measureSlots, prefetchSlots, slotBytes } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
@@ -20,6 +20,9 @@ export async function surveySlots(
   clock: Clock,
 ): Promise<Survey> {
   const total = sizeOf(keyspace);
+  // A slot's keys include the tokens of ONCE, which the total leaves out.
+  const slotKeys = sumOf(keyspace.movedDatabases, ({ contents }) => contents.counts.keys);
+  const averageBytes = total.bytes / Math.max(1, slotKeys);
   const endMs = clock.now() + (isExact ? exactSurveyMs : 0);
   const sizes: SlotsSize[] = [];
   const heavy: Survey['heavy'][number][] = [];
@@ -40,7 +43,7 @@ export async function surveySlots(
       }
       const unseen = keysIn(keyspace, { first: slot, last });
       keys += unseen;
-      bytes += Math.round((unseen * total.bytes) / Math.max(1, total.keys));
+      bytes += Math.round(unseen * averageBytes);
       while (isExact && slot <= last) unreached.push(slot++);
     }
     sizes.push({ keys, bytes });

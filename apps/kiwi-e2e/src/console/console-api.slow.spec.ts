@@ -44,6 +44,17 @@ describe('the web console of a node with a password', () => {
     expect(await run([['GETDEL', 'typed']])).toEqual(['2']);
   });
 
+  it('runs no write that was meant for another process, which may have run it', async () => {
+    const session = await get('/console/session', { authorization: admin });
+    const { process: own } = (await session.json()) as { process: string };
+    const send = async (process: string) =>
+      (await post({ id: 'c', process, commands: [['INCR', 'sent']] })).json();
+    expect(await send('another')).toEqual({
+      replies: [{ error: expect.stringMatching(/^INDETERMINATE .*sticky sessions/) }],
+    });
+    expect(await send(own)).toEqual({ replies: [1] });
+  });
+
   it('serves its page to browsers, and nothing from elsewhere', async () => {
     const page = await get('/', { accept: 'text/html' });
     expect(page.headers.get('content-type')).toBe('text/html; charset=utf-8');

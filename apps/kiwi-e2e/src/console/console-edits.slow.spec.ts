@@ -242,6 +242,18 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     expect(await call('LRANGE', 0, -1)).toEqual(['a', 'b']);
   });
 
+  test('do not run at another process than the one that the page has asked', async () => {
+    await open(['RPUSH', 'a']);
+    await page.route('**/console/session', (route) => route.fulfill({ json: { process: 'x' } }), {
+      times: 1,
+    });
+    await press('Add');
+    await box('Element').fill('b');
+    await press('Add');
+    await see('meant for another node');
+    expect(await call('LRANGE', 0, -1)).toEqual(['a']);
+  });
+
   test('remove whole entries of a stream, whose groups a reader sees too', async () => {
     await open(
       ...[1, 2, 3, 4].map((n): Args => ['XADD', `179000000000${n}-0`, 'item', 'fig', 'n', n]),

@@ -1,10 +1,11 @@
+import { randomUUID } from 'node:crypto';
 import { parseBasic } from '@kiwi/admin-api';
 import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { onSharedTimer } from '@kiwi/kernel';
 import type { Cancel, Clock } from '@kiwi/kernel';
 import type { Processes } from '@kiwi/rpc';
 import { requestBytesMax } from './browser/console-data.ts';
-import type { CommandReply, ConsoleSession } from './browser/console-data.ts';
+import type { CommandReply, ConsoleSession, Ticket } from './browser/console-data.ts';
 import type { EditResult } from './browser/edit-data.ts';
 import type { LocalClient, ServerLine } from './commands/local-connection.ts';
 import { readRequestId, RecentRequests } from './commands/recent-requests.ts';
@@ -49,6 +50,7 @@ export class Console {
   readonly #streams: LiveStreams;
   readonly #edits = new RecentRequests<Promise<EditResult>>();
   readonly #writes = new RecentRequests<Promise<readonly CommandReply[] | null>>();
+  readonly #process = randomUUID();
   readonly #clock: Clock;
   readonly #stopMeasuring: Cancel;
 
@@ -99,7 +101,10 @@ export class Console {
         purpose: 'user',
         handle: ({ caller }) => ({
           headers: json,
-          body: JSON.stringify(this.#port.session(userOf(caller.authorization))),
+          body: JSON.stringify({
+            ...this.#port.session(userOf(caller.authorization)),
+            process: this.#process,
+          }),
         }),
       },
       {
@@ -145,6 +150,10 @@ export class Console {
 
   async #run(request: AdminRequest): Promise<AdminResponse> {
     const asked = readCommandRequest(request.body);
+    if (this.#isForOtherProcess(request)) {
+      const replies = asked.commands.map(() => ({ error: `INDETERMINATE ${otherProcess}` }));
+      return { headers: json, body: JSON.stringify({ replies }) };
+    }
     const { id } = request.body as { readonly id?: unknown };
     const user = userOf(request.caller.authorization);
     const run = () =>
@@ -159,6 +168,10 @@ export class Console {
 
   async #edit(request: AdminRequest): Promise<AdminResponse> {
     const edit = readEditRequest(request.body);
+    if (this.#isForOtherProcess(request)) {
+      const result: EditResult = { outcome: 'unknown', reason: otherProcess };
+      return { headers: json, body: JSON.stringify(result) };
+    }
     const { user, commands } = this.#port.session(userOf(request.caller.authorization));
     const conversation = {
       database: edit.database,
@@ -175,7 +188,15 @@ export class Console {
     );
     return { headers: json, body: JSON.stringify(result) };
   }
+
+  #isForOtherProcess({ body }: AdminRequest): boolean {
+    const { process = this.#process } = body as Partial<Ticket>;
+    return process !== this.#process;
+  }
 }
+
+const otherProcess =
+  'This request was meant for another node, or for this one before a restart, and may have run there. Behind a load balancer, the console needs sticky sessions.';
 
 const repeated = {
   error: 'INDETERMINATE The browser repeated this request. The first one may have taken effect.',

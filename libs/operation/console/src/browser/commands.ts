@@ -1,5 +1,5 @@
 import { commandsMax, requestBytesMax } from './console-data.ts';
-import type { CommandError, CommandReply } from './console-data.ts';
+import type { CommandError, CommandReply, Ticket } from './console-data.ts';
 
 export type Command = readonly string[];
 
@@ -45,31 +45,35 @@ export async function runAll(
 /** `crypto.randomUUID` exists only on pages with HTTPS. */
 export const randomId = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
+/** @throws RefusedError, after which nothing has been written */
+export async function newTicket(): Promise<Ticket> {
+  const { process } = await ask<Pick<Ticket, 'process'>>('/console/session');
+  return { id: randomId(), process };
+}
+
 /** Runs the commands of one request, and only once even if the browser repeats it. */
-export const runOnce: typeof runAll = (database, commands) => send(database, commands, randomId());
+export const runOnce: typeof runAll = async (database, commands) =>
+  send(database, commands, await newTicket());
 
 async function send(
   database: number,
   commands: readonly Command[],
-  id?: string,
+  ticket?: Ticket,
 ): Promise<readonly CommandReply[]> {
-  const request = new Blob([JSON.stringify({ database, commands, id })]);
+  const request = new Blob([JSON.stringify({ database, commands, ...ticket })]);
   // The node would close the connection in the middle of it.
   if (request.size > requestBytesMax) throw new RefusedError('This is too long to edit it here.');
-  const response = await fetch('/console/commands', {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: request,
-  }).catch(() => {
+  const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: request };
+  return (await ask<{ replies: readonly CommandReply[] }>('/console/commands', post)).replies;
+}
+
+async function ask<Answer>(path: string, options?: RequestInit): Promise<Answer> {
+  const response = await fetch(path, options).catch(() => {
     throw new RefusedError('The node does not answer.');
   });
-  const body = (await response.json()) as {
-    readonly replies?: readonly CommandReply[];
-    readonly error?: { readonly message: string };
-  };
-  if (body.replies === undefined)
-    throw new RefusedError(body.error?.message ?? 'The node refused.');
-  return body.replies;
+  const body = (await response.json()) as Answer & { readonly error?: { message: string } };
+  if (!response.ok) throw new RefusedError(body.error?.message ?? 'The node refused.');
+  return body;
 }
 
 /** Runs one command. @throws RefusedError if its reply is an error */

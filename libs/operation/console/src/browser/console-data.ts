@@ -144,6 +144,13 @@ export interface ConsoleSession {
   readonly hasShards: boolean;
 }
 
+/** Lets a write run only once, even if the browser or a load balancer repeats its request. */
+export interface Ticket {
+  readonly id: string;
+  /** Only this process runs the write, because no other knows whether it has run. */
+  readonly process: string;
+}
+
 /** A reply to a command. Texts are byte strings: one character for each byte. */
 export type CommandReply = string | number | null | CommandError | readonly CommandReply[];
 

@@ -1,4 +1,4 @@
-import { inWords, randomId, run } from '../commands.ts';
+import { inWords, newTicket, run } from '../commands.ts';
 import { requestBytesMax } from '../console-data.ts';
 import type { Check, Edit, EditRequest, EditResult } from '../edit-data.ts';
 import { ConflictError, UnknownOutcomeError } from '../view/submission.ts';
@@ -25,7 +25,7 @@ export async function sendEdit(
   edit: Edit,
   explain = async () => new ConflictError('The key has changed.'),
 ): Promise<void> {
-  const result = await post({ ...edit, id: randomId(), database, key });
+  const result = await post({ ...edit, ...(await newTicket()), database, key });
   if (result.outcome === 'done') return;
   if (result.outcome === 'unknown') {
     throw new UnknownOutcomeError(result.reason.replace(/^INDETERMINATE /, ''));

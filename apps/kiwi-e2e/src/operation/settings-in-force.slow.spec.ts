@@ -12,6 +12,7 @@ import {
   sleep,
   waitUntil,
 } from '@kiwi/test-cluster';
+import { inSoak } from '@kiwi/test-needs';
 
 let cluster: KiwiCluster;
 let folder: string;
@@ -46,6 +47,21 @@ async function restart(): Promise<void> {
   await cluster.launch();
 }
 
+/** The passwords that a node accepts. It is open if it accepts all of them. */
+async function passwordsAt(index: number): Promise<string> {
+  const client = await connect(index);
+  const valid = [];
+  for (const password of ['word', 'new', 'third', 'edited']) {
+    if (plainReply(await client.command('AUTH', 'default', password)) === 'OK')
+      valid.push(password);
+  }
+  return valid.join(' ');
+}
+
+async function expectPassword(password: string): Promise<void> {
+  for (const index of [0, 1, 2]) expect(await passwordsAt(index)).toBe(password);
+}
+
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
   await cluster.destroy();
@@ -74,7 +90,7 @@ it('an edited file beats an older CONFIG SET, and a rewritten one is no edit', a
 }, 120_000);
 
 it.each([1, 2])(
-  'CONFIG REWRITE reaches or names each node, with %i shards',
+  'CONFIG REWRITE reaches or names each node, and the latest password holds, with %i shards',
   async (shards) => {
     await start(3, 2, '# mine\n', `--shards=${shards}`, secretFlag);
     const client = await connect(0);
@@ -89,9 +105,23 @@ it.each([1, 2])(
     }
     await cluster.node(2).stop();
     await cluster.node(2).start();
-    expect(await kiwi('doctor', { KIWI_PASSWORD: 'word' })).toContain(
-      'requirepass differs between nodes: 1, 2 against 3.',
-    );
+    await expectPassword('word');
+
+    await client.command('ACL', 'SETUSER', 'default', 'resetpass', '>new');
+    await expectPassword('new');
+    await client.command('CONFIG', 'SET', 'requirepass', 'third');
+    await expectPassword('third');
+    if (shards > 1 && inSoak(false, true)) return;
+
+    // Node 1 starts with a revoked password in its file, and node 2 with an edited one.
+    await cluster.node(0).stop();
+    await cluster.node(0).start();
+    await expectPassword('third');
+    writeFileSync(fileOf(2), 'requirepass edited\n');
+    await cluster.node(1).stop();
+    await cluster.node(1).start();
+    await waitUntil('the edit is logged', async () => (await passwordsAt(2)) === 'edited');
+    await expectPassword('edited');
   },
   120_000,
 );

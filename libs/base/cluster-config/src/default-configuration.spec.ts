@@ -18,7 +18,7 @@ describe('An empty configuration', () => {
       ioThreads: 1,
       publicMetrics: true,
       grpcReflection: true,
-      protectedMode: 'auto',
+      protectedMode: 'yes',
       unixSocket: '',
       unixSocketPermissions: '700',
       readonlyMaxAgeMs: 0,

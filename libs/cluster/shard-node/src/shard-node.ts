@@ -87,8 +87,6 @@ export class ShardNode implements ShardNetwork {
   readonly member: OwnMember;
   readonly groups: LoggedGroups;
   readonly bootstrap: FoundingAgreement;
-  /** Whether this machine has been a node without shards. */
-  readonly isAdopted: boolean;
   readonly users: UsersCopy;
   readonly feedMoves: FeedMoves;
   readonly copies: ShardCopies;
@@ -139,7 +137,6 @@ export class ShardNode implements ShardNetwork {
     this.slots = new KnownSlots(tableOf(file.map, configuration.cluster.pinnedDatabases));
     this.failed = new Promise((resolve) => (this.#fail = resolve));
     this.machine = file.machine;
-    this.isAdopted = file.isAdopted === true;
     this.askedMachines = file.map.machines;
     this.requestTimeoutMs = configuration.server.requestTimeoutMs;
     this.#logger = logger;

@@ -27,6 +27,7 @@ export class UsersCopy implements SharedUsers {
   readonly parameters = {
     copy: new LoggedParameters(),
     isEnabled: false,
+    keepsPasswords: false,
     change: (changes: readonly ParameterChange[]) => this.#changeParameters(changes),
   };
   isFollowing = false;
@@ -92,6 +93,7 @@ export class UsersCopy implements SharedUsers {
       this.subscribedBytes = answer.subscribedBytes;
       this.isFinalized = newLogFeatures.every((one) => answer.enabledFeatures.includes(one));
       this.parameters.isEnabled = parameters !== undefined;
+      this.parameters.keepsPasswords = answer.enabledFeatures.includes('ninthRevision');
       this.parameters.copy.replaceWith(parameters ?? []);
       if (users !== null) this.copy.replaceWith(users);
       return null;

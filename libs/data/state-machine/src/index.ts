@@ -38,6 +38,14 @@ export { KiwiStateMachine } from './kiwi-state-machine.ts';
 export type { LocalBatches } from './kiwi-state-machine.ts';
 export { areLoggedParameters, LoggedParameters, parameterBytesMax } from './logged-parameters.ts';
 export type { ParameterChange } from './logged-parameters.ts';
+export {
+  loadedDefault,
+  offerChange,
+  passwordChange,
+  passwordHistoryIn,
+  rulesOfOffer,
+} from './users/default-passwords.ts';
+export type { PasswordHistory, PasswordOffer } from './users/default-passwords.ts';
 export { emptyState } from './stored-state.ts';
 export type { StoredState } from './stored-state.ts';
 export { fenceGap, opensSequence, AppliedSequences } from './applied-sequences.ts';

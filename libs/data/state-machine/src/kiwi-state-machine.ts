@@ -78,6 +78,7 @@ import { PinnedDatabases } from './shards/pinned-databases.ts';
 import { Receipts } from './shards/receipts.ts';
 import type { StoredState } from './stored-state.ts';
 import { tokenCommand } from './tokens/token-command.ts';
+import { DefaultPasswords } from './users/default-passwords.ts';
 import { UserCommands } from './users/user-commands.ts';
 
 /**
@@ -138,6 +139,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly scripts: ScriptEngine | null;
   readonly users = new Users();
   readonly parameters = new LoggedParameters();
+  readonly passwords = new DefaultPasswords(this.users, this.parameters);
   readonly cluster = new ClusterIdentity();
   readonly lineage = new Lineage();
   readonly features: EnabledFeatures;
@@ -221,7 +223,7 @@ export class KiwiStateMachine implements StateMachine {
       options.scripts.slots = this.slots;
       options.scripts.hasSearch = () => this.features.has('indexes');
     }
-    this.userCommands = new UserCommands(this.users, this.scripts);
+    this.userCommands = new UserCommands(this.users, this.passwords, this.scripts);
     this.#local = options.local;
     this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
     this.onEvicted = options.onEvicted ?? (() => undefined);

@@ -12,7 +12,7 @@ type View<Whole, Members extends keyof Whole, Hooks extends keyof Whole = never>
 /** The two ways to change the state: Raft applies an entry, or a checkpoint is loaded. */
 export type Applier = Pick<
   Machine,
-  'apply' | 'expect' | 'readyFor' | 'save' | 'load' | 'users' | 'uploads'
+  'apply' | 'expect' | 'readyFor' | 'save' | 'load' | 'users' | 'passwords' | 'uploads'
 >;
 
 /** The executor for commands that are not logged. */

@@ -9,13 +9,13 @@ export { BacklogFile, ClusterIdFile, keepFirstMembers, LastAddress } from './fil
 export {
   markExtraPorts,
   withExtraPorts,
-  isProtected,
   mainBindings,
-  markProtected,
+  protectAfterRollback,
   reportProtection,
 } from './files/defaults-by-release.ts';
 export { readOlderPeers, writeOlderPeers } from './files/older-peers-file.ts';
 export type { OlderPeersState } from './files/older-peers-file.ts';
+export { awaitNewPassword } from './files/restored-password.ts';
 export { Founding } from './files/founding.ts';
 export type { Served } from './files/defaults-by-release.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';

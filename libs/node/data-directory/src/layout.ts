@@ -17,7 +17,7 @@ export const dataFiles = {
   firstMembers: 'first-members',
   /** It exists if the node has created its cluster. */
   founded: 'founded',
-  /** It exists if protected mode is the default. */
+  /** Only release 1.4 reads it, after a rollback. */
   protected: 'protected',
   /** It exists if the ports for cluster clients and for replicas are open by default. */
   extraPorts: 'extra-ports',
@@ -35,6 +35,8 @@ export const dataFiles = {
   configuredUsers: 'configured-users',
   /** The same for cluster-wide parameters. */
   configuredParameters: 'configured-parameters',
+  /** The same for `requirepass`, as a hash. */
+  configuredPassword: 'configured-password',
   /** The counts of the calls that several shards would refuse. */
   mixedCalls: 'mixed-calls',
   /** The memory that the data needed when the node last ran. */

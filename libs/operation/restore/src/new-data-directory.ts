@@ -1,11 +1,11 @@
 import { join, resolve } from 'node:path';
 import {
+  awaitNewPassword,
   ClusterIdFile,
   createPrivate,
   dataFiles,
   ensurePrivate,
   markExtraPorts,
-  markProtected,
   successorId,
 } from '@kiwi/data-directory';
 import { KiwiError, messageOf, operationError, randomUuid, silentLogger } from '@kiwi/kernel';
@@ -15,8 +15,8 @@ import type { RestoreWorld } from './restore-world.ts';
 
 /** The directory is of no use before the last of these is in place. */
 const content = [
-  dataFiles.protected,
   dataFiles.olderPeers,
+  dataFiles.configuredPassword,
   dataFiles.extraPorts,
   dataFiles.clusterId,
   dataFiles.checkpoint,
@@ -82,7 +82,7 @@ export class NewDataDirectory {
     });
     await foundFromSnapshot(log, snapshot);
     await (await ClusterIdFile.open(this.unfinished, disk)).note(this.clusterId);
-    await markProtected(this.unfinished, disk);
+    await awaitNewPassword(this.unfinished, disk);
     await markExtraPorts(this.unfinished, disk);
     await this.moveIntoPlace(content);
   }

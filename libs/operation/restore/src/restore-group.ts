@@ -5,6 +5,7 @@ import {
   createPrivate,
   foundingFile,
   markExtraPorts,
+  awaitNewPassword,
   memberDirectory,
   writeMachineFile,
 } from '@kiwi/data-directory';
@@ -185,6 +186,7 @@ export async function restoreMachines(
     for (const { id } of machines) {
       await createPrivate(disk, folderOf(id));
       await markExtraPorts(folderOf(id), disk);
+      await awaitNewPassword(folderOf(id), disk);
     }
     for (const [index, record] of map.shards.entries()) {
       const voters = machines.filter(({ id }) => votersOf(record).includes(id));

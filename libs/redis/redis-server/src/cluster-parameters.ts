@@ -4,7 +4,7 @@ import type { Logger } from '@kiwi/kernel';
 import { parametersFrame } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { OwnRequest } from './access/catch-up.ts';
-import type { UserFile } from './access/configured-users.ts';
+import type { UserFile } from './access/user-file.ts';
 import { ConfiguredValues } from './configured-values.ts';
 import { clusterParameterOf } from './parameters/redis-parameters.ts';
 import type { StoredParameter } from './parameters/redis-parameters.ts';
@@ -15,6 +15,8 @@ export interface ParameterLog {
   readonly copy: { readonly list: readonly ParameterChange[]; onChanged: () => void };
   /** It is false while a member runs a release that cannot apply them. */
   readonly isEnabled: boolean;
+  /** Whether `requirepass` goes through it. It is false while a member runs 1.4. */
+  readonly keepsPasswords: boolean;
   /** Resolves with null when the log has the changes, or with an error line. */
   change(changes: readonly ParameterChange[]): Promise<string | null>;
 }
@@ -26,13 +28,18 @@ export function parameterLogOf(coordinator: Coordinator): ParameterLog {
     get isEnabled() {
       return features.has('sixthRevision');
     },
+    get keepsPasswords() {
+      return features.has('ninthRevision');
+    },
     change: (changes) =>
       new Promise((resolve) => {
         // A member of the previous release would ignore this value, and evict by another policy.
         const isNew = changes.some(({ value }) => /^(?:allkeys|volatile)-lrm$/.test(value ?? ''));
         if (isNew && !features.has('seventhRevision')) return resolve(notEveryMember);
-        const frame = parametersFrame.of({ changes });
-        coordinator.changeFor(new OwnRequest(resolve), frame, () => undefined);
+        let refusal: string | null = null;
+        const frame = parametersFrame.of({ changes }, 0, (outcome) => (refusal = outcome));
+        const request = new OwnRequest((failure) => resolve(failure ?? refusal));
+        coordinator.changeFor(request, frame, () => undefined);
       }),
   };
 }

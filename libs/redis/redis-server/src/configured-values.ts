@@ -1,8 +1,8 @@
 import type { Logger } from '@kiwi/kernel';
 import { fits, message, repeated, text } from '@kiwi/rpc';
 import type { ParameterChange } from '@kiwi/state-machine';
-import { readRecord } from './access/configured-users.ts';
-import type { UserFile } from './access/configured-users.ts';
+import { readRecord } from './access/user-file.ts';
+import type { UserFile } from './access/user-file.ts';
 import type { ServerSettings } from './settings.ts';
 import { clusterParameterOf } from './parameters/redis-parameters.ts';
 import type { StoredParameter } from './parameters/redis-parameters.ts';

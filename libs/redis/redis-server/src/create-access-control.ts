@@ -1,12 +1,16 @@
 import { commandRuleCheck } from '@kiwi/access-control';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
+import type { Timers } from '@kiwi/kernel';
 import { AccessControl } from './access/access-control.ts';
 import { AccessLog } from './access/access-log.ts';
 import { adoptUsers, CatchUp, reachReadPoint } from './access/catch-up.ts';
+import { ConfiguredPassword } from './access/configured-password.ts';
 import { ConfiguredUsers, readConfiguredUsers } from './access/configured-users.ts';
-import type { ClusterUsers, UserFile } from './access/configured-users.ts';
+import type { ClusterUsers } from './access/configured-users.ts';
+import type { UserFile } from './access/user-file.ts';
 import { RenamedCommands } from './access/renamed-commands.ts';
+import { parameterLogOf } from './cluster-parameters.ts';
 import { sessionCommands } from './commands/session-commands.ts';
 import { isForeignName } from './refused-commands.ts';
 import type { RedisServerOptions } from './server-options.ts';
@@ -32,6 +36,7 @@ export function createAccessControl(
     new ConfiguredUsers({
       users: readConfiguredUsers(userFile, settings, commandRuleCheck(commands, isForeignName)),
       cluster,
+      password: configuredPassword(options, cluster, sessions, clock),
       record: usersRecord,
       logger,
       clock,
@@ -52,7 +57,41 @@ export function createAccessControl(
       for (const session of sessions) session.access.caughtUp();
     },
   );
-  return new AccessControl({ users, commands, settings, log, catchUp, userFile, process });
+  const lacksSecret = options.lacksSecret ?? false;
+  return new AccessControl({
+    users,
+    commands,
+    settings,
+    log,
+    catchUp,
+    userFile,
+    process,
+    lacksSecret,
+  });
+}
+
+function configuredPassword(
+  options: RedisServerOptions,
+  cluster: ClusterUsers,
+  sessions: SessionRegistry,
+  clock: Timers,
+): ConfiguredPassword {
+  const { settings, shards, coordinator, node, logger } = options;
+  return new ConfiguredPassword({
+    settings,
+    clusterDefault: () => cluster.copy.default,
+    log: shards?.users.parameters ?? parameterLogOf(coordinator),
+    catchUp: () =>
+      shards?.users.refresh() ??
+      (canWrite(options) ? reachReadPoint(coordinator) : Promise.resolve(cannotWrite)),
+    isLeader: () => (shards?.index ?? 0) === 0 && node.role === 'leader',
+    record: options.passwordRecord ?? null,
+    logger,
+    clock,
+    onSettled: () => {
+      for (const session of sessions) session.access.usersChanged();
+    },
+  });
 }
 
 /**
@@ -69,13 +108,18 @@ export function checkAccessSettings(
   new RenamedCommands(settings.renamedCommands, commands);
 }
 
-function usersInOwnLog({ coordinator, node, persistence }: RedisServerOptions): ClusterUsers {
+const cannotWrite = 'LOADING This node cannot write yet';
+
+function canWrite({ node, persistence }: RedisServerOptions): boolean {
+  return node.isMember && (persistence?.loading ?? null) === null;
+}
+
+function usersInOwnLog(options: RedisServerOptions): ClusterUsers {
+  const { coordinator } = options;
   return {
     copy: coordinator.stateMachine.users,
     areKnown: true,
     adopt: (users, replaces) =>
-      node.isMember && (persistence?.loading ?? null) === null
-        ? adoptUsers(coordinator, users, replaces)
-        : Promise.resolve('LOADING This node cannot write yet'),
+      canWrite(options) ? adoptUsers(coordinator, users, replaces) : Promise.resolve(cannotWrite),
   };
 }

@@ -1,7 +1,7 @@
 import type { Coordinator, MemoryCapacity } from '@kiwi/coordinator';
 import type { Logger } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
-import type { UserFile } from './access/configured-users.ts';
+import type { UserFile } from './access/user-file.ts';
 import type { ServerEnvironment } from './environment/server-environment.ts';
 import type { Extension } from './extension.ts';
 import type { DiskSettingsOf } from './memory/server-memory.ts';
@@ -65,6 +65,10 @@ export interface RedisServerOptions extends Partial<ServerEnvironment> {
   readonly usersRecord?: UserFile;
   /** The same for the configured values of cluster-wide parameters. */
   readonly parametersRecord?: UserFile;
+  /** The same for `requirepass`. */
+  readonly passwordRecord?: UserFile;
+  /** Whether the node is in a cluster whose members have no secret. It then sets no password. */
+  readonly lacksSecret?: boolean;
   readonly audit?: Audit;
   readonly watches?: CallWatches | null;
   /** Without it, this node brings no data from a followed Redis. */

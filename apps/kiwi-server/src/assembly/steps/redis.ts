@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { BacklogFile, dataFiles, isProtected } from '@kiwi/data-directory';
+import { BacklogFile, dataFiles, protectAfterRollback } from '@kiwi/data-directory';
 import { aclFile, algorithmsOf, clientAudit, redisDial } from '@kiwi/listener';
 import { clusterControl } from '@kiwi/membership';
 import { FullSyncFiles } from '@kiwi/migration';
@@ -41,7 +41,7 @@ export async function assembleRedis(
 ): Promise<RedisComponents> {
   const { configuration, world, logger, shard, audit, memory } = node;
   const { certificates } = peers;
-  const { machineDirectory } = configuration;
+  const { cluster, machineDirectory } = configuration;
   const { keyspace, coordinator, persistence } = consensus;
   const shutdown = { save: true };
   const scratchPath = join(configuration.dataDirectory, dataFiles.scratch);
@@ -100,6 +100,8 @@ export async function assembleRedis(
     ...(settings.aclFile !== '' && { userFile: aclFile(world.disk, settings.aclFile) }),
     usersRecord: recordOf(dataFiles.configuredUsers),
     parametersRecord: recordOf(dataFiles.configuredParameters),
+    passwordRecord: recordOf(dataFiles.configuredPassword),
+    lacksSecret: cluster.enabled && cluster.secret === '' && cluster.secretFile === '',
     extension: searchExtension({ pace: world.searchPace }),
     followerFor: (context) =>
       new UpstreamLink({
@@ -118,16 +120,11 @@ async function settingsOf(
   node: NodeContext,
   predecessor: Predecessor | null,
 ): Promise<ServerSettings> {
-  const { configuration, world, data, shard } = node;
-  const isNew = shard !== null || (data.isNew && data.origin !== 'cleared');
-  // A machine that began without shards stays as open or protected as it was.
-  const ofMachine = { ...configuration, dataDirectory: configuration.machineDirectory };
-  const protectedMode = await (shard?.isAdopted === true
-    ? isProtected(ofMachine, false, world.disk)
-    : isProtected(configuration, isNew, world.disk));
+  const { configuration, world, shard } = node;
+  if (shard === null) await protectAfterRollback(configuration.dataDirectory, world.disk);
   const settings =
     predecessor?.redis.context.settings ??
-    Object.assign(serverSettings(configuration, world.process.openFilesLimit), { protectedMode });
+    serverSettings(configuration, world.process.openFilesLimit);
   // The successor of a member has another directory.
   return Object.assign(settings, { dataDirectory: resolve(configuration.dataDirectory) });
 }

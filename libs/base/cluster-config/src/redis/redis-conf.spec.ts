@@ -156,10 +156,10 @@ describe('A redis.conf', () => {
     expect(fault).toContain(`redis.conf:2: ${message}`);
   });
 
-  it('keeps protected-mode, and knows whether somebody has set it', () => {
+  it('keeps protected-mode, which is on by default', () => {
     expect(parse('protected-mode yes\n').server.protectedMode).toBe('yes');
     expect(parse('protected-mode no\n').server.protectedMode).toBe('no');
-    expect(parse('maxclients 100\n').server.protectedMode).toBe('auto');
+    expect(parse('maxclients 100\n').server.protectedMode).toBe('yes');
   });
 
   it('with TLS means the same here', () => {

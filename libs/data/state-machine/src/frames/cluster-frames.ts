@@ -1,3 +1,5 @@
+import { CommandError } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import { parsePinned } from '@kiwi/sharding';
 import { EntryFormatError } from '../entry/batch-header.ts';
 import type { ParameterChange } from '../logged-parameters.ts';
@@ -61,12 +63,23 @@ const parameterChange: Field<ParameterChange> = {
   write: ({ name, value }) => (value === null ? name : `${name}=${value}`),
 };
 
-/** Changes cluster-wide parameters. It needs the sixth revision. */
+/**
+ * Changes cluster-wide parameters. It needs the sixth revision, and the ninth for a password,
+ * which must come first. Its outcome is an error line or null.
+ */
 export const parametersFrame = new FrameKind({
   name: 'KIWI.PARAMETERS',
   fields: { changes: listOf(parameterChange, 1) },
-  apply({ parameters }, { changes }, { tell }: Place<void>) {
-    for (const change of changes) parameters.change(change);
-    tell();
+  apply({ keyspace, parameters, passwords }, { changes }, { tell }: Place<string | null>) {
+    try {
+      for (const change of changes) {
+        const isPassword = keyspace.revision >= revision.ninth && passwords.apply(change);
+        if (!isPassword) parameters.change(change);
+      }
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      return tell(error.message);
+    }
+    tell(null);
   },
 });

@@ -21,6 +21,7 @@ import type { Waiters } from '../blocking/waiters.ts';
 import type { Incarnation, Watches } from '../sessions/watches.ts';
 import type { FoundedGroups } from '../shards/founded-groups.ts';
 import type { PinnedDatabases } from '../shards/pinned-databases.ts';
+import type { DefaultPasswords } from '../users/default-passwords.ts';
 
 /** The state machine as frames see it. The rest of the node has only a `StateView`. */
 export interface WritableState {
@@ -35,6 +36,7 @@ export interface WritableState {
   readonly uploads: Uploads;
   readonly cluster: ClusterIdentity;
   readonly parameters: LoggedParameters;
+  readonly passwords: DefaultPasswords;
   readonly groups: FoundedGroups;
   readonly pinned: PinnedDatabases;
   readonly slots: OwnedSlots;

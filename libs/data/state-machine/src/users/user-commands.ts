@@ -1,8 +1,10 @@
 import type { StoredUser, Users } from '@kiwi/access-control';
 import { CommandError, CommandTable, containerOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import { withoutTicket } from '../shards/once-frame.ts';
+import type { DefaultPasswords } from './default-passwords.ts';
 
 const logged = {
   group: 'server',
@@ -25,7 +27,7 @@ const calledAt = 3;
  *     ACL SETUSER <name> <rule>...    names of commands are checked, passwords are hashed
  *     ACL SETLISTENER <name> <rule>...   the same, but a new user begins with all channels
  *     ACL DELUSER <name>...
- *     ACL REPLACE <users as JSON>     replaces all users
+ *     ACL REPLACE <users as JSON>     replaces all users; see `loadedDefault`
  *     ACL ADOPT <users as JSON>       the same, unless the users have been changed before
  *     ACL RUNAS <name> <call>...      runs a script with the permissions of this user
  *
@@ -41,14 +43,16 @@ export class UserCommands {
   readonly #table: CommandTable;
 
   /** @param scripts null if there are none */
-  constructor(users: Users, scripts: ScriptEngine | null) {
+  constructor(users: Users, passwords: DefaultPasswords, scripts: ScriptEngine | null) {
     this.setUser = {
       ...logged,
       name: 'acl|setuser',
       arity: -3,
       summary: 'Creates or changes a user.',
-      handler: (_, [, , name = '', ...rules], reply) => {
-        users.set(users.changed(name, rules, null));
+      handler: ({ keyspace }, [, , name = '', ...rules], reply) => {
+        const user = users.changed(name, rules, null);
+        if (name === 'default' && keyspace.revision >= revision.ninth) passwords.set(user);
+        else users.set(user);
         reply.ok();
       },
     };
@@ -74,8 +78,10 @@ export class UserCommands {
       name: 'acl|replace',
       arity: 3,
       summary: 'Takes these users instead of all present ones.',
-      handler: (_, args, reply) => {
-        users.replaceWith(JSON.parse(args[2] as string) as readonly StoredUser[]);
+      handler: ({ keyspace }, args, reply) => {
+        const list = JSON.parse(args[2] as string) as readonly StoredUser[];
+        if (keyspace.revision >= revision.ninth) passwords.load(list);
+        else users.replaceWith(list);
         reply.ok();
       },
     };

@@ -4,31 +4,17 @@ import type { Configuration, ServerConfiguration } from '@kiwi/cluster-config';
 import type { Logger } from '@kiwi/kernel';
 import { ensurePrivate, exists } from '../disk/disk.ts';
 import type { Disk } from '../disk/disk.ts';
-import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles } from '../layout.ts';
 import { markWithoutOlderPeers } from './older-peers-file.ts';
 
-const markText =
-  'Without a password, this node serves only its own machine, unless server.protected_mode says otherwise.\n';
-
 /**
- * Whether the node is in protected mode. By default it is, unless an earlier release created its
- * data: clients elsewhere may rely on such a node. A file marks the directories of later releases.
+ * Release 1.4 opens a node to the network unless its directory has this file. Only a rollback
+ * reads it.
  */
-export async function isProtected(
-  { server, dataDirectory }: Configuration,
-  isNewDirectory: boolean,
-  disk = realDisk,
-): Promise<boolean> {
-  if (isNewDirectory) await markProtected(dataDirectory, disk);
-  if (server.protectedMode !== 'auto') return server.protectedMode === 'yes';
-  return exists(disk, join(dataDirectory, dataFiles.protected));
-}
-
-/** Marks a new data directory. */
-export async function markProtected(dataDirectory: string, disk = realDisk): Promise<void> {
+export async function protectAfterRollback(dataDirectory: string, disk: Disk): Promise<void> {
   const path = join(dataDirectory, dataFiles.protected);
-  if (!(await exists(disk, path))) await disk.replaceFile(path, markText);
+  if (await exists(disk, path)) return;
+  await disk.replaceFile(path, 'This file keeps protected mode on after a rollback to 1.4.\n');
 }
 
 /** The parts of `ServerContext` that say who is served. */
@@ -51,19 +37,11 @@ export function reportProtection(
   const bindings = [...mainBindings(server), server.raftBinding, server.adminBinding].filter(
     Boolean,
   );
-  if (!users.defaultUser.isOpen || bindings.every(isLoopback)) return;
-  if (settings.protectedMode) {
-    logger.info(
-      'There is no password, so this node serves only clients on its own machine (protected mode). ' +
-        'Set server.requirepass to serve others.',
-    );
-  } else if (server.protectedMode === 'auto') {
-    logger.warn(
-      'There is no password, so everybody who reaches this node can read and change its data. ' +
-        'It stays open because an earlier release created its data. Set server.requirepass, or set ' +
-        'server.protected_mode to "yes" or "no".',
-    );
-  }
+  if (!settings.protectedMode || !users.defaultUser.isOpen || bindings.every(isLoopback)) return;
+  logger.info(
+    'There is no password, so this node serves only clients on its own machine (protected mode). ' +
+      'Set server.requirepass to serve others.',
+  );
 }
 
 const extraPortsText =

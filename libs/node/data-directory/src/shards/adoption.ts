@@ -24,6 +24,7 @@ const ofMachine: readonly string[] = [
   dataFiles.olderPeers,
   dataFiles.configuredUsers,
   dataFiles.configuredParameters,
+  dataFiles.configuredPassword,
   dataFiles.mixedCalls,
 ];
 

@@ -345,6 +345,10 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       acl_file_not_written: 'ACL SAVE could not write the file.',
     },
     warn: {
+      configured_password_overridden:
+        'The `requirepass` of this node is not valid, because the cluster has [newer passwords](../operating/security.md#change-the-default-password). Update the configuration.',
+      removed_password_kept:
+        'The configuration has lost its `requirepass`, but `default` keeps its passwords. `CONFIG SET requirepass ""` removes them.',
       certificate_kept:
         'New certificate files would not work, for the given `reason`. The earlier ones stay in use.',
       certificate_expired:

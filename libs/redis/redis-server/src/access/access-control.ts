@@ -1,4 +1,4 @@
-import { AccessCheck, commandRuleCheck, hashPassword } from '@kiwi/access-control';
+import { AccessCheck, commandRuleCheck } from '@kiwi/access-control';
 import type { CommandRuleCheck, User } from '@kiwi/access-control';
 import type { CommandTable } from '@kiwi/commands';
 import type { ProcessView } from '../environment/process-view.ts';
@@ -6,17 +6,19 @@ import { isForeignName } from '../refused-commands.ts';
 import type { ServerSettings } from '../settings.ts';
 import type { AccessLog } from './access-log.ts';
 import type { CatchUp } from './catch-up.ts';
-import type { ConfiguredUsers, UserFile } from './configured-users.ts';
+import type { ConfiguredUsers } from './configured-users.ts';
+import type { UserFile } from './user-file.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 
 export interface AccessControlOptions {
   readonly users: ConfiguredUsers;
   readonly commands: CommandTable;
-  readonly settings: Pick<ServerSettings, 'requirepass' | 'protectedMode' | 'renamedCommands'>;
+  readonly settings: Pick<ServerSettings, 'protectedMode' | 'renamedCommands'>;
   readonly log: AccessLog;
   readonly catchUp: CatchUp;
   readonly userFile: UserFile | null;
   readonly process: ProcessView;
+  readonly lacksSecret: boolean;
 }
 
 /** Decides who may use this node, and for what. All protocols use it. */
@@ -30,17 +32,17 @@ export class AccessControl {
   readonly configured: ConfiguredUsers;
   /** It is null if all commands have their names. */
   readonly renamed: RenamedCommands | null;
+  /** An error line if the node may set no password, or null. */
+  readonly passwordRefusal: string | null;
   readonly #settings: AccessControlOptions['settings'];
   readonly #process: ProcessView;
-  /** The user `default` of this node, and the values from which it was derived. */
-  #default: { readonly user: User; readonly from: User; readonly requirepass: string } | null =
-    null;
 
   constructor(options: AccessControlOptions) {
     const { users, commands, settings, log, catchUp, userFile, process } = options;
     this.configured = users;
     this.#settings = settings;
     this.#process = process;
+    this.passwordRefusal = options.lacksSecret ? secretNeeded : null;
     this.log = log;
     this.catchUp = catchUp;
     this.userFile = userFile;
@@ -51,19 +53,9 @@ export class AccessControl {
       renamedCommands.length === 0 ? null : new RenamedCommands(renamedCommands, commands);
   }
 
-  /**
-   * The user of connections that have not logged in. In addition to the passwords of the cluster,
-   * `default` accepts the node's own `requirepass`. It can log in without a password only if
-   * `requirepass` is empty.
-   */
+  /** The user of connections that have not logged in. */
   get defaultUser(): User {
-    const from = this.configured.inForce.default;
-    const { requirepass } = this.#settings;
-    const known = this.#default;
-    if (known?.from === from && known.requirepass === requirepass) return known.user;
-    const user = requirepass === '' ? from : from.changed([`#${hashPassword(requirepass)}`], null);
-    this.#default = { user, from, requirepass };
-    return user;
+    return this.configured.default;
   }
 
   /** Lists the users in the order of their names. */
@@ -103,6 +95,11 @@ export class AccessControl {
     return this.check.allowsCategory(user, 'admin');
   }
 }
+
+const secretNeeded =
+  'ERR This cluster has no cluster secret, so a password would not protect it: anybody could pose ' +
+  'as a member. Create a secret with "openssl rand -base64 32", and restart all members with it in ' +
+  'KIWI_CLUSTER_SECRET or cluster.secret_file';
 
 const loopback = /^(?:(?:::ffff:)?127\.\d+\.\d+\.\d+|::1)$/i;
 

@@ -24,6 +24,14 @@ describe('A node with configured users', () => {
         logger: silentLogger,
         clock: realClock,
         onSettled: () => undefined,
+        password: {
+          applyTo: (user) => user,
+          history: null,
+          isPending: false,
+          settled: Promise.resolve(),
+          start: () => Promise.resolve(),
+          stop: () => undefined,
+        },
         cluster: {
           copy,
           areKnown: true,

@@ -9,8 +9,12 @@ import {
 import type { CommandRuleCheck, ParsedUserFile, StoredUser, User } from '@kiwi/access-control';
 import { ConfigError, pause } from '@kiwi/kernel';
 import type { Logger, Timers } from '@kiwi/kernel';
+import { loadedDefault } from '@kiwi/state-machine';
 import type { UsersView } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
+import type { ConfiguredPassword } from './configured-password.ts';
+import { readRecord } from './user-file.ts';
+import type { UserFile } from './user-file.ts';
 
 /** The pause between two attempts to give the cluster the users. */
 const retryMs = 50;
@@ -33,6 +37,11 @@ export interface ConfiguredUsersOptions {
   /** The users of the ACL file or of `server.users`. */
   readonly users: readonly User[];
   readonly cluster: ClusterUsers;
+  /** The cluster decides about it after the users. */
+  readonly password: Pick<
+    ConfiguredPassword,
+    'applyTo' | 'history' | 'isPending' | 'settled' | 'start' | 'stop'
+  >;
   /** Keeps the digest of the configured users that this node has dealt with last. */
   readonly record: UserFile | null;
   readonly logger: Logger;
@@ -48,8 +57,7 @@ export interface ConfiguredUsersOptions {
  * SETUSER, and neither must that of a new node.
  */
 export class ConfiguredUsers {
-  /** Resolves when the users of the cluster take over. */
-  readonly settled: Promise<void>;
+  readonly #settled: Promise<void>;
   readonly #options: ConfiguredUsersOptions;
   readonly #digest: string;
   /** Whether this node has not dealt with these users before. */
@@ -57,8 +65,11 @@ export class ConfiguredUsers {
   readonly #replaces: boolean;
   /** The configured users, while they are in force instead of those of the cluster. */
   #pending: Users | null = null;
-  /** The digest of the users that ACL LOAD is about to give the cluster. */
-  #expected: string | null = null;
+  /** The user `default` that the pending users leave, and what it was derived from. */
+  #pendingDefault: { readonly user: User; readonly from: User; readonly keeps: boolean } | null =
+    null;
+  /** The users that ACL LOAD is about to give the cluster. */
+  #expected: readonly User[] | null = null;
   #settle: () => void = () => undefined;
   #isRunning = false;
 
@@ -69,7 +80,7 @@ export class ConfiguredUsers {
     this.#digest = digestOf(users);
     this.#isNew = recorded !== this.#digest;
     this.#replaces = this.#isNew && recorded !== null;
-    this.settled = new Promise((resolve) => (this.#settle = resolve));
+    this.#settled = new Promise((resolve) => (this.#settle = resolve));
     // An empty file never opens a cluster.
     if (users.list().length > 0) this.#pending = users;
     else if (this.#isNew) this.#record(this.#digest);
@@ -79,29 +90,50 @@ export class ConfiguredUsers {
     return this.#pending ?? this.#options.cluster.copy;
   }
 
-  /** Whether the cluster does not have the users in force yet. */
-  get arePending(): boolean {
-    return this.#pending !== null;
+  /** The user `default` that is in force. */
+  get default(): User {
+    const { cluster, password, users } = this.#options;
+    const from = cluster.copy.default;
+    if (this.#pending === null) return password.applyTo(from);
+    const keeps = password.history?.isRequired === true;
+    if (this.#pendingDefault?.from !== from || this.#pendingDefault.keeps !== keeps) {
+      this.#pendingDefault = { user: loadedDefault(defaultIn(users), from, keeps), from, keeps };
+    }
+    return password.applyTo(this.#pendingDefault.user);
   }
 
-  /** Offers the users to the cluster until it has decided. */
+  /** Whether the cluster does not have the users or the password in force yet. */
+  get arePending(): boolean {
+    return this.#pending !== null || this.#options.password.isPending;
+  }
+
+  /** Resolves when the cluster has decided about what is pending now. */
+  get settled(): Promise<void> {
+    return this.#pending === null ? this.#options.password.settled : this.#settled;
+  }
+
+  /** Offers the users and then the password to the cluster until it has decided. */
   async start(): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
+    const { cluster, clock, password, users } = this.#options;
     for (let ms = retryMs; this.#isRunning && this.#pending !== null; ms += retryMs) {
-      const failure = await this.#options.cluster.adopt(this.#pending.list(), this.#replaces);
+      const stored = users.map((user) => user.store());
+      const failure = await cluster.adopt(stored, this.#replaces);
       if (failure === null) this.#takeClusterUsers();
-      else await pause(this.#options.clock, Math.min(ms, retryMsMax));
+      else await pause(clock, Math.min(ms, retryMsMax));
     }
+    if (this.#isRunning) await password.start();
   }
 
   stop(): void {
     this.#isRunning = false;
+    this.#options.password.stop();
   }
 
   /** The ACL file has these users. Once the cluster has them, the file counts as unchanged. */
   fileHas(users: readonly User[]): void {
-    this.#expected = digestOf(usersOf(users));
+    this.#expected = users;
     this.clusterChanged();
   }
 
@@ -112,9 +144,18 @@ export class ConfiguredUsers {
     if (this.#pending !== null && !this.#replaces && copy.list().length > 0) {
       this.#takeClusterUsers();
     }
-    if (this.#expected === null || this.#expected !== digestOf(copy)) return;
-    this.#record(this.#expected);
+    if (this.#expected === null || !this.#clusterHas(this.#expected)) return;
+    this.#record(digestOf(usersOf(this.#expected)));
     this.#expected = null;
+  }
+
+  /** Whether loading these users would change nothing. */
+  #clusterHas(list: readonly User[]): boolean {
+    const { cluster, password } = this.#options;
+    const users = usersOf(list);
+    const keepsPasswords = password.history?.isRequired === true;
+    users.set(loadedDefault(defaultIn(list), cluster.copy.default, keepsPasswords));
+    return digestOf(users) === digestOf(cluster.copy);
   }
 
   #takeClusterUsers(): void {
@@ -129,8 +170,8 @@ export class ConfiguredUsers {
   }
 
   #report(): void {
-    const { cluster, logger } = this.#options;
-    if (digestOf(cluster.copy) === this.#digest) return logger.info('configured_users_applied');
+    const { users, logger } = this.#options;
+    if (this.#clusterHas(users)) return logger.info('configured_users_applied');
     logger.warn(
       'The cluster has other users than the configuration of this node, and keeps them. ACL LOAD ' +
         'replaces them with those of server.acl_file, and ACL SAVE writes them into that file.',
@@ -146,6 +187,10 @@ export class ConfiguredUsers {
   }
 }
 
+function defaultIn(list: readonly User[]): User | undefined {
+  return list.find(({ name }) => name === 'default');
+}
+
 function usersOf(list: readonly User[]): Users {
   const users = new Users();
   users.replaceWith(list.map((user) => user.store()));
@@ -154,24 +199,6 @@ function usersOf(list: readonly User[]): Users {
 
 function digestOf(users: UsersView): string {
   return createHash('sha256').update(formatUserFile(users.all), 'latin1').digest('hex');
-}
-
-/** Null if the node has written no record yet. */
-export function readRecord(record: UserFile | null): string | null {
-  try {
-    return record?.read().trim() ?? null;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw error;
-  }
-}
-
-/** The ACL file of this node. Implemented where the server is assembled. */
-export interface UserFile {
-  /** @throws Error whose `message` explains the problem */
-  read(): string;
-  /** Makes the new text durable, or leaves the file unchanged. */
-  write(text: string): void;
 }
 
 type UserSettings = Pick<ServerSettings, 'aclFile' | 'users' | 'aclPubsubDefault' | 'requirepass'>;
@@ -215,8 +242,8 @@ export function readConfiguredUsers(
 }
 
 /**
- * CONFIG REWRITE of Redis repeats `requirepass` in the line of `default`. In the cluster's user,
- * that password would stay valid after `requirepass` has changed.
+ * CONFIG REWRITE of Redis repeats `requirepass` in the line of `default`. That copy must not count
+ * as an edit of the users when the password changes, nor outlive it under the rules of 1.4.
  */
 function withoutRequirepass(user: User, { requirepass }: UserSettings): User {
   const { passwords } = user.account;

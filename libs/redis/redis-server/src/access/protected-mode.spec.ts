@@ -13,9 +13,12 @@ describe('protected mode', () => {
     expect(access.admits('127.0.0.1')).toBe(true);
     expect(access.admits('192.0.2.1')).toBe(false);
     expect(access.admits(undefined)).toBe(false);
-    server.settings.requirepass = 'secret';
+    const client = await server.connect();
+    await client.command('CONFIG', 'SET', 'requirepass', 'secret');
     expect(access.admits('192.0.2.1')).toBe(true);
-    server.settings.requirepass = '';
+    await client.command('CONFIG', 'SET', 'requirepass', '');
+    await client.close();
+    expect(access.admits('192.0.2.1')).toBe(false);
     server.settings.protectedMode = false;
     expect(access.admits('192.0.2.1')).toBe(true);
   });

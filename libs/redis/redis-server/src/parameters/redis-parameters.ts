@@ -173,7 +173,7 @@ function formatOf(setting: Setting): Format<unknown> {
 const asInRedis: Readonly<Record<string, (format: Format<unknown>) => Format<unknown>>> = {
   // The error names the choices in another order.
   'acl-pubsub-default': () => oneOf(['allchannels', 'resetchannels']),
-  // "auto" is decided at the start.
+  // The running setting is a boolean.
   'protected-mode': () => yesOrNo,
   // Redis's default is 24 bytes more than the longest string of Node.js.
   'proto-max-bulk-len': (format) => ({

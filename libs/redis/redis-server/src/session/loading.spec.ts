@@ -71,13 +71,17 @@ describe('while the data is being loaded', () => {
   });
 
   it('a client without the password gets no information', async () => {
-    server.settings.requirepass = 'secret';
-    const other = await server.connect();
+    const closed = await MemoryServer.start({
+      settings: { requirepass: 'secret' },
+      persistence: server.redis.context.persistence,
+    });
+    const other = await closed.connect();
     expect(await other.command('GET', 'a')).toEqual({
       type: 'error',
       line: 'NOAUTH Authentication required.',
     });
     await other.close();
+    await closed.stop();
   });
 
   it('INFO shows the progress', async () => {

@@ -26,6 +26,7 @@ export interface MemoryServerOptions extends Pick<
   | 'persistence'
   | 'onShutdown'
   | 'userFile'
+  | 'lacksSecret'
   | 'shards'
   | 'followerFor'
   | 'memoryCapacity'

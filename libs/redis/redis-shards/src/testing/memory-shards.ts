@@ -129,6 +129,7 @@ export class MemoryShards {
       parameters: {
         copy: { list: [], onChanged: () => undefined },
         isEnabled: true,
+        keepsPasswords: true,
         change: done,
       },
       isFollowing: false,

@@ -109,15 +109,12 @@ export const server = {
       'and message types.',
   }),
   protectedMode: choice({
-    default: 'auto',
-    choices: ['auto', 'yes', 'no'],
+    default: 'yes',
+    choices: ['yes', 'no'],
     redisName: 'protected-mode',
     config: 'set',
     redisChoices: { true: 'yes', false: 'no' },
-    doc:
-      'Whether a node without a password rejects remote clients. Other members can always ' +
-      'connect. "auto" means "yes" for every new data directory. If it leaves an older node ' +
-      'unprotected, that node logs a warning at startup.',
+    doc: 'Whether a node without a password rejects remote clients. Other members can always connect.',
   }),
   requirepass: text({
     secret: true,
@@ -125,10 +122,9 @@ export const server = {
     config: 'set',
     synonyms: ['password', 'passwd', 'pass', 'auth'],
     doc:
-      'The password of the "default" user, for AUTH, HTTP and gRPC. An empty value sets no ' +
-      'password. Put it in the file or the environment, because flags are visible in process ' +
-      'lists. Members also use it to request cluster changes from each other, so use the same ' +
-      'value on all nodes.',
+      'The password of the "default" user, for AUTH, HTTP and gRPC. When you add or edit it, the ' +
+      "next start replaces that user's passwords in the whole cluster. Removing it removes no " +
+      'password. Put it in the file or the environment, because flags are visible in process lists.',
   }),
   masterauth: text({
     secret: true,

@@ -8,6 +8,7 @@ import type { Selector, User } from '@kiwi/access-control';
 import { CommandError, fitsCall, wrongArity } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import type { AccessControl } from '../../access/access-control.ts';
 import { readUserFile } from '../../access/configured-users.ts';
 import { withoutOnce } from '../../once/once-arguments.ts';
 import type { Client } from '../../session/client.ts';
@@ -174,7 +175,7 @@ export const aclSetUser: ServerCommand<'access' | 'coordinator' | 'settings'> = 
   logged({ context }, args) {
     const [, , name = '', ...rules] = args;
     const logged = rulesForTheLog(name, rules, context.access.checkRule);
-    if (logged === null) return null;
+    if (logged === null || refusalOfRules(context.access, logged) !== null) return null;
     const hasAllChannels = context.settings.aclPubsubDefault === 'allchannels';
     if (hasAllChannels) {
       return {
@@ -187,11 +188,22 @@ export const aclSetUser: ServerCommand<'access' | 'coordinator' | 'settings'> = 
     const { setUser } = context.coordinator.stateMachine.userCommands;
     return { command: setUser, args, frame: encodeCommand(['ACL', 'SETUSER', name, ...logged]) };
   },
-  /** Runs only if a rule is invalid for every user. */
-  run({ context }, [, , name = '', ...rules]) {
-    context.coordinator.stateMachine.users.changed(name, rules, context.access.checkRule);
+  /** Runs only if a rule is invalid for every user, or sets a password that is refused. */
+  run({ context: { access, coordinator } }, [, , name = '', ...rules]) {
+    const refusal = refusalOfRules(access, rulesForTheLog(name, rules, access.checkRule) ?? []);
+    if (refusal !== null) throw new CommandError(refusal);
+    coordinator.stateMachine.users.changed(name, rules, access.checkRule);
   },
 };
+
+/** @param logged rules in which passwords are hashes */
+function refusalOfRules(access: AccessControl, logged: readonly string[]): string | null {
+  return logged.some((rule) => rule.startsWith('#')) ? access.passwordRefusal : null;
+}
+
+function refusalOfUsers(access: AccessControl, users: readonly User[]): string | null {
+  return users.some(({ account }) => account.passwords.length > 0) ? access.passwordRefusal : null;
+}
 
 export const aclDelUser: ServerCommand<'coordinator'> = {
   ...forAdmins,
@@ -227,7 +239,7 @@ export const aclLoad: ServerCommand<'access' | 'coordinator' | 'settings'> = {
   logged({ context: { access, settings, coordinator } }) {
     if (access.userFile === null) return null;
     const { users, faults } = readUserFile(access.userFile, settings, access.checkRule);
-    if (faults.length > 0) return null;
+    if (faults.length > 0 || refusalOfUsers(access, users) !== null) return null;
     access.configured.fileHas(users);
     const stored = JSON.stringify(users.map((user) => user.store()));
     const call = ['ACL', 'REPLACE', stored];
@@ -237,7 +249,9 @@ export const aclLoad: ServerCommand<'access' | 'coordinator' | 'settings'> = {
   /** Reports the faults of the file. */
   run({ context: { access, settings } }) {
     if (access.userFile === null) throw noFile;
-    const { faults } = readUserFile(access.userFile, settings, access.checkRule);
+    const { users, faults } = readUserFile(access.userFile, settings, access.checkRule);
+    const refusal = faults.length === 0 ? refusalOfUsers(access, users) : null;
+    if (refusal !== null) throw new CommandError(refusal);
     throw new CommandError(
       `ERR ${faults.join('')}WARNING: ACL errors detected, no change to the previously active ACL rules was performed`,
     );

@@ -2,6 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jes
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { RespClient } from '@kiwi/resp-protocol/testing';
 import { empty, integer, OlderRelease, rpc } from '@kiwi/rpc';
+import { passwordChange } from '@kiwi/state-machine';
 import { compareSettings } from '../server/compare-settings.ts';
 import { MemoryNodes } from '../../testing/memory-nodes.ts';
 import { MemoryServer } from '../../testing/memory-server.ts';
@@ -254,7 +255,18 @@ describe('a REDIRECT to another node', () => {
 
 describe('CONFIG SET requirepass', () => {
   const passwords = () => nodes.servers.map(({ settings }) => settings.requirepass);
-  afterEach(() => nodes.servers.forEach(({ settings }) => (settings.requirepass = '')));
+  const accepts = async (password: string) => {
+    await nodes.settle();
+    return nodes.servers.map(({ redis }) => {
+      const user = redis.context.access.defaultUser;
+      return !user.isOpen && user.accepts(password);
+    });
+  };
+  afterEach(async () => {
+    for (const { settings } of nodes.servers) settings.requirepass = '';
+    await serverOf(1).redis.context.parameters.log.change([passwordChange(null)]);
+    await nodes.settle();
+  });
 
   it.each(['requirepass p', 'timeout 0 REQUIREPASS p'])('closes all nodes: %s', async (words) => {
     const { pipeline } = await connect(2);
@@ -263,29 +275,28 @@ describe('CONFIG SET requirepass', () => {
     const replies = await pipeline('MULTI', `CONFIG SET ${words}2`, 'PING', 'EXEC');
     expect(replies.at(-1)).toEqual(['OK', 'PONG']);
     expect(passwords()).toEqual(['p2', 'p2', 'p2']);
+    expect(await accepts('p2')).toEqual([true, true, true]);
+    expect(await accepts('p')).toEqual([false, false, false]);
   });
 
-  it.each([
-    ['', /^ERR .*100 times/],
-    [' maxmemory-policy noeviction', /^INDETERMINATE Only the cluster-wide/],
-  ])('changes no password if its transaction may ask no more:%s', async (more, line) => {
+  it('says that it is in force if its transaction may ask no more', async () => {
     const lists = Array<string>(100).fill('CLIENT LIST TYPE pubsub');
     const { pipeline } = await connect(1);
-    const replies = await pipeline('MULTI', ...lists, `CONFIG SET requirepass p${more}`, 'EXEC');
-    expect(passwords()).toEqual(['', '', '']);
-    expect(replies.flat().at(-1)).toEqual(error(line));
+    const replies = await pipeline('MULTI', ...lists, 'CONFIG SET requirepass p', 'EXEC');
+    expect(replies.flat().at(-1)).toEqual(error(/^INDETERMINATE Only the cluster-wide/));
+    expect(await accepts('p')).toEqual([true, true, true]);
   });
 
-  it('names a node that has missed it', async () => {
+  it('needs no answer of each node', async () => {
     const { run } = await connect(1);
     nodes.down.add('3');
-    expect(await run('CONFIG SET requirepass p')).toMatchObject(error(/^INDETERMINATE .*node 3/));
-    expect(passwords()).toEqual(['p', 'p', '']);
+    expect(await run('CONFIG SET requirepass p')).toBe('OK');
+    expect(await accepts('p')).toEqual([true, true, true]);
   });
 
-  it('changes one node after CLIENT SCOPE NODE', async () => {
+  it('changes all nodes even after CLIENT SCOPE NODE', async () => {
     await (await connect(1)).pipeline('CLIENT SCOPE NODE', 'CONFIG SET requirepass p');
-    expect(passwords()).toEqual(['p', '', '']);
+    expect(await accepts('p')).toEqual([true, true, true]);
   });
 });
 

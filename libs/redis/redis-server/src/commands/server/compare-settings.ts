@@ -17,7 +17,7 @@ const describeSettings = rpc(
 );
 
 const alsoCompared =
-  /^(?:requirepass|master(?:auth|user)|client-(?:output|query)-buffer-limit|proto-max-bulk-len)$/;
+  /^(?:master(?:auth|user)|client-(?:output|query)-buffer-limit|proto-max-bulk-len)$/;
 const compared = storedParameters.filter(
   ({ name, field, isClusterWide }, i, all) =>
     (isClusterWide || alsoCompared.test(name)) && all.findIndex((one) => one.field === field) === i,

@@ -20,6 +20,14 @@ import {
   unset,
 } from './cluster-config.ts';
 import { immutableInRedis, parametersOf } from './config-parameters.ts';
+import {
+  faultOfUnloggedPassword,
+  lacksPassword,
+  passwordChangesIn,
+  passwordIn,
+  passwordPending,
+  prepareForPassword,
+} from './config-password.ts';
 import { rewrite } from './config-rewrite.ts';
 
 const perParameter = 'O(N) for N parameters.';
@@ -75,8 +83,12 @@ const set: SessionCommand = {
     const { context } = session;
     const changes = validClusterChanges(context, args);
     if (changes.length === 0) return undefined;
-    return parametersFrame.of({ changes }, db, (_, reply) => {
-      if (reply !== null) session.transactions.runStep(set, args);
+    if (passwordChangesIn(context, args).length > 0 && context.access.configured.arePending) {
+      return { action: () => session.reply.error(passwordPending) };
+    }
+    return parametersFrame.of({ changes }, db, (refusal, reply) => {
+      if (refusal !== null) reply?.error(refusal);
+      else if (reply !== null) session.transactions.runStep(set, args);
     });
   },
 };
@@ -86,17 +98,23 @@ export function logParameters(
   context: ServerContext,
   args: readonly string[],
 ): Promise<string | null> | null {
-  const changes = validClusterChanges(context, args);
-  return changes.length === 0 ? null : logChanges(context, changes);
+  if (typeof parseChanges(args, context) === 'string') return null;
+  const log = () => {
+    const changes = validClusterChanges(context, args);
+    return changes.length === 0 ? null : logChanges(context, changes);
+  };
+  if (passwordIn(args) === undefined) return log();
+  return prepareForPassword(context).then((failure) => failure ?? log());
 }
 
 function validClusterChanges(context: ServerContext, args: readonly string[]) {
-  return typeof parseChanges(args, context) === 'string' ? [] : clusterChangesIn(args);
+  if (typeof parseChanges(args, context) === 'string') return [];
+  return [...passwordChangesIn(context, args), ...clusterChangesIn(args)];
 }
 
 /**
- * These are not logged, but a client must meet them at every node. A password must stay out of the
- * log and the backup, and a limit must be changeable without a quorum.
+ * These values reach every node outside the log. A limit must be changeable without a quorum. The
+ * log has only the hash of the password, but CONFIG GET and CONFIG REWRITE need its text.
  */
 const sharedParameters: ReadonlySet<string> = new Set([
   'requirepass',
@@ -158,11 +176,11 @@ export async function spreadParameters(
   to: readonly ProcessName[],
 ): Promise<string | null> {
   const { processes } = context.sessions;
+  const isUnlogged = lacksPassword(context, args);
   const { missing, gap } = await processes.gather(repeatSet, args.with(0, address), to);
-  const shared = namesOf(['', '', ...sharedChangesIn(args)]);
-  // A silent machine may still serve clients, and would admit them without the new password.
-  if (gap !== null && shared.includes('requirepass'))
-    return `INDETERMINATE ${gap}. The others have the new password`;
+  const fault = isUnlogged ? await faultOfUnloggedPassword(context, gap) : null;
+  if (fault !== null) return fault;
+  const shared = namesOf(['', '', ...sharedChangesIn(args)]).filter((one) => one !== 'requirepass');
   // One that is down forgets a limit anyway, as at any restart.
   const isDown = (error: unknown) =>
     error instanceof KnownAbsence && !(error instanceof OlderRelease);
@@ -176,7 +194,8 @@ export async function spreadParameters(
 export function serveParameters(context: ServerContext): void {
   const { shards, sessions, parameters } = context;
   sessions.processes.serve(repeatSet, async (args) => {
-    if (clusterChangesIn(args).length > 0) await shards?.users.refresh();
+    const isLogged = clusterChangesIn(args).length > 0 || passwordIn(args) !== undefined;
+    if (isLogged) await shards?.users.refresh();
     const refusal = setParameters(context, args);
     if (refusal !== null) throw new Error(refusal);
     if (shards === null) return logChange({ context, address: args[0] ?? '' }, args);
@@ -237,6 +256,8 @@ function parseChanges(args: readonly string[], context: ServerContext): object |
     }
     const change = parameter.parse(value, context.settings);
     if (typeof change === 'string') return `${failed} - ${change}`;
+    const { passwordRefusal } = context.access;
+    if (name === 'requirepass' && value !== '' && passwordRefusal !== null) return passwordRefusal;
     if (value.length > parameterBytesMax && clusterParameterOf(name) !== undefined) {
       return `${failed} - the value is longer than ${parameterBytesMax} bytes`;
     }

@@ -35,7 +35,6 @@ typedef Term {
 Term led[TERMS + 1];
 
 byte committed; /* the terms whose leader has committed its log */
-byte hasStored; /* the founders that have ever stored an entry */
 byte losses;
 byte choice;    /* 0 between steps */
 
@@ -50,7 +49,7 @@ hidden byte i, e;
 
 #define isRecordedFor(candidate) ((me.directory & led[candidate.disk].record) != 0)
 
-#ifdef MAJORITY
+#ifdef MAJORITY_BOOTSTRAPS
 #define hasWon isSeveral(rival.voters)
 #else
 #define hasWon (rival.disk == 0 -> rival.voters == 7 : isSeveral(rival.voters))
@@ -70,14 +69,7 @@ hidden byte i, e;
 #define gavePreVote (!has(rival.replaced, self))
 #endif
 
-/* Mode `majority` promises nothing until every founder has stored an entry. */
-#if defined(MAJORITY) && !defined(LOSS_BEFORE_ALL_HAVE_STORED)
-#define mayLose (hasStored == 7)
-#else
-#define mayLose true
-#endif
-
-/* No mode promises anything once the last directory with an entry is lost. */
+/* Nothing is promised once the last directory with an entry is lost. */
 #define isLastCopy (me.disk > 0 && founder[0].disk + founder[1].disk + founder[2].disk == me.disk)
 
 inline endCampaign(candidate) {
@@ -192,7 +184,6 @@ proctype member(byte self) {
           :: else -> e++
           od;
           me.disk = e;
-          hasStored = hasStored | only(self);
           printf("> %d syncs entry %d in term %d\n", self, e, choice);
           if
           :: e == choice -> led[e].acks = led[e].acks | me.directory & led[e].record
@@ -213,7 +204,7 @@ proctype member(byte self) {
 
   /* It loses its directory. */
   :: d_step {
-      losses < LOSSES && self <= losses && self < 2 && mayLose && !isLastCopy ->
+      losses < LOSSES && self <= losses && self < 2 && !isLastCopy ->
       me.directory = only(3 + losses);
       losses++;
       me.term = 0;

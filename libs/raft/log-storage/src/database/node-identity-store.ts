@@ -83,7 +83,7 @@ export class NodeIdentityStore {
   }
 
   /**
-   * The id for the option `ownDirectory` of `RaftNode`. The first call draws it, and claims the
+   * The id by which `RaftNode` knows this directory. The first call draws it, and claims the
    * directory. It is stored with the log, so that the two are lost together.
    *
    * @param random uniform in [0, 1)

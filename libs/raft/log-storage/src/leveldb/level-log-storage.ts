@@ -177,6 +177,11 @@ export class LevelLogStorage implements LogStorage {
     return this.identity.claim({ nodeId });
   }
 
+  /** @throws StorageError `KIWI_STORAGE_FOREIGN` when the directory belongs to another node */
+  directoryId(nodeId: string): Promise<number> {
+    return this.identity.directoryId(nodeId);
+  }
+
   /**
    * @throws StorageError `KIWI_STORAGE_WRITE_FAILED`, also for every later write until the storage
    *   is closed and opened again; `KIWI_LOG_GAP` when the write does not continue the log.

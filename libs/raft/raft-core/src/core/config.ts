@@ -52,11 +52,6 @@ export interface LeaseReads {
 /** The storage of a node, as a part of its identity. */
 export interface DirectoryConfig {
   readonly id: DirectoryId;
-  /**
-   * Who must vote for a candidate with an empty log. With `majority`, the default, two emptied
-   * members of three begin a new cluster. With `all`, that needs every initial voter to be empty.
-   */
-  readonly bootstrap?: 'majority' | 'all';
 }
 
 /** What a {@link RaftCore} is configured with. Times are in milliseconds. */
@@ -64,8 +59,8 @@ export interface RaftConfig {
   readonly id: NodeId;
   /**
    * With it on all members, the log records their directories. A member that has lost its storage
-   * then does not count, and is rebuilt without a request. Releases before 1.3 cannot read such a
-   * log. See `docs/directories.md`.
+   * then does not count, and is rebuilt without a request. A cluster begins only if all its initial
+   * voters are empty. See `docs/directories.md`.
    */
   readonly ownDirectory?: DirectoryConfig;
   /** Interval of a leader's heartbeats. Default of `RaftNode`: 100. */
@@ -181,12 +176,9 @@ function checkConfig(config: RaftConfig): void {
     throw new RaftError('RAFT_INVALID_CONFIG', text);
   };
   if (config.id === '') refuse('the node id is empty');
-  const { id: directory, bootstrap = 'majority' } = config.ownDirectory ?? { id: 1 };
+  const { id: directory } = config.ownDirectory ?? { id: 1 };
   if (!isDirectoryId(directory))
     refuse('ownDirectory.id must be a whole number from 1 to 2^53 - 1');
-  if (bootstrap !== 'majority' && bootstrap !== 'all') {
-    refuse("ownDirectory.bootstrap must be 'majority' or 'all'");
-  }
   if (!(heartbeatIntervalMs > 0)) refuse('heartbeatIntervalMs must be above 0');
   if (!(idleIntervalMs(config) >= heartbeatIntervalMs)) {
     refuse('idleHeartbeatIntervalMs must not be below heartbeatIntervalMs');

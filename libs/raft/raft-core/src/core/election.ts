@@ -304,7 +304,7 @@ export class Election {
   /** Only an empty node votes for an empty log, so the votes of all show that none has data. */
   get #needsAll(): boolean {
     const { log, config } = this.#state;
-    return log.lastIndex === 0 && config.ownDirectory?.bootstrap === 'all';
+    return log.lastIndex === 0 && config.ownDirectory !== undefined;
   }
 
   /** A candidate without a log may have lost it since this node has voted for it. */

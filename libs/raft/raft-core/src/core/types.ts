@@ -150,7 +150,8 @@ export interface MembershipChange {
    * Members that lost their data and will start without it. They become learners, their old
    * acknowledgements no longer count, and those that were voters are promoted once they have
    * caught up. The change must be committed (`done`) before they start, because until then their
-   * empty logs would count in elections. Call `prepareRebuild` for each of them in between.
+   * empty logs would count in elections. Call `prepareRebuild` for each of them in between. Only
+   * a cluster that records no directories needs this.
    */
   readonly rebuild?: readonly NodeId[];
   /** Voters or learners to be removed. */

@@ -1,5 +1,6 @@
 import type { StoredLog } from '../core/stored-state.ts';
 import type {
+  DirectoryId,
   Entry,
   HardState,
   LogIndex,
@@ -9,6 +10,7 @@ import type {
 } from '../core/types.ts';
 import { RaftError } from '../errors.ts';
 import type { LogStorage, LogWrite } from '../ports/log-storage.ts';
+import { systemRandom } from '../system/system-random.ts';
 
 /**
  * A log in memory, for tests and examples. Its content survives `close` and `open` of the same
@@ -25,6 +27,8 @@ export class MemoryLogStorage implements LogStorage {
    */
   #compactedMembership: StoredMembership | null = null;
   #open = false;
+  /** A seeded source would give a member that restarts with a new storage its former id. */
+  readonly #directoryId = 1 + Math.floor(systemRandom.next() * 2 ** 48);
 
   open(): Promise<StoredLog> {
     if (this.#open) return Promise.reject(new RaftError('RAFT_REJECTED', 'already open'));
@@ -41,6 +45,10 @@ export class MemoryLogStorage implements LogStorage {
       terms,
       memberships: this.#memberships(),
     });
+  }
+
+  directoryId(): Promise<DirectoryId> {
+    return Promise.resolve(this.#directoryId);
   }
 
   write(write: LogWrite): Promise<void> {

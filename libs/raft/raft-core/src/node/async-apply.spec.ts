@@ -161,8 +161,9 @@ describe('A state on disk', () => {
   it('gets no entry before it is durable in the own log', async () => {
     const { c, start, add, read } = counters(3, 'on disk');
     for (const id of ['a', 'b']) await start(id);
-    await add(1);
     const { node, machine, storage } = await start('c');
+    await add(1);
+    if (node.role === 'leader') await c.wait(node.transferLeadership());
     await read('c');
     storage.delayMs = 500;
     await add(1);
@@ -187,7 +188,9 @@ describe('A state on disk', () => {
     await c.wait(join());
     await c.clock.until(() => node.status.failed !== null);
     await expect(node.read(() => machine.value, { consistency: 'local' })).rejects.toThrow('power');
-    await restart('new');
+    const restarted = await restart('new');
+    // It can read once the leader has recorded its directory.
+    await c.clock.until(() => restarted.node.membership.directories?.records.length === 2);
     expect(await read('new')).toBe(10);
   });
 

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import type { NodeId } from '../core/types.ts';
 import { planForcedRestart } from './forced-restart.ts';
+import { foundCluster } from './founding.ts';
 import { DirectoryCluster } from './testing/directory-cluster.ts';
 import type { Directory } from './testing/directory-cluster.ts';
 
@@ -8,9 +9,8 @@ let cluster: DirectoryCluster;
 
 afterEach(() => cluster.stop());
 
-async function found(ids = 'abc', mode: DirectoryCluster['bootstrap'] = 'majority', options = {}) {
+async function found(ids = 'abc', options = {}) {
   cluster = new DirectoryCluster(3);
-  cluster.bootstrap = mode;
   cluster.common = options;
   await cluster.startAll(ids);
 }
@@ -106,26 +106,8 @@ describe('A member with an empty directory', () => {
 });
 
 describe('Bootstrap', () => {
-  it('needs only a majority by default, and the last founder counts once it is met', async () => {
+  it('waits for all founders, so two emptied ones begin nothing', async () => {
     await found('ab');
-    await cluster.write('x');
-    await cluster.startIn('c');
-    await cluster.whole('x');
-    await cluster.stopAll('a');
-    await cluster.write('y');
-  });
-
-  it('does not count a founder that no leader has met', async () => {
-    await found('ab');
-    await cluster.write('x');
-    await cluster.stopAll('a');
-    await cluster.startIn('c');
-    await cluster.pass(20_000);
-    expect(cluster.leaders).toEqual([]);
-  });
-
-  it('waits for all founders on request, so two emptied ones begin nothing', async () => {
-    await found('ab', 'all');
     await cluster.pass(20_000);
     expect(cluster.leaders).toEqual([]);
     await cluster.startIn('c');
@@ -144,16 +126,49 @@ describe('Bootstrap', () => {
     await cluster.whole('old');
     await cluster.write('older');
     await cluster.stopAll('abc');
-    for (const id of 'ab') await cluster.startIn(id, cluster.emptyDirectory());
+    const unmounted = cluster.directories.get('c');
+    for (const id of 'abc') await cluster.startIn(id, cluster.emptyDirectory());
+    await cluster.whole();
+    await cluster.stopAll('c');
     for (const text of 'vwxyz') await cluster.write(text);
     const reporters = new Set<NodeId>();
-    await cluster.startIn('c');
+    await cluster.startIn('c', unmounted);
     for (const { node } of cluster.running)
       node.on('otherCluster', () => reporters.add(node.status.id));
     await cluster.pass(20_000);
     expect(cluster.get('c').applied[0]).toBe('old');
     expect(cluster.get('c').node.leader).toBeNull();
     expect(reporters).toEqual(new Set('abc'));
+  });
+});
+
+describe('A member that the first record leaves out', () => {
+  async function foundWithoutC() {
+    await found('');
+    for (const id of 'abc') {
+      const directory = cluster.emptyDirectory();
+      await foundCluster(directory.storage, cluster.members);
+      cluster.directories.set(id, directory);
+    }
+    await cluster.startAll('ab');
+    await cluster.write('x');
+    await cluster.pass(5_000);
+  }
+
+  it('counts once a leader has met it', async () => {
+    await foundWithoutC();
+    await cluster.startIn('c');
+    await cluster.whole('x');
+    await cluster.stopAll('a');
+    await cluster.write('y');
+  });
+
+  it('does not count before', async () => {
+    await foundWithoutC();
+    await cluster.stopAll((await cluster.leader()).node.status.id);
+    await cluster.startIn('c');
+    await cluster.pass(20_000);
+    expect(cluster.leaders).toEqual([]);
   });
 });
 
@@ -183,7 +198,7 @@ describe('An old copy of a directory', () => {
 describe('The records', () => {
   it('begin only when the application allows it', async () => {
     let isAllowed = false;
-    await found('abc', 'majority', { mayRecordDirectories: () => isAllowed });
+    await found('abc', { mayRecordDirectories: () => isAllowed });
     await cluster.write('x');
     await cluster.pass(5_000);
     expect((await cluster.leader()).node.membership.directories).toBeUndefined();
@@ -222,7 +237,7 @@ describe('The records', () => {
 
 it('begins no cluster while the application knows of one', async () => {
   let mayBootstrap = false;
-  await found('abc', 'majority', { mayBootstrap: () => mayBootstrap });
+  await found('abc', { mayBootstrap: () => mayBootstrap });
   await cluster.pass(10_000);
   expect(cluster.leaders).toEqual([]);
   mayBootstrap = true;

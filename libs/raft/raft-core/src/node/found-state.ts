@@ -53,7 +53,7 @@ export function checkComplete(options: NodeOptions, found: FoundState): void {
   if (options.members === undefined && stored.memberships.length === 0 && snapshot === null) {
     refuse(
       `the log of ${options.id} names no members. Call foundCluster once for a new cluster, or ` +
-        'pass members: [] to join one. If this member has lost its log, rebuild it first',
+        'pass members: [] to join one, or to be rebuilt after the loss of the log',
     );
   }
   if (options.snapshots === undefined && stored.firstIndex > diskIndex + 1) {

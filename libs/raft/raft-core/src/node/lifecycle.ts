@@ -4,6 +4,7 @@ import { CoreDriver } from './core-driver.ts';
 import type { DriverHost } from './core-driver.ts';
 import { checkComplete, findStateOnDisk } from './found-state.ts';
 import type { FoundState } from './found-state.ts';
+import { withOwnDirectory } from './raft-node-options.ts';
 import type { NodeSettings } from './raft-node-options.ts';
 import { RecoveryPause, StorageRecovery, isPermanent } from './storage-recovery.ts';
 import { SuspendedReads } from './suspended-reads.ts';
@@ -18,7 +19,7 @@ type Host = Omit<DriverHost, 'writeFailed' | 'failed'>;
  * resumes it with a new driver.
  */
 export class Lifecycle {
-  readonly #settings: NodeSettings;
+  #settings: NodeSettings;
   readonly #host: Host;
   readonly #peers: TransportPeers;
   #driver: CoreDriver | null = null;
@@ -82,6 +83,8 @@ export class Lifecycle {
     let driver: CoreDriver;
     try {
       if (storage.claimFor !== undefined) await storage.claimFor(id);
+      if (options.ownDirectory === undefined)
+        this.#settings = await withOwnDirectory(this.#settings);
       const found = isStateOnDisk
         ? await findStateOnDisk(options, stored)
         : { stored, snapshot: (await snapshots?.store.open()) ?? null, state: null };

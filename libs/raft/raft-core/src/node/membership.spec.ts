@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { bytes } from '../core/testing/test-core.ts';
 import type { NodeId } from '../core/types.ts';
+import { MemoryLogStorage } from '../memory/memory-log-storage.ts';
 import type { RaftNode } from './raft-node.ts';
 import type { TestMember } from './testing/test-cluster.ts';
 import { TestCluster } from './testing/test-cluster.ts';
@@ -19,6 +20,13 @@ afterEach(async () => {
 
 function member(id: NodeId) {
   return { id, address: id };
+}
+
+/** Starts a node that waits to be added, and returns what `addVoters` needs to count it at once. */
+async function startVoter(c: TestCluster, id: NodeId) {
+  const storage = new MemoryLogStorage();
+  await c.startNode(id, { members: [], storage });
+  return { ...member(id), directoryId: await storage.directoryId() };
 }
 
 function votersSeenBy(node: RaftNode): readonly NodeId[] {
@@ -100,12 +108,12 @@ describe('a cluster that grows and shrinks under load', () => {
   it('replaces all its nodes in one joint change', async () => {
     const c = await startCluster(3);
     await c.leader();
-    for (const id of ['d', 'e', 'f']) await c.startNode(id, { members: [] });
+    const addVoters = await Promise.all(['d', 'e', 'f'].map((id) => startVoter(c, id)));
     const { node } = await c.leader(['d', 'e', 'f']);
     await c.wait(node.propose(bytes('before')));
     await c.wait(
       node.changeMembership({
-        addVoters: ['d', 'e', 'f'].map(member),
+        addVoters,
         remove: ['a', 'b', 'c'],
       }),
     );
@@ -205,9 +213,9 @@ describe('a leader that dies during a joint change', () => {
       const c = await startCluster(3);
       const old = await c.leader();
       const { id } = old.node.status;
-      for (const other of ['d', 'e']) await c.startNode(other, { members: [] });
+      const addVoters = await Promise.all(['d', 'e'].map((other) => startVoter(c, other)));
       if (delayMs < 0) c.network.isolate(id);
-      const change = old.node.changeMembership({ addVoters: ['d', 'e'].map(member) });
+      const change = old.node.changeMembership({ addVoters });
       const ended = change.then(
         () => 'done',
         (error: { code: string }) => error.code,

@@ -1,4 +1,4 @@
-import { raftConfig } from '../core/config.ts';
+import { isDirectoryId, raftConfig } from '../core/config.ts';
 import type { DirectoryConfig, LeaseReads, RaftConfig, RaftLimits } from '../core/config.ts';
 import type { RaftEffect, RaftEvent } from '../core/events.ts';
 import type { LogIndex, Member, NodeId, Random } from '../core/types.ts';
@@ -22,14 +22,15 @@ export interface RaftNodeOptions {
   readonly members: readonly Member[];
   readonly storage: LogStorage;
   /**
-   * Makes the storage a part of this member's identity, so that its loss is harmless. See
+   * The storage is a part of this member's identity, so that its loss is harmless. See
    * `RaftConfig.ownDirectory`. If the storage turns out to be an old copy, the node fails, and the
-   * `cause` has the code `RAFT_OLD_COPY`.
+   * `cause` has the code `RAFT_OLD_COPY`. Default: the id from `storage.directoryId`. With null, a
+   * member must never start again under its id after it has lost its storage.
    */
-  readonly ownDirectory?: DirectoryConfig;
+  readonly ownDirectory?: DirectoryConfig | null;
   /**
    * Whether a leader may begin to record directories. Return false during a rolling upgrade, until
-   * all members have `ownDirectory` and none will go back. Default: it may.
+   * all members know directories and none will go back. Default: it may.
    */
   readonly mayRecordDirectories?: () => boolean;
   /**
@@ -128,7 +129,7 @@ export interface RaftNodeOptions {
 export type NodeOptions<Result = unknown> = Omit<RaftNodeOptions, 'members' | 'stateMachine'> & {
   /**
    * See `RaftNodeOptions.members`. Leave it out after `foundCluster`, and once a node has joined.
-   * The node then refuses to start from an emptied log, whose vote could undo committed entries.
+   * The node then refuses to start from an emptied log. With an empty list, it is rebuilt instead.
    */
   readonly members?: readonly Member[] | undefined;
   readonly stateMachine: AsyncStateMachine<Result>;
@@ -164,6 +165,13 @@ export function nodeSettings(options: NodeOptions): NodeSettings {
   if (typeof transport?.start !== 'function') refuse('transport must be a transport');
   if (!(storageRetryMs > 0)) refuse('storageRetryMs must be above 0');
   checkMembers(id, members);
+  const { ownDirectory, ...others } = options;
+  if (ownDirectory === undefined && storage.directoryId === undefined) {
+    refuse(
+      'the storage has no method directoryId, so a member that loses it could undo committed ' +
+        'entries. Add that method (docs/directories.md), or accept the risk with ownDirectory: null',
+    );
+  }
   const entryBytesMax = transport.messageBytesMax ?? Infinity;
   const complete =
     snapshots === undefined ? null : completeSnapshotOptions(snapshots, entryBytesMax);
@@ -171,7 +179,7 @@ export function nodeSettings(options: NodeOptions): NodeSettings {
   if (isStateOnDisk && complete !== null && complete.store.openKeeping === undefined) {
     refuse('a state on disk needs a snapshot store with openKeeping, such as FileSnapshotStore');
   }
-  const config = raftConfig(options);
+  const config = raftConfig({ ...others, ...(ownDirectory && { ownDirectory }) });
   const appendBytesMax = Math.min(
     config.limits.appendBytesMax,
     Math.ceil(entryBytesMax * appendShare),
@@ -187,6 +195,15 @@ export function nodeSettings(options: NodeOptions): NodeSettings {
     random,
     storageRetryMs,
   };
+}
+
+/** Completes the settings with the id of the open storage. */
+export async function withOwnDirectory(settings: NodeSettings): Promise<NodeSettings> {
+  const { id, storage } = settings.options;
+  const directory = await storage.directoryId?.(id);
+  if (!isDirectoryId(directory))
+    refuse(`storage.directoryId must give a whole number from 1 to 2^53 - 1, not ${directory}`);
+  return { ...settings, config: { ...settings.config, ownDirectory: { id: directory } } };
 }
 
 function checkMembers(id: NodeId, members: readonly Member[]): void {

@@ -23,7 +23,8 @@ async function startCluster(
   options: Partial<RaftNodeOptions> = {},
   snapshots: Omit<SnapshotOptions, 'store'> | null = null,
 ) {
-  const c = new TestCluster(size, options, snapshots);
+  // The specs count entries, and the records of directories would be further ones.
+  const c = new TestCluster(size, { ownDirectory: null, ...options }, snapshots);
   cluster = c;
   const disks = new Map<NodeId, FailingStorage>();
   for (const { id } of c.members) {

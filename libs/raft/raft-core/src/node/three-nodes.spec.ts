@@ -118,7 +118,8 @@ describe('transferLeadership', () => {
 
 describe('a follower', () => {
   it('acknowledges only when its own disk has the entries, and the leader commits then', async () => {
-    const cluster = createCluster(2);
+    // A record of the directories would be a further write.
+    const cluster = createCluster(2, { ownDirectory: null });
     const storages = new Map<string, ManualStorage>();
     for (const { id } of cluster.members) {
       const storage = new ManualStorage();

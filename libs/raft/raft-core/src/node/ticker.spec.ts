@@ -5,7 +5,9 @@ import { TestCluster } from './testing/test-cluster.ts';
 /** Three nodes that have been idle for a while. Their time-outs are 1000, 1020 and 1040 ms. */
 async function idleCluster(options: Partial<RaftNodeOptions> = {}) {
   const counts = { timers: 0, heartbeats: 0 };
-  const cluster = new TestCluster(3, { idleHeartbeatIntervalMs: 200, ...options });
+  // The records of directories would be renewed after the election, which ends an idle time.
+  const quiet = { idleHeartbeatIntervalMs: 200, ownDirectory: null };
+  const cluster = new TestCluster(3, { ...quiet, ...options });
   const { clock } = cluster;
   const heardAt = new Map<string, number>();
   for (const [i, { id }] of cluster.members.entries()) {

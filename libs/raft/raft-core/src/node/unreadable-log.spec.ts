@@ -13,7 +13,9 @@ afterEach(async () => {
 
 /** A leader whose log can only be read from disk, and a peer that lacks most of it. */
 async function leaderWithLaggingPeer(read: () => Promise<readonly Entry[]>) {
-  const c = new TestCluster(3, { limits: { memoryBytesMax: 1, appendBytesMax: 300 } });
+  const limits = { memoryBytesMax: 1, appendBytesMax: 300 };
+  // Without directories, two of three can begin.
+  const c = new TestCluster(3, { limits, ownDirectory: null });
   cluster = c;
   const storage = new FailingStorage(c.clock);
   storage.isPermanent = (error) => error instanceof Error && error.message === 'a bit flipped';

@@ -1,5 +1,13 @@
 import type { StoredLog } from '../core/stored-state.ts';
-import type { Entry, HardState, LogIndex, NodeId, SnapshotMeta, Term } from '../core/types.ts';
+import type {
+  DirectoryId,
+  Entry,
+  HardState,
+  LogIndex,
+  NodeId,
+  SnapshotMeta,
+  Term,
+} from '../core/types.ts';
 
 /** One atomic write. */
 export interface LogWrite {
@@ -35,6 +43,12 @@ export interface LogStorage {
   open(): Promise<StoredLog>;
   /** Binds the open storage to this node for good. It rejects if another node has done so. */
   claimFor?(id: NodeId): Promise<void>;
+  /**
+   * The id of the open storage: a random whole number from 1 to 2^53 - 1. It is durable when it is
+   * returned, never changes, and is lost together with the log. Without this method, `RaftNode`
+   * needs the option `ownDirectory`.
+   */
+  directoryId?(id: NodeId): Promise<DirectoryId>;
   write(write: LogWrite): Promise<void>;
   /**
    * Entries from `from` to `to` (both inclusive), in order. Stops when `bytesMax` of data is

@@ -21,6 +21,12 @@ export const logStorageSuite: readonly ConformanceCase<LogStorageSubject>[] = [
     expectEqual(opened, stored(hardState, [1, 0]), 'what a new storage holds');
   }),
 
+  storageCase('keeps its directory id, if it has one', async (storage, { restart }) => {
+    const id = await storage.directoryId?.('a');
+    const [reopened] = await restart();
+    expectEqual(await reopened.directoryId?.('a'), id, 'the id after a restart');
+  }),
+
   storageCase('returns what was written, in order and unaltered', async (storage) => {
     const written = [
       entry(1, 1, 'noop', ''),

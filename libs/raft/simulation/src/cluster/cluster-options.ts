@@ -40,8 +40,8 @@ export interface SimulatedClusterOptions {
   readonly trailingPeers?: boolean | undefined;
   /** Default: false, as in `RaftConfig`. `allButFirst` is like a rolling upgrade. */
   readonly followerCommit?: boolean | 'allButFirst' | undefined;
-  /** Makes the cores record directories, with this mode of bootstrap. Default: they do not. */
-  readonly directories?: 'majority' | 'all' | undefined;
+  /** Makes the cores record directories. Default: they do not. */
+  readonly recordsDirectories?: boolean | undefined;
   /** Default: 0, as in `RaftConfig`. */
   readonly slowDiskTimeoutMs?: number | undefined;
   /** Default: a tick every 10 ms, and the state machine is called immediately. */

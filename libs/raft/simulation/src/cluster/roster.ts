@@ -98,7 +98,7 @@ export class Roster {
         members: voters.map((voter) => ({ id: voter, address: voter, role: 'voter' })),
         outgoing: [],
       },
-      bootstrap: this.#options.directories ?? null,
+      recordsDirectories: this.#options.recordsDirectories ?? false,
       age,
       past,
       snapshots: this.#options.snapshots ?? null,

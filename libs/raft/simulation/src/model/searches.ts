@@ -44,8 +44,7 @@ export const smallSearches: readonly Search[] = [
   holds('two-losers', short, raft({ ...twoLosers, TERMS: 2, ENTRIES: 3, WRITES: 1 })),
   holds('learner', short, raft({ ...learner, TERMS: 1, ENTRIES: 4, WRITES: 1 })),
   holds('upgrade', tiny, raft({ UPGRADED: 1, TERMS: 2, ENTRIES: 3, WRITES: 1 })),
-  holds('mode-all', short, bootstrap({ TERMS: 3, LOSSES: 2 })),
-  holds('mode-majority', short, bootstrap({ MAJORITY: 1, TERMS: 3, LOSSES: 1 })),
+  holds('bootstrap', short, bootstrap({ TERMS: 3, LOSSES: 2 })),
   holds('copies', short, copies({ TERMS: 3, ENTRIES: 3, ROLLBACKS: 1 })),
 ];
 
@@ -58,8 +57,7 @@ export const largeSearches: readonly Search[] = [
   holds('two-losers', long, raft({ ...twoLosers, TERMS: 3, ENTRIES: 5, WRITES: 2 })),
   holds('learner', long, raft({ ...learner, TERMS: 2, ENTRIES: 5, WRITES: 1 })),
   holds('upgrade', long, raft({ UPGRADED: 1, TERMS: 3, ENTRIES: 5, WRITES: 1 })),
-  holds('mode-all', long, bootstrap({ TERMS: 4, LOSSES: 2 })),
-  holds('mode-majority', long, bootstrap({ MAJORITY: 1, TERMS: 4, LOSSES: 1 })),
+  holds('bootstrap', long, bootstrap({ TERMS: 4, LOSSES: 2 })),
   holds('copies', long, copies({ TERMS: 4, ENTRIES: 4, ROLLBACKS: 1 })),
   holds('two-copies', long, copies({ TERMS: 3, ENTRIES: 4, ROLLBACKS: 2 })),
 ];
@@ -68,7 +66,6 @@ const oneWrite = { TERMS: 1, ENTRIES: 2, WRITES: 1 };
 const twoTerms = { TERMS: 2, ENTRIES: 4, WRITES: 2, SPARES: 0 };
 const voters = (count: number) => raft({ ...oneWrite, MEMBERS: count, FOUNDERS: count, SPARES: 0 });
 const promotion = raft({ ...oneWrite, ENTRIES: 3, FOUNDERS: 2, SPARES: 0, CHANGES: 1 });
-const modeMajority = (LOSSES: number) => bootstrap({ TERMS: 2, LOSSES, MAJORITY: 1 });
 const oneCopy = copies({ TERMS: 2, ENTRIES: 2, ROLLBACKS: 1 });
 const threeEntries = (TERMS: number) => copies({ TERMS, ENTRIES: 3, ROLLBACKS: 1 });
 
@@ -94,9 +91,7 @@ export const mutantSearches: readonly Search[] = [
     bootstrap({ TERMS: 1, LOSSES: 1 }),
   ),
   mutant('vote-without-its-pre-vote', 'noEntryLost', bootstrap({ TERMS: 2, LOSSES: 2 })),
-  // These two are the known limits of the mode.
-  mutant('loss-before-all-have-stored', 'noEntryLost', modeMajority(1)),
-  mutant('two-losses-in-mode-majority', 'noEntryLost', modeMajority(2)),
+  mutant('majority-bootstraps', 'noEntryLost', bootstrap({ TERMS: 2, LOSSES: 1 })),
 
   mutant(
     'demoted-before-catch-up',

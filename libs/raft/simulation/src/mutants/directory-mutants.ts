@@ -39,8 +39,8 @@ export const directoryMutants: readonly Mutant[] = [
     name: 'directory-majority-bootstraps',
     origin,
     file: 'election.ts',
-    find: "config.ownDirectory?.bootstrap === 'all';",
-    replace: 'false;',
+    find: 'return log.lastIndex === 0 && config.ownDirectory !== undefined;',
+    replace: 'return false;',
     also: withoutHistories,
   },
   {

@@ -70,8 +70,7 @@ export interface NodeOptions {
   readonly config: RaftConfig;
   /** The initial members; empty for a node that waits to be added. */
   readonly membership: Membership;
-  /** Null if the core knows nothing of directories. */
-  readonly bootstrap: 'majority' | 'all' | null;
+  readonly recordsDirectories: boolean;
   readonly age: ClusterAge;
   /** Null for an empty disk. */
   readonly past: Past | null;

@@ -317,8 +317,8 @@ export class SimulatedNode implements RunningNode {
   }
 
   #restore(): SimulatedCore {
-    const { membership, random, coreFactory, bootstrap } = this.#options;
-    const ownDirectory = bootstrap && { id: this.volume.directory, bootstrap };
+    const { membership, random, coreFactory, recordsDirectories } = this.#options;
+    const ownDirectory = recordsDirectories && { id: this.volume.directory };
     const config = { ...this.#options.config, ...(ownDirectory && { ownDirectory }) };
     const { clockMs: awakeMs, round, ticket, transfer } = this.#options.age;
     const counters = { awakeMs, round, ticket, transfer };

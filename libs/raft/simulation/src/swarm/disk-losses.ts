@@ -5,7 +5,6 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.ts';
 import type { SimulatedNode, Volume } from '../node/simulated-node.ts';
 
 export interface DiskLossPlan {
-  readonly bootstrap: 'majority' | 'all';
   /** Whether a majority may lose its directories, so that the cluster must stop for good. */
   readonly isReckless: boolean;
   /**
@@ -63,14 +62,13 @@ export class DiskLosses {
     const hasLog = ({ disk, volume }: SimulatedNode) =>
       disk.durableLog.lastIndex > 0 && !volume.isCopy;
     const isNew = checker.leaderCount === 0 && !nodes.some(hasLog);
-    if (isNew) return this.#plan.bootstrap === 'all' && this.#founders.length > 1;
+    if (isNew) return this.#founders.length > 1;
     const beginsAware = nodes.some(({ disk }) => {
       const first = disk.durableLog.entry(1);
       return first?.kind === 'membership';
     });
     if (!beginsAware && !nodes.every(isAware)) return false;
-    const withLog = others.filter((one) => this.#founders.includes(one.id) && hasLog(one)).length;
-    return this.#plan.bootstrap === 'all' ? withLog > 0 : 2 * withLog >= this.#founders.length;
+    return others.some((one) => this.#founders.includes(one.id) && hasLog(one));
   }
 
   /** Whether every other node has stored that this directory went beyond the copy. */

@@ -138,7 +138,6 @@ export function withDirectories(plan: SimulationPlan, random: SeededRandom): Sim
   const { nemesis, quiet, timing } = plan;
   const diskLosses = {
     everyMs: quiet ? null : timing.electionTimeoutMaxMs * random.between(0.5, 8),
-    bootstrap: random.pick(['majority', 'all'] as const),
     isReckless: random.chance(0.3),
     rollsBack: (nemesis.memberChangeEveryMs ?? nemesis.voterChangeEveryMs) === null,
   };

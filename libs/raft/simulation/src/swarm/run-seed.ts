@@ -75,7 +75,7 @@ export function runSeed(options: SeedOptions): SeedReport {
     leaseReads: plan.leaseReads,
     trailingPeers: plan.trailingPeers,
     followerCommit: plan.followerCommit,
-    directories: plan.nemesis.diskLosses?.bootstrap,
+    recordsDirectories: plan.nemesis.diskLosses !== undefined,
     slowDiskTimeoutMs: plan.slowDiskTimeoutMs,
     snapshots: plan.snapshots,
     bounds: { heldMessagesMax: 2_000, scheduledMax: 10_000 },

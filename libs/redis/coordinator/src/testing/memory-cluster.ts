@@ -181,6 +181,8 @@ export class MemoryCluster {
         clock,
         random,
         storage: disk,
+        // The specs count entries, and the records of directories would be further ones.
+        ownDirectory: null,
         storageRetryMs: 50,
         transport: cluster.#transportOf(id),
         stateMachine: coordinator.applier,

@@ -114,6 +114,8 @@ export class MemoryServer {
       id,
       members: ids.map((one) => ({ id: one, address: '', role: 'voter' })),
       storage: new MemoryLogStorage(),
+      // A spec need not start all members.
+      ownDirectory: null,
       transport: network.transport(id),
       ...(options.member && { clock: options.member.raftClock }),
       stateMachine: coordinator.applier,

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { encodeMembership } from '../membership/membership-codec.ts';
 import { append, only, TestCore } from '../testing/test-core.ts';
 
-const withDirectory = { ownDirectory: { id: 1, bootstrap: 'all' } } as const;
+const withDirectory = { ownDirectory: { id: 1 } };
 
 describe('A node with a directory', () => {
   it('commits nothing on the word of a heartbeat that is meant for its former directory', () => {

@@ -1,4 +1,3 @@
-import type { DirectoryConfig } from '../../core/config.ts';
 import type { NodeId } from '../../core/types.ts';
 import { MemoryLogStorage } from '../../memory/memory-log-storage.ts';
 import type { NodeOptions } from '../raft-node-options.ts';
@@ -14,7 +13,6 @@ export interface Directory {
 export class DirectoryCluster extends TestCluster {
   /** The directory in which each member runs, or has run last. */
   readonly directories = new Map<NodeId, Directory>();
-  bootstrap: NonNullable<DirectoryConfig['bootstrap']> = 'majority';
   /** The options of the nodes that start from now on. */
   common: Partial<NodeOptions> = {};
   #lastId = 0;
@@ -25,7 +23,7 @@ export class DirectoryCluster extends TestCluster {
 
   async startIn(id: NodeId, directory = this.directories.get(id) ?? this.emptyDirectory()) {
     this.directories.set(id, directory);
-    const ownDirectory = { id: directory.id, bootstrap: this.bootstrap };
+    const ownDirectory = { id: directory.id };
     const options = { storage: directory.storage, ownDirectory, ...this.common };
     return (await this.startNode(id, options)).node;
   }

@@ -19,14 +19,11 @@ x-node: &node
 x-environment: &environment
   KIWI_REQUIREPASS: ${KIWI_REQUIREPASS:?set a password}
   KIWI_CLUSTER_SECRET: ${KIWI_CLUSTER_SECRET:?set a secret of at least 16 characters}
-  KIWI_CLUSTER_ENABLED: 'true'
   KIWI_SHARDS: ${KIWI_SHARDS:-1}
 
 x-founder: &founder
   <<: *environment
   KIWI_CLUSTER_MEMBERS: 1:kiwi-1:7379,2:kiwi-2:7379,3:kiwi-3:7379
-  # Two nodes that have lost their volumes then wait for the third, and do not start over.
-  KIWI_CLUSTER_BOOTSTRAP: all
 
 x-joiner: &joiner
   <<: *environment

@@ -141,7 +141,7 @@ needs(it, 'redis-cli')(
     await step();
     await terminal.until('kiwi status --address 127.0.0.1:7382', threeReady);
     expect(await run('redis-cli -p 7384 GET balance')).toBe('100');
-    const old = 'kiwi serve --cluster-enabled --cluster-members=$members --node-id=1';
+    const old = 'kiwi serve --cluster-members=$members --node-id=1';
     await expect(run(old)).rejects.toThrow('has taken over');
     section('Fail back');
     await step();

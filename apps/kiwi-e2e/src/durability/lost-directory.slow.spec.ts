@@ -1,4 +1,4 @@
-import { cp } from 'node:fs/promises';
+import { cp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { ask, KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
@@ -14,6 +14,36 @@ afterEach(() => cluster.destroy());
 it('waits for the only copy of a write, and then rebuilds the emptied member', async () => {
   cluster = await KiwiCluster.start(3);
   await expectOnlyCopyIsAwaited(cluster);
+}, 180_000);
+
+it('serves nothing from two members without their volumes, and all once those are back', async () => {
+  cluster = await KiwiCluster.start(3, ['--server-request-timeout-ms=500']);
+  const [, second, third] = cluster.nodes as [KiwiProcess, KiwiProcess, KiwiProcess];
+  await waitUntil('a write', async () => (await ask(second, 'SET', 'invoice', '100')) === 'OK');
+  await cluster.kill();
+  const volumes = ['node-2', 'node-3'].map((name) => join(cluster.directory, name));
+  for (const volume of volumes) await rename(volume, `${volume}.unmounted`);
+  const waits = [second, third].map((node) => {
+    node.launch();
+    const before = node.output.length;
+    const advice = /waiting_for_founders.*waits for 1\b.*begin with fewer/;
+    return waitUntil(
+      () => node.output,
+      () => advice.test(node.output.slice(before)),
+      60_000,
+    );
+  });
+  await Promise.all(waits);
+  // An election would have ended by then.
+  await sleep(2_500);
+  expect(await second.status()).toMatchObject({ leader_id: null, commit_index: 0 });
+  await cluster.kill();
+  for (const volume of volumes) {
+    await rm(volume, { recursive: true });
+    await rename(`${volume}.unmounted`, volume);
+  }
+  await cluster.launch();
+  await waitUntil('the data are back', async () => (await ask(third, 'GET', 'invoice')) === '100');
 }, 180_000);
 
 it.each([1, 2])(

@@ -47,10 +47,10 @@ withResolver('members with names', () => {
     return node;
   }
 
-  async function found(count: number, running: readonly number[], ...flags: string[]) {
+  async function found(count: number, ...flags: string[]) {
     const ports = await freePorts(count, 2);
     const members = `--cluster-members=${ports.map((port, i) => `${i + 1}:kiwi-${i + 1}:${port}`)}`;
-    for (const id of running) launch(id, ports[id - 1] ?? 0, members, ...flags);
+    for (const [i, port] of ports.entries()) launch(i + 1, port, members, ...flags);
     await Promise.all(nodes.map((node) => node.ready(45_000)));
     return nodes[0] as KiwiProcess;
   }
@@ -62,10 +62,11 @@ withResolver('members with names', () => {
     );
 
   it('serve and restart while more names hang than Node.js looks up at once', async () => {
+    for (const id of [1, 2, 3, 4, 5]) names.set(`kiwi-${id}`, 0, '127.0.0.1');
+    await found(5);
+    const node = nodes[2] as KiwiProcess;
     for (const id of [1, 2]) names.set(`kiwi-${id}`, endlessMs);
-    for (const id of [3, 4, 5]) names.set(`kiwi-${id}`, 0, '127.0.0.1');
-    const node = await found(5, [3, 4, 5]);
-    await node.kill();
+    await Promise.all(nodes.slice(0, 3).map((one) => one.kill()));
     await node.start();
     expect(await ask(node, 'SET', 'key', 'value')).toBe('OK');
     await logged(node, /lookup_slow.*kiwi-1/);
@@ -80,7 +81,7 @@ withResolver('members with names', () => {
 
   it('connect although every look-up takes longer than a dial, also between shards', async () => {
     for (const id of [1, 2]) names.set(`kiwi-${id}`, 5_000, '127.0.0.1');
-    const node = await found(2, [1, 2], '--shards=2');
+    const node = await found(2, '--shards=2');
     for (const key of ['a', 'b']) expect(await ask(node, 'SET', key, 'value')).toBe('OK');
   }, 120_000);
 

@@ -36,6 +36,8 @@ export interface World {
   readonly searchPace?: SearchPace;
   /** Lets a simulation begin the numbers of waits, tickets and the like as in an old process. */
   readonly serialsFrom?: number;
+  /** Whether the node's port was chosen at random, so that no earlier cluster will dial it. */
+  readonly hasNewAddress?: boolean;
   /** With null, the node has no watchdog, and compacts data on disk between commands. */
   readonly startThread: ((file: URL, options: WorkerOptions) => Worker) | null;
 }

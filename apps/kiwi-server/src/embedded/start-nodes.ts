@@ -67,6 +67,7 @@ function createNodes(plan: Plan, ports: readonly number[], partitions: Partition
       ...real,
       disk: plan.dataDirectory === undefined ? memoryDisk() : realDisk,
       network: partitions.networkOf(`${host}:${port}`),
+      hasNewAddress: plan.ports === null,
       process: { ...real.process, env: {}, argv: [], program: null, isOwn: false },
     };
     return new EmbeddedNode(configuration, nodeLogger(plan.log, configuration), world);

@@ -85,11 +85,11 @@ spec:
               set -- "--cluster-join=$founders{{ with $main }},{{ . }}" "--cluster-standby=true{{ end }}" "--cluster-announce-host=$host"
               {{- if not (or $main (.Values.restore).from) }}
               if [ "$id" -le 3 ]; then
-                set -- --cluster-bootstrap=all --cluster-members=
+                set -- --cluster-members=
                 {{- range $i, $address := include "kiwi.founders" . | splitList "," }}{{ if $i }},{{ end }}{{ add1 $i }}:{{ $address }}{{ end }}
               fi
               {{- end }}
-              exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
+              exec kiwi serve "--cluster-node-id=$id" "$@"
             {{- if (.Values.restore).from }}
             {{- $words := list "sh" (.Values.restore).from (print "--shards=" .Values.shards) }}
             {{- range $flag, $value := pick .Values.backup.s3 "endpoint" "region" }}

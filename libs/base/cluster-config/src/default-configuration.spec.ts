@@ -55,7 +55,6 @@ describe('An empty configuration', () => {
       enabled: false,
       nodeId: 1,
       members: [],
-      bootstrap: 'majority',
       join: [],
       joinsAs: null,
       dataDir: './kiwi-data',

@@ -125,7 +125,6 @@ describe('The file of a three-node cluster', () => {
     expect(parsed).toEqual({
       enabled: true,
       nodeId: 1,
-      bootstrap: 'majority',
       join: [],
       joinsAs: null,
       members: [
@@ -386,22 +385,6 @@ describe('The members', () => {
     expect(faultsOf({ text, argv: ['--node-id=3'] })).toEqual([
       '--node-id: cluster.node_id: found 3; allowed: one of the ids in cluster.members (1, 2)',
     ]);
-  });
-});
-
-describe('A node with peers that is not in cluster mode', () => {
-  it.each(['members = ["1:a:7379"]', 'join = ["a:7379"]'])(
-    'says that it is standalone: %s',
-    (line) => {
-      expect(parse({ text: `[cluster]\n${line}` }).notices).toEqual([
-        expect.stringMatching(/:2: cluster\.\w+: this has no effect without cluster\.enabled/),
-      ]);
-    },
-  );
-
-  it('says nothing if cluster mode was turned off on purpose', () => {
-    const text = '[cluster]\nenabled = false\nmembers = ["1:a:7379"]';
-    expect(parse({ text }).notices).toEqual([]);
   });
 });
 

@@ -11,6 +11,7 @@ import { readRedisConf } from './sources/named-value.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
 import { assumeNodeId } from './validation/any-node.ts';
+import { deriveClusterMode } from './validation/cluster-mode.ts';
 import {
   checkAccess,
   checkBackup,
@@ -61,11 +62,13 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   if (file?.text.trim() === '') {
     findings.notice(file.name, null, 'the file is empty, so every setting has its default');
   }
-  if (file !== undefined) (isRedisConf(file.text) ? readRedisConf : readTomlFile)(file, findings);
+  const isRedisFile = file !== undefined && isRedisConf(file.text);
+  if (file !== undefined) (isRedisFile ? readRedisConf : readTomlFile)(file, findings);
   readEnvironment(env, findings);
   readFlags(argv, findings);
 
   const merged = new MergedSettings(findings);
+  deriveClusterMode(merged, isRedisFile);
   checkBackup(merged);
   const members = checkMembers(merged);
   const ofSingleValues = [...merged.faults];
@@ -86,10 +89,6 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   if (announcesNobody(merged)) {
     const text = 'clients cannot connect to that, so the node announces the address it knows';
     findings.notice(merged.quote('cluster.announce_host'), null, text);
-  }
-  for (const path of ignoredPeersOf(merged)) {
-    const text = 'this has no effect without cluster.enabled, so the node is standalone';
-    findings.notice(merged.origin(path).label, path, text);
   }
   const faults = isForClient ? ofSingleValues : merged.faults;
   const ofTls = [plainClientsNotice(merged) ?? []].flat();
@@ -122,13 +121,6 @@ function overriddenDataDirOf(merged: MergedSettings, { values }: Findings) {
   const first = values.find((one) => one.path === path);
   const isOverridden = first?.origin.kind === 'default' && merged.origin(path).kind === 'file';
   return isOverridden ? { overriddenDataDir: String(first.value) } : {};
-}
-
-/** Nodes that were meant to form a cluster would each serve their own data, and look healthy. */
-function ignoredPeersOf(merged: MergedSettings): string[] {
-  const enabled = 'cluster.enabled';
-  if (merged.boolean(enabled) || merged.origin(enabled).kind !== 'default') return [];
-  return ['cluster.members', 'cluster.join'].filter((path) => merged.list(path).length > 0);
 }
 
 /** "All interfaces" is an address to listen on, not one to connect to. */

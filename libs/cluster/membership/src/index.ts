@@ -3,6 +3,7 @@ export { ClusterView } from './cluster-view.ts';
 export { adminDefinition, remoteNodes, remoteNodesBeforeStart } from './joining/remote-nodes.ts';
 export { Bootstrap } from './joining/bootstrap.ts';
 export type { ShardBootstrap } from './joining/bootstrap.ts';
+export { redialMaxMs } from './joining/listening.ts';
 export { findCluster } from './joining/find-cluster.ts';
 export { ClusterJoiner } from './joining/cluster-joiner.ts';
 export { MemberSizes } from './joining/member-sizes.ts';

@@ -2,14 +2,9 @@ import { ClusterIdFile } from '@kiwi/data-directory';
 import { idleIntervalMs } from '@kiwi/discovery';
 import { ClusterSecrets, openCertificates } from '@kiwi/listener';
 import type { Certificates } from '@kiwi/listener';
-import { Announcements, OlderPeers, watchPeers } from '@kiwi/membership';
+import { Announcements, OlderPeers, redialMaxMs, watchPeers } from '@kiwi/membership';
 import type { PeerWatch } from '@kiwi/membership';
-import {
-  defaultTiming,
-  GrpcTransport,
-  memberCredentials,
-  messageBytesCeiling,
-} from '@kiwi/raft-transport';
+import { GrpcTransport, memberCredentials, messageBytesCeiling } from '@kiwi/raft-transport';
 import type { NodeContext, Predecessor } from '../node-context.ts';
 
 /** The longest request of the admin service has a few addresses. */
@@ -66,7 +61,7 @@ export async function assembleTransport(
     timing: {
       pingIntervalMs: cluster.heartbeatIntervalMs,
       contactIntervalMs: idleIntervalMs(cluster),
-      redialMaxMs: redialMaxMsOf(cluster),
+      redialMaxMs,
     },
     busySigns: {
       busyTimeoutMs: cluster.busyTimeoutMs,
@@ -98,11 +93,4 @@ export async function assembleTransport(
     announced,
     announcements,
   };
-}
-
-/** A standby must reach founders that have lost their data before their first election. */
-function redialMaxMsOf(cluster: NodeContext['configuration']['cluster']): number {
-  const { redialMaxMs } = defaultTiming;
-  if (!cluster.standby) return redialMaxMs;
-  return Math.min(redialMaxMs, Math.ceil(cluster.electionTimeoutMinMs / 2));
 }

@@ -66,7 +66,7 @@ export function checkJoin(
     const condition =
       members.length > 0
         ? 'while cluster.members is set'
-        : 'unless cluster.enabled and cluster.join are set';
+        : 'unless the node is a member with cluster.join';
     merged.refuse('cluster.standby', `false, ${condition}; a standby joins a cluster`);
   }
   if (!joins || !merged.sound(join)) return null;

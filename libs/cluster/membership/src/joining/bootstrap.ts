@@ -1,10 +1,10 @@
 import type { NodeStatus } from '@kiwi/admin-api';
 import type { Configuration } from '@kiwi/cluster-config';
 import type { NodeData } from '@kiwi/data-directory';
-import type { Clock } from '@kiwi/kernel';
+import type { Clock, Logger } from '@kiwi/kernel';
 import type { NodeId, RaftNode, RaftNodeOptions, RaftStatus } from '@kiwi/raft-core';
-import { defaultTiming } from '@kiwi/raft-transport';
 import type { GrpcTransport } from '@kiwi/raft-transport';
+import { listeningMs } from './listening.ts';
 
 /** What the machine of a shard's member knows about the bootstrap of its group. */
 export interface ShardBootstrap {
@@ -23,13 +23,16 @@ interface BootstrappingNode {
   readonly configuration: Pick<Configuration, 'cluster'>;
   readonly data: Pick<NodeData, 'directoryId' | 'origin'>;
   readonly shard: { readonly bootstrap: ShardBootstrap } | null;
-  readonly world: { readonly clock: Pick<Clock, 'now'> };
+  readonly self: { readonly host: string };
+  readonly world: { readonly clock: Pick<Clock, 'now'>; readonly hasNewAddress?: boolean };
+  readonly logger: Pick<Logger, 'info'>;
 }
 
 type Transport = Pick<GrpcTransport, 'status' | 'firstDialerWithClusterId'>;
 
-/** A running member dials an address that is down again within this time. */
-const redialMs = defaultTiming.redialMaxMs + defaultTiming.dialTimeoutMs;
+const beginWithFewer =
+  'If the cluster has never run, you can begin with fewer: list only those in cluster.members, ' +
+  'start them with new data directories, and let the others join later';
 
 /** A member of another cluster repeats its messages within this time. */
 const foreignPeerMs = 10_000;
@@ -41,23 +44,23 @@ const foreignPeerMs = 10_000;
 export class Bootstrap {
   readonly #node: BootstrappingNode;
   readonly #transport: Transport;
-  readonly #startedMs: number;
   /** When each member last sent a message from another history than this node's. */
   readonly #foreignPeers = new Map<NodeId, number>();
   #raft: Pick<RaftNode, 'status'> | null = null;
   #hasSeenLeader = false;
+  /** When Raft first asked. The ports are open by then. */
+  #startedMs: number | null = null;
+  #loggedWait: string | null = null;
 
   constructor(node: BootstrappingNode, transport: Transport) {
     this.#node = node;
     this.#transport = transport;
-    this.#startedMs = node.world.clock.now();
   }
 
   get raftOptions(): Pick<RaftNodeOptions, 'ownDirectory' | 'mayBootstrap'> {
-    const { configuration, data } = this.#node;
     return {
-      ownDirectory: { id: data.directoryId, bootstrap: configuration.cluster.bootstrap },
-      mayBootstrap: () => !this.#exists && !this.#isListening && this.#unheard.length === 0,
+      ownDirectory: { id: this.#node.data.directoryId },
+      mayBootstrap: () => this.#mayBootstrap(),
     };
   }
 
@@ -97,11 +100,25 @@ export class Bootstrap {
       .map(({ id }) => id);
   }
 
-  get #isOnlyFounder(): boolean {
+  /** Raft asks at every tick while its log is empty. */
+  #mayBootstrap(): boolean {
+    if (this.#exists || this.#isListening()) return false;
+    const reason = this.#waitForFounders;
+    if (reason !== null && reason !== this.#loggedWait)
+      this.#node.logger.info('waiting_for_founders', { reason });
+    this.#loggedWait = reason;
+    return this.#unheard.length === 0;
+  }
+
+  /** Whether the group is one with which a cluster begins, and not one that a resharding adds. */
+  get #beginsCluster(): boolean {
     const { configuration, shard } = this.#node;
     const isCluster = (shard?.bootstrap ?? configuration).cluster.enabled;
-    const isFirst = shard?.bootstrap.isFirstGroup ?? true;
-    return isCluster && isFirst && configuration.cluster.members.length === 1;
+    return isCluster && (shard?.bootstrap.isFirstGroup ?? true);
+  }
+
+  get #isOnlyFounder(): boolean {
+    return this.#beginsCluster && this.#node.configuration.cluster.members.length === 1;
   }
 
   get #exists(): boolean {
@@ -112,27 +129,21 @@ export class Bootstrap {
   }
 
   /**
-   * Empty founders know neither standbys nor later members, so those need time to dial them. Only
-   * `cluster.bootstrap = all` pays for that, and the only founder, which needs no vote.
+   * Empty founders know neither standbys nor later members, so those need time to dial them. The
+   * only founder needs no vote, so it also gives a leader the time to show itself.
    */
-  get #isListening(): boolean {
-    const { configuration, world } = this.#node;
-    const listenedMs = world.clock.now() - this.#startedMs;
-    if (this.#needsAllFounders && listenedMs < redialMs) return true;
+  #isListening(): boolean {
+    const { configuration, world, self } = this.#node;
+    const listenedMs = world.clock.now() - (this.#startedMs ??= world.clock.now());
+    if (!this.#beginsCluster || world.hasNewAddress === true) return false;
+    if (listenedMs < listeningMs(self.host)) return true;
     return this.#isOnlyFounder && listenedMs < 1.5 * configuration.cluster.electionTimeoutMaxMs;
-  }
-
-  get #needsAllFounders(): boolean {
-    const { configuration, shard } = this.#node;
-    const { enabled, bootstrap } = (shard?.bootstrap ?? configuration).cluster;
-    return enabled && bootstrap === 'all' && (shard?.bootstrap.isFirstGroup ?? true);
   }
 
   /** All founders of a shard may be empty while other machines know that it has had data. */
   get #unheard(): readonly number[] {
     const { bootstrap } = this.#node.shard ?? {};
-    const asksAll = bootstrap?.cluster.bootstrap === 'all' && bootstrap.isFirstGroup;
-    return asksAll ? bootstrap.unheardMachines() : [];
+    return bootstrap?.isFirstGroup === true ? bootstrap.unheardMachines() : [];
   }
 
   get #waiting(): string | null {
@@ -145,11 +156,17 @@ export class Bootstrap {
       return `its data directory is empty, but member ${dialer} has data of its cluster`;
     if (this.#exists || isCatchingUp === true)
       return 'its data directory is empty, and only a quorum with the data can rebuild it';
-    if (this.#node.configuration.cluster.bootstrap !== 'all') return null;
+    return this.#waitForFounders;
+  }
+
+  get #waitForFounders(): string | null {
+    const { leader = null, membership, isCatchingUp } = this.#raft?.status ?? {};
+    if (leader !== null || isCatchingUp === true || membership?.members.length === 0) return null;
     const silent = this.#transport.status.peers.filter(({ state }) => state !== 'connected');
     const missing = new Set([...silent.map(({ id }) => Number(id)), ...this.#unheard]);
     if (missing.size === 0) return null;
-    return `it bootstraps only with all founders, and waits for ${[...missing].join(' and ')}`;
+    const wait = `it bootstraps only with all founders, and waits for ${[...missing].join(' and ')}`;
+    return this.#beginsCluster ? `${wait}. ${beginWithFewer}` : wait;
   }
 }
 

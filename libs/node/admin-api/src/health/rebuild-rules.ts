@@ -71,7 +71,7 @@ function foreignPeerFinding(one: MemberView): Finding | null {
     code: 'other_cluster',
     severity: 'critical',
     what: `${nameOf(one)} finds another cluster at the address of member ${foreignPeers.join(' and ')}.`,
-    why: 'Members that had lost their data may have bootstrapped it. Each side keeps its own data.',
+    why: 'Founders that had all lost their data may have bootstrapped it. Each side keeps its own data.',
     advice: 'See "Two clusters" in docs/operating/recovery.md.',
   };
 }

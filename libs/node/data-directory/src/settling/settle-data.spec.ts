@@ -121,7 +121,7 @@ describe('the directory of a member', () => {
 
   it('refuses a standalone node, and a new cluster unless the member runs', async () => {
     for (const flags of [[], member(2)])
-      await expect(settle(flags)).rejects.toThrow('--cluster-enabled --node-id=1');
+      await expect(settle(flags)).rejects.toThrow('with --node-id=1');
     const lock = await lockDirectory(join(data, 'node-1'));
     expect(await settle(member(2)).finally(() => lock.release())).toEqual([]);
   });

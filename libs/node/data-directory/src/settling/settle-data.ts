@@ -128,8 +128,9 @@ async function checkAdoption(
   const refusal = (reason: string) =>
     hidden(
       `${dataDir} holds the data of the standalone node ${owner}, ${reason}. To keep them, start ` +
-        `it with --cluster-enabled --node-id=${owner} --cluster-members=${owner}:${address}, and ` +
-        `then the other nodes with --cluster-join=${address}`,
+        `it with --node-id=${owner} --cluster-members=${owner}:${address}, and ` +
+        `then the other nodes with --cluster-join=${address}. To stay standalone, set neither ` +
+        'cluster.members nor cluster.join',
     );
   if (owner !== nodeId) throw refusal(`and this is node ${nodeId}`);
   if (joinsAs !== null && members.length === 1)
@@ -168,7 +169,7 @@ function isListedIn({ cluster }: Configuration): (id: number) => boolean {
 function belongsTo(id: number, parent: string): StorageError {
   return hidden(
     `${parent} holds the data of node ${id} of a cluster, which these settings would not use. To ` +
-      `serve them, start with --cluster-enabled --node-id=${id} --data-dir=${parent} and that ` +
+      `serve them, start with --node-id=${id} --data-dir=${parent} and that ` +
       "node's cluster.members or cluster.join",
   );
 }

@@ -107,6 +107,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'After a restart, this node could not reach its cluster or record its new address there. It tries again.',
     },
     info: {
+      waiting_for_founders:
+        'A new cluster begins once all of `cluster.members` run. `reason` names the missing ones.',
       joined: 'A member has added this node to its cluster.',
       address_changed: 'The members know the new address of this node.',
     },

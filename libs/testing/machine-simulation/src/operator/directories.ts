@@ -16,11 +16,9 @@ export function withoutQuorumAfterLoss(stage: Stage, { id }: Machine): string | 
   if (membersOf(stage, 0).some(isLeaving)) return 'the machine is leaving';
   for (const shard of allShards(cluster.groups)) {
     const known = membersOf(stage, shard).filter(({ raft }) => raft.status.lastIndex > 0);
-    // A new group of a resharding has no data yet, but a majority might elect with two directories.
-    const needsAll = stage.plan.settings['cluster-bootstrap'] === 'all';
+    // A new group of a resharding has no data yet, and waits for all its founders.
     const mapped = cluster.leaderOf(0)?.server?.components.shard?.map.shards[shard];
-    if (known.length === 0 && !(needsAll && mapped?.term === 0))
-      return `no member of shard ${shard} runs`;
+    if (known.length === 0 && mapped?.term !== 0) return `no member of shard ${shard} runs`;
     for (const { raft } of known) {
       const { members, outgoing, directories } = raft.membership;
       const stays = (member: string) =>

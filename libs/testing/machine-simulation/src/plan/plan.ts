@@ -177,9 +177,8 @@ export function drawPlan(random: SeededRandom, reshards?: boolean): Plan {
   const resharding = drawReshardingPlan(further, shape, reshards);
   const secret = { 'cluster-secret': 'secret-of-the-members' };
   const ages = drawAges(further, quietMs + troubleMs);
-  const bootstrap = { 'cluster-bootstrap': further.pick(['majority', 'all']) };
   const keys = further.chance(0.5) && encryption;
-  const all = { ...settings, ...secret, ...rare, ...bootstrap, ...keys };
+  const all = { ...settings, ...secret, ...rare, ...keys };
   return { ...shape, settings: all, disk, resharding, ages };
 }
 

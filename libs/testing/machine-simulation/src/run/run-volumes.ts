@@ -56,8 +56,6 @@ function drawVolumesPlan(random: SeededRandom): Plan {
     'cluster-shards': shards,
     'cluster-replicas': machines,
     'cluster-secret': 'secret-of-the-members',
-    // By default, an empty majority may start over, as the manual says.
-    'cluster-bootstrap': 'all',
     'backup-target': '',
     'backup-key-file': '',
     'preferred-leaders': '',

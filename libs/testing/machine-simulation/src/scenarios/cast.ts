@@ -128,8 +128,8 @@ export function checkpointAtFounding({ cluster, scheduler }: Stage): void {
   const stop = cluster.onLog(({ event, process }) => {
     if (event === 'log_features_enabled') scheduler.after(0, () => void checkpoint(process));
   });
-  // The only founder waits three seconds for former peers.
-  scheduler.after(cluster.machines.length === 1 ? 5_000 : 2_000, stop);
+  // The founders wait three seconds for former peers.
+  scheduler.after(5_000, stop);
 }
 
 /** Kills the machine just after a checkpoint of all that it has applied, and starts it again. */

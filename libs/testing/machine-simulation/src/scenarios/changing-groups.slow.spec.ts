@@ -110,12 +110,13 @@ it(
 );
 
 it(
-  'a founder that first starts after the setting has risen takes the shards of its cluster',
+  'a founder that starts empty after the setting has risen takes the shards of its cluster',
   () =>
-    runScenario({ shards: 2, startsMachines: true }, async (stage) => {
-      const [late, ...others] = stage.cluster.machines as [Machine, ...Machine[]];
-      for (const machine of others) machine.start();
-      await untilServing(stage);
+    runScenario({ shards: 2 }, async (stage) => {
+      const late = stage.cluster.machines[0] as Machine;
+      await stage.scheduler.sleep(1_000);
+      late.losePower();
+      late.disk.wipe();
       late.settings['cluster-shards'] = 3;
       late.start();
       await stage.scheduler.sleep(5_000);

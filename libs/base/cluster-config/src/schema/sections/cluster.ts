@@ -6,8 +6,10 @@ export const cluster = {
   enabled: boolean({
     default: false,
     doc:
-      'Whether this node is a member of a cluster, which replicates every write. If false, the ' +
-      'node is standalone.',
+      'Whether this node is a member of a cluster, which replicates every write. Unless you set ' +
+      'it, it is true if cluster.members or cluster.join is set. With false, the node is ' +
+      'standalone. The node refuses to start if false comes from a weaker source than one of ' +
+      'those lists, or from a redis.conf.',
   }),
   nodeId: integer({
     default: 1,
@@ -21,19 +23,11 @@ export const cluster = {
   members: list({
     synonyms: ['peers', 'nodes'],
     doc:
-      'The initial members, which bootstrap the cluster. Use the same list on every node. Each ' +
+      'The initial members, which bootstrap the cluster once all of them run. Use the same list ' +
+      'on every node. To begin with fewer nodes, list only those, and let the others join. Each ' +
       'entry is "id:host:port", with the address that other members connect to. An IPv6 address ' +
       'needs brackets: "1:[::1]:7379". In flags and environment variables, separate the entries ' +
       'with commas.',
-  }),
-  bootstrap: choice({
-    default: 'majority',
-    choices: ['majority', 'all'],
-    doc:
-      'How many of cluster.members must run with empty data directories to bootstrap a new ' +
-      'cluster. Use "all" in production, on every node: they then never start over while one has ' +
-      'its data, and wait three seconds for standbys. With "majority", two empty nodes of three ' +
-      'bootstrap a cluster if they cannot reach the third.',
   }),
   finalizeUpgrades: choice({
     default: 'auto',

@@ -63,8 +63,7 @@ export const oldCopy: Fault = {
 export const missingMounts: Fault = {
   name: 'missing-mounts',
   weight: 3,
-  suits: ({ machines, resharding, settings }) =>
-    machines > 1 && resharding === null && settings['cluster-bootstrap'] === 'all',
+  suits: ({ machines, resharding }) => machines > 1 && resharding === null,
   inflict: (stage) =>
     operateWeakened(stage, async (operator) => {
       const { cluster, random, scheduler } = stage;

@@ -25,19 +25,11 @@ export const operatorMutants: readonly Mutant[] = [
     ],
   },
   {
-    name: 'operator-standby-dials-late',
-    mistake: 'A standby reaches emptied founders only after their election.',
-    scenario: cases.emptyFoundersMeetStandbys,
-    file: 'apps/kiwi-server/src/assembly/steps/transport.ts',
-    find: 'if (!cluster.standby) return redialMaxMs;',
-    replace: 'return redialMaxMs;',
-  },
-  {
     name: 'operator-founders-do-not-listen',
     mistake: 'Emptied founders start over before a standby can dial them.',
     scenario: cases.emptyFoundersAwaitStandbys,
     file: bootstrap,
-    find: 'listenedMs < redialMs',
+    find: 'listenedMs < listeningMs(self.host)',
     replace: 'false',
   },
   {
@@ -45,8 +37,8 @@ export const operatorMutants: readonly Mutant[] = [
     mistake: 'Emptied shards start over before a standby can dial them.',
     scenario: cases.emptyShardsAwaitStandbys,
     file: bootstrap,
-    find: 'this.#needsAllFounders && ',
-    replace: 'false && ',
+    find: 'if (!this.#beginsCluster || ',
+    replace: 'if (this.#node.shard !== null || ',
   },
   {
     name: 'operator-fence-ends-early',

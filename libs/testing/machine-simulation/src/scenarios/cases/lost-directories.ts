@@ -8,14 +8,13 @@ import { Operator } from '../../operator/operator.ts';
 import { Resharder } from '../../operator/resharding.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { eventually, untilServing } from '../../stage/waiting.ts';
-import { clientAt, cut, expectReply, isolate, keyOf } from '../cast.ts';
+import { checkpoint, clientAt, cut, expectReply, isolate, keyOf } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
 type At = Pick<SimulatedProcess, 'machine'>;
 
 /** A refusal takes this long. */
 const impatient = { 'server-request-timeout-ms': 2_000 };
-const needsAll = { ...impatient, 'cluster-bootstrap': 'all' };
 const firstOf = ({ machine }: At) =>
   machine.processes.find(({ shard }) => shard === 0) as SimulatedProcess;
 const statusOf = (at: At): NodeStatus | undefined => firstOf(at)?.server?.status;
@@ -66,9 +65,9 @@ export const onlyCopyIsDown: Scenario = {
   },
 };
 
-/** With `cluster.bootstrap = all`, two empty founders wait for a third that is cut off. */
+/** Two empty founders wait for a third that is cut off. */
 export const twoFoundersAreEmpty: Scenario = {
-  settings: needsAll,
+  settings: impatient,
   async play(stage, { leader, follower, third }) {
     await ask(stage, leader, 'SET key v', 'OK');
     const heal = isolate(stage, leader);
@@ -84,7 +83,7 @@ export const twoFoundersAreEmpty: Scenario = {
   },
 };
 
-/** By default too, two empty founders do not start over once they have met the third. */
+/** Two empty founders that have met the third say that data are missing, and not a founder. */
 export const emptyFoundersMeetTheThird: Scenario = {
   settings: impatient,
   async play(stage, { leader, follower, third }) {
@@ -98,21 +97,27 @@ export const emptyFoundersMeetTheThird: Scenario = {
     empty(follower.machine, third.machine);
     await stage.scheduler.sleep(4_000);
     await expectRefusal(stage, follower);
+    assert.match(statusOf(follower)?.waiting ?? '', /only a quorum with the data can rebuild it/);
   },
 };
 
-/** A member keeps its data beside a cluster that two empty founders have begun, and both tell. */
+/** A member keeps its data beside a cluster that its empty founders have begun, and both tell. */
 export const secondCluster: Scenario = {
   async play(stage, { leader, follower, third }) {
     stage.expectedAlarms.add('other_cluster');
     await ask(stage, leader, 'SET key v', 'OK');
-    const heal = isolate(stage, leader);
-    empty(follower.machine, third.machine);
-    await stage.scheduler.sleep(4_000);
-    heal();
+    await checkpoint(leader);
+    for (const { machine } of [leader, follower, third]) machine.losePower();
+    const mount = leader.machine.disk.snapshot();
+    empty(leader.machine, follower.machine, third.machine);
+    await untilServing(stage);
+    await stage.scheduler.sleep(1_000);
+    leader.machine.losePower();
+    mount();
+    leader.machine.start();
     await stage.scheduler.sleep(8_000);
     for (const at of [leader, follower]) assert(findingsAt(stage, at)['other_cluster']);
-    assert.equal(leader.server?.components.keyspace.databases[0]?.size, 1);
+    assert.equal(firstOf(leader).server?.components.keyspace.databases[0]?.size, 1);
   },
 };
 
@@ -162,7 +167,7 @@ export const reshardedMachineIsEmpty: Scenario = {
 /** A shard has lost its only copy. It must stay unavailable, and not return without its keys. */
 export const onlyReplicaIsEmpty: Scenario = {
   shards: 2,
-  settings: { ...needsAll, 'cluster-replicas': 1 },
+  settings: { ...impatient, 'cluster-replicas': 1 },
   async play(stage, { leader }) {
     await ask(stage, leader, `SET ${keyOf(1)} v`, 'OK');
     const owner = stage.cluster.leaderOf(1) as SimulatedProcess;

@@ -26,24 +26,29 @@ function findingsOf({ server }: SimulatedProcess): string {
   return JSON.stringify(examine(clusterHealth({ status, members }, 0)));
 }
 
-/** The main site starts without its volumes, after the standbys have missed it for a while. */
-async function startWithoutVolumes(stage: Stage, { main }: Sites): Promise<void> {
+/**
+ * The main site starts without its volumes, after the standbys have missed it for a while.
+ * @param lateMs if given, the standbys are down too, and start so much later
+ */
+async function startWithoutVolumes(stage: Stage, lateMs?: number): Promise<void> {
+  const { main, standby } = await Sites.create(stage);
+  const late = lateMs === undefined ? [] : standby;
   await expectReply(await clientAt(stage, processOf(main[0] as Machine)), 'SET paid yes', 'OK');
   for (const machine of main) machine.kill();
   const mounts = main.map(({ disk }) => disk.snapshot());
-  // Even a standby that seldom dials may be in time once.
-  for (let round = 0; round < 5; round++) {
-    await stage.scheduler.sleep(8_000);
-    for (const { disk } of main) disk.wipe();
-    for (const machine of main) machine.start();
-    await stage.scheduler.sleep(6_000);
-    for (const machine of main) {
-      const indexes = machine.processes.map(({ server }) => server?.status.lastIndex ?? 0);
-      assert.equal(Math.max(...indexes), 0, `${machine.name} has begun a new cluster`);
-      assert.match(findingsOf(processOf(machine)), /its data directory is empty/);
-    }
-    for (const machine of main) machine.kill();
+  for (const machine of late) machine.kill();
+  await stage.scheduler.sleep(8_000);
+  for (const { disk } of main) disk.wipe();
+  for (const machine of main) machine.start();
+  await stage.scheduler.sleep(lateMs ?? 0);
+  for (const machine of late) machine.start();
+  await stage.scheduler.sleep(6_000);
+  for (const machine of main) {
+    const indexes = machine.processes.map(({ server }) => server?.status.lastIndex ?? 0);
+    assert.equal(Math.max(...indexes), 0, `${machine.name} has begun a new cluster`);
+    assert.match(findingsOf(processOf(machine)), /its data directory is empty/);
   }
+  for (const machine of main) machine.kill();
   for (const mount of mounts) mount();
   for (const machine of main) machine.start();
   await untilServing(stage);
@@ -56,23 +61,16 @@ const quickElections = {
   'cluster-election-timeout-max-ms': 400,
 };
 
-/** By default, the standbys reach emptied founders before their first election. */
+/** The standbys reach emptied founders before their first election. */
 export const emptyFoundersMeetStandbys: Scenario = {
   settings: quickElections,
-  async play(stage) {
-    await startWithoutVolumes(stage, await Sites.create(stage));
-  },
+  play: (stage) => startWithoutVolumes(stage),
 };
 
-/** With `cluster.bootstrap = all`, they also wait for standbys that dial as seldom as in 1.3. */
+/** The founders also wait for standbys that need longer than an election. */
 export const emptyFoundersAwaitStandbys: Scenario = {
-  settings: { ...quickElections, 'cluster-bootstrap': 'all' },
-  async play(stage) {
-    stage.cluster.settings['cluster-election-timeout-min-ms'] = 4_000;
-    stage.cluster.settings['cluster-election-timeout-max-ms'] = 5_000;
-    const sites = await Sites.create(stage);
-    await startWithoutVolumes(stage, sites);
-  },
+  settings: quickElections,
+  play: (stage) => startWithoutVolumes(stage, 2_000),
 };
 
 export const emptyShardsAwaitStandbys: Scenario = {

@@ -45,7 +45,7 @@ const finalize = (stage: Stage, { address }: Machine) =>
 /** A new cluster has no release to go back to. */
 export const newClusterIsNotHeld: Scenario = {
   shards: 2,
-  settings: { ...manual, 'cluster-bootstrap': 'all' },
+  settings: manual,
   play: expectFinal,
 };
 

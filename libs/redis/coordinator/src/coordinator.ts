@@ -202,7 +202,7 @@ export class Coordinator implements LocalBatches {
 
   /** The clock for read indexes that this node confirms as leader, in Unix ms. */
   readStamp(): number {
-    return this.#components.consensus.isFrozen ? 0 : this.clocks.now();
+    return this.#components.consensus.isFrozen ? 0 : this.clocks.members.now();
   }
 
   /** Sets the known damage of the data on disk, or null. A node without peers then only reads. */

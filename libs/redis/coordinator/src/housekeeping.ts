@@ -82,7 +82,7 @@ export class Housekeeping {
     this.#checkIncarnation();
     if (!consensus.isLeader) return this.#host.enabling.askForLimits();
     largeCommands.abortLost(consensus.raft.status.peers);
-    if (consensus.suspension !== null) return;
+    if (consensus.suspension !== null || !clocks.members.isKnown) return;
     this.#host.enabling.refresh();
     this.#host.naming.refresh();
     if (consensus.isFrozen) return;

@@ -39,23 +39,27 @@ export class Clocks {
   }
 
   /**
-   * The time that this node as leader assigns to log entries and read indexes: an integer in Unix
-   * ms. It may go back.
+   * The time that this node as leader assigns to log entries: an integer in Unix ms. It may go
+   * back. Until the leader knows the members' time, it does not pass the log's clock.
    */
   now(): number {
-    return this.members.now();
+    const { consensus, keyspace } = this.#host;
+    const nowMs = this.members.now();
+    if (!consensus.isLeader || this.members.isKnown) return nowMs;
+    return Math.min(nowMs, keyspace.clock.appliedMs);
   }
 
-  /** The same time in Unix microseconds. */
+  /** The time of a batch, in Unix microseconds. */
   nowUs(): number {
     return this.members.nowUs();
   }
 
   /**
-   * The leader learns from it whether batches must wait because the log's clock is being set back.
+   * The leader learns from it whether batches must wait, because it lacks the clocks of a quorum or
+   * the log's clock is being set back.
    */
-  isLogBeingSet(): boolean {
-    return this.#log.isBeingSet();
+  isUnsettled(): boolean {
+    return !this.members.isKnown || this.#log.isBeingSet();
   }
 
   /**
@@ -101,7 +105,7 @@ export class Clocks {
       aheadMs: logAheadMs,
     }));
     // Batches trigger this themselves. Without batches, reads and expiry still depend on it.
-    if (this.#host.consensus.isLeader) this.isLogBeingSet();
+    if (this.#host.consensus.isLeader) this.isUnsettled();
   }
 
   #warnIf(event: string, isSo: boolean, fields: () => LogFields): void {

@@ -16,12 +16,96 @@ describe('the offset on which clocks agree', () => {
   });
 });
 
+describe('a leader that has just started', () => {
+  const trueMs = 1_800_000_000_000;
+  const hourMs = 3_600_000;
+
+  /** Member 1 leads. The state says how far its clock is ahead, and how old the log's clock is. */
+  function leaderOf(voters: number, errorMs: number, logAgeMs = 0) {
+    const state = { nowMs: 0, errorMs, appliedTerm: 2 };
+    const members = Array.from({ length: voters }, (_, i) => ({ id: `${i + 1}`, role: 'voter' }));
+    const host = {
+      clock: { now: () => state.nowMs },
+      wallClock: () => trueMs + state.nowMs + state.errorMs,
+      keyspace: { clock: { appliedMs: trueMs - logAgeMs } },
+      peers: { send: () => true },
+      consensus: {
+        node: '1',
+        isLeader: true,
+        isStandby: () => false,
+        raft: { membership: { members }, status: {}, term: 2, termAt: () => state.appliedTerm },
+      },
+    };
+    const clocks = new MemberClocks(host as unknown as MemberClocksHost);
+    return {
+      state,
+      /** How far the time that it assigns is ahead, or null while it assigns none. */
+      error: () => (clocks.isKnown ? clocks.now() - trueMs - state.nowMs : null),
+      hear(from: number, theirErrorMs: number, delayMs = 0) {
+        const askedMs = state.nowMs;
+        clocks.refresh();
+        state.nowMs += delayMs;
+        clocks.answered(`${from}`, { askedMs, unixMs: trueMs + askedMs + theirErrorMs });
+      },
+    };
+  }
+
+  it.each([
+    ['its clock is ahead', 3, hourMs, [0], 0],
+    ['its clock is behind', 3, -hourMs, [0], 0],
+    ["its peer's clock is ahead", 3, 0, [hourMs], 0],
+    ["its peer's clock is behind", 3, 0, [-hourMs], 0],
+    ['its clock is ahead after a day without entries', 3, hourMs, [0], 24 * hourMs],
+    ['its clock is ahead, with two voters', 2, hourMs, [0], 0],
+    ['two of five clocks are ahead', 5, hourMs, [hourMs, 0], 0],
+  ])('waits for a quorum, and finds the true time if %s', (_, voters, own, others, logAgeMs) => {
+    const leader = leaderOf(voters, own, logAgeMs);
+    for (const [i, errorMs] of others.entries()) {
+      expect(leader.error()).toBeNull();
+      leader.hear(i + 2, errorMs);
+    }
+    expect(leader.error()).toBe(0);
+    leader.state.nowMs += hourMs;
+    leader.state.errorMs *= 3;
+    expect(leader.error()).toBe(0);
+  });
+
+  it('waits for nobody if it is the only voter', () => {
+    expect(leaderOf(1, 0).error()).toBe(0);
+  });
+
+  it('waits for the replay of its log only if the clocks disagree', () => {
+    const errors = [0, -hourMs].map((errorMs) => {
+      const leader = leaderOf(3, errorMs);
+      leader.state.appliedTerm = 1;
+      leader.hear(2, 0);
+      return leader.error();
+    });
+    expect(errors).toEqual([0, null]);
+  });
+
+  it('follows a majority as soon as there is one', () => {
+    const leader = leaderOf(3, -hourMs, 24 * hourMs);
+    leader.hear(2, 0);
+    expect(leader.error()).toBe(-hourMs);
+    leader.hear(3, 0);
+    expect(leader.error()).toBe(0);
+  });
+
+  it.each([0, hourMs])('makes do with a slow answer if its clock is %i ms ahead', (errorMs) => {
+    const leader = leaderOf(3, errorMs, hourMs);
+    leader.hear(2, 0, 4_000);
+    expect(leader.error()).toBe(0);
+  });
+});
+
 describe('the time in microseconds', () => {
   /** The true time has microseconds, but the wall clock shows only its milliseconds. */
   function clocksAt(time: { us: number; stepMs: number }) {
     const host = {
       clock: { now: () => time.us / 1000 - 1_799_999_999_000.25 },
       wallClock: () => Math.floor(time.us / 1000) + time.stepMs,
+      keyspace: { clock: { appliedMs: 0 } },
       consensus: { raft: { membership: { members: [] } } },
     };
     return new MemberClocks(host as unknown as MemberClocksHost);
@@ -51,6 +135,7 @@ describe("the leader's time on a follower", () => {
     const host = {
       clock: { now: () => nowMs },
       wallClock: () => leaderMs + nowMs + skewMs,
+      keyspace: { clock: { appliedMs: 0 } },
       peers: { send: () => true },
       consensus: {
         node: '1',

@@ -7,14 +7,16 @@ import type { Message } from '../messages/catalog.ts';
 export const clockToleranceMs = 1_000;
 
 const askEveryMs = 1_000;
-/** An answer with a longer round trip is too imprecise. */
+/** An answer with a longer round trip is too imprecise for an agreement. */
 const roundTripMaxMs = 500;
+/** Up to this round trip, it is better than none, because writes wait for a quorum's clocks. */
+const roughRoundTripMaxMs = 5_000;
 /** Used while this node does not follow its own clock, because the agreed time may be outdated. */
 const askEveryInDoubtMs = roundTripMaxMs;
 /** A clock that moves by more than this against the monotonic clock causes a new comparison. */
 const stepMinMs = 100;
 
-export interface MemberClocksHost extends Host<'clock' | 'consensus' | 'peers'> {
+export interface MemberClocksHost extends Host<'clock' | 'consensus' | 'peers' | 'keyspace'> {
   /** Returns the time in Unix ms. */
   readonly wallClock: () => number;
 }
@@ -23,6 +25,9 @@ export interface MemberClocksHost extends Host<'clock' | 'consensus' | 'peers'> 
  * Compares the clocks of the members. As leader, this node assigns the time of its own clock to log
  * entries and read indexes, unless a majority agrees on another time. So a single wrong clock has
  * no effect in a cluster of three, even on the leader.
+ *
+ * Until a majority has agreed, it takes the voter's clock that is nearest to the log's. Every
+ * quorum has a right clock, and the log is in the past, so a clock that is ahead never wins.
  *
  * Each clock is stored as its offset from this node's monotonic clock. So the offsets of the others
  * stay valid when this node's own clock is stepped.
@@ -36,6 +41,10 @@ export class MemberClocks {
   #isAskingDue = true;
   /** Offset of the time on which a majority last agreed. Null before that. */
   #agreed: number | null = null;
+  /** Offsets of the voters' clocks. Empty until those of a quorum are known. */
+  #ofQuorum: readonly number[] = [];
+  /** The log's clock, and its offset when this node first saw it there. */
+  readonly #log = { appliedMs: 0, offset: 0 };
   /** Offset of this node's own clock when `#agreed` was determined. */
   #ownAtJudgement = -Infinity;
   /** Offset of the time that `nowUs` returned last. */
@@ -45,13 +54,24 @@ export class MemberClocks {
     this.#host = host;
   }
 
+  /** Whether this node knows enough clocks to move the log's clock as leader. */
+  get isKnown(): boolean {
+    if (this.#agreed !== null) return true;
+    const { clock, wallClock, consensus } = this.#host;
+    const { raft } = consensus;
+    this.#judge(wallClock() - clock.now());
+    if (this.#agreed !== null) return true;
+    // While the log is being replayed, its clock would favor a clock that is behind.
+    return this.#ofQuorum.length > 0 && raft.termAt(raft.status.appliedIndex) === raft.term;
+  }
+
   /** An integer in Unix ms. It may go back. */
   now(): number {
     const ownMs = this.#host.wallClock();
     const monotonicMs = this.#host.clock.now();
     const own = ownMs - monotonicMs;
     if (this.#isStepped(own)) this.#judge(own);
-    return Math.floor(this.#isRight(own) ? ownMs : (this.#agreed as number) + monotonicMs);
+    return Math.floor(this.#isRight(own) ? ownMs : (this.#reference() as number) + monotonicMs);
   }
 
   /**
@@ -91,14 +111,15 @@ export class MemberClocks {
   }
 
   /**
-   * How far this node's clock is ahead of the time on which a majority agrees, in ms. Without such
-   * a majority, it is compared with the leader's clock. Null while neither is known.
+   * How far this node's clock is ahead of the members' time, in ms. Without the clocks of a quorum,
+   * it is compared with the leader's clock. Null while neither is known.
    */
   get offsetMs(): number | null {
     const { clock, wallClock, consensus } = this.#host;
     const own = wallClock() - clock.now();
     this.#judge(own);
-    if (this.#agreed !== null) return own - this.#agreed;
+    const common = this.#reference();
+    if (common !== null) return own - common;
     const { leader, isLeader } = consensus;
     if (isLeader) return 0;
     const reference = leader === null ? undefined : this.#offsets.get(leader);
@@ -112,7 +133,8 @@ export class MemberClocks {
     this.nowUs();
     const nowMs = clock.now();
     const everyMs = this.#isRight(wallClock() - nowMs) ? askEveryMs : askEveryInDoubtMs;
-    if (!this.#isAskingDue && nowMs - this.#askedMs < everyMs) return;
+    const isDue = this.#isAskingDue || this.#reference() === null;
+    if (!isDue && nowMs - this.#askedMs < everyMs) return;
     this.#isAskingDue = false;
     this.#askedMs = nowMs;
     const ids = new Set(consensus.raft.membership.members.map(({ id }) => id));
@@ -135,17 +157,53 @@ export class MemberClocks {
   }
 
   answered(from: NodeId, { askedMs, unixMs: theirMs }: Message<'clockAnswer'>): void {
-    if (askedMs !== this.#askedMs) return;
     const nowMs = this.#host.clock.now();
-    if (nowMs - this.#askedMs > roundTripMaxMs || !Number.isFinite(theirMs)) return;
-    this.#offsets.set(from, theirMs - (this.#askedMs + nowMs) / 2);
-    this.#roundTripsMs.set(from, nowMs - this.#askedMs);
-    this.#judge(this.#host.wallClock() - nowMs);
+    const roundTripMs = nowMs - askedMs;
+    const isRough = roundTripMs > roundTripMaxMs;
+    if (this.#isPrecise(from) && (isRough || askedMs !== this.#askedMs)) return;
+    const isUsable = roundTripMs >= 0 && roundTripMs <= roughRoundTripMaxMs;
+    if (!isUsable || !Number.isFinite(theirMs)) return;
+    const own = this.#host.wallClock() - nowMs;
+    // A rough answer contradicts this node's clock only as far as the delay cannot explain it.
+    const offset = isRough
+      ? Math.min(Math.max(own, theirMs - nowMs), theirMs - askedMs)
+      : theirMs - (askedMs + nowMs) / 2;
+    this.#offsets.set(from, offset);
+    this.#roundTripsMs.set(from, roundTripMs);
+    this.#judge(own);
+  }
+
+  #isPrecise(member: NodeId): boolean {
+    return (this.#roundTripsMs.get(member) ?? Infinity) <= roundTripMaxMs;
+  }
+
+  /** Offset of the members' time. Null until the clocks of a quorum are known. */
+  #reference(): number | null {
+    if (this.#agreed !== null) return this.#agreed;
+    const log = this.#logOffset();
+    let nearest: number | null = null;
+    for (const offset of this.#ofQuorum) {
+      if (nearest === null || Math.abs(offset - log) < Math.abs(nearest - log)) nearest = offset;
+    }
+    return nearest;
+  }
+
+  /** The log's clock stands while nobody writes, which must not favor a clock that is behind. */
+  #logOffset(): number {
+    const { clock, keyspace } = this.#host;
+    const { appliedMs } = keyspace.clock;
+    const log = this.#log;
+    if (appliedMs !== log.appliedMs) {
+      log.appliedMs = appliedMs;
+      log.offset = appliedMs - clock.now();
+    }
+    return log.offset;
   }
 
   /** @param own offset of this node's own clock */
   #isRight(own: number): boolean {
-    return this.#agreed === null || Math.abs(own - this.#agreed) <= clockToleranceMs;
+    const reference = this.#reference();
+    return reference === null || Math.abs(own - reference) <= clockToleranceMs;
   }
 
   #isStepped(own: number): boolean {
@@ -159,8 +217,16 @@ export class MemberClocks {
     const { node, raft } = consensus;
     // With three standbys, neither site would have a majority while the link between them is down.
     const members = raft.membership.members.filter(({ id }) => !consensus.isStandby(id));
-    const offsets = members.map(({ id }) => (id === node ? own : (this.#offsets.get(id) ?? null)));
+    const offsetOf = (id: NodeId) => (id === node ? own : (this.#offsets.get(id) ?? null));
+    const voters = members.filter(({ role }) => role === 'voter');
+    const known = voters.flatMap(({ id }) => offsetOf(id) ?? []);
+    this.#ofQuorum = 2 * known.length > voters.length ? known : [];
     this.#ownAtJudgement = own;
+    // A founder that receives its log again is the only member in the first entries.
+    if (members.length === 1 && !consensus.isLeader) return;
+    const offsets = members.map(({ id }) =>
+      id === node || this.#isPrecise(id) ? offsetOf(id) : null,
+    );
     // Keep the last agreement until a majority agrees on another time, because the loss of a peer
     // must not make a wrong clock count as right.
     this.#agreed = agreedOffset(offsets, clockToleranceMs) ?? this.#agreed;

@@ -15,7 +15,7 @@ const batch = (sequence: number, incarnation = 1): Buffer =>
 
 describe('LeaderIntake', () => {
   const intake = (applied = new AppliedSequences()): LeaderIntake =>
-    new LeaderIntake({ nowUs: () => 1_000_000, isLogBeingSet: () => false }, () => 0.5, applied);
+    new LeaderIntake({ nowUs: () => 1_000_000, isUnsettled: () => false }, () => 0.5, applied);
 
   it('appends each batch once per term, and none before its predecessor', () => {
     const one = intake();

@@ -13,8 +13,8 @@ export type IntakeResult = 'appended' | 'duplicate' | 'gap' | 'notLeader' | 'ove
 export interface LeaderClock {
   /** An integer in Unix microseconds. It may go back. */
   nowUs(): number;
-  /** Whether batches must wait because the log's clock is being set back to this one. */
-  isLogBeingSet(): boolean;
+  /** Whether batches must wait because the time is unknown, or the log's is being set back. */
+  isUnsettled(): boolean;
 }
 
 /** What the leader does around a batch that may run a script. */
@@ -62,7 +62,7 @@ export class LeaderIntake {
     const applied = this.#applied.lastSequence(batch.node, batch.incarnation);
     const verdict = this.#appended.verdict(batch, applied);
     if (verdict === 'duplicate' || verdict === 'gap') return verdict;
-    if (this.#clock.isLogBeingSet()) return 'overloaded';
+    if (this.#clock.isUnsettled()) return 'overloaded';
     if (!this.admits(batch)) return 'overloaded';
     if (mayRunScript && this.scripts?.prepare() === false) return 'overloaded';
     this.beforeAppend();

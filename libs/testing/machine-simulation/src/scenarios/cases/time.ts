@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { replyOf } from '../../clients/call.ts';
 import { checkTimeAdvances, timedCall, timedRead } from '../../workloads/deadlines/script-time.ts';
+import { Operator } from '../../operator/operator.ts';
 import { castOf, clientAt, expectReply, restartFromCheckpoint } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
@@ -49,6 +50,51 @@ export const clockWasAhead: Scenario = {
     await expectReply(client, 'SET key value PX 500', 'OK');
     await stage.scheduler.sleep(1_000);
     await expectReply(client, 'GET key', null);
+  },
+};
+
+/** A member is down, and another restarts with a wrong clock and leads. Keys keep their TTL. */
+const wrongClockLeads = (stepMs: number): Scenario => ({
+  async play(stage, { leader, follower, third }) {
+    const { machine } = follower;
+    await expectReply(await clientAt(stage, leader), 'SET session x EX 600', 'OK');
+    third.machine.kill();
+    machine.kill();
+    machine.clock.stepMs = stepMs;
+    machine.start();
+    await castOf(stage);
+    await new Operator(stage).transfer(0, machine);
+    const client = await clientAt(stage, (await castOf(stage)).leader);
+    await expectReply(client, 'SET other x EX 600', 'OK');
+    machine.clock.correct();
+    await stage.scheduler.sleep(2_000);
+    for (const key of ['session', 'other']) {
+      const ttl = Number(await client.demand(['TTL', key]));
+      assert.ok(ttl > 570 && ttl < 600, `the TTL of ${key} is ${ttl}`);
+    }
+  },
+});
+export const clockAheadLeads = wrongClockLeads(3_600_000);
+export const clockBehindLeads = wrongClockLeads(-3_600_000);
+
+/** A leader whose clock is ahead has a write before any other member has told it the time. */
+export const clocksComeLate: Scenario = {
+  async play(stage, { leader, follower, third }) {
+    const { machine } = follower;
+    await expectReply(await clientAt(stage, leader), 'SET session x EX 600', 'OK');
+    third.machine.kill();
+    const { members } = leader.server?.components.coordinator.clocks ?? assert.fail();
+    const answer = members.questioned.bind(members);
+    members.questioned = () => undefined;
+    machine.kill();
+    machine.clock.stepMs = 3_600_000;
+    machine.start();
+    await castOf(stage);
+    await new Operator(stage).transfer(0, machine);
+    const client = await clientAt(stage, leader);
+    stage.scheduler.after(500, () => (members.questioned = answer));
+    await expectReply(client, 'SET other x', 'OK');
+    await expectReply(client, 'GET session', 'x');
   },
 };
 

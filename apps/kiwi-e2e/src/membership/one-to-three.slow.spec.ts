@@ -18,7 +18,7 @@ const manual = readFileSync(join(root, 'docs/operating/members.md'), 'utf8');
 const section = /^## From one node to three$[^]*?^## /m.exec(manual)?.[0] ?? '';
 const [alone = '', first = '', second = '', third = '', members = '', ...later] =
   section.match(/(?<=^ {4}kiwi ).*/gm) ?? [];
-const [rebalance = '', firstAgain = '', ...untested] = later;
+const [firstAgain = '', ...untested] = later;
 
 let parent = '';
 let ports: number[] = [];
@@ -94,8 +94,13 @@ it.each([
 
     const others = [start(2, second, flags), start(3, third, flags)];
     for (const node of others) await node.replies('MGET a b', '1,2');
-    if (shards > 1) expect(await runKiwi(...wordsOf(rebalance))).toMatchObject({ code: 0 });
-    else {
+    if (shards > 1) {
+      // A machine is ready once it has its copies.
+      for (const { port } of others) {
+        const isReady = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok;
+        await waitUntil('the new machine is ready', isReady, 60_000);
+      }
+    } else {
       const shown = async () => (await runKiwi(...wordsOf(members))).output;
       await waitUntil('three voters', async () => !(await shown()).includes('learner'));
     }

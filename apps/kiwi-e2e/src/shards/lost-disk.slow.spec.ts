@@ -13,7 +13,7 @@ it('a machine that has lost its disk, and with it the list of machines, is rebui
   await waitUntil('each founder leads a shard', areSpread, 60_000);
   const third = await launchMachine(cluster, 3, [...flags, '--cluster-join=']);
   await waitUntil('it is added', () => operate(first, 'add', `127.0.0.1:${third.port}`), 60_000);
-  await operate(first, 'rebalance');
+  await third.ready(60_000);
   for (const shard of [0, 1]) await ask(third, 'SET', keyOfShard(shard, 2, 'key'), 'v');
 
   await third.kill();

@@ -35,7 +35,7 @@ afterAll(async () => {
   await cluster.destroy();
 });
 
-it('kiwi doctor and a dry run say that a new machine has nothing yet', async () => {
+it('kiwi doctor and a dry run say that the machines are unevenly loaded', async () => {
   await expect(operate(second, 'doctor')).rejects.toThrow('Run "kiwi rebalance"');
   expect(await operate(second, 'rebalance', '--dry-run')).toBe(
     'Shard 0: from machine 1 to machine 2\n',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { freePorts, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
 import { Connections } from './connections.ts';
-import { layoutOf, operate } from './machines.ts';
+import { layoutOf } from './machines.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'kiwi-e2e-'));
 const connections = new Connections();
@@ -36,7 +36,6 @@ async function launch(): Promise<[KiwiProcess, KiwiProcess]> {
 
 it('a cluster that grew by joining serves again after all its addresses have changed', async () => {
   const [founder] = await launch();
-  await operate(founder, 'rebalance');
   expect((await layoutOf(founder)).shards.map(({ members }) => members.length)).toEqual([2, 2]);
   const before = await connections.open(founder.port);
   for (const key of ['a', 'b']) await before('SET', key, '1');

@@ -44,7 +44,6 @@ export class TwoSites {
       for (const node of site) node.launch();
       await Promise.all(site.map((node) => node.ready(90_000)));
     }
-    if (this.#shards > 1) await this.kiwi('rebalance');
   }
 
   /** Runs a command against the first node. @throws Error with its output if it fails */

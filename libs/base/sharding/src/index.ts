@@ -76,3 +76,5 @@ export type { SlotRanges } from './slot-ranges.ts';
 export { isPinnedBySetting, SlotTable, tableOf } from './slot-table.ts';
 export { allShards, shardOfSlot, shardsMax, slotsOf } from './slots.ts';
 export type { Shard, SlotRange } from './slots.ts';
+export { missingCopy } from './missing-copies.ts';
+export type { MissingCopy } from './missing-copies.ts';

@@ -52,6 +52,14 @@ export class Placement {
     return best;
   }
 
+  /** The machines that may take a voter which the shard lacks, the least loaded first. */
+  takersOf(shard: number): number[] {
+    const takers = [...this.#machines.keys()].filter(
+      (to) => this.#gainOf({ shard, from: null, to }) > 0,
+    );
+    return takers.sort((a, b) => this.#loadOf(a) - this.#loadOf(b));
+  }
+
   apply({ shard, from, to }: Move): void {
     this.voters[shard] = [...(this.voters[shard] ?? []).filter((one) => one !== from), to];
     if (from !== null) this.#count(from, -1);

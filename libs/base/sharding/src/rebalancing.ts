@@ -70,11 +70,12 @@ export function nextStandbyStep(
 }
 
 /** Whether a member is a learner only until its move ends. */
-function isMoving(map: ClusterMap, { id, isVoter }: ShardMember): boolean {
+export function isMoving(map: ClusterMap, { id, isVoter }: ShardMember): boolean {
   return !isVoter && !isStandby(map, machineOf(id));
 }
 
-function addition(map: ClusterMap, move: Move): RebalancingStep {
+/** The first step of a move. */
+export function addition(map: ClusterMap, move: Move): RebalancingStep {
   const { members: basis, removed, generation } = map.shards[move.shard] as ShardRecord;
   const member = memberIdOn(move.to, removed, generation);
   return { shard: move.shard, type: 'add', member, replaced: null, basis };

@@ -85,6 +85,10 @@ export class ShardLeader {
     const id = String(step.member);
     await this.#checkProcess(step);
     const members = this.#checkMembers(step);
+    // A machine that was removed while it was down asks for copies until it learns that.
+    const isGain = step.type === 'add' || step.type === 'promote';
+    if (isGain && this.#peers.machine(machineOf(step.member)).isLeaving)
+      throw new Error(`machine ${machineOf(step.member)} is being removed`);
     if (step.type === 'add') await this.#freeAddress(machineOf(step.member));
     const demote = step.replaced === null ? [] : [String(step.replaced)];
     if (demote.includes(raft.status.id) && members.filter(({ isVoter }) => isVoter).length > 1) {

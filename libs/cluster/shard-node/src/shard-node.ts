@@ -12,6 +12,7 @@ import {
   isGone,
   isPinnedBySetting,
   machineOf,
+  standbysOf,
   switchStep,
   tableOf,
   votersOf,
@@ -30,6 +31,7 @@ import { CatalogCopies } from './copies/catalog-copies.ts';
 import { FeedCopies } from './copies/feed-copies.ts';
 import { LibraryCopies } from './copies/library-copies.ts';
 import { ShardCopies } from './copies/shard-copies.ts';
+import { CopyTaker } from './copy-taker.ts';
 import { describe } from './describe.ts';
 import { serveFeeds } from './feeds/feed-calls.ts';
 import { FeedMoves } from './feeds/feed-moves.ts';
@@ -92,6 +94,7 @@ export class ShardNode implements ShardNetwork {
   readonly copies: ShardCopies;
   readonly catalogCopies: CatalogCopies;
   readonly #moves: SlotService;
+  readonly #taker: CopyTaker;
   readonly memory: MachineMemory;
   readonly capacity: ShardCapacity;
   readonly admin: MachineAdmin;
@@ -189,6 +192,7 @@ export class ShardNode implements ShardNetwork {
     const kinds = [this.catalogCopies, new LibraryCopies(this), new FeedCopies(this, logger)];
     this.copies = new ShardCopies(this, clock, kinds);
     this.slots.onChanged(() => this.routing.tableChanged());
+    this.#taker = new CopyTaker(this.peers, logger, clock);
     this.admin = new MachineAdmin(shard, this.peers, clock);
     this.resharding = new ClusterResharding(this, clock, moveLimits.heavyBytes);
     this.machineReadiness = new MachineReadiness(
@@ -326,6 +330,7 @@ export class ShardNode implements ShardNetwork {
     this.copies.tick();
     this.resharding.tick();
     this.#member?.leader.tick();
+    this.#taker.tick();
     this.#components.pinning.changer.tick();
   }
 
@@ -418,9 +423,20 @@ export class ShardNode implements ShardNetwork {
     if (leaderless >= 0) return notReady(`shard ${leaderless} has no leader yet`);
     if (!this.users.areKnown)
       return notReady('shard 0, which keeps the users, has not answered yet');
-    // A voter that has not caught up can forward, but its shard cannot spare another voter yet.
-    const isVoter = votersOf(this.peers.recordOf(this.index)).includes(this.machine);
-    return this.isServing || isVoter ? null : { ok: true, reason: null };
+    const { obstacle } = this.#taker;
+    if (obstacle !== null && this.index < this.count) return notReady(obstacle);
+    // A member that has not caught up can forward, but its shard cannot spare another one yet.
+    return this.isServing || this.#isNeeded ? null : { ok: true, reason: null };
+  }
+
+  /** Whether the shard counts on the copy of this machine. In a move, it has a standby to spare. */
+  get #isNeeded(): boolean {
+    const { map, machine, index } = this;
+    const record = this.peers.recordOf(index);
+    if (votersOf(record).includes(machine)) return true;
+    const standbys = standbysOf(map, record);
+    const isInUse = index < this.count && !this.isLeaving;
+    return isInUse && standbys.includes(machine) && standbys.length <= map.replicas;
   }
 
   get #description() {

@@ -16,10 +16,8 @@ import {
 import type { ClusterMap, SlotRanges } from '@kiwi/sharding';
 import { unfinishedAdoption } from './machine-admin.ts';
 import { rebalancingShortfall } from './capacity/machine-fit.ts';
-import { takeStep } from './take-step.ts';
+import { stepTimeoutMs, takeStep } from './take-step.ts';
 import type { ShardPeers } from './shard-peers.ts';
-
-const stepTimeoutMs = 15_000;
 
 /** The HTTP routes that only a cluster with shards has. */
 export function shardRoutes(peers: ShardPeers): readonly AdminRoute[] {

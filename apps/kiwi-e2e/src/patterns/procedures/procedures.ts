@@ -40,7 +40,6 @@ export async function switchOverAndBack(site: Site): Promise<void> {
   const standby = await preparedMachine(cluster, 4, flags);
   try {
     await site.start([standby]);
-    if (setup.shards > 1) await operate(first, 'rebalance');
     await site.withClientsAt(first, async () => {
       for (const voters of ['4', '1,2,3']) await operate(first, 'switchover', voters);
     });

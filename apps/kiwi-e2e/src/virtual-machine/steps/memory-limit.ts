@@ -46,8 +46,6 @@ async function useAllMemory(guest: Guest, flags: string): Promise<string> {
     `${flags} --cluster-join ${first} --cluster-announce-host ${hostOf(second)}`,
   );
   await untilReady(guest, second);
-  // A machine that joins a cluster with shards holds none of them at first.
-  if (flags === variants.shards) await guest.run('docker exec limited-1 kiwi rebalance');
   ok((await metricOf(guest, second, 'kiwi_snapshots_installed_total')) > 0);
   const keys = await guest.run(`${redisCli(second)} DBSIZE`);
 

@@ -162,6 +162,8 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The file `mixed-calls` could not be read or written. After a restart, `kiwi reshard` knows fewer of the calls that mix slots.',
       cluster_map_not_saved:
         '`shards.json` could not be written. The machine keeps the map in memory.',
+      shard_copy_refused:
+        'A shard has too few copies, and this machine lacks the memory to take one. It is not ready, and keeps trying.',
       feed_part_dropped:
         'The shard has dropped its records of a feed that shard 0 lacks or has with another filter, as after a FEED DROP that failed midway in release 1.1.',
     },

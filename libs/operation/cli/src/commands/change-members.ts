@@ -22,7 +22,7 @@ export async function addMember(target: Target, address: string, print: Print): 
   const role = added.becomes === 'standby' ? ' as a standby.' : '. It votes once it has the log.';
   const text =
     added.next === 'rebalance'
-      ? `Machine ${added.node_id} (${address}) was added. "kiwi rebalance" moves shards to it.`
+      ? `Machine ${added.node_id} (${address}) was added. It takes the copies that shards lack, and "kiwi rebalance" evens out the load.`
       : `Member ${added.node_id} (${address}) was added${role}`;
   print(added, () => text);
 }

@@ -91,7 +91,7 @@ async function storedIdOf(volume: string): Promise<number | null> {
   throw new CliError(`${volume} has the data of the members ${ids.join(', ')}. Keep only one.`);
 }
 
-/** Waits until a new pod has joined, and gives it its share of the shards. */
+/** Waits until a new pod has joined, and moves copies to it from the pods that have more. */
 export async function settlePod(founders: readonly Target[], ordinal: number, log: Output) {
   for (; ; await pause(retryMs)) {
     const [roster] = await askPods(founders);

@@ -4,7 +4,7 @@ import type { ReshardProgress } from '@kiwi/sharding';
 import { machineOf } from '@kiwi/sharding';
 import { isRunning } from './change-text.ts';
 import type { ShardLayout } from './shard-layout.ts';
-import { summarize } from './shard-summary.ts';
+import { lacksCopies, summarize } from './shard-summary.ts';
 import type { ClusterSummary } from './shard-summary.ts';
 import { hotShardsOf, sizeFindings, stoppedFinding } from './share-rules.ts';
 import type { SlotReport } from './large-slots.ts';
@@ -68,8 +68,20 @@ function healthOf(
   };
 }
 
-function balanceFindings({ copies, moves }: ClusterSummary): Finding[] {
+function balanceFindings({ shards, copies, moves }: ClusterSummary): Finding[] {
   const unbalanced = { code: 'unbalanced', severity: 'warning' } as const;
+  const short = shards.map(({ shard }) => shard).filter((shard) => lacksCopies({ moves }, shard));
+  if (short.length > 0) {
+    return [
+      {
+        ...unbalanced,
+        what: `Shard ${short.join(', ')}: some copies do not exist yet.`,
+        why: 'The cluster tolerates fewer failures than its machines suggest.',
+        advice:
+          'The new machines take them by themselves. If this persists, their /readyz says why.',
+      },
+    ];
+  }
   if (copies.length > 0) {
     return copies.map(({ shard, machine }) => ({
       ...unbalanced,
@@ -83,7 +95,7 @@ function balanceFindings({ copies, moves }: ClusterSummary): Finding[] {
     {
       ...unbalanced,
       what: 'The shards need rebalancing.',
-      why: 'Some have too few replicas or several in one zone, or the machines are unevenly loaded.',
+      why: 'Some have several replicas in one zone or one on a leaving machine, or the machines are unevenly loaded.',
       advice: 'Run "kiwi rebalance". With --dry-run, it shows what would move.',
     },
   ];

@@ -65,7 +65,7 @@ export function summarize(
     const copy = leader?.metrics ?? voters.find(({ metrics }) => metrics !== null)?.metrics;
     return {
       shard,
-      state,
+      state: state === 'ok' && lacksCopies(layout, shard) ? 'degraded' : state,
       leader: leader?.machine ?? null,
       voters: voters.length || members.filter(({ role }) => role === 'voter').length,
       voters_alive: alive,
@@ -88,6 +88,11 @@ export function summarize(
   const processes = views.flatMap((view) => view.processes);
   const { machines, moves } = layout;
   return { shards, machines: machines.length, processes, copies, moves, resharding };
+}
+
+/** Whether there is a machine for a voter or a standby that the shard lacks. */
+export function lacksCopies({ moves }: Pick<ShardLayout, 'moves'>, shard: number): boolean {
+  return moves.some((move) => move.shard === shard && move.from === null);
 }
 
 function totalsOf({ shards, processes }: ClusterSummary) {

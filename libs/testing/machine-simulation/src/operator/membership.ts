@@ -14,6 +14,23 @@ export function isMember({ cluster }: Stage, { id }: Machine): boolean | null {
   return isFound;
 }
 
+/** Names a shard that has too few members at the machine's site, and none on the machine. */
+export function copyMissingOn({ cluster }: Stage, { id, name }: Machine): string | null {
+  for (let shard = 0; cluster.hasShards && shard < cluster.groups; shard++) {
+    const { raft, shard: node } = cluster.leaderOf(shard)?.server?.components ?? {};
+    if (!raft || !node) return `shard ${shard} has no leader`;
+    const isAtStandby = node.peers.isAtStandby(id);
+    const holders = raft.membership.members
+      .filter((one) =>
+        isAtStandby ? node.peers.isAtStandby(Number(one.id)) : one.role === 'voter',
+      )
+      .map((one) => machineOf(Number(one.id)));
+    if (holders.length < node.map.replicas && !holders.includes(id))
+      return `${name} has not taken a copy of shard ${shard}`;
+  }
+  return null;
+}
+
 /**
  * Says why the cluster does not consist of exactly these machines yet. With null, all members are
  * voters or standbys at their present addresses, and every process knows that.

@@ -5,7 +5,7 @@ import { recoveryMsOf } from '../stage/waiting.ts';
 import { Violation } from '../violation.ts';
 import { AdminClient } from './admin-client.ts';
 import type { Answer, Change } from './admin-client.ts';
-import { isMember, unsettled } from './membership.ts';
+import { copyMissingOn, isMember, unsettled } from './membership.ts';
 
 const retryMs = 200;
 const attended = new WeakSet<Cluster>();
@@ -65,7 +65,13 @@ export class Operator {
     } as const;
     if (isWaiting) await this.#changeUntil(change, machine, true);
     else await this.until(() => (this.#isKnown(machine) ? null : `${machine.name} has not joined`));
+    await this.untilCopiedTo(machine);
     return machine;
+  }
+
+  /** Only waits: a machine takes the copies that shards lack by itself. */
+  untilCopiedTo(machine: Machine): Promise<void> {
+    return this.until(() => copyMissingOn(this.#stage, machine));
   }
 
   /** Removes machines, dead or alive, and moves their shards away. */

@@ -127,11 +127,10 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
     'promotes a member that the data have outgrown only when they fit again',
     onOneMachine(shards, 2 ** 31, async (stage) => {
       const machine = await newMachine(stage, small);
-      // Without shards, only a slow disk keeps it from being promoted at once.
-      if (shards === 1) machine.disk.stall(4_000);
+      // Only a slow disk keeps it from being promoted at once.
+      machine.disk.stall(4_000);
       expect((await post(stage, '/cluster/join', { address: machine.address })).kind).toBe('done');
       await stage.scheduler.sleep(1_000);
-      if (shards > 1) await post(stage, '/cluster/rebalance');
       await store(stage, 6);
       await stage.scheduler.sleep(8_000);
       const promotion = { addVoters: [], addLearners: [], promote: [2], demote: [], remove: [] };
@@ -142,7 +141,13 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
           bothSizes,
         );
       expect(rolesOf(stage)).toEqual(['voter', 'learner']);
+      if (shards > 1) {
+        const { shard } =
+          machine.processes.find((one) => one.shard === 0)?.server?.components ?? {};
+        expect(shard?.readiness()?.reason).toMatch(bothSizes);
+      }
       await send(stage, 'FLUSHALL');
+      await new Operator(stage).untilCopiedTo(machine);
       await new Operator(stage).settle();
       expect(rolesOf(stage)).toEqual(['voter', 'voter']);
     }),

@@ -43,6 +43,7 @@ export class Sites {
       scheduler.after(lookMs, look);
     };
     look();
+    for (const machine of standby) await sites.#operator.untilCopiedTo(machine);
     await sites.settle();
     await untilServing(stage);
     return sites;

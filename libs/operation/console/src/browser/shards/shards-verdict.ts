@@ -29,7 +29,8 @@ function changeIn({ machines, resharding, moves: [move, ...later] }: ShardsUpdat
     const detail = 'Reads and writes continue. “kiwi reshard” shows the time that is left.';
     return changing(`The cluster is changing ${fromTo(resharding)}`, detail);
   }
-  if (move === undefined || move.stage === 'planned') return null;
+  // A copy that a shard lacks begins by itself.
+  if (move === undefined || (move.stage === 'planned' && move.from !== null)) return null;
   const rest = later.length === 0 ? '' : ` ${plural(later.length, 'more move')} to go.`;
   return changing(titleOf(move), `Every shard has a leader, and reads and writes continue.${rest}`);
 }

@@ -1,4 +1,5 @@
 import * as checkpoints from '../../scenarios/cases/checkpoints.ts';
+import * as growth from '../../scenarios/cases/growth.ts';
 import * as members from '../../scenarios/cases/members.ts';
 import * as preference from '../../scenarios/cases/preference.ts';
 import * as zones from '../../scenarios/cases/zones.ts';
@@ -145,6 +146,30 @@ export const memberMutants: readonly Mutant[] = [
     file: 'libs/raft/raft-core/src/node/message-guard.ts',
     find: "const isLeading = this.#core.role === 'leader' &&",
     replace: 'const isLeading =',
+  },
+  {
+    name: 'members-ready-without-copy',
+    mistake: 'A new machine is ready before it has the copies that its shards lack.',
+    scenario: growth.oneGrowsToThree,
+    file: 'libs/cluster/shard-node/src/copy-taker.ts',
+    find: 'if (this.#copy === null) return null;',
+    replace: 'if (this.#copy !== undefined) return null;',
+  },
+  {
+    name: 'members-dead-learner-counts',
+    mistake: 'A shard waits for the copy on a dead machine, although others could take it.',
+    scenario: growth.joinerDies,
+    file: 'libs/base/sharding/src/missing-copies.ts',
+    find: "one.health !== 'down'",
+    replace: 'true',
+  },
+  {
+    name: 'members-one-copy-too-many',
+    mistake: 'A shard takes more voters than the cluster is to have copies.',
+    scenario: growth.growthDuringChanges,
+    file: 'libs/base/sharding/src/placement.ts',
+    find: 'voters.length < this.#map.replicas ?',
+    replace: 'voters.length <= this.#map.replicas ?',
   },
   {
     name: 'members-zones-ignored',

@@ -25,7 +25,7 @@ export const standbysStayLearners: Scenario = {
   },
 };
 
-/** Rebalancing gives each shard its standbys, and a switchover and its reverse change the roles. */
+/** Each shard gets its standbys, and a switchover and its reverse change the roles. */
 export const shardsSwitchOver: Scenario = {
   shards: 2,
   machines: 1,

@@ -5,7 +5,7 @@ import type { Question } from './stored-state.ts';
 export type Variables = Readonly<Record<string, string>>;
 
 /** The variables for processes of Node.js whose common wall clock runs on from this time. */
-function clockAt(time: string): Variables {
+export function clockAt(time: string): Variables {
   const code = `
     const real = Date.now;
     Date.now = () => real() + ${Date.parse(time) - Date.now()};

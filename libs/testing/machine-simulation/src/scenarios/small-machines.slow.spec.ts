@@ -128,8 +128,11 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
     onOneMachine(shards, 2 ** 31, async (stage) => {
       const machine = await newMachine(stage, small);
       // Only a slow disk keeps it from being promoted at once.
-      machine.disk.stall(4_000);
+      if (shards === 1) machine.disk.stall(4_000);
       expect((await post(stage, '/cluster/join', { address: machine.address })).kind).toBe('done');
+      // With shards, a machine needs its disk before it can become a learner.
+      while (rolesOf(stage).length < 2) await stage.scheduler.sleep(1);
+      if (shards > 1) machine.disk.stall(4_000);
       await stage.scheduler.sleep(1_000);
       await store(stage, 6);
       await stage.scheduler.sleep(8_000);

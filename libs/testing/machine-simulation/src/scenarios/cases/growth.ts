@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { SimulatedClient } from '../../clients/simulated-client.ts';
 import type { Machine } from '../../machines/machine.ts';
 import { copyMissingOn } from '../../operator/membership.ts';
 import { Operator } from '../../operator/operator.ts';
@@ -23,7 +24,7 @@ const membersOf = ({ cluster }: Stage, shard: number) =>
 export const oneGrowsToThree: Scenario = {
   ...alone,
   async play(stage, { leader }) {
-    const write = async (client: Awaited<ReturnType<typeof clientAt>>, count: number) => {
+    const write = async (client: SimulatedClient, count: number) => {
       for (const shard of [0, 1] as const) await expectReply(client, `INCR ${keyOf(shard)}`, count);
     };
     await write(await clientAt(stage, leader), 1);

@@ -131,7 +131,7 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
       if (shards === 1) machine.disk.stall(4_000);
       expect((await post(stage, '/cluster/join', { address: machine.address })).kind).toBe('done');
       // With shards, a machine needs its disk before it can become a learner.
-      while (rolesOf(stage).length < 2) await stage.scheduler.sleep(1);
+      while (rolesOf(stage)?.length !== 2) await stage.scheduler.sleep(1);
       if (shards > 1) machine.disk.stall(4_000);
       await stage.scheduler.sleep(1_000);
       await store(stage, 6);

@@ -4,6 +4,14 @@ export { FileTree, systemError } from './file-tree.ts';
 export type { Folder } from './file-tree.ts';
 export { MemoryFileSystem, partsOf } from './memory-file-system.ts';
 export type { FileContent, MemoryFile } from './memory-file-system.ts';
-export { createDirectory, readFully, syncDirectory, withFile } from './real-files.ts';
+export {
+  createDirectory,
+  createPrivateFile,
+  makePrivate,
+  privateFileMode,
+  readFully,
+  syncDirectory,
+  withFile,
+} from './real-files.ts';
 export { ScriptedCalls } from './system-calls.ts';
 export type { CallKind, DiskFault, SystemCalls } from './system-calls.ts';

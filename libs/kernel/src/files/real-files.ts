@@ -1,7 +1,23 @@
-import { mkdir, open } from 'node:fs/promises';
+import { chmod, mkdir, open, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { completeFileHandles } from './file-handles.ts';
+
+/** Files hold data and password hashes, so only their owner may read them, whatever the umask. */
+export const privateFileMode = 0o600;
+const privateDirectoryMode = 0o700;
+
+/** Replaces a file of this name, which would otherwise keep its mode and its readers. */
+export async function createPrivateFile(path: string): Promise<FileHandle> {
+  await rm(path, { force: true });
+  return open(path, 'wx', privateFileMode);
+}
+
+/** Takes the permissions for a directory from everybody but its owner. */
+export async function makePrivate(directory: string): Promise<void> {
+  const { mode } = await stat(directory);
+  if ((mode & 0o077) !== 0) await chmod(directory, privateDirectoryMode);
+}
 
 /** Closes the file after its use, however that ends. */
 export async function withFile<T>(
@@ -22,10 +38,10 @@ export async function syncDirectory(directory: string): Promise<void> {
   return withFile(open(directory, 'r'), (file) => file.sync());
 }
 
-/** Creates the directory and its parents durably. An existing one is left as it is. */
+/** Creates the directory and its parents, private and durable. An existing one stays as it is. */
 export async function createDirectory(directory: string): Promise<void> {
   await completeFileHandles();
-  const first = await mkdir(directory, { recursive: true });
+  const first = await mkdir(directory, { recursive: true, mode: privateDirectoryMode });
   if (first === undefined) return;
   const firstBytes = resolve(first).length;
   // A new directory is a new name in its parent, which must be synced too.

@@ -12,11 +12,11 @@ import {
   writeSync,
 } from 'node:fs';
 import type { StatsFs } from 'node:fs';
-import { chmod, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { nodeFileSystem } from '@kiwi/checkpoint-storage';
 import type { ScratchFile } from '@kiwi/kernel';
-import { partsOf, syncDirectory, withFile } from '@kiwi/kernel/files';
+import { makePrivate, partsOf, privateFileMode, syncDirectory, withFile } from '@kiwi/kernel/files';
 import type { FileContent } from '@kiwi/kernel/files';
 import {
   LevelLogStorage,
@@ -26,8 +26,6 @@ import {
 } from '@kiwi/log-storage';
 import type { Disk, DiskSpace, LogOptions, NodeLog, ReplaceOptions } from './disk.ts';
 
-/** Files contain data and password hashes. */
-const ownerOnly = 0o600;
 const mebibyte = 1024 * 1024;
 
 /** The file system of this machine. */
@@ -58,7 +56,7 @@ async function replaceFile(
 ): Promise<void> {
   // With one writer the name is fixed, so that the next attempt replaces what a crash has left.
   const temporary = isShared ? `${path}.${process.pid}.tmp` : `${path}.tmp`;
-  const mode = isShared ? (await stat(path)).mode & 0o777 : ownerOnly;
+  const mode = isShared ? (await stat(path)).mode & 0o777 : privateFileMode;
   try {
     await withFile(open(temporary, 'w', mode), async (file) => {
       // The umask may have removed permissions.
@@ -76,7 +74,7 @@ async function replaceFile(
 
 /** The name exists only for a moment. If a crash leaves it, the next call takes it over. */
 function openScratch(path: string): ScratchFile {
-  const file = openSync(path, 'w+', ownerOnly);
+  const file = openSync(path, 'w+', privateFileMode);
   try {
     rmSync(path);
   } catch (error) {
@@ -99,7 +97,7 @@ function openScratch(path: string): ScratchFile {
 
 /** Neither a hole nor zeros would take space on every file system. */
 function resize(path: string, bytes: number): Promise<void> {
-  return withFile(open(path, 'a', ownerOnly), async (file) => {
+  return withFile(open(path, 'a', privateFileMode), async (file) => {
     const { size } = await file.stat();
     if (bytes < size) await file.truncate(bytes);
     for (let at = size; at < bytes; at += mebibyte) {
@@ -125,17 +123,12 @@ function replaceFileNow(path: string, content: Uint8Array): void {
 }
 
 function withFileNow(path: string, flags: string, use: (file: number) => void): void {
-  const file = openSync(path, flags, ownerOnly);
+  const file = openSync(path, flags, privateFileMode);
   try {
     use(file);
   } finally {
     closeSync(file);
   }
-}
-
-async function makePrivate(directory: string): Promise<void> {
-  const { mode } = await stat(directory);
-  if ((mode & 0o077) !== 0) await chmod(directory, 0o700);
 }
 
 async function bytesIn(directory: string): Promise<number> {

@@ -1,6 +1,7 @@
-import { open, rename, rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { definitionsAux, definitionsIn } from '@kiwi/commands';
 import { messageOf, operationError } from '@kiwi/kernel';
+import { createPrivateFile } from '@kiwi/kernel/files';
 import { incompleteStreamAux, moduleType, RdbParser } from '@kiwi/rdb';
 import { connect, hostAndPort, SourceConnection } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
@@ -20,7 +21,7 @@ export async function downloadRdb(
   const unfinished = `${path}.${process.pid}.tmp`;
   try {
     await requestData(connection);
-    const file = await open(unfinished, 'w');
+    const file = await createPrivateFile(unfinished);
     const parser = new RdbParser({ splitsValues: true });
     let keys = 0;
     const incompleteStreams: string[] = [];

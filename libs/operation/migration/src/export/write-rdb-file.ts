@@ -1,9 +1,10 @@
-import { open, rename, rm } from 'node:fs/promises';
+import { rename, rm } from 'node:fs/promises';
 import { decodeCheckpointMeta, readLists } from '@kiwi/checkpoint';
 import type { CheckpointStorage } from '@kiwi/checkpoint-storage';
 import { definitionsAux, definitionsText, dialectParameter } from '@kiwi/commands';
 import type { IndexDefinitions } from '@kiwi/commands';
 import { operationError } from '@kiwi/kernel';
+import { createPrivateFile } from '@kiwi/kernel/files';
 import { databaseCount, LargeValue, readKeys, typeOf, walkValue } from '@kiwi/keyspace';
 import type { ReadonlyValue, StoredKey } from '@kiwi/keyspace';
 import { RdbFileWriter } from '@kiwi/rdb';
@@ -41,7 +42,7 @@ export async function writeRdbFile(
   const { current } = checkpoint;
   if (current === null) throw operationError('The node has no checkpoint yet.');
   const unfinished = `${path}.${process.pid}.tmp`;
-  const file = await open(unfinished, 'w');
+  const file = await createPrivateFile(unfinished);
   const pages = checkpoint.openPages();
   try {
     const record = decodeCheckpointMeta(current.meta);

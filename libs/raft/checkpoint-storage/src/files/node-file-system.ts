@@ -3,7 +3,13 @@ import { open, readdir, rename, stat, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { errorCode } from '@kiwi/kernel';
-import { createDirectory, readFully, syncDirectory, withFile } from '@kiwi/kernel/files';
+import {
+  createDirectory,
+  privateFileMode,
+  readFully,
+  syncDirectory,
+  withFile,
+} from '@kiwi/kernel/files';
 import type { FileSystem, RandomAccessFile, WritableFile } from './file-system.ts';
 import { QuickReads } from './quick-reads.ts';
 
@@ -20,7 +26,7 @@ export const nodeFileSystem: FileSystem = {
       throw error;
     }
   },
-  create: async (path) => writableFile(await open(path, 'wx')),
+  create: async (path) => writableFile(await open(path, 'wx', privateFileMode)),
   open: async (path) => {
     const file = await open(path, 'r');
     return {

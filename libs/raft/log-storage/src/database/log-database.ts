@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { KiwiError, messageOf, StorageError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
+import { makePrivate } from '@kiwi/kernel/files';
 import { syncDirectory } from '@kiwi/kernel/files';
 import type { Level } from 'level';
 import { lockDirectory, replaceLevelLock } from './directory-lock.ts';
@@ -142,6 +143,9 @@ export async function openDatabase(
     for (const end of await checkFiles(directory)) {
       logger.warn('log_torn_end_dropped', { directory, ...end });
     }
+    // LevelDB's files follow the umask, so the directory must hide them. A mounted one may belong
+    // to another user, who then decides.
+    await makePrivate(directory).catch(() => undefined);
     database = createLogDatabase(directory, tuning);
     await database.open();
     locks.unshift(replaceLevelLock(directory, logger));

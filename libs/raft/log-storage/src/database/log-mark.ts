@@ -1,7 +1,7 @@
 import { open, readFile, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { syncDirectory, withFile } from '@kiwi/kernel/files';
+import { privateFileMode, syncDirectory, withFile } from '@kiwi/kernel/files';
 import type { HardState, LogIndex, Term } from '@kiwi/raft-core';
 import { damagedError } from './storage-errors.ts';
 
@@ -113,7 +113,7 @@ export interface WholeFiles {
 const nodeWholeFiles: WholeFiles = {
   readFile: (path) => readFile(path),
   async replaceFile(path, content) {
-    await withFile(open(`${path}.tmp`, 'w'), async (file) => {
+    await withFile(open(`${path}.tmp`, 'w', privateFileMode), async (file) => {
       await file.writeFile(content);
       await file.sync();
     });

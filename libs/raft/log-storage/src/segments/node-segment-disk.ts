@@ -2,7 +2,7 @@ import { fdatasync, writeSync } from 'node:fs';
 import { open, readdir, rename, unlink } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createDirectory, readFully, syncDirectory } from '@kiwi/kernel/files';
+import { createDirectory, privateFileMode, readFully, syncDirectory } from '@kiwi/kernel/files';
 import type { SegmentDisk, SegmentFile } from './segment-disk.ts';
 
 /** A write only copies to the cache of the system. One that takes this long waits for the disk… */
@@ -27,7 +27,7 @@ export class NodeSegmentDisk implements SegmentDisk {
   }
 
   async create(name: string): Promise<SegmentFile> {
-    return new NodeSegmentFile(await open(this.#path(name), 'w+'));
+    return new NodeSegmentFile(await open(this.#path(name), 'w+', privateFileMode));
   }
 
   async open(name: string): Promise<SegmentFile> {

@@ -7,7 +7,7 @@ import type { DigestedState } from '@kiwi/state-machine';
 export class DigestCheck {
   matches = 0;
   /** The first entry after which the data differ, or null. */
-  differingIndex: LogIndex | null = null;
+  #differingIndex: LogIndex | null = null;
   readonly #samples = new Map<LogIndex, string>();
 
   expect({ index, sample }: RecordedDigest): void {
@@ -21,6 +21,14 @@ export class DigestCheck {
     this.#samples.delete(index);
     const isEqual = matchesSample(state, sample);
     if (isEqual === true) this.matches++;
-    else if (isEqual === false) this.differingIndex ??= index;
+    else if (isEqual === false) this.#differingIndex ??= index;
+  }
+
+  /** Has a sentence if the data have differed. */
+  differences(shard: string | null): string[] {
+    const index = this.#differingIndex;
+    if (index === null) return [];
+    const data = shard === null ? 'The restored data' : `The restored data of shard ${shard}`;
+    return [`${data} differ from the digest that the cluster recorded at log entry ${index}.`];
   }
 }

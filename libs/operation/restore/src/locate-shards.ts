@@ -1,6 +1,7 @@
 import { KiwiError, operationError } from '@kiwi/kernel';
 import { ConsistentCut } from './consistent-cut.ts';
 import type { LocatedShard } from './consistent-cut.ts';
+import { Defects } from './defects.ts';
 import { findCommands, lastCommand } from './find-commands.ts';
 import type { FoundCommand } from './find-commands.ts';
 import { locate } from './locate.ts';
@@ -27,7 +28,7 @@ export interface BackupMoment {
   readonly store?: Partial<SourceAccess>;
   /** The default is the end of the backup. */
   readonly point?: RestorePoint;
-  /** Whether to accept a backup that is not known to reach the point. */
+  /** Whether to accept a backup that is not known to reach the point, or that has defects. */
   readonly orEarlier?: boolean;
   /**
    * How much of the data the restore keeps in memory. With a number, the new cluster has its data
@@ -47,7 +48,7 @@ export interface BackupMoment {
 export async function withMoment<T>(
   moment: BackupMoment,
   directory: ReplayOptions['directory'],
-  use: (shards: readonly LocatedShard[]) => Promise<T>,
+  use: (shards: readonly LocatedShard[], defects: Defects) => Promise<T>,
 ): Promise<T> {
   const { backup, store, point = { type: 'end' }, orEarlier, world = realRestoreWorld } = moment;
   const { memoryBytes = null, onProgress = () => undefined } = moment;
@@ -67,7 +68,9 @@ export async function withMoment<T>(
     if (takeover) await checkSiteIsLost(shards, takeover);
     if (isOfNodes && point.type === 'end' && !orEarlier)
       await checkNothingIsDropped(cluster, shards);
-    return await use(shards);
+    const defects = new Defects(orEarlier === true);
+    for (const { log } of shards) defects.report((await log.source.findDefects?.()) ?? []);
+    return await use(shards, defects);
   } finally {
     await cluster.close();
   }

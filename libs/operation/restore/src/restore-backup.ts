@@ -1,5 +1,5 @@
 import type { MemberAddress } from '@kiwi/cluster-config';
-import { operationError } from '@kiwi/kernel';
+import { operationError, sumOf } from '@kiwi/kernel';
 import { parsePinned, shardsMax } from '@kiwi/sharding';
 import type { PinnedList } from '@kiwi/sharding';
 import type { LocatedShard } from './consistent-cut.ts';
@@ -40,7 +40,7 @@ export interface RestoreResult extends Restored {
   readonly sourceRemark: string | null;
   /** So many digests that the cluster has recorded are equal to those of the result. */
   readonly matchingDigests: number;
-  /** Sentences about damage that has not stopped the restore. Show them to the user. */
+  /** Sentences about damage that `orEarlier` has accepted. Show them to the user. */
   readonly defects: readonly string[];
 }
 
@@ -52,16 +52,22 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
   if (!((options.memoryBytes ?? 0) >= 0)) throw operationError('The memory must not be negative.');
   if (machines.length === 0) throw operationError('The new cluster needs a member.');
   const pinnedDatabases = checkedPinned(options.pinnedDatabases);
-  return withMoment(options, directory, async (located) => {
+  return withMoment(options, directory, async (located, defects) => {
     const [first] = located as [LocatedShard];
     const { shards = first.state.count } = options;
     const world = options.world ?? realRestoreWorld;
     const memoryBytes = options.memoryBytes ?? null;
     const supersedes = options.takeover !== undefined;
     const digests = new Map<LocatedShard, DigestCheck>();
-    const job = { shards: located, world, memoryBytes, pinnedDatabases, supersedes, digests };
-    const defects: string[] = [];
-    for (const { log } of located) defects.push(...((await log.source.findDefects?.()) ?? []));
+    const job = {
+      shards: located,
+      world,
+      memoryBytes,
+      pinnedDatabases,
+      supersedes,
+      digests,
+      defects,
+    };
     options.onLocated?.(located.flatMap(reachOf));
     const members = machines.map(({ id, address }) => ({ id: String(id), address }));
     const isStandalone = options.members === undefined;
@@ -69,19 +75,17 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoreRes
       ? restoreGroup(job, { index: 0, count: 1 }, directory, members)
       : restoreMachines(job, directory, { machines, isStandalone, shards, replicas }));
     const sourceRemark = first.log.source.remark ?? null;
-    let matchingDigests = 0;
-    for (const [{ log }, { matches, differingIndex }] of digests) {
-      matchingDigests += matches;
-      if (differingIndex !== null) defects.push(differenceIn(log.name, differingIndex));
-    }
+    const matchingDigests = sumOf(digests.values(), ({ matches }) => matches);
     const moment = restoredMoment(located, restored.timeMs);
-    return { ...restored, ...moment, shards, sourceRemark, matchingDigests, defects };
+    return {
+      ...restored,
+      ...moment,
+      shards,
+      sourceRemark,
+      matchingDigests,
+      defects: defects.sentences,
+    };
   });
-}
-
-function differenceIn(shard: string | null, index: number): string {
-  const data = shard === null ? 'The restored data' : `The restored data of shard ${shard}`;
-  return `${data} differ from the digest that the cluster recorded at log entry ${index}.`;
 }
 
 function checkedPinned(databases: readonly number[] | undefined): PinnedList | null {

@@ -15,6 +15,7 @@ import { allSlots, foundingMap, intersectionOf, slotsOf, votersOf } from '@kiwi/
 import type { PinnedList, Shard, SlotRanges } from '@kiwi/sharding';
 import type { LocatedShard } from './consistent-cut.ts';
 import { copyDirectory } from './copy-files.ts';
+import type { Defects } from './defects.ts';
 import { DigestCheck } from './digest-check.ts';
 import { NewDataDirectory } from './new-data-directory.ts';
 import type { RestoreWorld } from './restore-world.ts';
@@ -45,6 +46,7 @@ export interface RestoreJob {
   readonly supersedes?: boolean;
   /** Each shard is compared when it is first loaded. */
   readonly digests: Map<LocatedShard, DigestCheck>;
+  readonly defects: Defects;
   /** The mark of the new cluster's feeds. The new shard 0 sets it for all shards. */
   feedMark?: number;
   /** The functions of shard 0, which it sets likewise. */
@@ -140,6 +142,7 @@ async function load(
   memoryBytes: number | null,
 ) {
   const { log, route, slots } = shard;
+  const isFirst = !job.digests.has(shard);
   const { state, files } = await log.load(route, directory, memoryBytes, (empty) => {
     if (job.digests.has(shard)) return;
     empty.digests = new DigestCheck();
@@ -150,10 +153,15 @@ async function load(
   const [found, expected] = [state.slotState, shard.state].map(({ epoch, strays }) =>
     [epoch, strays.length].join(),
   );
-  if (found !== expected) {
+  try {
+    if (found !== expected) {
+      const name = `The log of shard ${log.group.index}`;
+      throw operationError(`${name} changes its slots in a way that this restore cannot follow.`);
+    }
+    if (isFirst) job.defects.report(job.digests.get(shard)?.differences(log.name) ?? []);
+  } catch (error) {
     await files.close();
-    const name = `The log of shard ${log.group.index}`;
-    throw operationError(`${name} changes its slots in a way that this restore cannot follow.`);
+    throw error;
   }
   state.forgetMoves();
   return { state, files, owned: withPinned(log.group.index, slots, state.pinnedDatabases) };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { restoreBackup } from './restore-backup.ts';
 import { BackedUpCluster } from './testing/backed-up-cluster.ts';
 import { verifyBackup } from './verify-backup.ts';
 
@@ -90,9 +91,41 @@ it('names the entry at which the data of the cluster differed from its log', asy
   shard.keyspace.databases[0]?.put('unlogged', 'x');
   shard.log('SET a later');
   await cluster.copy();
-  expect(await problemsOf(cluster)).toEqual([
-    `The restored data differ from the digest that the cluster recorded at log entry ${shard.machine.appliedIndex}.`,
-  ]);
+  const defect = `The restored data differ from the digest that the cluster recorded at log entry ${shard.machine.appliedIndex}.`;
+  expect(await problemsOf(cluster)).toEqual([expect.stringContaining(defect)]);
+});
+
+describe.each([1, 2])('A restore of %i shards', (shards) => {
+  it.each<[string, (cluster: BackedUpCluster) => Promise<void>]>([
+    [
+      'progress.json is missing',
+      async ({ files }) => {
+        const paths = [...files.keys()].sort();
+        const progress = paths.find((path) => path.endsWith('progress.json')) as string;
+        const log = paths.filter((path) =>
+          path.startsWith(progress.replace('progress.json', 'log/')),
+        );
+        for (const path of [progress, ...log.slice(-2)]) files.delete(path);
+      },
+    ],
+    [
+      'differ from the digest',
+      (cluster) => {
+        const shard = cluster.shard(shards - 1);
+        shard.keyspace.databases[0]?.put('unlogged', 'x');
+        shard.log('SET a later');
+        return cluster.copy();
+      },
+    ],
+  ])('fails and leaves nothing, unless the user accepts: %s', async (defect, damage) => {
+    const cluster = await backedUp(shards);
+    await damage(cluster);
+    const options = { backup: '/backup', directory: '/node', world: cluster.world };
+    await expect(restoreBackup(options)).rejects.toThrow(defect);
+    expect(await cluster.world.disk.list('/node').catch(() => [])).toEqual([]);
+    const { defects } = await restoreBackup({ ...options, orEarlier: true });
+    expect(defects).toEqual([expect.stringContaining(defect)]);
+  });
 });
 
 it('compares a digest also if no log follows the checkpoint', async () => {

@@ -12,7 +12,7 @@ export interface VerifyOptions extends Omit<RestoreOptions, 'directory' | 'takeo
   readonly signal?: AbortSignal;
 }
 
-/** Restores a backup, and deletes the result. It is sound if this resolves without `defects`. */
+/** Restores a backup, and deletes the result. Only with `orEarlier` can it have `defects`. */
 export async function verifyBackup(options: VerifyOptions): Promise<RestoreResult> {
   const { world = realRestoreWorld, directory: parent = tmpdir() } = options;
   const directory = join(resolve(parent), `kiwi-verify-${randomUuid(world.random)}`);

@@ -243,7 +243,7 @@ export class PagedReader {
     return record.files;
   }
 
-  /** Sentences about what is wrong with the backup, although a restore can do without it. */
+  /** Sentences about what is wrong with the backup, although it can be read. */
   async findDefects(): Promise<string[]> {
     const { target, checkpoints, progress } = this;
     const errors = this.unlisted.slice(0, 1).map((one) => {
@@ -258,7 +258,9 @@ export class PagedReader {
     if (progress === null && newest !== emptyCheckpoint) {
       const reading = readCheckpointRecord(target, this.clusterId, newest);
       // The first releases wrote no progress.
-      if ((await reading.catch(nullIfUnreadable))?.earlier !== undefined) missing(progressPath);
+      const isDue = (await reading.catch(nullIfUnreadable))?.earlier !== undefined;
+      // A new backup may have got its first progress and checkpoint while it was being opened.
+      if (isDue && (await target.read(progressPath)) === null) missing(progressPath);
     }
     return errors.map(({ message }) => message);
   }

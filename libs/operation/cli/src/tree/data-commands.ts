@@ -168,7 +168,10 @@ function withRestoreOptions(command: Command): Command {
       'restore to just before the last command that begins with these words, such as FLUSHALL ' +
         'or "DEL users", or to just before a position listed by --dry-run',
     )
-    .option('--or-earlier', 'restore what is available if the backup may end before that point')
+    .option(
+      '--or-earlier',
+      'restore what is available if the backup has defects, or may end too early',
+    )
     .option(
       '--members <list>',
       'the members of the new cluster: 1:10.0.0.1:7379,2:10.0.0.2:7379,… Give each of them a ' +

@@ -52,7 +52,7 @@ const clockMarginMs = 2_500;
 
 /** The refusals that docs/operating/backup.md describes, for a moment that the backup lacks. */
 const lacksMoment =
-  /no backup in|no checkpoint yet|does not reach back|log is incomplete|complete only up to|clock was set back|has no command|do not fit together|of which there is no backup/;
+  /no backup in|no checkpoint yet|progress.json is missing|does not reach back|log is incomplete|complete only up to|clock was set back|has no command|do not fit together|of which there is no backup/;
 const unbounded: Bounds = { hasAllBefore: () => -Infinity, hasNoneAfter: Infinity };
 
 /** Restores moments of a backup, and compares each with the history. */

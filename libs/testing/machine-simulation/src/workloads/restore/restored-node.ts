@@ -1,3 +1,4 @@
+import { KiwiError } from '@kiwi/kernel';
 import { restoreBackup } from '@kiwi/restore';
 import type { RestoreOptions, RestoreResult } from '@kiwi/restore';
 import { keyFileOf, keys, withKeyFile } from '../../backup/key-files.ts';
@@ -58,9 +59,13 @@ export async function withRestored<T>(
       random: randomnessOf(stage.random.fork()),
       openBackupTarget: store.attach(loop),
     },
-  }).finally(() => loop.end());
-  const difference = result.defects.find((defect) => defect.includes('digest'));
-  if (difference !== undefined) throw new Violation('restore', difference);
+  })
+    .catch((error: unknown) => {
+      if (error instanceof KiwiError) checkDigests((error.details['defects'] ?? []) as string[]);
+      throw error;
+    })
+    .finally(() => loop.end());
+  checkDigests(result.defects);
   if (result.matchingDigests > 0) outer.reached('a restore matches a digest');
   machine.losePower();
   // `kiwi restore` prints this setting in the command that starts the machine.
@@ -70,6 +75,11 @@ export async function withRestored<T>(
   const found = await withClient(stage, 'restored-reader', {}, action);
   machine.kill();
   return [result, found];
+}
+
+function checkDigests(defects: readonly string[]): void {
+  const difference = defects.find((defect) => defect.includes('digest'));
+  if (difference !== undefined) throw new Violation('restore', difference);
 }
 
 /** The machine has a network of its own, so it never meets the cluster. */

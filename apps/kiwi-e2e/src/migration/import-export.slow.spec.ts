@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
@@ -52,7 +52,9 @@ it('an import that ends within a large value leaves none of it, and can be resum
   const digest = await digestOf(kiwi);
   const whole = join(folder, 'whole.rdb');
   const cut = join(folder, 'cut.rdb');
+  await writeFile(whole, '', { mode: 0o644 });
   expect(await run('export', whole)).toMatchObject({ code: 0 });
+  expect((await stat(whole)).mode & 0o777).toBe(0o600);
   await writeFile(cut, (await readFile(whole)).subarray(0, 9_700_000));
   await kiwi.command('FLUSHALL');
   const { code, output } = await run('import', cut);
@@ -174,19 +176,36 @@ it('data of a module without a key get a note, and the import succeeds', async (
   });
 }, 30_000);
 
-it('a new node in the directory of a Redis says how to load its data', async () => {
-  const other = await KiwiCluster.prepared(1);
-  try {
-    const directory = join(folder, 'redis');
-    await mkdir(directory);
-    await writeFile(join(directory, 'dump.rdb'), '');
-    other.node(0).launch(['--data-dir', directory]);
-    await other.node(0).ready();
-    expect(other.node(0).output).toContain(`kiwi import ${join(directory, 'dump.rdb')}`);
-  } finally {
-    await other.destroy();
-  }
-}, 60_000);
+itWithRedis(
+  'neither a start nor an import in the directory of a Redis gives old data',
+  async () => {
+    const dir = join(folder, 'redis');
+    await mkdir(dir);
+    const redis = await OracleServer.start({ dir, appendonly: 'yes', dbfilename: 'snapshot' });
+    try {
+      for (const line of ['SET balance 100', 'CONFIG SET appendonly no', 'SET balance 5', 'SAVE'])
+        await ask(redis, ...line.split(' '));
+    } finally {
+      await redis.stop();
+    }
+    const config = join(folder, 'redis.conf');
+    await writeFile(config, `port ${cluster.node(0).port}\ndir ${dir}\ndbfilename snapshot\n`);
+    const kiwiWith = (...words: string[]) => runProgram('node', [serverProgram, ...words]);
+    const { code, output } = await kiwiWith('serve', config);
+    expect(code).toBe(1);
+    expect(output).toContain(`kiwi serve ${config} --dir ${dir}/kiwi`);
+    const [, printed = ''] = /kiwi (import .*)/.exec(output) ?? [];
+    expect(await kiwiWith(...printed.split(' '))).toMatchObject({
+      code: 1,
+      output: expect.stringMatching(/snapshot may be newer .* differs in the key "balance"/),
+    });
+    expect(await run('import', join(dir, 'snapshot'), '--ignore-other-files')).toMatchObject({
+      code: 0,
+    });
+    expect(plainReply(await kiwi.command('GET', 'balance'))).toBe('5');
+  },
+  60_000,
+);
 
 it('an append-only file is replayed up to its last complete transaction', async () => {
   const frames = [

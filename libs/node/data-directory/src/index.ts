@@ -23,6 +23,8 @@ export { incarnationRepair } from './repair/incarnation-repair.ts';
 export { lockData } from './lock-data.ts';
 export type { DirectoryLock } from '@kiwi/log-storage';
 export { storedClusterId } from './settling/found-data.ts';
+export { isAppendOnlyPart, isUsualPartsFolder, redisFilesIn } from './settling/redis-files.ts';
+export type { RedisFiles } from './settling/redis-files.ts';
 export { settleData } from './settling/settle-data.ts';
 export { openData } from './open-data.ts';
 export type { DirectoryOrigin, NodeData } from './open-data.ts';

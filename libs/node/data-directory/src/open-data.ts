@@ -6,7 +6,6 @@ import { release } from '@kiwi/kernel';
 import type { Logger, Randomness, StorageError } from '@kiwi/kernel';
 import type { DirectoryId, LogStorage, StoredLog } from '@kiwi/raft-core';
 import { assertLogMatchesCheckpoint } from './damage.ts';
-import { exists } from './disk/disk.ts';
 import type { DataWorld, Disk } from './disk/disk.ts';
 import { ClusterIdFile } from './files/node-files.ts';
 import { dataFiles } from './layout.ts';
@@ -98,7 +97,6 @@ async function openFiles(
     let origin: DirectoryOrigin = isMarked && stored.memberships.length === 0 ? 'cleared' : 'own';
     const wasNeverUsed = stored.lastIndex === 0 && stored.hardState.term === 0;
     if (wasNeverUsed && origin === 'own' && (await findCluster())) origin = 'lacking';
-    if (wasNeverUsed) await warnOfRedisFiles(disk, cluster.dataDir, logger);
     const damageNote = await DamageNote.open(dataDirectory, disk);
     const spare = new SpareCheckpoint(dataDirectory, world);
     const { id: clusterId } = await ClusterIdFile.open(dataDirectory, disk);
@@ -136,16 +134,6 @@ async function openFiles(
   } catch (error) {
     await storage.close();
     throw error;
-  }
-}
-
-/** Whoever starts Kiwi in the directory of a Redis may expect it to load the data. */
-async function warnOfRedisFiles(disk: Disk, directory: string, logger: Logger): Promise<void> {
-  for (const name of ['dump.rdb', 'appendonlydir', 'appendonly.aof']) {
-    const file = join(directory, name);
-    if (!(await exists(disk, file).catch(() => false))) continue;
-    const advice = `Kiwi starts without these data. Load them with: kiwi import ${file}`;
-    logger.warn('redis_file_not_loaded', { file, advice });
   }
 }
 

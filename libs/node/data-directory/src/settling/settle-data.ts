@@ -12,6 +12,7 @@ import { exists } from '../disk/disk.ts';
 import type { DataWorld, Disk } from '../disk/disk.ts';
 import { dataFiles } from '../layout.ts';
 import { lockData } from '../lock-data.ts';
+import { checkNotBesideRedis } from './beside-redis.ts';
 import {
   holdsData,
   isInUse,
@@ -40,6 +41,7 @@ export async function settleData(
   const hasOwn = await holdsData(disk, dataDirectory);
   if (!hasOwn) await checkNoRestore(new Set([dataDirectory, dataDir]), disk);
   await checkOverriddenDirectory(configuration, disk);
+  if (!hasOwn) await checkNotBesideRedis(configuration, disk);
   const moving = await movingNode(disk, dataDir);
   if (enabled && moving === nodeId) return adopt(configuration, world, logger);
   if (moving !== null && !(enabled && hasOwn)) throw belongsTo(moving, dataDir);

@@ -5,7 +5,7 @@ import { CommandReplay } from './command-replay.ts';
 import type { FileOptions, ImportRecord, ImportSource } from './import-source.ts';
 import { recordsOfIndexes } from './source-indexes.ts';
 import { partsOf } from './manifest.ts';
-import { compareWithDumps } from './redis-directory.ts';
+import { compareWithDumps } from './newer-dumps.ts';
 import { ScratchDisk } from './scratch-disk.ts';
 import type { ScratchOptions } from './scratch-disk.ts';
 
@@ -17,7 +17,11 @@ const pieceBytes = 1024 * 1024;
  */
 export async function appendOnlySource(
   name: string,
-  { skipsUnsupported, ignoresOtherFiles }: FileOptions,
+  {
+    skipsUnsupported,
+    ignoresOtherFiles,
+    directory,
+  }: FileOptions & { readonly directory?: string | undefined },
   scratchOptions: ScratchOptions = {},
 ): Promise<ImportSource> {
   const replay = new CommandReplay(skipsUnsupported);
@@ -33,7 +37,7 @@ export async function appendOnlySource(
       replay.endFile(file, i === files.length - 1);
     }
     if (ignoresOtherFiles !== true) {
-      replay.leftOut.push(...(await compareWithDumps(files.at(-1) ?? name, replay.keyspace)));
+      replay.leftOut.push(...(await compareWithDumps(files, replay, directory)));
     }
   } catch (error) {
     scratch.close();

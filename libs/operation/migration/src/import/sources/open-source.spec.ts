@@ -2,6 +2,8 @@ import { mkdir, mkdtemp, rm, symlink, utimes, writeFile } from 'node:fs/promises
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { ListValue } from '@kiwi/datatypes';
+import { RdbFileWriter } from '@kiwi/rdb';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { openSource } from './open-source.ts';
 
@@ -34,7 +36,9 @@ const redis7 = {
 async function lay(files: Files): Promise<void> {
   for (const [name, content] of Object.entries(files)) {
     await mkdir(dirname(join(folder, name)), { recursive: true });
-    if (content !== null) await writeFile(join(folder, name), content);
+    if (content === null) continue;
+    await writeFile(join(folder, name), content);
+    if (name === 'dump.rdb') await utimes(join(folder, name), 2000, 2000);
   }
 }
 
@@ -53,6 +57,8 @@ it.each<[string, string, Files]>([
   ['appendonlydir', 'bi', redis7],
   [manifest, 'bi', { ...redis7, 'dump.rdb': 'damaged' }],
   ['.', 'o', redis6],
+  ['.', 'd', { snapshot: dumpOf('d') }],
+  ['.', 'd', { ...dump, 'dump.rdb.bak': dumpOf('x') }],
   ['.', 'd', { ...dump, 'app.manifest': '' }],
 ])('%s gives the keys that Redis loads: %s', async (name, keys, files) => {
   await lay(files);
@@ -79,12 +85,38 @@ it('looks beside the file that a link leads to', async () => {
   await expect(keysOf('links/dump.rdb')).rejects.toThrow(manifest);
 });
 
-it('refuses an append-only file only if a later dump has another key', async () => {
-  await lay(redis7);
-  await utimes(join(folder, increment), 1000, 1000);
-  await expect(keysOf('.')).rejects.toThrow('it lacks the key "d"');
-  await lay({ 'dump.rdb': dumpOf('i') });
-  expect(await keysOf('.')).toBe('bi');
+it.each([
+  ['SET d other', 'differs in the key "d"'],
+  ['RPUSH d v', 'differs in the key "d"'],
+  ['SET d v PXAT 4200000000000', 'differs in the key "d"'],
+  ['SET o v', 'only it has the key "d"'],
+  ['MSET d v deleted v', 'has fewer keys'],
+])('refuses the append-only file %s beside a later dump', async (line, difference) => {
+  await lay({ ...dump, 'a.aof': encodeCommand(line.split(' ')) });
+  await expect(keysOf('.')).resolves.not.toBe('');
+  await utimes(join(folder, 'a.aof'), 1000, 1000);
+  await expect(keysOf('.')).rejects.toThrow(difference);
+});
+
+it('does not trust the times of copied files', async () => {
+  await writeFile(join(folder, 'dump.rdb'), dumpOf('d'));
+  await lay({ 'a.aof': encodeCommand(['SET', 'd', 'other']) });
+  await utimes(join(folder, 'a.aof'), 4e9, 4e9);
+  await expect(keysOf('.')).rejects.toThrow('differs in the key "d"');
+});
+
+it('takes an append-only file beside a later dump with the same data', async () => {
+  const texts = Array.from({ length: 50 }, (_, i) => String(i).padEnd(100_000, '.'));
+  const list = new ListValue();
+  for (const text of texts) list.pushLast(text);
+  const writer = new RdbFileWriter();
+  writer.key(0, 'l', list, null);
+  await lay({
+    'a.aof': encodeCommand(['RPUSH', 'l', ...texts]),
+    'dump.rdb': Buffer.concat([writer.take(), writer.end()]),
+  });
+  await utimes(join(folder, 'a.aof'), 1000, 1000);
+  expect(await keysOf('.')).toMatch(/^l+$/);
 });
 
 it.each<[string, Files]>([

@@ -14,10 +14,13 @@ export async function openSource(
 ): Promise<ImportSource> {
   if (typeof name !== 'string') return runningRedisSource(name);
   try {
-    const file = (await stat(name)).isDirectory() ? await sourceIn(name) : name;
-    const isAppendOnly = /\.(?:aof|manifest)$/.test(file) || /[*#]/.test(await firstByte(file));
+    const directory = (await stat(name)).isDirectory() ? name : undefined;
+    const file = directory === undefined ? name : await sourceIn(directory);
+    const isAppendOnly = /\.(?:aof|manifest)$/.test(file) || (await isLog(file));
     if (options.ignoresOtherFiles !== true) await refuseIfOutranked(file, isAppendOnly);
-    return await (isAppendOnly ? appendOnlySource(file, options) : rdbFileSource(file));
+    return await (isAppendOnly
+      ? appendOnlySource(file, { ...options, directory })
+      : rdbFileSource(file));
   } catch (error) {
     const { code, path = name } = error as NodeJS.ErrnoException;
     if (code === 'ENOENT') throw operationError(`${path}: no such file or directory`, error);
@@ -26,11 +29,13 @@ export async function openSource(
   }
 }
 
-async function firstByte(name: string): Promise<string> {
+/** Whether a file begins with a command, or with the RDB preamble of an append-only file. */
+async function isLog(name: string): Promise<boolean> {
   const file = await open(name);
   try {
-    const { bytesRead, buffer } = await file.read(Buffer.alloc(1), 0, 1, 0);
-    return buffer.toString('latin1', 0, bytesRead);
+    const { bytesRead, buffer } = await file.read(Buffer.alloc(256), 0, 256, 0);
+    const head = buffer.toString('latin1', 0, bytesRead);
+    return /^[*#]/.test(head) || head.includes('aof-preamble\xc0\x01');
   } finally {
     await file.close();
   }

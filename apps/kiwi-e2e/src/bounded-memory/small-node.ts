@@ -14,7 +14,7 @@ const budgetMebibytes = 8;
 const heapFor = (valueMebibytes: number): number =>
   Math.floor((1.7 * budgetMebibytes + 300 + 8 * valueMebibytes) / 2);
 export const heaps = { smallest: heapFor(0), forLargestValues: heapFor(64), withoutBudget: 128 };
-export const plainNodeFlags = ['--enable-debug-command=yes'];
+export const plainNodeFlags = ['--enable-debug-command=yes', '--kiwi-cluster-discovery=yes'];
 export const smallNodeFlags = [`--storage-memory-bytes=${budgetMebibytes}mb`, ...plainNodeFlags];
 
 /** Long enough for a machine that is busy with other tests. */

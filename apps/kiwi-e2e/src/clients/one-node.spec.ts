@@ -138,9 +138,9 @@ describe('client-side caching on one node', () => {
 
 let started: Promise<KiwiCluster> | null = null;
 
-/** All drivers share one cluster. */
+/** All drivers share one node, which has to describe itself to the cluster clients among them. */
 function sharedCluster(): Promise<KiwiCluster> {
-  return (started ??= KiwiCluster.start(1));
+  return (started ??= KiwiCluster.start(1, ['--kiwi-cluster-discovery=yes']));
 }
 
 afterAll(async () => {

@@ -196,8 +196,6 @@ needs(it, 'redis-cli', 'redis-server-8.8')(
     expect(await step()).toBe('OK\nhello');
     await run(`${redis} CONFIG SET repl-diskless-sync-delay 0; ${redis} SET a 1`);
 
-    follow('operating/migration', 'Migrating from Redis');
-    await step();
     follow('operating/migration', 'Replicating from Redis');
     await step();
     await step();

@@ -65,3 +65,30 @@ itWithRedis(
   },
   120_000,
 );
+
+itWithRedis(
+  'a takeover has the last complete copy if Redis dies during a second full sync',
+  async () => {
+    const first = cluster.node(0);
+    const shows = (server: { port: number }, pattern: RegExp) =>
+      waitUntil(`INFO matches ${pattern}`, async () =>
+        pattern.test(String(await ask(server, 'INFO'))),
+      );
+    await ask(redis, 'DEBUG', 'POPULATE', '10000', 'key', '100');
+    const keys = await ask(redis, 'DBSIZE');
+    await ask(first, 'REPLICAOF', '127.0.0.1', String(redis.port));
+    await shows(first, /link_status:up/);
+    await ask(redis, 'CONFIG', 'SET', 'rdb-key-save-delay', '2000', 'repl-diskless-sync', 'yes');
+    await ask(redis, 'CONFIG', 'RESETSTAT');
+    await ask(redis, 'DEBUG', 'CHANGE-REPL-ID');
+    await ask(redis, 'CLIENT', 'KILL', 'TYPE', 'replica');
+    await shows(redis, /total_net_repl_output_bytes:\d{4}/);
+    await redis.stop();
+    expect(await ask(first, 'REPLICAOF', 'NO', 'ONE')).toBe('OK');
+    expect(await ask(cluster.node(1), 'DBSIZE')).toBe(keys);
+    expect(await ask(cluster.node(2), 'CLUSTER', 'SLOTS')).toEqual({
+      line: 'ERR This instance has cluster support disabled',
+    });
+  },
+  60_000,
+);

@@ -35,7 +35,7 @@ describe('An empty configuration', () => {
       aclFile: '',
       maxclients: 10_000,
       mode: 'proxy',
-      clusterDiscovery: true,
+      clusterDiscovery: false,
       searchDialect: 1,
       searchTimeoutMs: 0,
       crossSlot: 'divide',

@@ -49,7 +49,7 @@ export type { PasswordHistory, PasswordOffer } from './users/default-passwords.t
 export { emptyState } from './stored-state.ts';
 export type { StoredState } from './stored-state.ts';
 export { fenceGap, opensSequence, AppliedSequences } from './applied-sequences.ts';
-export { lacksData } from './following/replicaof.ts';
+export { incompleteSync, lacksData } from './following/replicaof.ts';
 export * from './frames/all-frames.ts';
 export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts';
 export type { Publication } from './sessions/publication.ts';

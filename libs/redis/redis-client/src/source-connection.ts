@@ -53,6 +53,11 @@ export class SourceConnection {
     this.#socket.write(encodeCommand(args));
   }
 
+  /** Sends an empty line, as a Redis replica does while it loads. */
+  keepAlive(): void {
+    this.#socket.write('\n');
+  }
+
   /** Sends a command and returns the first line of its reply. */
   ask(...args: readonly string[]): Promise<string> {
     this.send(...args);

@@ -7,7 +7,6 @@ import type { SourceConnection } from '@kiwi/redis-client';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { FollowedIndexes } from './followed-indexes.ts';
 import { PermanentError } from './permanent-error.ts';
-import type { PieceQueue } from './piece-queue.ts';
 import type { SourceCommands } from './source-commands.ts';
 
 const pieceBytes = 256 * 1024;
@@ -22,16 +21,18 @@ export interface SnapshotHost {
   /** Asks the Redis for its indexes on another connection. */
   readonly askForIndexes: () => Promise<readonly EncodedFrame[]>;
   readonly logger: Logger;
+  /** Whether to decode every value, which finds damage that otherwise only RESTORE would. */
+  readonly checksValues: boolean;
 }
 
 /**
- * Reads the RDB file that a Redis sends for a full resynchronization, and submits its content. What
+ * Reads the RDB file that a Redis sends for a full resynchronization, and passes on its content. What
  * follows the file remains in the connection. Returns the database that the stream after it has
  * selected.
  */
-export async function loadSnapshot(
+export async function readSnapshot(
   connection: SourceConnection,
-  pieces: PieceQueue,
+  onPiece: (steps: readonly EncodedFrame[]) => Promise<void> | void,
   host: SnapshotHost,
 ): Promise<number> {
   const announced = await connection.line();
@@ -44,11 +45,9 @@ export async function loadSnapshot(
   const next = () => lasting(() => parser.next());
   let steps: EncodedFrame[] = [];
   let bytes = 0;
-  let loaded = 0;
   let database = 0;
   const submit = async () => {
-    loaded += steps.length;
-    await pieces.submit(steps, bytes, { offset: loaded, database: 0 });
+    await onPiece(steps);
     steps = [];
     bytes = 0;
   };
@@ -73,7 +72,6 @@ export async function loadSnapshot(
     }
   }
   await submit();
-  await pieces.settled();
   connection.unread(parser.rest());
   if (mark !== undefined) await skipMark(connection, mark);
   else if (parser.offset !== Number(length)) throw new Error('it sent an RDB file of wrong length');
@@ -81,10 +79,13 @@ export async function loadSnapshot(
 }
 
 /** The first piece of a large value creates its key. Nobody reads it before the file has ended. */
-function stepsOf(record: RdbRecord, { commands, indexes }: SnapshotHost): (EncodedFrame | null)[] {
+function stepsOf(record: RdbRecord, host: SnapshotHost): (EncodedFrame | null)[] {
+  const { commands, indexes, checksValues } = host;
   if (record.kind === 'aux' && record.name === definitionsAux) return indexes.read(record.value);
   if (record.kind !== 'key' || (record.piece ?? 'first') === 'first') {
-    return [stepOf(record, commands)];
+    const step = stepOf(record, commands);
+    if (checksValues && step !== null && record.kind === 'key') decodeValue(record);
+    return [step];
   }
   const calls = addingCalls(record.key, decodeValue(record));
   return calls.map((call) => commands.step(call, record.database));

@@ -35,6 +35,8 @@ describeWithRedis('Members that lose their leader', () => {
           ...environmentOf(),
           dial: openSocket,
           shards: null,
+          spoolDisk: null,
+          parameters: { logUnlessChosen: () => Promise.resolve(null) },
           coordinator,
           logger: silentLogger,
           settings: defaultSettings,

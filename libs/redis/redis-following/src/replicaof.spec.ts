@@ -78,7 +78,10 @@ it('never shows a part of the data', async () => {
     line: 'LOADING Redis is loading the dataset in memory',
   });
   redis.stop();
-  expect(await ask('REPLICAOF', 'NO', 'ONE')).toBe('OK');
+  expect(await ask('REPLICAOF', 'NO', 'ONE')).toEqual({
+    line: expect.stringMatching(/^ERR Kiwi lacks data .*full sync is incomplete.*NONE FORCE/),
+  });
+  expect(await ask('REPLICAOF', 'NONE', 'FORCE')).toBe('OK');
   expect(await ask('DBSIZE')).toBe(0);
 });
 
@@ -148,6 +151,19 @@ describeWithRedis('with a Redis', () => {
   afterAll(async () => {
     await source.close();
     await redis.stop();
+  });
+
+  it.each([
+    ['turns cluster discovery off', null, 'no'],
+    ['leaves cluster discovery to an operator who has chosen', 'yes', 'yes'],
+  ])('%s', async (_, chosen, expected) => {
+    const name = 'kiwi-cluster-discovery';
+    if (chosen !== null) await ask('CONFIG', 'SET', name, chosen);
+    await ask('CONFIG', 'SET', 'masterauth', 'secret');
+    await ask('REPLICAOF', '127.0.0.1', String(redis.port));
+    await until(async () => /^master_link_status:up/m.test(await info()));
+    expect(await ask('REPLICAOF', 'NO', 'ONE')).toBe('OK');
+    expect(await ask('CONFIG', 'GET', name)).toEqual([name, expected]);
   });
 
   it('says what is missing, and continues once it is there', async () => {

@@ -1,9 +1,9 @@
 import type { ConnectionOptions } from 'node:tls';
-import { repeat } from '@kiwi/kernel';
+import { pause, repeat, sumOf } from '@kiwi/kernel';
 import type { Clock, Logger } from '@kiwi/kernel';
 import { logIn, LoginError, SourceConnection } from '@kiwi/redis-client';
 import type { Dial, Endpoint } from '@kiwi/redis-client';
-import type { ServerSettings, Shards } from '@kiwi/redis-server';
+import type { ServerContext, ServerSettings, Shards } from '@kiwi/redis-server';
 import { mergedStreamId } from '@kiwi/redis-shards';
 import type { Coordinator } from '@kiwi/coordinator';
 import type { Reply } from '@kiwi/resp-protocol';
@@ -11,10 +11,13 @@ import { resyncFrame, syncedFrame } from '@kiwi/state-machine';
 import type { EncodedFrame, StoredFollowing, StreamPosition } from '@kiwi/state-machine';
 import { CommandStream } from './command-stream.ts';
 import { FollowedIndexes } from './followed-indexes.ts';
-import { loadSnapshot } from './full-resync.ts';
+import { readSnapshot } from './full-resync.ts';
 import { PermanentError, UnfinishedUpgrade } from './permanent-error.ts';
 import { PieceQueue } from './piece-queue.ts';
+import { isSingleServer } from './single-source.ts';
 import { SourceCommands } from './source-commands.ts';
+import { StepSpool } from './step-spool.ts';
+import type { SpoolDisk } from './step-spool.ts';
 
 const pieceBytes = 256 * 1024;
 /** A Redis replica acknowledges this often, too. That also keeps the connection alive. */
@@ -23,7 +26,7 @@ const acknowledgeMs = 1_000;
 /** `port`: where this node can be reached, for the INFO of the Redis. */
 type UpstreamSettings = Pick<
   ServerSettings,
-  'port' | 'masteruser' | 'masterauth' | 'tlsReplication' | 'skipUnsupported' | 'clusterDiscovery'
+  'port' | 'masteruser' | 'masterauth' | 'tlsReplication' | 'skipUnsupported'
 >;
 
 export interface UpstreamReaderOptions {
@@ -34,6 +37,9 @@ export interface UpstreamReaderOptions {
   /** It is null in a cluster with one shard. Otherwise each shard has a link of its own. */
   readonly shards: Shards | null;
   readonly logger: Logger;
+  readonly parameters: Pick<ServerContext['parameters'], 'logUnlessChosen'>;
+  /** It is null for a node whose files are all in memory. */
+  readonly spoolDisk: SpoolDisk | null;
   /** Each new connection reads them again. */
   readonly settings: UpstreamSettings;
   /** It is null for a connection without TLS. */
@@ -52,6 +58,7 @@ export class UpstreamReader {
   readonly #signal: AbortSignal;
   /** Why a piece was not applied whole. Nothing is acknowledged after that. */
   #failure: Error | null = null;
+  #isInFullSync = false;
 
   /** @param id the link in the replicated state */
   constructor(options: UpstreamReaderOptions, id: string, signal: AbortSignal) {
@@ -75,14 +82,13 @@ export class UpstreamReader {
     const connection = await SourceConnection.open(this.#options, endpoint, this.#signal);
     const stopAcknowledging = repeat(clock, acknowledgeMs, () => this.#acknowledge(connection));
     try {
+      await logInAsReplica(connection, settings);
+      if (state.data === 'none') await this.#matchDiscovery(connection);
       const known = state.data === 'complete' && state.loss === undefined ? state : null;
       const continuation = await startReplication(connection, settings, known);
       const { isFull, offset, replicationId } = continuation;
       logger.info('following', { host, port, isFull, offset });
-      if (isFull && settings.clusterDiscovery) {
-        const advice = 'if that is a single Redis, set server.cluster_discovery = false';
-        logger.warn('cluster_discovery_on', { advice });
-      }
+      this.#isInFullSync = isFull;
       const database = isFull
         ? await this.#loadAll(connection, endpoint, replicationId)
         : state.database;
@@ -96,28 +102,67 @@ export class UpstreamReader {
     }
   }
 
+  /** Libraries that detect a cluster would use other key names than with a single Redis. */
+  async #matchDiscovery(connection: SourceConnection): Promise<void> {
+    const { coordinator, parameters } = this.#options;
+    if (coordinator.stateMachine.slots.index !== 0 || !(await isSingleServer(connection))) return;
+    const refusal = await parameters.logUnlessChosen('kiwi-cluster-discovery', 'no');
+    if (refusal !== null) throw new Error(`cluster discovery cannot be turned off: ${refusal}`);
+  }
+
+  /** A complete copy stays until all of the new one has arrived, because the Redis may die. */
   async #loadAll(
     connection: SourceConnection,
     endpoint: Endpoint,
     replicationId: string,
   ): Promise<number> {
-    const { followed, stateMachine } = this.#options.coordinator;
-    const { shards } = this.#options;
+    const { coordinator, shards, logger, clock, spoolDisk } = this.#options;
     if (shards !== null && replicationId === mergedStreamId(shards)) {
       throw new PermanentError('it belongs to this cluster');
     }
+    const hasCopy = coordinator.stateMachine.followed.state?.data === 'complete';
+    const pieces = this.#pieces(connection, 0);
+    let loaded = 0;
+    const submit = (steps: readonly EncodedFrame[]) => {
+      const bytes = sumOf(steps, ({ frame }) => frame.length);
+      return pieces.submit(steps, bytes, { offset: (loaded += steps.length), database: 0 });
+    };
+    const spool = new StepSpool(spoolDisk);
+    try {
+      if (!hasCopy) await this.#deleteData(replicationId);
+      this.#indexes.clear();
+      const onPiece = hasCopy ? (steps: readonly EncodedFrame[]) => spool.add(steps) : submit;
+      const database = await readSnapshot(connection, onPiece, {
+        commands: this.#commands,
+        indexes: this.#indexes,
+        logger,
+        checksValues: hasCopy,
+        askForIndexes: () => this.#askForIndexes(endpoint),
+      });
+      // From here on, the load needs nothing from the Redis.
+      if (hasCopy) await this.#deleteData(replicationId);
+      for (const steps of spool.pieces()) {
+        await submit(steps);
+        // The disk never makes this loop wait, and other work needs its turn.
+        await pause(clock, 0, this.#signal);
+        this.#signal.throwIfAborted();
+      }
+      await pieces.settled();
+      return database;
+    } finally {
+      spool.close();
+    }
+  }
+
+  async #deleteData(replicationId: string): Promise<void> {
+    const { followed, stateMachine } = this.#options.coordinator;
+    // A node that has ceased to lead could not load what it has received.
+    this.#signal.throwIfAborted();
     await followed.change(resyncFrame.of({ link: this.#id, replicationId }));
     const { state } = stateMachine.followed;
     if (state?.link === this.#id && state.data !== 'partial') {
       throw new PermanentError('it belongs to this cluster');
     }
-    this.#indexes.clear();
-    return loadSnapshot(connection, this.#pieces(connection, 0), {
-      commands: this.#commands,
-      indexes: this.#indexes,
-      logger: this.#options.logger,
-      askForIndexes: () => this.#askForIndexes(endpoint),
-    });
   }
 
   async #askForIndexes(endpoint: Endpoint): Promise<readonly EncodedFrame[]> {
@@ -142,6 +187,7 @@ export class UpstreamReader {
     const { coordinator } = this.#options;
     const position = { replicationId, offset, database };
     await coordinator.followed.change(syncedFrame.of({ link: this.#id, ...position }));
+    this.#isInFullSync = false;
     this.#acknowledge(connection);
     const stream = new CommandStream(this.#commands, this.#indexes, position);
     const pieces = this.#pieces(connection, offset);
@@ -172,6 +218,8 @@ export class UpstreamReader {
 
   /** Tells the Redis up to where the cluster has its data. */
   #acknowledge(connection: SourceConnection): void {
+    // A Redis that has sent its file drops a silent replica. An offset would count for WAIT.
+    if (this.#isInFullSync) return connection.keepAlive();
     const { state } = this.#options.coordinator.stateMachine.followed;
     if (state?.link !== this.#id || !state.isLinked || this.#failure !== null) return;
     connection.send('REPLCONF', 'ACK', String(state.offset));
@@ -190,13 +238,12 @@ export interface Continuation {
   readonly offset: number;
 }
 
-/** Logs in as a replica and asks for what comes after a position (null: for everything). */
+/** Asks for what comes after a position (null: for everything). */
 async function startReplication(
   connection: SourceConnection,
   settings: UpstreamSettings,
   position: StreamPosition | null,
 ): Promise<Continuation> {
-  await logInAsReplica(connection, settings);
   // A write to a wildcard path would not show what it has created there.
   const deepPaths = await connection.call('CONFIG', 'GET', deepPathsParameter);
   if (deepPaths.type === 'array' && deepPaths.items.some(isYes))

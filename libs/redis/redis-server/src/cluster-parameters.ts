@@ -91,6 +91,15 @@ export class ClusterParameters {
     return [...this.#inForce.keys()].flatMap((parameter) => this.#overrideOf(parameter) ?? []);
   }
 
+  /**
+   * Gives the cluster a value, unless its log or this node's configuration has one. Resolves with
+   * an error line or null.
+   */
+  async logUnlessChosen(name: string, value: string): Promise<string | null> {
+    const isChosen = this.has(name) || this.configured.stated.has(name);
+    return isChosen || !this.log.isEnabled ? null : this.log.change([{ name, value }]);
+  }
+
   /** Call it when the log or the settings have changed. */
   enforce(): void {
     const former = this.#inForce;

@@ -74,6 +74,8 @@ export const defaultSettings: ServerSettings = {
   ...configuredSettings(parseConfig({ env: {}, argv: [] })),
   ...initialValues,
   port: 0,
+  // It may be one of several members or shards.
+  clusterDiscovery: true,
 };
 
 /** The configuration may contain the parameters of CONFIG SET. It checks them by these rules. */

@@ -45,6 +45,7 @@ export async function assembleRedis(
   const { keyspace, coordinator, persistence } = consensus;
   const shutdown = { save: true };
   const scratchPath = join(configuration.dataDirectory, dataFiles.scratch);
+  const openScratch = world.disk.openScratch?.bind(world.disk, scratchPath) ?? null;
   const fullSyncs = await FullSyncFiles.open({
     dataDirectory: configuration.dataDirectory,
     save: () => persistence.save(),
@@ -74,7 +75,7 @@ export async function assembleRedis(
       ...diskSettings(settings.storageMemoryBytes, memory, shard, otherBytes),
       limits: world.runLimits ?? {},
       compactor,
-      openScratch: world.disk.openScratch?.bind(world.disk, scratchPath) ?? null,
+      openScratch,
     }),
     ...(settings.configFile !== '' && {
       configFile: new RewritableConfig(
@@ -108,6 +109,10 @@ export async function assembleRedis(
         ...context,
         logger: context.logger.child({ component: 'following' }),
         dial: redisDial(world.network),
+        spoolDisk: openScratch && {
+          openScratch,
+          space: () => world.disk.space(configuration.dataDirectory),
+        },
         tls: () => certificates?.outgoing ?? algorithmsOf(configuration.tls),
       }),
     audit: clientAudit(audit, world.clock.now),

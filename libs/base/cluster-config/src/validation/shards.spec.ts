@@ -39,3 +39,12 @@ it.each([
 ])('refuses %s', (flags, advice) => {
   expect(() => parse(flags)).toThrow(advice);
 });
+
+it.each([
+  [[], false],
+  [['--shards=2'], true],
+  [['--cluster-enabled', '--node-id=1', '--cluster-members=1:127.0.0.1:7379'], true],
+  [['--kiwi-cluster-discovery=yes'], true],
+])('a node with the flags %j answers cluster discovery: %s', (argv, isOn) => {
+  expect(parseConfig({ env: {}, argv }).server.clusterDiscovery).toBe(isOn);
+});

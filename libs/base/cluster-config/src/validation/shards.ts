@@ -26,7 +26,8 @@ export function checkShards(merged: MergedSettings, members: readonly MemberAddr
   for (const text of merged.list(pinned).filter((one) => parsePinned([one]) === null)) {
     merged.refuse(pinned, 'numbers of databases, from 0 to 15', JSON.stringify(text));
   }
-  if (!merged.sound(shards) || merged.integer(shards) === 1) return;
+  if (!merged.sound(shards)) return;
+  if (merged.integer(shards) === 1) return hideTopologyIfAlone(merged);
   const reason = `if ${merged.quote(shards)}`;
   checkOwnPorts(merged, reason);
   if (merged.integer('cluster.node_id') > machineIdMax) {
@@ -34,6 +35,14 @@ export function checkShards(merged: MergedSettings, members: readonly MemberAddr
   }
   if (!merged.boolean('cluster.enabled')) return;
   checkMachines(merged, members, reason);
+}
+
+/** One process is a single server, and libraries that took it for a cluster would use other keys. */
+function hideTopologyIfAlone(merged: MergedSettings): void {
+  const path = 'server.cluster_discovery';
+  const origin = merged.origin(path);
+  if (origin.kind !== 'default' || merged.boolean('cluster.enabled')) return;
+  merged.override({ path, value: false, origin });
 }
 
 /** Each port is the first of a range. */

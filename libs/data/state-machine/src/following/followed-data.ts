@@ -133,7 +133,7 @@ export class FollowedData {
     this.#host.endWritingWaits();
   }
 
-  /** REPLICAOF NO ONE. Partial data are worthless, so they are deleted. */
+  /** The takeover. Partial data are worthless, so they are deleted. */
   end(isForced: boolean): void {
     const { state } = this;
     this.following.end();

@@ -98,15 +98,19 @@ it('leaves the end of keys to the Redis, whose clock may be behind', () => {
   expect(member.keyspace.databases[0]?.size).toBe(1);
 });
 
-it('deletes partial data when the cluster becomes independent', () => {
+it.each([
+  ['refuses a takeover with partial data', logFeatures, 1],
+  ['deleted partial data at a takeover, in earlier revisions', [], 0],
+])('%s', (_, features, keys) => {
   const member = following();
+  member.machine.features.enable(features);
   member.apply(
     linkFrame.of({ link: 'b', fault: '' }).args,
     resyncFrame.of({ link: 'b', replicationId: 'stream' }).args,
   );
   member.follow('b', 0, 1, 'SET k v');
   member.apply(['REPLICAOF', 'NO', 'ONE']);
-  expect(member.keyspace.databases[0]?.size).toBe(0);
+  expect(member.keyspace.databases[0]?.size).toBe(keys);
 });
 
 it('knows the keys that were left out on every member, also after a checkpoint', () => {

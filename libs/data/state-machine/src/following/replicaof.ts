@@ -1,7 +1,7 @@
 import { CommandError } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { revision } from '@kiwi/keyspace';
 import type { FollowedData } from './followed-data.ts';
-import type { StoredFollowing } from './followed-redis.ts';
 
 interface ReplicaOfState {
   readonly followed: FollowedData;
@@ -15,7 +15,11 @@ const keysMove =
   'ERR The cluster is changing its shards or pinned databases. Repeat REPLICAOF when that has ended';
 
 /** Why REPLICAOF NO ONE is refused, as an error line, or null. */
-function takeoverRefusalOf(state: StoredFollowing | null): string | null {
+function takeoverRefusalOf(followed: FollowedData): string | null {
+  const { state } = followed;
+  const isLoading = state?.data === 'partial' && state.loss === undefined;
+  // Earlier revisions deleted the partial data instead.
+  if (isLoading && followed.revision >= revision.ninth) return incompleteSync;
   // Before the first copy begins, the cluster still has its own data.
   if (state?.loss === undefined || state.data === 'none') return null;
   return lacksData(state.loss.reason, 'Send REPLICAOF with its address to copy everything again');
@@ -25,6 +29,11 @@ function takeoverRefusalOf(state: StoredFollowing | null): string | null {
 export function lacksData(reason: string, remedy: string): string {
   return `ERR Kiwi lacks data of the Redis that it follows: ${reason}. ${remedy}, or REPLICAOF NONE FORCE to take over without them`;
 }
+
+export const incompleteSync = lacksData(
+  'a full sync is incomplete',
+  'Wait for master_link_status:up',
+);
 
 /**
  * The logged command that makes the cluster follow a Redis. Sessions check and write it.
@@ -50,7 +59,7 @@ export function replicaOf(state: ReplicaOfState): DataCommand {
     work: 'constant',
     handler: (_, [, host = '', port = ''], reply) => {
       if (host === 'NO' && port === 'ONE') {
-        const refusal = takeoverRefusalOf(followed.state);
+        const refusal = takeoverRefusalOf(followed);
         if (refusal !== null) throw new CommandError(refusal);
         followed.end(false);
       } else if (port === 'FORCE') followed.end(true);

@@ -279,8 +279,6 @@ export const logEventTable: Readonly<Record<string, Events>> = {
         'The node has lost its data, and an earlier run of it had a later clock. It restarts once, so that the log takes its writes.',
       data_directory_not_private:
         'Other users of the machine have access to the data directory, and the node could not change that.',
-      redis_file_not_loaded:
-        'A new node found an RDB file or an append-only file in its directory. Load it with `kiwi import`.',
     },
   },
   Backup: {
@@ -404,8 +402,6 @@ export const logEventTable: Readonly<Record<string, Events>> = {
     warn: {
       not_following: 'The link to that Redis failed. The leader tries again every second.',
       module_data_ignored: 'The full sync had module data that belongs to no key.',
-      cluster_discovery_on:
-        'Libraries such as rueidis will take Kiwi for a cluster. If that Redis is a single server, set `server.cluster_discovery = false` before the takeover.',
       search_may_differ: 'Searches may give other results than on that Redis. `note` says when.',
       aliases_unknown:
         'That Redis has search indexes, but cannot list their aliases. Add them after the takeover.',

@@ -3,6 +3,7 @@ import type { Dial } from '@kiwi/redis-client';
 import type { Follower, ServerContext } from '@kiwi/redis-server';
 import { MemoryServer } from '@kiwi/redis-server/testing';
 import type { MemoryServerOptions } from '@kiwi/redis-server/testing';
+import type { SpoolDisk } from '../step-spool.ts';
 import { UpstreamLink } from '../upstream-link.ts';
 
 /** A server in memory that obeys REPLICAOF. */
@@ -10,6 +11,9 @@ export function startFollower(options: MemoryServerOptions = {}): Promise<Memory
   return MemoryServer.start({ ...options, followerFor: followerWith(openSocket) });
 }
 
-export function followerWith(dial: Dial): (context: ServerContext) => Follower {
-  return (context) => new UpstreamLink({ ...context, dial, tls: () => ({}) });
+export function followerWith(
+  dial: Dial,
+  spoolDisk: SpoolDisk | null = null,
+): (context: ServerContext) => Follower {
+  return (context) => new UpstreamLink({ ...context, dial, spoolDisk, tls: () => ({}) });
 }

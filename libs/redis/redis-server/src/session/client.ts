@@ -53,6 +53,7 @@ export interface Client<Uses extends ServiceName = ServiceName> {
   /** The mode in which this client is served. */
   readonly mode: ServerSettings['mode'];
   readonly db: number;
+  readonly attributes: { readonly libraryName: string };
   readonly access: { readonly user: User };
   readonly transactions: { readonly isRunning: boolean };
   /**

@@ -132,6 +132,18 @@ describe('server.cluster_discovery', () => {
     expect(clusterDetectingClients(context)).toBe(0);
   });
 
+  it('stays off for a cluster that grows, once rueidis has seen it off', async () => {
+    await start([0], { clusterDiscovery: false });
+    const { parameters } = (ports.get(7001)?.server as MemoryServer).redis.context;
+    expect(await ask(7001, 'CLUSTER SLOTS')).toBe(disabled);
+    await ask(7001, 'SET k v');
+    expect(parameters.has('kiwi-cluster-discovery')).toBe(false);
+    await ask(7001, 'CLIENT SETINFO LIB-NAME rueidis');
+    expect(await ask(7001, 'CLUSTER SLOTS')).toBe(disabled);
+    await ask(7001, 'SET k v');
+    expect(parameters.log.copy.list).toEqual([{ name: 'kiwi-cluster-discovery', value: 'no' }]);
+  });
+
   it('does not apply to a port that redirects', async () => {
     await start(three, { mode: 'redirect', clusterDiscovery: false });
     expect(await ask(7002, 'CLUSTER SLOTS')).toHaveLength(1);

@@ -1,4 +1,5 @@
 import { logParameters, spreadParameters } from '@kiwi/redis-server';
+import { incompleteSync } from '@kiwi/state-machine';
 import { changeDefinitions } from '../definition-change.ts';
 import { isError } from '../replies.ts';
 import { askAll, numberOf, runHere } from '../spanning-call.ts';
@@ -91,6 +92,15 @@ const changeSource: SpanningCommand = async (call) => {
   }
   const sections = await askAll({ ...call, args: ['INFO', 'replication'] }, 'read');
   const lacking = sections.findIndex((section) => section.includes('kiwi_master_data_missing'));
+  if (lacking < 0 && isCopyIncomplete(sections)) return `-${incompleteSync}\r\n`;
   const reply = lacking < 0 ? '' : await router.channels.ask(lacking, 'unrepeatable', args);
   return isError(reply) ? reply : changeAll(call);
 };
+
+/** Whether a shard loads its share, or has never got one although another has. */
+function isCopyIncomplete(sections: readonly string[]): boolean {
+  const following = sections.filter((section) => section.includes('master_sync_in_progress'));
+  const waiting = following.filter((one) => one.includes('master_link_down_since_seconds:-1'));
+  if (waiting.length > 0 && waiting.length < following.length) return true;
+  return following.some((section) => section.includes('master_sync_in_progress:1'));
+}

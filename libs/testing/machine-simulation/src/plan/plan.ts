@@ -187,6 +187,8 @@ export const encryption = { 'backup-key-file': '/secrets/backup.keys' };
 function settingsOf(shape: Shape): Settings {
   return {
     'cluster-enabled': !shape.isStandalone,
+    // Cluster clients connect to every shape.
+    ...(shape.isStandalone && { 'kiwi-cluster-discovery': true }),
     'cluster-data-dir': '/data',
     'cluster-shards': shape.shards,
     'cluster-replicas': shape.replicas,

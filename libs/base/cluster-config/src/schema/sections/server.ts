@@ -207,7 +207,9 @@ export const server = {
     doc:
       'Whether ports that act as a single server answer topology commands such as CLUSTER ' +
       'SLOTS, SHARDS, NODES and INFO, which cluster clients need. If false, they reject them as ' +
-      'a standalone Redis does, so libraries such as rueidis do not switch to cluster mode.',
+      'a standalone Redis does, so libraries such as rueidis do not switch to cluster mode. ' +
+      'On a standalone node without shards, the default is false. Following a single Redis sets ' +
+      'it to false, unless you have set it.',
   }),
   searchDialect: integer({
     default: 1,

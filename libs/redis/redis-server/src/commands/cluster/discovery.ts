@@ -16,8 +16,12 @@ export function discovering(command: ServerCommand): ServerCommand {
     run(client, args) {
       const { context, mode, reply } = client;
       const isShown = context.settings.clusterDiscovery || redisMode(context, mode) === 'cluster';
-      if (isShown) command.run(client, args);
-      else reply.error(clusterDisabled);
+      if (isShown) return command.run(client, args);
+      reply.error(clusterDisabled);
+      // The default changes when a standalone node grows, and the key names of this library must
+      // not. After a failure, its next connection tries again.
+      if (detectingLibraries.test(client.attributes.libraryName))
+        void context.parameters.logUnlessChosen('kiwi-cluster-discovery', 'no');
     },
   };
 }

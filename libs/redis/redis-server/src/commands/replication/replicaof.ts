@@ -1,5 +1,5 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { lacksData } from '@kiwi/state-machine';
+import { incompleteSync, lacksData } from '@kiwi/state-machine';
 import { reachReadPoint } from '../../access/catch-up.ts';
 import { isLinkStalled, waitsForRoom } from '../../replication/stalled-link.ts';
 import type { Client } from '../../session/client.ts';
@@ -31,6 +31,16 @@ function faultOf(
   return isMember ? ownMember : null;
 }
 
+/**
+ * Why a takeover would lose data, as an error line, or null. The log knows no stalled link, and
+ * refuses partial data only from the ninth revision on.
+ */
+function lossOf({ context: { coordinator } }: Client<'coordinator'>): string | null {
+  if (isLinkStalled(coordinator)) return stalled;
+  const { state } = coordinator.stateMachine.followed;
+  return state?.data === 'partial' && state.loss === undefined ? incompleteSync : null;
+}
+
 /** Whether the cluster already does what a call asks for. */
 function isDone({ context }: Client<'coordinator'>, args: readonly string[]): boolean {
   const { state } = context.coordinator.stateMachine.followed;
@@ -42,11 +52,10 @@ function answerUnchanged(
   client: Client<'coordinator' | 'node' | 'settings' | 'shards'>,
   args: readonly string[],
 ): void {
-  const { reply, context } = client;
+  const { reply } = client;
   const fault = isEnd(args) ? null : faultOf(client, args);
   if (fault !== null) reply.error(fault);
-  else if (!isDone(client, args))
-    reply.error(isEnd(args) && isLinkStalled(context.coordinator) ? stalled : changed);
+  else if (!isDone(client, args)) reply.error((isEnd(args) ? lossOf(client) : null) ?? changed);
   else if (isEnd(args)) reply.ok();
   else reply.simple('OK Already connected to specified master');
 }
@@ -60,7 +69,7 @@ const common = {
   logFeature: 'following',
   logged(client, args) {
     if (isDone(client, args) || (!isEnd(args) && faultOf(client, args) !== null)) return null;
-    if (isEnd(args) && !isForced(args) && isLinkStalled(client.context.coordinator)) return null;
+    if (isEnd(args) && !isForced(args) && lossOf(client) !== null) return null;
     const { stateMachine } = client.context.coordinator;
     const end = isForced(args) ? ['NONE', 'FORCE'] : ['NO', 'ONE'];
     const call = isEnd(args) ? end : [args[1] ?? '', String(Number(args[2]))];

@@ -37,7 +37,7 @@ export class CopyTaker {
   /** Says that this machine lacks a copy which its shard needs, or is null. */
   get obstacle(): string | null {
     if (this.#copy === null) return null;
-    const state = this.#failure === null ? 'is taking one' : `cannot take one: ${this.#failure}`;
+    const state = this.#failure === null ? 'is taking one' : `waits for one: ${this.#failure}`;
     return `shard ${this.#peers.self.shard} has too few copies, and this machine ${state}`;
   }
 

@@ -18,7 +18,7 @@ export const cluster = {
     synonyms: ['id', 'node'],
     doc:
       "This node's id in cluster.members, or an unused id if it joins a cluster. It is required " +
-      'in cluster mode. The id of a removed member is refused.',
+      'in cluster mode. The id of a removed member is refused. Shards need ids up to 999.',
   }),
   members: list({
     synonyms: ['peers', 'nodes'],

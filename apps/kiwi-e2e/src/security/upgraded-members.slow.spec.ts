@@ -111,6 +111,10 @@ needs(it, 'openssl').each(variants)(
     expect(await servesPlainGrpc(first)).toBe(!hasCertificate);
     expect(await send(second, 'INCR', 'writes')).toBe(++writes);
     if (shards === 1) expect(await third.status()).toMatchObject({ last_applied: 0 });
+
+    // The log has had the password since the switch, so it can be revoked.
+    expect(await send(second, 'ACL', 'SETUSER', 'default', '>new', `<${password}`)).toBe('OK');
+    expect(await send(second, 'PING')).toEqual({ line: 'NOAUTH Authentication required.' });
   },
   240_000,
 );

@@ -5,6 +5,13 @@ export {
   detailedDenialText,
   mayReadKey,
 } from './check/access-check.ts';
+export {
+  listingFor,
+  permittedPatternsOf,
+  seesAllKeys,
+  seesKey,
+  seesMessage,
+} from './check/key-names.ts';
 export { categories, commandRuleCheck } from './check/command-rule-check.ts';
 export type { Denial, FeedPrefixOf, PrefixCall } from './check/access-check.ts';
 export {

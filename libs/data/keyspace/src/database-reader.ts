@@ -428,13 +428,23 @@ export class DatabaseReader {
     return { next, keys: keys.map(({ key }) => key) };
   }
 
-  /** Works like {@link scan}, but leaves keys in the arena. They are valid until the next write. */
-  scanInPlace(cursor: number, count: number, prefix: string): ScanPage<ListedKey> {
+  /**
+   * Works like {@link scan}, but leaves keys in the arena. They are valid until the next write.
+   *
+   * @param isCoarse see `scanTable`
+   */
+  scanInPlace(
+    cursor: number,
+    count: number,
+    prefix: string,
+    isCoarse = false,
+  ): ScanPage<ListedKey> {
     const keys: ListedKey[] = [];
     const visit = (listed: ListedKey) => {
       if (!this.hides(listed.deadlineMs)) keys.push(listed);
     };
-    return { next: scanTable(this.table, cursor, count, this.shownSlots, visit, prefix), keys };
+    const next = scanTable(this.table, cursor, count, this.shownSlots, visit, prefix, isCoarse);
+    return { next, keys };
   }
 
   /**

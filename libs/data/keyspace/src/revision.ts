@@ -32,7 +32,8 @@ export const revision = {
   eighth: 8,
   /**
    * Scripts write numbers as C does, and their clock advances with their work. Commands pay for the
-   * memory and time that they take, and a waiter runs only when there is something for it.
+   * memory and time that they take, and a waiter runs only when there is something for it. A
+   * listing names only the keys that its user may access.
    */
   ninth: 9,
 } as const;

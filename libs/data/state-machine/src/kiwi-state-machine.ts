@@ -218,7 +218,6 @@ export class KiwiStateMachine implements StateMachine {
     if (options.scripts !== undefined) {
       options.scripts.onPublished = (publication) => this.onPublished(publication);
       options.scripts.loggedSubscribers = this.subscribers;
-      options.scripts.users = this.users;
       options.scripts.functions.changes.isEnabled = () => this.features.has('sixthRevision');
       options.scripts.slots = this.slots;
       options.scripts.hasSearch = () => this.features.has('indexes');

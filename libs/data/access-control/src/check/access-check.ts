@@ -112,7 +112,7 @@ interface Refusal extends Denial {
   readonly position: number;
 }
 
-/** Whether a user may learn of a key, which one of its selectors must allow it to read. */
+/** Whether one of a user's selectors allows it to read a key. */
 export function mayReadKey({ selectors }: User, db: number, key: string): boolean {
   return selectors.some((one) => one.databases.allows(db) && one.keys.allows(key, keyAccess.read));
 }

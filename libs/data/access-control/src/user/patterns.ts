@@ -69,6 +69,16 @@ export class KeyPatterns {
     return this.isAll || ((this.#patterns.get('*') ?? 0) & access) === access;
   }
 
+  /** Whether every key allows some access. */
+  get coversAll(): boolean {
+    return this.isAll || this.#patterns.has('*');
+  }
+
+  /** The patterns, whatever access they allow. */
+  get patterns(): readonly string[] {
+    return [...this.#patterns.keys()];
+  }
+
   describe(): readonly string[] {
     if (this.isAll) return ['~*'];
     return Array.from(this.#patterns, ([pattern, access]) => `${prefixes[access]}${pattern}`);

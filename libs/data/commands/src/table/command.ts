@@ -237,6 +237,11 @@ export interface CommandContext {
   isRepeating?: boolean;
   /** In a script, a command adds here the units of work that only its run shows. */
   unpaidWork?: number;
+  /**
+   * The patterns of the keys whose names the caller may see in a database, or null for all of them.
+   * It is missing if the caller may see every key of every database.
+   */
+  readonly permittedPatternsOf?: ((db: number) => readonly string[] | null) | undefined;
   /** A command that can take far more memory than its arguments asks it first, if it is set. */
   capacity?: CommandCapacity | undefined;
 }
@@ -353,6 +358,8 @@ export interface DataCommand extends CommandInfo {
   readonly sizeCheck?: SizeCheck;
   /** The keys whose values a call may grow. Default: with the flag `denyoom`, its `RW` keys. */
   readonly grownKeysOf?: (args: readonly string[]) => readonly string[];
+  /** Whether its reply lists keys that the call does not name; see `permittedPatternsOf`. */
+  readonly listsKeys?: boolean;
   /** Whether its reply differs from node to node, so that a replicated script cannot use it. */
   readonly isNodeSpecific?: boolean;
   /** For a command that gives the value of its first key to its last key, whatever the type is. */

@@ -68,11 +68,18 @@ export function slotOfScanCursor(cursor: number): number | null {
   return cursor < scanCursorEnd ? cursor % slotCount : null;
 }
 
+/** The width of the ranges of places that hold 64 to 128 of a slot's keys on average. */
+function coarseStep(keyCount: number): number {
+  return cursorEnd / 2 ** (31 - Math.clz32((keyCount >>> 6) | 1));
+}
+
 /**
  * Lists whole slots from a cursor on, until they hold at least `count` keys. From the third
  * revision on, it divides large slots. Returns the next cursor; 0 at the end.
  *
  * @param prefix the keys without it count, but are not visited
+ * @param isCoarse whether pages begin and end only between wide ranges of places. A place is a hash
+ *   of a name, so an exact one would let a caller test guesses of names that it may not see.
  */
 export function scanTable(
   table: Table,
@@ -81,6 +88,7 @@ export function scanTable(
   isShown: SlotFilter | null,
   visit: (listed: ListedKey) => void,
   prefix = '',
+  isCoarse = false,
 ): number {
   const { counts } = table;
   const { isCompact } = table.tracker;
@@ -89,7 +97,8 @@ export function scanTable(
   let seen = 0;
   let slot = counts.nextShownSlot(first, isShown);
   for (; slot < slotCount && seen < count; slot = counts.nextShownSlot(slot + 1, isShown)) {
-    const from = slot === first ? Math.floor(cursor / slotCount) : 0;
+    const step = isCoarse ? coarseStep(counts.inSlot(slot)) : 1;
+    const from = slot === first ? Math.floor(cursor / slotCount / step) * step : 0;
     const part = isCompact && from === 0 ? onlyPartOf(table, slot) : undefined;
     if (part !== undefined && seen + part.size <= limit) {
       seen += part.size;
@@ -98,8 +107,9 @@ export function scanTable(
     }
     let place = -1;
     for (const listed of from > 0 ? keysByPlace(table, slot, from) : keysOfSlot(table, slot)) {
-      if (seen >= limit && listed.place !== place) return slot + slotCount * listed.place;
-      ({ place } = listed);
+      const start = Math.floor(listed.place / step) * step;
+      if (seen >= limit && start !== place) return slot + slotCount * start;
+      place = start;
       seen++;
       if (listed.key.startsWith(prefix)) visit(listed);
     }

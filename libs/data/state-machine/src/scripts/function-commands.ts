@@ -176,11 +176,11 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
           summary: 'Counts libraries and functions.',
           complexity: 'O(1)',
           tips: ['nondeterministic_output', 'request_policy:all_shards', 'response_policy:special'],
-          handler: (_, __, reply) => {
+          handler: (context, _, reply) => {
             const { libraries } = functions;
             reply.map(2);
             reply.bulk('running_script');
-            writeRunning(engine, reply);
+            writeRunning(engine, reply, context.permittedPatternsOf === undefined);
             reply.bulk('engines');
             reply.map(1);
             reply.bulk('LUA');
@@ -222,7 +222,12 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
   ];
 }
 
-function writeRunning({ control, runningMs }: ScriptEngine, reply: ReplySink): void {
+/** @param showsArguments any argument of a function may name a key */
+function writeRunning(
+  { control, runningMs }: ScriptEngine,
+  reply: ReplySink,
+  showsArguments: boolean,
+): void {
   const { running } = control;
   if (running === null) {
     reply.null();
@@ -232,8 +237,9 @@ function writeRunning({ control, runningMs }: ScriptEngine, reply: ReplySink): v
   reply.bulk('name');
   reply.bulk(running.functionName ?? '');
   reply.bulk('command');
-  reply.array(running.args.length);
-  for (const arg of running.args) reply.bulk(arg);
+  const args = showsArguments ? running.args : running.args.slice(0, 2);
+  reply.array(args.length);
+  for (const arg of args) reply.bulk(arg);
   reply.bulk('duration_ms');
   reply.integer(Math.round(runningMs()));
 }

@@ -1,4 +1,4 @@
-import { denialText } from '@kiwi/access-control';
+import { denialText, permittedPatternsOf, seesMessage } from '@kiwi/access-control';
 import type { AccessCheck, Denial, FeedPrefixOf, User } from '@kiwi/access-control';
 import {
   CommandError,
@@ -73,6 +73,8 @@ export interface ScriptCommandsOptions {
   readonly feeds: FeedRecorder | null;
   /** The user whose permissions apply to the script. Null: no restrictions. */
   readonly user: User | null;
+  /** The user who must not see the names of other keys. It is null under older rules. */
+  readonly viewer: User | null;
   readonly access: AccessCheck;
   readonly onDenied: (denial: Denial) => void;
 }
@@ -102,6 +104,8 @@ export class ScriptCommandsHost implements ScriptHost {
       unpaidWork: 0,
       effects,
       capacity,
+      permittedPatternsOf:
+        options.viewer === null ? undefined : permittedPatternsOf(options.viewer),
     };
   }
 
@@ -341,7 +345,9 @@ export class ScriptCommandsHost implements ScriptHost {
         reply.integer(0);
         reply.integer(0);
       } else if (isPubSubQuestion(name) && keyspace.revision >= revision.sixth) {
-        answerPubSub(this.#options.subscribers, name, args, reply);
+        const { subscribers, viewer } = this.#options;
+        const isShown = (channel: string) => viewer === null || seesMessage(viewer, channel);
+        answerPubSub(subscribers, name, args, reply, isShown);
       } else reply.error(differsByMember);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;

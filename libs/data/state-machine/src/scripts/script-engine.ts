@@ -1,5 +1,5 @@
-import { AccessCheck, User } from '@kiwi/access-control';
-import type { Denial, Users } from '@kiwi/access-control';
+import { AccessCheck } from '@kiwi/access-control';
+import type { Denial, User } from '@kiwi/access-control';
 import { CommandError, integerArgument } from '@kiwi/commands';
 import type { CommandContext, CommandTable, DataCommand } from '@kiwi/commands';
 import { newestRevision, revision } from '@kiwi/keyspace';
@@ -20,7 +20,6 @@ import { outOfMemory } from '../memory/logged-capacity.ts';
 import type { ScriptSlots } from '../shards/call-slot.ts';
 import { CallableCommands } from './callable-commands.ts';
 import { CompiledScripts } from './compiled-scripts.ts';
-import { userDescribedBy } from './described-user.ts';
 import { functionCommands } from './function-commands.ts';
 import { FunctionStore, luaRevision } from './function-store.ts';
 import { callsTime, onlyReads } from './only-reads.ts';
@@ -93,8 +92,6 @@ export class ScriptEngine {
   mayMoveToLog: (args: readonly string[]) => boolean = () => false;
   /** The time that the paused script has been running, in ms. Only FUNCTION STATS shows it. */
   runningMs: () => number = () => 0;
-  /** The users whose permissions apply. */
-  users: Users | null = null;
   /** The keys that scripts may use. Null: all. */
   slots: ScriptSlots | null = null;
   loggedSubscribers = new LoggedSubscribers();
@@ -142,12 +139,9 @@ export class ScriptEngine {
     this.functions.replaceWith(sources, rules);
   }
 
-  /**
-   * Runs a script with the permissions of a user. If the user was deleted, the script may do
-   * nothing.
-   */
-  runAs(name: string, run: () => void): void {
-    this.#user = userDescribedBy(name) ?? this.users?.find(name) ?? new User(name);
+  /** Runs a script with the permissions of a user. */
+  runAs(user: User, run: () => void): void {
+    this.#user = user;
     try {
       run();
     } finally {
@@ -294,6 +288,7 @@ export class ScriptEngine {
       effects: this.effects,
       feeds: this.feeds,
       user: this.#user,
+      viewer: context.keyspace.revision >= revision.ninth || !this.isLogged() ? this.#user : null,
       access: this.#access,
       onDenied: this.#deny,
     });

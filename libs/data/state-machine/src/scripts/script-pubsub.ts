@@ -36,6 +36,7 @@ export function answerPubSub(
   command: string,
   args: readonly string[],
   reply: ScriptReply,
+  isShown: (channel: string) => boolean,
 ): void {
   if (subscribers === null) throw tooManyNames;
   const kind = command.startsWith('pubsub|shard') ? 'shard' : 'channel';
@@ -52,6 +53,7 @@ export function answerPubSub(
   const names: string[] = [];
   for (const name of subscribers.names(countsPatterns ? 'pattern' : kind)) {
     reply.charge(unitsPerName);
+    if (!countsPatterns && !isShown(name)) continue;
     if (args[2] === undefined || matches(args[2], name, reply)) names.push(name);
   }
   if (countsPatterns) return reply.integer(names.length);

@@ -1,7 +1,9 @@
+import { listingFor, User } from '@kiwi/access-control';
 import type { StoredUser, Users } from '@kiwi/access-control';
-import { CommandError, CommandTable, containerOf } from '@kiwi/commands';
+import { CommandError, CommandTable, containerOf, dataCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
 import { revision } from '@kiwi/keyspace';
+import { userDescribedBy } from '../scripts/described-user.ts';
 import type { ScriptEngine } from '../scripts/script-engine.ts';
 import { withoutTicket } from '../shards/once-frame.ts';
 import type { DefaultPasswords } from './default-passwords.ts';
@@ -31,7 +33,8 @@ const calledAt = 3;
  *     ACL ADOPT <users as JSON>       the same, unless the users have been changed before
  *     ACL RUNAS <name> <call>...      runs a script with the permissions of this user
  *
- * With shards, RUNAS has a `describedUser` instead of the name.
+ * With shards, RUNAS has a `describedUser` instead of the name. From the ninth revision on, its
+ * call may also be a listing of keys.
  */
 export class UserCommands {
   readonly setUser: DataCommand;
@@ -95,20 +98,25 @@ export class UserCommands {
         else reply.ok();
       },
     };
-    const callable = new CommandTable(scripts?.commands ?? []);
+    const listings = dataCommands.filter(({ listsKeys }) => listsKeys === true);
+    const callable = new CommandTable([...(scripts?.commands ?? []), ...listings]);
     this.runAs = {
       ...logged,
       name: 'acl|runas',
-      arity: -6,
+      arity: -4,
       runsScript: true,
       group: 'scripting',
       summary: 'Runs a script with the permissions of a user.',
       handler: (context, args, reply) => {
         const call = args.slice(calledAt);
-        const command = callable.resolve(call);
+        const command = callable.resolve(call) as DataCommand | undefined;
+        const name = args[2] as string;
+        // A user that was deleted may do nothing.
+        const user = userDescribedBy(name) ?? users.find(name) ?? new User(name);
+        if (command?.listsKeys === true)
+          return listingFor(command, () => user).handler(context, call, reply);
         if (scripts === null || command === undefined) throw new CommandError('ERR no such script');
-        const { handler } = command as DataCommand;
-        scripts.runAs(args[2] as string, () => handler(context, call, reply));
+        scripts.runAs(user, () => command.handler(context, call, reply));
       },
     };
     const subcommands = [

@@ -94,6 +94,18 @@ export class PubSubMessage {
   }
 }
 
+/** The channel and the payload of an encoded message, which are its last two items. */
+export function contentOfMessage(encoded: string): readonly string[] {
+  const items: string[] = [];
+  for (let at = encoded.indexOf('$'); at >= 0 && at < encoded.length;) {
+    const start = encoded.indexOf('\n', at) + 1;
+    const end = start + Number(encoded.slice(at + 1, start - 2));
+    items.push(encoded.slice(start, end));
+    at = end + 2;
+  }
+  return items.slice(-2);
+}
+
 /** The subscription through which an encoded message has come. */
 export function subscriptionOf(encoded: string): { kind: SubscriptionKind; name: string } {
   const [head = '', prefix, length] =

@@ -29,6 +29,8 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether it is a subcommand of HIMPORT. */
   readonly usesFieldsets: boolean;
   readonly isFastRead: boolean;
+  /** Whether it needs `ownListing`. */
+  readonly listsKeys: boolean;
   /** Whether it uses the keys that it names, and neither waits nor keeps state in a session. */
   readonly needsOnlyKeys: boolean;
   /** Whether its first argument is its only key, which cannot be a feed. */
@@ -70,6 +72,7 @@ export class RegisteredCommand extends CountedCommand {
     this.isScripting = info.group === 'scripting';
     this.usesFieldsets = info.name.startsWith('himport|');
     this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
+    this.listsKeys = this.data?.listsKeys === true;
     this.isAudited = isAudited(info.name);
     this.needsAllReads = info.name === 'object|idletime';
     const hasState = this.blocking || this.usesFieldsets || this.isScripting;

@@ -8,6 +8,7 @@ import { loggedCallOf, ownFrame } from './logged-call.ts';
 import type { UnencodedCall } from './logged-call.ts';
 import { isTimedScript } from './logged-time.ts';
 import { onceCall, onceTransaction } from './once-calls.ts';
+import { ownListing } from './own-listing.ts';
 import { executeSessionCommand } from './session-command.ts';
 import type { SessionCommand } from './session-command.ts';
 import type { Session } from './session.ts';
@@ -122,7 +123,7 @@ export class LocalDestination implements Destination {
     const reading = command.write ? (command.readingForm?.(args) ?? null) : data;
     if (reading === null || (command.isScripting && isTimedScript(session, command, args))) {
       this.write(data, args);
-    } else this.read(reading, args);
+    } else this.read(command.listsKeys ? ownListing(session, reading) : reading, args);
   }
 
   private runData(command: RegisteredCommand, args: string[]): void {

@@ -1,3 +1,4 @@
+import { seesAllKeys } from '@kiwi/access-control';
 import type { DataCommand } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { RequestParser } from '@kiwi/resp-protocol';
@@ -30,6 +31,22 @@ export function loggedCallOf(
   const { runAs } = session.context.coordinator.stateMachine.userCommands;
   const call = ['ACL', 'RUNAS', callerOf(session), ...args];
   return { command: runAs, args: call, frame: encodeCommand(call) };
+}
+
+/**
+ * The arguments of a call in a transaction whose reply every member keeps. There, even a listing of
+ * keys is logged, and so needs its user. Earlier releases do not know that form.
+ */
+export function keptCallOf(
+  session: Session,
+  command: RegisteredCommand,
+  args: readonly string[],
+): readonly string[] {
+  const { features } = session.context.coordinator.stateMachine;
+  if (command.listsKeys && !seesAllKeys(session.access.user) && features.has('ninthRevision')) {
+    return ['ACL', 'RUNAS', callerOf(session), ...args];
+  }
+  return loggedCallOf(session, command, args)?.args ?? args;
 }
 
 /** The name of the user is enough if the log has this user with the same permissions. */

@@ -1,3 +1,5 @@
+import { seesAllKeys, seesMessage } from '@kiwi/access-control';
+import type { User } from '@kiwi/access-control';
 import { NameMap, NameSet } from '@kiwi/datatypes';
 import type { ReadonlyNameSet } from '@kiwi/datatypes';
 import type { ReplyEncoder } from '@kiwi/resp-protocol';
@@ -6,7 +8,12 @@ import { encodedReply } from '../encoded-reply.ts';
 import { Inbox } from '../pubsub/order/inbox.ts';
 import type { Stamp } from '../pubsub/order/stamp.ts';
 import type { PubSub, Subscriber } from '../pubsub/pubsub.ts';
-import { subscriptionBytes, subscriptionKinds, subscriptionOf } from '../pubsub/subscriptions.ts';
+import {
+  contentOfMessage,
+  subscriptionBytes,
+  subscriptionKinds,
+  subscriptionOf,
+} from '../pubsub/subscriptions.ts';
 import type {
   ByKind,
   PubSubMessage,
@@ -26,6 +33,7 @@ interface SubscribingClient {
     } | null;
   };
   readonly closed: boolean;
+  readonly access: { readonly user: User };
   readonly reply: SessionReply;
   readonly output: Pick<SessionOutput, 'hold' | 'release'>;
   readonly destination: { askToReach(route: string, position: number): boolean };
@@ -277,6 +285,11 @@ export class SessionSubscriptions implements Subscriber {
     if (hasWaited) {
       const { kind, name } = subscriptionOf(encoded);
       if (!this.#kinds()[kind].names.has(name)) return;
+    }
+    const { user } = this.session.access;
+    if (!seesAllKeys(user) && encoded.includes('\n__')) {
+      const [channel = '', message] = contentOfMessage(encoded);
+      if (!seesMessage(user, channel, message)) return;
     }
     const type = this.session.reply.protocol === 3 ? '>' : '*';
     this.session.push(encoded[0] === type ? encoded : type + encoded.slice(1));

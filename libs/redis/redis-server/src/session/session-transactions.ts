@@ -9,6 +9,7 @@ import type { RegisteredCommand } from './command-registry.ts';
 import { changesSomething, loggedCallOf, ownFrame } from './logged-call.ts';
 import { isTimedScript } from './logged-time.ts';
 import { refusalOfOnceExec, refusalUnderOnce } from './once-calls.ts';
+import { ownListing } from './own-listing.ts';
 import { executeSessionCommand } from './session-command.ts';
 import type { SessionCommand } from './session-command.ts';
 import type { Session } from './session.ts';
@@ -169,6 +170,7 @@ export class SessionTransactions {
     return queue.steps(session.db, {
       refuse: ({ command, args }, db) => this.refusalInTransaction(command, args, db),
       logged: ({ command, args }) => loggedCallOf(session, command, args),
+      listing: (command) => ownListing(session, command),
       isTimed: ({ command, args }) => command.isScripting && isTimedScript(session, command, args),
       own: ({ command, args }, db) => command.session?.stepInMulti?.(session, args, db),
       run: ({ command, args }) => this.runStep(command.session as SessionCommand, args),

@@ -1,5 +1,6 @@
 import { busyErrorOf } from '@kiwi/coordinator';
 import type { RegisteredCommand } from './command-registry.ts';
+import { ownListing } from './own-listing.ts';
 import type { SessionCommand } from './session-command.ts';
 import type { Session } from './session.ts';
 
@@ -42,6 +43,6 @@ function report(session: Session, { data }: RegisteredCommand, args: readonly st
   const { running } = longScripts;
   if (running?.functionName === null) session.reply.error(busyErrorOf(running));
   else if (data !== null) {
-    stateMachine.executor.read(data, args, session.db, session.reply);
+    stateMachine.executor.read(ownListing(session, data), args, session.db, session.reply);
   }
 }

@@ -1,3 +1,4 @@
+import type { DataCommand } from '@kiwi/commands';
 import type { Step } from '@kiwi/coordinator';
 import { stringBytes } from '@kiwi/datatypes';
 import { publishFrame } from '@kiwi/state-machine';
@@ -29,6 +30,8 @@ export interface QueuedCommandRunner {
   refuse(queued: QueuedCommand, db: number): (() => void) | null;
   /** Returns the form in which the command enters the log; see `loggedCallOf`. */
   logged(queued: QueuedCommand): LoggedCall | null;
+  /** Returns the form of a command that lists keys; see `ownListing`. */
+  listing(command: DataCommand): DataCommand;
   /** Whether it is logged although it only reads; see `isTimedScript`. */
   isTimed(queued: QueuedCommand): boolean;
   /** Returns the step of a connection command that has its own; see `stepInMulti`. */
@@ -112,7 +115,7 @@ export class TransactionQueue {
   /**
    * The steps of the transaction, each with its database. SELECT applies to the steps after it.
    */
-  steps(db: number, { refuse, logged, isTimed, own, run }: QueuedCommandRunner): Step[] {
+  steps(db: number, { refuse, logged, listing, isTimed, own, run }: QueuedCommandRunner): Step[] {
     let current = db;
     return this.sent.map((queued) => {
       const { command, args, frame } = queued;
@@ -122,7 +125,8 @@ export class TransactionQueue {
       const isLogged = command.write || command.data === null || isTimed(queued);
       if (call !== null) return { ...call, db: current, isLogged };
       if (command.data !== null) {
-        return { command: command.data, args, db: current, isLogged, frame };
+        const data = command.listsKeys ? listing(command.data) : command.data;
+        return { command: data, args, db: current, isLogged, frame };
       }
       if (command.info.name === 'select') current = selectedDatabase(args[1]) ?? current;
       const action = () => run(queued);

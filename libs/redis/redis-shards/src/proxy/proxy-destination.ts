@@ -1,5 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
-import { LocalDestination, loggedCallOf, onceTransaction } from '@kiwi/redis-server';
+import { keptCallOf, LocalDestination, onceTransaction, ownListing } from '@kiwi/redis-server';
 import type {
   UnencodedCall,
   RegisteredCommand,
@@ -123,8 +123,8 @@ export class ProxyDestination extends LocalDestination {
     if (queue.once !== null) {
       return this.writeOnce(this.ticket, [onceTransaction(this.session, queue, watcher).args]);
     }
-    const calls = queue.commands.map(
-      ({ command, args }) => loggedCallOf(this.session, command, args)?.args ?? args,
+    const calls = queue.commands.map(({ command, args }) =>
+      keptCallOf(this.session, command, args),
     );
     this.writeOnce(this.ticket, calls, { watcher });
   }
@@ -148,7 +148,8 @@ export class ProxyDestination extends LocalDestination {
     const slots = this.narrowedTo;
     this.narrowedTo = null;
     if (slots !== null) {
-      const read = narrowedRead(command.data as DataCommand, slots, coordinator.stateMachine.slots);
+      const listing = ownListing(session, command.data as DataCommand);
+      const read = narrowedRead(listing, slots, coordinator.stateMachine.slots);
       coordinator.read(session, read, args, session.db);
     } else if (this.ticket === null) super.submit(command, args, logged);
     else this.writeOnce(this.ticket, [logged?.args ?? args]);

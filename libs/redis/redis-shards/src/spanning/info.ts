@@ -91,6 +91,6 @@ function withAllLeftOut(section: string, texts: readonly string[]): string {
   const found = texts.map((text) => leftOutLines.exec(text)).filter((match) => match !== null);
   if (found.length === 0) return section;
   const count = found.reduce((sum, [, keys]) => sum + Number(keys), 0);
-  const names = found.map(([, , shown]) => shown).join(', ');
+  const names = found.flatMap(([, , shown]) => shown || []).join(', ');
   return `${section.replace(leftOutLines, '')}kiwi_left_out_keys:${count}\r\nkiwi_left_out:${names}\r\n`;
 }

@@ -7,6 +7,7 @@ import { perPage, unitsPerKey } from '../../limits/work.ts';
 import { genericCommand } from '../../table/definition.ts';
 import { literalPrefix } from '../../table/glob-match.ts';
 import { nameMatcher } from './name-matcher.ts';
+import { permittedKeys, randomPermittedKey } from './permitted-keys.ts';
 import { beginPage, scanCursor, scanOptions } from './scan-arguments.ts';
 
 /**
@@ -28,14 +29,17 @@ export const scan = genericCommand({
   prefetch: (db, args) => prefetchPage(db, Number(args[1]), countOf(args)),
   wholeDatabases: 'selected',
   isAddedUp: true,
+  listsKeys: true,
   handler: (context, args, reply) => {
     const { db } = context;
     const cursor = scanCursor(args[1] as string);
     const { count, pattern, matches, type } = scanOptions(context, args, 2, true);
     needMemory(context, Math.min(count, db.size) * stringOverheadBytes);
-    const prefix = literalPrefix(pattern);
-    const page = db.scanInPlace(cursor, count, prefix);
+    const isPermitted = permittedKeys(context);
+    const prefix = isPermitted === null ? literalPrefix(pattern) : '';
+    const page = db.scanInPlace(cursor, count, prefix, isPermitted !== null);
     let found = page.keys;
+    if (isPermitted !== null) found = found.filter(({ key }) => isPermitted(key));
     if (pattern !== `${prefix}*`) found = found.filter(({ key }) => matches(key));
     if (type !== null) found = found.filter(({ key }) => db.typeOf(key)?.toLowerCase() === type);
     beginPage(reply, page.next, found.length);
@@ -72,18 +76,20 @@ export const keys = genericCommand({
   work: ({ db }) => (unitsPerKey / 2) * db.size,
   wholeDatabases: 'selected',
   isAddedUp: true,
+  listsKeys: true,
   handler: (context, args, reply) => {
     const pattern = args[1] as string;
     const found: string[] = [];
     const budget = new ReplyBudget(context, 'Use SCAN.');
     const memory = new WorkingMemory(context);
-    const prefix = literalPrefix(pattern);
+    const isPermitted = permittedKeys(context);
+    const prefix = isPermitted === null ? literalPrefix(pattern) : '';
     const matches = nameMatcher(context, pattern);
     let cursor = 0;
     do {
       const page = context.db.scan(cursor, keysPerPage, prefix);
       for (const key of page.keys) {
-        if (!matches(key)) continue;
+        if (isPermitted?.(key) === false || !matches(key)) continue;
         found.push(budget.spend(key));
         memory.hold(key.length + stringOverheadBytes);
       }
@@ -101,13 +107,18 @@ export const randomkey = genericCommand({
   keys: [],
   since: '1.0.0',
   summary: 'Returns any key of the selected database.',
-  complexity: 'O(1)',
+  complexity: 'O(1), or up to O(N) for a user who may access only a few of the N keys.',
   tips: ['request_policy:all_shards', 'response_policy:special', 'nondeterministic_output'],
   work: 'constant',
   wholeDatabases: 'selected',
+  listsKeys: true,
   handler: (context, _args, reply) => {
     const { db } = context;
     const onSearch = () => chargeScript(context, (unitsPerKey / 2) * db.size);
-    reply.bulkOrNull(db.randomKey(() => context.random(), onSearch));
+    const draw = () => db.randomKey(() => context.random(), onSearch);
+    const isPermitted = permittedKeys(context);
+    reply.bulkOrNull(
+      isPermitted === null ? draw() : randomPermittedKey(context, isPermitted, draw),
+    );
   },
 });

@@ -1,3 +1,4 @@
+import { seesKey } from '@kiwi/access-control';
 import { keySlot } from '@kiwi/keyspace';
 import { machineOf } from '@kiwi/sharding';
 import type { MemberView } from '../../node-view.ts';
@@ -164,7 +165,7 @@ const clusterGetKeysInSlot: ServerCommand<'keyspace'> = {
     const keys: string[] = [];
     for (const key of databaseOf(client, slot)?.keysOfSlot(slot) ?? []) {
       if (keys.length >= count) break;
-      keys.push(key);
+      if (seesKey(client.access.user, 0, key)) keys.push(key);
     }
     writeTexts(reply, keys);
   },

@@ -1,3 +1,4 @@
+import { seesMessage } from '@kiwi/access-control';
 import { CommandError, globMatch, wrongSubcommandCall } from '@kiwi/commands';
 import type { SubscriptionKind } from '../../pubsub/subscriptions.ts';
 import type { SessionCommand } from '../../session/session-command.ts';
@@ -131,7 +132,10 @@ function writeNames(session: Session, kind: SubscriptionKind, args: readonly str
   const [, , pattern = '*'] = args;
   const isReported = reportedBy(session);
   const all = session.context.pubsub.census.names(kind);
-  const names = all.filter((name) => globMatch(pattern, name) && isReported(name));
+  const { user } = session.access;
+  const names = all.filter(
+    (name) => seesMessage(user, name) && globMatch(pattern, name) && isReported(name),
+  );
   writeTexts(session.reply, names);
 }
 

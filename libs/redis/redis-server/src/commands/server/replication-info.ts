@@ -1,3 +1,5 @@
+import { seesKey } from '@kiwi/access-control';
+import type { User } from '@kiwi/access-control';
 import { describeLacking } from '@kiwi/commands';
 import type { LeftOutKeys } from '@kiwi/commands';
 import type { StoredFollowing } from '@kiwi/state-machine';
@@ -30,7 +32,7 @@ export function replicationFields(
     ['role', isReplica(client) ? 'slave' : 'master'],
     actsAsReplica(client) ? leaderFields(client, followed) : sourceFields(context, followed),
     faultFields(context, followed),
-    leftOutFields(coordinator.stateMachine.followed.following.leftOut),
+    leftOutFields(coordinator.stateMachine.followed.following.leftOut, client.access.user),
     replicaFields(client),
     ['master_failover_state', 'no-failover'],
     ['master_replid', followed?.replicationId || coordinator.stateMachine.effects.id || node.runId],
@@ -98,10 +100,11 @@ function faultFields(
   ];
 }
 
-function leftOutFields(leftOut: LeftOutKeys): InfoFields {
+function leftOutFields(leftOut: LeftOutKeys, user: User): InfoFields {
   if (leftOut.size === 0) return [];
   const shown: string[] = [];
   for (const [db, key, what] of leftOut) {
+    if (key !== null && !seesKey(user, db, key)) continue;
     const place = key === null || db === 0 ? '' : ` of database ${db}`;
     const text = describeLacking({ what, keys: key === null ? [] : [key] }) + place;
     if (shown.push(text) === shownKeysMax) break;

@@ -19,8 +19,8 @@ needs(describe, 'chromium')(
       const flags = ['--shards=2', '--server-cross-slot=refuse'];
       [cluster, browser] = await Promise.all([KiwiCluster.start(1, flags), launchBrowser()]);
       redis = new Redis(cluster.node(0).port);
-      await redis.call('ACL', 'SETUSER', 'reader', 'on', '>pass', '~a:*', '+@read');
-      await redis.call('ACL', 'SETUSER', 'tenant', 'on', '>pass', '~a:*', '+@all');
+      await redis.call('ACL', 'SETUSER', 'reader', 'on', '>pass', '~a:*', '+@read', '(~b:*)');
+      await redis.call('ACL', 'SETUSER', 'tenant', 'on', '>pass', '~a:*', '%R~b:*', '+@all');
     }, testMs);
     afterEach(async () => {
       await page.context().close();
@@ -121,7 +121,8 @@ needs(describe, 'chromium')(
     it(
       'keeps to the permissions of the user',
       async () => {
-        await Promise.all([fill('a:', 3), fill('b:', 2)]);
+        // Both users see the names below `b:`, but not those below `hidden:`.
+        await Promise.all([fill('a:', 3), fill('b:', 2), fill('hidden:', 4)]);
         await open('keys?view=tree', 'reader');
         await see('5 keys · ≥');
         await prefix(/^b:2 keys$/).waitFor();
@@ -138,7 +139,7 @@ needs(describe, 'chromium')(
         await enter('*', 'Found 5 keys');
         await button('Delete all matches').press('Enter');
         await see('Deleted 3 keys. Skipped 2 keys that you may not delete.');
-        expect(await redis.dbsize()).toBe(2);
+        expect(await redis.dbsize()).toBe(6);
       },
       testMs,
     );

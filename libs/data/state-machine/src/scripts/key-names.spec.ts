@@ -6,7 +6,8 @@ import { ShardMember } from '../testing/shard-member.ts';
 
 let member: ShardMember;
 let sequence: number;
-const apply = (...call: string[]) => member.applyEntry(batchOf(++sequence, framesOf(call)).data);
+const apply = (...call: string[]) =>
+  member.applyEntry(Buffer.from(batchOf(++sequence, framesOf(call)).data));
 const runAs = (source: string) => apply('ACL', 'RUNAS', 'u', 'EVAL', source, '0');
 
 beforeEach(() => {

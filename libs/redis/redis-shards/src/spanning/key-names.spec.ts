@@ -39,7 +39,8 @@ async function expectOnlyPermitted(): Promise<void> {
 
 it('listings name only the permitted keys of all shards, also after slots have moved', async () => {
   await expectOnlyPermitted();
-  await Array.fromAsync(shards.move(shards.keyOf(0, 'secret:'), 0, 1));
+  const moving = shards.move(shards.keyOf(0, 'secret:'), 0, 1);
+  while ((await moving.next()).done !== true);
   await expectOnlyPermitted();
 });
 

@@ -6,6 +6,9 @@ import { nameOf } from '../import-summary.ts';
 import type { ImportRecord, Omission } from './import-source.ts';
 
 export const keysPerBatch = 500;
+const forbidden = 'the user of the source may not read it';
+/** Only the pattern `*` is likely to allow this key. */
+const probedKey = '\x01kiwi-import-probe\x01';
 
 /** The number of keys by database. */
 export async function databaseSizes(redis: RedisClient): Promise<ReadonlyMap<number, number>> {
@@ -35,14 +38,28 @@ async function readKey(redis: RedisClient, database: number, key: string): Promi
     if (record.kind !== 'key') return record;
     return { ...record, deadlineMs: ttlMs < 0 ? null : Date.now() + ttlMs };
   } catch (error) {
-    // SCAN also lists the keys that the user may not read.
+    // The SCAN of Redis also lists the keys that the user may not read.
     if (!(error instanceof ReplyError && /^NOPERM .*\bkeys?\b/.test(error.reply))) throw error;
     return {
       kind: 'omission',
-      reason: 'the user of the source may not read it',
+      reason: forbidden,
       name: nameOf(key),
     };
   }
+}
+
+/**
+ * Call it if SCAN has listed fewer keys than the selected database had. They may have expired, but
+ * if the source is Kiwi, it may also hide them from its user.
+ */
+export async function hiddenKeys(
+  redis: RedisClient,
+  database: number,
+): Promise<readonly Omission[]> {
+  if (!/^kiwi_version:/m.test(await redis.info('server'))) return [];
+  const { kind } = await readKey(redis, database, probedKey);
+  if (kind !== 'omission') return [];
+  return [{ kind, reason: forbidden, name: `the keys of database ${database} that SCAN hides` }];
 }
 
 export async function readFunctions(redis: RedisClient): Promise<readonly ImportRecord[]> {

@@ -2,7 +2,7 @@ import { NameSet } from '@kiwi/datatypes';
 import { operationError } from '@kiwi/kernel';
 import { RedisClient } from '@kiwi/redis-client';
 import type { ServerAddress } from '@kiwi/redis-client';
-import { databaseSizes, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
+import { databaseSizes, hiddenKeys, keysPerBatch, readFunctions, readKeys } from './dumped-keys.ts';
 import type { ImportRecord, ImportSource } from './import-source.ts';
 import { readIndexes } from './source-indexes.ts';
 
@@ -30,7 +30,7 @@ export async function scannedSource(redis: RedisClient): Promise<ImportSource> {
   const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
   let seen = 0;
   return {
-    batches: batchesOf(redis, [...sizes.keys()], (count) => (seen += count)),
+    batches: batchesOf(redis, sizes, (count) => (seen += count)),
     progress: () => `${Math.floor((100 * seen) / Math.max(1, total))} %`,
     close: () => redis.close(),
   };
@@ -38,14 +38,15 @@ export async function scannedSource(redis: RedisClient): Promise<ImportSource> {
 
 async function* batchesOf(
   redis: RedisClient,
-  databases: readonly number[],
+  sizes: ReadonlyMap<number, number>,
   onKeys: (count: number) => void,
 ): AsyncGenerator<readonly ImportRecord[], void, undefined> {
-  for (const database of databases) {
+  for (const [database, size] of sizes) {
     await redis.call('SELECT', String(database));
     // SCAN can return a key twice.
     let known = new NameSet();
     let cursor = '0';
+    let listed = 0;
     do {
       const step = await scan(redis, cursor);
       cursor = step.cursor;
@@ -54,7 +55,9 @@ async function* batchesOf(
       // A key may have been deleted since the scan.
       yield (await readKeys(redis, database, keys)).filter(({ kind }) => kind !== 'deletion');
       onKeys(keys.length);
+      listed += keys.length;
     } while (cursor !== '0');
+    if (listed < size) yield await hiddenKeys(redis, database);
   }
 }
 

@@ -132,7 +132,8 @@ export class AdminView implements AdminPort {
   health(): Condition {
     const { raft, shard, persistence } = this.#options;
     const { failed } = raft.status;
-    if (failed !== null) return { ok: false, reason: `the node failed: ${failed.message}` };
+    // The cause may quote data of users, and anybody may ask.
+    if (failed !== null) return { ok: false, reason: 'the node failed; its log says why' };
     // With shards, the first port of a machine also answers for its other processes.
     const [hanging] = shard?.index === 0 ? shard.hangs.hanging : [];
     if (hanging !== undefined) {

@@ -130,3 +130,30 @@ it('a member without a secret does not run on data that have passwords', async (
   await logged(node, 'kiwi serve --cluster-secret-file=kiwi.secret');
   await waitUntil('it has ended', () => !node.running);
 }, 60_000);
+
+needs(it, 'openssl')(
+  'a cluster turns TLS on by the steps of the manual, and not without an authority',
+  async () => {
+    cluster = await KiwiCluster.prepared(3, quickElections);
+    const authority = new CertificateAuthority(cluster.directory);
+    const { certificate, key } = authority.issue('node');
+    const files = [`--tls-certificate=${certificate}`, `--tls-key=${key}`];
+    cluster.node(0).launch(files);
+    await logged(cluster.node(0), 'Set tls.ca to the file of its authority');
+    await waitUntil('it has ended', () => !cluster.node(0).running);
+
+    const tls = [...files, `--tls-ca=${authority.certificate}`, '--tls-clients=allowed'];
+    const steps = inSoak<string[][]>([['--tls-members=false'], ['--tls-plain-grpc'], []], []);
+    if (steps.length > 0) await cluster.launch();
+    for (const step of steps) {
+      for (const node of cluster.nodes) {
+        expect(await node.stop()).toBe(0);
+        node.launch([...tls, ...step]);
+        await node.ready(60_000);
+        expect(await send(node, 'SET', 'key', 'value')).toBe('OK');
+        expect(await servesPlainGrpc(node)).toBe(step.length > 0);
+      }
+    }
+  },
+  180_000,
+);

@@ -76,7 +76,7 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
   checkRecovery(merged);
   checkSkipCommands(merged);
   checkListeners(merged, findings);
-  checkTls(merged);
+  checkTls(merged, isForClient);
   checkAccess(merged);
   if (isForClient) assumeNodeId(merged, members);
   const joinsAs = checkJoin(merged, members);

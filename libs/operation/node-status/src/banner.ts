@@ -32,10 +32,12 @@ export function startupLines(configuration: Configuration, port: number): readon
     const serves = `Kiwi ${release} serves ${what} on the Unix socket ${server.unixSocket}.`;
     return [...notices, serves, durability, `Connect: redis-cli -s ${server.unixSocket}`];
   }
+  const { clients, plainGrpc } = configuration.tls;
+  const grpcurl = `grpcurl ${plainGrpc && clients !== 'required' ? '-plaintext ' : ''}${grpcAddress} list`;
   const ways =
-    configuration.tls.clients === 'required'
-      ? `redis-cli --tls ${host}-p ${port} | browser https://${httpAddress}/ | grpcurl ${grpcAddress} list`
-      : `redis-cli ${host}-p ${port} | browser http://${httpAddress}/ | grpcurl -plaintext ${grpcAddress} list`;
+    clients === 'required'
+      ? `redis-cli --tls ${host}-p ${port} | browser https://${httpAddress}/ | ${grpcurl}`
+      : `redis-cli ${host}-p ${port} | browser http://${httpAddress}/ | ${grpcurl}`;
   return [
     ...notices,
     `Kiwi ${release} serves ${what} on ${formatAddress(binding, port)}: ${protocols}.`,

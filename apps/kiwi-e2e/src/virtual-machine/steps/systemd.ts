@@ -29,6 +29,8 @@ export async function systemd(guest: Guest): Promise<void> {
   await writer.start();
 
   await install(guest, 'present');
+  // The changelog's step for a file of 1.4.
+  await guest.run("sed -i '/^bootstrap/d' /etc/kiwi/kiwi*.conf");
   for (const unit of units) {
     await guest.run(`systemctl restart ${unit}`);
     await untilReady(guest, ...addresses);

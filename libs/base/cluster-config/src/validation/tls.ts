@@ -10,7 +10,7 @@ const certificate = 'tls.certificate';
 const versions = ['TLSv1.2', 'TLSv1.3'] as const;
 
 /** Checks that every demand on TLS can be met, and sets what follows from one. */
-export function checkTls(merged: MergedSettings): void {
+export function checkTls(merged: MergedSettings, isForClient: boolean): void {
   if (merged.string(certificate) === '') return checkWithoutCertificate(merged);
   checkPair(merged, certificate, 'tls.key');
   checkPair(merged, 'tls.outgoing_certificate', 'tls.outgoing_key');
@@ -23,7 +23,8 @@ export function checkTls(merged: MergedSettings): void {
   // Who names both ports wants a plain one.
   const hasPlainPort = merged.integer('tls.port') !== 0 && merged.string(clients) !== 'required';
   const isCluster = merged.boolean('cluster.enabled');
-  if (isCluster) merged.imply(members, true, certificate);
+  // The file that a client reads may lack the members, which its node gets by flags.
+  if (isCluster || isForClient) merged.imply(members, true, certificate);
   if (merged.string(asked) === 'required' && !hasPlainPort) refusePlainConnections(merged);
   if (!hasPlainPort) merged.imply(clients, 'required', certificate);
   if (merged.boolean(members)) merged.imply(plainGrpc, false, members);

@@ -37,9 +37,9 @@ async function connect(index: number): Promise<RespClient> {
 
 const run = (index: number, line: string) => ask(cluster.node(index), ...line.split(' '));
 
-async function kiwi(command: string, env = {}): Promise<string> {
+async function kiwi(command: string): Promise<string> {
   const args = [serverProgram, command, `--address=127.0.0.1:${cluster.node(0).port}`];
-  return (await runProgram(process.execPath, args, { env })).output;
+  return (await runProgram(process.execPath, args)).output;
 }
 
 async function restart(): Promise<void> {

@@ -1,4 +1,4 @@
-import { cp, rename, rm } from 'node:fs/promises';
+import { cp, mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import { ask, KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
@@ -22,7 +22,10 @@ it('serves nothing from two members without their volumes, and all once those ar
   await waitUntil('a write', async () => (await ask(second, 'SET', 'invoice', '100')) === 'OK');
   await cluster.kill();
   const volumes = ['node-2', 'node-3'].map((name) => join(cluster.directory, name));
-  for (const volume of volumes) await rename(volume, `${volume}.unmounted`);
+  for (const volume of volumes) {
+    await rename(volume, `${volume}.unmounted`);
+    await mkdir(volume);
+  }
   const waits = [second, third].map((node) => {
     node.launch();
     const before = node.output.length;

@@ -1,5 +1,5 @@
 import { isStandby, processCountOf, standbysOf, votersOf } from './cluster-map.ts';
-import type { ClusterMap, Machine } from './cluster-map.ts';
+import type { ClusterMap, Machine, ShardRecord } from './cluster-map.ts';
 import { foundingRecord } from './groups.ts';
 import { allShards } from './slots.ts';
 
@@ -66,14 +66,11 @@ export class Placement {
     this.#count(to, 1);
   }
 
-  /**
-   * A leaving machine without which a shard still has enough voters. Only a cluster that began
-   * without shards has so many.
-   */
+  /** A leaving machine that is not the shard's last voter. Ask once no move can replace it. */
   spareVoterOf(shard: number): number | undefined {
     const voters = this.voters[shard] ?? [];
     const leaving = voters.filter((id) => this.#machines.get(id)?.isLeaving === true);
-    return voters.length - leaving.length >= this.#map.replicas ? leaving[0] : undefined;
+    return voters.length > leaving.length ? leaving[0] : undefined;
   }
 
   /** The standby that a shard can do without, once a move has given it the successor. */
@@ -169,14 +166,18 @@ export function plannedMoves(map: ClusterMap): Move[] {
   return [...new Placement(map).improve(), ...new Placement(map, 'standby').improve()];
 }
 
-/** The shards that would stay on a leaving machine, because no other machine may take them. */
+/**
+ * The shards that cannot do without the leaving machines, because no other may take their place. A
+ * shard with too few copies needs only one, or a small cluster could never replace a machine.
+ */
 export function strandedShards(map: ClusterMap): number[] {
   const placement = new Placement(map);
   placement.improve();
-  const leaving = map.machines.filter(({ isLeaving }) => isLeaving);
-  return allShards(map.shards.length).filter(
-    (shard) =>
-      leaving.some(({ id }) => placement.voters[shard]?.includes(id)) &&
-      placement.spareVoterOf(shard) === undefined,
-  );
+  const leaving = new Set(map.machines.filter(({ isLeaving }) => isLeaving).map(({ id }) => id));
+  return allShards(map.shards.length).filter((shard) => {
+    const planned = placement.voters[shard] ?? [];
+    const staying = planned.filter((id) => !leaving.has(id));
+    const isComplete = votersOf(map.shards[shard] as ShardRecord).length >= map.replicas;
+    return staying.length < planned.length && staying.length < (isComplete ? map.replicas : 1);
+  });
 }

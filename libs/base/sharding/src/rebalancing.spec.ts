@@ -34,7 +34,7 @@ describe('a step that was planned from a map', () => {
   });
 });
 
-describe('a leaving voter of a cluster that began without shards', () => {
+describe('a leaving voter', () => {
   const withVoters = (...ids: number[]) => ({
     ...foundingMap(ids.map(machine), 1, ids.length),
     replicas: 3,
@@ -45,6 +45,13 @@ describe('a leaving voter of a cluster that began without shards', () => {
     expect(strandedShards(withVoters(1, 2, 3))).toEqual([0]);
     expect(strandedShards(withVoters(1, 2, 3, 4))).toEqual([]);
     expect(nextStep(withVoters(1, 2, 3, 4))).toMatchObject({ type: 'demote', member: 1 });
+  });
+
+  it('needs none in a shard with too few copies either, unless it is the last', () => {
+    expect(strandedShards(withVoters(1))).toEqual([0]);
+    expect(nextStep(withVoters(1))).toBeNull();
+    expect(strandedShards(withVoters(1, 2))).toEqual([]);
+    expect(nextStep(withVoters(1, 2))).toMatchObject({ type: 'demote', member: 1 });
   });
 
   it('stays while the others have no majority without it', () => {

@@ -187,7 +187,8 @@ export const recoveryAfterManyRepairs: Scenario = {
 /** A damaged member repairs itself although the checkpoint of its peer precedes the cluster id. */
 export const repairFromFirstCheckpoint: Scenario = {
   beforeStart: checkpointAtFounding,
-  settings: noMemory,
+  // A comparison would read the key into the cache before it is damaged.
+  settings: { ...noMemory, 'cluster-digest-interval-ms': 0 },
   async play(stage, { leader, follower, third }) {
     const { machine } = follower;
     // Only the leader is sure to have applied the first entries before the id.

@@ -1,10 +1,10 @@
 import { User, Users } from '@kiwi/access-control';
 import type { StoredUser } from '@kiwi/access-control';
-import { pause, untilSharedTimerMs } from '@kiwi/kernel';
+import { messageOf, pause, untilSharedTimerMs } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { SharedUsers } from '@kiwi/redis-server';
 import { empty, orNull, rpc, text } from '@kiwi/rpc';
-import { LoggedParameters, newLogFeatures } from '@kiwi/state-machine';
+import { LoggedParameters, newLogFeatures, Revocations } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { callTimeoutMs } from './shard-peers.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -24,6 +24,7 @@ const refreshUsers = rpc('refreshUsers', empty, orNull(text));
 /** This process's copy of the users and parameters that shard 0 keeps. */
 export class UsersCopy implements SharedUsers {
   readonly copy = new Users();
+  readonly revocations = new Revocations();
   readonly parameters = {
     copy: new LoggedParameters(),
     isEnabled: false,
@@ -36,13 +37,16 @@ export class UsersCopy implements SharedUsers {
   isFinalized = false;
   readonly #peers: ShardPeers;
   readonly #clock: Clock;
+  readonly #spreadRevocations: () => Promise<void>;
   #index = 0;
   #digest = '';
   #adoptions = 0;
   /** When the first request since the last answer began, and when one last failed. */
   #failures: { readonly sinceMs: number; readonly untilMs: number } | null = null;
 
-  constructor(peers: ShardPeers, clock: Clock) {
+  /** @param spreadRevocations resolves when the log of every shard has those of shard 0 */
+  constructor(peers: ShardPeers, clock: Clock, spreadRevocations: () => Promise<void>) {
+    this.#spreadRevocations = spreadRevocations;
     this.#peers = peers;
     this.#clock = clock;
     // Nobody may do anything until the real users are known.
@@ -95,7 +99,9 @@ export class UsersCopy implements SharedUsers {
       this.parameters.isEnabled = parameters !== undefined;
       this.parameters.keepsPasswords = answer.enabledFeatures.includes('ninthRevision');
       this.parameters.copy.replaceWith(parameters ?? []);
-      if (users !== null) this.copy.replaceWith(users);
+      if (users === null) return null;
+      this.revocations.replaceWith(answer.revocations ?? null);
+      this.copy.replaceWith(users);
       return null;
     }
     return unreachable;
@@ -116,6 +122,18 @@ export class UsersCopy implements SharedUsers {
 
   async refreshEverywhere(): Promise<void> {
     await this.#peers.gather(refreshUsers, null);
+  }
+
+  async spreadChange(): Promise<string | null> {
+    const [failure] = await Promise.all([this.refresh(), this.refreshEverywhere()]);
+    try {
+      if (failure !== null) throw new Error(failure);
+      if (this.revocations.version > 0) await this.#spreadRevocations();
+      return null;
+    } catch (error) {
+      const reason = messageOf(error).replaceAll(/[\r\n]/g, ' ');
+      return `INDETERMINATE Shard 0 has changed the users, but some shards may not enforce that yet; repeat the command: ${reason}`;
+    }
   }
 
   async #changeParameters(changes: readonly ParameterChange[]): Promise<string | null> {

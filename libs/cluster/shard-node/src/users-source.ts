@@ -4,6 +4,7 @@ import type { StoredUser } from '@kiwi/access-control';
 import { adoptUsers, parameterLogOf, reachReadPoint } from '@kiwi/redis-server';
 import { flag, integer, message, orMissing, orNull, repeated, rpc, text } from '@kiwi/rpc';
 import type { ParameterChange } from '@kiwi/state-machine';
+import { storedRevocations } from './copies/revocation-copies.ts';
 import type { MemberComponents } from './member-components.ts';
 import type { PinnedAgreement } from './pinned-agreement.ts';
 import type { ShardPeers } from './shard-peers.ts';
@@ -22,6 +23,8 @@ export const readUsers = rpc(
     digest: text,
     /** It is null if the caller has these users already. */
     users: orNull(users),
+    /** They come with the users, unless there are none. */
+    revocations: orMissing(storedRevocations),
     /** It is missing until the log has enabled them. */
     parameters: orMissing(changes),
     isFollowing: flag,
@@ -49,14 +52,17 @@ export function serveUsers(
     const fault = agreement.faultOf(coordinator.stateMachine);
     if (fault !== null) throw fault;
     const { users, followed, features, appliedIndex: index } = coordinator.stateMachine;
-    const digest = digests.get(users) ?? digestOf(users.list());
-    digests.set(users, digest);
+    const { revocations } = coordinator.stateMachine;
+    const ofUsers = digests.get(users) ?? digestOf(users.list());
+    digests.set(users, ofUsers);
+    const digest = `${ofUsers}${revocations.sharedVersion || ''}`;
     users.onChanged = () => digests.delete(users);
     const { copy, isEnabled } = parameterLogOf(coordinator);
     return {
       index,
       digest,
       users: digest === knownDigest ? null : users.list(),
+      revocations: digest === knownDigest ? undefined : (revocations.stored() ?? undefined),
       parameters: isEnabled ? copy.list : undefined,
       isFollowing: followed.isFollowing,
       subscribedBytes: redis.context.pubsub.census.loggedBytes,

@@ -22,6 +22,7 @@ export {
 } from './file/user-file.ts';
 export type { ParsedUserFile } from './file/user-file.ts';
 export { hashPassword, User } from './user/user.ts';
+export { losesLogin, losesRights } from './user/losses.ts';
 export { rulesForTheLog } from './user/rules-for-the-log.ts';
 export type { CommandRuleCheck, Selector } from './user/selector.ts';
 export type { StoredUser } from './user/user.ts';

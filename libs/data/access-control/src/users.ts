@@ -21,6 +21,8 @@ export class Users {
   #memoryBytes = 0;
   /** Called after each change. */
   onChanged: () => void = () => undefined;
+  /** Called before that, for each user that the change replaces or deletes. */
+  onReplaced: (before: User, after: User | undefined) => void = () => undefined;
 
   constructor() {
     this.#addDefault();
@@ -78,7 +80,9 @@ export class Users {
 
   set(user: User): void {
     this.#memoryBytes += this.growthBy(user);
+    const before = this.#users.get(user.name);
     this.#users.set(user.name, user);
+    if (before !== undefined) this.onReplaced(before, user);
     this.onChanged();
   }
 
@@ -88,7 +92,9 @@ export class Users {
       throw new CommandError("ERR The 'default' user cannot be removed");
     }
     const deleted = names.filter((name) => {
-      this.#memoryBytes -= bytesOf(this.#users.get(name));
+      const before = this.#users.get(name);
+      this.#memoryBytes -= bytesOf(before);
+      if (before !== undefined) this.onReplaced(before, undefined);
       return this.#users.delete(name);
     }).length;
     if (deleted > 0) this.onChanged();
@@ -104,8 +110,10 @@ export class Users {
 
   /** Replaces all users. */
   replaceWith(users: readonly StoredUser[]): void {
+    const former = this.all;
     this.#users = new NameMap(users.map((user) => [user.name, User.restore(user)]));
     this.#addDefault();
+    for (const before of former) this.onReplaced(before, this.#users.get(before.name));
     this.onChanged();
   }
 

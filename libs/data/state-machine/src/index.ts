@@ -53,7 +53,14 @@ export { incompleteSync, lacksData } from './following/replicaof.ts';
 export * from './frames/all-frames.ts';
 export type { EncodedFrame, Frame, FrameSource } from './frames/frame-source.ts';
 export type { Publication } from './sessions/publication.ts';
-export type { Applier, Reader, StateView, UsersView, KeyspaceView } from './state-view.ts';
+export type {
+  Applier,
+  Reader,
+  StateView,
+  RevocationsView,
+  UsersView,
+  KeyspaceView,
+} from './state-view.ts';
 export { areStoredGroups } from './shards/founded-groups.ts';
 export { uploadBytesMax } from './sessions/uploads.ts';
 export { isStoredResharding } from './resharding/plan.ts';
@@ -65,6 +72,14 @@ export { ScriptEngine } from './scripts/script-engine.ts';
 export type { ScriptCallObserver } from './scripts/script-commands-host.ts';
 export { scriptKinds } from './scripts/script-store.ts';
 export type { StoredScript } from './scripts/script-store.ts';
+export {
+  accessRevoked,
+  noStamp,
+  revocationBytesMax,
+  Revocations,
+  stampOf,
+} from './users/revocations.ts';
+export type { Revocation, StoredRevocations } from './users/revocations.ts';
 export { calledAsUser } from './users/user-commands.ts';
 export type { FeedsCopy } from './feeds/feed-catalog.ts';
 export { outlineFeeds } from './feeds/feed-outline.ts';

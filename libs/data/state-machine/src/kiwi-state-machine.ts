@@ -79,6 +79,7 @@ import { Receipts } from './shards/receipts.ts';
 import type { StoredState } from './stored-state.ts';
 import { tokenCommand } from './tokens/token-command.ts';
 import { DefaultPasswords } from './users/default-passwords.ts';
+import { Revocations } from './users/revocations.ts';
 import { UserCommands } from './users/user-commands.ts';
 
 /**
@@ -138,6 +139,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly uploads = new Uploads();
   readonly scripts: ScriptEngine | null;
   readonly users = new Users();
+  readonly revocations = new Revocations();
   readonly parameters = new LoggedParameters();
   readonly passwords = new DefaultPasswords(this.users, this.parameters);
   readonly cluster = new ClusterIdentity();
@@ -198,6 +200,7 @@ export class KiwiStateMachine implements StateMachine {
   readonly #entries = new EntryQueue((entry) => this.#execute(entry));
   #appliedIndex: LogIndex = 0;
   #hasFailed = false;
+  #isLoading = false;
   #frames: EntryFrames | null = null;
 
   constructor(options: KiwiStateMachineOptions) {
@@ -222,6 +225,11 @@ export class KiwiStateMachine implements StateMachine {
       options.scripts.slots = this.slots;
       options.scripts.hasSearch = () => this.features.has('indexes');
     }
+    this.users.onReplaced = (before, after) => {
+      // A checkpoint has its revocations, unless it is older than the ninth revision.
+      if (this.#isLoading && this.revocations.isReplicated) return;
+      this.revocations.record(before, after, this.keyspace.clock.appliedMs);
+    };
     this.userCommands = new UserCommands(this.users, this.passwords, this.scripts);
     this.#local = options.local;
     this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
@@ -297,6 +305,7 @@ export class KiwiStateMachine implements StateMachine {
       lineage: this.lineage.list(),
       skipped: this.skips.list(),
       users: this.users.list(),
+      revocations: this.revocations.stored(),
       parameters: this.parameters.list,
       uploads: this.uploads.list(),
       scripts: this.scripts?.list() ?? [],
@@ -338,6 +347,7 @@ export class KiwiStateMachine implements StateMachine {
       microsecond: () => (this.executor.time.microsecond = state.microsecond),
       lineage: () => this.lineage.replaceWith(state.lineage),
       skipped: () => this.skips.replaceWith(state.skipped),
+      revocations: () => this.#loadRevocations(state.revocations),
       users: () => this.users.replaceWith(state.users),
       parameters: () => this.parameters.replaceWith(state.parameters),
       uploads: () => this.uploads.replaceWith(state.uploads),
@@ -362,8 +372,16 @@ export class KiwiStateMachine implements StateMachine {
       feeds: () => this.keyspace.feeds.replaceWith(state.feeds),
       catalog: () => this.catalog.replaceWith(state.catalog),
     };
+    this.#isLoading = true;
     for (const load of Object.values(loaders)) load();
+    this.#isLoading = false;
     if (wasPaused) this.onPause();
+  }
+
+  #loadRevocations(stored: StoredState['revocations']): void {
+    const isReplicated = this.features.has('ninthRevision');
+    if (isReplicated || this.revocations.isReplicated)
+      this.revocations.replaceWith(stored, isReplicated);
   }
 
   expect(entries: readonly Entry[]): void {
@@ -447,6 +465,7 @@ export class KiwiStateMachine implements StateMachine {
     if (isFeaturesEntry(data)) {
       const former = this.keyspace.revision;
       this.features.enable(readFeaturesEntry(data));
+      if (!this.revocations.isReplicated) this.#loadRevocations(null);
       this.scripts?.functions.rulesChanged(former, this.keyspace.revision);
       return null;
     }

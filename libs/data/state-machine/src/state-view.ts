@@ -52,6 +52,12 @@ export type UsersView = Figures<
   'onChanged'
 >;
 
+export type RevocationsView = Figures<
+  Machine['revocations'],
+  'refuses' | 'hasDeleted' | 'stored',
+  'onChanged'
+>;
+
 type Scripts = Figures<ScriptEngine, 'commands' | 'list' | 'declaresNoWrites' | 'mayCallTime'> &
   View<ScriptEngine, 'observe', 'mayMoveToLog' | 'onDenied' | 'runningMs' | 'liveSubscribers'> & {
     readonly store: Figures<ScriptEngine['store'], 'growthBy'>;
@@ -87,6 +93,7 @@ export interface StateView
   readonly uploads: Figures<Machine['uploads'], 'list'>;
   readonly receipts: Figures<Machine['receipts'], 'stored'>;
   readonly users: UsersView;
+  readonly revocations: RevocationsView;
   readonly parameters: View<Machine['parameters'], 'list', 'onChanged'>;
   readonly cluster: Figures<Machine['cluster'], never, 'onKnown'>;
   readonly lineage: View<Machine['lineage'], 'terms'>;

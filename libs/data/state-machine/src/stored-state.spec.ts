@@ -12,7 +12,7 @@ const run = { node: 1, incarnation: 2 };
 
 /** No part is empty. */
 const state: StoredState = {
-  features: ['secondRevision', 'pinnedDatabases', 'indexes'],
+  features: ['secondRevision', 'pinnedDatabases', 'indexes', 'ninthRevision'],
   microsecond: 7,
   lineage: [{ term: 2, id: 77, firstIndex: 3, lastIndex: 9 }],
   skipped: ['7-0-00c0ffee'],
@@ -75,6 +75,7 @@ const state: StoredState = {
     indexes: [{ name: 'users', serial: 1, args: ['SCHEMA', 'a', 'TAG'], centres: [['v', 'c']] }],
     aliases: [['people', 'users']],
   },
+  revocations: { version: 9, floor: 2, users: [{ name: 'bob', rights: 9, login: 0, deletion: 9 }] },
   libraryChanges: { version: 4, floor: 2, serials: [['lib', 3]] },
   feedCatalog: { version: 3, serials: [['orders', 2]] },
   feeds: {

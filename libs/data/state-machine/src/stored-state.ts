@@ -21,6 +21,7 @@ import type { StoredWaiter } from './blocking/waiters.ts';
 import type { StoredWatch } from './sessions/watches.ts';
 import type { PinChange } from './shards/pinned-databases.ts';
 import type { StoredReceipts } from './shards/receipts.ts';
+import type { StoredRevocations } from './users/revocations.ts';
 
 /**
  * The replicated state that is not in keys. Every field is required, so the compiler names each
@@ -35,6 +36,8 @@ export interface StoredState {
   /** The ids of the commands that the log has skipped. */
   readonly skipped: readonly string[];
   readonly users: readonly StoredUser[];
+  /** Null until a user loses something under the ninth revision. */
+  readonly revocations: StoredRevocations | null;
   readonly parameters: readonly ParameterChange[];
   readonly uploads: readonly StoredUpload[];
   readonly scripts: readonly StoredScript[];
@@ -79,6 +82,7 @@ export const emptyState = {
   lineage: [],
   skipped: [],
   users: [],
+  revocations: null,
   parameters: [],
   uploads: [],
   scripts: [],

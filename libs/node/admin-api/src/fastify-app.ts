@@ -101,7 +101,9 @@ function guardRoutes(app: FastifyInstance, access: AdminAccess, pageOf: PageOf):
     const purpose = purposeOf(request);
     const page = acceptsAnyHost(request) ? null : pageOf(request);
     if (page !== null) return reply.code(403).send(clusterApiError('denied', page));
-    const refusal = access.refusalOf(purpose, callerOf(request));
+    const caller = callerOf(request);
+    await access.catchUp?.(purpose, caller);
+    const refusal = access.refusalOf(purpose, caller);
     if (refusal === null) return undefined;
     const { reason, message } = refusal;
     if (reason === 'unauthenticated') reply.header('www-authenticate', 'Basic realm="kiwi"');

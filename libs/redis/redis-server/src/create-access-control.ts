@@ -49,14 +49,13 @@ export function createAccessControl(
     for (const session of sessions) session.access.usersChanged();
   };
   const log = new AccessLog(clock.wallClock, () => settings.aclLogLengthMax);
-  const { shards, coordinator, node, persistence } = options;
-  const catchUp = new CatchUp(
-    () => shards?.users.refresh() ?? reachReadPoint(coordinator),
-    () => shards?.users.areKnown ?? (node.isMember && (persistence?.loading ?? null) === null),
-    () => {
-      for (const session of sessions) session.access.caughtUp();
-    },
-  );
+  const { shards, coordinator, node } = options;
+  const catchUp = new CatchUp({
+    read: () => shards?.users.refresh() ?? reachReadPoint(coordinator),
+    isPossible: () => shards?.users.areKnown ?? canWrite(options),
+    isAlone: () => (shards ?? null) === null && node.isMember && node.members.length === 1,
+    atEndOfTurn: clock.atEndOfTurn,
+  });
   const lacksSecret = options.lacksSecret ?? false;
   return new AccessControl({
     users,
@@ -118,6 +117,7 @@ function usersInOwnLog(options: RedisServerOptions): ClusterUsers {
   const { coordinator } = options;
   return {
     copy: coordinator.stateMachine.users,
+    revocations: coordinator.stateMachine.revocations,
     areKnown: true,
     adopt: (users, replaces) =>
       canWrite(options) ? adoptUsers(coordinator, users, replaces) : Promise.resolve(cannotWrite),

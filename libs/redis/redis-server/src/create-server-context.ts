@@ -91,6 +91,7 @@ export function createServerContext(
   const member = memberOf(coordinator, options.pubSubPeers ?? noPubSubPeers, shards, hasCaughtUp);
   predecessor?.pubsub.moveTo(member, logger);
   const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
+  coordinator.stateMachine.revocations.onChanged = () => pubsub.revocationsChanged();
   const tracking = new TrackingTable(keyspace, settings, queueMicrotask);
   const clients = () => [...sessions, ...(shards?.routing.sessions ?? [])];
   const evicting = { clients, memory: coordinator.memory, process, settings, statistics, logger };

@@ -1,6 +1,7 @@
 export { checkAccessSettings } from './create-access-control.ts';
 export { clusterDetectingClients } from './commands/cluster/discovery.ts';
 export { protectedModeText } from './access/access-control.ts';
+export { catchesUpSoon, mayCatchUp } from './session/lagging.ts';
 export { reachReadPoint, adoptUsers, OwnRequest } from './access/catch-up.ts';
 export type { UserFile } from './access/user-file.ts';
 export { serveClientTopics } from './commands/connection/serve-client-topics.ts';

@@ -167,6 +167,7 @@ export class ShardSessions implements Routing {
     for (const proxy of this.#proxies) {
       proxy.forwarder.followReplies();
       if (!isServing || proxy.isEnding || proxy.holdsUpLane) proxy.dismiss();
+      else if (proxy.hasOutdatedWait) proxy.dismiss();
     }
     const nowMs = this.#context.clock.now();
     for (const session of this.#context.sessions) {

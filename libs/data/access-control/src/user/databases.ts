@@ -38,6 +38,11 @@ export class Databases {
     return this.#indexes?.has(index) ?? true;
   }
 
+  covers(other: Databases): boolean {
+    if (other.#indexes === null) return this.isAll;
+    return [...other.#indexes].every((index) => this.allows(index));
+  }
+
   describe(): string {
     if (this.#indexes === null) return 'alldbs';
     return this.isNone ? 'resetdbs' : `db=${[...this.#indexes].join(',')}`;

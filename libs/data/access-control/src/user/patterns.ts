@@ -79,6 +79,14 @@ export class KeyPatterns {
     return [...this.#patterns.keys()];
   }
 
+  /** Whether it has each of the other's patterns, with the same access or more. */
+  covers(other: KeyPatterns): boolean {
+    if (this.isAll || other.isAll) return this.isAll;
+    return [...other.#patterns].every(
+      ([pattern, access]) => ((this.#patterns.get(pattern) ?? 0) & access) === access,
+    );
+  }
+
   describe(): readonly string[] {
     if (this.isAll) return ['~*'];
     return Array.from(this.#patterns, ([pattern, access]) => `${prefixes[access]}${pattern}`);

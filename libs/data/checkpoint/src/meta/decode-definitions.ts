@@ -38,6 +38,19 @@ export function decodeSerials<Name extends 'libraryChanges' | 'feedCatalog'>(
   throw corrupt(`has no valid ${name}`);
 }
 
+export function decodeRevocations(value: unknown): StoredState['revocations'] {
+  if (value === undefined) return null;
+  const { version, floor, users } = isObject(value) ? value : {};
+  if ([version, floor].every(isIndex) && Array.isArray(users) && users.every(isRevocation))
+    return value as StoredState['revocations'];
+  throw corrupt('has no valid revocations');
+}
+
+function isRevocation(value: unknown): boolean {
+  const { name, rights, login, deletion } = isObject(value) ? value : {};
+  return typeof name === 'string' && [rights, login, deletion].every(isIndex);
+}
+
 export function decodeFeeds(value: unknown): StoredFeeds | null {
   if (value === undefined) return null;
   const { clock, feeds, mark = 0, roomBytes = 0 } = isObject(value) ? value : {};

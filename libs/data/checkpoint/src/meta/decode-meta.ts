@@ -19,6 +19,7 @@ import {
   decodeFeeds,
   decodeParameters,
   decodeScript,
+  decodeRevocations,
   decodeSerials,
   decodeUser,
 } from './decode-definitions.ts';
@@ -121,6 +122,7 @@ function decodeFields(value: Fields): CheckpointMeta {
     following: following === null ? null : decodeFollowing(following),
     resharding: decodeResharding(value['resharding']),
     receipts: decodeReceipts(value['receipts']),
+    revocations: decodeRevocations(value['revocations']),
     libraryChanges: decodeSerials(value, 'libraryChanges', ['version', 'floor']),
     feedCatalog: decodeSerials(value, 'feedCatalog', ['version']),
     feeds: decodeFeeds(value['feeds']),

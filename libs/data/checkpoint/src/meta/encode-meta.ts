@@ -82,6 +82,7 @@ function fieldsOf(meta: CheckpointMeta): Fields {
     uploads: unlessEmpty(uploads),
     scripts: meta.scripts.map(({ source, kind }) => [source, kind]),
     users: unlessEmpty(meta.users),
+    revocations: meta.revocations,
     parameters: unlessEmpty(meta.parameters),
     clusterId: unlessEmpty(meta.clusterId),
     pinnedDatabases: unlessEmpty(meta.pinnedDatabases),

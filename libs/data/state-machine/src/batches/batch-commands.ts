@@ -2,7 +2,7 @@ import { replayRequestLimits, RequestParser } from '@kiwi/resp-protocol';
 import { batchHeaderBytes, readBatchHeader, setCommandCount } from '../entry/batch-header.ts';
 import { isFeaturesEntry, isSkipEntry } from '../entry/control-entries.ts';
 import { FrameScanner, readArgumentsMax, readBytesMax } from '../entry/frame-scanner.ts';
-import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
+import { epochFrame, isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
 import { chunkFrame, uploadedFrame } from '../frames/upload-frames.ts';
 import { isSubscribersEntry } from '../sessions/subscribers-entry.ts';
 import { findKind, isLogFrame } from '../frames/frame-table.ts';
@@ -97,11 +97,11 @@ function contentOf(frames: Buffer, db: number, origin: string): BatchContent {
       const begin = groupPosition ?? position;
       const bound = findKind(name)?.binds(args) ?? 0;
       if (name === selectFrame) db = Number(args[1]);
-      else if (isPrefix) epoch = Number(args[1]);
+      else if (name === epochFrame) epoch = Number(args[1]);
       else if (bound > 0) {
         groupPosition = begin;
         groupLeft = bound;
-      } else {
+      } else if (!isPrefix) {
         const endCount = position.commandCount + Math.max(1, groupLeft);
         const placement = { db, position: begin, endCount, epoch };
         const frame = { bytes: frames, start: position.end, end };

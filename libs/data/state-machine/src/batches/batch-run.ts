@@ -30,11 +30,12 @@ export class BatchRun implements RunningBatch {
    */
   run(): Continuation {
     const { source } = this;
-    const { executor, scripts, waiters, waits, gate } = this.state;
+    const { executor, scripts, waiters, waits, gate, revocations } = this.state;
     for (let frame = source.current(); frame !== null; frame = source.current()) {
       const { command, args, db } = frame;
       const isOpen = gate.isOpenAt((gate.routedAt = source.epoch));
       if (command === null) kindOf(args[0] as string).apply(this.state, frame, this);
+      else if (revocations.refuses(source.stamp) && this.isRefusable(command)) source.refuse?.();
       else if (!isOpen && this.openGroup?.isAdmitted !== true && !gate.admits([frame], false)) {
         source.turnBack?.();
       } else {
@@ -62,7 +63,12 @@ export class BatchRun implements RunningBatch {
 
   admits(count: number, guards: readonly GatedCall[] = []): boolean {
     const { source } = this;
-    const { gate } = this.state;
+    const { gate, revocations } = this.state;
+    if (revocations.refuses(source.stamp)) {
+      source.skip(count);
+      source.refuse?.();
+      return false;
+    }
     if (gate.isOpenAt(source.epoch)) return true;
     if (gate.admits([...guards, ...source.peek(count)], true)) return true;
     source.skip(count);
@@ -74,6 +80,11 @@ export class BatchRun implements RunningBatch {
     this.endGroup();
     this.openGroup = group;
     this.leftInGroup = group.count;
+  }
+
+  /** A transaction may revoke its own user, and stays whole. A fence only stops other writes. */
+  private isRefusable({ name }: DataCommand): boolean {
+    return this.openGroup?.isAdmitted !== true && name !== 'fence';
   }
 
   private endGroup(): void {

@@ -1,9 +1,10 @@
 import { EntryFormatError } from '../entry/batch-header.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
-import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
+import { isPrefixFrame, selectFrame, stampFrame } from '../entry/prefix-frames.ts';
 import type { Executor } from '../executor.ts';
 import type { Frame, FrameSource } from '../frames/frame-source.ts';
 import { isLogFrame } from '../frames/frame-table.ts';
+import { noStamp } from '../users/revocations.ts';
 import { EntryCommands } from './entry-commands.ts';
 
 interface EntryFramesHost {
@@ -15,6 +16,7 @@ interface EntryFramesHost {
 export class EntryFrames implements FrameSource {
   readonly reply = null;
   epoch = 0;
+  stamp = noStamp;
   readonly #host: EntryFramesHost;
   readonly #commands: EntryCommands;
   readonly #expectedCount: number | null;
@@ -84,6 +86,7 @@ export class EntryFrames implements FrameSource {
     let args = this.#commands.next(this.#db);
     while (args !== null && isPrefixFrame(args[0])) {
       if (args[0] === selectFrame) this.#db = Number(args[1]);
+      else if (args[0] === stampFrame) this.stamp = args[1] as string;
       else this.epoch = Number(args[1]);
       args = this.#commands.next(this.#db);
     }

@@ -1,9 +1,12 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
+import { noStamp } from '../users/revocations.ts';
 import { batchHeaderBytes, writeBatchHeader } from './batch-header.ts';
 import type { BatchOrigin } from './batch-header.ts';
-import { epochFrame } from './prefix-frames.ts';
+import { epochFrame, stampFrame } from './prefix-frames.ts';
 
 const selectFrames = Array.from({ length: 16 }, (_, db) => encodeCommand(['SELECT', String(db)]));
+/** Most batches have the same stamp as the one before. */
+let lastStamp = { stamp: noStamp, frame: encodeCommand([stampFrame, noStamp]) };
 
 /**
  * Collects the frames of write commands and copies them once, into a log entry. Frames are stored
@@ -15,6 +18,7 @@ export class BatchBuilder {
   private ranges: number[] = [];
   private db = 0;
   private epoch = 0;
+  private stamp = noStamp;
   private commands = 0;
   private bytesOfFrames = 0;
 
@@ -47,6 +51,14 @@ export class BatchBuilder {
     this.epoch = epoch;
     const frame = encodeCommand([epochFrame, String(epoch)]);
     this.append(frame, 0, frame.length);
+  }
+
+  /** States who has sent the next commands; see `Revocations`. */
+  stampWith(stamp: string): void {
+    if (stamp === this.stamp) return;
+    this.stamp = stamp;
+    if (lastStamp.stamp !== stamp) lastStamp = { stamp, frame: encodeCommand([stampFrame, stamp]) };
+    this.append(lastStamp.frame, 0, lastStamp.frame.length);
   }
 
   /** Adds a frame before all others. It must not depend on the database. */

@@ -4,7 +4,10 @@ export const selectFrame = 'SELECT';
 /** Says the same about the epoch at which they were routed, which begins at 0; see `SlotGate`. */
 export const epochFrame = 'KIWI.EPOCH';
 
+/** Says the same about their stamp, which begins as `noStamp`. It needs the ninth revision. */
+export const stampFrame = 'KIWI.USER';
+
 /** Whether a frame only says something about those behind it. It does not count as a command. */
 export function isPrefixFrame(name: string | undefined): boolean {
-  return name === selectFrame || name === epochFrame;
+  return name === selectFrame || name === epochFrame || name === stampFrame;
 }

@@ -1,6 +1,7 @@
 // These frames give another shard the definitions of shard 0. A repeated or late one has no effect.
-// Both need the log feature `sixthRevision`.
+// They need the log feature `sixthRevision`, and that of the revocations needs `ninthRevision`.
 import type { FeedsCopy } from '../feeds/feed-catalog.ts';
+import type { StoredRevocations } from '../users/revocations.ts';
 import { json, listOf, text, wholeNumber } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';
 import type { Place } from './frame-kind.ts';
@@ -11,6 +12,14 @@ export const feedsCopyFrame = new FrameKind({
   fields: { copy: json<FeedsCopy>() },
   apply: ({ feedCatalog }, { copy }, { tell }: Place<readonly string[]>) =>
     tell(feedCatalog.adopt(copy)),
+});
+
+export const revocationsCopyFrame = new FrameKind({
+  name: 'KIWI.REVOCATIONS',
+  fields: { copy: json<StoredRevocations>() },
+  apply({ revocations }, { copy }) {
+    if (copy.version > revocations.version) revocations.replaceWith(copy);
+  },
 });
 
 export const librariesCopyFrame = new FrameKind({

@@ -21,7 +21,7 @@ export interface Group {
 export interface RunningBatch {
   readonly origin: BatchOrigin;
   readonly source: Pick<FrameSource, 'reply' | 'skip' | 'insert'>;
-  /** Asks the `SlotGate` about the next frames as a transaction. With false, they are left out. */
+  /** Checks the stamp and the slots of the next frames. With false, they are left out. */
   admits(count: number, guards?: readonly GatedCall[]): boolean;
   /** Makes the next frames a group. */
   group(group: Group): void;

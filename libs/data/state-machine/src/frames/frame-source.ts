@@ -26,6 +26,8 @@ export interface FrameSource {
   readonly reply: RewindableReply | null;
   /** The epoch at which the current frame was routed; see `SlotGate`. */
   readonly epoch: number;
+  /** Who has sent the current frame; see `Revocations`. */
+  readonly stamp: string;
   /** Returns the same frame until `advance` is called, and null after the last one. */
   current(): Frame | null;
   /** The current frame has been applied. */
@@ -36,6 +38,8 @@ export interface FrameSource {
   peek(count: number): readonly Frame[];
   /** The gate has turned back the current frame, so its client must send it again. */
   turnBack?(): void;
+  /** Its stamp is refused, so its client gets an error. */
+  refuse?(): void;
   /** The frames of this upload come next. Null: the upload was dropped. */
   insert(upload: Buffer | null): void;
   /** The batch pauses, and the node does other work meanwhile. */

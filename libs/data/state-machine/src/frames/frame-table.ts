@@ -1,5 +1,5 @@
 import { EntryFormatError } from '../entry/batch-header.ts';
-import { isPrefixFrame, selectFrame } from '../entry/prefix-frames.ts';
+import { isPrefixFrame, selectFrame, stampFrame } from '../entry/prefix-frames.ts';
 import * as allFrames from './all-frames.ts';
 import { wholeNumber } from './fields.ts';
 import { FrameKind } from './frame-kind.ts';
@@ -34,7 +34,7 @@ export function kindOf(name: string): AnyKind {
 export function checkLogFrame(args: readonly string[], argumentCount: number): void {
   const [name = '', first = ''] = args;
   const isValid = isPrefixFrame(name)
-    ? argumentCount === 2 && wholeNumber.accepts?.(first)
+    ? argumentCount === 2 && (name === stampFrame || wholeNumber.accepts?.(first))
     : kindOf(name).accepts(args, argumentCount);
   if (!isValid) throw new EntryFormatError(`log entry holds a malformed frame '${name}'`);
 }

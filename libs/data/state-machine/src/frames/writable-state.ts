@@ -22,6 +22,7 @@ import type { Incarnation, Watches } from '../sessions/watches.ts';
 import type { FoundedGroups } from '../shards/founded-groups.ts';
 import type { PinnedDatabases } from '../shards/pinned-databases.ts';
 import type { DefaultPasswords } from '../users/default-passwords.ts';
+import type { Revocations } from '../users/revocations.ts';
 
 /** The state machine as frames see it. The rest of the node has only a `StateView`. */
 export interface WritableState {
@@ -37,6 +38,7 @@ export interface WritableState {
   readonly cluster: ClusterIdentity;
   readonly parameters: LoggedParameters;
   readonly passwords: DefaultPasswords;
+  readonly revocations: Revocations;
   readonly groups: FoundedGroups;
   readonly pinned: PinnedDatabases;
   readonly slots: OwnedSlots;

@@ -34,6 +34,8 @@ export interface AccessRefusal {
 
 /** Decides who may use the admin API over HTTP and gRPC. */
 export interface AdminAccess {
+  /** Resolves when `refusalOf` has the present users for a request, or cannot get them soon. */
+  catchUp?(purpose: AccessPurpose, caller: AdminCaller): Promise<void>;
   /** Null when the request may be served. */
   refusalOf(purpose: AccessPurpose, caller: AdminCaller): AccessRefusal | null;
 }

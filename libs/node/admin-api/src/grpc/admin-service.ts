@@ -64,8 +64,10 @@ export interface AdminServiceOptions {
 /** The methods of `kiwi.admin.v1.Admin`, for `addService` of a gRPC server. */
 export function adminService(options: AdminServiceOptions): UntypedServiceImplementation {
   const { port, executeHere, checkpoint, access = openAccess, logFeatures = [] } = options;
-  const check = (purpose: AccessPurpose, call: ServerUnaryCall<unknown, object>): void => {
-    const refusal = access.refusalOf(purpose, callerOf(call));
+  const check = async (purpose: AccessPurpose, call: ServerUnaryCall<unknown, object>) => {
+    const caller = callerOf(call);
+    await access.catchUp?.(purpose, caller);
+    const refusal = access.refusalOf(purpose, caller);
     if (refusal !== null) throw new ClusterError(refusal.reason, refusal.message);
   };
   const change =
@@ -73,7 +75,7 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
     (call, callback) => {
       const forwarded = call.metadata.get(forwardedKey).length > 0;
       answer(callback, async () => {
-        check('change', call);
+        await check('change', call);
         const request = requestOf(call.request);
         return (await (forwarded ? executeHere(request) : port.cluster.execute(request))) ?? {};
       });
@@ -84,13 +86,13 @@ export function adminService(options: AdminServiceOptions): UntypedServiceImplem
       respond: (caller: AdminCaller) => object | Promise<object>,
     ): Handler<object> =>
     (call, callback) =>
-      answer(callback, () => {
-        check(purpose, call);
+      answer(callback, async () => {
+        await check(purpose, call);
         return respond(callerOf(call));
       });
   const readCheckpoint: Handler<PieceRequest> = (call, callback) =>
-    answer(callback, () => {
-      check('member', call);
+    answer(callback, async () => {
+      await check('member', call);
       if (checkpoint === undefined) throw new ClusterError('refused', 'it offers no checkpoint');
       return checkpoint.read(call.request);
     });

@@ -1,10 +1,13 @@
 import { parseBasic } from '@kiwi/admin-api';
 import type { AccessPurpose, AccessRefusal, AdminAccess, AdminCaller } from '@kiwi/admin-api';
-import { protectedModeText } from '@kiwi/redis-server';
+import { catchesUpSoon, mayCatchUp, protectedModeText } from '@kiwi/redis-server';
 import type { ServerContext } from '@kiwi/redis-server';
 
 export interface UserAccessOptions {
-  readonly context: Pick<ServerContext, 'access' | 'shards' | 'statistics' | 'audit'>;
+  readonly context: Pick<
+    ServerContext,
+    'access' | 'shards' | 'statistics' | 'audit' | 'clock' | 'coordinator' | 'node' | 'persistence'
+  >;
   /** Whether a proof comes from a node that knows the cluster's secret. */
   readonly isMember: (proof: string | undefined) => boolean;
   /** Whether all members have the secret. Default: they have none. */
@@ -24,6 +27,14 @@ export class UserAccess implements AdminAccess {
 
   constructor(options: UserAccessOptions) {
     this.#options = options;
+  }
+
+  async catchUp(purpose: AccessPurpose, caller: AdminCaller): Promise<void> {
+    const { context, isMember, publicMetrics } = this.#options;
+    if (purpose === 'health' || purpose === 'identity' || isMember(caller.memberProof)) return;
+    const isPublic = purpose === 'read' || (purpose === 'metrics' && publicMetrics);
+    if (isPublic && caller.authorization === undefined) return;
+    if (!context.access.catchUp.isNeedless && mayCatchUp(context)) await catchesUpSoon(context);
   }
 
   refusalOf(purpose: AccessPurpose, caller: AdminCaller): AccessRefusal | null {

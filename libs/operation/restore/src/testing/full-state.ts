@@ -4,6 +4,7 @@ import {
   lineageTermsMax,
   parameterBytesMax,
   subscriberLimits,
+  revocationBytesMax,
 } from '@kiwi/state-machine';
 import type { StoredState } from '@kiwi/state-machine';
 
@@ -126,6 +127,11 @@ export function fullState(share: number): {
       })),
     },
     feedCatalog: { version: large, serials: times(64, (i) => [feedName(i), large] as const) },
+    revocations: {
+      version: large,
+      floor: 1,
+      users: [{ name: worst(revocationBytesMax), rights: large, login: large, deletion: large }],
+    },
     libraryChanges: { version: large, floor: 1, serials: [[worst(64 * kibibyte), large]] },
     // Its limit counts the characters of its JSON, and these take two bytes each.
     catalog: {

@@ -1,5 +1,5 @@
 import type { Clock } from '@kiwi/raft-core';
-import type { BatchBuilder } from '@kiwi/state-machine';
+import type { BatchBuilder, StateView } from '@kiwi/state-machine';
 import type { ReadLane } from '../lanes/read-lane.ts';
 import type { WriteLane } from '../lanes/write-lane.ts';
 import { WriteBatch } from '../operations/batch.ts';
@@ -14,6 +14,7 @@ export interface OpenBatchesHost {
   readonly turn: Turn;
   readonly writes: WriteLane;
   readonly reads: ReadLane;
+  readonly stateMachine: Pick<StateView, 'revocations'>;
 }
 
 /** Groups arriving operations into batches and passes them to the lanes. */
@@ -23,6 +24,7 @@ export class OpenBatches {
   private readonly turn: Turn;
   private readonly writes: WriteLane;
   private readonly reads: ReadLane;
+  private readonly revocations: StateView['revocations'];
   /** Collects writes, and reads that follow them. */
   private writeBatch: WriteBatch | null = null;
   /** The number of its operations from earlier turns. */
@@ -34,12 +36,13 @@ export class OpenBatches {
   /** The end of the turn in which the first of them arrived, if they have stayed beyond it. */
   private readsFormedMs: number | null = null;
 
-  constructor({ clock, window, turn, writes, reads }: OpenBatchesHost) {
+  constructor({ clock, window, turn, writes, reads, stateMachine }: OpenBatchesHost) {
     this.clock = clock;
     this.window = window;
     this.turn = turn;
     this.writes = writes;
     this.reads = reads;
+    this.revocations = stateMachine.revocations;
     reads.onTickWanted = (timestampMinMs) => this.requestTick(timestampMinMs);
   }
 
@@ -58,6 +61,7 @@ export class OpenBatches {
     const batch = this.open();
     batch.operations.push(operation);
     if (operation.epoch !== null) batch.frames.routeAt(operation.epoch);
+    if (batch.hasStamps) batch.frames.stampWith(operation.stamp);
     client.pending++;
     client.pendingInLog++;
     if (!this.turn.isScheduled && batch.operations.length >= this.awaited) this.turn.schedule();
@@ -165,7 +169,7 @@ export class OpenBatches {
   /** The batch for the log that accepts operations now. */
   private open(): WriteBatch {
     if (this.writeBatch !== null && this.window.isFull(this.writeBatch)) this.close();
-    return (this.writeBatch ??= new WriteBatch(this.clock.now()));
+    return (this.writeBatch ??= new WriteBatch(this.clock.now(), this.revocations.isReplicated));
   }
 
   private forgetBatch(): void {

@@ -23,7 +23,7 @@ const outcomeUnknown =
 export const replyLost =
   'INDETERMINATE The command took effect, but this node was brought up to date by a snapshot and has no reply for it';
 
-/** Once slots have moved, the command may have been turned back instead. */
+/** Once slots have moved or its user has lost access, the command may not have run. */
 const outcomeLost =
   'INDETERMINATE This node was brought up to date by a snapshot; the command may or may not have taken effect';
 
@@ -101,8 +101,10 @@ export class TimeOuts {
 
   /** Answers operations that took effect through a snapshot. */
   failOperations(operations: readonly Operation[]): void {
-    const lost = this.#host.stateMachine.slots.epoch > 0 ? outcomeLost : replyLost;
+    const { slots, revocations } = this.#host.stateMachine;
     for (const operation of operations) {
+      const lost =
+        slots.epoch > 0 || revocations.refuses(operation.stamp) ? outcomeLost : replyLost;
       const line = operation.kind === 'write' ? lost : tooSlow;
       this.#host.answered.fail(operation, line, true);
     }

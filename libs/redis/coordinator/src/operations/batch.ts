@@ -19,6 +19,8 @@ export class WriteBatch {
   frames = new BatchBuilder();
   /** The time of the first operation, in monotonic ms. */
   readonly formedMs: number;
+  /** Whether its entry has the stamps of its operations, which needs the ninth revision. */
+  readonly hasStamps: boolean;
   /** Position in this node's sequence; 0 until first sent. */
   sequence = 0;
   /** The entry's bytes, kept for sending again until the entry is applied. */
@@ -45,8 +47,9 @@ export class WriteBatch {
   /** Whether `frames` contains commands that were removed from `operations`. */
   #isThinned = false;
 
-  constructor(formedMs: number) {
+  constructor(formedMs: number, hasStamps = false) {
     this.formedMs = formedMs;
+    this.hasStamps = hasStamps;
   }
 
   /** Whether the batch must go through the log. */
@@ -111,7 +114,7 @@ export class WriteBatch {
     if (this.#isThinned) {
       this.#isThinned = false;
       this.entry = null;
-      this.frames = framesOf(this.operations);
+      this.frames = framesOf(this);
     }
     if (this.entry !== null) return this.entry;
     const { frames, answers } = this;
@@ -127,11 +130,12 @@ function hasScript({ command, args, submission }: Operation): boolean {
   );
 }
 
-function framesOf(operations: readonly Operation[]): BatchBuilder {
+function framesOf({ operations, hasStamps }: WriteBatch): BatchBuilder {
   const frames = new BatchBuilder();
-  for (const { kind, command, args, db, frame, submission, epoch } of operations) {
+  for (const { kind, command, args, db, frame, submission, epoch, stamp } of operations) {
     if (kind !== 'write') continue;
     if (epoch !== null) frames.routeAt(epoch);
+    if (hasStamps) frames.stampWith(stamp);
     const own = command === null ? [] : [{ db, frame: frame ?? encodeCommand(args) }];
     for (const { db, frame } of submission?.frames ?? own) frames.add(db, frame, 0, frame.length);
   }

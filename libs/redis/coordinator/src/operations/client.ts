@@ -95,6 +95,8 @@ export interface CoordinatorClient {
    * not change while any of them is unanswered. It is undefined without shards.
    */
   readonly epoch?: number | undefined;
+  /** Its user, as of the last check of a command; see `Revocations`. Default: `noStamp`. */
+  readonly stamp?: string;
   /** Takes the operations that do not run here. It is null or undefined without shards. */
   readonly turnBacks?: TurnBacks | null;
   /** Whether the connection is closed, so that nobody waits for replies. */

@@ -1,4 +1,5 @@
 import { expectedKeysMax } from '@kiwi/keyspace';
+import { accessRevoked } from '@kiwi/state-machine';
 import type { Reader, RewindableReply, StateView } from '@kiwi/state-machine';
 import type { AnsweredClients } from './answered-clients.ts';
 import type { ReadTracker, CoordinatorClient } from './client.ts';
@@ -11,11 +12,16 @@ export class OperationRunner {
   readonly #answered: AnsweredClients;
   readonly #executor: Reader;
   readonly #gate: StateView['gate'];
+  readonly #revocations: StateView['revocations'];
 
-  constructor(answered: AnsweredClients, { executor, gate }: Pick<StateView, 'executor' | 'gate'>) {
+  constructor(
+    answered: AnsweredClients,
+    { executor, gate, revocations }: Pick<StateView, 'executor' | 'gate' | 'revocations'>,
+  ) {
     this.#answered = answered;
     this.#executor = executor;
     this.#gate = gate;
+    this.#revocations = revocations;
   }
 
   /**
@@ -29,6 +35,9 @@ export class OperationRunner {
     if (epoch !== null && !this.#mayRun(operation, epoch)) {
       if (action === null) operation.turnBack();
       else client.turnBacks?.action(action);
+    } else if (this.#revocations.refuses(operation.stamp) && this.#isRefusable(operation)) {
+      client.reply.error(accessRevoked);
+      client.tracking?.ended();
     } else if (command !== null) {
       executor.read(command, args, db, client.reply);
       if (executor.isPaused) {
@@ -54,6 +63,11 @@ export class OperationRunner {
       this.#executor.read(step.command, step.args, step.db, reply);
       tracking?.remember(step.command, step.args);
     }
+  }
+
+  /** With shards, a stamp has the version that its process got from shard 0. */
+  #isRefusable({ action, epoch }: Operation): boolean {
+    return action === null && (epoch === null || this.#revocations.isReplicated);
   }
 
   /** A read asks the gate when it runs, because its slot may have left since it arrived. */

@@ -1,4 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
+import { noStamp } from '@kiwi/state-machine';
 import type { EncodedFrame } from '@kiwi/state-machine';
 import type { CoordinatorClient } from './client.ts';
 
@@ -53,6 +54,8 @@ export class Operation {
   readonly submission: Submission | null;
   /** See `CoordinatorClient.epoch`. It is null for frames of the node itself. */
   epoch: number | null;
+  /** See `CoordinatorClient.stamp`. */
+  stamp: string;
   /** The frame of a command that is no part of a pipeline. It may differ from `args`. */
   frame: Buffer | null = null;
   /** Whether it has had its one wait for the disk. */
@@ -75,6 +78,7 @@ export class Operation {
     this.action = action;
     this.submission = submission;
     this.epoch = client.epoch ?? null;
+    this.stamp = client.stamp ?? noStamp;
   }
 
   /** Tells its client that it has not run, and must be sent again. */

@@ -1,3 +1,4 @@
+import { accessRevoked, noStamp } from '@kiwi/state-machine';
 import type { EncodedFrame, Frame, FrameSource, RewindableReply } from '@kiwi/state-machine';
 import type { Host } from '../cluster/host.ts';
 import type { AnsweredClients } from './answered-clients.ts';
@@ -21,8 +22,10 @@ interface OwnFramesHost extends Host<'stateMachine'> {
 export class OwnFrames implements FrameSource {
   reply: RewindableReply | null = null;
   epoch = 0;
+  stamp = noStamp;
   private readonly host: OwnFramesHost;
   private readonly operations: readonly Operation[];
+  private readonly hasStamps: boolean;
   private readonly ended: () => void;
   private position = 0;
   /** The position within an operation that has steps. */
@@ -30,8 +33,14 @@ export class OwnFrames implements FrameSource {
   /** CLIENT TRACKING within a transaction takes effect after it. */
   private tracking: ReadTracker | null = null;
   private isTurnedBack = false;
+  private isRefused = false;
 
-  constructor(host: OwnFramesHost, { operations, answers }: WriteBatch, ended: () => void) {
+  constructor(
+    host: OwnFramesHost,
+    { operations, answers, hasStamps }: WriteBatch,
+    ended: () => void,
+  ) {
+    this.hasStamps = hasStamps;
     this.host = host;
     this.operations = answers === null ? operations : [operationOf(answers), ...operations];
     this.ended = ended;
@@ -59,6 +68,7 @@ export class OwnFrames implements FrameSource {
       const { client, submission } = operation;
       runner.running = client;
       this.epoch = operation.epoch ?? this.epoch;
+      if (this.hasStamps) this.stamp = operation.stamp;
       this.reply = submission === null || isAwaited(operation) ? client.reply : null;
       return submission === null ? operation : (submission.steps[this.step] as EncodedFrame);
     }
@@ -74,6 +84,11 @@ export class OwnFrames implements FrameSource {
       this.isTurnedBack = false;
       this.step = 0;
       operation.turnBack();
+    } else if (this.isRefused) {
+      this.isRefused = false;
+      this.step = 0;
+      client.reply.error(accessRevoked);
+      client.tracking?.ended();
     } else if (submission !== null) {
       if (this.step === 0) this.tracking = tracking;
       if (this.advanceIn(submission.steps)) return;
@@ -103,6 +118,10 @@ export class OwnFrames implements FrameSource {
   /** A command that can be turned back is always the end of its operation, too. */
   turnBack(): void {
     this.isTurnedBack = true;
+  }
+
+  refuse(): void {
+    this.isRefused = true;
   }
 
   insert(upload: Buffer | null): void {

@@ -73,9 +73,11 @@ export function isUnheard({ kind, client }: Operation): boolean {
  * Replaces an operation that was sent and whose client has already been answered. It makes its
  * changes, and its reply is dropped.
  */
-export function unheard({ kind, command, args, db, submission, epoch }: Operation): Operation {
+export function unheard(original: Operation): Operation {
+  const { kind, command, args, db, submission, epoch, stamp } = original;
   if (kind !== 'write') return noOperation;
   const operation = new Operation('write', nobody, command, args, db, null, submission);
   operation.epoch = epoch;
+  operation.stamp = stamp;
   return operation;
 }

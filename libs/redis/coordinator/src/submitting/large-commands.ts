@@ -4,6 +4,7 @@ import {
   batchHeaderBytes,
   abortFrame,
   chunkOf,
+  noStamp,
   uploadedFrame,
 } from '@kiwi/state-machine';
 import type { EncodedFrame, Incarnation, StateView } from '@kiwi/state-machine';
@@ -41,6 +42,8 @@ export interface LargeCommandsHost {
 interface LargeCommand {
   readonly upload: number;
   readonly client: CoordinatorClient;
+  /** That of the command's check. Its client may get a newer one during the upload. */
+  readonly stamp: string;
   readonly db: number;
   readonly frame: Buffer;
   readonly steps: readonly Step[];
@@ -100,6 +103,7 @@ export class LargeCommands {
     this.#waiting.push({
       upload: ++this.#lastUpload,
       client,
+      stamp: client.stamp ?? noStamp,
       db,
       frame,
       steps,
@@ -174,12 +178,12 @@ export class LargeCommands {
 
   /** All chunks are in the log. Now submit the command itself. */
   #complete(command: LargeCommand): void {
-    const { client, db, upload, steps, turnedBack } = command;
+    const { client, db, upload, steps, turnedBack, stamp } = command;
     this.#release(command);
     const uploaded = uploadedFrame.of({ upload }, db, (isComplete, reply) => {
       if (!isComplete) (client instanceof LogRelease ? client.reply : reply)?.error(tooSlow);
     });
-    this.#host.log.submit(client, [uploaded, ...steps], { frames: [uploaded], turnedBack });
+    this.#host.log.submit(client, [uploaded, ...steps], { frames: [uploaded], turnedBack, stamp });
     // A time-out or a fence may still withdraw the command, and nothing would take its upload.
     this.#abort(upload);
     command.submitted();

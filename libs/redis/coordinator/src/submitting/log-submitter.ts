@@ -32,7 +32,7 @@ export class LogSubmitter {
   submit(
     client: CoordinatorClient,
     steps: readonly Step[],
-    options: Partial<Submission> = {},
+    options: Partial<Submission & Pick<Operation, 'stamp'>> = {},
   ): Operation | null {
     const { consensus, openBatches } = this.#host;
     if (consensus.suspension !== null) {
@@ -50,6 +50,7 @@ export class LogSubmitter {
       applied,
     };
     const operation = new Operation('write', client, null, [], 0, null, submission);
+    operation.stamp = options.stamp ?? operation.stamp;
     const builder = openBatches.addLogged(operation);
     for (const { db, frame } of frames) builder.add(db, frame, 0, frame.length);
     return operation;

@@ -3,6 +3,7 @@ import type { CommandInfo } from '@kiwi/commands';
 import { replyAfterWork } from '@kiwi/redis-server';
 import type { Extension, Session, SessionCommand } from '@kiwi/redis-server';
 import type { ReplySink } from '@kiwi/resp-protocol';
+import { accessRevoked } from '@kiwi/state-machine';
 import type { Call } from '../calls/call.ts';
 import type { Calls } from '../calls/calls.ts';
 import type { Task } from '../calls/task.ts';
@@ -53,6 +54,9 @@ export const changing = {
   refusalInMulti: (): string | null => notInMulti,
 } as const;
 
+/** They always take a read index, and are too frequent for a second one. */
+const queries = new Set(['ft.search', 'ft.aggregate']);
+
 /** A command begins again this often while its index is being changed. */
 const attemptsMax = 8;
 
@@ -70,6 +74,7 @@ export function searchCommand(
     keys: [],
     barrier: true,
     usesData: true,
+    checksStamp: queries.has(details.name),
     logFeature: details.logFeature ?? 'indexes',
     run(session, args) {
       const search = session.context.extension as SearchParts;
@@ -79,15 +84,22 @@ export function searchCommand(
         return search.calls.runNow(taskOf, { session }, appliedIndex)(session.reply);
       }
       let call: Call;
+      const { stamp } = session;
+      const unlessRevoked = (write: () => void) => (): void => {
+        const { revocations } = session.context.access.configured;
+        if (command.checksStamp === true && revocations.refuses(stamp))
+          throw new CommandError(accessRevoked);
+        write();
+      };
       const work = search.calls
         .run((own) => taskOf((call = own)), { session })
         .then(
-          (write) => ({ ms: call.workMs, write: ({ reply }: Session) => write(reply) }),
+          (write) => ({ ms: call.workMs, write: unlessRevoked(() => write(session.reply)) }),
           (error: unknown) => ({
             ms: call.workMs,
-            write: () => {
+            write: unlessRevoked(() => {
               throw error;
-            },
+            }),
           }),
         );
       replyAfterWork(session, command, args, work);

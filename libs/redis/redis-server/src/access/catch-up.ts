@@ -12,6 +12,22 @@ export function reachReadPoint(
   });
 }
 
+/** A login that this node has accepted by its own users, which may be outdated. */
+interface ProvisionalLogin {
+  /** The node now has the users of some moment after the login. */
+  caughtUp(): void;
+}
+
+interface CatchUpHost {
+  /** Resolves with null when this node has the present users, or with an error line. */
+  read(): Promise<string | null>;
+  /** Whether the node is a member and has loaded its data. */
+  isPossible(): boolean;
+  /** Whether no other process can acknowledge a change of users. */
+  isAlone(): boolean;
+  readonly atEndOfTurn: (task: () => void) => void;
+}
+
 /**
  * Brings this node up to date with the cluster's users. It may lag behind other nodes, above all
  * when it has just started.
@@ -20,39 +36,64 @@ export class CatchUp {
   /** Whether this node has caught up since its start. */
   isDone = false;
   #isRunning = false;
-  readonly #read: () => Promise<string | null>;
-  readonly #isPossible: () => boolean;
-  readonly #onDone: () => void;
+  readonly #host: CatchUpHost;
+  /** Each has a new object for each login, so that no earlier read confirms it. */
+  readonly #logins = new Map<ProvisionalLogin, object>();
+  /** The calls of one turn share a read. */
+  #next: Promise<string | null> | null = null;
 
-  /**
-   * @param read resolves with null when this node has the present users, or with an error line
-   * @param isPossible whether the node is a member and has loaded its data
-   * @param onDone called once
-   */
-  constructor(read: () => Promise<string | null>, isPossible: () => boolean, onDone: () => void) {
-    this.#read = read;
-    this.#isPossible = isPossible;
-    this.#onDone = onDone;
+  constructor(host: CatchUpHost) {
+    this.#host = host;
   }
 
-  /** Catches up after the start, if that is possible by now. */
+  /** Whether this node has every acknowledged change of users without asking. */
+  get isNeedless(): boolean {
+    return this.isDone && this.#host.isAlone();
+  }
+
+  /** Tells the login when the node has caught up. No command waits for that. */
+  confirm(login: ProvisionalLogin): void {
+    this.#logins.set(login, {});
+    this.begin();
+  }
+
+  forget(login: ProvisionalLogin): void {
+    this.#logins.delete(login);
+  }
+
+  /** Catches up after the start and for provisional logins, if that is possible by now. */
   begin(): void {
-    if (this.isDone || this.#isRunning || !this.#isPossible()) return;
+    const isWanted = !this.isDone || this.#logins.size > 0;
+    if (!isWanted || this.#isRunning || !this.#host.isPossible()) return;
     this.#isRunning = true;
-    void this.run().then(() => (this.#isRunning = false));
+    void this.run().then((failure) => {
+      this.#isRunning = false;
+      if (failure === null) this.begin();
+    });
   }
 
   /**
    * Resolves with null when this node knows every user that was there at the time of this call, or
    * with an error line.
    */
-  async run(): Promise<string | null> {
-    const failure = await this.#read();
-    if (failure === null && !this.isDone) {
-      this.isDone = true;
-      this.#onDone();
+  run(): Promise<string | null> {
+    return (this.#next ??= new Promise((resolve) => {
+      this.#host.atEndOfTurn(() => resolve(this.#read()));
+    }));
+  }
+
+  async #read(): Promise<string | null> {
+    this.#next = null;
+    const logins = [...this.#logins];
+    const failure = await this.#host.read();
+    if (failure !== null) return failure;
+    this.isDone = true;
+    for (const [login, mark] of logins) {
+      if (this.#logins.get(login) !== mark) continue;
+      this.#logins.delete(login);
+      login.caughtUp();
     }
-    return failure;
+    return null;
   }
 }
 

@@ -4,6 +4,7 @@ import { realClock, silentLogger } from '@kiwi/kernel';
 import { plainReply } from '@kiwi/resp-protocol/testing';
 import type { ServerSettings } from '../settings.ts';
 import { MemoryServer } from '../testing/memory-server.ts';
+import { Revocations } from '@kiwi/state-machine';
 import { ConfiguredUsers } from './configured-users.ts';
 import { adoptUsers } from './catch-up.ts';
 
@@ -34,6 +35,7 @@ describe('A node with configured users', () => {
         },
         cluster: {
           copy,
+          revocations: new Revocations(),
           areKnown: true,
           adopt(users, replaces) {
             if (replaces || copy.list().length === 0) copy.replaceWith(users);
@@ -154,16 +156,15 @@ describe('A server', () => {
     serve(
       {},
       async (ask, server) => {
-        const { catchUp } = server.redis.context.access;
+        const { sessions, coordinator, access } = server.redis.context;
+        const { users } = coordinator.applier;
         await ask('ACL', 'SETUSER', 'shop', 'on', '>pw', '~*', '+@all');
         const shop = await server.connect();
-        await shop.command('GET', 'a');
-        catchUp.isDone = false;
-        expect(plainReply(await shop.command('AUTH', 'shop', 'pw'))).toBe('OK');
-        // As after a restart: the node applies a change that is older than the login.
-        catchUp.isDone = true;
-        await ask('ACL', 'SETUSER', 'shop', rule);
-        catchUp.isDone = false;
+        const session = sessions.get(Number(plainReply(await shop.command('CLIENT', 'ID'))));
+        // As without a quorum: the node applies a change that is older than the login.
+        expect(session?.access.logIn('shop', 'pw', 'auth', false)).toBe(true);
+        users.set(users.changed('shop', [rule], null));
+        await access.catchUp.run();
         expect(await shop.command('SET', 'a', '1').then(plainReply, () => 'closed')).toBe(reply);
         expect(await ask('GET', 'a')).toBe(value);
         await shop.close();

@@ -9,8 +9,8 @@ import {
 import type { CommandRuleCheck, ParsedUserFile, StoredUser, User } from '@kiwi/access-control';
 import { ConfigError, pause } from '@kiwi/kernel';
 import type { Logger, Timers } from '@kiwi/kernel';
-import { loadedDefault } from '@kiwi/state-machine';
-import type { UsersView } from '@kiwi/state-machine';
+import { loadedDefault, noStamp, stampOf } from '@kiwi/state-machine';
+import type { RevocationsView, UsersView } from '@kiwi/state-machine';
 import type { ServerSettings } from '../settings.ts';
 import type { ConfiguredPassword } from './configured-password.ts';
 import { readRecord } from './user-file.ts';
@@ -23,6 +23,8 @@ const retryMsMax = 1_000;
 /** The users in the replicated state, as far as this node knows them. */
 export interface ClusterUsers {
   readonly copy: UsersView;
+  /** They are as new as `copy`. */
+  readonly revocations: RevocationsView;
   /** It is false while `copy` is a placeholder. */
   readonly areKnown: boolean;
   /**
@@ -88,6 +90,17 @@ export class ConfiguredUsers {
 
   get inForce(): UsersView {
     return this.#pending ?? this.#options.cluster.copy;
+  }
+
+  /** The stamp of a user in force; see `Revocations`. */
+  stampOf(name: string, isProvisional: boolean): string {
+    // Configured users are about to replace those of the log, so its revocations are older.
+    if (this.#pending !== null) return noStamp;
+    return stampOf(name, this.revocations.version, isProvisional);
+  }
+
+  get revocations(): RevocationsView {
+    return this.#options.cluster.revocations;
   }
 
   /** The user `default` that is in force. */

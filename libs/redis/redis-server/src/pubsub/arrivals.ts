@@ -26,7 +26,8 @@ interface Route {
 
 /**
  * Delivers the `Broadcast` of each other member once, in order and without gaps. After a gap, it
- * drops later batches and asks for all of them again.
+ * drops later batches and asks for all of them again. It also drops a batch whose sender knows of a
+ * later revocation, because a subscriber here may have lost the right to it.
  */
 export class Arrivals {
   readonly #member: Member;
@@ -44,12 +45,13 @@ export class Arrivals {
 
   /** @throws RangeError when the payload is no batch */
   receive(from: string, payload: Uint8Array): void {
-    const { incarnation, position, messages } = decodeBatch(payload);
+    const { incarnation, position, messages, revocations = 0 } = decodeBatch(payload);
     const before = position - messages.length;
     const route = this.heard(from, incarnation, before);
     route.end = Math.max(route.end, position);
     this.#active.add(route);
     if (route.delivered !== before) return;
+    if (revocations > this.#member.revocations() && this.#audience.hasSubscribers()) return;
     const name = memberRoute(this.#member.shard, from, incarnation);
     for (const sent of messages) this.#audience.deliver(sent, name, ++route.delivered);
     route.gapTicks = 0;
@@ -74,6 +76,12 @@ export class Arrivals {
     if (!this.#audience.hasSubscribers()) this.#skip(route);
     else if (!hadGap) this.#acknowledge(route, true);
     return route;
+  }
+
+  /** Asks for the missing messages at once. */
+  askAgain(): void {
+    for (const route of this.#active)
+      if (route.delivered < route.end) this.#acknowledge(route, true);
   }
 
   linkEnded(peer: string): void {

@@ -118,7 +118,8 @@ export class Broadcast {
       this.#floor = position;
       return;
     }
-    const payload = encodeBatch({ incarnation, position, messages });
+    const revocations = this.#member.revocations();
+    const payload = encodeBatch({ incarnation, position, messages, revocations });
     for (const peer of ids) peers.send(peer, peerMessage.publishedBatch.kind, payload);
     this.#kept.push({ position, payload, tick: this.#ticks });
     this.keptBytes += payload.length + overheadBytes;

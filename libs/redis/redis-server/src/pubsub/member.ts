@@ -48,6 +48,8 @@ export interface Member {
   isBehind(): boolean;
   /** Resolves with whether it has applied all entries that are acknowledged by now. */
   reachReadPoint(): Promise<boolean>;
+  /** The version of the revocations in its log; see `Revocations`. */
+  revocations(): number;
   /** The index up to which all entries have run to their end. */
   finishedIndex(): number;
   /** The stamp for the messages of the command that is being applied. */
@@ -88,6 +90,7 @@ export function memberOf(
       !hasCaughtUp() ||
       Math.abs(coordinator.clocks.members.leaderNow() - executor.nowMs) > recentMs,
     reachReadPoint: async () => (await reachReadPoint(coordinator)) === null,
+    revocations: () => stateMachine.revocations.sharedVersion,
     finishedIndex() {
       const isWithinEntry = position.progress !== null || stateMachine.isPaused;
       return isWithinEntry ? position.index - 1 : stateMachine.appliedIndex;

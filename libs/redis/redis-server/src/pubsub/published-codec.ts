@@ -16,21 +16,29 @@ export interface Batch {
   /** The position of the last message on the member's route. */
   readonly position: number;
   readonly messages: readonly Sent[];
+  /** `Member.revocations` of the sender. It is missing if that is 0. */
+  readonly revocations?: number;
 }
 
 /** A batch begins with two float64, its incarnation and position. Records follow. */
 const batchHeaderBytes = 16;
 /** Header of each record: a byte with its kind, then the lengths of two texts. Little-endian. */
 const headerBytes = 9;
-/** A `stamp` has the `after` and `label` of the next message. Others have channel and message. */
-const recordKind = { message: 0, shardMessage: 1, stamp: 2 } as const;
+/**
+ * A `stamp` has the `after` and `label` of the next message, and `revocations` has their version.
+ * Others have channel and message.
+ */
+const recordKind = { message: 0, shardMessage: 1, stamp: 2, revocations: 3 } as const;
 
 /** Up to these lengths, one call into Node.js for each text costs more than the copying. */
 const shortTextMax = 64;
 const shortPayloadMax = 256 * 1024;
 
-export function encodeBatch({ incarnation, position, messages }: Batch): Buffer {
-  const bytes = encodeRecords(messages, batchHeaderBytes);
+export function encodeBatch({ incarnation, position, messages, revocations = 0 }: Batch): Buffer {
+  const version = revocations === 0 ? '' : String(revocations);
+  const versionBytes = version === '' ? 0 : headerBytes + version.length;
+  const bytes = encodeRecords(messages, batchHeaderBytes + versionBytes);
+  if (version !== '') writeRecord(bytes, batchHeaderBytes, recordKind.revocations, version, '');
   bytes.writeDoubleLE(incarnation, 0);
   bytes.writeDoubleLE(position, 8);
   return bytes;
@@ -41,16 +49,17 @@ export function decodeBatch(payload: Uint8Array): Batch {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
   const incarnation = bytes.readDoubleLE(0);
   const position = bytes.readDoubleLE(8);
-  return { incarnation, position, messages: decodePublished(bytes.subarray(batchHeaderBytes)) };
+  return { incarnation, position, ...decodePublished(bytes.subarray(batchHeaderBytes)) };
 }
 
 /** Throws a RangeError unless the payload consists of whole records. */
-function decodePublished(payload: Uint8Array): Sent[] {
+function decodePublished(payload: Uint8Array): Pick<Batch, 'messages' | 'revocations'> {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength);
   const whole = bytes.length <= shortPayloadMax ? bytes.toString('latin1') : null;
   const textOf = (start: number, end: number) =>
     whole?.slice(start, end) ?? bytes.toString('latin1', start, end);
   const messages: Sent[] = [];
+  let revocations = 0;
   let after = '';
   let label = '';
   let at = 0;
@@ -65,14 +74,15 @@ function decodePublished(payload: Uint8Array): Sent[] {
     if (kind === recordKind.stamp) {
       after = first;
       label = second;
-    } else {
+    } else if (kind === recordKind.revocations) revocations = Number(first);
+    else {
       const isSharded = kind === recordKind.shardMessage;
       messages.push({ isSharded, channel: first, message: second, after, label });
       after = label = '';
     }
     at = end;
   }
-  return messages;
+  return revocations === 0 ? { messages } : { messages, revocations };
 }
 
 function encodeRecords(messages: readonly Sent[], start: number): Buffer {

@@ -95,6 +95,11 @@ export class PubSub {
     }
   }
 
+  /** Call it when the log has a new revocation; see `Arrivals`. */
+  revocationsChanged(): void {
+    this.#atEndOfTurn(() => this.#arrivals.askAgain());
+  }
+
   /** Continues with the successor of the member. */
   moveTo(member: Member, logger: Logger): void {
     this.missed();

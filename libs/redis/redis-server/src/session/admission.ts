@@ -24,6 +24,7 @@ import { changesSomething } from './logged-call.ts';
 import { lacksMemory, refusalOfMemory } from './memory-refusal.ts';
 import { refusalOfMember } from './session-transactions.ts';
 import type { Session } from './session.ts';
+import { UserCheck } from './user-check.ts';
 
 // Redis's exact texts, because clients compare them.
 const notAuthenticated = 'NOAUTH Authentication required.';
@@ -38,6 +39,7 @@ export class Admission {
   private expiryWait: ExpiryWait | null = null;
   private distantReads: DistantReads | null = null;
   private presentUsers: PresentUsers | null = null;
+  private userCheck: UserCheck | null = null;
   /** Whether the users are as new as the commands that are being read. */
   private hasCaughtUp = false;
 
@@ -67,6 +69,11 @@ export class Admission {
     const { catchUp, configured } = context.access;
     if (refusal === null && (!catchUp.isDone || configured.arePending)) {
       const outcome = (this.presentUsers ??= new PresentUsers(session)).check(command);
+      if (outcome === later) return later;
+      refusal = outcome;
+    }
+    if (command.needsUserCheck && refusal === null) {
+      const outcome = (this.userCheck ??= new UserCheck(session)).check(command, args);
       if (outcome === later) return later;
       refusal = outcome;
     }

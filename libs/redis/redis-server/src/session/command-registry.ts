@@ -36,6 +36,8 @@ export class RegisteredCommand extends CountedCommand {
   /** Whether its first argument is its only key, which cannot be a feed. */
   readonly hasOnlyFirstKey: boolean;
   readonly isAudited: boolean;
+  /** Whether it shows or changes something without a stamp; see `UserCheck`. */
+  readonly needsUserCheck: boolean;
   readonly isTime: boolean;
   readonly isScripting: boolean;
   /** Whether it is OBJECT IDLETIME. */
@@ -74,6 +76,7 @@ export class RegisteredCommand extends CountedCommand {
     this.isFastRead = info.flags.includes('fast') && info.flags.includes('readonly');
     this.listsKeys = this.data?.listsKeys === true;
     this.isAudited = isAudited(info.name);
+    this.needsUserCheck = this.session !== null && needsUserCheck(this.session);
     this.needsAllReads = info.name === 'object|idletime';
     const hasState = this.blocking || this.usesFieldsets || this.isScripting;
     this.needsOnlyKeys =
@@ -106,6 +109,14 @@ export class RegisteredCommand extends CountedCommand {
   mayBlock(args: readonly string[]): boolean {
     return this.blocking && this.data?.mayBlock?.(args) !== false;
   }
+}
+
+/** Replicas send REPLCONF every second, and REPLICAOF takes its stamp into the log. */
+const uncheckedAdministration = new Set(['replconf', 'replicaof', 'slaveof']);
+
+function needsUserCheck({ name, group, flags, usesData }: SessionCommand): boolean {
+  if (flags.includes('admin')) return !uncheckedAdministration.has(name);
+  return group === 'pubsub' || usesData === true || name === 'auth' || name === 'hello';
 }
 
 /** All commands of the server by name. Names are case-insensitive. */

@@ -55,6 +55,8 @@ export interface Destination {
   resume?(): void;
   /** Tells the shards that the client has left, so that they withdraw what waits for a leader. */
   clientLeft?(): void;
+  /** Gives the client's new stamp to the proxies that send it messages. */
+  stampChanged?(): void;
   /** For a proxy: whether the client that has sent this call has left its own process. */
   hasLeft?(args: readonly string[]): boolean;
   /** For a proxy: whether it serves many clients. */

@@ -5,8 +5,8 @@ import type { SessionSubscriptions } from './session-subscriptions.ts';
 export interface FormerLogin {
   /** The user as it was then. */
   readonly user: User;
-  /** The password that the node has accepted before it had caught up, or null. */
-  readonly unconfirmedPassword: string | null;
+  /** The password of a login that no quorum has confirmed yet, or null. */
+  unconfirmedPassword: string | null;
 }
 
 interface Listener {
@@ -39,6 +39,11 @@ export class FormerLogins {
   /** RESET has ended everything but a replica's stream. */
   reset(): void {
     this.#ofMonitor = null;
+  }
+
+  /** A quorum has confirmed their passwords. */
+  confirm(): void {
+    for (const login of this.list()) login.unconfirmedPassword = null;
   }
 
   /** The logins on which anything still depends. */

@@ -16,10 +16,22 @@ export function mayLag({
   return node.members.length > 1 || node.appliedIndex < node.lastIndex;
 }
 
-export async function catchUpBriefly({
-  access,
-  clock,
-}: Services<'access' | 'clock'>): Promise<null> {
-  await withTimeout(clock, catchUpMsMax, access.catchUp.run()).catch(() => null);
+/** Whether this node may lag, and need not wait for an election to find out. */
+export function mayCatchUp(
+  context: Services<'coordinator' | 'node' | 'persistence' | 'shards'>,
+): boolean {
+  return mayLag(context) && (context.shards !== null || context.coordinator.leader !== null);
+}
+
+/** Resolves with whether the node has caught up in the time that an operator would wait. */
+export function catchesUpSoon({ access, clock }: Services<'access' | 'clock'>): Promise<boolean> {
+  return withTimeout(clock, catchUpMsMax, access.catchUp.run()).then(
+    (failure) => failure === null,
+    () => false,
+  );
+}
+
+export async function catchUpBriefly(context: Services<'access' | 'clock'>): Promise<null> {
+  await catchesUpSoon(context);
   return null;
 }

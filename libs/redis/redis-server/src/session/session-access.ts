@@ -10,9 +10,16 @@ import type { Services } from './server-context.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
 
 interface CheckedClient {
-  readonly context: Services<'access' | 'audit' | 'clock' | 'keyspace' | 'statistics'>;
+  readonly context: Services<
+    'access' | 'audit' | 'clock' | 'commands' | 'coordinator' | 'keyspace' | 'shards' | 'statistics'
+  >;
+  stamp: string;
+  readonly destination: { stampChanged?(): void };
+  readonly downstream: object | null;
+  readonly reply: { readonly length: number };
   readonly address: string;
   readonly closed: boolean;
+  readonly isEnding: boolean;
   readonly pending: number;
   readonly isMonitor: boolean;
   readonly isReplica: boolean;
@@ -34,13 +41,17 @@ export class SessionAccess {
   isFree = false;
   /** Increases whenever the user may have changed. */
   version = 0;
+  /** Whether the node has caught up since the last command of `UserCheck` arrived. */
+  hasCaughtUp = false;
   readonly #session: CheckedClient;
   #user: User;
   #hasLoggedIn = false;
-  /** No password was asked for, by what the node knew before it had caught up with the cluster. */
-  #isProvisional = false;
-  /** The password of a login that the node has accepted before it had caught up. */
+  /** No password was asked for, by users that no quorum has confirmed since. */
+  #isOpenUnconfirmed = false;
+  /** The password of a login that no quorum has confirmed yet. */
   #unconfirmedPassword: string | null = null;
+  /** Whether the user may no longer run the command that waits. */
+  #isWaitDenied = false;
   #checkedFeeds: CheckedFeeds | null = null;
   /** It is null unless the connection has changed its user while it received data. */
   #formerLogins: FormerLogins | null = null;
@@ -63,38 +74,87 @@ export class SessionAccess {
     return this.#hasLoggedIn || this.#session.context.access.defaultUser.isOpen;
   }
 
+  /** Whether the login rests on users that may be outdated. */
+  get isProvisional(): boolean {
+    return this.#isOpenUnconfirmed || this.#unconfirmedPassword !== null;
+  }
+
+  /** Whether the client is what all clients are in a cluster without ACLs. */
+  get isPlainDefault(): boolean {
+    const { name, isUnrestricted } = this.#user;
+    return name === 'default' && isUnrestricted && this.#unconfirmedPassword === null;
+  }
+
+  /** Whether the log of this process has a revocation that the client's stamp lacks. */
+  get isOutdated(): boolean {
+    const { context, stamp } = this.#session;
+    const { revocations } = context.coordinator.stateMachine;
+    return revocations.refuses(stamp) && (context.shards === null || revocations.isReplicated);
+  }
+
+  /** Whether the client may get output without a command. Otherwise its connection ends. */
+  mayListen(): boolean {
+    if (!this.isOutdated) return true;
+    this.#lockOut();
+    return false;
+  }
+
+  /** Whether a wait was served after its user had lost the right to it. */
+  withholdsReply(): boolean {
+    const isDenied = this.#isWaitDenied || this.isOutdated;
+    this.#isWaitDenied = false;
+    return isDenied && this.#session.reply.length > 0;
+  }
+
+  /** Has a provisional login checked again, once the node has the present users. */
+  confirmLogin(): void {
+    const { catchUp } = this.#session.context.access;
+    const logins = this.#formerLogins?.list() ?? [];
+    if (this.isProvisional || logins.some((login) => login.unconfirmedPassword !== null))
+      catchUp.confirm(this);
+    else catchUp.forget(this);
+  }
+
   /** Makes the client the user that a new connection has. */
   reset(): void {
     this.#leaveUser();
     this.#formerLogins?.reset();
     this.#becomeDefault();
+    this.confirmLogin();
   }
 
   /** Takes the user as whom the client has logged in at another process. */
-  actAs(user: User): void {
+  actAs(user: User, stamp?: string): void {
     this.#user = user;
     this.#hasLoggedIn = true;
+    this.#isOpenUnconfirmed = false;
     this.#update();
+    if (stamp !== undefined) this.#session.stamp = stamp;
   }
 
   /** The node knows the present users from now on. A login that they would refuse ends. */
   caughtUp(): void {
     const password = this.#unconfirmedPassword;
-    this.#isProvisional = false;
-    this.#unconfirmedPassword = null;
     const { access } = this.#session.context;
     const logins = this.#formerLogins?.list() ?? [];
     if (this.#hasLoggedIn) logins.push({ user: this.#user, unconfirmedPassword: password });
     const isRefused = ({ user, unconfirmedPassword: given }: FormerLogin) =>
       given !== null && access.authenticate(user.name, given) === null;
-    if (logins.some(isRefused)) this.#session.destroy();
+    if (logins.some(isRefused)) return this.#session.destroy();
+    this.#formerLogins?.confirm();
+    this.#isOpenUnconfirmed = false;
+    this.#unconfirmedPassword = null;
+    if (this.#session.isEnding) return;
+    this.#restamp();
+    this.#session.destination.stampChanged?.();
   }
 
   /**
    * AUTH, or HELLO with AUTH. Returns whether name and password were correct.
    * @param command its name as the client wrote it
+   * @param isConfirmed whether the node has caught up since the command arrived
    */
-  logIn(name: string, password: string, command: string): boolean {
+  logIn(name: string, password: string, command: string, isConfirmed: boolean): boolean {
     const { context, address } = this.#session;
     const user = context.access.authenticate(name, password);
     if (user === null) {
@@ -109,9 +169,11 @@ export class SessionAccess {
     if (user.name !== this.#user.name) this.#leaveUser();
     this.#user = user;
     this.#hasLoggedIn = true;
-    this.#isProvisional = !context.access.catchUp.isDone && user.account.needsNoPassword;
-    this.#unconfirmedPassword = context.access.catchUp.isDone ? null : password;
+    this.#isOpenUnconfirmed = !isConfirmed && user.account.needsNoPassword;
+    this.#unconfirmedPassword = isConfirmed ? null : password;
     this.#update();
+    this.confirmLogin();
+    this.#session.destination.stampChanged?.();
     return true;
   }
 
@@ -159,7 +221,7 @@ export class SessionAccess {
 
   /**
    * Call it after users have changed. The connection ends if its user was deleted or may no longer
-   * access its subscriptions, and likewise for `FormerLogins`. A blocked command ends if the user
+   * receive what it listens to, and likewise for `FormerLogins`. A blocked command ends if the user
    * may no longer run it.
    */
   usersChanged(): void {
@@ -169,17 +231,45 @@ export class SessionAccess {
       return this.#lockOut();
     const before = this.#user;
     const after = access.find(before.name);
-    if (after === before) return;
-    if (after === undefined || hasLostChannels(session.subscriptions, before, after))
-      return this.#lockOut();
+    const { revocations } = access.configured;
+    // A provisional login is checked again anyway, and its node may be replaying old changes.
+    const isSuccessor = !this.isProvisional && revocations.hasDeleted(session.stamp);
+    if (after === undefined || isSuccessor) return this.#lockOut();
+    const isConcerned = revocations.refuses(session.stamp);
+    if (after === before) this.#restamp();
+    else if (this.#hasLostOutput(before, after)) return this.#lockOut();
+    else this.#become(after);
+    if (isConcerned) session.destination.stampChanged?.();
+  }
+
+  #hasLostOutput(before: User, after: User): boolean {
+    const { subscriptions, isMonitor, downstream, context } = this.#session;
+    const allows = (user: User, ...call: string[]) => {
+      const info = context.commands.table.resolve(call);
+      return (
+        info !== undefined && context.access.check.denialOf(user, info, call, 0, 'later') === null
+      );
+    };
+    const hasLost = (...call: string[]) => allows(before, ...call) && !allows(after, ...call);
+    if (isMonitor && hasLost('monitor')) return true;
+    if (downstream !== null && (hasLost('sync') || hasLost('psync', '?', '-1'))) return true;
+    return hasLostChannels(subscriptions, before, after);
+  }
+
+  #become(after: User): void {
+    const session = this.#session;
     this.#user = after;
-    if (this.#isProvisional) {
+    if (this.#isOpenUnconfirmed) {
       this.#hasLoggedIn = after.isOpen;
       if (this.#listens && !after.isOpen) session.destroy();
     }
     this.#update();
-    if (session.isBlocked && !this.isFree)
-      session.context.clock.atEndOfTurn(() => this.#checkBlocked());
+    if (session.blocked === null || this.isFree) return;
+    const { command, args } = session.blocked;
+    // The entries that are being applied may serve the wait before its end is logged.
+    this.#isWaitDenied =
+      !this.isAuthenticated || this.refusalOf(command, args, 'later', false) !== null;
+    session.context.clock.atEndOfTurn(() => this.#checkBlocked());
   }
 
   /**
@@ -198,6 +288,7 @@ export class SessionAccess {
 
   closed(): void {
     this.#checkedFeeds?.clear();
+    this.#session.context.access.catchUp.forget(this);
   }
 
   /** Whether the connection goes on receiving data without another command. */
@@ -210,7 +301,8 @@ export class SessionAccess {
     const { access } = this.#session.context;
     this.#user = access.defaultUser;
     this.#hasLoggedIn = this.#user.isOpen;
-    this.#isProvisional = !access.catchUp.isDone;
+    this.#isOpenUnconfirmed =
+      !access.catchUp.isDone || (this.#hasLoggedIn && !access.catchUp.isNeedless);
     this.#unconfirmedPassword = null;
     access.catchUp.begin();
     this.#update();
@@ -219,14 +311,14 @@ export class SessionAccess {
   #leaveUser(): void {
     if (!this.#listens) return;
     // A provisional user has needed no password, so any will do unless that has changed.
-    const unconfirmedPassword = this.#unconfirmedPassword ?? (this.#isProvisional ? '' : null);
+    const unconfirmedPassword = this.#unconfirmedPassword ?? (this.#isOpenUnconfirmed ? '' : null);
     this.#formerLogins ??= new FormerLogins(this.#session);
     this.#formerLogins.add({ user: this.#user, unconfirmedPassword });
   }
 
-  /** Earlier commands are answered first, but a blocked command might never be. */
+  /** Earlier commands are answered first, but a blocked command or SYNC might never end. */
   #lockOut(): void {
-    if (this.#session.waitsForClient) this.#session.destroy();
+    if (this.#session.waitsForClient || this.#session.downstream !== null) this.#session.destroy();
     else this.#session.end();
   }
 
@@ -237,10 +329,12 @@ export class SessionAccess {
     // This process may not know the feed of a command that waits in another one.
     const { feeds } = session.context.keyspace;
     const isKnown = feedKeysOf(command.info, args).every((key) => feeds.prefixOf(key) !== null);
+    if (!this.isAuthenticated) return session.destroy();
     const refusal = this.refusalOf(command, args, isKnown ? this.feedPrefixOf : 'later');
     if (refusal === null) return;
     session.endBlock((reply) => {
       const { failedCalls } = command.timing;
+      this.#isWaitDenied = false;
       reply.error(refusal);
       // As in Redis, the call counts as rejected, and neither as made nor as failed.
       command.timing.failedCalls = failedCalls;
@@ -255,6 +349,21 @@ export class SessionAccess {
     this.isFree = this.#hasLoggedIn && this.#user.isUnrestricted && renamed === null;
     // Clients that have not logged in may only send small requests.
     this.#session.parser.authenticated = this.#hasLoggedIn;
+    this.version++;
+    this.#restamp();
+  }
+
+  /** A provisional login whose password is gone keeps its stamp, so that its commands fail. */
+  #restamp(): void {
+    const session = this.#session;
+    const { access } = session.context;
+    const { name } = this.#user;
+    const password = this.#unconfirmedPassword;
+    if (password !== null && access.authenticate(name, password) === null) return;
+    const isProvisional = this.isProvisional || !this.#hasLoggedIn;
+    const stamp = access.configured.stampOf(name, isProvisional);
+    if (stamp === session.stamp) return;
+    session.stamp = stamp;
     this.version++;
   }
 

@@ -23,6 +23,8 @@ export interface SessionCommand<Sender = Session> extends CommandInfo {
   readonly atOnce?: boolean;
   /** Shows or changes data, so it is admitted like a data command. */
   readonly usesData?: boolean;
+  /** Checks the stamp of its client after its own read index, and so needs no `UserCheck`. */
+  readonly checksStamp?: boolean;
   /** Allowed on a RESP2 connection with subscriptions. */
   readonly inSubscribedMode?: boolean;
   /** Runs immediately between MULTI and EXEC instead of being queued. */

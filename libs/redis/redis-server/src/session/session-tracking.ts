@@ -24,6 +24,7 @@ interface TrackingClient extends CoordinatorClient {
     version: number;
     isFree: boolean;
     isAuthenticated: boolean;
+    mayListen(): boolean;
   }>;
   readonly isEnding: boolean;
   readonly reply: SessionReply;

@@ -1,5 +1,6 @@
 import type { CoordinatorClient, Operation, TurnBacks } from '@kiwi/coordinator';
 import { RequestParser } from '@kiwi/resp-protocol';
+import { noStamp } from '@kiwi/state-machine';
 import type { RewindableReply } from '@kiwi/state-machine';
 import type { Connection } from '../connection/connection.ts';
 import type { ClientSocket } from '../connection/socket-connection.ts';
@@ -66,6 +67,8 @@ export class Session implements Client, CoordinatorClient {
   // Only a destination with shards sets these two.
   epoch: number | undefined = undefined;
   turnBacks: TurnBacks | null = null;
+  /** Only `access` sets it. */
+  stamp = noStamp;
   readonly id: number;
   /** It holds the frame of the present command. */
   readonly parser: RequestParser;
@@ -138,6 +141,7 @@ export class Session implements Client, CoordinatorClient {
 
   /** Begins to serve the connection. */
   listen(): void {
+    if (!this.isProxy) this.access.confirmLogin();
     this.connection.listen({
       received: (bytes, isLent) => this.input.received(bytes, isLent),
       drained: () => this.drained(),
@@ -282,6 +286,7 @@ export class Session implements Client, CoordinatorClient {
     const options = this.tracking?.options ?? null;
     this.track(null);
     this.context = context;
+    this.access.confirmLogin();
     this.track(options);
   }
 
@@ -336,12 +341,12 @@ export class Session implements Client, CoordinatorClient {
 
   /** Sends something that is not a reply, after the completed replies. */
   push(encoded: string): void {
-    this.output.push(encoded);
+    if (this.access.mayListen()) this.output.push(encoded);
   }
 
   /** Sends a part of the stream to a replica at once. */
   sendBytes(bytes: Buffer): void {
-    if (!this.closing.isClosed) this.output.sendBytes(bytes);
+    if (!this.closing.isClosed && this.access.mayListen()) this.output.sendBytes(bytes);
   }
 
   /** Answers all received commands and closes the connection. */
@@ -413,6 +418,8 @@ export class Session implements Client, CoordinatorClient {
     }
     this.destination.deliver?.();
     if (this.blocked !== null && this.unanswered === 0) {
+      // An element that it has taken goes back to its key.
+      if (this.access.withholdsReply() && this.blocked.hasBegun) return this.abort();
       if (!this.wait.releasesReply()) return;
       this.unblocked(this.blocked.command);
     }

@@ -37,6 +37,8 @@ export interface SharedUsers extends ClusterUsers {
   refresh(): Promise<string | null>;
   /** Makes all processes that can be reached fetch them. */
   refreshEverywhere(): Promise<void>;
+  /** Puts a change of users in force in all shards. Resolves with an error line or null. */
+  spreadChange(): Promise<string | null>;
 }
 
 export interface Routing {

@@ -29,6 +29,7 @@ export function standInMember(node: number, changes: Partial<Member> = {}): Memb
     isStandby: () => false,
     isServing: () => true,
     logRoute: '0',
+    revocations: () => 0,
     finishedIndex: () => 0,
     mayBeBehind: () => false,
     isBehind: () => false,

@@ -47,13 +47,25 @@ export class MemoryNodes {
       const applied = this.servers.map(
         ({ redis }) => redis.context.coordinator.stateMachine.appliedIndex,
       );
-      quiet = this.#inFlight === 0 && new Set(applied).size === 1 ? quiet + 1 : 0;
+      const isQuiet = this.#inFlight === 0 && !this.#holdsCommand;
+      quiet = isQuiet && new Set(applied).size === 1 ? quiet + 1 : 0;
     }
   };
 
   async stop(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.stop()));
     this.#isStopped = true;
+  }
+
+  /** Whether a command waits for its node to catch up, which needs no entry and ends by itself. */
+  get #holdsCommand(): boolean {
+    const sessions = this.servers.flatMap(({ redis }) => [...redis.context.sessions]);
+    return (
+      this.down.size === 0 &&
+      sessions.some(
+        (one) => one.gate.barrier === 'laterReply' && one.input.hasUnrun && !one.waitsForClient,
+      )
+    );
   }
 
   /** It stands still while the process does, so that a busy machine causes no election. */

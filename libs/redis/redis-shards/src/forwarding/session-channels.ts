@@ -108,6 +108,12 @@ export class SessionChannels implements ChannelOwner<ShardChannel>, LaneOwner {
     this.stateChanges++;
   }
 
+  /** See `Destination.stampChanged`. Other proxies get the stamp before their next call. */
+  stampChanged(): void {
+    if (!this.isListening && this.session.tracking === null) return;
+    this.channels.forEach(({ own }) => own.refreshState());
+  }
+
   /** Whether the client waits for messages, whatever it has read. */
   get isListening(): boolean {
     const { subscriptions, tracking } = this.session;

@@ -159,6 +159,10 @@ export class ShardChannel {
     this.stream?.write(request);
   }
 
+  refreshState(): void {
+    if (this.stream !== null) this.sendState(this.stream);
+  }
+
   /** Opens a stream unless there is one, and sends what waits. */
   connect(): void {
     if (this.stream === null && this.cancelRetry === null) this.open();

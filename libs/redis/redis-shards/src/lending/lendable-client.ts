@@ -71,6 +71,7 @@ export class LendableClient implements SocketMover {
     if (session.isEnding || session.gate.hasClientEnded) return false;
     if (table.hasOneOwner || table.pinned.includes(session.db)) return false;
     if (sessions.isStopping || sessions.pause.isActive || !access.catchUp.isDone) return false;
+    if (session.access.isProvisional) return false;
     return session.socket !== null && session.parser.authenticated && !channels.hasLostWrites;
   }
 

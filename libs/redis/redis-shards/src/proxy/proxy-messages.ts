@@ -70,9 +70,15 @@ export class ProxyTracking extends SessionTracking {
 
 /** Sends a notice to the client's process, after the completed replies. */
 export function notify(
-  { output }: { readonly output: Pick<Session['output'], 'push'> },
+  {
+    output,
+    access,
+  }: {
+    readonly output: Pick<Session['output'], 'push'>;
+    readonly access: Pick<Session['access'], 'mayListen'>;
+  },
   kind: string,
   content: string,
 ): void {
-  output.push(encodeNotice(kind, content));
+  if (access.mayListen()) output.push(encodeNotice(kind, content));
 }

@@ -86,6 +86,8 @@ export interface ProxyState {
   readonly name: string;
   /** The client's user, in the form of `describedUser`. */
   readonly user: string;
+  /** See `Revocations`. A process of 1.4 sends none. */
+  readonly stamp?: string;
   readonly db: number;
   readonly protocol: 2 | 3;
   readonly readOnly: boolean;
@@ -145,6 +147,7 @@ export function stateRequest(session: Session, listens: boolean): string {
     readOnly,
     noTouch,
     user: describedUser(session.access.user),
+    stamp: session.stamp,
     protocol: session.reply.protocol,
     countedShare: countedShareOf(session),
     clientId: session.id,
@@ -155,7 +158,7 @@ export function stateRequest(session: Session, listens: boolean): string {
 }
 
 /** The same for the proxy of a lane. Clients can share one if this request is equal for them. */
-export function sharedStateRequest({ attributes, access, reply }: Session): string {
+export function sharedStateRequest({ attributes, access, reply, stamp }: Session): string {
   const state: ProxyState = {
     address: '',
     name: '',
@@ -163,6 +166,7 @@ export function sharedStateRequest({ attributes, access, reply }: Session): stri
     readOnly: attributes.readOnly,
     noTouch: attributes.noTouch,
     user: describedUser(access.user),
+    stamp,
     protocol: reply.protocol,
     countedShare: 'all',
     clientId: 0,

@@ -4,7 +4,7 @@ import type { Origin, ServerContext, SubscriptionKind, TrackingOptions } from '@
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { parseSlots } from '@kiwi/sharding';
 import type { ShardStream } from '@kiwi/sharding';
-import { fenceArguments, userDescribedBy } from '@kiwi/state-machine';
+import { fenceArguments, noStamp, userDescribedBy } from '@kiwi/state-machine';
 import type { Fence } from '@kiwi/state-machine';
 import { LaneOrigins } from './lane-origins.ts';
 import { ProxyConnection, ProxyForwarder } from './proxy-connection.ts';
@@ -68,6 +68,11 @@ export class ProxySession extends Session {
   get holdsUpLane(): boolean {
     const isHeld = this.postponed !== null || this.gate.barrier !== null;
     return isHeld && this.destination.origins !== null;
+  }
+
+  /** Whether its wait must begin again, so that the client's present user is checked. */
+  get hasOutdatedWait(): boolean {
+    return this.isBlocked && this.access.isOutdated;
   }
 
   override originOf(args: readonly string[]): Origin {
@@ -222,7 +227,7 @@ export class ProxySession extends Session {
     Object.assign(this.attributes, { name, db, readOnly, noTouch, noEvict, countedShare });
     this.clientId = clientId;
     this.reply.protocol = protocol;
-    this.access.actAs(userDescribedBy(user) as User);
+    this.access.actAs(userDescribedBy(user) as User, state.stamp ?? noStamp);
     // The client's process redirects the invalidations.
     this.track(tracking && { ...tracking, redirect: 0 });
   }

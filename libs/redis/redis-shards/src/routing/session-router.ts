@@ -306,6 +306,10 @@ export class SessionRouter implements Destination {
     this.mover?.progressed();
   }
 
+  stampChanged(): void {
+    this.channels.stampChanged();
+  }
+
   clientLeft(): void {
     this.channels.clientLeft();
   }

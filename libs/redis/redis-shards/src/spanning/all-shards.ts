@@ -58,8 +58,8 @@ export const kill: SpanningCommand = async (call) => {
 
 export const changeUsers: SpanningCommand = async ({ router, args }) => {
   const reply = await router.channels.ask(0, 'unrepeatable', args);
-  if (!isError(reply)) await router.network.users.refreshEverywhere();
-  return reply;
+  const failure = isError(reply) ? null : await router.network.users.spreadChange();
+  return failure === null ? reply : `-${failure}\r\n`;
 };
 
 export const configSet: SpanningCommand = async (call) => {

@@ -9,7 +9,7 @@ import type { ProcessName } from '@kiwi/rpc';
 import { MemoryProcess } from '@kiwi/rpc/testing';
 import { allShards, shardOfSlot, SlotTable } from '@kiwi/sharding';
 import type { SlotRange } from '@kiwi/sharding';
-import { feedsCopyFrame, librariesCopyFrame } from '@kiwi/state-machine';
+import { feedsCopyFrame, librariesCopyFrame, Revocations } from '@kiwi/state-machine';
 import { framesOfMove } from '@kiwi/state-machine/testing';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ShardSessions } from '../shard-sessions.ts';
@@ -123,6 +123,7 @@ export class MemoryShards {
     const done = () => Promise.resolve(null);
     const users: SharedUsers = {
       copy: new Users(),
+      revocations: new Revocations(),
       areKnown: true,
       adopt: done,
       refresh: done,
@@ -135,6 +136,7 @@ export class MemoryShards {
       isFollowing: false,
       subscribedBytes: 0,
       failingMs: 0,
+      spreadChange: done,
       refreshEverywhere: () => Promise.resolve(),
     };
     const timeoutMs = () => this.requestTimeoutMs;

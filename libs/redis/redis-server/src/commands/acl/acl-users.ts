@@ -12,11 +12,9 @@ import type { AccessControl } from '../../access/access-control.ts';
 import { readUserFile } from '../../access/configured-users.ts';
 import { withoutOnce } from '../../once/once-arguments.ts';
 import type { Client } from '../../session/client.ts';
-import { catchUpBriefly, mayLag } from '../../session/lagging.ts';
-import type { ServerCommand, SessionCommand } from '../../session/session-command.ts';
+import type { ServerCommand } from '../../session/session-command.ts';
 import { administrative, ordinary } from '../definitions.ts';
 import { writeTexts } from '../reply-fields.ts';
-import { finishAfter } from '../server/cluster-config.ts';
 
 /** Common properties of the ACL subcommands that every user may run. */
 export const forAll = {
@@ -33,25 +31,6 @@ const allNodes = ['request_policy:all_nodes', 'response_policy:all_succeeded'] a
 
 const perUser = 'O(N) where N is the number of users';
 
-/** Another member may have acknowledged a change of users that this one has not applied. */
-function ofPresentUsers(
-  local: ServerCommand<
-    'access' | 'clock' | 'commands' | 'coordinator' | 'keyspace' | 'node' | 'persistence' | 'shards'
-  >,
-): SessionCommand {
-  const command: SessionCommand = {
-    ...local,
-    barrier: true,
-    run(session, args) {
-      const { context, transactions } = session;
-      const write = () => local.run(session, args);
-      if (transactions.isRunning || !mayLag(context)) write();
-      else finishAfter(session, command, args, catchUpBriefly(context), write);
-    },
-  };
-  return command;
-}
-
 export const aclWhoAmI: ServerCommand<never> = {
   ...forAll,
   name: 'acl|whoami',
@@ -60,25 +39,25 @@ export const aclWhoAmI: ServerCommand<never> = {
   run: ({ reply, access }) => reply.bulk(access.user.name),
 };
 
-export const aclUsers = ofPresentUsers({
+export const aclUsers: ServerCommand<'access'> = {
   ...forAdmins,
   name: 'acl|users',
   arity: 2,
   summary: 'Returns the names of all users.',
   complexity: perUser,
   run: (client) => writeUsers(client, ({ name }) => name),
-});
+};
 
-export const aclList = ofPresentUsers({
+export const aclList: ServerCommand<'access'> = {
   ...forAdmins,
   name: 'acl|list',
   arity: 2,
   summary: 'Returns all users in the format of an ACL file.',
   complexity: perUser,
   run: (client) => writeUsers(client, (user) => user.describe()),
-});
+};
 
-export const aclGetUser = ofPresentUsers({
+export const aclGetUser: ServerCommand<'access'> = {
   ...forAdmins,
   name: 'acl|getuser',
   syntax: 'username',
@@ -94,9 +73,9 @@ export const aclGetUser = ofPresentUsers({
     if (user === undefined) reply.null();
     else writeUser(user, reply);
   },
-});
+};
 
-export const aclDryRun = ofPresentUsers({
+export const aclDryRun: ServerCommand<'access' | 'commands' | 'keyspace'> = {
   ...forAdmins,
   name: 'acl|dryrun',
   syntax: 'username command [arg...]',
@@ -118,7 +97,7 @@ export const aclDryRun = ofPresentUsers({
     if (denial === null) reply.ok();
     else reply.bulk(detailedDenialText(denial, user, command));
   },
-});
+};
 
 function writeUsers({ reply, context }: Client<'access'>, show: (user: User) => string): void {
   writeTexts(reply, context.access.users.map(show));

@@ -38,7 +38,8 @@ export interface Credentials {
 
 /**
  * Logs a connection in and calls `onLoggedIn`, or answers with an error. Another node may have
- * confirmed a user that this one does not know yet, so it catches up before it refuses a password.
+ * acknowledged a change of the user, so this one has tried to catch up (`UserCheck`). If that has
+ * failed, it accepts a password that it knows and checks it again later, but refuses none yet.
  * @param command its name as the client wrote it
  */
 export function logIn(
@@ -53,17 +54,20 @@ export function logIn(
   const name = credentials.name ?? 'default';
   const find = () => context.access.authenticate(name, credentials.password);
   const user = find();
-  const isSure = user !== null && (catchUp.isDone || !user.account.needsNoPassword);
-  if (isSure || (shards === null && !node.isMember) || transactions.isRunning) {
-    decide(session, credentials, command, onLoggedIn);
+  const finish = (isConfirmed: boolean) =>
+    decide(session, credentials, command, onLoggedIn, isConfirmed);
+  const isSure = catchUp.isNeedless || (session.access.hasCaughtUp && !transactions.isRunning);
+  const isKnown = user !== null && (catchUp.isDone || !user.account.needsNoPassword);
+  if (isSure || isKnown || (shards === null && !node.isMember) || transactions.isRunning) {
+    finish(isSure);
   } else if (persistence.loading !== null) {
     if (user === null) reply.error(loadingError);
-    else decide(session, credentials, command, onLoggedIn);
+    else finish(false);
   } else {
     session.replyLater(
       catchUp.run().then((failure) => () => {
         if (failure !== null && find() === null) reply.error(failure);
-        else decide(session, credentials, command, onLoggedIn);
+        else finish(failure === null);
       }),
     );
   }
@@ -74,10 +78,11 @@ function decide(
   { name, password }: Credentials,
   command: string,
   onLoggedIn: () => void,
+  isConfirmed: boolean,
 ): void {
   if (name === null && context.access.defaultUser.account.needsNoPassword) {
     reply.error(noPasswordNeeded);
-  } else if (access.logIn(name ?? 'default', password, command)) onLoggedIn();
+  } else if (access.logIn(name ?? 'default', password, command, isConfirmed)) onLoggedIn();
   // A node that is joining has only its configured users, so the password may well be right.
   else if (context.shards === null && !context.node.isMember) reply.error(notAMember);
   else reply.error(wrongPassword);

@@ -180,6 +180,9 @@ export async function spreadParameters(
   const { missing, gap } = await processes.gather(repeatSet, args.with(0, address), to);
   const fault = isUnlogged ? await faultOfUnloggedPassword(context, gap) : null;
   if (fault !== null) return fault;
+  const isRevoking = !isUnlogged && passwordIn(args) !== undefined;
+  const failure = isRevoking ? ((await context.shards?.users.spreadChange()) ?? null) : null;
+  if (failure !== null) return failure;
   const shared = namesOf(['', '', ...sharedChangesIn(args)]).filter((one) => one !== 'requirepass');
   // One that is down forgets a limit anyway, as at any restart.
   const isDown = (error: unknown) =>

@@ -3,99 +3,172 @@ import { isAcknowledged, replyOf, violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
 import type { Connection } from '../../clients/connection.ts';
+import { withClient } from '../../clients/simulated-client.ts';
 import type { SimulatedClient } from '../../clients/simulated-client.ts';
-import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { running } from '../workload.ts';
 import type { Workload } from '../workload.ts';
+
+interface Revocation {
+  readonly command: Command;
+  /** Whether it spares the connections that have logged in before, as in Redis. */
+  readonly isOfLogin: boolean;
+}
 
 /** A user that is created once and loses its access once, so no late change can restore that. */
 interface Account {
   readonly name: string;
   readonly creation: Call;
-  isDoomed: boolean;
-  /** The acknowledged change, and the processes that had started by then. */
-  revocation?: { readonly call: Call; readonly witnesses: readonly SimulatedProcess[] };
+  /** It is set before its first attempt, which may take effect without a reply. */
+  revocation?: Revocation;
+  /** The attempt that got a reply. With shards, an error promises nothing about the others. */
+  acknowledgment?: Call;
 }
 
-const denials = { expected: /^(WRONGPASS|NOPERM|NOAUTH) / };
+interface Login {
+  readonly account: Account;
+  readonly connection: Connection;
+  /** Whether it was sent after the acknowledgment. */
+  readonly isLate: boolean;
+  readonly isAtOutsider: boolean;
+}
+
+/** A command that was sent after its user's revocation, with the name of what it would create. */
+interface Trespass {
+  readonly account: Account;
+  readonly mark: string;
+  readonly calls: readonly Call[];
+}
+
+const denials = { expected: /^(?:EXECABORT .*: )?(?:WRONGPASS|NOPERM|NOAUTH) / };
 const password = 'first-password';
 
-const revocationsOf = (name: string): Command[] => [
-  ['ACL', 'SETUSER', name, 'resetpass', '>second-password'],
-  ['ACL', 'SETUSER', name, 'off'],
-  ['ACL', 'SETUSER', name, '-set'],
-  ['ACL', 'SETUSER', name, 'resetkeys'],
-  ['ACL', 'DELUSER', name],
+const revocationsOf = (name: string): Revocation[] => [
+  { command: ['ACL', 'SETUSER', name, 'resetpass', '>second-password'], isOfLogin: true },
+  { command: ['ACL', 'SETUSER', name, 'off'], isOfLogin: true },
+  { command: ['ACL', 'SETUSER', name, '-@all'], isOfLogin: false },
+  { command: ['ACL', 'SETUSER', name, 'resetkeys', 'resetchannels', '-acl'], isOfLogin: false },
+  { command: ['ACL', 'DELUSER', name], isOfLogin: false },
 ];
 
-/** An administrator grants and revokes access, and others try it on every node. */
+const script = "return redis.call('SADD', KEYS[1], ARGV[1])";
+
+/** The last command of each has the outcome. */
+const attemptsOf = (name: string, mark: string): Command[][] => [
+  [['SADD', name, mark]],
+  [['SCARD', name]],
+  [['EVAL', script, '1', name, mark]],
+  [['MULTI'], ['SADD', name, mark], ['EXEC']],
+  [['PUBLISH', name, mark]],
+];
+
+/** An administrator grants and revokes access, and others use it on every node. */
 export const users: Workload = {
   name: 'users',
   start(stage) {
     const group = new ClientGroup(stage, 'users');
     const accounts = new Accounts(stage);
     group.add((client) => accounts.change(client), { slowness: 2 });
-    for (let left = 2; left > 0; left--)
+    for (let left = 3; left > 0; left--)
       group.add((client) => accounts.visit(client), { isDoomed: true });
     const probe = (client: SimulatedClient, key: string) => accounts.probe(client, key);
-    // The visitors check each reply at once.
-    return running(stage, group, { probe, check: () => Promise.resolve() });
+    return running(stage, group, { probe, check: () => accounts.checkEffects() });
   },
 };
 
 class Accounts {
   readonly #stage: Stage;
   readonly #accounts: Account[] = [];
+  readonly #logins = new Map<SimulatedClient, Login>();
+  readonly #trespasses: Trespass[] = [];
   #names = 0;
-  #hasSeenFaults = false;
 
   constructor(stage: Stage) {
     this.#stage = stage;
-    stage.onStir(() => (this.#hasSeenFaults = true));
   }
 
   async change(client: SimulatedClient): Promise<void> {
-    const { random, cluster } = this.#stage;
-    const [oldest, ...others] = this.#accounts.filter(({ isDoomed }) => !isDoomed);
-    if (oldest !== undefined && others.length > 0) {
-      oldest.isDoomed = true;
-      const call = await client.send(random.pick(revocationsOf(oldest.name)));
-      if (isAcknowledged(call)) oldest.revocation = { call, witnesses: cluster.processes };
+    const [oldest, ...others] = this.#accounts.filter((one) => one.acknowledgment === undefined);
+    if (oldest !== undefined && others.length > 1) {
+      oldest.revocation ??= this.#stage.random.pick(revocationsOf(oldest.name));
+      const call = await client.send(oldest.revocation.command);
+      if (call.outcome.kind === 'reply') oldest.acknowledgment = call;
       return;
     }
     const name = `user-${++this.#names}`;
-    const rules = ['on', `>${password}`, `~${name}`, '+set'];
+    const rules = ['on', `>${password}`, `~${name}`, `&${name}`, '+@all'];
     const creation = await client.send(['ACL', 'SETUSER', name, ...rules]);
-    if (isAcknowledged(creation)) this.#accounts.push({ name, creation, isDoomed: false });
+    if (isAcknowledged(creation)) this.#accounts.push({ name, creation });
   }
 
+  /** A visitor stays logged in for a while, so that a partition can cut it off from a change. */
   async visit(client: SimulatedClient): Promise<void> {
     const { random } = this.#stage;
-    if (this.#accounts.length === 0) return;
-    const account = random.pick(random.chance(0.7) ? this.#accounts.slice(-4) : this.#accounts);
-    const { revocation, creation } = account;
-    const connection = await client.connect();
-    const mustKnow = revocation !== undefined && (await this.#mustKnow(connection, revocation));
-    const isOutsider = this.#isOutsider(connection);
-    const calls = await tryAccess(client, account);
-    client.close();
-    const denial = calls.find((call) => replyOf(call) instanceof ErrorReply);
-    if (denial !== undefined && !account.isDoomed && !isOutsider)
-      throw violationBy('users', 'a valid user was refused', creation, denial);
-    if (mustKnow && isAdmitted(calls))
-      throw violationBy('users', 'a revoked access was granted', revocation.call, ...calls);
+    const known = this.#logins.get(client);
+    const login = known?.connection === client.connection ? known : await this.#logIn(client);
+    if (login === null) return client.close();
+    const { account } = login;
+    const { acknowledgment, revocation } = account;
+    const isForbidden =
+      acknowledgment !== undefined && (login.isLate || revocation?.isOfLogin === false);
+    const mark = isForbidden ? `intruder-${++this.#names}` : 'allowed';
+    const attempts = attemptsOf(account.name, mark);
+    if (isForbidden) attempts.push([['ACL', 'SETUSER', mark]]);
+    const calls = await client.pipeline(random.pick(attempts), denials);
+    this.#checkNotRefused(login, calls);
+    if (acknowledgment === undefined) return;
+    if (isForbidden) {
+      this.#trespasses.push({ account, mark, calls });
+      const reply = replyOf(calls.at(-1) as Call);
+      if (reply instanceof ErrorReply && reply.line.includes('in flight'))
+        this.#stage.reached('a command of a revoked user is refused for its stamp');
+      if (isServed(calls))
+        throw violationBy('users', 'a revoked access was granted', acknowledgment, ...calls);
+    }
+    if (random.chance(0.5)) client.close();
   }
 
   async probe(client: SimulatedClient, name: string): Promise<void> {
-    // The run kills a minority between its probes.
-    this.#hasSeenFaults = true;
     await client.demand(['ACL', 'SETUSER', name, 'off']);
     await client.demand(['ACL', 'DELUSER', name]);
-    const account = this.#accounts.findLast(({ revocation }) => revocation !== undefined);
-    const calls = account === undefined ? [] : await tryAccess(client, account);
-    client.close();
-    if (isAdmitted(calls)) throw violationBy('liveness', 'a revoked access stays', ...calls);
+  }
+
+  /** A command whose reply was lost or was an error must have had no effect either. */
+  checkEffects(): Promise<void> {
+    return withClient(this.#stage, 'users-check', {}, async (client) => {
+      const marks = new Set<unknown>();
+      const keys = new Set(this.#trespasses.map(({ account }) => account.name));
+      for (const command of [['ACL', 'USERS'], ...[...keys].map((key) => ['SMEMBERS', key])]) {
+        const names = replyOf(await client.insist(command)) as Iterable<unknown>;
+        for (const name of names) marks.add(name);
+      }
+      const found = this.#trespasses.find(({ mark }) => marks.has(mark));
+      if (found === undefined) return;
+      const calls = [found.account.acknowledgment as Call, ...found.calls];
+      throw violationBy('users', 'a command of a revoked user took effect', ...calls);
+    });
+  }
+
+  /** A node without a quorum may accept a revoked password, so only later commands count. */
+  async #logIn(client: SimulatedClient): Promise<Login | null> {
+    const { random } = this.#stage;
+    const { connection } = client;
+    if (this.#accounts.length === 0 || connection === null) return null;
+    const account = random.pick(random.chance(0.8) ? this.#accounts.slice(-4) : this.#accounts);
+    const isLate = account.acknowledgment !== undefined;
+    const login = { account, connection, isLate, isAtOutsider: this.#isOutsider(connection) };
+    const call = await client.send(['AUTH', account.name, password], denials);
+    this.#checkNotRefused(login, [call]);
+    if (replyOf(call) !== 'OK' || client.connection !== connection) return null;
+    this.#logins.set(client, login);
+    return login;
+  }
+
+  /** The revocations of other users must not concern it. */
+  #checkNotRefused({ account, isAtOutsider }: Login, calls: readonly Call[]): void {
+    const denial = calls.find((call) => replyOf(call) instanceof ErrorReply);
+    if (denial !== undefined && account.revocation === undefined && !isAtOutsider)
+      throw violationBy('users', 'a valid user was refused', account.creation, denial);
   }
 
   /** A node without shards that is no member, as before it has joined, cannot ask for the users. */
@@ -105,31 +178,10 @@ class Accounts {
     const node = machine?.processes[0]?.server?.components.redis.context.node;
     return machine?.hasSupervisor === false && node?.isMember === false;
   }
-
-  /** Whether docs/operating/security.md promises that this connection knows the change. */
-  async #mustKnow(
-    connection: Connection,
-    { witnesses }: NonNullable<Account['revocation']>,
-  ): Promise<boolean> {
-    const { cluster } = this.#stage;
-    const machine = cluster.machines.find(({ addresses }) =>
-      addresses.includes(connection.address),
-    );
-    const processes = machine?.processes ?? [];
-    if (processes.length > 0 && processes.every((one) => !witnesses.includes(one))) return true;
-    if (cluster.hasShards) return !this.#hasSeenFaults;
-    return isAcknowledged(await connection.send(['GET', 'users-read']));
-  }
 }
 
-/** Logs in and writes. The connection has this user afterwards. */
-async function tryAccess(client: SimulatedClient, { name }: Account): Promise<Call[]> {
-  if (client.connection === null) return [];
-  const login = await client.send(['AUTH', name, password], denials);
-  if (replyOf(login) !== 'OK' || client.connection === null) return [login];
-  return [login, await client.send(['SET', name, 'value'], denials)];
-}
-
-function isAdmitted([, write]: readonly Call[]): boolean {
-  return write !== undefined && replyOf(write) === 'OK';
+/** EXEC has an error in its array if the right was lost after the command was queued. */
+function isServed(calls: readonly Call[]): boolean {
+  const reply = replyOf(calls.at(-1) as Call);
+  return reply !== undefined && !([reply].flat()[0] instanceof ErrorReply);
 }

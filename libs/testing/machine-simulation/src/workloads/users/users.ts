@@ -1,4 +1,5 @@
 import { ErrorReply } from '@kiwi/resp-protocol/testing';
+import { accessRevoked } from '@kiwi/state-machine';
 import { isAcknowledged, replyOf, violationBy } from '../../clients/call.ts';
 import type { Call, Command } from '../../clients/call.ts';
 import { ClientGroup } from '../../clients/client-group.ts';
@@ -69,8 +70,8 @@ export const users: Workload = {
     const group = new ClientGroup(stage, 'users');
     const accounts = new Accounts(stage);
     group.add((client) => accounts.change(client), { slowness: 2 });
-    for (let left = 3; left > 0; left--)
-      group.add((client) => accounts.visit(client), { isDoomed: true });
+    for (const lurks of [false, false, true, true, true, true])
+      group.add((client) => accounts.visit(client, lurks), { isDoomed: true });
     const probe = (client: SimulatedClient, key: string) => accounts.probe(client, key);
     return running(stage, group, { probe, check: () => accounts.checkEffects() });
   },
@@ -101,14 +102,18 @@ class Accounts {
     if (isAcknowledged(creation)) this.#accounts.push({ name, creation });
   }
 
-  /** A visitor stays logged in for a while, so that a partition can cut it off from a change. */
-  async visit(client: SimulatedClient): Promise<void> {
+  /**
+   * A visitor stays logged in for a while, so that a partition can cut it off from a change.
+   * @param lurks whether it waits for its revocation, so that no earlier command holds it up then
+   */
+  async visit(client: SimulatedClient, lurks: boolean): Promise<void> {
     const { random } = this.#stage;
     const known = this.#logins.get(client);
     const login = known?.connection === client.connection ? known : await this.#logIn(client);
     if (login === null) return client.close();
     const { account } = login;
     const { acknowledgment, revocation } = account;
+    if (lurks && acknowledgment === undefined) return;
     const isForbidden =
       acknowledgment !== undefined && (login.isLate || revocation?.isOfLogin === false);
     const mark = isForbidden ? `intruder-${++this.#names}` : 'allowed';
@@ -120,12 +125,12 @@ class Accounts {
     if (isForbidden) {
       this.#trespasses.push({ account, mark, calls });
       const reply = replyOf(calls.at(-1) as Call);
-      if (reply instanceof ErrorReply && reply.line.includes('in flight'))
+      if (reply instanceof ErrorReply && reply.line === accessRevoked)
         this.#stage.reached('a command of a revoked user is refused for its stamp');
       if (isServed(calls))
         throw violationBy('users', 'a revoked access was granted', acknowledgment, ...calls);
     }
-    if (random.chance(0.5)) client.close();
+    if (lurks || random.chance(0.5)) client.close();
   }
 
   async probe(client: SimulatedClient, name: string): Promise<void> {

@@ -18,6 +18,9 @@ import {
 } from '../cast.ts';
 import type { Scenario } from '../run-scenario.ts';
 
+/** A comparison of digests would read the keys into the cache, which hides a damaged file. */
+const uncached = { ...noMemory, 'cluster-digest-interval-ms': 0 };
+
 export const deletedKeyOnDisk: Scenario = {
   machines: 1,
   settings: noMemory,
@@ -106,7 +109,7 @@ export const expiryOnDisk: Scenario = {
 /** A read gets an error or the right value, but never one with a flipped bit. */
 export const flippedBitInValue: Scenario = {
   machines: 1,
-  settings: noMemory,
+  settings: uncached,
   async play(stage, { leader }) {
     const client = await clientAt(stage, leader);
     // Nearly every bit of the file belongs to a value.
@@ -123,7 +126,7 @@ export const flippedBitInValue: Scenario = {
 
 /** A member that cannot read the key of a write does not go on without that write. */
 export const writeToUnreadableKey: Scenario = {
-  settings: noMemory,
+  settings: uncached,
   async play(stage, { leader, follower }) {
     const client = await clientAt(stage, leader);
     await expectReply(client, 'SET key 1', 'OK');
@@ -141,7 +144,7 @@ export const writeToUnreadableKey: Scenario = {
 
 /** A node that cannot apply a write stops at once, although its client waits for the reply. */
 export const failureWithWaitingClient: Scenario = {
-  settings: noMemory,
+  settings: uncached,
   async play(stage, { follower }) {
     const client = await clientAt(stage, follower);
     await expectReply(client, 'SET key 1', 'OK');
@@ -159,7 +162,7 @@ export const failureWithWaitingClient: Scenario = {
 
 /** A member whose disk reads again is soon sound, although its next repair is an hour away. */
 export const recoveryAfterManyRepairs: Scenario = {
-  settings: noMemory,
+  settings: uncached,
   async play(stage, { follower }) {
     const client = await clientAt(stage, follower);
     await client.demand(['SET', 'key', 'v'.repeat(3_000)]);
@@ -187,8 +190,7 @@ export const recoveryAfterManyRepairs: Scenario = {
 /** A damaged member repairs itself although the checkpoint of its peer precedes the cluster id. */
 export const repairFromFirstCheckpoint: Scenario = {
   beforeStart: checkpointAtFounding,
-  // A comparison would read the key into the cache before it is damaged.
-  settings: { ...noMemory, 'cluster-digest-interval-ms': 0 },
+  settings: uncached,
   async play(stage, { leader, follower, third }) {
     const { machine } = follower;
     // Only the leader is sure to have applied the first entries before the id.

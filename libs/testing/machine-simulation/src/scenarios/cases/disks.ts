@@ -133,8 +133,12 @@ export const writeToUnreadableKey: Scenario = {
     await moveToDisk(stage, follower);
     follower.machine.tolerateExits(isOfStorage);
     const mend = follower.machine.disk.failReads('checkpoint-segment');
+    const events: string[] = [];
+    stage.cluster.onLog(({ event }) => events.push(event));
     await expectReply(client, 'INCR key', 2);
     await stage.scheduler.sleep(500);
+    // The repair that follows would hide a skipped write.
+    assert.ok(events.includes('node_failed'), 'the member has gone on without the write');
     mend();
     await stage.scheduler.sleep(3_000);
     await untilServing(stage);

@@ -50,7 +50,7 @@ function servesPlainGrpc({ port }: KiwiProcess): Promise<boolean> {
 interface Variant {
   readonly shards: number;
   readonly hasCertificate: boolean;
-  /** Whether all members go back once they all have been upgraded. Otherwise only the first does. */
+  /** Whether all members go back once all are upgraded. Otherwise only the first does. */
   readonly isHeld: boolean;
 }
 
@@ -98,7 +98,9 @@ needs(it, 'openssl').each(variants)(
     for (const node of cluster.nodes) await restart(node, serverProgram, present);
 
     // After the switch, an empty node of 1.4 at a member's address gets nothing.
-    const [first, second, third] = [cluster.node(0), cluster.node(1), cluster.node(2)];
+    const first = cluster.node(0);
+    const second = cluster.node(1);
+    const third = cluster.node(2);
     for (const id of [1, 2]) {
       const file = join(cluster.directory, `node-${id}`, 'older-peers');
       await waitUntil('the switch', async () => (await readFile(file, 'utf8')) === 'none\n');

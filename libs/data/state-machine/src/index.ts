@@ -72,14 +72,9 @@ export { ScriptEngine } from './scripts/script-engine.ts';
 export type { ScriptCallObserver } from './scripts/script-commands-host.ts';
 export { scriptKinds } from './scripts/script-store.ts';
 export type { StoredScript } from './scripts/script-store.ts';
-export {
-  accessRevoked,
-  noStamp,
-  revocationBytesMax,
-  Revocations,
-  stampOf,
-} from './users/revocations.ts';
+export { accessRevoked, revocationBytesMax, Revocations, stampOf } from './users/revocations.ts';
 export type { Revocation, StoredRevocations } from './users/revocations.ts';
+export { noStamp } from './entry/prefix-frames.ts';
 export { calledAsUser } from './users/user-commands.ts';
 export type { FeedsCopy } from './feeds/feed-catalog.ts';
 export { outlineFeeds } from './feeds/feed-outline.ts';

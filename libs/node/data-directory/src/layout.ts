@@ -43,7 +43,7 @@ export const dataFiles = {
   footprint: 'footprint',
   /** A folder with the RDB file that is being written for a Redis replica. */
   fullSync: 'full-sync',
-  /** Changes that exceed the memory, or a full sync from Redis. It loses its name as soon as it is open. */
+  /** Changes that exceed the memory, or a full sync from Redis. It is unlinked once open. */
   scratch: 'scratch',
   /** It names the command that has been running for a while, for the start after a crash. */
   applying: 'applying',

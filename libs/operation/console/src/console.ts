@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { parseBasic } from '@kiwi/admin-api';
 import type { AdminAccess, AdminRequest, AdminResponse, AdminRoute } from '@kiwi/admin-api';
 import { onSharedTimer } from '@kiwi/kernel';
@@ -50,7 +49,8 @@ export class Console {
   readonly #streams: LiveStreams;
   readonly #edits = new RecentRequests<Promise<EditResult>>();
   readonly #writes = new RecentRequests<Promise<readonly CommandReply[] | null>>();
-  readonly #process = randomUUID();
+  /** It differs between processes, and between their runs. */
+  readonly #process: string;
   readonly #clock: Clock;
   readonly #stopMeasuring: Cancel;
 
@@ -60,6 +60,7 @@ export class Console {
     this.#port = port;
     this.#own = new OwnRecord(port, wallClock);
     const { processes, shards } = port;
+    this.#process = JSON.stringify([processes.self, wallClock()]);
     processes.serve(observe, (question) => ({
       ...this.#own.report(question),
       group: port.cluster(),

@@ -26,9 +26,9 @@ export interface SnapshotHost {
 }
 
 /**
- * Reads the RDB file that a Redis sends for a full resynchronization, and passes on its content. What
- * follows the file remains in the connection. Returns the database that the stream after it has
- * selected.
+ * Reads the RDB file that a Redis sends for a full resynchronization, and passes on its content.
+ * What follows the file remains in the connection. Returns the database that the stream after it
+ * has selected.
  */
 export async function readSnapshot(
   connection: SourceConnection,

@@ -35,7 +35,9 @@ describe('The schema', () => {
       // The configuration has worked out the automatic ports. A standalone node needs none.
       const isAutomatic = ['clusterPort', 'replicaPort'].includes(property);
       const value = setting.default === 'unlimited' ? null : setting.default;
-      const expected = isAutomatic ? { port: 0, isAutomatic } : value;
+      // Nor does it show a cluster.
+      const ofStandalone = property === 'clusterDiscovery' ? false : value;
+      const expected = isAutomatic ? { port: 0, isAutomatic } : ofStandalone;
       expect(configuration[setting.section]).toHaveProperty(property, expected);
     }
   });

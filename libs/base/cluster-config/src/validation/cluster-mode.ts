@@ -26,7 +26,8 @@ export function deriveClusterMode(merged: MergedSettings, isRedisFile: boolean):
 }
 
 function listOfPeers(merged: MergedSettings): string | null {
-  const [members, join] = ['cluster.members', 'cluster.join'];
+  const members = 'cluster.members';
+  const join = 'cluster.join';
   if (merged.list(members).length > 0) return members;
   // With an empty list, the node waits to be added.
   return merged.list(join).length > 0 || merged.origin(join).kind !== 'default' ? join : null;

@@ -37,7 +37,7 @@ export function checkShards(merged: MergedSettings, members: readonly MemberAddr
   checkMachines(merged, members, reason);
 }
 
-/** One process is a single server, and libraries that took it for a cluster would use other keys. */
+/** Libraries that took a single server for a cluster would use other key names. */
 function hideTopologyIfAlone(merged: MergedSettings): void {
   const path = 'server.cluster_discovery';
   const origin = merged.origin(path);

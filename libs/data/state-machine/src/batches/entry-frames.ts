@@ -1,10 +1,9 @@
 import { EntryFormatError } from '../entry/batch-header.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
-import { isPrefixFrame, selectFrame, stampFrame } from '../entry/prefix-frames.ts';
+import { isPrefixFrame, noStamp, selectFrame, stampFrame } from '../entry/prefix-frames.ts';
 import type { Executor } from '../executor.ts';
 import type { Frame, FrameSource } from '../frames/frame-source.ts';
 import { isLogFrame } from '../frames/frame-table.ts';
-import { noStamp } from '../users/revocations.ts';
 import { EntryCommands } from './entry-commands.ts';
 
 interface EntryFramesHost {

@@ -1,8 +1,7 @@
 import { encodeCommand } from '@kiwi/resp-protocol';
-import { noStamp } from '../users/revocations.ts';
 import { batchHeaderBytes, writeBatchHeader } from './batch-header.ts';
 import type { BatchOrigin } from './batch-header.ts';
-import { epochFrame, stampFrame } from './prefix-frames.ts';
+import { epochFrame, noStamp, stampFrame } from './prefix-frames.ts';
 
 const selectFrames = Array.from({ length: 16 }, (_, db) => encodeCommand(['SELECT', String(db)]));
 /** Most batches have the same stamp as the one before. */

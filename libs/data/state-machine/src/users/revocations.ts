@@ -9,13 +9,11 @@
 import { losesLogin, losesRights } from '@kiwi/access-control';
 import type { User } from '@kiwi/access-control';
 import { NameMap } from '@kiwi/datatypes';
+import { noStamp } from '../entry/prefix-frames.ts';
 
 /** The reply to a command that is refused for its stamp. */
 export const accessRevoked =
   'NOPERM The access of this user was reduced while the command was in flight; it was not executed';
-
-/** The stamp of whatever no user has sent. It always passes. */
-export const noStamp = '';
 
 /**
  * @param isProvisional whether no quorum has confirmed the login yet. Only then does the loss of a

@@ -77,7 +77,8 @@ describe('A configured requirepass', () => {
   });
 
   it('counts once in a rolling restart', async () => {
-    const [one, two] = [nodeOf(), nodeOf()];
+    const one = nodeOf();
+    const two = nodeOf();
     for (const node of [one, two]) await node.startWith('a');
     await one.startWith('b');
     await ask('ACL SETUSER default >c');

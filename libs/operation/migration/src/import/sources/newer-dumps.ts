@@ -9,7 +9,7 @@ import type { ReplayedData } from './dump-difference.ts';
 import type { ImportRecord } from './import-source.ts';
 import { filesIn } from './redis-directory.ts';
 
-/** A dump says in whole seconds when it began, and its file is created a moment earlier or later. */
+/** A dump says in whole seconds when it began, and its file is created around that time. */
 const beginSlackMs = 2000;
 const headBytes = 1024;
 

@@ -14,7 +14,7 @@ export function passwordIn(args: readonly string[]): string | undefined {
   return at < 0 ? undefined : args[at + 1];
 }
 
-/** What a valid call of CONFIG SET logs for its password. That is nothing while a member runs 1.4. */
+/** What a valid CONFIG SET logs for its password. That is nothing while a member runs 1.4. */
 export function passwordChangesIn(
   { parameters }: Services<'parameters'>,
   args: readonly string[],

@@ -19,6 +19,8 @@ x-node: &node
 x-environment: &environment
   KIWI_REQUIREPASS: ${KIWI_REQUIREPASS:?set a password}
   KIWI_CLUSTER_SECRET: ${KIWI_CLUSTER_SECRET:?set a secret of at least 16 characters}
+  # An image of the previous release needs this, after a rollback.
+  KIWI_CLUSTER_ENABLED: 'true'
   KIWI_SHARDS: ${KIWI_SHARDS:-1}
 
 x-founder: &founder

@@ -138,7 +138,7 @@ spec:
               if [ "$id" -le 3 ]; then
                 set -- --cluster-members=1:kiwi-0.kiwi-members:7379,2:kiwi-1.kiwi-members:7379,3:kiwi-2.kiwi-members:7379
               fi
-              exec kiwi serve "--cluster-node-id=$id" "$@"
+              exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
           ports:
             - { name: kiwi, containerPort: 7379 }
           # Kiwi closes its port at SIGTERM, so the Service must stop sending clients first.

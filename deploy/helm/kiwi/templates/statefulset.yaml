@@ -89,7 +89,7 @@ spec:
                 {{- range $i, $address := include "kiwi.founders" . | splitList "," }}{{ if $i }},{{ end }}{{ add1 $i }}:{{ $address }}{{ end }}
               fi
               {{- end }}
-              exec kiwi serve "--cluster-node-id=$id" "$@"
+              exec kiwi serve --cluster-enabled=true "--cluster-node-id=$id" "$@"
             {{- if (.Values.restore).from }}
             {{- $words := list "sh" (.Values.restore).from (print "--shards=" .Values.shards) }}
             {{- range $flag, $value := pick .Values.backup.s3 "endpoint" "region" }}

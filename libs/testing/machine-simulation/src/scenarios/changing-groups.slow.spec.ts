@@ -98,6 +98,8 @@ it(
       const learner = stage.cluster.add({ 'cluster-join': '' });
       learner.start();
       const { raft } = stage.cluster.leaderOf(0)?.server?.components ?? {};
+      // The leader first records the founders' directories.
+      await stage.scheduler.sleep(1_000);
       await raft?.addLearner({ id: String(learner.id), address: learner.address });
       await stage.scheduler.sleep(2_000);
       const count = counterOn(stage);
@@ -172,8 +174,11 @@ it(
       await expect(leadingNode(stage).groups.retire(1)).rejects.toThrow('shard 1 is still needed');
       await leadingNode(stage).groups.retire(2);
       await untilStored(stage, leader.machine, 2, [2_000_000 + leader.machine.id]);
-      await leadingNode(stage).groups.found(3);
+      // A new group waits for all its founders.
+      await expect(leadingNode(stage).groups.found(3)).rejects.toThrow('it has no leader');
       late.start();
+      await untilServing(stage);
+      await leadingNode(stage).groups.found(3);
       await untilStored(stage, late, 2, [3_000_000 + late.id]);
       await eventually(stage, () => (nodeOf(processOf(late, 2)).isServing ? null : 'it lags'));
       expect(await client.demand(['CLIENT', 'ID'])).toBe(id);

@@ -10,6 +10,7 @@ import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import type { Stage } from '../../stage/stage.ts';
 import { eventually } from '../../stage/waiting.ts';
 import { EventLoop } from '../../time/event-loop.ts';
+import type { Wish } from '../../workloads/restore/restored-node.ts';
 import { checkpoint, clientAt, shortLog } from '../cast.ts';
 import {
   append,
@@ -81,8 +82,8 @@ class LongHistory {
     }
   }
 
-  async expectLatest(): Promise<void> {
-    await expectRestore(this.#stage, this.#stage.backupStore, {}, this.#elements.join());
+  async expectLatest(wish: Wish = {}): Promise<void> {
+    await expectRestore(this.#stage, this.#stage.backupStore, wish, this.#elements.join());
   }
 }
 
@@ -122,7 +123,8 @@ export const emptyListings: Scenario = {
     leader.machine.clock.stepMs += noticeMs;
     await stage.scheduler.sleep(3_000);
     assert.match(statusOf(leader.machine).lastError ?? '', /does not list it/);
-    await history.expectLatest();
+    await assert.rejects(history.expectLatest(), /does not list it.*--or-earlier/s);
+    await history.expectLatest({ orEarlier: true });
   },
 };
 

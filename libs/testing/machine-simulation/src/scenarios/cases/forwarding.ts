@@ -3,6 +3,7 @@ import { receiptsKeptMs } from '@kiwi/state-machine';
 import { replyOf } from '../../clients/call.ts';
 import type { SimulatedProcess } from '../../machines/simulated-process.ts';
 import { checkMembersAgree } from '../../run/members-agree.ts';
+import type { Stage } from '../../stage/stage.ts';
 import {
   all,
   clientAt,
@@ -172,11 +173,18 @@ export const pinnedDatabase: Scenario = {
   },
 };
 
+/** Its commands do not wait for the present users, which would let the disturbance pass first. */
+function promptOperatorAt(stage: Stage, process: SimulatedProcess) {
+  const { catchUp } = process.server?.components.redis.context.access ?? {};
+  Object.defineProperty(catchUp, 'isNeedless', { value: true });
+  return clientAt(stage, process);
+}
+
 /** CLIENT UNBLOCK does not time out a pop that has not reached its shard, which may have a job. */
 export const unblockBeforeWait: Scenario = {
   ...withForwarder,
   async play(stage, { leader, forwarder }) {
-    const operator = await clientAt(stage, forwarder);
+    const operator = await promptOperatorAt(stage, forwarder);
     const worker = await clientAt(stage, forwarder);
     const id = await worker.demand(['CLIENT', 'ID']);
     await expectReply(await clientAt(stage, leader), `LPUSH ${key} job`, 1);
@@ -191,7 +199,7 @@ export const unblockBeforeWait: Scenario = {
 export const unblockAfterPop: Scenario = {
   ...withForwarder,
   async play(stage, { leader, forwarder }) {
-    const operator = await clientAt(stage, forwarder);
+    const operator = await promptOperatorAt(stage, forwarder);
     const worker = await clientAt(stage, forwarder);
     const id = await worker.demand(['CLIENT', 'ID']);
     const producer = await clientAt(stage, leader);

@@ -37,13 +37,14 @@ async function serving(ports: readonly number[], flags = ''): Promise<void> {
 }
 
 /** Runs the Redis commands of a page, which it shows with or without `redis-cli`. */
-async function runExamplesOf(page: string): Promise<string> {
+async function runExamplesOf(page: string, flags = ''): Promise<string> {
+  const cli = `redis-cli ${flags} -p 7379`;
   const lines = commandBlocksOf(readPage(page)).flatMap((block) => block.split('\n'));
   const commands = lines.flatMap((line) => {
     if (line.startsWith('redis-cli -p ')) return [line];
-    return /^[A-Z.]+ /.test(line) ? [`redis-cli -p 7379 --no-raw <<'END'\n${line}\nEND`] : [];
+    return /^[A-Z.]+ /.test(line) ? [`${cli} --no-raw <<'END'\n${line}\nEND`] : [];
   });
-  return commands.length === 0 ? '' : run(['redis-cli -p 7379 FLUSHALL', ...commands].join('\n'));
+  return commands.length === 0 ? '' : run([`${cli} FLUSHALL`, ...commands].join('\n'));
 }
 
 /** What the text beside the examples promises. */
@@ -57,7 +58,6 @@ const promised: Readonly<Record<string, RegExp>> = {
   'docs/using/once.md': /30\n30/,
   'docs/using/search.md': /"book:1"[^]*"fable"[^]*"item:1"/,
   'docs/using/streams.md': /"resize"/,
-  'docs/operating/security.md': /OK\nOK\nOK/,
   'docs/operating/storage.md': /OK\nOK/,
   'docs/operating/upgrades.md': /kiwi_version/,
 };
@@ -103,6 +103,7 @@ needs(it, 'redis-cli', 'openssl')(
     await terminal.until(`redis-cli ${tls} -p 7391 GET greeting`, /hello/);
     const address = '--address rediss://127.0.0.1:7391';
     await terminal.until(`NODE_EXTRA_CA_CERTS=ca.crt kiwi status ${address}`, threeReady);
+    expect(await runExamplesOf('docs/operating/security.md', tls)).toBe('OK\nOK\nOK');
   },
   timeoutMs,
 );

@@ -98,7 +98,7 @@ export class AccessControl {
 
 const secretNeeded =
   'ERR This cluster has no cluster secret, so a password would not protect it: anybody could pose ' +
-  'as a member. Create a secret with "openssl rand -base64 32", and restart all members with it in ' +
+  'as a member. Create a secret with "openssl rand -hex 32", and restart all members with it in ' +
   'KIWI_CLUSTER_SECRET or cluster.secret_file';
 
 const loopback = /^(?:(?:::ffff:)?127\.\d+\.\d+\.\d+|::1)$/i;

@@ -128,7 +128,10 @@ async function isRestorableOrFails(): Promise<void> {
   const verified = await withStore('verify', 's3://markers');
   const verdicts = [made.code !== 0, isReported, verified.code !== 0];
   expect(verdicts).toEqual([hidesFiles, hidesFiles, hidesFiles]);
-  const restored = await withStore('restore', 's3://markers', `--data-dir=${folder}/markers`);
+  const restore = (...flags: string[]) =>
+    withStore('restore', 's3://markers', `--data-dir=${folder}/markers`, ...flags);
+  if (hidesFiles) expect(await restore()).toMatchObject({ code: 1 });
+  const restored = await (hidesFiles ? restore('--or-earlier') : restore());
   expect(restored).toMatchObject({ code: 0, output: expect.stringContaining('Restored 1 key') });
 }
 

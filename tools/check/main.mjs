@@ -4,14 +4,21 @@ import { once } from 'node:events';
 
 /**
  * These slow specs only compute, and their results do not depend on the clock. They run at the
- * lowest priority, so they use the time in which the others wait, and do not delay those.
+ * lowest priority, so they use the time in which the others wait, and do not delay those. Their two
+ * groups take about equally long, so both cores have work once the others have ended.
  */
-const computingSpecs = [
-  'kiwi-e2e/src/heap-estimates',
-  'machine-simulation/src/(machines-suite|scenarios/dropped-waits)',
-  'raft/simulation/src/(check|model|mutants|swarm)',
-].join('|');
-const inIdleTime = `test:slow -- --runInBand --testTimeout=3600000 ${computingSpecs}`;
+const computingGroups = [
+  'machine-simulation/src/mutants-suite',
+  [
+    'kiwi-e2e/src/heap-estimates',
+    'machine-simulation/src/(machines-suite|scenarios/dropped-waits)',
+    'raft/simulation/src/(check|model|mutants|swarm)',
+  ].join('|'),
+];
+const computingSpecs = computingGroups.join('|');
+const inIdleTime = computingGroups.map(
+  (specs) => `test:slow -- --runInBand --testTimeout=3600000 ${specs}`,
+);
 
 /**
  * A tier is a list of stages. The lanes of a stage run side by side, because ESLint and the quick
@@ -20,13 +27,16 @@ const inIdleTime = `test:slow -- --runInBand --testTimeout=3600000 ${computingSp
 const quick = [[['lint'], ['build', 'test:quick']]];
 const rest = [
   [['build']],
-  [[`test:slow -- --testPathIgnorePatterns=${computingSpecs}`, 'coverage'], [inIdleTime]],
+  [
+    [`test:slow -- --testPathIgnorePatterns=${computingSpecs}`, 'coverage'],
+    ...inIdleTime.map((script) => [script]),
+  ],
 ];
 
 async function passes(script) {
   const startedMs = Date.now();
   const npm = ['npm', 'run', ...script.split(' ')];
-  const [program, ...args] = script === inIdleTime ? ['nice', '-n', '19', ...npm] : npm;
+  const [program, ...args] = inIdleTime.includes(script) ? ['nice', '-n', '19', ...npm] : npm;
   const [code] = await once(spawn(program, args, { stdio: 'inherit' }), 'exit');
   const seconds = Math.round((Date.now() - startedMs) / 1000);
   console.log(`npm run ${script} ${code === 0 ? 'passed' : 'failed'} after ${seconds} s.`);

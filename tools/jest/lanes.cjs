@@ -14,7 +14,8 @@ const lightSpecs = [
   /^(migration.import-export|shards.moving-data|operation.(command-line|data-limit|full-disk))\b/,
 ];
 /** These take longest. If one started last, the other workers would have nothing to do. */
-const longSpecs = /\b(kiwi-package|machines-suite|stored-data)\.slow\b|\bmachines\.spec\b/;
+const longSpecs =
+  /\b(kiwi-package|(machines|mutants)-suite|stored-data)\.slow\b|\bmachines\.spec\b/;
 
 /** The folder in `libs` of a quick spec. */
 const topicOf = ({ path }) => /\blibs.(\w+)(?!.*\.slow\.)/.exec(path)?.[1];

@@ -13,7 +13,7 @@ import {
   sleep,
   waitUntil,
 } from '@kiwi/test-cluster';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { credentials, ObjectStore, storeKinds } from './object-stores.ts';
 
 const env = {
@@ -147,7 +147,8 @@ for (const kind of storeKinds) {
       await rm(folder, { recursive: true });
     });
 
-    describe.each([false, true])('with versioning = %s', (isVersioned) => {
+    // Versioning gives a store the most ways to differ.
+    describe.each(inSoak([false, true], [true]))('with versioning = %s', (isVersioned) => {
       it(
         'outlasts a missing bucket and a silent store',
         () => outlastsOutages(isVersioned),

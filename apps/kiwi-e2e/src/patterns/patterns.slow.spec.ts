@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from '@jest/globals';
 import { newestRedis, OracleServer } from '@kiwi/redis-oracle';
 import { KiwiCluster, runProgram, secretFlag } from '@kiwi/test-cluster';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { cacheMaxmemory } from './applications/cache.ts';
 
 const program = fileURLToPath(new URL('../../dist/patterns-main.js', import.meta.url));
@@ -35,11 +35,13 @@ describe('application patterns have their stated outcomes under each load', () =
     timeoutMs,
   );
 
-  it.each([
+  const layouts: [string, number, string[]][] = [
     ['one node', 1, []],
     ['three nodes', 3, []],
     ['three nodes with two shards', 3, ['--shards=2', secretFlag]],
-  ])(
+  ];
+
+  it.each(inSoak(layouts, layouts.slice(1)))(
     'on %s',
     async (_, nodes, flags) => {
       const cluster = await KiwiCluster.start(nodes, [`--maxmemory=${cacheMaxmemory}`, ...flags]);

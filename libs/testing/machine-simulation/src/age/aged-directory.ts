@@ -23,7 +23,9 @@ export function ageDirectory(
     const young = stored.withLists(new Map());
     const snapshot = agedSnapshot(young.snapshot, ages);
     const { record, lists } = encodeCheckpointMeta({ ...ageState(young), snapshot });
-    assert(stored.paged.length + lists.size === 0, 'the aging cannot rewrite lists in pages');
+    // A password puts `default` into a page, which stays as it is.
+    const others = [...stored.paged, ...lists.keys()].filter((list) => list !== 'users');
+    assert(others.length === 0, 'the aging cannot rewrite lists in pages');
     await ageLog(world.disk, join(directory, dataFiles.log), snapshot, ages);
     return { meta: record, header: await agedHeader(current.header, ages) };
   });

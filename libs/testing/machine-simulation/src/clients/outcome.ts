@@ -26,6 +26,8 @@ const refusals = [
   /^CLUSTERDOWN /,
   /^LOADING /,
   /^UNAVAILABLE /,
+  // A starting node changes no user until the cluster has decided about its password.
+  /^TRYAGAIN The cluster does not have the configured users /,
   /^MISCONF Kiwi cannot (write to its disk|read all of its data)/,
   /^MISCONF The disk of member \d+ is nearly full/,
   // A script gets this text for a full disk too, before its first write.

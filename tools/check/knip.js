@@ -1,6 +1,6 @@
 // Lint fails for an export that nobody imports.
 import { readdirSync } from 'node:fs';
-import { publishedLibraries } from '../package/libraries.mjs';
+import { publishedLibraries } from '../package/libraries.ts';
 
 const project = {
   entry: [
@@ -19,7 +19,7 @@ export default {
   // The benchmarks load these files by name.
   ignore: ['**/bench/**'],
   workspaces: {
-    '.': { entry: ['tools/**/*.{mjs,cjs}'], project: ['tools/**'] },
+    '.': { entry: ['tools/**/*.{ts,mjs,cjs}'], project: ['tools/**'] },
     'apps/*': project,
     'libs/kernel': project,
     ...Object.fromEntries(

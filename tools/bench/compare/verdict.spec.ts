@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { criticalValue, intervalOf } from './interval.mjs';
-import { compare, failuresOf, verdictOf } from './verdict.mjs';
-import type { Comparison, Sample } from './verdict.mjs';
+import { criticalValue, intervalOf } from './interval.ts';
+import { compare, failuresOf, verdictOf } from './verdict.ts';
+import type { Comparison, Sample } from './verdict.ts';
 
 /** Standard deviations: of a round for both builds, of a process for all loads, and of a load. */
 const usualNoise = { round: 0.3, process: 0.005, load: 0.05 };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { compared } from './cells.mjs';
+import { compared } from './cells.ts';
 
 describe('a published comparison', () => {
   it.each([

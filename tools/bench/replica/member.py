@@ -1,4 +1,4 @@
-# The driver of PySyncObj. main.mjs describes the protocol.
+# The driver of PySyncObj. main.ts describes the protocol.
 import json
 import queue
 import sys

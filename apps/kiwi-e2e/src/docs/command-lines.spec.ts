@@ -36,7 +36,7 @@ const benchmarkHelp = new Map<string, string>();
 
 async function unknownToBench(args: readonly string[]): Promise<string[]> {
   const name = /^\w.*/.exec(args[0] ?? '')?.[0] ?? 'compare';
-  const line = ['tools/bench/main.mjs', name, '--help'];
+  const line = ['tools/bench/main.ts', name, '--help'];
   const help =
     benchmarkHelp.get(name) ?? (await runProgram(process.execPath, line, { cwd: root })).output;
   benchmarkHelp.set(name, help);

@@ -3,7 +3,7 @@ import { runProgram } from '@kiwi/test-cluster';
 import { root } from './repository-files.ts';
 
 it('docs/reference matches the source, and describes every log event', async () => {
-  const args = ['tools/reference/main.mjs', '--check'];
+  const args = ['tools/reference/main.ts', '--check'];
   const result = await runProgram(process.execPath, args, { cwd: root, timeoutMs: 55_000 });
   expect(result).toEqual({ code: 0, output: '' });
 });

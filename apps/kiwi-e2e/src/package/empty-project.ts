@@ -11,7 +11,7 @@ const environment = { ...process.env, NODE_OPTIONS: '' };
 
 /** Creates the tarballs of packages and of the libraries that they need. Returns their paths. */
 export function pack(names: readonly string[], folder: string): readonly string[] {
-  const main = join(root, 'tools', 'package', 'main.mjs');
+  const main = join(root, 'tools', 'package', 'main.ts');
   return run(process.execPath, [main, ...names, '--to', folder], root)
     .trim()
     .split('\n');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { killChildren, startChild, waitUntil } from '@kiwi/test-cluster';
 
-const lock = new URL('../../../../tools/package/build-lock.mjs', import.meta.url).href;
+const lock = new URL('../../../../tools/package/build-lock.ts', import.meta.url).href;
 
 /** Stands in for a build that never ends. */
 function build(file: string) {

@@ -4,7 +4,7 @@ import { previousRelease } from './release-list.ts';
 
 /** Returns the `main.js` of the previous release. The first call on a machine builds it. */
 export function buildPreviousRelease(): string {
-  const args = ['tools/check/build-revision.mjs', previousRelease().commit];
+  const args = ['tools/check/build-revision.ts', previousRelease().commit];
   const output = execFileSync(process.execPath, args, {
     cwd: root,
     encoding: 'utf8',

@@ -1,4 +1,4 @@
-// The driver of hashicorp/raft. ../main.mjs describes the protocol.
+// The driver of hashicorp/raft. ../main.ts describes the protocol.
 package main
 
 import (

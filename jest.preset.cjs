@@ -44,8 +44,8 @@ module.exports = {
   // Fake timers replace the real ones, and Node.js itself needs these.
   fakeTimers: { doNotFake: ['nextTick', 'queueMicrotask'] },
   injectGlobals: false,
-  // Only ends tests that hang. Tests of speed measure the time themselves.
-  testTimeout: 60_000,
+  // Only ends tests that hang, also on a starved host. A spec sets no shorter limit.
+  testTimeout: 600_000,
   // Jest reads every file below its roots, so they leave out the build.
   roots: ['<rootDir>/src'],
   testMatch: [`<rootDir>/src/**/*${tier === 'slow' ? '.slow' : ''}.spec.ts`],

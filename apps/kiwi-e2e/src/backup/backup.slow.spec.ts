@@ -48,7 +48,7 @@ it('an accidental FLUSHALL is undone, with everything that was acknowledged befo
   await new Promise((resolve) => setTimeout(resolve, 500));
   // Nothing before the first checkpoint can be restored.
   const hasCheckpoint = async () => (await pathsIn('checkpoints')).length > 0;
-  await waitUntil('the backup has begun', hasCheckpoint, 30_000);
+  await waitUntil('the backup has begun', hasCheckpoint);
   isStopped = true;
   await load;
   expect(ledger.acknowledged.size).toBeGreaterThan(0);
@@ -76,7 +76,7 @@ it('an accidental FLUSHALL is undone, with everything that was acknowledged befo
   expect(await ask(restored.node(1), 'GETDEL', 'last')).toBe('one');
   expect(await ask(restored.node(2), 'DEBUG', 'DIGEST')).toBe(digest);
   expect(await findLosses(restored.node(0).port, ledger)).toEqual([]);
-}, 240_000);
+});
 
 it('after the loss of a majority, the data of a survivor begin a new cluster', async () => {
   const debug = '--enable-debug-command=yes';
@@ -99,7 +99,7 @@ it('after the loss of a majority, the data of a survivor begin a new cluster', a
   await cp(data, restored.directory, { recursive: true });
   await restored.launch();
   expect(await ask(restored.node(0), 'DEBUG', 'DIGEST')).toBe(digest);
-}, 240_000);
+});
 
 it('files that something else removes are replaced, and show wherever the operator looks', async () => {
   const cluster = await KiwiCluster.start(1, [`--backup-target=${place}`]);
@@ -120,7 +120,7 @@ it('files that something else removes are replaced, and show wherever the operat
   expect(await kiwi('doctor')).toContain('which were removed or archived');
   const restored = await runKiwi('restore', place, '--data-dir', join(folder, 'data'));
   expect(restored.output).toContain('Restored 1 key ');
-}, 240_000);
+});
 
 it('a node ends although the directory of its backup hangs', async () => {
   // Opening a named pipe waits for its other end.
@@ -136,7 +136,7 @@ it('a node ends although the directory of its backup hangs', async () => {
   });
   await node.stop();
   expect(node.output).toMatch(/backup_incomplete[^]*node_stopped/);
-}, 60_000);
+});
 
 it('a deletion of several megabytes is listed and undone, alone or in a transaction', async () => {
   const cluster = await KiwiCluster.start(1, [`--backup-target=${place}`]);
@@ -164,4 +164,4 @@ it('a deletion of several megabytes is listed and undone, alone or in a transact
       .output;
   expect(await undo('DEL')).toContain('Restored 3 keys');
   expect(await undo(position)).toContain('Restored 2 keys');
-}, 240_000);
+});

@@ -89,4 +89,4 @@ it('the backup of a node without shards goes on through four shards, three and o
     await expectRestored(timeMs, `--at=${(timeMs / 1000).toFixed(3)}`);
   }
   await expectRestored(Infinity, '--before=FLUSHALL');
-}, 240_000);
+});

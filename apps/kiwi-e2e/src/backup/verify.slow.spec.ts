@@ -69,7 +69,7 @@ it('verifies encrypted shards with data on disk, by the configuration of a node'
   await truncate(join(place, piece), 100);
   expect(await verify()).toMatchObject(failure('was changed, truncated or replaced'));
   expect(await readdir(scratch)).toEqual([]);
-}, 120_000);
+});
 
 it('a staging copy never takes over the backup, whatever it writes', async () => {
   const production = await started();
@@ -97,7 +97,7 @@ it('a staging copy never takes over the backup, whatever it writes', async () =>
   expect(await kiwiAt(node, 'backup')).toMatchObject({ code: 0 });
   const verified = await runKiwi('verify', place);
   expect(verified).toMatchObject({ code: 0, output: expect.stringContaining('Verified 2 keys') });
-}, 120_000);
+});
 
 it('with a key, the files of another node beside a backup are not restored', async () => {
   const node = (await started(`--backup-key-file=${keyFile}`)).node(0);
@@ -112,4 +112,4 @@ it('with a key, the files of another node beside a backup are not restored', asy
   for (const name of ['log', 'checkpoint'])
     await cp(join(other.directory, name), join(place, name), { recursive: true });
   expect(await restore(place)).toMatchObject(failure('holds both a backup'));
-}, 120_000);
+});

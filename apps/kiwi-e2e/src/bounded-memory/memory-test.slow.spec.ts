@@ -7,4 +7,4 @@ it('a node with the smallest heap survives writes, replies and expiry that excee
   expect(
     await testMemory({ types: ['hash'], only, turn: 1, jobs: 1, log: () => undefined }),
   ).toEqual([]);
-}, 300_000);
+});

@@ -3,8 +3,6 @@ import { messageOf } from '@kiwi/kernel';
 import { ask, waitUntil } from '@kiwi/test-cluster';
 import type { Client, Form, Library } from './libraries.ts';
 
-export const patienceMs = 120_000;
-
 interface Server {
   readonly port: number;
 }
@@ -48,7 +46,7 @@ export class Counters {
     const callers = libraries.flatMap((library) =>
       forms.map(async (form) => {
         const connect = () => library.connect(port);
-        const client = await waitUntil(`${library.name} connects`, connect, patienceMs);
+        const client = await waitUntil(`${library.name} connects`, connect);
         return { library: library.name, form, client };
       }),
     );
@@ -78,7 +76,6 @@ export class Counters {
       return waitUntil(
         () => `a ${caller.form} of ${caller.library} succeeds: ${error}`,
         async () => ({ error } = await this.#call(caller, then)).error === null,
-        patienceMs,
       );
     });
     await Promise.all(succeeding);
@@ -95,7 +92,7 @@ export class Counters {
       const reply = await ask(server, 'MGET', ...allKeys);
       return Array.isArray(reply) && reply.map(Number);
     };
-    const counts = (await waitUntil('the counters are read', read, patienceMs)).values();
+    const counts = (await waitUntil('the counters are read', read)).values();
     return this.#calls.flatMap(({ library, form, keys, error }) => {
       const found = keys.map(() => counts.next().value);
       const isRight = found.every((count) => count === 1 || (count === 0 && error !== null));

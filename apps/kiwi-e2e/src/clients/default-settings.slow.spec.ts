@@ -9,11 +9,10 @@ import { ask, KiwiCluster, sleep, testShards, waitUntil, withClient } from '@kiw
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { buildMsMax } from '../harness/builds.ts';
-import { Counters, patienceMs } from './counters.ts';
+import { Counters } from './counters.ts';
 import { startLibraries } from './libraries.ts';
 import type { Form, Library } from './libraries.ts';
 
-const testMsMax = 400_000;
 const allForms = ['command', 'pipeline', 'transaction'] as const;
 /** Kiwi answers a second before the libraries give up. A node that stands still cannot. */
 const stallMs = 700;
@@ -82,7 +81,7 @@ needs(
   }, buildMsMax);
   afterEach(async () => {
     for (const cleanUp of cleanups.splice(0)) await cleanUp();
-  }, patienceMs);
+  });
   afterAll(async () => {
     for (const library of libraries) library.stop?.();
     await rm(folder, { recursive: true });
@@ -91,11 +90,11 @@ needs(
   describe('at a follower, count each write once', () => {
     let cluster: KiwiCluster;
 
-    beforeAll(async () => void (cluster = await KiwiCluster.start(3)), patienceMs);
+    beforeAll(async () => void (cluster = await KiwiCluster.start(3)));
     afterAll(() => cluster.destroy());
 
     async function roles() {
-      const leader = await cluster.leader(patienceMs);
+      const leader = await cluster.leader();
       const [own, other] = cluster.nodes.filter((node) => node !== leader);
       return { leader, own: own as KiwiProcess, other: other as KiwiProcess };
     }
@@ -105,114 +104,100 @@ needs(
       [7, 'after the node has lost its leader'],
       [3, 'while the node still trusts its leader'],
       [7, 'while the node still trusts its leader'],
-    ])(
-      'that comes %d s before the end of an outage, %s',
-      (seconds, when) =>
-        expectOnce(async () => {
-          const { leader, own, other } = await roles();
-          const outage: Fault = async (counters) => {
-            for (const node of [leader, other]) node.signal('SIGSTOP');
-            const hasNoLeader = async () => (await own.status()).leader_id === null;
-            if (when.startsWith('after')) await waitUntil('no leader', hasNoLeader, patienceMs);
-            const calls = counters.call();
-            await sleep(seconds * 1000);
-            for (const node of [leader, other]) node.signal('SIGCONT');
-            await calls;
-          };
-          return [own, outage];
-        }),
-      testMsMax,
+    ])('that comes %d s before the end of an outage, %s', (seconds, when) =>
+      expectOnce(async () => {
+        const { leader, own, other } = await roles();
+        const outage: Fault = async (counters) => {
+          for (const node of [leader, other]) node.signal('SIGSTOP');
+          const hasNoLeader = async () => (await own.status()).leader_id === null;
+          if (when.startsWith('after')) await waitUntil('no leader', hasNoLeader);
+          const calls = counters.call();
+          await sleep(seconds * 1000);
+          for (const node of [leader, other]) node.signal('SIGCONT');
+          await calls;
+        };
+        return [own, outage];
+      }),
     );
 
-    it.each(['SIGSTOP', 'SIGKILL'] as const)(
-      'through a failover after %s',
-      (signal) =>
-        expectOnce(async () => {
-          const { leader, own } = await roles();
-          const { leader_id: formerId } = await own.status();
-          const hasNext = async () => ![null, formerId].includes((await own.status()).leader_id);
-          async function replaceLeader(): Promise<void> {
-            // The leader has writes in flight by then.
-            await ask(own, 'INCR', 'failovers');
-            leader.signal(signal);
-            await waitUntil('another member leads', hasNext, patienceMs);
-          }
-          const failover: Fault = async (counters) => {
-            await counters.callUntil(replaceLeader());
-            await leader.kill();
-            leader.launch();
-            await leader.ready(patienceMs);
-          };
-          return [own, failover];
-        }),
-      testMsMax,
+    it.each(['SIGSTOP', 'SIGKILL'] as const)('through a failover after %s', (signal) =>
+      expectOnce(async () => {
+        const { leader, own } = await roles();
+        const { leader_id: formerId } = await own.status();
+        const hasNext = async () => ![null, formerId].includes((await own.status()).leader_id);
+        async function replaceLeader(): Promise<void> {
+          // The leader has writes in flight by then.
+          await ask(own, 'INCR', 'failovers');
+          leader.signal(signal);
+          await waitUntil('another member leads', hasNext);
+        }
+        const failover: Fault = async (counters) => {
+          await counters.callUntil(replaceLeader());
+          await leader.kill();
+          leader.launch();
+          await leader.ready();
+        };
+        return [own, failover];
+      }),
     );
   });
 
   describe('at a single node', () => {
     let cluster: KiwiCluster;
 
-    beforeAll(async () => void (cluster = await KiwiCluster.start(1)), patienceMs);
+    beforeAll(async () => void (cluster = await KiwiCluster.start(1)));
     afterAll(() => cluster.destroy());
 
-    it(
-      'resend after a broken connection as the manual says',
-      async () => {
-        const node = cluster.node(0);
-        const breaking = { connections: 0, opened: 0 };
-        // It closes the connections that exist when it is told to, in place of their next reply.
-        const proxy = createServer((client) => {
-          const number = ++breaking.opened;
-          const server = connect(node.port, '127.0.0.1');
-          const close = () => [client, server].forEach((socket) => socket.destroy());
-          for (const socket of [client, server]) socket.on('error', close).on('close', close);
-          client.pipe(server);
-          server.on('data', (reply) =>
-            number <= breaking.connections ? close() : client.write(reply),
-          );
-        });
-        await once(proxy.listen(0, '127.0.0.1'), 'listening');
-        cleanups.push(() => proxy.close());
-        const counters = await countersAt(proxy.address() as AddressInfo, ['command']);
-        breaking.connections = breaking.opened;
-        const outcomes = (await counters.call()).map(async ({ library, keys }) => [
-          library,
-          Number(await ask(node, 'GET', ...keys)) > 1 ? 'resends' : 'does not resend',
-        ]);
-        expect(Object.fromEntries(await Promise.all(outcomes))).toEqual({
-          'redis-py': 'resends',
-          'go-redis': 'resends',
-          ioredis: 'resends',
-          'node-redis': 'does not resend',
-          Jedis: 'does not resend',
-          Lettuce: 'resends',
-        });
-      },
-      testMsMax,
-    );
+    it('resend after a broken connection as the manual says', async () => {
+      const node = cluster.node(0);
+      const breaking = { connections: 0, opened: 0 };
+      // It closes the connections that exist when it is told to, in place of their next reply.
+      const proxy = createServer((client) => {
+        const number = ++breaking.opened;
+        const server = connect(node.port, '127.0.0.1');
+        const close = () => [client, server].forEach((socket) => socket.destroy());
+        for (const socket of [client, server]) socket.on('error', close).on('close', close);
+        client.pipe(server);
+        server.on('data', (reply) =>
+          number <= breaking.connections ? close() : client.write(reply),
+        );
+      });
+      await once(proxy.listen(0, '127.0.0.1'), 'listening');
+      cleanups.push(() => proxy.close());
+      const counters = await countersAt(proxy.address() as AddressInfo, ['command']);
+      breaking.connections = breaking.opened;
+      const outcomes = (await counters.call()).map(async ({ library, keys }) => [
+        library,
+        Number(await ask(node, 'GET', ...keys)) > 1 ? 'resends' : 'does not resend',
+      ]);
+      expect(Object.fromEntries(await Promise.all(outcomes))).toEqual({
+        'redis-py': 'resends',
+        'go-redis': 'resends',
+        ioredis: 'resends',
+        'node-redis': 'does not resend',
+        Jedis: 'does not resend',
+        Lettuce: 'resends',
+      });
+    });
 
-    it(
-      'count each write once beside a query whose index a restart builds',
-      async () => {
-        const node = cluster.node(0);
-        await storeTexts(node);
-        const schema = ['PREFIX', '1', 'text:', 'SCHEMA', 'body', 'TEXT'];
-        await ask(node, 'FT.CREATE', 'index', ...schema);
-        await expectOnce(async () => {
-          await node.stop();
-          node.launch();
-          // Readiness would wait for the index.
-          const serves = async () => (await ask(node, 'GET', 'absent')) === null;
-          await waitUntil('GET works', serves, patienceMs);
-          const query: Fault = async (counters) => {
-            await counters.call('search');
-            // With shards, a transaction cannot contain a query.
-            if (testShards === 1) await counters.untilAllSucceed('search');
-          };
-          return [node, query];
-        });
-      },
-      testMsMax,
-    );
+    it('count each write once beside a query whose index a restart builds', async () => {
+      const node = cluster.node(0);
+      await storeTexts(node);
+      const schema = ['PREFIX', '1', 'text:', 'SCHEMA', 'body', 'TEXT'];
+      await ask(node, 'FT.CREATE', 'index', ...schema);
+      await expectOnce(async () => {
+        await node.stop();
+        node.launch();
+        // Readiness would wait for the index.
+        const serves = async () => (await ask(node, 'GET', 'absent')) === null;
+        await waitUntil('GET works', serves);
+        const query: Fault = async (counters) => {
+          await counters.call('search');
+          // With shards, a transaction cannot contain a query.
+          if (testShards === 1) await counters.untilAllSucceed('search');
+        };
+        return [node, query];
+      });
+    });
   });
 });

@@ -21,7 +21,6 @@ interface Stage {
 
 type Scenario = (stage: Stage) => Promise<void>;
 
-const patienceMs = 40_000;
 const plainDrivers = allDrivers.filter(({ isCluster }) => !isCluster);
 const numbers = (count: number) => Array.from({ length: count }, (_, i) => i + 1);
 
@@ -48,15 +47,15 @@ const jobs =
     cleanups.push(() => queue.stop());
     await queue.start(driver, stage.cluster);
     queue.push(producer);
-    await waitUntil('all work', () => queue.finished.every((done) => done > 0), patienceMs);
+    await waitUntil('all work', () => queue.finished.every((done) => done > 0));
     stage.working();
     await stage.killed;
     const before = [...queue.finished];
     const isStuck = (done: number, i: number) => done <= (before[i] ?? 0);
-    await waitUntil('all work again', () => !queue.finished.some(isStuck), patienceMs);
+    await waitUntil('all work again', () => !queue.finished.some(isStuck));
     const pushed = await queue.stopPushing();
     const isDone = async () => (await queue.done(producer)).length >= pushed;
-    await waitUntil('all is done', isDone, patienceMs);
+    await waitUntil('all is done', isDone);
     const done = await queue.done(producer);
     expect(done.sort((a, b) => a - b)).toEqual(numbers(pushed));
     await queue.stop();
@@ -109,13 +108,13 @@ const messages: Scenario = async (stage) => {
       await sleep(5);
     }
   })();
-  await waitUntil('messages', () => received.every((list) => list.length > 3), patienceMs);
+  await waitUntil('messages', () => received.every((list) => list.length > 3));
   stage.working();
   await stage.killed;
   isOver = true;
   await publishing;
   const hasLast = (list: readonly number[]) => list.at(-1) === published;
-  await waitUntil('the last message', () => received.every(hasLast), patienceMs);
+  await waitUntil('the last message', () => received.every(hasLast));
   for (const list of received) expect(list).toEqual(numbers(published));
   await Promise.all([...subscribers, publisher].map((one) => one.close()));
 };
@@ -135,10 +134,10 @@ const caching: Scenario = async (stage) => {
       await writer.call('SET', 'cached', value);
       // An old value may be visible until the invalidation arrives, but not permanently.
       const isThere = async () => hasEnded || (await reader.get('cached')) === value;
-      await waitUntil('the new value', isThere, patienceMs);
+      await waitUntil('the new value', isThere);
     }
   })();
-  await waitUntil('some writes', () => written > 3, patienceMs);
+  await waitUntil('some writes', () => written > 3);
   stage.working();
   await stage.killed;
   isOver = true;
@@ -183,22 +182,22 @@ const group: Scenario = async (stage) => {
       await sleep(5);
     }
   })();
-  await waitUntil('entries are handled', () => handled.size > 3, patienceMs);
+  await waitUntil('entries are handled', () => handled.size > 3);
   stage.working();
   await stage.killed;
   const before = added.length;
-  await waitUntil('more entries', () => added.length > before + 10, patienceMs);
-  await waitUntil('they are handled', () => handled.has(added[before] ?? ''), patienceMs);
+  await waitUntil('more entries', () => added.length > before + 10);
+  await waitUntil('they are handled', () => handled.has(added[before] ?? ''));
   isOver = true;
   await adding;
   await Promise.all(consumers);
   isOver = false;
   // One of them handles the remaining entries.
   const last = consume(nodeRedis, 0);
-  await waitUntil('all are handled', () => added.every((id) => handled.has(id)), patienceMs);
+  await waitUntil('all are handled', () => added.every((id) => handled.has(id)));
   const isAcknowledged = async () =>
     Number(((await producer.call('XPENDING', 's', 'g')) as [number])[0]) === 0;
-  await waitUntil('all are acknowledged', isAcknowledged, patienceMs);
+  await waitUntil('all are acknowledged', isAcknowledged);
   isOver = true;
   await last;
   await producer.close();
@@ -239,11 +238,11 @@ describe('three nodes whose leader is killed once', () => {
     });
     await Promise.all(atWork);
     await leader.kill();
-    await cluster.leader(patienceMs);
+    await cluster.leader();
     leader.launch();
-    await leader.ready(patienceMs);
+    await leader.ready();
     killed();
-  }, 180_000);
+  });
   afterAll(async () => {
     hasEnded = true;
     // node-redis throws if a scenario has closed the client already.
@@ -251,12 +250,8 @@ describe('three nodes whose leader is killed once', () => {
     await cluster.destroy();
   });
 
-  it.each(Object.keys(scenarios))(
-    '%s',
-    async (name) => {
-      const error = await runs.get(name);
-      if (error !== null && error !== undefined) throw error;
-    },
-    60_000,
-  );
+  it.each(Object.keys(scenarios))('%s', async (name) => {
+    const error = await runs.get(name);
+    if (error !== null && error !== undefined) throw error;
+  });
 });

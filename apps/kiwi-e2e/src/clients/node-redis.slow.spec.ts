@@ -9,38 +9,34 @@ describe('node-redis', () => {
   beforeAll(async () => {
     cluster = await KiwiCluster.start(1);
     redirecting = await KiwiCluster.start(3, ['--server-mode=redirect']);
-  }, 60_000);
+  });
   afterAll(async () => {
     await cluster.destroy();
     await redirecting.destroy();
   });
 
-  it.each([2, 3] as const)(
-    'connects, pipelines and counts over RESP%d',
-    async (RESP) => {
-      const errors: unknown[] = [];
-      const client = createClient({
-        RESP,
-        database: 2,
-        name: 'e2e',
-        socket: { port: cluster.node(0).port, host: '127.0.0.1' },
-      });
-      client.on('error', (error: unknown) => errors.push(error));
-      await client.connect();
-      await client.set('greeting', 'hello', { expiration: { type: 'EX', value: 100 } });
-      expect(await client.get('greeting')).toBe('hello');
-      await client.del('count');
-      expect(await Promise.all([client.incr('count'), client.incr('count')])).toEqual([1, 2]);
-      await client.hSet('hash', { a: '1', b: '2' });
-      expect({ ...(await client.hGetAll('hash')) }).toEqual({ a: '1', b: '2' });
-      const keys: string[] = [];
-      for await (const page of client.scanIterator({ MATCH: 'gr*' })) keys.push(...page);
-      expect(keys).toEqual(['greeting']);
-      await client.close();
-      expect(errors).toEqual([]);
-    },
-    20_000,
-  );
+  it.each([2, 3] as const)('connects, pipelines and counts over RESP%d', async (RESP) => {
+    const errors: unknown[] = [];
+    const client = createClient({
+      RESP,
+      database: 2,
+      name: 'e2e',
+      socket: { port: cluster.node(0).port, host: '127.0.0.1' },
+    });
+    client.on('error', (error: unknown) => errors.push(error));
+    await client.connect();
+    await client.set('greeting', 'hello', { expiration: { type: 'EX', value: 100 } });
+    expect(await client.get('greeting')).toBe('hello');
+    await client.del('count');
+    expect(await Promise.all([client.incr('count'), client.incr('count')])).toEqual([1, 2]);
+    await client.hSet('hash', { a: '1', b: '2' });
+    expect({ ...(await client.hGetAll('hash')) }).toEqual({ a: '1', b: '2' });
+    const keys: string[] = [];
+    for await (const page of client.scanIterator({ MATCH: 'gr*' })) keys.push(...page);
+    expect(keys).toEqual(['greeting']);
+    await client.close();
+    expect(errors).toEqual([]);
+  });
 
   it('as a cluster client is redirected to the leader in mode redirect', async () => {
     const follower = (await redirecting.followers())[0];
@@ -53,16 +49,12 @@ describe('node-redis', () => {
       expect(await client.get(`key:${i}`)).toBe(String(i));
     }
     await client.close();
-  }, 20_000);
+  });
 
-  it.each([2, 3] as const)(
-    'has its JSON and Bloom APIs over RESP%d',
-    async (RESP) => {
-      await expectJsonAndBloom({ port: cluster.node(0).port, RESP, isCluster: false }, 'api');
-      await expectJsonAndBloom({ port: redirecting.node(0).port, RESP, isCluster: true }, 'api');
-    },
-    120_000,
-  );
+  it.each([2, 3] as const)('has its JSON and Bloom APIs over RESP%d', async (RESP) => {
+    await expectJsonAndBloom({ port: cluster.node(0).port, RESP, isCluster: false }, 'api');
+    await expectJsonAndBloom({ port: redirecting.node(0).port, RESP, isCluster: true }, 'api');
+  });
 
   it('finds its documents and filters after a failover, and after a restart', async () => {
     const atLeader = async (action: Parameters<typeof withNodeRedis>[1]) =>
@@ -87,5 +79,5 @@ describe('node-redis', () => {
       expect(await json.get('order')).toEqual({ steps: ['placed', 'paid'] });
       expect(await bf.mExists('seen', ['placed', 'paid', 'sent'])).toEqual([true, true, false]);
     });
-  }, 120_000);
+  });
 });

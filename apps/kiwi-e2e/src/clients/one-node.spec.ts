@@ -33,7 +33,7 @@ describe.each(allDrivers)('$name on one node', (driver) => {
     connections = [];
     cluster = await sharedCluster();
     await (await connect()).call('FLUSHALL');
-  }, 60_000);
+  });
   afterAll(() => Promise.all(connections.map((connection) => connection.close())));
 
   it('pipelines', async () => {

@@ -21,7 +21,7 @@ describe('search on three nodes with data on disk', () => {
   beforeAll(async () => {
     const flags = ['--storage-memory-bytes=1048576', '--checkpoint-log-bytes=65536'];
     cluster = await KiwiCluster.start(3, flags);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   it('shows each write on a follower at once, and gives equal bytes after a kill', async () => {
@@ -62,5 +62,5 @@ describe('search on three nodes with data on disk', () => {
     );
     expect(String(first)).toMatch(/^\*31\r\n:1010\r\n/);
     expect(others).toEqual([first, first]);
-  }, 60_000);
+  });
 });

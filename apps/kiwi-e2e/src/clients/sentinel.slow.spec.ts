@@ -19,7 +19,7 @@ beforeAll(async () => {
       return ports.length === 2 && !ports.some((port) => mainPorts.includes(port));
     });
   }
-}, 60_000);
+});
 afterAll(async () => {
   for (const client of clients) client.disconnect();
   await cluster.destroy();
@@ -99,4 +99,4 @@ it('clients that are set up for Sentinel follow the leader', async () => {
   const hasNoMaster = async () =>
     (await survivor.call('SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'cache')) === null;
   await waitUntil('there is no master without a majority', hasNoMaster);
-}, 60_000);
+});

@@ -19,7 +19,7 @@ describe('three nodes in mode redirect that announce another host', () => {
       '--server-enable-debug-command=local',
       '--server-readonly-max-age-ms=1000',
     ]);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   const ask = async (node: KiwiProcess, ...commands: string[][]): Promise<unknown[]> => {
@@ -78,7 +78,7 @@ describe('three nodes in mode redirect that announce another host', () => {
       expect((await ask(node, ['CLUSTER', 'INFO']))[0]).toContain('cluster_state:ok');
     }
     await leader.start();
-  }, 60_000);
+  });
 
   it('have the same data, and followers read it after READONLY', async () => {
     const leader = await cluster.leader();
@@ -91,7 +91,7 @@ describe('three nodes in mode redirect that announce another host', () => {
     );
     expect(digests[0]).toMatch(/^(?!0{40})[0-9a-f]{40}$/);
     expect(new Set(digests).size).toBe(1);
-  }, 30_000);
+  });
 });
 
 function viewOfSlots(reply: unknown): View {

@@ -14,7 +14,7 @@ describe('the web console of a node with a password', () => {
     cluster = await KiwiCluster.start(1, [`--requirepass=${password}`]);
     redis = new Redis(cluster.node(0).port, { password });
     await redis.call('ACL', 'SETUSER', 'reader', 'on', '>pass', '~app:*', '+get', '+set');
-  }, 90_000);
+  });
   afterAll(async () => {
     redis.disconnect();
     await cluster.destroy();

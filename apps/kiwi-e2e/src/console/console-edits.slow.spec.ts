@@ -27,7 +27,7 @@ needs(describe, 'chromium')('edits in the web console, of keys in another shard'
     page = await browser.newPage();
     page.setDefaultTimeout(longMs);
     faults = watchFaults(page);
-  }, 120_000);
+  });
   afterEach(async () => {
     await page.keyboard.press('Escape');
     await allow('+@all');

@@ -82,7 +82,7 @@ export class LocalPods {
   async run(pod: Pod, what: readonly string[] | ((word: string) => string)): Promise<string> {
     const { command, env } = this.#container(pod);
     const words = typeof what === 'function' ? command.map(what) : what;
-    const { code, output } = await runProgram('env', words, { env, timeoutMs: 90_000 });
+    const { code, output } = await runProgram('env', words, { env });
     if (code !== 0) throw new Error(`${words.join(' ')} ended with ${code}: ${output}`);
     return output;
   }

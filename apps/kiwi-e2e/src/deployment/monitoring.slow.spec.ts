@@ -30,7 +30,7 @@ describe('the files for Prometheus and Grafana', () => {
   beforeAll(async () => {
     node = await KiwiCluster.start(1);
     temporary = await mkdtemp(join(tmpdir(), 'kiwi-monitoring-'));
-  }, 90_000);
+  });
   afterAll(async () => {
     await node.destroy();
     await rm(temporary, { recursive: true, force: true });

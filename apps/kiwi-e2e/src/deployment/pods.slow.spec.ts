@@ -35,7 +35,7 @@ withPods('The pods of the Helm chart', () => {
     const configuration = await configurationWith({});
     expect(configuration).toMatch(/^node_id = 77 /m);
     expect(configuration).toContain('announce_host = "kiwi-1.kiwi-members"');
-  }, 60_000);
+  });
 
   it('do not begin without the label of their zone, but go on if they have data', async () => {
     rmSync(pods.folder('data'), { recursive: true });
@@ -43,7 +43,7 @@ withPods('The pods of the Helm chart', () => {
     await expect(configurationWith(values)).rejects.toThrow('lacks the label missing');
     mkdirSync(join(pods.folder('data'), 'node-77'));
     expect(await configurationWith(values)).toMatch(/^node_id = 77 /m);
-  }, 60_000);
+  });
 
   it('get their settings from the values', async () => {
     pods.writeSecret('logins', { a: 'a-password' });
@@ -77,32 +77,28 @@ withPods('The pods of the Helm chart', () => {
     ]) {
       expect(configuration).toContain(text);
     }
-  }, 60_000);
+  });
 
-  needs(it, 'openssl')(
-    'get their certificate from a Secret',
-    async () => {
-      const folder = pods.folder('certificate');
-      const authority = new CertificateAuthority(folder);
-      const { certificate, key } = authority.issue('node');
-      const files = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
-      for (const [name, path] of Object.entries(files))
-        pods.writeSecret('certificate', { [name]: readFileSync(path) });
-      for (const [clients, expected] of [
-        [undefined, 'required'],
-        [false, 'off'],
-      ]) {
-        const configuration = await configurationWith({
-          tls: { existingSecret: 'certificate', clients },
-        });
-        for (const text of [
-          `certificate = "${folder}/tls.crt"`,
-          `clients = "${expected}"`,
-          'members = true',
-        ])
-          expect(configuration).toContain(text);
-      }
-    },
-    60_000,
-  );
+  needs(it, 'openssl')('get their certificate from a Secret', async () => {
+    const folder = pods.folder('certificate');
+    const authority = new CertificateAuthority(folder);
+    const { certificate, key } = authority.issue('node');
+    const files = { 'tls.crt': certificate, 'tls.key': key, 'ca.crt': authority.certificate };
+    for (const [name, path] of Object.entries(files))
+      pods.writeSecret('certificate', { [name]: readFileSync(path) });
+    for (const [clients, expected] of [
+      [undefined, 'required'],
+      [false, 'off'],
+    ]) {
+      const configuration = await configurationWith({
+        tls: { existingSecret: 'certificate', clients },
+      });
+      for (const text of [
+        `certificate = "${folder}/tls.crt"`,
+        `clients = "${expected}"`,
+        'members = true',
+      ])
+        expect(configuration).toContain(text);
+    }
+  });
 });

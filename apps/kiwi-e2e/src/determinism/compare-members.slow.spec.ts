@@ -17,4 +17,4 @@ it('state machines agree after the same script calls, in state and in work', asy
     log: () => undefined,
   });
   expect(difference).toBeNull();
-}, 120_000);
+});

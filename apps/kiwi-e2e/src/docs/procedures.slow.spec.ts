@@ -4,7 +4,6 @@ import { commandBlocksOf, readPage, sectionOf } from './manual-text.ts';
 import { repositoryFiles, root } from './repository-files.ts';
 import { redisPort, Terminal } from './terminal.ts';
 
-const timeoutMs = 300_000;
 const threeReady = /((voter|leader) +ready[^]*){3}/;
 
 let terminal: Terminal;
@@ -83,30 +82,29 @@ needs(it, 'redis-cli')(
     }
     await step();
   },
-  timeoutMs,
 );
 
-needs(it, 'redis-cli', 'openssl')(
-  'three nodes start with TLS, and a dead one is replaced',
-  async () => {
-    const tls = '--tls --cacert ca.crt';
-    follow('operating/security', 'Start three nodes with TLS');
-    while (blocks.length > 1) await step();
-    await serving([7379, 7383, 7387], tls);
-    await terminal.until(next(), threeReady);
-    await expect(run('kiwi status')).rejects.toThrow('only TLS connections. Use --config');
+needs(
+  it,
+  'redis-cli',
+  'openssl',
+)('three nodes start with TLS, and a dead one is replaced', async () => {
+  const tls = '--tls --cacert ca.crt';
+  follow('operating/security', 'Start three nodes with TLS');
+  while (blocks.length > 1) await step();
+  await serving([7379, 7383, 7387], tls);
+  await terminal.until(next(), threeReady);
+  await expect(run('kiwi status')).rejects.toThrow('only TLS connections. Use --config');
 
-    follow('operating/members', 'Replace a dead node');
-    // The first block is the same procedure for separate hosts.
-    next();
-    expect(await step()).toContain('Member 3 was removed');
-    await terminal.until(`redis-cli ${tls} -p 7391 GET greeting`, /hello/);
-    const address = '--address rediss://127.0.0.1:7391';
-    await terminal.until(`NODE_EXTRA_CA_CERTS=ca.crt kiwi status ${address}`, threeReady);
-    expect(await runExamplesOf('docs/operating/security.md', tls)).toBe('OK\nOK\nOK');
-  },
-  timeoutMs,
-);
+  follow('operating/members', 'Replace a dead node');
+  // The first block is the same procedure for separate hosts.
+  next();
+  expect(await step()).toContain('Member 3 was removed');
+  await terminal.until(`redis-cli ${tls} -p 7391 GET greeting`, /hello/);
+  const address = '--address rediss://127.0.0.1:7391';
+  await terminal.until(`NODE_EXTRA_CA_CERTS=ca.crt kiwi status ${address}`, threeReady);
+  expect(await runExamplesOf('docs/operating/security.md', tls)).toBe('OK\nOK\nOK');
+});
 
 needs(it, 'redis-cli')(
   'a standby site is set up, takes over twice, and is failed back',
@@ -148,84 +146,79 @@ needs(it, 'redis-cli')(
     await step();
     await terminal.until('kiwi switchover 1 --address 127.0.0.1:7382', /Standbys: 4, 5, 6/);
   },
-  timeoutMs,
 );
 
-needs(it, 'redis-cli')(
-  'a node is sized, diagnosed, and restored to a point in time',
-  async () => {
-    follow('operating/backup', 'Enable backups');
-    await step();
-    await serving([7379]);
-    await run('redis-cli -p 7379 MSET a 1 b 2; kiwi backup');
-    follow('operating/sizing', 'Size a node');
-    expect((await step()).match(/^(kiwi_keyspace\w+:|aof_base_size:[1-9])/gm)).toHaveLength(3);
+needs(it, 'redis-cli')('a node is sized, diagnosed, and restored to a point in time', async () => {
+  follow('operating/backup', 'Enable backups');
+  await step();
+  await serving([7379]);
+  await run('redis-cli -p 7379 MSET a 1 b 2; kiwi backup');
+  follow('operating/sizing', 'Size a node');
+  expect((await step()).match(/^(kiwi_keyspace\w+:|aof_base_size:[1-9])/gm)).toHaveLength(3);
 
-    // The findings, and with them the exit code, depend on this machine, such as on its disk.
-    const diagnose = () => run(`${next()} || test $? = 1`);
-    follow('operating/operations', 'Operations');
-    expect(await diagnose()).toMatch(/ready[^]*(Nothing is wrong|Warning:|CRITICAL:)/);
-    follow('operating/recovery', 'Failure recovery');
-    expect(await diagnose()).toMatch(/Nothing is wrong|Warning:|CRITICAL:/);
+  // The findings, and with them the exit code, depend on this machine, such as on its disk.
+  const diagnose = () => run(`${next()} || test $? = 1`);
+  follow('operating/operations', 'Operations');
+  expect(await diagnose()).toMatch(/ready[^]*(Nothing is wrong|Warning:|CRITICAL:)/);
+  follow('operating/recovery', 'Failure recovery');
+  expect(await diagnose()).toMatch(/Nothing is wrong|Warning:|CRITICAL:/);
 
-    // The manual gives whole seconds, so the writes must be a second away from the time.
-    await run('sleep 1; time=$(date "+%F %T"); sleep 1; redis-cli -p 7379 SET c 3; kiwi backup');
-    follow('operating/backup', 'Restore');
-    expect(await run(next().replace(/"[\d-]+ [\d:]+"/, '"$time"'))).toContain('Restored 2 keys');
-    await step();
-    await terminal.until(next(), /^2$/m);
+  // The manual gives whole seconds, so the writes must be a second away from the time.
+  await run('sleep 1; time=$(date "+%F %T"); sleep 1; redis-cli -p 7379 SET c 3; kiwi backup');
+  follow('operating/backup', 'Restore');
+  expect(await run(next().replace(/"[\d-]+ [\d:]+"/, '"$time"'))).toContain('Restored 2 keys');
+  await step();
+  await terminal.until(next(), /^2$/m);
 
-    await run('redis-cli -p 7379 FLUSHALL');
-    follow('operating/backup', 'Undo an accidental FLUSHALL');
-    await step();
-    await serving([7399]);
-    await step();
-    expect(await run('redis-cli -p 7379 MGET a b c')).toContain('1\n2\n3');
-  },
-  timeoutMs,
-);
+  await run('redis-cli -p 7379 FLUSHALL');
+  follow('operating/backup', 'Undo an accidental FLUSHALL');
+  await step();
+  await serving([7399]);
+  await step();
+  expect(await run('redis-cli -p 7379 MGET a b c')).toContain('1\n2\n3');
+});
 
-needs(it, 'redis-cli', 'redis-server-8.8')(
-  'data comes from Redis, goes back, and is resharded',
-  async () => {
-    const redis = `redis-cli -p ${redisPort}`;
-    const equalOffsets = /offset:(\d+)\s[^]*offset:\1$/;
-    follow('getting-started', 'One node');
-    await run(`${next()} > kiwi.log & node=$!`);
-    await run(`redis-server-8.8 --bind 127.0.0.1 --port ${redisPort} > redis.log &`);
-    await serving([7379, redisPort]);
-    expect(await step()).toBe('OK\nhello');
-    await run(`${redis} CONFIG SET repl-diskless-sync-delay 0; ${redis} SET a 1`);
+needs(
+  it,
+  'redis-cli',
+  'redis-server-8.8',
+)('data comes from Redis, goes back, and is resharded', async () => {
+  const redis = `redis-cli -p ${redisPort}`;
+  const equalOffsets = /offset:(\d+)\s[^]*offset:\1$/;
+  follow('getting-started', 'One node');
+  await run(`${next()} > kiwi.log & node=$!`);
+  await run(`redis-server-8.8 --bind 127.0.0.1 --port ${redisPort} > redis.log &`);
+  await serving([7379, redisPort]);
+  expect(await step()).toBe('OK\nhello');
+  await run(`${redis} CONFIG SET repl-diskless-sync-delay 0; ${redis} SET a 1`);
 
-    follow('operating/migration', 'Replicating from Redis');
-    await step();
-    await step();
-    await terminal.until(next(), /master_link_status:up/);
-    await run(`${redis} SET b 2`);
-    await step();
-    await terminal.until(next(), equalOffsets);
-    expect(await step()).toBe('OK');
-    await run(`redis-cli -p 7379 SET c 3; ${redis} CLIENT UNPAUSE`);
+  follow('operating/migration', 'Replicating from Redis');
+  await step();
+  await step();
+  await terminal.until(next(), /master_link_status:up/);
+  await run(`${redis} SET b 2`);
+  await step();
+  await terminal.until(next(), equalOffsets);
+  expect(await step()).toBe('OK');
+  await run(`redis-cli -p 7379 SET c 3; ${redis} CLIENT UNPAUSE`);
 
-    follow('operating/migration', 'Exporting data');
-    expect(await step()).toContain('3 keys');
-    follow('operating/migration', 'Moving back to Redis');
-    const replicate = next();
-    await terminal.until(replicate, /master_link_status:up/);
-    await terminal.until(`${next()}\n${replicate}`, equalOffsets);
-    expect(await run(`${redis} REPLICAOF NO ONE; ${redis} MGET a b c`)).toBe('OK\n1\n2\n3');
-    await run('redis-cli -p 7379 CLIENT UNPAUSE');
+  follow('operating/migration', 'Exporting data');
+  expect(await step()).toContain('3 keys');
+  follow('operating/migration', 'Moving back to Redis');
+  const replicate = next();
+  await terminal.until(replicate, /master_link_status:up/);
+  await terminal.until(`${next()}\n${replicate}`, equalOffsets);
+  expect(await run(`${redis} REPLICAOF NO ONE; ${redis} MGET a b c`)).toBe('OK\n1\n2\n3');
+  await run('redis-cli -p 7379 CLIENT UNPAUSE');
 
-    follow('operating/shards', 'Resharding');
-    await step();
-    const dryRun = next();
-    await expect(run(dryRun)).rejects.toThrow('The change would be refused');
-    await run(`kill $node; wait $node; ${next()} > kiwi.log &`);
-    await serving([7379, 7380, 7381, 7382]);
-    await terminal.until(dryRun, /Nothing stands in its way/);
-    expect(await step()).toContain('The change from 1 to 4 shards is complete');
-    await terminal.until('kiwi status', /( ok\b[^]*){4}/);
-    expect(await run('redis-cli -p 7379 MGET a b c')).toBe('1\n2\n3');
-  },
-  timeoutMs,
-);
+  follow('operating/shards', 'Resharding');
+  await step();
+  const dryRun = next();
+  await expect(run(dryRun)).rejects.toThrow('The change would be refused');
+  await run(`kill $node; wait $node; ${next()} > kiwi.log &`);
+  await serving([7379, 7380, 7381, 7382]);
+  await terminal.until(dryRun, /Nothing stands in its way/);
+  expect(await step()).toContain('The change from 1 to 4 shards is complete');
+  await terminal.until('kiwi status', /( ok\b[^]*){4}/);
+  expect(await run('redis-cli -p 7379 MGET a b c')).toBe('1\n2\n3');
+});

@@ -11,8 +11,6 @@ export interface Program {
   readonly code: string;
 }
 
-const timeoutMs = 120_000;
-
 /** A temporary project whose programs import the built packages of a checkout. */
 export class ProgramFolder {
   readonly #path = mkdtempSync(join(tmpdir(), 'kiwi-programs-'));
@@ -40,7 +38,7 @@ export class ProgramFolder {
         ...`${common} ${own} --pretty false --rootDir . --outDir out`.split(' '),
         ...files,
       ];
-      const { code, output } = await runProgram(tsc, args, { cwd: this.#path, timeoutMs });
+      const { code, output } = await runProgram(tsc, args, { cwd: this.#path });
       if (code !== 0) errors += output || `tsc ended with status ${code}.\n`;
     }
     return errors;
@@ -50,7 +48,7 @@ export class ProgramFolder {
   run({ file }: Program, env: NodeJS.ProcessEnv = {}): Promise<ProgramResult> {
     const compiled = join(this.#path, 'out', file.replace(/ts$/, 'js'));
     const cwd = mkdtempSync(join(this.#path, 'run-'));
-    return runProgram(process.execPath, [compiled], { cwd, env, timeoutMs: 50_000 });
+    return runProgram(process.execPath, [compiled], { cwd, env });
   }
 
   remove(): void {

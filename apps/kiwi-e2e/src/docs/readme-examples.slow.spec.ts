@@ -15,7 +15,7 @@ const folder = new ProgramFolder();
 let errors: string;
 beforeAll(async () => {
   errors = await folder.compile(examples);
-}, 240_000);
+});
 afterAll(() => folder.remove());
 
 it('the examples of all READMEs type-check', () => {

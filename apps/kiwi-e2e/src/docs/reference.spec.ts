@@ -4,6 +4,6 @@ import { root } from './repository-files.ts';
 
 it('docs/reference matches the source, and describes every log event', async () => {
   const args = ['tools/reference/main.ts', '--check'];
-  const result = await runProgram(process.execPath, args, { cwd: root, timeoutMs: 55_000 });
+  const result = await runProgram(process.execPath, args, { cwd: root });
   expect(result).toEqual({ code: 0, output: '' });
 });

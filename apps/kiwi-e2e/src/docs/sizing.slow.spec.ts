@@ -19,4 +19,4 @@ it('the tables about memory have the figures of the source (UPDATE_DOCS=1 writes
     if (process.env['UPDATE_DOCS'] === '1') await writeFile(pageOf(name), current);
     else expect(unaligned(text)).toBe(unaligned(current));
   }
-}, 60_000);
+});

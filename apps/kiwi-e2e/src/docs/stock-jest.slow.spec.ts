@@ -10,15 +10,11 @@ it.each([
   ['libs/raft/raft-core', election],
   // This one loads most libraries, and a package that comes only as an ES module.
   ['libs/redis/redis-server', 'src/commands/acl/databases.spec.ts'],
-])(
-  'in %s, `npx jest %s` needs no flag or variable',
-  async (folder, spec) => {
-    const env = { NODE_OPTIONS: undefined, TEST_TIER: undefined, FORCE_COLOR: '0' };
-    const options = { cwd: join(root, folder), env, timeoutMs: 170_000 };
-    expect(await runProgram('npx', ['jest', spec], options)).toEqual({
-      code: 0,
-      output: expect.stringContaining('Test Suites: 1 passed, 1 total'),
-    });
-  },
-  180_000,
-);
+])('in %s, `npx jest %s` needs no flag or variable', async (folder, spec) => {
+  const env = { NODE_OPTIONS: undefined, TEST_TIER: undefined, FORCE_COLOR: '0' };
+  const options = { cwd: join(root, folder), env, timeoutMs: 170_000 };
+  expect(await runProgram('npx', ['jest', spec], options)).toEqual({
+    code: 0,
+    output: expect.stringContaining('Test Suites: 1 passed, 1 total'),
+  });
+});

@@ -9,7 +9,6 @@ import { freePorts, serverProgram, sleep, waitUntil } from '@kiwi/test-cluster';
 /** The manual uses the ports from 7379 to 7399. Its Redis, at 10.0.0.5, gets the one before. */
 export const redisPort = 7378;
 const portCount = 22;
-const timeoutMs = 120_000;
 
 const kiwiScript = `#!/bin/sh
 case "$*" in
@@ -66,7 +65,7 @@ export class Terminal {
     const group = `{\n${this.#local(commands)}\n} < /dev/null`;
     this.#shell.stdin.write(`outcome=ok\n${group}\necho "<outcome $outcome>"\n`);
     const transcript = () => `$ ${commands}\n${this.#output}`;
-    const end = await waitUntil(transcript, () => /<outcome (\w+)>/.exec(this.#output), timeoutMs);
+    const end = await waitUntil(transcript, () => /<outcome (\w+)>/.exec(this.#output));
     if (end[1] !== 'ok') throw new Error(transcript());
     return this.#output.slice(0, end.index).trim();
   }
@@ -77,7 +76,6 @@ export class Terminal {
       () => `${expected} from ${commands}\n${this.#output}`,
       // Each attempt starts programs, which take CPU time from the nodes.
       async () => expected.test(await sleep(200).then(() => this.run(commands))),
-      timeoutMs,
     );
   }
 

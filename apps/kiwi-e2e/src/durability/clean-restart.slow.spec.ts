@@ -68,7 +68,7 @@ describe('a restarted node', () => {
     cluster = await KiwiCluster.start(1);
     await writeState(cluster.node(0));
     before = await stateOf(cluster.node(0));
-  }, 30_000);
+  });
   afterAll(() => cluster.destroy());
 
   it('restores its state from the log after a kill -9', async () => {
@@ -77,7 +77,7 @@ describe('a restarted node', () => {
     await node.start();
     expect(await stateOf(node)).toEqual(before);
     expect(node.output).toContain('log_replayed');
-  }, 30_000);
+  });
 
   it('has the same state after a clean stop, including the order of SCAN, and replays nothing', async () => {
     const node = cluster.node(0);
@@ -89,5 +89,5 @@ describe('a restarted node', () => {
     const output = node.output.slice(printed);
     expect(output).toContain('checkpoint_loaded');
     expect(output).not.toContain('log_replayed');
-  }, 30_000);
+  });
 });

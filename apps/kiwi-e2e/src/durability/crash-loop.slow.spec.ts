@@ -8,7 +8,7 @@ describe('a standalone node that is killed with kill -9 while clients write', ()
   let cluster: KiwiCluster;
   beforeAll(async () => {
     cluster = await KiwiCluster.start(1);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   it('has every acknowledged write after each restart', async () => {
@@ -29,5 +29,5 @@ describe('a standalone node that is killed with kill -9 while clients write', ()
       expect(await findLosses(node.port, ledger)).toEqual([]);
     }
     expect(ledger.errors).toEqual([]);
-  }, 120_000);
+  });
 });

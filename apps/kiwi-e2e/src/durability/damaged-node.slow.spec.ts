@@ -1,14 +1,12 @@
 import { cp, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { damageSegments, damages } from './damages.ts';
 import type { Damage } from './damages.ts';
 import { heldOfSample, sampleSize, smallLimits, writeSample } from './sample-data.ts';
-
-jest.setTimeout(60_000);
 
 /** Starts a process that must exit on its own. Returns its output in this run. */
 async function refusal(node: KiwiProcess): Promise<string> {

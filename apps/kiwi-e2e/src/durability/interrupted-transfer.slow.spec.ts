@@ -1,12 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
 import { KiwiCluster, sleep, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
-
-jest.setTimeout(90_000);
 
 /** Number of values in the state, which makes a transfer of about a dozen chunks. */
 const valueCount = 60;
@@ -129,7 +127,7 @@ describe('kill -9', () => {
     await sleep(500);
     const sender = await cluster.leader();
     await sender.kill();
-    await away.ready(60_000);
+    await away.ready();
     expect(await wrongKeys(away, before)).toEqual([]);
     expect(await wrongKeys(away, state)).toEqual([]);
     expect(away.output).toContain('checkpoint_installed');

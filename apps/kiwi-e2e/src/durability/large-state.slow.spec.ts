@@ -62,7 +62,7 @@ it('17,000 scripts of 4 kB survive a restart, a full sync and a restore', async 
   await cluster.launch();
   for (const node of cluster.nodes) await expectScripts(node);
   expect(await metricsOf(behind.port)).toMatch(/^kiwi_snapshots_installed_total\S* 1$/m);
-}, 240_000);
+});
 
 if (inSoak(true, false))
   it('users whose JSON has over 64 MiB reach every shard, also after a restore', async () => {
@@ -74,15 +74,15 @@ if (inSoak(true, false))
     const flags = [`--aclfile=${file}`, `--backup-target=${backup}`];
     const node = (await start(1, '--shards=2', ...flags)).node(0);
     const change = async () => (await ask(node, 'ACL', 'SETUSER', 'user11', '>later')) === 'OK';
-    await waitUntil('the cluster has adopted the users', change, 60_000);
+    await waitUntil('the cluster has adopted the users', change);
     const untilKnown = ({ port }: KiwiProcess) => {
       const isKnown = async () =>
         (await ask({ port: port + 1 }, 'AUTH', 'user11', 'later')) === 'OK';
-      return waitUntil('shard 1 has the users', isKnown, 60_000);
+      return waitUntil('shard 1 has the users', isKnown);
     };
     await untilKnown(node);
     await untilKnown(await restoredFrom(backup, node, '--shards=2'));
-  }, 240_000);
+  });
 
 it.each([
   ['without shards', [], 'checkpoint'],
@@ -107,5 +107,4 @@ it.each([
     expect(await save()).toBe('OK');
     expect((await kiwi('doctor', node)).output).not.toContain('keep failing');
   },
-  60_000,
 );

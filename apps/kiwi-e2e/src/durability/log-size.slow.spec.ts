@@ -55,5 +55,5 @@ describe('the data directory of a node that is repeatedly killed with kill -9', 
     // Up to 64 MiB of used-up files are kept for reuse.
     expect(Math.max(...logBytes)).toBeLessThan(100 * mebibyte);
     expect(Math.max(...checkpointBytes)).toBeLessThan(24 * mebibyte);
-  }, 60_000);
+  });
 });

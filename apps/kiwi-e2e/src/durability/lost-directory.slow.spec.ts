@@ -14,7 +14,7 @@ afterEach(() => cluster.destroy());
 it('waits for the only copy of a write, and then rebuilds the emptied member', async () => {
   cluster = await KiwiCluster.start(3);
   await expectOnlyCopyIsAwaited(cluster);
-}, 180_000);
+});
 
 it('serves nothing from two members without their volumes, and all once those are back', async () => {
   cluster = await KiwiCluster.start(3, ['--server-request-timeout-ms=500']);
@@ -33,7 +33,6 @@ it('serves nothing from two members without their volumes, and all once those ar
     return waitUntil(
       () => node.output,
       () => advice.test(node.output.slice(before)),
-      60_000,
     );
   });
   await Promise.all(waits);
@@ -47,7 +46,7 @@ it('serves nothing from two members without their volumes, and all once those ar
   }
   await cluster.launch();
   await waitUntil('the data are back', async () => (await ask(third, 'GET', 'invoice')) === '100');
-}, 180_000);
+});
 
 it.each([1, 2])(
   'loses nothing when each member loses its directory in turn, with %i shards',
@@ -79,7 +78,7 @@ it.each([1, 2])(
       }
     }
   },
-  inSoak(1_800_000, 240_000),
+  1_800_000,
 );
 
 it('rebuilds a member that starts from an old copy, and says why', async () => {
@@ -97,12 +96,11 @@ it('rebuilds a member that starts from an old copy, and says why', async () => {
   await waitUntil(
     () => victim.output,
     () => victim.output.includes('recovery_finished'),
-    60_000,
   );
   await untilAllVote(cluster);
   expect(victim.output).toMatch(/recovery_started.*old_copy.*damaged-/);
   expect(await ask(victim, 'GET', 'key')).toBe('value');
-}, 180_000);
+});
 
 it('gives its shards back to an emptied machine whose settings name only one', async () => {
   cluster = await KiwiCluster.start(3, ['--shards=2', secretFlag]);
@@ -112,7 +110,7 @@ it('gives its shards back to an emptied machine whose settings name only one', a
   await loseDirectory(cluster, victim);
   victim.launch(['--shards=1']);
   const hasRejoined = async () => (await operate(victim, 'members')).includes('SHARDS');
-  await waitUntil(() => victim.output, hasRejoined, 60_000);
+  await waitUntil(() => victim.output, hasRejoined);
   expect(victim.output).toContain('rejoining_with_shards');
   const readiness = async () => (await fetch(`http://127.0.0.1:${victim.port}/readyz`)).text();
   await waitUntil(
@@ -120,4 +118,4 @@ it('gives its shards back to an emptied machine whose settings name only one', a
     async () => (await ask(victim, 'GET', '{a}')) === '1',
   );
   expect(await readiness()).toContain('cluster.shards is too low');
-}, 180_000);
+});

@@ -22,14 +22,10 @@ export async function untilAllVote({ nodes }: KiwiCluster): Promise<void> {
     const voters = members.filter((one) => one.role === 'voter' && one.is_rebuilding !== true);
     return rebuild === undefined && voters.length === nodes.length;
   };
-  for (const node of nodes) await node.ready(60_000);
+  for (const node of nodes) await node.ready();
   const ports = nodes.flatMap((node) => node.ports);
   const output = () => `all nodes vote\n${nodes.map((node) => node.output).join('\n')}`;
-  await waitUntil(
-    output,
-    async () => !(await Promise.all(ports.map(isWhole))).includes(false),
-    60_000,
-  );
+  await waitUntil(output, async () => !(await Promise.all(ports.map(isWhole))).includes(false));
 }
 
 /** The checks of the soak's workloads allow keys with this prefix. */
@@ -53,7 +49,7 @@ export async function expectOnlyCopyIsAwaited(
   const absent = cluster.node(2);
   await control.kill(absent);
   const write = async () => (await ask(keeper, 'SET', key, 'kept')) === 'OK';
-  await waitUntil('two members acknowledge a write', write, 60_000);
+  await waitUntil('two members acknowledge a write', write);
   await Promise.all([control.kill(keeper), control.kill(loser)]);
   await loseDirectory(cluster, loser);
   for (const node of [loser, absent]) control.launch(node);
@@ -62,7 +58,7 @@ export async function expectOnlyCopyIsAwaited(
     ({ output } = await runKiwi('doctor', `--address=127.0.0.1:${absent.port}`));
     return output.includes('Start member 1. The others are then rebuilt.');
   };
-  await waitUntil(() => output, namesKeeper, 60_000);
+  await waitUntil(() => output, namesKeeper);
   assert.equal((await absent.status()).leader_id, null);
   control.launch(keeper);
   await untilAllVote(cluster);

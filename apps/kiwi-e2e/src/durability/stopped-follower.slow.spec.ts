@@ -75,5 +75,5 @@ describe('a stopped follower with increments in flight', () => {
     expect(counted).toBeLessThanOrEqual(unknown);
     for (const node of cluster.nodes) expect(node.running).toBe(true);
     expect(elsewhere.errors).toEqual([]);
-  }, 60_000);
+  });
 });

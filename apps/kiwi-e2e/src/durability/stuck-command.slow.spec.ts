@@ -53,7 +53,7 @@ const allOthers = ['1', '2', null, '3'];
 it('a cluster gets past a command that hangs, and so does a member that was away', async () => {
   const cluster = await prepared(3);
   for (const node of cluster.nodes) launchFaulty(node, hang);
-  await Promise.all(cluster.nodes.map((node) => node.ready(60_000)));
+  await Promise.all(cluster.nodes.map((node) => node.ready()));
   const leader = await cluster.leader();
   const [second, late] = (await cluster.followers()) as [KiwiProcess, KiwiProcess];
   await late.kill();
@@ -61,7 +61,7 @@ it('a cluster gets past a command that hangs, and so does a member that was away
   await cluster.kill();
 
   for (const node of [leader, second]) launchFaulty(node, hang, [`--skip-commands=${id}`]);
-  await Promise.all([leader.ready(60_000), second.ready(60_000)]);
+  await Promise.all([leader.ready(), second.ready()]);
   expect(await valuesOf(second)).toEqual(allOthers);
   expect(leader.output).toMatch(new RegExp(`apply_interrupted.*--skip-commands ${id}`));
   expect(second.output).toMatch(/command_skipped.*RESTORE.*\{k\}bad/);
@@ -72,16 +72,16 @@ it('a cluster gets past a command that hangs, and so does a member that was away
   await second.kill();
   await second.start();
   expect(await valuesOf(second)).toEqual(allOthers);
-}, 240_000);
+});
 
 it('a node stops at a command that throws, and gets past it', async () => {
   const node = (await prepared(1)).node(0);
   launchFaulty(node, crash);
-  await node.ready(60_000);
+  await node.ready();
   const id = await poison(node);
   expect(await node.exited()).toBe(1);
   expect(node.output).toContain('failed: TypeError: a bug');
   launchFaulty(node, crash, [`--skip-commands=${id}`]);
-  await node.ready(60_000);
+  await node.ready();
   expect(await valuesOf(node)).toEqual(allOthers);
-}, 120_000);
+});

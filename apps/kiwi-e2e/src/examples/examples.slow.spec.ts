@@ -20,7 +20,7 @@ describe('the examples, on three nodes whose leader is killed', () => {
 
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3);
-  }, 60_000);
+  });
   afterAll(async () => {
     await Promise.all(running.map((example) => example.end()));
     await cluster.destroy();
@@ -76,7 +76,7 @@ describe('the examples, on three nodes whose leader is killed', () => {
     expect(await ask('GET', 'jobs:sum')).toBe(String((jobs * (jobs + 1)) / 2));
     await client.close();
     for (const example of [...sessions, ...limiters]) expect(example.output).not.toMatch(/error/i);
-  }, 90_000);
+  });
 });
 
 /**

@@ -31,7 +31,7 @@ beforeAll(async () => {
     });
   });
   await once(balancer.listen(0, '127.0.0.1'), 'listening');
-}, 60_000);
+});
 afterAll(async () => {
   balancer.close();
   await cluster.destroy();
@@ -46,14 +46,6 @@ async function expectExactDeposits(program: string, script: string): Promise<voi
   expect(await ask(cluster.node(0), 'GET', script)).toBe('180');
 }
 
-it(
-  'ioredis counts each deposit once',
-  () => expectExactDeposits(process.execPath, 'deposit.mjs'),
-  30_000,
-);
+it('ioredis counts each deposit once', () => expectExactDeposits(process.execPath, 'deposit.mjs'));
 
-needs(it, 'rq')(
-  'so does redis-py',
-  () => expectExactDeposits(pythonOf('rq'), 'deposit.py'),
-  30_000,
-);
+needs(it, 'rq')('so does redis-py', () => expectExactDeposits(pythonOf('rq'), 'deposit.py'));

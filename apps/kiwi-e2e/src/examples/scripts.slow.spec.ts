@@ -5,8 +5,6 @@ import { ExampleProcess } from './example-process.ts';
 
 const jobs = 100;
 const rounds = 20;
-/** Time for all jobs and locks on a machine that is busy with other tests. */
-const workTimeoutMs = 60_000;
 
 it('lets Redlock with one address hold every lock alone while the leader is killed', async () => {
   const cluster = await KiwiCluster.start(3);
@@ -25,7 +23,7 @@ it('lets Redlock with one address hold every lock alone while the leader is kill
     await Promise.all(holders.map((one) => one.end()));
     await cluster.destroy();
   }
-}, 180_000);
+});
 
 describe('the examples with Lua scripts, on three nodes whose leader is killed', () => {
   let cluster: KiwiCluster;
@@ -33,7 +31,7 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
 
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3);
-  }, 60_000);
+  });
   afterAll(async () => {
     await Promise.all(running.map((example) => example.end()));
     await cluster.destroy();
@@ -59,7 +57,6 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
     await waitUntil(
       () => `all jobs are done: ${workers.map(({ output }) => output.slice(-300)).join()}`,
       async () => (await ask('HLEN', 'emails:sent')) === jobs,
-      workTimeoutMs,
     );
     expect(await producer.exited()).toBe(0);
     await waitUntil('BullMQ has completed them', async () => {
@@ -69,7 +66,7 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
     expect(await Promise.all(locks.map((one) => one.exited()))).toEqual([0, 0]);
     expect(await ask('GET', 'count:report')).toBe(String(2 * rounds));
     await client.close();
-  }, 180_000);
+  });
 
   async function example(script: string, ...args: string[]): Promise<ExampleProcess> {
     const started = new ExampleProcess(`lock/${script}`, (await cluster.leader()).port, { args });
@@ -88,7 +85,7 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
     const client = await RespClient.connect({ port: (await cluster.leader()).port });
     expect(plainReply(await client.command('GET', 'count:late'))).toBe('4');
     await client.close();
-  }, 60_000);
+  });
 
   it('elect the next leader with a greater token, after a crash and after a resignation', async () => {
     let leader = await example('leader.mjs', 'first');
@@ -100,5 +97,5 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
       expect(Number(await next.printed(/leads with the token (\d+)/))).toBeGreaterThan(token);
       leader = next;
     }
-  }, 60_000);
+  });
 });

@@ -23,7 +23,7 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
   let cluster: KiwiCluster;
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   it('accept writes and reads through any node', async () => {
@@ -37,7 +37,7 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
       }
     }
     await Promise.all(clients.map((client) => client.close()));
-  }, 30_000);
+  });
 
   it('lose nothing acknowledged; clients of surviving nodes see a pause, no error, and each INCR once', async () => {
     const ledger = new WriteLedger();
@@ -72,7 +72,7 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
     const sizes = await answers(cluster.nodes, 'DBSIZE');
     expect(new Set(sizes).size).toBe(1);
     expect(Number(sizes[0])).toBeGreaterThanOrEqual(ledger.acknowledged.size);
-  }, 300_000);
+  });
 
   it('continue without a follower, which catches up later', async () => {
     const [follower] = await cluster.followers();
@@ -85,7 +85,7 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
     expect(ledger.errors).toEqual([]);
     await follower.start();
     expect(await findLosses(follower.port, ledger)).toEqual([]);
-  }, 60_000);
+  });
 
   it('report an error without a majority, and recover', async () => {
     const leader = await cluster.leader();
@@ -105,5 +105,5 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
     });
     expect(plainReply(await client.command('GET', 'majority'))).toBe('again');
     await client.close();
-  }, 90_000);
+  });
 });

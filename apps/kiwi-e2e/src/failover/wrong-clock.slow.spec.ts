@@ -21,4 +21,4 @@ it('a leader whose clock is an hour ahead deletes no key while a member is down'
   expect(await ask(first, 'TTL', 'session')).toBeGreaterThan(480);
   const readiness = await fetch(`http://127.0.0.1:${first.port}/readyz`);
   expect(await readiness.text()).toContain('s ahead of the other members');
-}, 120_000);
+});

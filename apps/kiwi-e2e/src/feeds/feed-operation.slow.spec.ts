@@ -56,7 +56,7 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
     for (const stream of streamsOf(shards)) await run(kiwi, `XGROUP CREATE ${stream} g $`);
     await kiwi.pipeline(...keys.map((key) => ['SET', key, key.repeat(100)]));
     await run(kiwi, `XREADGROUP GROUP g c COUNT 20 STREAMS ${streamsOf(shards)[0]} >`);
-  }, 90_000);
+  });
   afterAll(async () => {
     await cluster.kill();
     await rm(directory, { recursive: true });
@@ -71,7 +71,7 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
     await cluster.kill();
     kiwi = await launch(cluster);
     expect([await entriesOf(kiwi), (await infoOf(kiwi))['groups']]).toEqual([entries, groups]);
-  }, 90_000);
+  });
 
   it('shows its size and lag in kiwi status, the metrics and the console', async () => {
     const node = cluster.node(0);
@@ -85,7 +85,7 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
     expect(JSON.parse(json)).toMatchObject({ feeds: [{ name: 'f', records: 301, bytes, groups }] });
     const lags = JSON.stringify(await firstUpdate(node.port)).matchAll(/"name":"g","lag":(\d+)/g);
     expect([...lags].reduce((sum, [, lag]) => sum + Number(lag), 0)).toBe(281);
-  }, 60_000);
+  });
 
   it('is only for users who may read its prefix, at every port and in RESP3', async () => {
     await run(kiwi, 'ACL SETUSER all on >pw %R~k* +@stream');
@@ -108,7 +108,7 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
     const file = join(cluster.directory, 'all.rdb');
     expect(await operate(cluster.node(0), 'export', file)).toContain('Exported 299 keys');
     expect(await readFile(file, 'latin1')).not.toContain('__feed__');
-  }, 60_000);
+  });
 
   it('begins anew in a restore with another number of shards', async () => {
     const [lastId] = (await entriesOf(kiwi)).at(-1) as Entry;
@@ -128,7 +128,7 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
       expect(await run(client, read)).toEqual([[stream, expect.anything()]]);
     }
     await restored.kill();
-  }, 90_000);
+  });
 
   needs(it, 'redis-server-7.2')(
     'is not in a Redis replica, and records a followed Redis',
@@ -164,7 +164,6 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
         await server.stop();
       }
     },
-    90_000,
   );
 });
 
@@ -192,4 +191,4 @@ it('a member gets the records and groups in a snapshot, and goes on writing them
   expect(await run(returned, 'XREADGROUP GROUP g c STREAMS __feed__:f >')).toEqual([
     ['__feed__:f', entries],
   ]);
-}, 120_000);
+});

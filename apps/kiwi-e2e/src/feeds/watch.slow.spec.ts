@@ -37,7 +37,6 @@ async function watch(address: string, ...args: string[]) {
     await waitUntil(
       () => JSON.stringify(printed),
       () => all().length >= count,
-      60_000,
     );
     return all();
   };
@@ -51,7 +50,7 @@ beforeAll(async () => {
   leader = await cluster.leader();
   [follower] = (await cluster.followers()) as [KiwiProcess];
   kiwi = await connections.open(follower.port);
-}, 90_000);
+});
 afterAll(async () => {
   await connections.closeAll();
   await cluster.destroy();
@@ -71,7 +70,7 @@ describe('kiwi watch', () => {
     second.child.kill('SIGKILL');
     expect(await kiwi('FEED', 'LIST')).toEqual([second.feed]);
     expect(fieldsOf((await kiwi('FEED', 'INFO', second.feed)) as unknown[])['ttl']).toBe(60);
-  }, 60_000);
+  });
 
   it('takes a feed that fits its user and database, and ends at a gap', async () => {
     const other = await connections.open(follower.port);
@@ -94,7 +93,7 @@ describe('kiwi watch', () => {
     await other('SET', 'app:a', 'x'.repeat(2000));
     expect(await watcher.exit).toBe(1);
     expect(watcher.printed.error).toMatch(/Changes after \d+-\d+ may be missing.*TRIMMED/);
-  }, 60_000);
+  });
 });
 
 it('kiwi watch and the local copy stay right when their node, the leader, is killed', async () => {
@@ -104,22 +103,18 @@ it('kiwi watch and the local copy stay right when their node, the leader, is kil
   const example = new ExampleProcess('local-copy/app.mjs', leader.port);
   const changes: string[] = [];
   const changeUntil = async (isDone: () => boolean) => {
-    await waitUntil(
-      'the changes are done',
-      async () => {
-        const key = `config:${(changes.length * 7) % 1500}`;
-        // A long value is not in its record.
-        const value = changes.length % 9 === 1 ? 'x'.repeat(5000) : `${changes.length}`;
-        const isDeleted = changes.length % 3 === 0 && expected.delete(key);
-        if (!isDeleted) expected.set(key, value);
-        const reply = await (isDeleted ? kiwi('DEL', key) : kiwi('SET', key, value));
-        changes.push(
-          reply === 1 || reply === 'OK' ? `${isDeleted ? 'del' : 'set'} ${key}` : 'failed',
-        );
-        return isDone();
-      },
-      60_000,
-    );
+    await waitUntil('the changes are done', async () => {
+      const key = `config:${(changes.length * 7) % 1500}`;
+      // A long value is not in its record.
+      const value = changes.length % 9 === 1 ? 'x'.repeat(5000) : `${changes.length}`;
+      const isDeleted = changes.length % 3 === 0 && expected.delete(key);
+      if (!isDeleted) expected.set(key, value);
+      const reply = await (isDeleted ? kiwi('DEL', key) : kiwi('SET', key, value));
+      changes.push(
+        reply === 1 || reply === 'OK' ? `${isDeleted ? 'del' : 'set'} ${key}` : 'failed',
+      );
+      return isDone();
+    });
   };
   const copy = () => JSON.parse(example.output.match(/^\{.*\}$/gm)?.at(-1) ?? 'null') as unknown;
 
@@ -138,4 +133,4 @@ it('kiwi watch and the local copy stay right when their node, the leader, is kil
   expect(copy()).toEqual({ ...Object.fromEntries(expected), 'config:end': 'end' });
   await kiwi.pipeline(['FLUSHDB'], ['SET', 'config:new', 'new']);
   await example.printed(/^(\{"config:new":"new"\})\n/m);
-}, 180_000);
+});

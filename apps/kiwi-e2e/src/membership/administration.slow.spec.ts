@@ -29,75 +29,71 @@ describe('administration', () => {
     return reply.type === 'error' ? reply.line : plainReply(reply);
   }
 
-  itWithGrpcurl(
-    'goes by grpcurl, through any member',
-    async () => {
-      cluster = await ElasticCluster.start();
-      const described = await runProgram('grpcurl', [
-        '-plaintext',
-        cluster.address(1),
-        'describe',
-        'kiwi.admin.v1.Admin',
-      ]);
-      expect(described.output).toContain('rpc TransferLeader');
+  itWithGrpcurl('goes by grpcurl, through any member', async () => {
+    cluster = await ElasticCluster.start();
+    const described = await runProgram('grpcurl', [
+      '-plaintext',
+      cluster.address(1),
+      'describe',
+      'kiwi.admin.v1.Admin',
+    ]);
+    expect(described.output).toContain('rpc TransferLeader');
 
-      const waiting = await cluster.launch(2);
-      const health = (id: number) => callGrpc(id, 'grpc.health.v1.Health/Check');
-      expect(await health(1)).toEqual({ status: 'SERVING' });
-      expect(await health(2)).toEqual({ status: 'NOT_SERVING' });
-      expect(await call(2, 'Identify')).toEqual({
-        nodeId: 2,
-        directoryId: expect.stringMatching(/^[1-9]\d*$/),
-        offersCheckpoint: true,
-        size: {
-          memoryBytes: expect.stringMatching(/^[1-9]\d+$/),
-          processBytes: expect.stringMatching(/^[1-9]\d+$/),
-          heapBytes: expect.stringMatching(/^[1-9]\d+$/),
-        },
-        version: expect.any(String),
-        committed: {},
-        logFeatures: expect.arrayContaining(['secondRevision']),
-      });
-      const address = `127.0.0.1:${waiting.port}`;
-      expect(await call(1, 'AddLearner', { address })).toEqual({ nodeId: 2, address });
-      await waitUntil('node 2 has heard of its cluster', async () => {
-        const { members = [] } = (await call(2, 'Members')) as { members?: unknown[] };
-        return members.length === 2;
-      });
-      expect(await call(2, 'Members')).toMatchObject({
-        members: [
-          { nodeId: 1, role: 'voter', isLeader: true },
-          { nodeId: 2, role: 'learner', isSelf: true },
-        ],
-      });
-      expect(await call(2, 'TransferLeader', { node_id: 2 })).toMatch(/InvalidArgument[^]+learner/);
-      expect(await call(2, 'ChangeMembership', { promote: [2] })).toEqual({});
-      await cluster.settled([1, 2]);
-      expect(await health(2)).toEqual({ status: 'SERVING' });
+    const waiting = await cluster.launch(2);
+    const health = (id: number) => callGrpc(id, 'grpc.health.v1.Health/Check');
+    expect(await health(1)).toEqual({ status: 'SERVING' });
+    expect(await health(2)).toEqual({ status: 'NOT_SERVING' });
+    expect(await call(2, 'Identify')).toEqual({
+      nodeId: 2,
+      directoryId: expect.stringMatching(/^[1-9]\d*$/),
+      offersCheckpoint: true,
+      size: {
+        memoryBytes: expect.stringMatching(/^[1-9]\d+$/),
+        processBytes: expect.stringMatching(/^[1-9]\d+$/),
+        heapBytes: expect.stringMatching(/^[1-9]\d+$/),
+      },
+      version: expect.any(String),
+      committed: {},
+      logFeatures: expect.arrayContaining(['secondRevision']),
+    });
+    const address = `127.0.0.1:${waiting.port}`;
+    expect(await call(1, 'AddLearner', { address })).toEqual({ nodeId: 2, address });
+    await waitUntil('node 2 has heard of its cluster', async () => {
+      const { members = [] } = (await call(2, 'Members')) as { members?: unknown[] };
+      return members.length === 2;
+    });
+    expect(await call(2, 'Members')).toMatchObject({
+      members: [
+        { nodeId: 1, role: 'voter', isLeader: true },
+        { nodeId: 2, role: 'learner', isSelf: true },
+      ],
+    });
+    expect(await call(2, 'TransferLeader', { node_id: 2 })).toMatch(/InvalidArgument[^]+learner/);
+    expect(await call(2, 'ChangeMembership', { promote: [2] })).toEqual({});
+    await cluster.settled([1, 2]);
+    expect(await health(2)).toEqual({ status: 'SERVING' });
 
-      expect(await call(1, 'TransferLeader', { node_id: 2 })).toEqual({});
-      const leader = await waitUntil('node 2 leads', async () => {
-        const known = (await call(1, 'Leader')) as { nodeId?: number };
-        return known.nodeId === 2 ? known : null;
-      });
-      expect(leader).toMatchObject({ address, term: expect.stringMatching(/^\d+$/) });
-      expect(await call(1, 'Metrics')).toMatchObject({
-        contentType: expect.stringContaining('text/plain'),
-        text: expect.stringContaining('kiwi_'),
-      });
+    expect(await call(1, 'TransferLeader', { node_id: 2 })).toEqual({});
+    const leader = await waitUntil('node 2 leads', async () => {
+      const known = (await call(1, 'Leader')) as { nodeId?: number };
+      return known.nodeId === 2 ? known : null;
+    });
+    expect(leader).toMatchObject({ address, term: expect.stringMatching(/^\d+$/) });
+    expect(await call(1, 'Metrics')).toMatchObject({
+      contentType: expect.stringContaining('text/plain'),
+      text: expect.stringContaining('kiwi_'),
+    });
 
-      expect(await call(1, 'RemoveNode', { node_id: 7 })).toMatch(
-        /NotFound[^]+node 7 is not a member/,
-      );
-      expect(await call(1, 'AddLearner', { address })).toMatch(/AlreadyExists/);
-      expect(await call(1, 'AddLearner', { address: '127.0.0.1:1' })).toMatch(/FailedPrecondition/);
-      expect(await call(1, 'Initialize')).toMatch(/AlreadyExists/);
-      expect(await call(1, 'RemoveNode', { node_id: 2 })).toEqual({});
-      await cluster.settled([1]);
-      expect(await call(1, 'RemoveNode', { node_id: 1 })).toMatch(/FailedPrecondition[^]+voter/);
-    },
-    60_000,
-  );
+    expect(await call(1, 'RemoveNode', { node_id: 7 })).toMatch(
+      /NotFound[^]+node 7 is not a member/,
+    );
+    expect(await call(1, 'AddLearner', { address })).toMatch(/AlreadyExists/);
+    expect(await call(1, 'AddLearner', { address: '127.0.0.1:1' })).toMatch(/FailedPrecondition/);
+    expect(await call(1, 'Initialize')).toMatch(/AlreadyExists/);
+    expect(await call(1, 'RemoveNode', { node_id: 2 })).toEqual({});
+    await cluster.settled([1]);
+    expect(await call(1, 'RemoveNode', { node_id: 1 })).toMatch(/FailedPrecondition[^]+voter/);
+  });
 
   it('works with the commands of RedisRaft, from the first node on', async () => {
     cluster = await ElasticCluster.empty();
@@ -128,5 +124,5 @@ describe('administration', () => {
     await cluster.node(1).kill();
     await cluster.node(1).start();
     await cluster.settled([1, 2]);
-  }, 60_000);
+  });
 });

@@ -16,7 +16,7 @@ describe('invalid membership requests', () => {
     await cluster.launch(3);
     [deadPort = 0] = await freePorts(1);
     await new Promise<void>((resolve) => redisLike.listen(0, '127.0.0.1', resolve));
-  }, 60_000);
+  });
   afterAll(async () => {
     redisLike.close();
     await Promise.all([cluster.destroy(), foreign.destroy()]);
@@ -83,7 +83,7 @@ describe('invalid membership requests', () => {
     const answer = await cluster.post(1, '/cluster/join', { address });
     expect([answer.status, answer.body.error?.code]).toEqual([409, 'wrong_node']);
     expect(answer.body.error?.message).toContain('belongs to a cluster already');
-  }, 30_000);
+  });
 
   it('the last voter', async () => {
     const alone = await ElasticCluster.start();
@@ -94,5 +94,5 @@ describe('invalid membership requests', () => {
     } finally {
       await alone.destroy();
     }
-  }, 30_000);
+  });
 });

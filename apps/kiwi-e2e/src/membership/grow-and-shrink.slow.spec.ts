@@ -8,7 +8,7 @@ describe('a cluster that grows and shrinks', () => {
   const loads: IncrementLoad[] = [];
   beforeEach(async () => {
     cluster = await ElasticCluster.start();
-  }, 60_000);
+  });
   afterEach(async () => {
     await Promise.all(loads.splice(0).map((load) => load.stop()));
     await cluster.destroy();
@@ -65,7 +65,7 @@ describe('a cluster that grows and shrinks', () => {
     }
     await cluster.settled([1, 2, 5]);
     await expectNothingLostOrDoubled(5);
-  }, 120_000);
+  });
 
   it('when the leader leaves, clients of other nodes see only a pause', async () => {
     for (const id of [2, 3]) {
@@ -83,7 +83,7 @@ describe('a cluster that grows and shrinks', () => {
     await new Promise((resolve) => setTimeout(resolve, 200));
     await expectNothingLostOrDoubled(next);
     for (const { longestMs } of loads) expect(longestMs).toBeLessThan(2_000);
-  }, 60_000);
+  });
 
   it('a node that joined by itself knows its cluster after a restart', async () => {
     const joined = await cluster.launch(2, [1]);
@@ -95,5 +95,5 @@ describe('a cluster that grows and shrinks', () => {
     expect(plainReply(await client.command('SET', 'a', 'b'))).toBe('OK');
     expect(plainReply(await client.command('GET', 'a'))).toBe('b');
     await client.close();
-  }, 60_000);
+  });
 });

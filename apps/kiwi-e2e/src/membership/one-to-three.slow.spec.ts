@@ -60,7 +60,6 @@ function start(id: number, line: string, flags: readonly string[]) {
       waitUntil(
         () => output,
         async () => String(await ask({ port }, ...command.split(' '))) === expected,
-        60_000,
       ),
     async stop(signal: NodeJS.Signals) {
       child.kill(signal);
@@ -98,7 +97,7 @@ it.each([
       // A machine is ready once it has its copies.
       for (const { port } of others) {
         const isReady = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok;
-        await waitUntil('the new machine is ready', isReady, 60_000);
+        await waitUntil('the new machine is ready', isReady);
       }
     } else {
       const shown = async () => (await runKiwi(...wordsOf(members))).output;
@@ -125,5 +124,4 @@ it.each([
     rmSync(join(parent, '1'), { recursive: true });
     await start(1, firstAgain, flags).replies('MGET a b c d', '1,2,3,4');
   },
-  180_000,
 );

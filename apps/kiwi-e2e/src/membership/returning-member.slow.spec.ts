@@ -9,7 +9,7 @@ describe('a member that was away', () => {
     cluster = await ElasticCluster.start();
     for (const id of [2, 3]) await cluster.launch(id, [1]);
     await cluster.settled([1, 2, 3]);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   async function redis(id: number, ...args: string[]): Promise<unknown> {
@@ -23,14 +23,14 @@ describe('a member that was away', () => {
     await cluster.node(3).stop();
     expect(await redis(1, 'SET', 'k', 'written meanwhile')).toBe('OK');
     const moved = await cluster.move(3, [1]);
-    await moved.ready(30_000);
+    await moved.ready();
     expect(await redis(3, 'GET', 'k')).toBe('written meanwhile');
     await cluster.settled([1, 2, 3]);
     for (const id of [1, 2, 3]) {
       const known = (await cluster.members(id)).find(({ node_id }) => node_id === 3);
       expect(known?.address).toBe(cluster.address(3));
     }
-  }, 60_000);
+  });
 
   it('finds the others when all have new addresses, and they record them', async () => {
     await Promise.all([1, 2, 3].map((id) => cluster.node(id).stop()));
@@ -39,10 +39,10 @@ describe('a member that was away', () => {
     const wanted = [1, 2, 3].map((id) => cluster.address(id)).join();
     const isRecorded = async () =>
       (await cluster.members(3)).map(({ address }) => address).join() === wanted;
-    await waitUntil('the log has the new addresses', isRecorded, 50_000);
+    await waitUntil('the log has the new addresses', isRecorded);
     expect(await redis(2, 'GET', 'k')).toBe('written meanwhile');
     await cluster.settled([1, 2, 3]);
-  }, 90_000);
+  });
 
   it('learns that it was removed in the meantime, and reports it', async () => {
     const removed = cluster.node(3);
@@ -58,10 +58,9 @@ describe('a member that was away', () => {
           ? text
           : null;
       },
-      30_000,
     );
     expect(body).toContain('a new cluster.node_id and an empty data directory');
     expect(removed.output).toContain('member_removed');
     expect(await redis(3, 'GET', 'k')).toBe('CLUSTERDOWN This node is not a member of a cluster');
-  }, 60_000);
+  });
 });

@@ -11,7 +11,7 @@ describe('replacing members under load', () => {
     cluster = await ElasticCluster.start();
     await Promise.all([2, 3].map((id) => cluster.launch(id, [1])));
     await cluster.settled([1, 2, 3]);
-  }, 60_000);
+  });
   afterEach(async () => {
     await Promise.all(loads.splice(0).map((load) => load.stop()));
     await cluster.destroy();
@@ -56,5 +56,5 @@ describe('replacing members under load', () => {
       expect(value).toBeLessThanOrEqual(sent);
     }
     await client.close();
-  }, 120_000);
+  });
 });

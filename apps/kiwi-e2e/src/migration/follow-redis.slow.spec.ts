@@ -14,7 +14,7 @@ beforeEach(async () => {
     KiwiCluster.start(3, ['--enable-debug-command=yes']),
     OracleServer.start(options),
   ]);
-}, 60_000);
+});
 afterEach(() => Promise.all([cluster.destroy(), redis.stop()]));
 
 itWithRedis(
@@ -63,7 +63,6 @@ itWithRedis(
     expect(await ask(first, 'REPLICAOF', 'NO', 'ONE')).toBe('OK');
     expect(await ask(first, 'GET', 'b')).toBe('value');
   },
-  120_000,
 );
 
 itWithRedis(
@@ -90,5 +89,4 @@ itWithRedis(
       line: 'ERR This instance has cluster support disabled',
     });
   },
-  60_000,
 );

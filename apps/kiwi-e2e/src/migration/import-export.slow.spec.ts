@@ -17,7 +17,7 @@ let kiwi: RespClient;
 beforeAll(async () => {
   cluster = await KiwiCluster.start(1, ['--enable-debug-command=yes']);
   kiwi = await RespClient.connect({ port: cluster.node(0).port });
-}, 60_000);
+});
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
   await kiwi.command('FLUSHALL');
@@ -62,7 +62,7 @@ it('an import that ends within a large value leaves none of it, and can be resum
   const [, position = ''] = /--resume (\d+)/.exec(output) ?? [];
   expect(await run('import', whole, '--resume', position)).toMatchObject({ code: 0 });
   expect(await digestOf(kiwi)).toBe(digest);
-}, 60_000);
+});
 
 itWithRedis(
   'data move from Redis to Kiwi by file, directory and connection, and back',
@@ -117,7 +117,6 @@ itWithRedis(
     await restarted.stop();
     await rm(back, { recursive: true });
   },
-  120_000,
 );
 
 needs(it, newestRedis.program)(
@@ -163,7 +162,6 @@ needs(it, newestRedis.program)(
       await redis.stop();
     }
   },
-  60_000,
 );
 
 it('data of a module without a key get a note, and the import succeeds', async () => {
@@ -174,7 +172,7 @@ it('data of a module without a key get a note, and the import succeeds', async (
     code: 0,
     output: expect.stringMatching(/^Imported 1 key .*\nLeft out data of the module ReJSON-RL that/),
   });
-}, 30_000);
+});
 
 itWithRedis(
   'neither a start nor an import in the directory of a Redis gives old data',
@@ -204,7 +202,6 @@ itWithRedis(
     });
     expect(plainReply(await kiwi.command('GET', 'balance'))).toBe('5');
   },
-  60_000,
 );
 
 it('an append-only file is replayed up to its last complete transaction', async () => {
@@ -233,21 +230,17 @@ it('an append-only file is replayed up to its last complete transaction', async 
   expect(plainReply(await kiwi.command('MGET', 'counter', 'gone', 'other'))).toEqual([
     ...['6', null, 'stays'],
   ]);
-}, 30_000);
+});
 
 it.each([
   ['nothing.rdb', null, 'nothing.rdb: no such file or directory'],
   ['text.rdb', 'hello world', 'This is not an RDB file'],
   ['bad.aof', '*1\r\n$7\r\nNOTHING\r\n', 'at byte 0: the command NOTHING is unknown here'],
-])(
-  '%s is refused with its fault',
-  async (name, content, message) => {
-    const file = join(folder, name);
-    if (content !== null) await writeFile(file, content);
-    const { code, output } = await run('import', file);
-    expect(code).toBe(1);
-    expect(output).toContain(message);
-    expect(plainReply(await kiwi.command('DBSIZE'))).toBe(0);
-  },
-  30_000,
-);
+])('%s is refused with its fault', async (name, content, message) => {
+  const file = join(folder, name);
+  if (content !== null) await writeFile(file, content);
+  const { code, output } = await run('import', file);
+  expect(code).toBe(1);
+  expect(output).toContain(message);
+  expect(plainReply(await kiwi.command('DBSIZE'))).toBe(0);
+});

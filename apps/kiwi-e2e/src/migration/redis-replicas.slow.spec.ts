@@ -15,7 +15,7 @@ let cluster: KiwiCluster;
 
 beforeAll(async () => {
   cluster = await KiwiCluster.start(3, ['--enable-debug-command=yes']);
-}, 60_000);
+});
 afterAll(() => cluster.destroy());
 
 async function ask(client: RespClient, ...args: string[]): Promise<unknown> {
@@ -82,24 +82,19 @@ itWithRedis(
     await Promise.all([kiwi.close(), redis.close()]);
     await server.stop();
   },
-  120_000,
 );
 
-itWithCli(
-  'redis-cli --rdb writes all data to a file',
-  async () => {
-    const folder = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
-    const [, , node] = cluster.nodes as [KiwiProcess, KiwiProcess, KiwiProcess];
-    const kiwi = await RespClient.connect({ port: node.port });
-    await ask(kiwi, 'SET', 'greeting', 'hello');
-    const keys = (await ask(kiwi, 'DBSIZE')) as number;
-    const file = join(folder, 'dump.rdb');
-    const { code } = await runProgram('redis-cli', ['-p', String(node.port), '--rdb', file]);
-    expect(code).toBe(0);
-    const { output } = await runProgram('redis-check-rdb', [file]);
-    expect(Number(/(\d+) keys read/.exec(output)?.[1])).toBeGreaterThanOrEqual(keys);
-    await kiwi.close();
-    await rm(folder, { recursive: true });
-  },
-  30_000,
-);
+itWithCli('redis-cli --rdb writes all data to a file', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'kiwi-migration-'));
+  const [, , node] = cluster.nodes as [KiwiProcess, KiwiProcess, KiwiProcess];
+  const kiwi = await RespClient.connect({ port: node.port });
+  await ask(kiwi, 'SET', 'greeting', 'hello');
+  const keys = (await ask(kiwi, 'DBSIZE')) as number;
+  const file = join(folder, 'dump.rdb');
+  const { code } = await runProgram('redis-cli', ['-p', String(node.port), '--rdb', file]);
+  expect(code).toBe(0);
+  const { output } = await runProgram('redis-check-rdb', [file]);
+  expect(Number(/(\d+) keys read/.exec(output)?.[1])).toBeGreaterThanOrEqual(keys);
+  await kiwi.close();
+  await rm(folder, { recursive: true });
+});

@@ -51,7 +51,7 @@ withResolver('members with names', () => {
     const ports = await freePorts(count, 2);
     const members = `--cluster-members=${ports.map((port, i) => `${i + 1}:kiwi-${i + 1}:${port}`)}`;
     for (const [i, port] of ports.entries()) launch(i + 1, port, members, ...flags);
-    await Promise.all(nodes.map((node) => node.ready(45_000)));
+    await Promise.all(nodes.map((node) => node.ready()));
     return nodes[0] as KiwiProcess;
   }
 
@@ -77,13 +77,13 @@ withResolver('members with names', () => {
     const { code, output } = await runProgram(process.execPath, doctor, { env: names.variables });
     expect(output).toMatch(/reports that the look-up of kiwi-1/);
     expect(code).toBe(1);
-  }, 120_000);
+  });
 
   it('connect although every look-up takes longer than a dial, also between shards', async () => {
     for (const id of [1, 2]) names.set(`kiwi-${id}`, 5_000, '127.0.0.1');
     const node = await found(2, '--shards=2');
     for (const key of ['a', 'b']) expect(await ask(node, 'SET', key, 'value')).toBe('OK');
-  }, 120_000);
+  });
 
   /** The certificate names no address, so a dial must check the name that has led to it. */
   async function tlsFlags(): Promise<string[]> {
@@ -101,23 +101,19 @@ withResolver('members with names', () => {
   it.each<[string, number]>([
     ...inSoak([1, 2], [2]).map((shards): [string, number] => ['members:PORT', shards]),
     ['_kiwi._tcp.members.test', 1],
-  ])(
-    'join through %s with %i shards, and found no cluster meanwhile',
-    async (seed, shards) => {
-      const [port = 0] = await freePorts(1, shards);
-      const flags = [...(await tlsFlags()), `--shards=${shards}`, '--requirepass=password'];
-      names.set('kiwi-1', 0, '127.0.0.2');
-      names.set('kiwi-2', 0, '127.0.0.1');
-      names.set('members', 0, '127.0.0.1', '127.0.0.3', '127.0.0.2');
-      names.targets = ['kiwi-2', 'unknown', 'kiwi-1'].map((host) => ({ host, port }));
-      const joining = `--cluster-join=${seed.replace('PORT', String(port))}`;
-      const node = launch(2, port, ...flags, joining, '--cluster-announce-host=kiwi-2');
-      await logged(node, /join_failed/);
-      expect((await fetch(`http://127.0.0.1:${port}/readyz`)).status).toBe(503);
-      launch(1, port, ...flags, `--cluster-members=1:kiwi-1:${port}`, '--binding=127.0.0.2');
-      await node.ready(45_000);
-      await logged(node, /\bjoined\b/);
-    },
-    120_000,
-  );
+  ])('join through %s with %i shards, and found no cluster meanwhile', async (seed, shards) => {
+    const [port = 0] = await freePorts(1, shards);
+    const flags = [...(await tlsFlags()), `--shards=${shards}`, '--requirepass=password'];
+    names.set('kiwi-1', 0, '127.0.0.2');
+    names.set('kiwi-2', 0, '127.0.0.1');
+    names.set('members', 0, '127.0.0.1', '127.0.0.3', '127.0.0.2');
+    names.targets = ['kiwi-2', 'unknown', 'kiwi-1'].map((host) => ({ host, port }));
+    const joining = `--cluster-join=${seed.replace('PORT', String(port))}`;
+    const node = launch(2, port, ...flags, joining, '--cluster-announce-host=kiwi-2');
+    await logged(node, /join_failed/);
+    expect((await fetch(`http://127.0.0.1:${port}/readyz`)).status).toBe(503);
+    launch(1, port, ...flags, `--cluster-members=1:kiwi-1:${port}`, '--binding=127.0.0.2');
+    await node.ready();
+    await logged(node, /\bjoined\b/);
+  });
 });

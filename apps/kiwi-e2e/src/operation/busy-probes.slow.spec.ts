@@ -124,7 +124,6 @@ needs(it, 'haproxy')(
     const [follower = cluster.node(0)] = await cluster.followers();
     await expectFrozenNodeToLoseClients(port, () => follower.signal('SIGSTOP'));
   },
-  testMs,
 );
 
 needs(it, 'haproxy')(
@@ -138,22 +137,17 @@ needs(it, 'haproxy')(
     while (performance.now() < endMs) await writer.call('SORT', 's', 'ALPHA', 'STORE', 'sorted');
     expect(lost()).toBe(0);
   },
-  testMs,
 );
 
-needs(it, 'haproxy')(
-  'keeps followers ready while a slow read blocks the leader',
-  async () => {
-    cluster = await KiwiCluster.start(3);
-    const reader = connect((await cluster.leader()).port);
-    await fill(reader, 's', 300_000);
-    const { lost } = await subscribeThroughHaproxy();
-    const transaction = await slowTransaction(reader, 's', 'LIMIT', '0', '1');
-    expect(await failedProbesDuring(transaction.exec())).toEqual([]);
-    expect(lost()).toBe(0);
-  },
-  testMs,
-);
+needs(it, 'haproxy')('keeps followers ready while a slow read blocks the leader', async () => {
+  cluster = await KiwiCluster.start(3);
+  const reader = connect((await cluster.leader()).port);
+  await fill(reader, 's', 300_000);
+  const { lost } = await subscribeThroughHaproxy();
+  const transaction = await slowTransaction(reader, 's', 'LIMIT', '0', '1');
+  expect(await failedProbesDuring(transaction.exec())).toEqual([]);
+  expect(lost()).toBe(0);
+});
 
 needs(it, 'haproxy')(
   'keeps a machine ready while another shard than the first is busy',
@@ -168,7 +162,6 @@ needs(it, 'haproxy')(
     expect(lost()).toBe(0);
     await expectFrozenNodeToLoseClients(port, () => cluster.node(2).signal('SIGSTOP'));
   },
-  testMs,
 );
 
 needs(it, 'openssl')(
@@ -205,22 +198,17 @@ needs(it, 'openssl')(
     await node.stop();
     expect(node.output).toContain('node_stopped');
   },
-  testMs,
 );
 
-it(
-  'answers no probe once a command has outlasted cluster.busy_timeout_ms',
-  async () => {
-    cluster = await KiwiCluster.start(1, ['--cluster-busy-timeout-ms=1000']);
-    const { port } = cluster.node(0);
-    const writer = connect(port);
-    await fill(writer, 's', 300_000);
-    const transaction = await slowTransaction(writer, 's', 'STORE', 'sorted');
-    const written = transaction.exec();
-    await sleep(1_500);
-    expect(await probe(port, '/readyz', 500)).toBeNull();
-    await written;
-    expect(await probe(port, '/readyz')).toBe(200);
-  },
-  testMs,
-);
+it('answers no probe once a command has outlasted cluster.busy_timeout_ms', async () => {
+  cluster = await KiwiCluster.start(1, ['--cluster-busy-timeout-ms=1000']);
+  const { port } = cluster.node(0);
+  const writer = connect(port);
+  await fill(writer, 's', 300_000);
+  const transaction = await slowTransaction(writer, 's', 'STORE', 'sorted');
+  const written = transaction.exec();
+  await sleep(1_500);
+  expect(await probe(port, '/readyz', 500)).toBeNull();
+  await written;
+  expect(await probe(port, '/readyz')).toBe(200);
+});

@@ -38,7 +38,7 @@ interval_ms = 100
 `,
     );
     for (const node of nodes) node.launch([`--config=${config}`]);
-    await Promise.all(nodes.map((node) => node.ready(60_000)));
+    await Promise.all(nodes.map((node) => node.ready()));
 
     const codes = async (): Promise<readonly string[]> => {
       const { code, output } = await runKiwi('doctor', '--json', '--config', config);
@@ -54,7 +54,7 @@ interval_ms = 100
     const foreign = new CertificateAuthority(await mkdtemp(join(directory, 'ca-'))).issue('node');
     await Promise.all([copyFile(foreign.certificate, certificate), copyFile(foreign.key, key)]);
     const isKept = async () => (await codes()).includes('certificate_kept');
-    await waitUntil('the doctor finds a new certificate that would not work', isKept, 30_000);
+    await waitUntil('the doctor finds a new certificate that would not work', isKept);
 
     // The other member answers for the one that is down.
     await cluster.node(0).kill();

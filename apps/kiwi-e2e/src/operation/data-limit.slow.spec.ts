@@ -13,7 +13,7 @@ needs(it, 'prlimit').each([200, 16_000])(
     const node = cluster.node(0);
     const start = (): Promise<void> => {
       node.launch([], { dataMebibytes: 400 });
-      return node.ready(60_000);
+      return node.ready();
     };
     const value = 'x'.repeat(valueBytes);
     const length = 160_000 / valueBytes;
@@ -36,7 +36,6 @@ needs(it, 'prlimit').each([200, 16_000])(
       await cluster.destroy();
     }
   },
-  120_000,
 );
 
 needs(it, 'prlimit')(
@@ -48,7 +47,7 @@ needs(it, 'prlimit')(
       send(node, 0, callsOf(`RESTORE k 0 DUMP:${bytes}`, shapes.lump));
     try {
       node.launch([], { dataMebibytes: 400 });
-      await node.ready(60_000);
+      await node.ready();
       expect(await restore(400e6)).toMatch(/^-OOM/);
       // The same string as the text of a document, as a node of a stream, and as a library.
       const compressed = callsOf('ECHO DUMP:400000000', shapes.lump)[0]?.[1]?.slice(1, -10);
@@ -68,5 +67,4 @@ needs(it, 'prlimit')(
       await cluster.destroy();
     }
   },
-  120_000,
 );

@@ -78,7 +78,7 @@ needs(describe, 'prlimit')('a disk that fails writes', () => {
     await node.start();
     expect(await findLosses(node.port, ledger)).toEqual([]);
     expect(await ask(node, 'GET', 'a')).toBe('2');
-  }, 60_000);
+  });
 
   it('makes a leader transfer leadership, and come back as a follower with all data', async () => {
     cluster = await KiwiCluster.start(3);
@@ -106,5 +106,5 @@ needs(describe, 'prlimit')('a disk that fails writes', () => {
     await full.kill();
     await full.start();
     expect(await findLosses(full.port, ledger)).toEqual([]);
-  }, 60_000);
+  });
 });

@@ -51,7 +51,7 @@ async function fill(node: KiwiProcess): Promise<string[]> {
       while ((error = await set(node, `k${keys.length}`)) === null) keys.push(`k${keys.length}`);
       return /^MISCONF The disk of member \d is nearly full/.test(error);
     };
-    await waitUntil(() => `the disk is nearly full\n${node.output}`, isFull, 60_000);
+    await waitUntil(() => `the disk is nearly full\n${node.output}`, isFull);
     await withClient(node, (client) => client.command('SAVE'));
   }
   return keys;
@@ -59,7 +59,7 @@ async function fill(node: KiwiProcess): Promise<string[]> {
 
 async function takesWrites(node: KiwiProcess): Promise<void> {
   const isTaken = async () => (await set(node, 'new')) === null;
-  await waitUntil(() => `writes resume\n${node.output}`, isTaken, 30_000);
+  await waitUntil(() => `writes resume\n${node.output}`, isTaken);
 }
 
 needsThat(
@@ -103,7 +103,6 @@ needsThat(
         for (const one of cluster.nodes) await takesWrites(one);
         expect(await ask(node, 'GET', 'k0')).toBe(value);
       },
-      90_000,
     );
 
     it('a node starts without a free byte, also twice, and recovers after FLUSHALL', async () => {
@@ -117,13 +116,13 @@ needsThat(
       }
       expect(await ask(node, 'FLUSHALL')).toBe('OK');
       await takesWrites(node);
-    }, 90_000);
+    });
 
     it('the log does not fill a volume that has room for the data', async () => {
       const node = await start(1, flag);
       for (let bytes = 0; bytes < 2 * volumeBytes; bytes += value.length) await takesWrites(node);
       expect(node.output).not.toContain('disk_failed');
-    }, 90_000);
+    });
   });
 
   it('a machine with shards starts without a free byte, and recovers after FLUSHALL', async () => {
@@ -135,7 +134,7 @@ needsThat(
     expect(await ask(node, 'DBSIZE')).toBe(keys.length);
     expect(await ask(node, 'FLUSHALL')).toBe('OK');
     await takesWrites(node);
-  }, 90_000);
+  });
 
   it('one full member of three does not stop the others', async () => {
     const node = await start(3, '--cluster-log-engine=segments', 1);
@@ -145,5 +144,5 @@ needsThat(
     for (let i = 0; i < 120; i++) expect(await set(node, `k${i}`)).toBeNull();
     await waitUntil('its log fails', () => cluster.node(0).output.includes('disk_failed'));
     expect(await set(node, 'last')).toBeNull();
-  }, 90_000);
+  });
 });

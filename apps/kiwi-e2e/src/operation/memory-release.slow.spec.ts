@@ -29,7 +29,7 @@ async function start(members: number): Promise<() => Promise<unknown>> {
     last = await overheads();
     return last.every((bytes) => bytes < bytesMax);
   };
-  return () => waitUntil(() => `${last.join(', ')} are below ${bytesMax}`, isReleased, 90_000);
+  return () => waitUntil(() => `${last.join(', ')} are below ${bytesMax}`, isReleased);
 }
 
 async function burst(pipelines: number, length: number, commandOf: (key: string) => string[]) {
@@ -41,25 +41,17 @@ async function burst(pipelines: number, length: number, commandOf: (key: string)
   expect(await ask(cluster.node(0), 'DBSIZE')).toBe(pipelines * length);
 }
 
-onLinux(
-  'returns memory to the system after a burst of small hashes',
-  async () => {
-    const released = await start(1);
-    const fields = Array.from({ length: 10 }, (_, i) => [`field${i}`, 'x'.repeat(20)]).flat();
-    await burst(5, 50_000, (key) => ['HSET', key, ...fields]);
-    await released();
-  },
-  180_000,
-);
+onLinux('returns memory to the system after a burst of small hashes', async () => {
+  const released = await start(1);
+  const fields = Array.from({ length: 10 }, (_, i) => [`field${i}`, 'x'.repeat(20)]).flat();
+  await burst(5, 50_000, (key) => ['HSET', key, ...fields]);
+  await released();
+});
 
-onLinux(
-  'returns the memory of large values on all members after FLUSHALL',
-  async () => {
-    const released = await start(3);
-    const value = 'x'.repeat(100_000);
-    await burst(12, 100, (key) => ['SET', key, value]);
-    expect(await ask(cluster.node(0), 'FLUSHALL')).toBe('OK');
-    await released();
-  },
-  180_000,
-);
+onLinux('returns the memory of large values on all members after FLUSHALL', async () => {
+  const released = await start(3);
+  const value = 'x'.repeat(100_000);
+  await burst(12, 100, (key) => ['SET', key, value]);
+  expect(await ask(cluster.node(0), 'FLUSHALL')).toBe('OK');
+  await released();
+});

@@ -51,7 +51,7 @@ it('keeps the directory of an embedded node after refused starts and a copy', as
     await kiwi.close();
   }
   await (await embed(data)).close();
-}, 60_000);
+});
 
 it('refuses the directory of another thread, until that thread is terminated', async () => {
   const entry = new URL('../../../kiwi-server/dist/embedded/index.js', import.meta.url).href;
@@ -65,7 +65,7 @@ it('refuses the directory of another thread, until that thread is terminated', a
     await thread.terminate();
   }
   await (await embed(data)).close();
-}, 60_000);
+});
 
 it('refuses a second supervisor before it changes the map, but not after a kill', async () => {
   async function serve(flags: readonly string[]) {
@@ -75,7 +75,6 @@ it('refuses a second supervisor before it changes the map, but not after a kill'
     await waitUntil(
       () => output,
       () => output.includes('shards listen'),
-      30_000,
     );
     return async () => {
       child.kill('SIGKILL');
@@ -93,4 +92,4 @@ it('refuses a second supervisor before it changes the map, but not after a kill'
   await (
     await serve(flags)
   )();
-}, 60_000);
+});

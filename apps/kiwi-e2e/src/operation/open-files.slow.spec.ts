@@ -17,7 +17,7 @@ needs(describe, 'prlimit')('a server with a low limit of open files', () => {
     cluster = await KiwiCluster.prepared(1);
     const node = cluster.node(0);
     node.launch([], { openFilesMax: 400 });
-    await node.ready(60_000);
+    await node.ready();
     expect(node.output).toMatch(/maxclients_lowered.*maxclients=240/);
     const client = await RespClient.connect({ port: node.port });
     const ask = async (...command: string[]) => plainReply(await client.command(...command));
@@ -46,5 +46,5 @@ needs(describe, 'prlimit')('a server with a low limit of open files', () => {
       line: expect.stringContaining('try with 240'),
     });
     await client.close();
-  }, 60_000);
+  });
 });

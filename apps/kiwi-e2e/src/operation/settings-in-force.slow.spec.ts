@@ -87,7 +87,7 @@ it('an edited file beats an older CONFIG SET, and a rewritten one is no edit', a
     40_000,
     ['maxmemory-policy', 'noeviction'],
   ]);
-}, 120_000);
+});
 
 it.each([1, 2])(
   'CONFIG REWRITE reaches or names each node, and the latest password holds, with %i shards',
@@ -123,7 +123,6 @@ it.each([1, 2])(
     await waitUntil('the edit is logged', async () => (await passwordsAt(2)) === 'edited');
     await expectPassword('edited');
   },
-  120_000,
 );
 
 it('doctor and status name a cluster that refuses writes at maxmemory', async () => {
@@ -133,7 +132,7 @@ it('doctor and status name a cluster that refuses writes at maxmemory', async ()
   await waitUntil('writes fail', async () => (await run(1, 'SET a b')) !== 'OK');
   expect(await kiwi('doctor')).toMatch(/CRITICAL: Member \d is out of maxmemory: data \d MiB/);
   expect(await kiwi('status')).toMatch(/memory full.*is out of maxmemory/s);
-}, 120_000);
+});
 
 it('a subscriber gets every message through a stall, and beyond the buffer all or a closed connection', async () => {
   await start(3, 0, '', '--enable-debug-command=local');
@@ -160,4 +159,4 @@ it('a subscriber gets every message through a stall, and beyond the buffer all o
     expect(error.message).toBe('the connection is closed');
     expect(await ask(stalled, 'INFO', 'stats')).toContain('kiwi_pubsub_gap_disconnections:1\r');
   });
-}, 120_000);
+});

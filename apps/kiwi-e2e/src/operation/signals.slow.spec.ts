@@ -19,7 +19,7 @@ it('tells systemd when it serves', async () => {
       NOTIFY_SOCKET: join(cluster.directory, 'socket'),
     });
     cluster.node(0).launch();
-    const text = await waitUntil('systemd is told', () => readFile(told, 'utf8'), 60_000);
+    const text = await waitUntil('systemd is told', () => readFile(told, 'utf8'));
     expect(text).toBe('--ready\n');
   } finally {
     Object.assign(process.env, { PATH });
@@ -38,7 +38,7 @@ describe('a running server', () => {
     await writeFile(configFile, '[log]\nlevel = "info"\n');
     node = cluster.node(0);
     node.launch([`--config=${configFile}`]);
-    await node.ready(60_000);
+    await node.ready();
   });
   afterEach(() => cluster.destroy());
 
@@ -54,7 +54,7 @@ describe('a running server', () => {
     }
     expect(node.pid).toBe(pid);
     expect(await node.stop()).toBe(0);
-  }, 60_000);
+  });
 
   it('reloads its log settings from the configuration on SIGHUP', async () => {
     await writeFile(configFile, '[log]\nformat = "json"\n');
@@ -64,7 +64,7 @@ describe('a running server', () => {
     node.signal('SIGHUP');
     await waitUntil('it says what is wrong', () => /log_settings_kept.*xml/.test(node.output));
     expect(await ask(node, 'SET', 'a', '1')).toBe('OK');
-  }, 60_000);
+  });
 
   it('completes its stop even if signals are repeated', async () => {
     expect(await ask(node, 'SET', 'a', '1')).toBe('OK');
@@ -73,5 +73,5 @@ describe('a running server', () => {
     }
     expect(await node.exited()).toBe(0);
     expect(node.output).toContain('node_stopped');
-  }, 60_000);
+  });
 });

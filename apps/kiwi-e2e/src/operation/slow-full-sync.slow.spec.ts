@@ -55,11 +55,11 @@ it('does not suspect a standby whose full sync fills a slow link', async () => {
     await ask(leader, 'SAVE');
     standby.launch();
     const hasAll = async () => (await ask(standby, 'DBSIZE')) === values;
-    await waitUntil(() => `the standby has all keys\n${standby.output}`, hasAll, 60_000);
+    await waitUntil(() => `the standby has all keys\n${standby.output}`, hasAll);
     // A busy machine may cause one, but each chunk must not.
     expect(leader.output.split('to=suspected').length - 1).toBeLessThan(3);
   } finally {
     await new KiwiCluster([leader, standby], directory).destroy();
     link.close();
   }
-}, 90_000);
+});

@@ -17,7 +17,7 @@ describe('a server with default settings and a small heap', () => {
 
   async function launch(heapMebibytes = 110): Promise<void> {
     node.launch([], { heapMebibytes });
-    await node.ready(60_000);
+    await node.ready();
     client = await RespClient.connect({ port: node.port });
   }
 
@@ -63,7 +63,6 @@ describe('a server with default settings and a small heap', () => {
       expect(await ask('FLUSHALL')).toBe('OK');
       expect(await ask('SET', 'one', 'more')).toBe('OK');
     },
-    120_000,
   );
 
   it('answers or refuses the long reads of many clients at once', async () => {
@@ -82,7 +81,7 @@ describe('a server with default settings and a small heap', () => {
       }),
     );
     expect(await ask('HGETALL', 'hash')).toHaveLength(60_000);
-  }, 120_000);
+  });
 
   it('lets a script build texts that exceed the free heap', async () => {
     cluster = await KiwiCluster.prepared(1);
@@ -99,7 +98,7 @@ describe('a server with default settings and a small heap', () => {
       const script = `local s = string.rep("x", 5e7) return #${text}`;
       expect(await ask('EVAL_RO', script, '0')).toBeGreaterThanOrEqual(5e7);
     }
-  }, 120_000);
+  });
 
   it('gives advice when the data needs a larger heap', async () => {
     cluster = await KiwiCluster.prepared(1);
@@ -111,5 +110,5 @@ describe('a server with default settings and a small heap', () => {
     node.launch([], { heapMebibytes: 90 });
     expect(await node.exited()).toBe(1);
     expect(node.output).toMatch(/the data do not fit .* NODE_OPTIONS=--max-old-space-size=180/);
-  }, 120_000);
+  });
 });

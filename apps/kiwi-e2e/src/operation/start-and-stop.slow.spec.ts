@@ -53,7 +53,7 @@ election_timeout_max_ms = 6000
     expect(plainReply(await client.command('SET', 'a', 'b'))).toBe('OK');
     expect(plainReply(await client.command('GET', 'a'))).toBe('b');
     await client.close();
-  }, 60_000);
+  });
 
   it('stops gracefully on SIGTERM: received commands are answered, and their changes kept', async () => {
     const [port = 0] = await freePorts(1);
@@ -72,7 +72,7 @@ election_timeout_max_ms = 6000
     const reader = await RespClient.connect({ port });
     expect(plainReply(await reader.command('DBSIZE'))).toBe(500);
     await reader.close();
-  }, 60_000);
+  });
 
   it('rejects a second process on the same data directory, and names the directory', async () => {
     const [port = 0, other = 0] = await freePorts(2);
@@ -81,7 +81,7 @@ election_timeout_max_ms = 6000
     expect(await second.exited()).toBe(1);
     expect(second.output).toContain(directory);
     expect(second.output).toMatch(/another process/i);
-  }, 60_000);
+  });
 
   it('rejects a port that is in use, and names it', async () => {
     const [port = 0] = await freePorts(1);
@@ -89,7 +89,7 @@ election_timeout_max_ms = 6000
     const second = launch(port, [`--port=${port}`, `--cluster-data-dir=${join(directory, 'b')}`]);
     expect(await second.exited()).toBe(1);
     expect(second.output).toContain(String(port));
-  }, 60_000);
+  });
 
   it('rejects an invalid configuration with file, key, actual value and allowed values', async () => {
     const file = join(directory, 'cluster.conf');

@@ -35,7 +35,7 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
 
   beforeAll(async () => {
     [alone, cluster] = await Promise.all([KiwiCluster.start(1), KiwiCluster.start(3)]);
-  }, 60_000);
+  });
   afterAll(async () => {
     for (const target of targets) await target.stop();
     await Promise.all([alone.destroy(), cluster.destroy()]);
@@ -51,19 +51,15 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
     runsAlone: i % inSoak(1, 5) === 0,
   }));
 
-  it.each(scripts)(
-    '$name',
-    async ({ protocol, runsAlone, ...script }) => {
-      const other = protocol === 2 ? 3 : 2;
-      const [onAlone, onFollower] = await Promise.all([
-        runsAlone ? targets[0]?.run(script, protocol) : [],
-        targets[1]?.run(script, other),
-      ]);
-      expect(onAlone?.map(describeMismatch)).toEqual([]);
-      expect(onFollower?.map(describeMismatch)).toEqual([]);
-    },
-    60_000,
-  );
+  it.each(scripts)('$name', async ({ protocol, runsAlone, ...script }) => {
+    const other = protocol === 2 ? 3 : 2;
+    const [onAlone, onFollower] = await Promise.all([
+      runsAlone ? targets[0]?.run(script, protocol) : [],
+      targets[1]?.run(script, other),
+    ]);
+    expect(onAlone?.map(describeMismatch)).toEqual([]);
+    expect(onFollower?.map(describeMismatch)).toEqual([]);
+  });
 
   it.each(['a standalone node', 'a follower of three'])(
     'command by command, each awaited: %s',
@@ -81,6 +77,5 @@ describeWithRedis('Kiwi answers byte for byte as redis-server', () => {
         await Promise.all([client.close(), redis.stop()]);
       }
     },
-    60_000,
   );
 });

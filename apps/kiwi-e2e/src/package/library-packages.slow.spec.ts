@@ -47,7 +47,7 @@ let project: EmptyProject;
 beforeAll(async () => {
   project = await EmptyProject.create();
   await project.install(pack(libraries, project.folder), ofOthers);
-}, 180_000);
+});
 afterAll(() => project.remove());
 
 const readmeOf = (name: string) => project.read(`node_modules/@kiwi/${name}/README.md`);
@@ -58,7 +58,7 @@ describe.each(Object.entries(printed))('@kiwi/%s, installed from its tarball', (
   it('runs the first example of its README as pasted, and the process ends', async () => {
     await project.write(`${name}.mjs`, firstExample(await readmeOf(name)));
     expect(project.node(`${name}.mjs`)).toContain(output);
-  }, 60_000);
+  });
 
   it("has Kiwi's license", async () => {
     const license = await project.read(`node_modules/@kiwi/${name}/LICENSE`);
@@ -94,7 +94,7 @@ describe('the libraries, installed from their tarballs', () => {
     await project.write('exports.ts', lines.join('\n'));
     await project.compile('exports.ts');
     expect(project.node('exports.js')).toBe('');
-  }, 60_000);
+  });
 
   it('contain the programs of their threads', async () => {
     const files = await project.files('node_modules/@kiwi/raft-transport/dist/busy');
@@ -110,7 +110,7 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage together
       'counter.mjs',
       exampleBelow(readme, 'The same over gRPC, in three processes'),
     );
-  }, 180_000);
+  });
   afterEach(() => Promise.all(counters.splice(0).map(({ child }) => killed(child))));
 
   function start(id: string, members: readonly string[]): Counter {
@@ -159,7 +159,7 @@ describe('raft-core, raft-transport, log-storage and checkpoint-storage together
     expect(snapshots).toContainEqual(expect.stringMatching(/^manifest-/));
     const again = start(leader.id, [address]);
     await waitUntil(again.output, () => countOf(again) >= count);
-  }, 90_000);
+  });
 });
 
 /** The last number that a node has printed after these words, or 0. */

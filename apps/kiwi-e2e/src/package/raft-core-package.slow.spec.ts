@@ -13,7 +13,7 @@ describe('@kiwi/raft-core, installed from its tarball in an empty project', () =
     [tarball = ''] = pack(['raft-core'], project.folder);
     await project.install([tarball]);
     readme = await project.read('node_modules/@kiwi/raft-core/README.md');
-  }, 120_000);
+  });
   afterAll(() => project.remove());
 
   it('contains everything it exports, and no dangling references', async () => {
@@ -56,7 +56,7 @@ describe('@kiwi/raft-core, installed from its tarball in an empty project', () =
     const seen = JSON.parse(lines.at(-1) ?? '');
     expect(seen).toMatchObject({ role: 'leader', peers: 2, index: 6, commitIndex: 6 });
     expect(seen.now).not.toBe('leader');
-  }, 60_000);
+  });
 
   it('exports the contract suites for third-party storages and transports', async () => {
     await project.write(
@@ -93,7 +93,7 @@ console.log(logStorageSuite.length, transportSuite.length, snapshotStoreSuite.le
     const cases = project.node('suites.js').trim().split(' ').map(Number);
     expect(cases).toHaveLength(3);
     for (const count of cases) expect(count).toBeGreaterThan(5);
-  }, 60_000);
+  });
 
   it('rejects a program that misuses it, at compile time', async () => {
     await project.write(
@@ -103,5 +103,5 @@ new RaftNode({ id: 1 });
 `,
     );
     await expect(project.compile('misuse.ts')).rejects.toThrow(/misuse\.ts/);
-  }, 60_000);
+  });
 });

@@ -7,7 +7,7 @@ describe('a follower that is only cut off from the leader', () => {
   let cluster: PartitionedCluster;
   beforeAll(async () => {
     cluster = await PartitionedCluster.start(3, ['--server-request-timeout-ms=1000']);
-  }, 90_000);
+  });
   afterAll(() => cluster.destroy());
 
   it('serves its clients through the third node', async () => {
@@ -45,5 +45,5 @@ describe('a follower that is only cut off from the leader', () => {
     await sleep(3_000);
     expect(await run(client, 'INCR', 'n')).toBe(51);
     await Promise.all([client.close(), other.close()]);
-  }, 60_000);
+  });
 });

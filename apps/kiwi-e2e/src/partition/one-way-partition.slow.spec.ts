@@ -50,7 +50,7 @@ describe('three processes of which one can send but not hear, or hear but not se
   let cluster: PartitionedCluster;
   beforeAll(async () => {
     cluster = await PartitionedCluster.start(3);
-  }, 90_000);
+  });
   afterAll(() => cluster.destroy());
 
   for (const what of ['deaf', 'mute'] as const) {
@@ -78,7 +78,7 @@ describe('three processes of which one can send but not hear, or hear but not se
           process.stderr.write(`${what} ${who}: ${Math.round(writers.longestMs)} ms\n`);
         }
         expect(writers.longestMs).toBeLessThanOrEqual(2 * electionTimeoutMaxMs);
-      }, 60_000);
+      });
     }
   }
 });

@@ -10,7 +10,7 @@ describe('the single port of a node', () => {
   let cluster: KiwiCluster;
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   const url = (path: string): string => `http://127.0.0.1:${cluster.node(0).port}${path}`;

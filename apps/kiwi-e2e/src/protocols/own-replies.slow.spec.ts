@@ -117,46 +117,40 @@ needs(describe, 'openssl')('beside slow readers, TLS, overwrites and compaction'
     ['three nodes', 3, []],
     ['shards', 1, ['--shards=2', secretFlag]],
     ['data on disk', 1, ['--storage-memory-bytes=0']],
-  ])(
-    'no client gets stale or foreign bytes from %s',
-    async (_, nodes, flags) => {
-      directory = mkdtempSync(join(tmpdir(), 'kiwi-replies-'));
-      const authority = new CertificateAuthority(directory);
-      const { certificate, key } = authority.issue('node');
-      const tls = [`--tls-certificate=${certificate}`, `--tls-key=${key}`];
-      tls.push(`--tls-ca=${authority.certificate}`, '--tls-clients=allowed');
-      cluster = await KiwiCluster.start(nodes, [...flags, ...tls, '--checkpoint-log-bytes=4mb']);
-      const ca = readFileSync(authority.certificate);
-      const seeds = new SeededRandom(Number(process.env['TEST_SEED'] ?? 1));
+  ])('no client gets stale or foreign bytes from %s', async (_, nodes, flags) => {
+    directory = mkdtempSync(join(tmpdir(), 'kiwi-replies-'));
+    const authority = new CertificateAuthority(directory);
+    const { certificate, key } = authority.issue('node');
+    const tls = [`--tls-certificate=${certificate}`, `--tls-key=${key}`];
+    tls.push(`--tls-ca=${authority.certificate}`, '--tls-clients=allowed');
+    cluster = await KiwiCluster.start(nodes, [...flags, ...tls, '--checkpoint-log-bytes=4mb']);
+    const ca = readFileSync(authority.certificate);
+    const seeds = new SeededRandom(Number(process.env['TEST_SEED'] ?? 1));
 
-      const run = async (number: number): Promise<void> => {
-        const name = `client${number}`;
-        const owner = new Owner(name, seeds.fork());
-        const pace = seeds.fork();
-        const address = { host: '127.0.0.1', port: cluster.node(number % nodes).port };
-        const socket = number % 2 === 0 ? connect(address) : connectTls({ ...address, ca });
-        const hasUnreadOutput = async () =>
-          new RegExp(`name=${name} .* omem=[1-9]`).test(
-            String(await ask(address, 'CLIENT', 'LIST')),
-          );
-        try {
-          for (let round = 0; round < inSoak(240, 24); round++) {
-            const stalls = round % 12 === number;
-            const exchanges: Exchange[] = [
-              [['CLIENT', 'SETNAME', name], '+OK\r\n'],
-              ...(stalls ? owner.flood() : []),
-              ...owner.pipeline(40),
-            ];
-            socket.write(Buffer.concat(exchanges.map(([command]) => encodeCommand(command))));
-            if (stalls && round < 12) await waitUntil(`${name} is behind`, hasUnreadOutput);
-            await expectReplies(socket, exchanges, pace);
-          }
-        } finally {
-          socket.destroy();
+    const run = async (number: number): Promise<void> => {
+      const name = `client${number}`;
+      const owner = new Owner(name, seeds.fork());
+      const pace = seeds.fork();
+      const address = { host: '127.0.0.1', port: cluster.node(number % nodes).port };
+      const socket = number % 2 === 0 ? connect(address) : connectTls({ ...address, ca });
+      const hasUnreadOutput = async () =>
+        new RegExp(`name=${name} .* omem=[1-9]`).test(String(await ask(address, 'CLIENT', 'LIST')));
+      try {
+        for (let round = 0; round < inSoak(240, 24); round++) {
+          const stalls = round % 12 === number;
+          const exchanges: Exchange[] = [
+            [['CLIENT', 'SETNAME', name], '+OK\r\n'],
+            ...(stalls ? owner.flood() : []),
+            ...owner.pipeline(40),
+          ];
+          socket.write(Buffer.concat(exchanges.map(([command]) => encodeCommand(command))));
+          if (stalls && round < 12) await waitUntil(`${name} is behind`, hasUnreadOutput);
+          await expectReplies(socket, exchanges, pace);
         }
-      };
-      await Promise.all([0, 1, 2, 3, 4, 5].map(run));
-    },
-    300_000,
-  );
+      } finally {
+        socket.destroy();
+      }
+    };
+    await Promise.all([0, 1, 2, 3, 4, 5].map(run));
+  });
 });

@@ -36,7 +36,7 @@ it('refuses writes in time when Node.js overrides the size of the heap', async (
   }
   expect(reply).toMatchObject({ line: expect.stringMatching(/^OOM command not allowed/) });
   expect(count).toBeGreaterThan(200);
-}, 60_000);
+});
 
 it('gives its threads a small young generation, whatever the main thread has', async () => {
   const tell = script(
@@ -59,14 +59,14 @@ it('gives its threads a small young generation, whatever the main thread has', a
   expect(watchdog).toBeLessThanOrEqual(3);
   expect(io).toBeLessThanOrEqual(6);
   expect(youngMebibytes('main')[0]).toBe(3 * 8);
-}, 60_000);
+});
 
 it('keeps inherited pipes and files when it restarts Node.js', async () => {
   const line = 'echo aclfile /dev/fd/4 | "$0" "$1" --check-config /dev/fd/3 3<&0 4<"$2"';
   const args = ['-c', line, process.execPath, serverProgram, script('users', 'user app onn')];
   const { output } = await runProgram('sh', args);
   expect(output).toContain('/dev/fd/4:1: Syntax error');
-}, 60_000);
+});
 
 describe('A node whose parent has an IPC channel', () => {
   /** Like pm2, the parent starts a wrapper that imports Kiwi. Returns the flags of the child. */

@@ -7,9 +7,8 @@ import { freePorts, runProgram, serverProgram } from '@kiwi/test-cluster';
 const cwd = mkdtempSync(join(tmpdir(), 'kiwi-launcher-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-// Without the bundle, loading the modules alone takes several seconds of CPU time.
 const node = (env: NodeJS.ProcessEnv, ...args: string[]) =>
-  runProgram(process.execPath, args, { cwd, env, timeoutMs: 55_000 });
+  runProgram(process.execPath, args, { cwd, env });
 
 describe('The command kiwi', () => {
   it('needs no shell, which Windows lacks', () => {
@@ -68,4 +67,4 @@ it('needs LevelDB only for a data directory', async () => {
   expect(await node(env, serverProgram, '--version')).toMatchObject({ code: 0 });
   const { output } = await node(env, serverProgram, 'serve', `--port=${port}`);
   expect(output).toContain('A data directory needs LevelDB');
-}, 60_000);
+});

@@ -7,7 +7,6 @@ import { root } from '../docs/repository-files.ts';
 import { ExampleProcess } from '../examples/example-process.ts';
 
 const jobs = 300;
-const startMs = 120_000;
 
 let directory: string;
 const started: ReturnType<typeof start>[] = [];
@@ -27,7 +26,7 @@ afterEach(async () => {
   await Promise.all(examples.splice(0).map((example) => example.end()));
   await Promise.all(started.splice(0).map((command) => command.interrupt()));
   await rm(directory, { recursive: true, force: true });
-}, 60_000);
+});
 
 it('three `npx nx serve kiwi-server` at once serve BullMQ through a killed leader', async () => {
   const ports = await freePorts(3);
@@ -60,7 +59,7 @@ it('three `npx nx serve kiwi-server` at once serve BullMQ through a killed leade
   expect(await producer.exited()).toBe(0);
   const isDone = async () =>
     (await ask({ port: first }, 'ZCARD', 'bull:emails:completed')) === jobs;
-  await waitUntil(() => `all jobs are completed:\n${worker.output}`, isDone, 60_000);
+  await waitUntil(() => `all jobs are completed:\n${worker.output}`, isDone);
   expect(await ask({ port: second }, 'HLEN', 'emails:sent')).toBe(jobs);
 
   const env = { KIWI_URL: `redis://127.0.0.1:${first}` };
@@ -69,7 +68,7 @@ it('three `npx nx serve kiwi-server` at once serve BullMQ through a killed leade
 
   await Promise.all(started.map((command) => command.interrupt()));
   expect(await Promise.all(pids.toSpliced(leader, 1).map(exitCodeOf))).toEqual(['0', '0']);
-}, 240_000);
+});
 
 it('`npm run serve` beside a running node starts another, and fails with it', async () => {
   const [port = 0] = await freePorts(1);
@@ -81,7 +80,7 @@ it('`npm run serve` beside a running node starts another, and fails with it', as
   expect(await second.exited).toBe(1);
   expect(second.output()).toMatch(/EADDRINUSE/);
   expect(await ask({ port }, 'PING')).toBe('PONG');
-}, 240_000);
+});
 
 /** Starts a command in its own process group, as a shell does. */
 function start(program: string, ...args: string[]) {
@@ -110,7 +109,6 @@ async function untilReady(ports: readonly number[]): Promise<void> {
     await waitUntil(
       () => `the node at ${port} is ready:\n${started.map((one) => one.output()).join('\n')}`,
       async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok,
-      startMs,
     );
   }
 }

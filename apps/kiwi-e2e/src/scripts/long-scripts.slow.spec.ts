@@ -27,7 +27,7 @@ describe('three nodes that run a long script', () => {
       '--cluster-election-timeout-min-ms=2000',
       '--cluster-election-timeout-max-ms=3000',
     ]);
-  }, 60_000);
+  });
 
   afterAll(() => cluster.destroy());
 
@@ -61,7 +61,7 @@ describe('three nodes that run a long script', () => {
       );
     }
     expect(await terms()).toEqual(before);
-  }, 60_000);
+  });
 
   it('finish it after a change of leader, and after all of them were killed', async () => {
     const source = `redis.call('INCR', 'runs') for i = 1, 100000000 do end
@@ -78,7 +78,7 @@ describe('three nodes that run a long script', () => {
     await expect(lost).rejects.toThrow();
     await cluster.launch();
     const counts = (): Promise<string[]> => ask(cluster.nodes, 'MGET', 'runs', 'ends');
-    await waitUntil('the script has ended', async () => !(await counts()).some(isBusy), 60_000);
+    await waitUntil('the script has ended', async () => !(await counts()).some(isBusy));
     expect(await counts()).toEqual(Array(3).fill('*2\r\n$1\r\n2\r\n$1\r\n2\r\n'));
-  }, 150_000);
+  });
 });

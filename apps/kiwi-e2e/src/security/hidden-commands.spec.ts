@@ -13,7 +13,7 @@ describe('commands inside another protocol', () => {
   let cluster: KiwiCluster;
   beforeAll(async () => {
     cluster = await KiwiCluster.start(1);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   /** Resolves with the reply when the node closes the connection. */

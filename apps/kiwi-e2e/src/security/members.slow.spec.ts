@@ -67,7 +67,7 @@ it('nobody can pose as a member of a standalone node, which needs no secret', as
   );
   expect(isConnected(stranger)).toBe(false);
   expect(await cluster.node(0).status()).toMatchObject({ role: 'leader', term });
-}, 60_000);
+});
 
 describe('a cluster with a secret', () => {
   const prepare = async (): Promise<string[]> => {
@@ -78,7 +78,7 @@ describe('a cluster with a secret', () => {
     for (const [i, file] of files.entries()) {
       cluster.node(i).launch([`--cluster-secret-file=${file}`]);
     }
-    for (const node of cluster.nodes) await node.ready(60_000);
+    for (const node of cluster.nodes) await node.ready();
     return files;
   };
 
@@ -109,7 +109,7 @@ describe('a cluster with a secret', () => {
     expect(await leader.status()).toMatchObject({ role: 'leader', term });
     expect(leader.output).toContain("'FROB', which this release does not know");
     expect(leader.output).toContain('its term is 9007199254740991');
-  }, 90_000);
+  });
 
   it('exchanges it under load without an error and without an election', async () => {
     const files = await prepare();
@@ -138,5 +138,5 @@ describe('a cluster with a secret', () => {
     expect([ledger.errors, (await leader.status()).term]).toEqual([[], term]);
     expect(ledger.acknowledged.size).toBeGreaterThan(100);
     expect(await findLosses(leader.port, ledger)).toEqual([]);
-  }, 90_000);
+  });
 });

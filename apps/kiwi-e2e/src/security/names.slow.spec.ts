@@ -35,7 +35,7 @@ describe('a node with a password, two shards and data on disk', () => {
       '+info',
     );
     reader = new Redis(port, { username: 'reader', password: 'r' });
-  }, 90_000);
+  });
   afterAll(async () => {
     for (const one of [admin, reader]) one.disconnect();
     await cluster.destroy();
@@ -72,7 +72,7 @@ describe('a node with a password, two shards and data on disk', () => {
     } finally {
       await target.destroy();
     }
-  }, 60_000);
+  });
 
   it('shows text of users over HTTP only after a login, under a known host name', async () => {
     await expect(admin.eval("return {err='ann@example.com'}", 0)).rejects.toThrow('ann@');

@@ -44,7 +44,7 @@ describe('a cluster with a password', () => {
       '--server-host-names=kiwi.example',
       '--server-public-metrics=false',
     ]);
-  }, 90_000);
+  });
   afterAll(async () => {
     delete process.env['KIWI_REQUIREPASS'];
     await cluster.destroy();
@@ -137,14 +137,10 @@ describe('a cluster with a password', () => {
   });
 });
 
-withPs(
-  'a password among the flags disappears from the list of processes',
-  async () => {
-    const node = await KiwiCluster.start(1, [`--requirepass=${password}`]);
-    const list = execFileSync('ps', ['-o', 'args=', '-p', String(node.node(0).pid)]).toString();
-    await node.destroy();
-    expect(list).toMatch(/^kiwi-server/);
-    expect(list).not.toContain(password);
-  },
-  60_000,
-);
+withPs('a password among the flags disappears from the list of processes', async () => {
+  const node = await KiwiCluster.start(1, [`--requirepass=${password}`]);
+  const list = execFileSync('ps', ['-o', 'args=', '-p', String(node.node(0).pid)]).toString();
+  await node.destroy();
+  expect(list).toMatch(/^kiwi-server/);
+  expect(list).not.toContain(password);
+});

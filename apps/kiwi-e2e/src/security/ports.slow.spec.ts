@@ -15,8 +15,8 @@ withSecondAddress('a node with a port for each protocol', () => {
     const flags = [`--server-raft-port=${raftPort}`, `--server-admin-port=${adminPort}`];
     cluster = await KiwiCluster.prepared(1, [...flags, '--server-admin-binding=127.0.0.2']);
     cluster.node(0).launch();
-    await waitUntil('HTTP is served', async () => (await fetch(url('/readyz'))).ok, 30_000);
-  }, 60_000);
+    await waitUntil('HTTP is served', async () => (await fetch(url('/readyz'))).ok);
+  });
   afterAll(() => cluster.destroy());
 
   const url = (path: string): string => `http://127.0.0.2:${adminPort}${path}`;

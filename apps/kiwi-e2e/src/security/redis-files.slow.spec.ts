@@ -121,7 +121,6 @@ describe('An ACL file', () => {
         /^-WRONGPASS.*\r\n\+OK\r\n:0/,
       );
     },
-    90_000,
   );
 
   it('that is missing stops the start', async () => {

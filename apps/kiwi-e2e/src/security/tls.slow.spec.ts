@@ -32,9 +32,9 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
     for (const node of cluster.nodes) node.launch();
     for (const { port } of cluster.nodes) {
       const isReady = async () => (await status(port, '/readyz').catch(() => 0)) === 200;
-      await waitUntil(() => `node on ${port}\n${cluster.node(0).output}`, isReady, 60_000);
+      await waitUntil(() => `node on ${port}\n${cluster.node(0).output}`, isReady);
     }
-  }, 90_000);
+  });
   afterAll(async () => {
     await cluster.destroy();
     rmSync(directory, { recursive: true });
@@ -109,7 +109,7 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
     authority.issue('node');
     for (const index of [0, 1, 2]) {
       const isNew = async () => (await serial(index)) !== serialBefore;
-      await waitUntil(`node ${index} shows the new certificate`, isNew, 30_000);
+      await waitUntil(`node ${index} shows the new certificate`, isNew);
     }
     isOver = true;
     const count = await load;
@@ -117,7 +117,7 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
     expect(termBefore).toEqual(expect.any(String));
     expect([await term(), errors]).toEqual([termBefore, []]);
     client.disconnect();
-  }, 60_000);
+  });
 
   it('keeps its leader while a slow command blocks every member', async () => {
     const client = new Redis({ port: cluster.node(0).port, host: '127.0.0.1', tls: { ca } });
@@ -140,5 +140,5 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
     expect(termBefore).toEqual(expect.any(String));
     expect(await term()).toBe(termBefore);
     client.disconnect();
-  }, 90_000);
+  });
 });

@@ -77,14 +77,14 @@ needs(it, 'openssl').each(variants)(
       expect(await node.stop()).toBe(0);
       node.program = program;
       node.launch(flags);
-      await node.ready(60_000);
+      await node.ready();
       for (const one of cluster.nodes) expect(await send(one, 'INCR', 'writes')).toBe(++writes);
     };
     for (const node of cluster.nodes) {
       node.program = previous;
       node.launch(old);
     }
-    for (const node of cluster.nodes) await node.ready(60_000);
+    for (const node of cluster.nodes) await node.ready();
 
     const undone = isHeld ? cluster.nodes : [cluster.node(0)];
     const held = [...present, '--cluster-finalize-upgrades=manual'];
@@ -118,7 +118,6 @@ needs(it, 'openssl').each(variants)(
     expect(await send(second, 'ACL', 'SETUSER', 'default', '>new', `<${password}`)).toBe('OK');
     expect(await send(second, 'PING')).toEqual({ line: 'NOAUTH Authentication required.' });
   },
-  240_000,
 );
 
 it('a member without a secret does not run on data that have passwords', async () => {
@@ -131,7 +130,7 @@ it('a member without a secret does not run on data that have passwords', async (
   node.launch(member);
   await logged(node, 'kiwi serve --cluster-secret-file=kiwi.secret');
   await waitUntil('it has ended', () => !node.running);
-}, 60_000);
+});
 
 needs(it, 'openssl')(
   'a cluster turns TLS on by the steps of the manual, and not without an authority',
@@ -151,11 +150,10 @@ needs(it, 'openssl')(
       for (const node of cluster.nodes) {
         expect(await node.stop()).toBe(0);
         node.launch([...tls, ...step]);
-        await node.ready(60_000);
+        await node.ready();
         expect(await send(node, 'SET', 'key', 'value')).toBe('OK');
         expect(await servesPlainGrpc(node)).toBe(step.length > 0);
       }
     }
   },
-  180_000,
 );

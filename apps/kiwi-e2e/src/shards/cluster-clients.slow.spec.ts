@@ -27,7 +27,7 @@ function leadersOn(machines: number): Promise<(number | null)[]> {
       leaders
     );
   };
-  return waitUntil(`${machines} machines lead`, agreed, 50_000);
+  return waitUntil(`${machines} machines lead`, agreed);
 }
 
 beforeAll(async () => {
@@ -39,7 +39,7 @@ beforeAll(async () => {
     '--server-mode=redirect',
     ...calm,
   ]);
-}, 120_000);
+});
 afterAll(async () => {
   await connections.closeAll();
   await cluster.destroy();
@@ -96,7 +96,7 @@ it('the console of any port covers all shards', async () => {
   await waitUntil('all processes report', async () =>
     expect(await firstUpdate(port)).toMatchObject({ shards }),
   );
-}, 60_000);
+});
 
 itWithCli('redis-cli finds the cluster consistent', async () => {
   const { output } = await runProgram('redis-cli', [
@@ -113,7 +113,6 @@ it.each([2, 3] as const)(
     const route = { port: cluster.node(1).port, RESP, isCluster: true };
     for (const key of keys) await expectJsonAndBloom(route, key);
   },
-  120_000,
 );
 
 it('a machine that returns leads a shard again', async () => {
@@ -121,4 +120,4 @@ it('a machine that returns leads a shard again', async () => {
   expect(await leadersOn(2)).not.toContain(3);
   cluster.node(2).launch();
   expect(await leadersOn(3)).toContain(3);
-}, 120_000);
+});

@@ -10,10 +10,10 @@ it('a machine that has lost its disk, and with it the list of machines, is rebui
   const cluster = await KiwiCluster.start(2, flags);
   const first = cluster.node(0);
   const areSpread = async () => !/ -$/m.test(await operate(first, 'members'));
-  await waitUntil('each founder leads a shard', areSpread, 60_000);
+  await waitUntil('each founder leads a shard', areSpread);
   const third = await launchMachine(cluster, 3, [...flags, '--cluster-join=']);
-  await waitUntil('it is added', () => operate(first, 'add', `127.0.0.1:${third.port}`), 60_000);
-  await third.ready(60_000);
+  await waitUntil('it is added', () => operate(first, 'add', `127.0.0.1:${third.port}`));
+  await third.ready();
   for (const shard of [0, 1]) await ask(third, 'SET', keyOfShard(shard, 2, 'key'), 'v');
 
   await third.kill();
@@ -25,10 +25,9 @@ it('a machine that has lost its disk, and with it the list of machines, is rebui
     await waitUntil(
       () => third.output,
       async () => (await digestOf(third)) === expected,
-      60_000,
     );
   }
   expect(third.output.match(/recovery_started/g)).toHaveLength(2);
   await third.kill();
   await cluster.destroy();
-}, 240_000);
+});

@@ -56,7 +56,7 @@ async function contentOf(client: Connection): Promise<string> {
 
 async function untilEqual(copy: Connection, original: Connection): Promise<void> {
   const expected = await contentOf(original);
-  await waitUntil('the copy is complete', async () => (await contentOf(copy)) === expected, 40_000);
+  await waitUntil('the copy is complete', async () => (await contentOf(copy)) === expected);
 }
 
 beforeAll(async () => {
@@ -126,7 +126,7 @@ it('a restore keeps the pinned databases through one shard, or pins others', asy
     expect(await contentOf(await connections.open(restored.node(0).port + 1))).toBe(before);
     await restored.destroy();
   }
-}, 120_000);
+});
 
 needs(describe, 'redis-server-7.2')('beside redis-server', () => {
   let server: OracleServer;
@@ -151,7 +151,7 @@ needs(describe, 'redis-server-7.2')('beside redis-server', () => {
     await write(kiwi);
     await untilEqual(redis, kiwi);
     await redis('REPLICAOF', 'NO', 'ONE');
-  }, 120_000);
+  });
 
   it('all shards follow it, until it moves data between two of them', async () => {
     const [a = '', b = '', c = ''] = [0, 1, 2].map((shard) => keyOfShard(shard, 3, 'text:x'));
@@ -173,5 +173,5 @@ needs(describe, 'redis-server-7.2')('beside redis-server', () => {
     expect(await kiwi('SET', b, 'v')).toEqual({ line: expect.stringMatching(/^READONLY/) });
     expect(await kiwi('REPLICAOF', 'NONE', 'FORCE')).toBe('OK');
     expect(await kiwi('SET', a, 'v')).toBe('OK');
-  }, 120_000);
+  });
 });

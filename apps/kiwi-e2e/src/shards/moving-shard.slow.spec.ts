@@ -27,8 +27,8 @@ beforeAll(async () => {
   cluster = await KiwiCluster.start(1, flags);
   first = cluster.node(0);
   second = await launchMachine(cluster, 2, [...flags, `--cluster-join=127.0.0.1:${first.port}`]);
-  await second.ready(60_000);
-}, 120_000);
+  await second.ready();
+});
 afterAll(async () => {
   await connections.closeAll();
   await second.kill();
@@ -92,7 +92,7 @@ it('connections keep their state while their shard leaves and returns', async ()
     expect(await operate(first, 'remove', '2')).toContain('Machine 2 was removed');
     expect(await second.stop()).toBe(0);
   }, 2);
-}, 120_000);
+});
 
 it('the last machine cannot be removed', async () => {
   await expect(operate(first, 'remove', '1')).rejects.toThrow('add one first');

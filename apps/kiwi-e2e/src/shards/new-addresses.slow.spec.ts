@@ -30,7 +30,7 @@ async function launch(): Promise<[KiwiProcess, KiwiProcess]> {
   ];
   machines = both;
   for (const one of both) one.launch();
-  await Promise.all(both.map((one) => one.ready(60_000)));
+  await Promise.all(both.map((one) => one.ready()));
   return both;
 }
 
@@ -51,6 +51,6 @@ it('a cluster that grew by joining serves again after all its addresses have cha
       const members = (await response.json()) as { address: string }[];
       return members.map(({ address }) => address).join() === wanted;
     };
-    await waitUntil(`the log of shard ${shard} has the new addresses`, isRecorded, 40_000);
+    await waitUntil(`the log of shard ${shard} has the new addresses`, isRecorded);
   }
-}, 180_000);
+});

@@ -96,10 +96,8 @@ needs(
     ]);
     const lengths = () => Promise.all(lists.map((list) => ask(cluster.node(0), 'LLEN', list)));
     const reach = (length: number) =>
-      waitUntil(
-        `each list has ${length}`,
-        async () => (await lengths()).every((one) => Number(one) >= length),
-        120_000,
+      waitUntil(`each list has ${length}`, async () =>
+        (await lengths()).every((one) => Number(one) >= length),
       );
     await reach(500);
     const leader = cluster.node(((await layoutOf(cluster.node(0))).shards[1]?.leader ?? 1) - 1);
@@ -119,5 +117,5 @@ needs(
         [],
       ]);
     }
-  }, 400_000);
+  });
 });

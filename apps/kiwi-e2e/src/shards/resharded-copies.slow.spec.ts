@@ -26,7 +26,7 @@ async function contentOf(client: Connection): Promise<string> {
 
 async function untilEqual(copy: Connection, original: Connection): Promise<void> {
   const expected = await contentOf(original);
-  await waitUntil('the copy is complete', async () => (await contentOf(copy)) === expected, 40_000);
+  await waitUntil('the copy is complete', async () => (await contentOf(copy)) === expected);
 }
 
 const exportTo = (name: string, ...flags: string[]) =>
@@ -97,5 +97,5 @@ needs(describe, 'redis-server-7.2')('a node that grows from one shard to three',
     await write(redis);
     await untilEqual(kiwi, redis);
     await expect(operate(cluster.node(0), 'pin', '2')).rejects.toThrow('follows a Redis');
-  }, 480_000);
+  });
 });

@@ -55,7 +55,7 @@ describe('search on a node that had no shards', () => {
     expected = await client.pipeline(...queries);
     await node.stop();
     await node.start();
-  }, 60_000);
+  });
   afterAll(async () => {
     await connections.closeAll();
     await cluster.destroy();
@@ -65,7 +65,7 @@ describe('search on a node that had no shards', () => {
     expect(expected).toMatchObject([{ 0: 1714 }, { 0: 429 }, { length: 8 }, words.toSorted()]);
     const node = cluster.node(0);
     await queryWhile(await connections.open(node.port + 1), operate(node, 'reshard', '3'));
-  }, 120_000);
+  });
 
   it('gives them while it shrinks to two, also in the process that loses its data', async () => {
     const node = cluster.node(0);
@@ -78,7 +78,7 @@ describe('search on a node that had no shards', () => {
     const url = `http://127.0.0.1:${node.port}/cluster/reshard`;
     expect((await fetch(url, { method: 'POST', headers, body })).ok).toBe(true);
     const isEmpty = async () => (await ownPort('DBSIZE')) === 0;
-    await queryWhile(client, waitUntil('the third shard is empty', isEmpty, 100_000));
+    await queryWhile(client, waitUntil('the third shard is empty', isEmpty));
     expect(await ownPort.pipeline(...queries)).toEqual(expected);
-  }, 120_000);
+  });
 });

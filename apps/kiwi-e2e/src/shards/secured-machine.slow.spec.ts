@@ -29,7 +29,7 @@ itWithOpenssl('shards work with a password, and with TLS on a port for members',
       `--server-raft-port=${raftPort}`,
     ],
   ]);
-  await node.ready(50_000);
+  await node.ready();
   const connections = new Connections();
   const client = await connections.open(node.port + 1);
   const write = ['INCR', keyOfShard(0, 2, 'key')];

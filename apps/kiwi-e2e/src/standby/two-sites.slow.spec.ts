@@ -24,11 +24,11 @@ async function withJobs(node: KiwiProcess, action: (moreJobs: () => Promise<unkn
   const moreJobs = (count = done.length + 5) => waitUntil('more jobs', () => done.length >= count);
   try {
     // The first jobs are part of the start, because every process loads BullMQ's scripts for them.
-    const acting = waitUntil('the first jobs', () => done.length >= 5, 90_000)
+    const acting = waitUntil('the first jobs', () => done.length >= 5)
       .then(() => action(moreJobs))
       .finally(() => (isOver = true));
     await Promise.all([produce(), acting]);
-    await waitUntil('all jobs', () => done.length >= added.length, 60_000);
+    await waitUntil('all jobs', () => done.length >= added.length);
     expect({ done, errors }).toEqual({ done: added, errors: [] });
   } finally {
     await Promise.all([queue.close(), worker.close(true)]);
@@ -87,5 +87,4 @@ it.each([1, 2])(
     await Promise.all(sites.main.map((node) => node.exited()));
     for (const { output } of sites.main) expect(output).toContain('cluster_superseded');
   },
-  300_000,
 );

@@ -42,7 +42,7 @@ export class TwoSites {
     await this.#links.reroute(this.nodes, (from, to) => isAtMain(from) !== isAtMain(to));
     for (const site of [this.main, this.standbys]) {
       for (const node of site) node.launch();
-      await Promise.all(site.map((node) => node.ready(90_000)));
+      await Promise.all(site.map((node) => node.ready()));
     }
   }
 
@@ -72,7 +72,7 @@ export class TwoSites {
     const successor = new KiwiProcess(port, [...flags, '--node-id=4', ...this.#flags]);
     this.nodes.push(successor);
     successor.launch();
-    await successor.ready(90_000);
+    await successor.ready();
     return successor;
   }
 

@@ -33,4 +33,4 @@ it("BullMQ runs its jobs as the manual's user for an application", async () => {
     await Promise.allSettled(opened.map((one) => one.close()));
     await cluster.destroy();
   }
-}, 60_000);
+});

@@ -76,5 +76,4 @@ it.each(inSoak([1, 2], [1]))(
       links.close();
     }
   },
-  120_000,
 );

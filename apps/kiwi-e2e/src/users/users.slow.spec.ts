@@ -52,7 +52,7 @@ describe('users of a cluster', () => {
   let cluster: KiwiCluster;
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3, [secretFlag]);
-  }, 60_000);
+  });
   afterAll(() => cluster.destroy());
 
   it('can log in on every node as soon as one has confirmed them', async () => {
@@ -60,7 +60,7 @@ describe('users of a cluster', () => {
     const rules = ['on', `>${password}`, '~open:*', '+@read', '+eval'];
     expect(await ask(cluster.node(0), 'ACL', 'SETUSER', 'alice', ...rules)).toBe('OK');
     for (const node of [...cluster.nodes].reverse()) expect(await asAlice(node)).toEqual(permitted);
-  }, 30_000);
+  });
 
   it('survive the loss of the leader, and are there when it returns', async () => {
     const leader = await cluster.leader();
@@ -71,7 +71,7 @@ describe('users of a cluster', () => {
     await leader.start();
     expect(await asAlice(leader)).toEqual(permitted);
     expect(await ask(leader, 'ACL', 'USERS')).toEqual(['alice', 'bob', 'default']);
-  }, 60_000);
+  });
 
   it('survive a restart of all nodes from their checkpoints and logs', async () => {
     for (const node of cluster.nodes) expect(await ask(node, 'SAVE')).toBe('OK');
@@ -84,7 +84,7 @@ describe('users of a cluster', () => {
       expect(await ask(node, 'GET', 'open:1')).toBe('NOAUTH Authentication required.');
       expect(await ask(node, 'AUTH', 'bob', 'b')).toMatch(/^WRONGPASS/);
     }
-  }, 60_000);
+  });
 
   it('have no passwords in the data directory', async () => {
     const files = await filesIn(cluster.directory);

@@ -157,7 +157,7 @@ describe('random and mutated input', () => {
     ]) {
       expect(faults.get(`Protocol error: ${fault}`) ?? 0).toBeGreaterThan(10);
     }
-  }, 60_000);
+  });
 
   it('takes linear time for incomplete commands that arrive byte by byte', () => {
     const parser = new RequestParser();

@@ -53,5 +53,5 @@ describe('the live heap', () => {
     }
     cancel();
     expect(bytes).toBeGreaterThan(8_000_000);
-  }, 60_000);
+  });
 });

@@ -19,5 +19,5 @@ describe('the CPU time of another process', () => {
       await once(child, 'exit');
     }
     expect(time()).toBeNull();
-  }, 60_000);
+  });
 });

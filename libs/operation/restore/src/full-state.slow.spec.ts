@@ -118,5 +118,4 @@ it.each([
     const restored = await withNode('peer', budget, () => undefined);
     expect(restored).toMatchObject({ scripts, users, feeds, catalog, parameters });
   },
-  600_000,
 );

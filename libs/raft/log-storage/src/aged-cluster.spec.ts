@@ -78,6 +78,5 @@ describe.each(logEngines)('An aged log %s', (_, create) => {
       expect([a.stateMachine.all, b.stateMachine.all]).toEqual([written, written]);
       expect(b.node.term).toBe(boundary);
     },
-    30_000,
   );
 });

@@ -82,7 +82,7 @@ describe.each(logEngines)('A log whose process dies while writing, %s', (engine,
       await storage.close();
       before = lastIndex;
     }
-  }, 60_000);
+  });
 
   it('fails every write after the first failed one, and keeps acknowledged writes', async () => {
     const lines: string[] = [];
@@ -102,5 +102,5 @@ describe.each(logEngines)('A log whose process dies while writing, %s', (engine,
     const entries = await storage.read(1, lastIndex, Number.MAX_SAFE_INTEGER);
     expect(entries).toHaveLength(lastIndex);
     await storage.close();
-  }, 60_000);
+  });
 });

@@ -34,7 +34,7 @@ describe.each(allLogEngines)(
           numRuns: 30,
         },
       );
-    }, 60_000);
+    });
 
     async function check(steps: readonly LogStep[], cacheBytesMax: number): Promise<void> {
       const directory = await mkdtemp(join(parent, 'run-'));

@@ -197,25 +197,21 @@ describe('replicas of a cluster', () => {
     expect(sent).toBeGreaterThan(1);
     cluster.peers.drop = () => false;
     expect(await client.run('INCR', 'n')).toBe(':9\r\n');
-  }, 60_000);
+  });
 
   it.each([
     ['the first of a term', 0],
     ['a later one', 1],
-  ])(
-    'continue when one of several batches is lost: %s',
-    async (_which, before) => {
-      await start(3, { batchOperationsMax: 1 });
-      const client = cluster.client(await cluster.follower());
-      for (let i = 0; i < before; i++) await client.run('SET', 'a', '1');
-      let dropped = 0;
-      cluster.peers.drop = (_from, _to, kind) => kind === peerMessage.batch.kind && dropped++ === 0;
-      for (let i = 0; i < 8; i++) client.submit('INCR', 'n');
-      expect(await client.answers()).toBe(':1\r\n:2\r\n:3\r\n:4\r\n:5\r\n:6\r\n:7\r\n:8\r\n');
-      expect(dropped).toBeGreaterThan(1);
-    },
-    30_000,
-  );
+  ])('continue when one of several batches is lost: %s', async (_which, before) => {
+    await start(3, { batchOperationsMax: 1 });
+    const client = cluster.client(await cluster.follower());
+    for (let i = 0; i < before; i++) await client.run('SET', 'a', '1');
+    let dropped = 0;
+    cluster.peers.drop = (_from, _to, kind) => kind === peerMessage.batch.kind && dropped++ === 0;
+    for (let i = 0; i < 8; i++) client.submit('INCR', 'n');
+    expect(await client.answers()).toBe(':1\r\n:2\r\n:3\r\n:4\r\n:5\r\n:6\r\n:7\r\n:8\r\n');
+    expect(dropped).toBeGreaterThan(1);
+  });
 
   it('send operations that the full queue rejected once it has room, even without further operations', async () => {
     await start(3);

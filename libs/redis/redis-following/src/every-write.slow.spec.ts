@@ -200,6 +200,6 @@ for (const [server, counts] of [
       expect(missing.length === 0 ? [] : [...missing, ...node.refusals]).toEqual([]);
       const countOf = (wanted: string) => ran.filter(([, outcome]) => outcome === wanted).length;
       expect({ equal: countOf('equal'), fault: countOf('fault') }).toEqual(counts);
-    }, 120_000);
+    });
   });
 }

@@ -69,6 +69,6 @@ withServers.each(servers)(
       expect(await ask('REPLICAOF', 'NO', 'ONE')).toBe('OK');
       expect(await ask('SET', 'k', 'v')).toBe('OK');
       expect(await ask('ROLE')).toEqual(['master', expect.any(Number), []]);
-    }, 20_000);
+    });
   },
 );

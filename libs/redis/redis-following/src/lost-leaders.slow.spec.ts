@@ -114,5 +114,5 @@ describeWithRedis('Members that lose their leader', () => {
     expect(String(first.keyspace.databases[9]?.peek('rounds'))).toBe(String(rounds));
     expect(await infoField('sync_full')).toBe(1);
     expect(await infoField('sync_partial_ok')).toBeGreaterThanOrEqual(failovers);
-  }, 60_000);
+  });
 });

@@ -180,5 +180,5 @@ describeWithRedis('with a Redis', () => {
     expect(await ask('ROLE')).toEqual([
       ...['slave', '127.0.0.1', redis.port, 'connect', expect.any(Number)],
     ]);
-  }, 15_000);
+  });
 });

@@ -29,11 +29,6 @@ const seeds = Array.from(
   { length: Number(process.env['ORACLE_SEEDS'] ?? inSoak(3, 1)) },
   (_, i) => i + 1,
 );
-/**
- * A sequence takes a few seconds, more on a busy machine. After a time-out it would keep running
- * and disturb the next one.
- */
-const hangMs = 120_000;
 
 it('random commands are drawn from all commands but DBSIZE, which may count expired keys, and PFSELFTEST', () => {
   const names = dataCommands
@@ -82,15 +77,11 @@ for (const server of references) {
 
       if (!isFollowed && server !== newestRedis) continue;
 
-      it.each(seeds)(
-        `RESP${protocol}: 2000 random commands from seed %i`,
-        async (seed) => {
-          const random = randomCommands(seed, 2000);
-          const commands = [...(isFollowed ? random : forNewestRedis(random)), ...stateCommands()];
-          await compare({ name: `seed ${seed}`, commands }, protocol, revisionFor(server));
-        },
-        hangMs,
-      );
+      it.each(seeds)(`RESP${protocol}: 2000 random commands from seed %i`, async (seed) => {
+        const random = randomCommands(seed, 2000);
+        const commands = [...(isFollowed ? random : forNewestRedis(random)), ...stateCommands()];
+        await compare({ name: `seed ${seed}`, commands }, protocol, revisionFor(server));
+      });
 
       it(`RESP${protocol}: KEYS with random patterns`, () =>
         compare(

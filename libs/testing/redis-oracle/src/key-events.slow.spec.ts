@@ -18,8 +18,6 @@ import { corrected, references, revisionFor } from './references.ts';
 import { HandlerSubject } from './handler-subject.ts';
 
 const seeds = Array.from({ length: Number(process.env['ORACLE_SEEDS'] ?? 1) }, (_, i) => i + 1);
-/** After a time-out on a busy machine, a test would keep running and disturb the next one. */
-const hangMs = 120_000;
 
 /**
  * The classes that are compared: all that the server has, except misses, and except expiry, because
@@ -150,24 +148,16 @@ for (const server of references) {
       for (const [group, all] of Object.entries({ ...oracleCases, random: later })) {
         const scripts = all.filter(isAnswered);
         if (scripts.length === 0) continue;
-        it(
-          group,
-          async () => {
-            for (const { commands } of scripts) await compare(commands);
-          },
-          hangMs,
-        );
+        it(group, async () => {
+          for (const { commands } of scripts) await compare(commands);
+        });
       }
 
       if (server === newestValkey) return;
-      it.each(seeds)(
-        '2000 random commands from seed %i',
-        async (seed) => {
-          const random = randomCommands(seed, 2000);
-          await compare(server === newestRedis ? forNewestRedis(random) : random);
-        },
-        hangMs,
-      );
+      it.each(seeds)('2000 random commands from seed %i', async (seed) => {
+        const random = randomCommands(seed, 2000);
+        await compare(server === newestRedis ? forNewestRedis(random) : random);
+      });
     },
   );
 }

@@ -63,31 +63,27 @@ class Member extends CommandRunner {
   }
 }
 
-it.each(seeds)(
-  'large values give the same replies with any budget (seed %i)',
-  async (seed) => {
-    const pick = new Choice(seed);
-    const plain = new Member(null);
-    // With the second budget, values change their form as they grow and shrink.
-    const onDisks = [new Member(0), new Member(16_000_000), new Member(0, commandCount / 3)];
-    const others = randomCommands(seed, commandCount).filter(
-      ([name = '']) => !/^select$/i.test(name),
-    );
-    const indexed = new Set<string>();
-    for (let i = 0; i < commandCount; i++) {
-      const args = pick.chance(0.7) ? largeValueCall(pick) : (others[i] ?? ['DBSIZE']);
-      const expected = await plain.step(i, args);
-      const content = i % 250 === 249 ? plain.content : null;
-      for (const [number, member] of onDisks.entries()) {
-        const isSame = (await member.step(i, args)) === expected;
-        const call = `member ${number}, command ${i}: ${args.join(' ').slice(0, 100)}`;
-        if (!isSame) throw new Error(`The reply differs: ${call}`);
-        if (content === null) continue;
-        if (member.content !== content) throw new Error(`The data differ: ${call}`);
-        for (const type of member.indexedTypes) indexed.add(`${number} ${type}`);
-      }
+it.each(seeds)('large values give the same replies with any budget (seed %i)', async (seed) => {
+  const pick = new Choice(seed);
+  const plain = new Member(null);
+  // With the second budget, values change their form as they grow and shrink.
+  const onDisks = [new Member(0), new Member(16_000_000), new Member(0, commandCount / 3)];
+  const others = randomCommands(seed, commandCount).filter(
+    ([name = '']) => !/^select$/i.test(name),
+  );
+  const indexed = new Set<string>();
+  for (let i = 0; i < commandCount; i++) {
+    const args = pick.chance(0.7) ? largeValueCall(pick) : (others[i] ?? ['DBSIZE']);
+    const expected = await plain.step(i, args);
+    const content = i % 250 === 249 ? plain.content : null;
+    for (const [number, member] of onDisks.entries()) {
+      const isSame = (await member.step(i, args)) === expected;
+      const call = `member ${number}, command ${i}: ${args.join(' ').slice(0, 100)}`;
+      if (!isSame) throw new Error(`The reply differs: ${call}`);
+      if (content === null) continue;
+      if (member.content !== content) throw new Error(`The data differ: ${call}`);
+      for (const type of member.indexedTypes) indexed.add(`${number} ${type}`);
     }
-    expect(indexed.size).toBe(3 * onDisks.length);
-  },
-  120_000,
-);
+  }
+  expect(indexed.size).toBe(3 * onDisks.length);
+});

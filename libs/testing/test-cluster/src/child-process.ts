@@ -2,6 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import type { ChildProcessByStdio, SpawnOptions } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { serverMainOf } from './kiwi-command.ts';
+import { patienceMs } from './wait-until.ts';
 
 /** The server as it was built, or that of another release. */
 export const serverProgram = process.env['E2E_SERVER'] ?? serverMainOf();
@@ -56,7 +57,7 @@ export function runProgram(
       program,
       [...args],
       {
-        timeout: options.timeoutMs ?? 20_000,
+        timeout: options.timeoutMs ?? patienceMs,
         env: { ...process.env, NODE_OPTIONS: '', ...options.env },
         cwd: options.cwd,
       },

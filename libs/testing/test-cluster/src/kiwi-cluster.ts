@@ -6,9 +6,6 @@ import { KiwiProcess, shardCountOf } from './kiwi-process.ts';
 import { memberFlags } from './members.ts';
 import { waitUntil } from './wait-until.ts';
 
-/** Long enough for a machine that is busy with other tests. */
-const launchTimeoutMs = 60_000;
-
 /** Runs the suites that were written for one shard with several. */
 export const testShards = Number(process.env['TEST_SHARDS'] ?? 1);
 /** The oracle and the crash test then go to the leader of each slot, in mode `redirect`. */
@@ -90,7 +87,7 @@ export class KiwiCluster {
   /** Starts all processes and waits until they serve. */
   async launch(): Promise<void> {
     for (const node of this.nodes) node.launch();
-    await Promise.all(this.nodes.map((node) => node.ready(launchTimeoutMs)));
+    await Promise.all(this.nodes.map((node) => node.ready()));
   }
 
   node(index: number): KiwiProcess {

@@ -24,3 +24,12 @@ it('a wait that runs out leaves out an error that has passed', async () => {
   const failure = await failureOf(() => attempts++ === 0 && refuse());
   expect(failure).toBe('Error: not within 500 ms: it is ready');
 });
+
+it('a wait looks once more after its process has stood still', async () => {
+  let isReady = false;
+  const waiting = waitUntil('it is ready', () => isReady, 500);
+  jest.setSystemTime(Date.now() + 1_000);
+  isReady = true;
+  await jest.advanceTimersByTimeAsync(100);
+  expect(await waiting).toBe(true);
+});

@@ -122,6 +122,5 @@ describe.each(Object.entries({ inMemory, onDisk }))('a state %s', (_name, given)
       const { index, term } = await recoverCluster({ ...member('c'), dryRun: true });
       expect(Math.min(index, term)).toBeGreaterThanOrEqual(boundary);
     },
-    timeoutMs,
   );
 });

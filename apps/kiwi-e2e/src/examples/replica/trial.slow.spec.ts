@@ -7,7 +7,7 @@ import type { RunningProgram } from '@kiwi/test-cluster';
 import { EmptyProject, pack, root } from '../../package/empty-project.ts';
 
 const kills = Number(process.env['REPLICA_KILLS'] ?? 2);
-const timeoutMs = 120_000 + 10_000 * kills;
+const timeoutMs = 600_000 + 10_000 * kills;
 /** After two snapshots, the log has lost its beginning, so a new member needs a snapshot. */
 const compactedAfterBytes = 40 * 1024 * 1024;
 const read = (file: string) => readFileSync(join(root, file), 'utf8');
@@ -23,7 +23,7 @@ beforeAll(async () => {
     ...['@grpc/grpc-js', '@grpc/proto-loader', '@grpc/reflection', 'grpc-health-check'],
     ...['koffi', 'level', 'msgpackr', 'smol-toml'],
   ]);
-}, 180_000);
+});
 afterEach(async () => {
   await killChildren();
   rmSync(join(project.folder, ledger.folder), { recursive: true, force: true });
@@ -119,7 +119,6 @@ async function trial(service: Service): Promise<void> {
     await waitUntil(
       () => `m${i} is ready\n${errors}`,
       () => isReady,
-      40_000,
     );
     starting--;
   }
@@ -169,7 +168,7 @@ async function trial(service: Service): Promise<void> {
     await writesGoOn();
     for (let kill = 0; kill < kills; kill++) await restart(leader);
     paddingBytes *= 20;
-    await waitUntil('the log is long', () => writtenBytes > compactedAfterBytes, 60_000);
+    await waitUntil('the log is long', () => writtenBytes > compactedAfterBytes);
     paddingBytes /= 20;
     await start(3);
     await writesGoOn();

@@ -16,8 +16,6 @@ export interface Setup {
 /** The cache is left out, because it needs a small `maxmemory`. */
 const sitePatterns = Object.keys(patterns).filter((name) => name !== 'cache');
 
-const waitMs = 120_000;
-
 /** A cluster with a backup, as its operator and its applications see it. */
 export class Site {
   readonly cluster: KiwiCluster;
@@ -53,7 +51,7 @@ export class Site {
 
   async start(nodes: readonly KiwiProcess[], ...flags: string[]): Promise<void> {
     for (const node of nodes) node.launch([...this.#flags, ...flags]);
-    await Promise.all(nodes.map((node) => node.ready(waitMs)));
+    await Promise.all(nodes.map((node) => node.ready()));
   }
 
   /** A client that loses its connection repeats its commands, so the node must keep running. */
@@ -63,6 +61,6 @@ export class Site {
 
   async untilHealthy(): Promise<void> {
     const doctor = () => operate(this.cluster.node(0), 'doctor');
-    await waitUntil('doctor finds no problem', doctor, waitMs);
+    await waitUntil('doctor finds no problem', doctor);
   }
 }

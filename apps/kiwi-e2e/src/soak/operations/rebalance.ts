@@ -5,8 +5,6 @@ import { expectNone } from '../stage/stage.ts';
 import type { Stage } from '../stage/stage.ts';
 import type { Operation } from './operation.ts';
 
-const patienceMs = 120_000;
-
 /** Adds machines and removes them again. Faults spare the machines 1 and 4. */
 export const rebalance: Operation = {
   defaults: { shards: [4] },
@@ -29,13 +27,12 @@ export const rebalance: Operation = {
     const first = cluster.node(0);
     const added = nemesis.machines.slice(3);
     // A machine is not ready before it is added, or after it is removed.
-    nemesis.ready = (machine) =>
-      waitUntil('the machine listens', () => machine.status(), patienceMs);
+    nemesis.ready = (machine) => waitUntil('the machine listens', () => machine.status());
     for (const machine of added) {
       nemesis.launch(machine);
       await nemesis.ready(machine);
       print(await operate(first, 'add', `127.0.0.1:${machine.port}`));
-      await machine.ready(patienceMs);
+      await machine.ready();
     }
     await rounds.begin();
     await moveShards(stage, rounds);
@@ -61,14 +58,10 @@ async function moveShards({ cluster, print }: Stage, rounds: Rounds): Promise<vo
   let isOver = false;
   const strike = async () => {
     // A fixed delay could outlast a quick rebalance.
-    await waitUntil(
-      'a shard begins to move',
-      async () => (await placement()) !== before,
-      patienceMs,
-    );
+    await waitUntil('a shard begins to move', async () => (await placement()) !== before);
     do {
       await rounds.fault({ counts: async () => !isOver });
-      await waitUntil('all members are healthy', isHealthy, patienceMs);
+      await waitUntil('all members are healthy', isHealthy);
       await sleep(1_500);
     } while (!isOver);
   };

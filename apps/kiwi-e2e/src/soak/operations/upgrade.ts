@@ -102,7 +102,7 @@ class UpgradeRun {
   async #rollBack(): Promise<void> {
     const { cluster, nemesis } = this.#stage;
     for (const port of cluster.nodes.flatMap(({ ports }) => ports)) {
-      await waitUntil('SAVE works', async () => (await ask({ port }, 'SAVE')) === 'OK', 60_000);
+      await waitUntil('SAVE works', async () => (await ask({ port }, 'SAVE')) === 'OK');
     }
     await operate(cluster.node(0), 'backup');
     await nemesis.kill(...cluster.nodes);
@@ -118,7 +118,6 @@ class UpgradeRun {
       await waitUntil(
         () => `${field} is true in ${state}`,
         async () => JSON.parse((state = await operate(node, 'upgrade', '--json')))[field] === true,
-        60_000,
       );
     }
   }

@@ -7,5 +7,4 @@ needs(it, 'langgraph-python')(
   async () => {
     await soak(['--preset=agent', '--rounds=1', '--seed=1']);
   },
-  600_000,
 );

@@ -5,4 +5,4 @@ it('a queue and search keep their promises through a pause and a partition of tw
   const args =
     '--workloads=queues,search --queues=plain --faults=pause,partition --rounds=2 --shards=2 --seed=1';
   expect(await soak(args.split(' '))).toMatchObject({ pause: 1, partition: 1 });
-}, 600_000);
+});

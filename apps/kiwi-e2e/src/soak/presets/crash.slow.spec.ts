@@ -10,4 +10,4 @@ it('rounds of crashes lose no acknowledged write, and leave all nodes with the s
   const counts = await soak(['--preset=crash', `--rounds=${rounds}`, `--seed=${seed}`]);
   expect(counts['crash']).toBe(rounds);
   expect(counts['checkpoint_saved']).toBeGreaterThan(0);
-}, 600_000);
+});

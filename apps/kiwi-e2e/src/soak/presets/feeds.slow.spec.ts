@@ -17,6 +17,5 @@ for (const shards of inSoak([1, 2], [2])) {
       ]);
       expect(counts['reconnections']).toBeGreaterThanOrEqual(3);
     },
-    300_000,
   );
 }

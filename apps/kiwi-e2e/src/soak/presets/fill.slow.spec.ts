@@ -9,7 +9,7 @@ describe('the fill test', () => {
     const args = ['--preset=fill', '--runs=1', '--seed=3'];
     expect(await soak(args, (line) => story.push(line))).toMatchObject({ starts: 6 });
     expect(story.at(-1)).toContain('limit=refuses');
-  }, 300_000);
+  });
 
   it('notices nodes with different data', async () => {
     const start = () => KiwiCluster.start(1, ['--enable-debug-command=yes']);
@@ -21,5 +21,5 @@ describe('the fill test', () => {
     } finally {
       await Promise.all(clusters.map((cluster) => cluster.destroy()));
     }
-  }, 120_000);
+  });
 });

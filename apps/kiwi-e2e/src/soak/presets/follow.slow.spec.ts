@@ -7,5 +7,4 @@ needs(it, 'redis-server-7.2')(
   async () => {
     await soak(['--preset=follow', '--rounds=1', '--writes-per-second=1000', '--seed=5']);
   },
-  180_000,
 );

@@ -10,4 +10,4 @@ it('a node that leaks for each connection fails with the measures that have grow
   if (kept !== undefined) await rm(kept, { recursive: true });
   const measures = String(error).match(/\w+(?= of node 1 has grown)/g);
   expect(measures?.toSorted() ?? error).toEqual(['descriptors', 'heap']);
-}, 300_000);
+});

@@ -13,5 +13,4 @@ needs(
   async () => {
     await soak(['--preset=queues', '--rounds=1', '--seed=1']);
   },
-  600_000,
 );

@@ -8,4 +8,4 @@ it('shards move under load while machines are killed, and clients elsewhere see 
   expect(kills).toBeGreaterThanOrEqual(2);
   // Each of five writers may lose one at each kill, and at each of the two moves on both machines.
   expect(lostWatches).toBeLessThanOrEqual(5 * (kills + 4));
-}, 400_000);
+});

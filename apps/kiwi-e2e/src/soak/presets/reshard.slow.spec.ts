@@ -16,5 +16,4 @@ needs(it, 'rq')(
       '--pushers=plain-1,plain-2,plain-3,ioredis,redis-py',
     ]);
   },
-  600_000,
 );

@@ -43,40 +43,36 @@ describe('the memory of an index', () => {
   // Compiled code may hold the indexes of one case into the next, and would free them there.
   const kept: SearchIndex[] = [];
 
-  it.each(shapes)(
-    'with %s is as it says, off the heap, and returns',
-    (_, schema, count, make) => {
-      const { definition } = new SampleIndex(schema);
-      const dice = new Dice(1);
-      const write = (index: SearchIndex, i: number, isDeleted = false) => {
-        const content = isDeleted ? null : finish(readDocument(definition, hashOf(make(i, dice))));
-        finish(index.update(`document:${i}`, content));
-        if (index.needsCompaction) finish(index.compact());
-      };
-      // What V8 learns about the code takes heap too.
-      const warm = new SearchIndex(definition, 1);
-      for (let i = 0; i < count / 5; i++) write(warm, i % (count / 10));
-      for (let i = 0; i < count / 10; i++) write(warm, i, true);
-      const before = memoryInUse();
-      const index = new SearchIndex(definition, 1);
-      kept.push(warm, index);
-      const expectTruth = () => {
-        const now = memoryInUse();
-        const buffers = now.buffers - before.buffers;
-        // V8 drops what earlier specs have left meanwhile, so the heap can seem to shrink.
-        const heap = Math.max(0, now.heap - before.heap);
-        expect(index.bytes).toBeGreaterThan(0.98 * (buffers + heap) - 500_000);
-        expect(index.bytes).toBeLessThan(1.1 * buffers + 200_000);
-        expect(heap).toBeLessThan(0.1 * buffers + 500_000);
-        return index.bytes;
-      };
-      for (let i = 0; i < count; i++) write(index, i);
-      const full = expectTruth();
-      for (let i = 0; i < count; i++) if (i % 4 !== 0) write(index, i, true);
-      expect(expectTruth()).toBeLessThan(0.75 * full);
-      for (let i = 0; i < count; i += 4) write(index, i, true);
-      expect(expectTruth()).toBeLessThan(1_500_000);
-    },
-    60_000,
-  );
+  it.each(shapes)('with %s is as it says, off the heap, and returns', (_, schema, count, make) => {
+    const { definition } = new SampleIndex(schema);
+    const dice = new Dice(1);
+    const write = (index: SearchIndex, i: number, isDeleted = false) => {
+      const content = isDeleted ? null : finish(readDocument(definition, hashOf(make(i, dice))));
+      finish(index.update(`document:${i}`, content));
+      if (index.needsCompaction) finish(index.compact());
+    };
+    // What V8 learns about the code takes heap too.
+    const warm = new SearchIndex(definition, 1);
+    for (let i = 0; i < count / 5; i++) write(warm, i % (count / 10));
+    for (let i = 0; i < count / 10; i++) write(warm, i, true);
+    const before = memoryInUse();
+    const index = new SearchIndex(definition, 1);
+    kept.push(warm, index);
+    const expectTruth = () => {
+      const now = memoryInUse();
+      const buffers = now.buffers - before.buffers;
+      // V8 drops what earlier specs have left meanwhile, so the heap can seem to shrink.
+      const heap = Math.max(0, now.heap - before.heap);
+      expect(index.bytes).toBeGreaterThan(0.98 * (buffers + heap) - 500_000);
+      expect(index.bytes).toBeLessThan(1.1 * buffers + 200_000);
+      expect(heap).toBeLessThan(0.1 * buffers + 500_000);
+      return index.bytes;
+    };
+    for (let i = 0; i < count; i++) write(index, i);
+    const full = expectTruth();
+    for (let i = 0; i < count; i++) if (i % 4 !== 0) write(index, i, true);
+    expect(expectTruth()).toBeLessThan(0.75 * full);
+    for (let i = 0; i < count; i += 4) write(index, i, true);
+    expect(expectTruth()).toBeLessThan(1_500_000);
+  });
 });

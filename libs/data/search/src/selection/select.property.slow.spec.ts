@@ -9,7 +9,7 @@ describe('a selection amid writes, pins and compactions', () => {
       const size = { keys: inSoak(6000, 2500), shards: 1, queries: inSoak(40, 16) };
       expect(checkRandomHistory(seed, size)).toBeGreaterThan(0.3);
     }
-  }, 600_000);
+  });
 
   it('equals the naive scan in many small histories', async () => {
     const seeds = await fc.sample(fc.integer(), { numRuns: inSoak(100, 6) });
@@ -17,5 +17,5 @@ describe('a selection amid writes, pins and compactions', () => {
       const size = { keys: 10 + 30 * (i % 3), shards: 1 + (i % 4), queries: 500 };
       expect(checkRandomHistory(seed, size)).toBeGreaterThan(0.3);
     }
-  }, 600_000);
+  });
 });

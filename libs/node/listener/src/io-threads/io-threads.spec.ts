@@ -66,7 +66,7 @@ it('gives each client its own bytes, while descriptors are closed and reused', a
     const results = await Promise.all([...lengths, ...lengths, ...lengths].map(visit));
     expect(results).not.toContain(false);
   }
-}, 60_000);
+});
 
 it('holds back a client that is not read, and counts the output of one that does not read', async () => {
   const [flooding, unread] = await pair();
@@ -84,7 +84,7 @@ it('holds back a client that is not read, and counts the output of one that does
   waiting.end();
   const all = await Promise.all([buffer(unread), buffer(stalled)]);
   expect(all.map(({ length }) => length)).toEqual([bytes.length, bytes.length]);
-}, 60_000);
+});
 
 it('reports before the end of a poll that a client has left', async () => {
   const [far, near] = await pair();

@@ -93,7 +93,7 @@ it('names each file that was changed, truncated or swapped', async () => {
     }
     await plain.write(path, stored);
   }
-}, 30_000);
+});
 
 it('writes nothing to an encrypted target without a key, or to a plain one with a key', async () => {
   await backupTo(await encrypted(oldKey)).now();

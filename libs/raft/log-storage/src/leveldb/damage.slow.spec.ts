@@ -187,22 +187,22 @@ describe('A damaged file', () => {
   it('of a closed log is detected, whichever bit has changed', async () => {
     const damages = await flips(closed, everyBytes);
     expect(await silentChanges(closed, damages, isWhole)).toEqual([]);
-  }, 60_000);
+  });
 
   it('of a closed log is detected when it is missing or truncated', async () => {
     expect(await silentChanges(closed, await cuts(closed), isWhole)).toEqual([]);
-  }, 60_000);
+  });
 
   it('of a log whose process was killed is detected, except in the last write', async () => {
     const damages = await flips(killed, everyBytes);
     const isAllowed = (content: Content) => isWhole(content) || lacksTheLastWrite(content);
     expect(await silentChanges(killed, damages, isAllowed)).toEqual([]);
-  }, 60_000);
+  });
 
   it('of a log whose process was killed never hides entries that were committed when it started', async () => {
     const isAllowed = (content: Content) => isWhole(content) || hasWhatWasNoted(content);
     expect(await silentChanges(killed, await cuts(killed), isAllowed)).toEqual([]);
-  }, 60_000);
+  });
 
   it('is named', async () => {
     const copy = await mkdtemp(join(parent, 'copy-'));

@@ -259,7 +259,7 @@ describe('Compaction', () => {
     await again.open();
     await again.close();
     expect(await bytesOnDisk()).toBeLessThan(3_000_000);
-  }, 20_000);
+  });
 
   it('frees at the next start the space of entries that were only deleted', async () => {
     const tuning = { writeBufferBytes: 1_000_000 };
@@ -275,7 +275,7 @@ describe('Compaction', () => {
     expect(await storage.open()).toMatchObject({ firstIndex: 96, lastIndex: 100 });
     await storage.close();
     expect(await bytesOnDisk()).toBeLessThan(2_000_000);
-  }, 20_000);
+  });
 
   it('is resumed when a crash left entries before the compaction point', async () => {
     const storage = newStorage();
@@ -316,7 +316,7 @@ describe('Compaction', () => {
     await again.open();
     await again.close();
     expect(await bytesOnDisk()).toBeLessThan(3_000_000);
-  }, 20_000);
+  });
 
   it.each([400, 1000, 5000])(
     'leaves either the old log or the snapshot at %s complete when the process dies meanwhile',

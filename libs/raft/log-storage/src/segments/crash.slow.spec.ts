@@ -153,7 +153,7 @@ describe('A log in segments', () => {
       }),
       { numRuns: Number(process.env['RUNS'] ?? inSoak(25, 10)) },
     );
-  }, 120_000);
+  });
 
   it('opens again after any operation that failed, with every acknowledged write on the disk', async () => {
     await fc.assert(
@@ -186,7 +186,7 @@ describe('A log in segments', () => {
       }),
       { numRuns: Number(process.env['RUNS'] ?? inSoak(25, 10)) },
     );
-  }, 120_000);
+  });
 
   // Found by the server's own crash test: a used-up segment was overwritten while it still had its
   // old name on the disk.
@@ -222,6 +222,5 @@ describe('A log in segments', () => {
         await again.close();
       }
     },
-    60_000,
   );
 });

@@ -113,7 +113,7 @@ describe('A log in segments that was closed', () => {
       }
     }
     expect(codes).toEqual(new Set([null, 'KIWI_LOG_CORRUPT']));
-  }, 60_000);
+  });
 
   it('is rejected when a file is missing or truncated', async () => {
     const used = [...files.keys()].sort().slice(0, -1);
@@ -181,7 +181,7 @@ describe('A log in segments whose process was killed', () => {
       if (lastIndex === 29) lost.push(at);
     }
     expect(lost.length).toBeGreaterThan(0);
-  }, 60_000);
+  });
 });
 
 describe('A folder of segments', () => {

@@ -111,7 +111,7 @@ describe('Reading a log in segments from the disk', () => {
       }),
       { numRuns: 40 },
     );
-  }, 60_000);
+  });
 });
 
 describe('A log in segments that is opened', () => {

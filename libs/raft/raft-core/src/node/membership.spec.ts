@@ -103,7 +103,7 @@ describe('a cluster that grows and shrinks under load', () => {
       expect(new Set(applied).size).toBe(applied.length);
       expect(applied.filter((text) => load.acknowledged.includes(text))).toEqual(load.acknowledged);
     }
-  }, 60_000);
+  });
 
   it('replaces all its nodes in one joint change', async () => {
     const c = await startCluster(3);
@@ -236,7 +236,7 @@ describe('a leader that dies during a joint change', () => {
       await c.stop();
     }
     expect(ends).toEqual(new Set(['a,b,c', 'a,b,c,d,e']));
-  }, 60_000);
+  });
 });
 
 describe('a restarted node', () => {

@@ -142,5 +142,5 @@ for (const [size, runs] of [
       fc.property(actions, fc.boolean(), (list, snapshots) => check(size, list, snapshots)),
       { numRuns: runs, seed: 20261122 },
     );
-  }, 60_000);
+  });
 }

@@ -45,5 +45,5 @@ describe('a peer whose event loop is blocked by a computation', () => {
     stranger.close();
     expect(refusal).toMatchObject({ code: status.UNAUTHENTICATED });
     expect(node.handler.busy).toHaveLength(allSigns);
-  }, 60_000);
+  });
 });

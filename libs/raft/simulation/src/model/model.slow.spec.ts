@@ -3,21 +3,15 @@ import { needs } from '@kiwi/test-needs';
 import { mutantSearches, smallSearches } from './searches.ts';
 import { search } from './spin.ts';
 
-const timeoutMs = 300_000;
-
 const describeWithSpin = needs(describe, 'spin', 'gcc');
 
 describeWithSpin('The model', () => {
   for (const one of [...smallSearches, ...mutantSearches]) {
     const finding = one.expected === null ? 'no violation' : `a violation of ${one.expected}`;
-    it(
-      `has ${finding} in the search ${one.name}`,
-      async () => {
-        const { violated, trace } = await search(one);
-        expect({ violated, trace }).toMatchObject({ violated: one.expected });
-      },
-      timeoutMs,
-    );
+    it(`has ${finding} in the search ${one.name}`, async () => {
+      const { violated, trace } = await search(one);
+      expect({ violated, trace }).toMatchObject({ violated: one.expected });
+    });
   }
 
   it.each([{ depthMax: 10 }, { memoryMegabytesMax: 1 }])(
@@ -29,6 +23,5 @@ describeWithSpin('The model', () => {
         'incomplete',
       );
     },
-    timeoutMs,
   );
 });

@@ -215,5 +215,5 @@ describe('waiting commands', () => {
       Array.from({ length: total }, (_, i) => i),
     );
     await expectSameState();
-  }, 60_000);
+  });
 });

@@ -100,7 +100,7 @@ describe('transactions', () => {
     const [node] = followers as [MemoryNode];
     expect(await cluster.client(node).run('GET', 'n')).toBe('$2\r\n20\r\n');
     await expectSameState();
-  }, 60_000);
+  });
 
   it('release their watched keys on all nodes', async () => {
     cluster = await MemoryCluster.start(3);

@@ -126,7 +126,7 @@ describe('a session', () => {
     const replies = await client.pipeline(Array.from({ length: 100_000 }, () => ['INCR', 'n']));
     expect(replies.length).toBe(100_000);
     expect(plainReply(replies[99_999] as (typeof replies)[0])).toBe(100_000);
-  }, 30_000);
+  });
 
   it('still answers a client that has ended its side', async () => {
     await start();

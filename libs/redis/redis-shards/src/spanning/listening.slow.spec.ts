@@ -31,13 +31,13 @@ it('SUBSCRIBE waits for a shard that stalls for seconds, and stays connected', a
   expect(plainReply(await writer.command('PUBLISH', 'news', 'text'))).toBe(1);
   expect(plainReply(await listener.receive())).toEqual(['message', 'news', 'text']);
   expect(disconnections()).toBe(0);
-}, 30_000);
+});
 
 it('a subscriber is disconnected if a shard does not answer within a request', async () => {
   listener.send('SUBSCRIBE', 'news');
   await listener.closed;
   expect(disconnections()).toBe(1);
-}, 30_000);
+});
 
 it('messages that wait for the confirmation count against the output limit', async () => {
   shards.requestTimeoutMs = 60_000;
@@ -55,4 +55,4 @@ it('messages that wait for the confirmation count against the output limit', asy
   await publisher.close();
   // The limit has closed it, not the end of the wait.
   expect(disconnections()).toBe(0);
-}, 30_000);
+});

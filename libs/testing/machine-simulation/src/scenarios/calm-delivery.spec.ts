@@ -8,6 +8,5 @@ describe('a cluster without faults', () => {
     async (shards) => {
       await expect(runScenario({ shards }, checkCalmDelivery)).resolves.toBeUndefined();
     },
-    120_000,
   );
 });

@@ -7,11 +7,7 @@ describe.each([1, 2])('with %i shards, a new subscriber gets only new messages',
     ['restarted', restartedNode],
     ['rebuilt', rebuiltNode],
     ['returning', returningNode],
-  ])(
-    'at a %s node',
-    async (_, scenario) => {
-      expect(await violationOf({ ...scenario, shards })).toBeNull();
-    },
-    120_000,
-  );
+  ])('at a %s node', async (_, scenario) => {
+    expect(await violationOf({ ...scenario, shards })).toBeNull();
+  });
 });

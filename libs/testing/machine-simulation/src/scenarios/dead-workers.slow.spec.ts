@@ -76,24 +76,20 @@ const jobsOf = (pops: readonly Call[]) =>
 describe.each(Object.keys(places))('workers that wait at a %s', (name) => {
   const place = places[name] as Place;
 
-  it.each(Object.keys(faults))(
-    'take no job while it is %s',
-    async (fault) => {
-      await runScenario(place, async (stage) => {
-        const { process, pops, producer } = await workersAt(stage, place, 3);
-        const end = faults[fault]?.(stage, process);
-        const lengths = [];
-        for (const job of jobs) lengths.push(await producer.demand(['LPUSH', queue, job]));
-        expect(lengths).toEqual([1, 2, 3, 4, 5]);
-        const taken = [];
-        while (taken.length < jobs.length) taken.push(await producer.send(['BRPOP', queue, '5']));
-        expect(jobsOf(taken)).toEqual(jobs);
-        end?.();
-        expect(jobsOf(await Promise.all(pops))).toEqual([]);
-      });
-    },
-    120_000,
-  );
+  it.each(Object.keys(faults))('take no job while it is %s', async (fault) => {
+    await runScenario(place, async (stage) => {
+      const { process, pops, producer } = await workersAt(stage, place, 3);
+      const end = faults[fault]?.(stage, process);
+      const lengths = [];
+      for (const job of jobs) lengths.push(await producer.demand(['LPUSH', queue, job]));
+      expect(lengths).toEqual([1, 2, 3, 4, 5]);
+      const taken = [];
+      while (taken.length < jobs.length) taken.push(await producer.send(['BRPOP', queue, '5']));
+      expect(jobsOf(taken)).toEqual(jobs);
+      end?.();
+      expect(jobsOf(await Promise.all(pops))).toEqual([]);
+    });
+  });
 });
 
 describe('a job whose reply does not reach a living node', () => {
@@ -115,7 +111,7 @@ describe('a job whose reply does not reach a living node', () => {
       heal();
       expect(await producer.demand(['BRPOP', queue, '30'])).toEqual([queue, 'job']);
     });
-  }, 120_000);
+  });
 
   it.each(['follower', 'forwarder'])(
     'returns to its queue after a %s was cut off',
@@ -144,6 +140,5 @@ describe('a job whose reply does not reach a living node', () => {
         expect(await producer.demand(['BRPOP', queue, '30'])).toEqual([queue, 'job']);
       });
     },
-    120_000,
   );
 });

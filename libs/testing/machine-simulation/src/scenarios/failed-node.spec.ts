@@ -27,5 +27,5 @@ describe('a node that cannot apply an entry', () => {
     });
     const stoppingMs = Number(times.get('node_stopped')) - Number(times.get('node_failed'));
     expect(stoppingMs).toBeLessThan(1_000);
-  }, 120_000);
+  });
 });

@@ -57,7 +57,7 @@ it('each read waits for a write that another member has acknowledged, or is node
     return names;
   });
   expect(stale).toEqual([]);
-}, 120_000);
+});
 
 it('a grant is in force at the leader as soon as a follower has acknowledged it', async () => {
   await runScenario({}, async (stage) => {
@@ -69,4 +69,4 @@ it('a grant is in force at the leader as soon as a follower has acknowledged it'
     await expectReply(admin, 'ACL SETUSER u +get ~*', 'OK');
     expect(replyOf(await user.send(['GET', 'k']))).toBeNull();
   });
-}, 60_000);
+});

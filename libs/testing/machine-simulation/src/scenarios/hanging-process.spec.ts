@@ -40,7 +40,7 @@ describe('a supervisor', () => {
       expect((await viewOf(1)?.metrics())?.text).toMatch(/^kiwi_shard_process_hangs_total\S* 1$/m);
     });
     expect(reasons).toEqual(['stopped']);
-  }, 120_000);
+  });
 
   it('does so again and again', async () => {
     let count = 0;
@@ -53,7 +53,7 @@ describe('a supervisor', () => {
       }
     });
     expect(reasons).toEqual(['stopped', 'stopped', 'stopped']);
-  }, 120_000);
+  });
 
   it('waits two minutes for a process that computes, and twice as long for the next', async () => {
     const reasons = await kills(async ({ scheduler, processOf }) => {
@@ -68,7 +68,7 @@ describe('a supervisor', () => {
       }
     });
     expect(reasons).toEqual(['endless', 'endless']);
-  }, 120_000);
+  });
 
   it('kills nobody after a pause of its machine, even if it wakes up first', async () => {
     const reasons = await kills(async ({ scheduler, machine, processOf }) => {
@@ -80,7 +80,7 @@ describe('a supervisor', () => {
       await scheduler.sleep(20_000);
     });
     expect(reasons).toEqual([]);
-  }, 120_000);
+  });
 
   it('stops although a process hangs', async () => {
     const reasons = await kills(async ({ machine, processOf }) => {
@@ -88,5 +88,5 @@ describe('a supervisor', () => {
       await machine.stop();
     });
     expect(reasons).toEqual(['stopped']);
-  }, 120_000);
+  });
 });

@@ -23,13 +23,9 @@ describe('an idle member', () => {
   it.each([
     { shards: 1, limit: 30 },
     { shards: 2, limit: 45 },
-  ])(
-    'wakes up at most $limit times a second with $shards shards',
-    async ({ shards, limit }) => {
-      const counts = await wakeUpsPerSecond(shards);
-      expect(Math.max(...counts)).toBeGreaterThanOrEqual(10);
-      expect(Math.max(...counts)).toBeLessThanOrEqual(limit);
-    },
-    120_000,
-  );
+  ])('wakes up at most $limit times a second with $shards shards', async ({ shards, limit }) => {
+    const counts = await wakeUpsPerSecond(shards);
+    expect(Math.max(...counts)).toBeGreaterThanOrEqual(10);
+    expect(Math.max(...counts)).toBeLessThanOrEqual(limit);
+  });
 });

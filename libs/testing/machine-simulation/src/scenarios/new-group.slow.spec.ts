@@ -24,4 +24,4 @@ it('a subscriber stays connected to a process whose new group has no leader yet'
     return subscriber.connection !== null;
   });
   expect(isOpen).toBe(true);
-}, 120_000);
+});

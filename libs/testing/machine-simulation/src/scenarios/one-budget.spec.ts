@@ -25,5 +25,5 @@ describe('a cluster in which only a follower has a budget', () => {
         }
       }
     });
-  }, 120_000);
+  });
 });

@@ -6,7 +6,6 @@ import { untilServing } from '../stage/waiting.ts';
 import { runScenario } from './run-scenario.ts';
 
 const setting = 'cluster-pinned-databases';
-const timeoutMs = 120_000;
 
 /** With two shards, each of them has the slot of one of these keys. */
 const keys = ['a', 'b'];
@@ -69,30 +68,19 @@ describe.each([
     expect(keysByShard(stage)).toEqual(placed);
   }
 
-  it(
-    'does not decide the founding',
-    () =>
-      runScenario({ ...options, startsMachines: true }, (stage) =>
-        failsUntilCorrected(stage, stage.cluster.machines[0] as Machine),
-      ),
-    timeoutMs,
-  );
+  it('does not decide the founding', () =>
+    runScenario({ ...options, startsMachines: true }, (stage) =>
+      failsUntilCorrected(stage, stage.cluster.machines[0] as Machine),
+    ));
 
-  it(
-    'cannot join',
-    () => runScenario(options, (stage) => failsUntilCorrected(stage, stage.cluster.add())),
-    timeoutMs,
-  );
+  it('cannot join', () =>
+    runScenario(options, (stage) => failsUntilCorrected(stage, stage.cluster.add())));
 
-  it(
-    'does not start on the data of that cluster',
-    () =>
-      runScenario(options, async (stage) => {
-        const machine = stage.cluster.machines[0] as Machine;
-        await stage.scheduler.sleep(1_000);
-        await machine.stop();
-        await failsUntilCorrected(stage, machine);
-      }),
-    timeoutMs,
-  );
+  it('does not start on the data of that cluster', () =>
+    runScenario(options, async (stage) => {
+      const machine = stage.cluster.machines[0] as Machine;
+      await stage.scheduler.sleep(1_000);
+      await machine.stop();
+      await failsUntilCorrected(stage, machine);
+    }));
 });

@@ -8,7 +8,6 @@ import { reshard, setProcesses } from './resharding-cast.ts';
 import { runScenario } from './run-scenario.ts';
 
 const setting = 'cluster-pinned-databases';
-const timeoutMs = 120_000;
 
 /** With two shards, `a` is in shard 1 and `b` in shard 0. */
 const setBoth = ['SET a 1', 'SET b 2'];
@@ -84,7 +83,6 @@ describe('a cluster with two shards', () => {
       await run(stage, first, 1, ...setBoth);
       expect(await sizesOf(stage, 1)).toEqual([1, 1]);
     }),
-    timeoutMs,
   );
 
   it(
@@ -103,7 +101,6 @@ describe('a cluster with two shards', () => {
       }
       expect(outcomes.size).toBe(2);
     }),
-    timeoutMs,
   );
 
   it(
@@ -131,45 +128,40 @@ describe('a cluster with two shards', () => {
       expect(await sizesOf(stage, 1)).toEqual([2, 0]);
       expect(await sizesOf(stage, 2)).toEqual([1, 1]);
     }),
-    timeoutMs,
   );
 });
 
-it(
-  'a cluster without shards counts what mixes slots, and keeps what it has pinned when it grows',
-  () =>
-    runScenario({ settings: { [setting]: '1' } }, async (stage) => {
-      const [first, second, third] = machinesOf(stage);
-      const report = () =>
-        first.processes.find(({ shard }) => shard === 0)?.server?.components.pinning.mixedCalls();
-      await stage.scheduler.sleep(1_000);
-      for (const db of [1, 2, 3, 4]) await run(stage, second.address, db, ...setBoth, 'COPY a b');
-      await run(stage, third.address, 4, 'COPY a b');
-      expect(await ask(stage, 'pin', 2)).toBe('{"pinned_databases":[1,2]}');
-      expect(await ask(stage, 'unpin', 1)).toContain('would pin database 1 again');
-      const calls = [4, 3].map((database) => ({
-        database,
-        command: 'copy',
-        refused: database - 2,
-      }));
-      expect(await report()).toMatchObject({ calls, unanswered: [], obstacles: [] });
-      await third.stop();
-      await stage.scheduler.sleep(3_000);
-      expect(await report()).toMatchObject({ unanswered: ['node 3'] });
-      third.start();
-      await untilServing(stage);
-      for (const machine of stage.cluster.machines) machine.settings[setting] = '3';
-      await setProcesses(stage, 2);
-      await untilAllPin(stage, '1,2,3');
-      expect(await report()).toMatchObject({ calls: calls.slice(0, 1), unanswered: [] });
-      await run(stage, first.addresses[1] as string, 5, 'MGET a b');
-      expect((await report())?.calls[1]).toMatchObject({ database: 5, divided: 1 });
-      await reshard(stage, 2);
-      await untilAllPin(stage, '1,2,3');
-      await stage.scheduler.sleep(1_000);
-      const sizes = await Promise.all([1, 2, 3, 4].map((db) => sizesOf(stage, db)));
-      expect(sizes.map(([, ofSecondShard]) => ofSecondShard)).toEqual([0, 0, 0, 1]);
-      expect(await run(stage, third.addresses[1] as string, 3, 'RENAME a b')).toBe('OK');
-    }),
-  timeoutMs,
-);
+it('a cluster without shards counts what mixes slots, and keeps what it has pinned when it grows', () =>
+  runScenario({ settings: { [setting]: '1' } }, async (stage) => {
+    const [first, second, third] = machinesOf(stage);
+    const report = () =>
+      first.processes.find(({ shard }) => shard === 0)?.server?.components.pinning.mixedCalls();
+    await stage.scheduler.sleep(1_000);
+    for (const db of [1, 2, 3, 4]) await run(stage, second.address, db, ...setBoth, 'COPY a b');
+    await run(stage, third.address, 4, 'COPY a b');
+    expect(await ask(stage, 'pin', 2)).toBe('{"pinned_databases":[1,2]}');
+    expect(await ask(stage, 'unpin', 1)).toContain('would pin database 1 again');
+    const calls = [4, 3].map((database) => ({
+      database,
+      command: 'copy',
+      refused: database - 2,
+    }));
+    expect(await report()).toMatchObject({ calls, unanswered: [], obstacles: [] });
+    await third.stop();
+    await stage.scheduler.sleep(3_000);
+    expect(await report()).toMatchObject({ unanswered: ['node 3'] });
+    third.start();
+    await untilServing(stage);
+    for (const machine of stage.cluster.machines) machine.settings[setting] = '3';
+    await setProcesses(stage, 2);
+    await untilAllPin(stage, '1,2,3');
+    expect(await report()).toMatchObject({ calls: calls.slice(0, 1), unanswered: [] });
+    await run(stage, first.addresses[1] as string, 5, 'MGET a b');
+    expect((await report())?.calls[1]).toMatchObject({ database: 5, divided: 1 });
+    await reshard(stage, 2);
+    await untilAllPin(stage, '1,2,3');
+    await stage.scheduler.sleep(1_000);
+    const sizes = await Promise.all([1, 2, 3, 4].map((db) => sizesOf(stage, db)));
+    expect(sizes.map(([, ofSecondShard]) => ofSecondShard)).toEqual([0, 0, 0, 1]);
+    expect(await run(stage, third.addresses[1] as string, 3, 'RENAME a b')).toBe('OK');
+  }));

@@ -34,6 +34,5 @@ describe('a member that is rebuilt from its peers', () => {
       expect(counts).toEqual([6, 6]);
       expect(events.filter((event) => event === 'incarnation_superseded')).toHaveLength(1);
     },
-    120_000,
   );
 });

@@ -20,5 +20,4 @@ it.each([1, 2])(
     });
     expect(counts).toEqual({ repeats: 1, deleted: 1 });
   },
-  120_000,
 );

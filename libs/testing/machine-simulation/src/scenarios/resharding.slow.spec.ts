@@ -30,7 +30,7 @@ function withTwoShards(name: string, play: (stage: Stage) => Promise<void>): voi
     await stage.scheduler.sleep(2_000);
     await play(stage);
   };
-  it(name, () => runScenario({ machines: 1, shards: 2 }, settled), 120_000);
+  it(name, () => runScenario({ machines: 1, shards: 2 }, settled));
 }
 
 withTwoShards('a script that needs two slots in one shard prevents a change', async (stage) => {

@@ -7,11 +7,7 @@ describe('an expiry listener as in Redisson', () => {
     { machines: 1, shards: 1 },
     { machines: 3, shards: 1 },
     { machines: 4, shards: 2 },
-  ])(
-    'gets every event from $machines machines with $shards shards',
-    async (layout) => {
-      expect(await violationOf({ ...expiryListener, ...layout })).toBeNull();
-    },
-    120_000,
-  );
+  ])('gets every event from $machines machines with $shards shards', async (layout) => {
+    expect(await violationOf({ ...expiryListener, ...layout })).toBeNull();
+  });
 });

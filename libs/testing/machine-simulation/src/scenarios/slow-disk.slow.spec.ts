@@ -31,7 +31,7 @@ describe('a member with a slow disk', () => {
       const metrics = await before?.server?.components.adminView.metrics();
       expect(metrics?.text).toMatch(/^kiwi_disk_slow 1$/m);
     });
-  }, 120_000);
+  });
 
   it('leads no shard until its disk has recovered, which it notices without writes', async () => {
     await runScenario({ shards: 3 }, async (stage) => {
@@ -50,7 +50,7 @@ describe('a member with a slow disk', () => {
       await scheduler.sleep(38_000);
       expect(led()).toHaveLength(1);
     });
-  }, 120_000);
+  });
 
   it('is not blamed, and keeps leading, while all disks are slow', async () => {
     await runScenario({}, async (stage) => {
@@ -60,5 +60,5 @@ describe('a member with a slow disk', () => {
       await Promise.all([slowCluster.inflict(stage), ...writers]);
       expect(events.filter((event) => /election|disk_slow/.test(event))).toEqual([]);
     });
-  }, 120_000);
+  });
 });

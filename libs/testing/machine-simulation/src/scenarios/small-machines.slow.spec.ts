@@ -10,7 +10,6 @@ import { reshard, setProcesses } from './resharding-cast.ts';
 import { runScenario } from './run-scenario.ts';
 
 const mebibyte = 2 ** 20;
-const timeoutMs = 120_000;
 /** By number of shards: a machine on which each has about 3 MiB for keys. */
 const smallBytes = { 1: 195 * mebibyte, 2: 518 * mebibyte };
 const bothSizes = /would have \d+ MiB of memory for data, and needs \d+ MiB/;
@@ -76,7 +75,6 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
       const onDisk = await newMachine(stage, small, { 'storage-memory-bytes': 0 });
       expect((await post(stage, '/cluster/join', { address: onDisk.address })).kind).toBe('done');
     }),
-    timeoutMs,
   );
 
   it(
@@ -102,7 +100,6 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
       },
       shortLog,
     ),
-    timeoutMs,
   );
 
   it.each(['noeviction', 'allkeys-lru'])(
@@ -120,7 +117,6 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
         firstOf(stage).start();
         await untilServing(stage);
       })(),
-    timeoutMs,
   );
 
   it(
@@ -154,7 +150,6 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
       await new Operator(stage).settle();
       expect(rolesOf(stage)).toEqual(['voter', 'voter']);
     }),
-    timeoutMs,
   );
 
   it(
@@ -186,7 +181,6 @@ describe.each([1, 2] as const)('a cluster of %i shards', (shards) => {
       await reshard(stage, shards + 1);
       expect(await send(stage, 'SET', 'b', '1')).toContain('OK');
     }),
-    timeoutMs,
   );
 });
 
@@ -202,5 +196,4 @@ it(
       expect.stringContaining('Machine 1 has 0B left of memory'),
     ]);
   }),
-  timeoutMs,
 );

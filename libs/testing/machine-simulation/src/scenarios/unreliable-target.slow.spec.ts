@@ -10,5 +10,4 @@ it.each(seeds)(
   async (seed) => {
     expect(await violationOf(unreliableTarget(seed))).toBeNull();
   },
-  120_000,
 );

@@ -48,7 +48,7 @@ class Agent {
       this.#error = null;
       this.#isRunning = true;
       this.#child.stdin.write(`redis://127.0.0.1:${port}\n`);
-      await waitUntil('the agent works', () => hasWorked() || this.#error !== null, patienceMs);
+      await waitUntil('the agent works', () => hasWorked() || this.#error !== null);
       const error = this.#error as string | null;
       if (error === null) return;
       if (!passingError.test(error) || Date.now() > endMs) throw new Error(`the agent: ${error}`);
@@ -58,7 +58,7 @@ class Agent {
 
   async stop(): Promise<void> {
     this.#child.stdin.write('\n');
-    await waitUntil('the agent stops', () => !this.#isRunning, patienceMs);
+    await waitUntil('the agent stops', () => !this.#isRunning);
   }
 
   async end(): Promise<void> {

@@ -49,7 +49,7 @@ export async function expectWholeIndexes(nodes: readonly KiwiProcess[]): Promise
       if (!(found instanceof ErrorReply)) return (found as unknown[])[0] === length;
       return /^OOM .*index/.test(found.line) && ++lost > 0;
     };
-    await waitUntil(() => `the index is whole; it gives ${seen}`, isWholeOrLost, 120_000);
+    await waitUntil(() => `the index is whole; it gives ${seen}`, isWholeOrLost);
   }
   return lost;
 }

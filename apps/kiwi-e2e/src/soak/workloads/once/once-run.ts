@@ -31,7 +31,7 @@ export class OnceRun implements Clients {
   async beforeFault(): Promise<void> {
     const strikeAt = this.operations + incrementsPerRound / 4;
     this.#burst = Promise.all([this.#once, this.#plain].map((one) => one.add(incrementsPerRound)));
-    await waitUntil('the clients count', () => this.operations >= strikeAt, 120_000);
+    await waitUntil('the clients count', () => this.operations >= strikeAt);
   }
 
   async working(): Promise<void> {

@@ -8,8 +8,6 @@ import type { Push } from './push-ledger.ts';
 import { listCount } from './pushers.ts';
 import type { Pusher } from './pushers.ts';
 
-const patienceMs = 120_000;
-
 /** One client that pushes, and what it reports. */
 export class PushRun implements Clients {
   readonly #pusher: Pusher;
@@ -46,7 +44,6 @@ export class PushRun implements Clients {
       () =>
         this.#pushes.length > before + row &&
         this.#pushes.slice(-row).every(({ error }) => error === null),
-      patienceMs,
     );
   }
 

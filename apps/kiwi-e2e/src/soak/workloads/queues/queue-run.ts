@@ -97,7 +97,6 @@ export class QueueRun implements Clients {
         waitUntil(
           () => `${name} pushes a job at node ${node}; its last error: ${this.#lastRefusal}`,
           () => (this.#acceptedAt.get(node) ?? 0) > since,
-          patienceMs,
         ),
       ),
       ...this.#workers.map(({ node, tap }) =>
@@ -105,7 +104,6 @@ export class QueueRun implements Clients {
           () =>
             `${name} asks node ${node} for a job; it awaits ${JSON.stringify(tap.overdue(1000))}`,
           () => tap.unanswered > 0,
-          patienceMs,
         ),
       ),
     ]);

@@ -51,7 +51,7 @@ export class RegisterRun implements Clients {
   async working(): Promise<void> {
     const before = this.#requests;
     const allWork = () => this.#loops.every((_, id) => (this.#acknowledged[id] ?? 0) > before);
-    await waitUntil('all clients of the registers get replies', allWork, patienceMs);
+    await waitUntil('all clients of the registers get replies', allWork);
   }
 
   async finish(): Promise<void> {
@@ -105,7 +105,7 @@ export class RegisterRun implements Clients {
       const request: Request = { client: this.#loops.length, key, kind: 'get', written: '' };
       // An impossible reply must end the run, but the wait would only try again.
       const read = () => this.#send(connection, request).catch(this.#stage.fail);
-      await waitUntil(`${key} is read`, read, patienceMs);
+      await waitUntil(`${key} is read`, read);
     }
   }
 

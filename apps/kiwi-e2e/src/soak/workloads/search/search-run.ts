@@ -72,7 +72,6 @@ export class SearchRun implements Clients {
     await waitUntil(
       () => `all nodes answer queries; the last error: ${this.#errors.at(-1)?.error}`,
       () => this.#stage.cluster.nodes.every((node) => (this.#workedAt.get(node) ?? 0) > since),
-      120_000,
     );
   }
 

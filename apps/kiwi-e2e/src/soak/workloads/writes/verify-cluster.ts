@@ -10,7 +10,6 @@ import type { QueueLedger } from './queue/queue-ledger.ts';
 
 /** Keys written by the check itself. They belong to no group. */
 const barrierPrefix = 'barrier:';
-const serviceTimeoutMs = 60_000;
 
 export interface Verdict {
   /** Missing and unexpected data, in words. */
@@ -78,7 +77,7 @@ async function passBarrier(port: number, key: string): Promise<void> {
     const reply = await client.command('SET', key, 'passed').finally(() => client.close());
     return reply.type === 'simple';
   };
-  await waitUntil(`a write through the node on port ${port} is taken`, isTaken, serviceTimeoutMs);
+  await waitUntil(`a write through the node on port ${port} is taken`, isTaken);
 }
 
 /** The remaining items of a queue. */

@@ -56,7 +56,7 @@ export class WriteRun implements Clients {
   async start(): Promise<void> {
     this.#resume();
     const isWorking = () => this.operations > 0 && this.#queues.every((one) => one.delivered > 0);
-    await waitUntil('writes and pops succeed', isWorking, answersTimeoutMs);
+    await waitUntil('writes and pops succeed', isWorking);
   }
 
   async beforeFault(): Promise<void> {

@@ -95,7 +95,7 @@ describe('the subscribers that a script sees', () => {
     expect(await subscribe(long(63))).toHaveLength(3);
     expect([await call('PUBLISH other m'), await call('PUBLISH news m')]).toEqual([0, 2]);
     expect(await ask('SUBSCRIBE', long(1))).toHaveLength(3);
-  }, 60_000);
+  });
 
   it('are not guessed if the nodes together have admitted too many', async () => {
     const names = Array<string>(129).fill('x'.repeat(2 ** 20));

@@ -87,6 +87,7 @@ export type { SessionCommand } from './session/session-command.ts';
 export { SessionPublisher } from './session/session-publisher.ts';
 export { SessionSubscriptions } from './session/session-subscriptions.ts';
 export { SessionTracking } from './session/session-tracking.ts';
+export { isOutageError } from './session/outage.ts';
 export { SessionWait, shuttingDown } from './session/session-wait.ts';
 export type { UnblockReason } from './session/later-reply.ts';
 export { lastReplyMs } from './session/session-closing.ts';

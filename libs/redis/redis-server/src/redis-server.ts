@@ -20,6 +20,7 @@ import type { Follower, RedisServerOptions } from './server-options.ts';
 import type { CallWatches } from './session/call-watches.ts';
 import type { PortKind } from './session/client.ts';
 import type { ServerContext } from './session/server-context.ts';
+import { moveSession } from './session/session-reset.ts';
 import { Session } from './session/session.ts';
 import type { Shards } from './session/shards.ts';
 
@@ -137,7 +138,7 @@ export class RedisServer {
     this.context.extension?.stop();
     // The events were those of the member that has left.
     this.context.statistics.latency.reset([]);
-    for (const session of this.context.sessions) session.moveTo(successor.context);
+    for (const session of this.context.sessions) moveSession(session, successor.context);
   }
 
   /** Records how long it took to make log entries durable, for LATENCY. */

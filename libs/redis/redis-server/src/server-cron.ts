@@ -3,7 +3,7 @@ import type { Cancel } from '@kiwi/kernel';
 import { adoptEdits } from './commands/server/cluster-config.ts';
 import type { CallWatches } from './session/call-watches.ts';
 import type { ServerContext, Services } from './session/server-context.ts';
-import { isStranded } from './session/session-wait.ts';
+import { isStranded } from './session/outage.ts';
 
 const intervalMs = 1_000;
 

@@ -40,7 +40,7 @@ export function runHere({ session, command, args }: SpanningCall, run?: () => vo
   executeSessionCommand(session, command.session as SessionCommand, args, run);
   command.calls++;
   statistics.commandsProcessed++;
-  if (sessions.monitors.isActive) session.show(command, args);
+  if (sessions.monitors.isActive) sessions.monitors.showCall(session, command, args);
   return textOf(session.reply.take());
 }
 

@@ -116,7 +116,7 @@ export class LocalDestination implements Destination {
     }
     // A reader that is behind needs no wait, and so costs no log entry.
     if (command.mayBlock(args) && data.needsNoWait?.(session.context.keyspace, args) !== true) {
-      session.block(command, args);
+      session.wait.block(command, args);
       const frame = ownFrame(args, session.parser);
       return session.context.coordinator.blocking(session, data, args, session.db, frame);
     }
@@ -129,7 +129,7 @@ export class LocalDestination implements Destination {
   private runData(command: RegisteredCommand, args: string[]): void {
     const { session } = this;
     const { sessions, coordinator } = session.context;
-    if (sessions.monitors.isActive) session.show(command, args);
+    if (sessions.monitors.isActive) sessions.monitors.showCall(session, command, args);
     const steering = coordinator.longScripts.running === null ? null : steeringOf(command);
     if (steering !== null) return this.runInOrder(steering, args);
     const { once } = session;
@@ -147,7 +147,8 @@ export class LocalDestination implements Destination {
     } else this.runInOrder(command.session as SessionCommand, args);
     // Shown after the call: SELECT with the selected database, and EXEC after the commands that it
     // ran.
-    if (session.context.sessions.monitors.isActive) session.show(command, args);
+    const { monitors } = session.context.sessions;
+    if (monitors.isActive) monitors.showCall(session, command, args);
   }
 
   private runInOrder(command: SessionCommand, args: string[]): void {

@@ -4,11 +4,16 @@ import { addMonitors } from '../processes/client-topics.ts';
 import { Relays } from '../processes/relays.ts';
 import type { RelaysHost } from '../processes/relays.ts';
 import { representation, withoutSecrets } from '../shown-arguments.ts';
+import type { Client } from './client.ts';
+import type { CommandTraits } from './command-traits.ts';
 
 interface Monitor {
   readonly id: number;
+  isMonitor: boolean;
   push(line: string): void;
 }
+
+type Caller = Pick<Client, 'address' | 'unixSocket' | 'db'>;
 
 /** The connections, here or elsewhere, that receive every command of this process (MONITOR). */
 export class Monitors {
@@ -34,6 +39,7 @@ export class Monitors {
   }
 
   add(session: Monitor): void {
+    session.isMonitor = true;
     this.#sessions.add(session);
     this.isActive = true;
   }
@@ -55,6 +61,7 @@ export class Monitors {
   }
 
   remove(session: Monitor): void {
+    session.isMonitor = false;
     this.#clusterWide.delete(session);
     if (this.#sessions.delete(session)) this.#refresh();
   }
@@ -66,6 +73,16 @@ export class Monitors {
     // An idle process would otherwise collect the monitors that have gone.
     this.#relay('');
     this.#refresh();
+  }
+
+  /** Shows a client's command, unless it is an administrative one (Redis: `call`). */
+  showCall(
+    { address, unixSocket, db }: Caller,
+    command: CommandTraits,
+    args: readonly string[],
+  ): void {
+    if (command.info.flags.includes('admin')) return;
+    this.show(unixSocket === null ? address : `unix:${unixSocket}`, db, args);
   }
 
   /** Sends a command to the monitors: time in seconds, database, address, then its arguments. */

@@ -16,9 +16,9 @@
 import type { ReplyEncoder } from '@kiwi/resp-protocol';
 import type { RegisteredCommand } from './command-registry.ts';
 import { runsScript } from './command-traits.ts';
+import { isOutageError } from './outage.ts';
 
 const nothingRan = /^(?:CLUSTERDOWN|LOADING|TRYAGAIN) /;
-const timeOut = /^(?:CLUSTERDOWN|INDETERMINATE) /;
 const behindFailure =
   'CLUSTERDOWN An earlier command of this connection could not be served; the command was not executed';
 
@@ -115,7 +115,7 @@ export class Pipeline {
     if (nothingRan.test(line)) this.refusals++;
     const hasOtherWrite = this.mayFollowWrite || (this.writes > 0 && this.commands > 1);
     const keepsCode = !isLoading || !hasOtherWrite || isProxy;
-    const isOutage = isLoading || timeOut.test(line);
+    const isOutage = isLoading || isOutageError(line);
     if (
       (isLoading && keepsCode) ||
       (isOutage && (input.isStalled || (!isProxy && closing.hasLeft())))

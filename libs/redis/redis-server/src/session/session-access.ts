@@ -1,13 +1,13 @@
 import { denialText, denialTextInTransaction } from '@kiwi/access-control';
 import type { Denial, FeedPrefixOf, PrefixCall, User } from '@kiwi/access-control';
 import { feedKeysOf } from '@kiwi/commands';
-import type { RewindableReply } from '@kiwi/state-machine';
 import { CheckedFeeds } from './checked-feeds.ts';
 import type { CommandTraits } from './command-traits.ts';
 import { FormerLogins } from './former-logins.ts';
 import type { FormerLogin } from './former-logins.ts';
 import type { Services } from './server-context.ts';
 import type { SessionSubscriptions } from './session-subscriptions.ts';
+import type { SessionWait } from './session-wait.ts';
 
 interface CheckedClient {
   readonly context: Services<
@@ -29,8 +29,8 @@ interface CheckedClient {
   readonly parser: { authenticated: boolean };
   readonly subscriptions: SessionSubscriptions;
   readonly transactions: Readonly<{ db: number; isOpen: boolean; isRunning: boolean }>;
+  readonly wait: Pick<SessionWait, 'endWith'>;
   describe(): string;
-  endBlock(ending: (reply: RewindableReply) => void): boolean;
   end(): void;
   destroy(): void;
 }
@@ -332,7 +332,7 @@ export class SessionAccess {
     if (!this.isAuthenticated) return session.destroy();
     const refusal = this.refusalOf(command, args, isKnown ? this.feedPrefixOf : 'later');
     if (refusal === null) return;
-    session.endBlock((reply) => {
+    session.wait.endWith((reply) => {
       const { failedCalls } = command.timing;
       this.#isWaitDenied = false;
       reply.error(refusal);

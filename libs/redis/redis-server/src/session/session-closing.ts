@@ -1,5 +1,6 @@
 import type { Connection } from '../connection/connection.ts';
-import { lacksLeader } from './session-wait.ts';
+import { lacksLeader } from './outage.ts';
+import { clearState } from './session-reset.ts';
 import type { Session } from './session.ts';
 
 /** How long a client may be idle before it has read its last replies. */
@@ -73,7 +74,7 @@ export class SessionClosing {
     session.wait.closed();
     session.output.discard();
     if (session.postponed !== null) coordinator.takePostponed(session);
-    session.clearState();
+    clearState(session);
     sessions.pause.forget(session);
     if (session.downstream !== null) downstreamReplicas.remove(session.downstream);
     if (session.isBlocked) coordinator.unblock(session, () => undefined);

@@ -161,7 +161,8 @@ export class SessionTransactions {
     for (const { command, args } of sent) {
       command.calls++;
       session.context.statistics.commandsProcessed++;
-      if (session.context.sessions.monitors.isActive) session.show(command, args);
+      const { monitors } = session.context.sessions;
+      if (monitors.isActive) monitors.showCall(session, command, args);
     }
   }
 

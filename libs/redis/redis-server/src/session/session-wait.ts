@@ -1,43 +1,55 @@
+import type { CoordinatorClient } from '@kiwi/coordinator';
 import type { RewindableReply } from '@kiwi/state-machine';
+import type { RegisteredCommand } from './command-registry.ts';
 import type { CommandTraits } from './command-traits.ts';
+import type { Destination } from './destination.ts';
 import type { InputGate } from './input-gate.ts';
+import { isOutageError, isStranded } from './outage.ts';
+import type { OutageContext } from './outage.ts';
 import { PopReply } from './pop-reply.ts';
 import type { PopClient } from './pop-reply.ts';
 import type { Services } from './server-context.ts';
+import type { SessionReply } from './session-reply.ts';
 
-interface WaitContext extends Services<'clock' | 'coordinator' | 'logger'> {
-  readonly sessions: { readonly isStopping: boolean };
-  readonly shards: {
-    readonly index: number;
-    readonly count: number;
-    readonly isServing: boolean;
-    readonly users: { readonly failingMs: number };
-  } | null;
+/** A blocking command that has no reply yet. */
+export interface BlockedCall {
+  readonly command: RegisteredCommand;
+  args: readonly string[];
+  /** Whether it has found nothing, so that its shard knows which keys it waits for. */
+  hasBegun: boolean;
 }
 
-interface WaitingClient extends PopClient {
+interface WaitContext extends OutageContext, Services<'clock' | 'logger' | 'observer'> {
+  readonly sessions: { readonly isStopping: boolean };
+}
+
+interface WaitingClient extends PopClient, CoordinatorClient {
   readonly context: WaitContext;
   readonly address: string;
-  readonly blocked: { readonly command: CommandTraits } | null;
+  blocked: BlockedCall | null;
   readonly isBlocked: boolean;
+  readonly access: { withholdsReply(): boolean };
+  readonly destination: Destination;
   readonly gate: Pick<InputGate, 'barrier'>;
+  readonly reply: SessionReply;
   readonly transactions: { readonly isOpen: boolean };
-  endBlock(ending: (reply: RewindableReply) => void): boolean;
   end(): void;
+  abort(): void;
 }
 
 /** Ends a wait at a shutdown. Like the errors of an outage, it becomes a closed connection. */
 export const shuttingDown = 'CLUSTERDOWN This node is shutting down';
 
-const outage = /^(?:CLUSTERDOWN|INDETERMINATE) /;
 /** A prompt refusal stays an error, or a client would reconnect in a loop and learn nothing. */
 const promptMs = 1_000;
 
 /**
- * Sends a waiting client to another node when this one stops or cannot serve it. Libraries connect
- * again after a lost connection, but an error reply ends some workers and keeps others where they
- * are. So the wait ends as it would with an error, which keeps its element safe, and the connection
- * closes in place of that reply.
+ * A client's blocking command, from its arrival to its reply.
+ *
+ * A waiting client is sent to another node when this one stops or cannot serve it. Libraries
+ * connect again after a lost connection, but an error reply ends some workers and keeps others
+ * where they are. So the wait ends as it would with an error, which keeps its element safe, and the
+ * connection closes in place of that reply.
  */
 export class SessionWait {
   /** When the client last got the reply to a blocking command that writes, in monotonic ms. */
@@ -75,13 +87,22 @@ export class SessionWait {
     return true;
   }
 
+  /** A command may wait for keys. Later commands of the client wait, too. */
+  block(command: RegisteredCommand, args: readonly string[]): void {
+    this.#session.gate.barrier = 'blockingCommand';
+    this.#session.blocked = { command, args, hasBegun: false };
+    this.sent();
+  }
+
   /** The client has sent a command that may wait. */
   sent(): void {
     this.#sentMs = this.#session.context.clock.now();
   }
 
   /** The command has found nothing and waits, perhaps not for the first time. */
-  began(): void {
+  began(args: readonly string[]): void {
+    const { blocked } = this.#session;
+    if (blocked !== null) Object.assign(blocked, { args, hasBegun: true });
     this.#mayWithdraw = true;
   }
 
@@ -91,11 +112,28 @@ export class SessionWait {
     this.#popReply = new PopReply(this.#session, settle);
   }
 
-  /** The command has its reply. Returns false if that must stay for another turn. */
-  releasesReply(): boolean {
+  /** The command has its reply. Returns false if that must stay for another turn, or for good. */
+  finish({ command, hasBegun }: BlockedCall): boolean {
+    const session = this.#session;
+    if (session.access.withholdsReply() && hasBegun) {
+      // An element that it has taken goes back to its key.
+      session.abort();
+      return false;
+    }
     if (this.#popReply?.leaves() === false) return false;
     this.#popReply = null;
+    session.gate.barrier = null;
+    session.blocked = null;
+    session.context.observer.unblocked(command, session.reply);
+    this.ended(command);
     return true;
+  }
+
+  /** Ends the wait for keys with this reply. Returns false when there is none. */
+  endWith(ending: (reply: RewindableReply) => void): boolean {
+    const session = this.#session;
+    const elsewhere = session.destination.unblock?.(ending) ?? null;
+    return elsewhere !== null || session.context.coordinator.unblock(session, ending);
   }
 
   /** The connection has closed. */
@@ -108,13 +146,13 @@ export class SessionWait {
   withdraw(): void {
     if (!this.#mayWithdraw) return;
     this.#mayWithdraw = false;
-    this.#session.endBlock((reply) => reply.error(shuttingDown));
+    this.endWith((reply) => reply.error(shuttingDown));
   }
 
   /** Takes the error line of the command. Returns true if the client must not get it. */
   dropsError(line: string): boolean {
     const { address, context } = this.#session;
-    if (!outage.test(line)) return false;
+    if (!isOutageError(line)) return false;
     const { sessions, coordinator } = context;
     const isLate = this.waitedMs >= Math.min(promptMs, coordinator.requestTimeoutMs);
     if (!isLate && !sessions.isStopping && !isStranded(context)) return false;
@@ -134,21 +172,4 @@ export class SessionWait {
     if (sessions.isStopping) session.gate.barrier = 'shutdown';
     else session.end();
   }
-}
-
-/** Whether this process has not heard of the cluster for the time-out of a request. */
-export function isStranded({ coordinator, shards }: WaitContext): boolean {
-  if (shards === null || isInUse(shards)) return coordinator.isStranded;
-  // A process that only forwards has no leader, but asks shard 0 for the users every second.
-  return shards.users.failingMs >= coordinator.requestTimeoutMs;
-}
-
-/** Whether the writes that run in this process must wait for a leader now. */
-export function lacksLeader({ coordinator, shards }: WaitContext): boolean {
-  return (shards === null || isInUse(shards)) && coordinator.leader === null;
-}
-
-/** No client depends on a group that is not in use, and a new one has no leader at first. */
-function isInUse({ isServing, index, count }: NonNullable<WaitContext['shards']>): boolean {
-  return isServing && index < count;
 }

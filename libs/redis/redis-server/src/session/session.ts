@@ -1,7 +1,6 @@
 import type { CoordinatorClient, Operation, TurnBacks } from '@kiwi/coordinator';
 import { RequestParser } from '@kiwi/resp-protocol';
 import { noStamp } from '@kiwi/state-machine';
-import type { RewindableReply } from '@kiwi/state-machine';
 import type { Connection } from '../connection/connection.ts';
 import type { ClientSocket } from '../connection/socket-connection.ts';
 import type { Once } from '../once/once-arguments.ts';
@@ -13,7 +12,6 @@ import { clientLine } from './client-line.ts';
 import { ClientAttributes } from './client.ts';
 import type { Client, PortKind } from './client.ts';
 import { CommandDispatcher } from './command-dispatcher.ts';
-import type { RegisteredCommand } from './command-registry.ts';
 import { CommandResolver } from './command-resolver.ts';
 import type { Destination } from './destination.ts';
 import { InputGate } from './input-gate.ts';
@@ -35,14 +33,7 @@ import { SessionSubscriptions } from './session-subscriptions.ts';
 import { SessionTracking } from './session-tracking.ts';
 import { SessionTransactions } from './session-transactions.ts';
 import { SessionWait } from './session-wait.ts';
-
-/** A blocking command that has no reply yet. */
-interface BlockedCall {
-  readonly command: RegisteredCommand;
-  args: readonly string[];
-  /** Whether it has found nothing, so that its shard knows which keys it waits for. */
-  hasBegun: boolean;
-}
+import type { BlockedCall } from './session-wait.ts';
 
 export interface SessionOptions {
   readonly unixSocket?: string | null;
@@ -98,10 +89,12 @@ export class Session implements Client, CoordinatorClient {
   readonly wait = new SessionWait(this);
   readonly pipeline: Pipeline = new Pipeline(this);
   readonly traffic = { bytesIn: 0, bytesOut: 0, commands: 0, lastCommand: 'NULL', lastInputMs: 0 };
-  // Only the session changes these four. Each command reads them, so they have no getters.
+  // Each command reads these four, so they have no getters.
+  /** Only `moveSession` changes it. */
   context: ServerContext;
-  /** Whether it receives the commands of all clients. */
+  /** Whether it receives the commands of all clients. Only `Monitors` sets it. */
   isMonitor = false;
+  /** Only `wait` sets it. */
   blocked: Readonly<BlockedCall> | null = null;
   /** The state of CLIENT TRACKING, or null while it is off. */
   tracking: SessionTracking | null = null;
@@ -110,7 +103,8 @@ export class Session implements Client, CoordinatorClient {
   readonly input: SessionInput;
   readonly laterReply = new LaterReply(this);
   readonly closing: SessionClosing;
-  private ownFieldsets: SessionFieldsets | null = null;
+  /** Null until the client uses `fieldsets`. */
+  ownFieldsets: SessionFieldsets | null = null;
 
   constructor(
     context: ServerContext,
@@ -259,37 +253,6 @@ export class Session implements Client, CoordinatorClient {
     return { address: this.address, name: this.attributes.name };
   }
 
-  /** Runs RESET. */
-  reset(): void {
-    this.attributes.reset();
-    this.reply.protocol = 2;
-    this.reply.mode = 'on';
-    this.access.reset();
-    this.clearState();
-    this.destination.close?.();
-  }
-
-  /** Ends its transaction, fieldsets, subscriptions, MONITOR and tracking. */
-  clearState(): void {
-    this.transactions.reset();
-    this.ownFieldsets?.clear();
-    this.subscriptions.clear();
-    this.isMonitor = false;
-    this.context.sessions.monitors.remove(this);
-    this.track(null);
-  }
-
-  /** Continues with the successor of its server; see `RedisServerOptions.predecessor`. */
-  moveTo(context: ServerContext): void {
-    const isFed = this.context.downstreamReplicas.includes(this.downstream);
-    if (this.pending > 0 || isFed) return this.abort();
-    const options = this.tracking?.options ?? null;
-    this.track(null);
-    this.context = context;
-    this.access.confirmLogin();
-    this.track(options);
-  }
-
   /** Turns CLIENT TRACKING on with these options, or off. */
   track(options: TrackingOptions | null): void {
     if (options !== null) return (this.tracking ??= this.createTracking(options)).start(options);
@@ -313,12 +276,6 @@ export class Session implements Client, CoordinatorClient {
   /** Sends the completed replies and messages now. */
   flush(): void {
     this.output.flush();
-  }
-
-  /** Starts sending the commands of all clients to this connection. */
-  monitor(): void {
-    this.isMonitor = true;
-    this.context.sessions.monitors.add(this);
   }
 
   /** Applies to commands read from now on. Earlier replies keep the old mode. */
@@ -384,23 +341,9 @@ export class Session implements Client, CoordinatorClient {
     this.laterReply.expect(reply, unblock);
   }
 
-  /** A command may wait for keys. Later commands of the client wait, too. */
-  block(command: RegisteredCommand, args: readonly string[]): void {
-    this.gate.barrier = 'blockingCommand';
-    this.blocked = { command, args, hasBegun: false };
-    this.wait.sent();
-  }
-
   /** @param args by default, it would wait for the same again with those that it had */
   waitBegan(args = this.blocked?.args ?? []): void {
-    if (this.blocked !== null) Object.assign(this.blocked, { args, hasBegun: true });
-    this.wait.began();
-  }
-
-  /** Ends the wait for keys with this reply. Returns false when there is none. */
-  endBlock(ending: (reply: RewindableReply) => void): boolean {
-    const elsewhere = this.destination.unblock?.(ending) ?? null;
-    return elsewhere !== null || this.context.coordinator.unblock(this, ending);
+    this.wait.began(args);
   }
 
   /** Reads nothing more until everything submitted is answered. */
@@ -417,12 +360,7 @@ export class Session implements Client, CoordinatorClient {
       return;
     }
     this.destination.deliver?.();
-    if (this.blocked !== null && this.unanswered === 0) {
-      // An element that it has taken goes back to its key.
-      if (this.access.withholdsReply() && this.blocked.hasBegun) return this.abort();
-      if (!this.wait.releasesReply()) return;
-      this.unblocked(this.blocked.command);
-    }
+    if (this.blocked !== null && this.unanswered === 0 && !this.wait.finish(this.blocked)) return;
     this.endSkipping();
     // Output first: unread output must be counted before more commands run.
     this.output.flush();
@@ -437,15 +375,6 @@ export class Session implements Client, CoordinatorClient {
     if (this.reply.mode !== 'skipping' || this.unanswered > 0 || this.gate.barrier === 'laterReply')
       return;
     this.setReplyMode('on');
-  }
-
-  /**
-   * Sends a command to the monitors. MONITOR does not show administrative commands (Redis: `call`).
-   */
-  show(command: RegisteredCommand, args: readonly string[]): void {
-    if (command.info.flags.includes('admin')) return;
-    const from = this.unixSocket === null ? this.address : `unix:${this.unixSocket}`;
-    this.context.sessions.monitors.show(from, this.db, args);
   }
 
   /** Replies with an error, in order. */
@@ -474,13 +403,6 @@ export class Session implements Client, CoordinatorClient {
 
   protected createTracking(options: TrackingOptions): SessionTracking {
     return new SessionTracking(this, options);
-  }
-
-  private unblocked(command: RegisteredCommand): void {
-    this.gate.barrier = null;
-    this.blocked = null;
-    this.context.observer.unblocked(command, this.reply);
-    this.wait.ended(command);
   }
 
   /** Runs the reads that were deferred until the client had read earlier replies. */

@@ -69,7 +69,7 @@ export class CallSender {
       if (isError && session.wait.dropsError(textOf(reply).slice(1))) call.reply = '';
     };
     this.blocked = { shard, call };
-    session.block(command, args);
+    session.wait.block(command, args);
     this.channels.forward(shard, call);
     return call;
   }

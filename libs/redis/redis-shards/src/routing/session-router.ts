@@ -234,7 +234,7 @@ export class SessionRouter implements Destination {
     else if (data === null && info.name === 'exec') this.transactions.execute(route);
     else if (data === null && info.name === 'watch') this.transactions.watch(route as number, args);
     else if (route === closed) {
-      if (command.mayBlock(args)) session.block(command, args);
+      if (command.mayBlock(args)) session.wait.block(command, args);
       const { parser, once } = session;
       this.retries.hold([{ command, args, frame: ownFrame(args, parser), once }], false);
     } else if (typeof route === 'object') {

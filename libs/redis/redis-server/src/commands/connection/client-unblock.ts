@@ -103,7 +103,8 @@ export const clientUnblock: SessionCommand = {
     if (blocked === undefined && unblockDistant(session, args[2] as string, reason)) return;
     if (session.transactions.isRunning) {
       const isEnding =
-        blocked?.laterReply.unblock(reason) === true || blocked?.endBlock(endings[reason]) === true;
+        blocked?.laterReply.unblock(reason) === true ||
+        blocked?.wait.endWith(endings[reason]) === true;
       session.reply.integer(isEnding ? 1 : 0);
       return;
     }

@@ -15,11 +15,11 @@ export const monitor: SessionCommand = {
     }
     // As in Redis, a second MONITOR has no reply.
     if (session.isMonitor) return;
+    const { monitors } = session.context.sessions;
     const begin = () => {
-      session.monitor();
+      monitors.add(session);
       session.reply.ok();
     };
-    const { monitors } = session.context.sessions;
     if (session.closed) return;
     if (scopeOf(session) === 'node') return begin();
     // Members that join later are covered too.

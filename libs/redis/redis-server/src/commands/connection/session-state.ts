@@ -1,4 +1,5 @@
 import type { SessionCommand } from '../../session/session-command.ts';
+import { resetSession } from '../../session/session-reset.ts';
 import { fastConnection } from '../definitions.ts';
 
 export const select: SessionCommand = {
@@ -53,7 +54,7 @@ export const reset: SessionCommand = {
   runsInTransaction: true,
   inSubscribedMode: true,
   run(session) {
-    session.reset();
+    resetSession(session);
     session.reply.simple('RESET');
   },
 };

@@ -7,6 +7,8 @@ export interface ChannelOwner<Channel> {
   /** Increases whenever `stateFor` may have changed. */
   readonly stateVersion: number;
   readonly publisher?: Publisher;
+  /** Whether nobody waits for the replies. The client may send the calls again elsewhere. */
+  readonly hasClientLeft?: boolean;
   /** The request that brings a proxy up to date. */
   stateFor(shard: number): string;
   /** The requests that give a new proxy the client's subscriptions. */

@@ -94,7 +94,6 @@ export class LaneChannel implements LaneClient {
   /** Tells the proxies that have calls of the client, or may get some. */
   clientLeft(): void {
     this.origin = this.owner.originRequest();
-    this.own.stranding.hasClientLeft = true;
     this.own.tell(this.origin);
     if (this.inLane.length > 0) this.lane?.name(this);
   }

@@ -59,8 +59,8 @@ export class SessionChannels implements ChannelOwner<ShardChannel>, LaneOwner {
   onFeedNews: ((id: FeedId | null) => void) | null = null;
   /** The shards without slots whose proxies are being replaced, so that no message is lost. */
   readonly attaching = new Set<number>();
+  hasClientLeft = false;
   private isClosing = false;
-  private hasClientLeft = false;
   private readonly session: Session;
   private readonly lanes: SharedLanes;
   private readonly channels: LaneChannel[] = [];
@@ -370,7 +370,6 @@ export class SessionChannels implements ChannelOwner<ShardChannel>, LaneOwner {
 
   private add(shard: number): LaneChannel {
     const own = new ShardChannel(shard, this.network, this, this.session.context);
-    own.stranding.hasClientLeft = this.hasClientLeft;
     return (this.channels[shard] = new LaneChannel(shard, own, this));
   }
 

@@ -7,9 +7,9 @@
  * 1. It opens a stream to the nearest voter, which makes a proxy. Most reads go at once.
  * 2. Before the first write, the proxy introduces itself: it tells its `Fence`, and how many
  *    forwarded writes the shard has executed (`Receipts.serial`).
- * 3. Calls go out in a pipeline. A write to another machine carries a ticket.
+ * 3. Calls go out in a pipeline. A write to another machine carries a ticket (`tickets.ts`).
  * 4. When the stream ends in order, the unanswered calls were not executed. When it breaks, the
- *    writes in flight are in doubt. Those without a ticket get `-INDETERMINATE`.
+ *    writes in flight are in doubt. Those without a ticket get `-INDETERMINATE` (`lost-calls.ts`).
  * 5. If the old proxy may still hold a write, the next proxy first logs its fence.
  * 6. The unanswered calls go out again. A write in doubt has its old ticket, and the count that was
  *    known before its first attempt. What a pop in doubt has taken is put back (`lost-pop.ts`).
@@ -33,7 +33,6 @@ import type { ServerEnvironment } from '@kiwi/redis-server';
 import { byteString, contentOf, ReplySplitter, textOf, typeOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
 import type { ShardStream } from '@kiwi/sharding';
-import { retryWindowMs } from '@kiwi/state-machine';
 import {
   encodeRequest,
   parseIntroduction,
@@ -41,13 +40,14 @@ import {
   proxyRequest,
   turnedBackReply,
 } from '../proxy/proxy-protocol.ts';
-import { notExecuted, outcomeUnknown, positionUnknown } from '../replies.ts';
+import { notExecuted, outcomeUnknown } from '../replies.ts';
 import type { ShardNetwork } from '../shard-network.ts';
 import type { ChannelOwner } from './channel-owner.ts';
-import { cancelWithdrawal } from './forwarded-call.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
+import { settleLostCalls } from './lost-calls.ts';
 import { LostWrites } from './lost-writes.ts';
 import { Stranding } from './stranding.ts';
+import { Tickets } from './tickets.ts';
 
 /** The delay between two attempts grows by this step, up to the maximum. */
 const retryStepMs = 10;
@@ -56,9 +56,6 @@ const retryMsMax = 250;
 const loggedReadsMax = 16;
 /** An older count is asked for again, because it makes the shard refuse more retries. */
 export const serialAgeMsMax = 10_000;
-
-/** A read that is slow enough makes each member look lost, and must not go round forever. */
-const silencesMax = 3;
 
 type Members = Pick<ShardNetwork, 'open' | 'isNear' | 'requestTimeoutMs' | 'count'>;
 type Environment = Pick<ServerEnvironment, 'clock' | 'random' | 'serialsFrom'>;
@@ -76,13 +73,13 @@ export class ShardChannel {
   /** What has arrived since the channel was last idle. */
   receivedBytes = 0;
   isAccepted = false;
-  private readonly shard: number;
-  private readonly network: Members;
-  private readonly owner: ChannelOwner<ShardChannel>;
-  private readonly environment: Environment;
+  readonly shard: number;
+  readonly network: Members;
+  readonly owner: ChannelOwner<ShardChannel>;
   /** The calls without a reply. The present proxy has received the first `sent` of them. */
-  private readonly calls = new Queue<ForwardedCall>();
-  private sent = 0;
+  readonly calls = new Queue<ForwardedCall>();
+  sent = 0;
+  private readonly clock: Environment['clock'];
   private sentReads = 0;
   /** The last call in flight that is `isWideRead`. */
   private wideRead: ForwardedCall | null = null;
@@ -101,10 +98,7 @@ export class ShardChannel {
   private publisherVersion = 0;
   private attempt = 0;
   private cancelRetry: (() => void) | null = null;
-  private sender = '';
-  private lastPop = 0;
-  private lastSequence = 0;
-  private answeredSequence = 0;
+  private readonly tickets: Tickets;
 
   constructor(
     shard: number,
@@ -115,9 +109,9 @@ export class ShardChannel {
     this.shard = shard;
     this.network = network;
     this.owner = owner;
-    this.stranding = new Stranding(network);
-    this.environment = { clock, random };
-    this.lastPop = this.lastSequence = this.answeredSequence = serialsFrom;
+    this.stranding = new Stranding(network, owner);
+    this.clock = clock;
+    this.tickets = new Tickets(clock, random, serialsFrom);
   }
 
   /** The oldest call without a reply. */
@@ -135,7 +129,7 @@ export class ShardChannel {
     if (this.calls.length === 0) {
       this.receivedBytes = 0;
       this.stranding.end();
-    } else if (this.stranding.isLimiting) call.strandedSinceMs = this.environment.clock.now();
+    } else if (this.stranding.isLimiting) call.strandedSinceMs = this.clock.now();
     this.calls.push(call);
     this.connect();
   }
@@ -188,8 +182,8 @@ export class ShardChannel {
       this.sendState(stream);
       this.sendEpoch(stream, call);
       if (call.kind !== 'read') this.sendPublisher(stream);
-      if (hasTicket) stream.write(this.ticketFor(call));
-      if (call.isPop) this.namePop(call, stream);
+      if (hasTicket) stream.write(this.tickets.ticketFor(call, this.introduction?.serial ?? 0));
+      if (call.isPop) stream.write(this.tickets.namePop(call));
       if (call.isCachingGiven) stream.write(encodeRequest(proxyRequest.caching));
       if (call.watchEpoch !== null && call.watchEpoch !== this.epoch) {
         stream.write(encodeRequest(proxyRequest.watchLost));
@@ -294,7 +288,7 @@ export class ShardChannel {
   private isPreparedFor({ kind }: ForwardedCall, hasTicket: boolean): boolean {
     if (this.onPrepared !== null || this.lostWrites.nextFence !== undefined) return false;
     if (this.introduction === null) return kind === 'read';
-    return !hasTicket || this.environment.clock.now() - this.introduction.atMs < serialAgeMsMax;
+    return !hasTicket || this.clock.now() - this.introduction.atMs < serialAgeMsMax;
   }
 
   /** Sends the next fence, or else asks for the introduction. `connect` follows the reply. */
@@ -313,7 +307,7 @@ export class ShardChannel {
   private introduced(line: string): void {
     const { proxy, serial } = parseIntroduction(line);
     this.lostWrites.proxy = proxy;
-    this.introduction = { serial, atMs: this.environment.clock.now() };
+    this.introduction = { serial, atMs: this.clock.now() };
   }
 
   /** After an error, the next call tries again. */
@@ -350,27 +344,6 @@ export class ShardChannel {
     stream.write(encodeRequest(proxyRequest.publisher, publisher.before(''), publisher.label));
   }
 
-  /** A name for this channel that no other one has. */
-  private get name(): string {
-    return (this.sender ||= this.environment.random.bytes(9).toString('base64url'));
-  }
-
-  private namePop(call: ForwardedCall, stream: ShardStream): void {
-    call.popName = `${this.name}.${++this.lastPop}`;
-    stream.write(encodeRequest(proxyRequest.pop, call.popName));
-  }
-
-  private ticketFor(call: ForwardedCall): string {
-    call.sequence ||= ++this.lastSequence;
-    if (!call.isInDoubt) {
-      call.firstSentMs = this.environment.clock.now();
-      call.serialBefore = this.introduction?.serial ?? 0;
-    }
-    const retry = call.isInDoubt ? 1 : 0;
-    const numbers = [call.sequence, this.answeredSequence + 1, retry, call.serialBefore];
-    return encodeRequest(proxyRequest.ticket, this.name, ...numbers.map(String));
-  }
-
   private received(reply: RawReply): void {
     const type = typeOf(reply);
     if (type === '@' && textOf(reply) !== turnedBackReply) return this.noticed(contentOf(reply));
@@ -384,8 +357,8 @@ export class ShardChannel {
     this.leadingRepliesSeen = 0;
     this.calls.shift();
     this.sent--;
-    const { stranding, environment } = this;
-    if (type === '-' && stranding.isTimeOut(reply, environment.clock.now())) this.giveUpUnsent();
+    const { stranding, clock } = this;
+    if (type === '-' && stranding.isTimeOut(reply, clock.now())) this.giveUpUnsent();
     stranding.end();
     if (call === this.wideRead) this.wideRead = null;
     if (call.kind === 'read') this.sentReads--;
@@ -397,7 +370,7 @@ export class ShardChannel {
     if (type === '@' || isEarly) return this.turnBack(call);
     if (call.popName !== '') this.popAnswered(call.popName);
     if (call.sequence === 0) return call.answer(reply);
-    this.answeredSequence = call.sequence;
+    this.tickets.answeredSequence = call.sequence;
     const receipt = type === '$' ? contentOf(reply) : null;
     // An empty receipt says that the write was turned back; see `onceCommand`.
     if (receipt === '') return this.turnBack(call);
@@ -435,48 +408,12 @@ export class ShardChannel {
   }
 
   private closed(isOrderly: boolean): void {
-    const nowMs = this.environment.clock.now();
-    const calls = this.calls.takeAll();
-    const inFlight = isOrderly ? 0 : this.sent;
-    const lastChange = calls.slice(0, inFlight).findLastIndex(({ kind }) => kind !== 'read');
-    if (lastChange >= 0) this.lostWrites.leftWithProxy();
-    this.stranding.proxyLost(calls, nowMs, isOrderly && this.isAccepted);
-    for (const [position, call] of calls.entries()) {
-      if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;
-      if (call.isInDoubt && call.popName !== '' && this.lostWrites.proxy !== null)
-        this.owner.popLost?.(this.shard, this.lostWrites.proxy, call.popName);
-      const mayHaveBegun = this.isAccepted && position < this.sent;
-      if (mayHaveBegun && position === 0 && !isOrderly) call.silences++;
-      const isOvertaken = call.kind === 'read' && position < lastChange;
-      if (!call.hasWaited) cancelWithdrawal(call);
-      if (mayHaveBegun && call.dependsOnStart) call.replyIfDropped ??= positionUnknown(this.shard);
-      const reply = isOvertaken ? notExecuted(this.shard) : this.finalReplyTo(call, nowMs);
-      // A shard that is retired never answers, and has no keys.
-      const isInVain = this.shard >= this.network.count && call.routedAt !== null;
-      if (reply === null && isInVain && !call.isInDoubt && this.calls.length === 0) {
-        this.turnBack(call);
-      } else if (reply === null) this.calls.push(call);
-      else {
-        call.answer(reply);
-        this.owner.gaveUp(call);
-      }
-    }
+    settleLostCalls(this, isOrderly, this.clock.now());
     this.dropProxy();
     this.later(() => {
       if (this.calls.length > 0 || this.owner.needsProxy(this.shard)) this.connect();
     });
     this.owner.progressed(this);
-  }
-
-  /** Returns null when the call goes to another member. */
-  private finalReplyTo(call: ForwardedCall, nowMs: number): string | null {
-    const isLate = this.stranding.isLate(call, nowMs);
-    if (!call.isInDoubt) {
-      const isInVain = isLate || call.silences >= silencesMax;
-      return call.replyIfDropped ?? (isInVain ? notExecuted(this.shard) : null);
-    }
-    const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;
-    return mayRetry ? null : outcomeUnknown(this.shard);
   }
 
   private dropProxy(): void {
@@ -494,7 +431,7 @@ export class ShardChannel {
 
   private later(action: () => void): void {
     const delayMs = Math.min(retryMsMax, Math.max(1, this.attempt * retryStepMs));
-    this.cancelRetry = this.environment.clock.schedule(delayMs, () => {
+    this.cancelRetry = this.clock.schedule(delayMs, () => {
       this.cancelRetry = null;
       action();
     });

@@ -1,5 +1,7 @@
+import { isOutageError } from '@kiwi/redis-server';
 import { textOf } from '@kiwi/resp-protocol';
 import type { RawReply } from '@kiwi/resp-protocol';
+import type { ChannelOwner } from './channel-owner.ts';
 import type { ForwardedCall } from './forwarded-call.ts';
 
 /** A silent member uses up most of a call's time. The next one still gets this much. */
@@ -9,7 +11,7 @@ const slackMs = 300;
 /** A member that only moves or restarts is replaced within this time. */
 const passingMs = 1_000;
 
-const outage = /^-(?:CLUSTERDOWN|INDETERMINATE) /;
+type Owner = Pick<ChannelOwner<never>, 'hasClientLeft'>;
 
 /**
  * Limits how long the calls of a channel wait, counted from their arrival. A proxy has time-outs of
@@ -17,16 +19,16 @@ const outage = /^-(?:CLUSTERDOWN|INDETERMINATE) /;
  * and the next reply. All times are monotonic ms.
  */
 export class Stranding {
-  /** Whether nobody waits for the replies. The client may send the calls again elsewhere. */
-  hasClientLeft = false;
   private readonly limits: { readonly requestTimeoutMs: number };
+  private readonly owner: Owner;
   /** The first tick since calls wait without any reply. */
   private quietSinceMs: number | null = null;
   /** The first loss of a proxy since the last reply. */
   private lostMs: number | null = null;
 
-  constructor(limits: { readonly requestTimeoutMs: number }) {
+  constructor(limits: { readonly requestTimeoutMs: number }, owner: Owner) {
     this.limits = limits;
+    this.owner = owner;
   }
 
   get isLimiting(): boolean {
@@ -57,7 +59,7 @@ export class Stranding {
   /** Whether a call without a proxy must not go to another one. */
   isLate({ strandedSinceMs }: ForwardedCall, nowMs: number): boolean {
     if (this.lostMs === null) return false;
-    if (this.hasClientLeft && nowMs - this.lostMs >= passingMs) return true;
+    if (this.owner.hasClientLeft === true && nowMs - this.lostMs >= passingMs) return true;
     return nowMs - (strandedSinceMs ?? nowMs) >= this.limits.requestTimeoutMs;
   }
 
@@ -68,6 +70,7 @@ export class Stranding {
 
   /** Whether an error has taken so long that the calls behind it have no time left. */
   isTimeOut(error: RawReply, nowMs: number): boolean {
-    return nowMs - (this.quietSinceMs ?? nowMs) >= passingMs && outage.test(textOf(error));
+    const isLate = nowMs - (this.quietSinceMs ?? nowMs) >= passingMs;
+    return isLate && isOutageError(textOf(error).slice(1));
   }
 }

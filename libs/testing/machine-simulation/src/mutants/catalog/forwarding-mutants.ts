@@ -3,6 +3,7 @@ import * as members from '../../scenarios/cases/members.ts';
 import type { Mutant } from '../mutant.ts';
 
 const channel = 'libs/redis/redis-shards/src/forwarding/shard-channel.ts';
+const lostCalls = 'libs/redis/redis-shards/src/forwarding/lost-calls.ts';
 const receipts = 'libs/data/state-machine/src/shards/receipts.ts';
 const fences = 'libs/redis/coordinator/src/submitting/fences.ts';
 const once = 'libs/data/state-machine/src/shards/once-command.ts';
@@ -16,7 +17,7 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'retry-outlives-receipt',
     mistake: 'A forwarded write is repeated after its receipt has been dropped.',
     scenario: forwarding.receiptIsDropped,
-    file: channel,
+    file: lostCalls,
     find: "if (position < inFlight && call.kind !== 'read') call.isInDoubt = true;",
     replace:
       "if (position < inFlight && call.kind !== 'read') {\nif (!call.isInDoubt) call.firstSentMs = nowMs;\ncall.isInDoubt = true;\n}",
@@ -32,8 +33,8 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'late-write',
     mistake: 'No fence stops a write that was given up, so it can follow a later one.',
     scenario: forwarding.neighbourHoldsWrite,
-    file: channel,
-    find: 'if (lastChange >= 0) this.lostWrites.leftWithProxy();',
+    file: lostCalls,
+    find: 'if (lastChange >= 0) lostWrites.leftWithProxy();',
     replace: '',
   },
   {
@@ -72,7 +73,7 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'retry-with-new-ticket',
     mistake: 'A repeated write gets a new ticket.',
     scenario: forwarding.forwardedReplyIsLost,
-    file: channel,
+    file: 'libs/redis/redis-shards/src/forwarding/tickets.ts',
     find: 'call.sequence ||= ++this.lastSequence;',
     replace: 'call.sequence = ++this.lastSequence;',
   },
@@ -80,7 +81,7 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'retry-without-ticket',
     mistake: 'A write within one machine is repeated, although it has no ticket.',
     scenario: forwarding.neighbourDies,
-    file: channel,
+    file: lostCalls,
     find: 'const mayRetry = call.sequence > 0 && !isLate && nowMs - call.firstSentMs < retryWindowMs;',
     replace: 'const mayRetry = !isLate;',
   },
@@ -88,9 +89,9 @@ export const forwardingMutants: readonly Mutant[] = [
     name: 'doubt-reported-as-refusal',
     mistake: 'A forwarded write that may have run is reported as not executed.',
     scenario: forwarding.neighbourDies,
-    file: channel,
-    find: 'return mayRetry ? null : outcomeUnknown(this.shard);',
-    replace: 'return mayRetry ? null : notExecuted(this.shard);',
+    file: lostCalls,
+    find: 'return mayRetry ? null : outcomeUnknown(shard);',
+    replace: 'return mayRetry ? null : notExecuted(shard);',
   },
   {
     name: 'forwarded-watch-ignored',
@@ -149,7 +150,7 @@ export const forwardingMutants: readonly Mutant[] = [
     replace: '',
     also: [
       {
-        file: channel,
+        file: lostCalls,
         find: 'if (!call.hasWaited) cancelWithdrawal(call);',
         replace: '',
       },

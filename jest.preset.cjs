@@ -1,46 +1,31 @@
 const { join } = require('node:path');
-const { useTemporaryFolder } = require('./tools/jest/temporary-folder.cjs');
+const { useTemporaryFolder } = require('./tools/jest/temporary-folder.ts');
 
 useTemporaryFolder();
 
 /** The name of a spec says in which tier it runs. Without a tier, all specs run. */
 const tier = process.env.TEST_TIER;
 
-const compileTo = (type) => [
-  require.resolve('@swc/jest'),
-  {
-    swcrc: false,
-    // Inline maps would triple the text that V8 scans for every spec.
-    sourceMaps: true,
-    module: { type },
-    jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
-  },
-];
-
-const onlyEsModules = 'cborg|commander|fast-check|robust-predicates|s3mini';
-
-/** Jest loads ES modules only with a flag of Node.js, so `npx jest` gets CommonJS. */
-const stockLoader = {
-  setupFiles: [require.resolve('./tools/jest/sandbox.cjs')],
-  transform: { [`\\.ts$|node_modules.(${onlyEsModules}).+js$`]: compileTo('commonjs') },
-  transformIgnorePatterns: [],
-  moduleNameMapper: { '^cborg$': join(__dirname, 'node_modules/cborg/cborg.js') },
-};
-
-/** `npm test` sets that flag, and runs many specs in less than half the time. */
-const sharedLoader = {
-  testEnvironment: require.resolve('./tools/jest/environment.cjs'),
-  runtime: require.resolve('./tools/jest/runtime.cjs'),
-  extensionsToTreatAsEsm: ['.ts'],
-  transform: { '\\.ts$': compileTo('es6') },
+const swcOptions = {
+  swcrc: false,
+  // Inline maps would triple the text that V8 scans for every spec.
+  sourceMaps: true,
+  module: { type: 'es6' },
+  jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
 };
 
 module.exports = {
-  ...(process.env.NODE_OPTIONS?.includes('--experimental-vm-modules') ? sharedLoader : stockLoader),
+  testEnvironment: require.resolve('./tools/jest/environment.ts'),
+  runtime: require.resolve('./tools/jest/runtime.ts'),
+  runner: require.resolve('./tools/jest/runner.ts'),
+  reporters: ['default', require.resolve('./tools/jest/skips.ts')],
+  transform: { '\\.ts$': [require.resolve('@swc/jest'), swcOptions] },
+  // Jest would compile its own extensions to CommonJS. Node.js loads them as they are.
+  transformIgnorePatterns: ['/node_modules/', '/tools/jest/'],
   cacheDirectory: join(__dirname, 'node_modules/.cache/jest'),
-  runner: require.resolve('./tools/jest/lanes.cjs'),
-  // Specs import the other libraries from their TypeScript sources, never from dist/.
-  testEnvironmentOptions: { customExportConditions: ['@kiwi/source', 'node', 'node-addons'] },
+  // A worker keeps the modules of every spec. Collecting a large heap pauses it for seconds,
+  // which disturbs the slow specs. But a new worker has to load and optimize the libraries again.
+  workerIdleMemoryLimit: tier === 'quick' ? '1200MB' : '600MB',
   // Fake timers replace the real ones, and Node.js itself needs these.
   fakeTimers: { doNotFake: ['nextTick', 'queueMicrotask'] },
   injectGlobals: false,

@@ -1,7 +1,7 @@
 // `npm run coverage` fails if the quick specs of these libraries reach less of them, in percent.
 const { join } = require('node:path');
 const preset = require('../../jest.preset.cjs');
-const { maxWorkers, workerIdleMemoryLimit } = require('../../jest.config.cjs');
+const { maxWorkers } = require('../../jest.config.cjs');
 
 const coverageThreshold = {
   'libs/raft/raft-core/src/': { lines: 96, branches: 91 },
@@ -14,7 +14,6 @@ const folders = Object.keys(coverageThreshold);
 module.exports = {
   ...preset,
   maxWorkers,
-  workerIdleMemoryLimit,
   rootDir: join(__dirname, '../..'),
   roots: folders,
   testMatch: ['**/*.spec.ts'],

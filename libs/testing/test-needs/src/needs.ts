@@ -20,7 +20,7 @@ export function needsThat<T extends Skippable>(define: T, isMet: boolean, what: 
   return isMet ? define : skipped(define, [what]);
 }
 
-/** The reporter in `tools/jest/skips.cjs` names the file, and lists it at the end of the run. */
+/** The reporter in `tools/jest/skips.ts` names the file, and lists it at the end of the run. */
 function skipped<T extends Skippable>(define: T, missing: readonly string[]): T['skip'] {
   const file = process.env['TEST_MISSING_FILE'];
   if (file !== undefined) appendFileSync(file, missing.map((what) => `${what}\n`).join(''));

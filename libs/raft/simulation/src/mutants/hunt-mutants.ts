@@ -70,12 +70,11 @@ async function huntBySpec(folder: string, spec: string): Promise<boolean> {
     preset: fileURLToPath(new URL('../../../../../jest.preset.cjs', import.meta.url)),
     rootDir: folder,
   });
-  const args = ['node_modules/jest/bin/jest.js', '--config', config, '--runTestsByPath'];
+  const args = ['node_modules/jest/bin/jest.js', '-i', '--config', config, '--runTestsByPath'];
   const child = spawn(process.execPath, [...args, `${folder}/src/${spec}`], {
     cwd: workspace,
     env: {
       ...process.env,
-      NODE_OPTIONS: '--experimental-vm-modules --no-warnings',
       // This code parses the report, and nx requests colours.
       FORCE_COLOR: '0',
     },

@@ -4,6 +4,9 @@ import { fileURLToPath } from 'node:url';
 /** It only ends a run that hangs. The result of a seed does not depend on the machine's speed. */
 export const timeoutMs = 3_600_000;
 
+/** A seed makes much garbage, and a later seed needs the same functions again. */
+const engineFlags = ['--max-semi-space-size=64', '--no-flush-bytecode'];
+
 const pathOf = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 /** @throws Error with the output, unless the script ends with the status 0 */
@@ -11,7 +14,7 @@ function run(script: string, ...flags: string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(
       process.execPath,
-      ['--require', pathOf('../../../../../tools/jest/v8-flags.cjs'), pathOf(script), ...flags],
+      [...engineFlags, pathOf(script), ...flags],
       { maxBuffer: 2 ** 28 },
       (error, output) => {
         if (error === null) resolve(output);

@@ -1,6 +1,11 @@
-const { ModernFakeTimers } = require('@jest/fake-timers');
-const { ModuleMocker } = require('jest-mock');
-require('./v8-flags.cjs');
+import { setFlagsFromString } from 'node:v8';
+import { ModernFakeTimers } from '@jest/fake-timers';
+import { configureGlobal } from 'fast-check';
+import { ModuleMocker } from 'jest-mock';
+import type { Config } from 'jest-runner';
+
+// A later spec needs the same functions again.
+setFlagsFromString('--no-flush-bytecode');
 
 /** The symbols under which jest-circus keeps the state of a spec in the global object. */
 const stateOfSpec = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RETRY_.*)$/;
@@ -9,37 +14,36 @@ const stateOfSpec = /^(JEST_STATE_SYMBOL|EVENT_HANDLERS|TEST_TIMEOUT_SYMBOL|RETR
  * Runs specs with the real global object, as the product runs. In Jest's sandbox, each look-up of a
  * global is slow, and no module outlives its spec. The teardown undoes what Jest and specs change.
  */
-module.exports = class {
-  global = globalThis;
-  moduleMocker = new ModuleMocker(globalThis);
-  fakeTimers = null;
-  #console = console;
-  #process = { env: process.env, exit: process.exit, exitCode: process.exitCode };
+export default class Environment {
+  readonly global = globalThis;
+  readonly moduleMocker = new ModuleMocker(globalThis);
+  readonly fakeTimers = null;
+  readonly fakeTimersModern: ModernFakeTimers;
+  readonly #console = console;
+  readonly #process = { env: process.env, exit: process.exit, exitCode: process.exitCode };
 
-  constructor({ projectConfig }) {
+  constructor({ projectConfig }: { projectConfig: Config.ProjectConfig }) {
     this.fakeTimersModern = new ModernFakeTimers({ config: projectConfig, global: globalThis });
-    this.exportConditions = () => projectConfig.testEnvironmentOptions.customExportConditions;
     process.env = { ...process.env };
     // No spec needs them, and each child would parse them for longer than the rest of its start.
     delete process.env.NODE_EXTRA_CA_CERTS;
   }
 
-  async setup() {
+  setup(): void {
     // A commit tries the same cases in every run.
-    const { configureGlobal } = await import('fast-check');
     configureGlobal({ seed: Number(process.env.TEST_SEED ?? 1) });
   }
 
-  async teardown() {
+  teardown(): void {
     this.fakeTimersModern.dispose();
     globalThis.console = this.#console;
     Object.assign(process, this.#process);
     for (const key of Object.getOwnPropertySymbols(globalThis)) {
-      if (stateOfSpec.test(key.description)) delete globalThis[key];
+      if (stateOfSpec.test(key.description ?? '')) Reflect.deleteProperty(globalThis, key);
     }
   }
 
-  getVmContext() {
+  getVmContext(): null {
     return null;
   }
-};
+}

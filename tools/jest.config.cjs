@@ -1,8 +1,8 @@
-const { testMatch } = require('../../jest.preset.cjs');
+const { testMatch } = require('../jest.preset.cjs');
 
 module.exports = {
-  preset: '../../jest.preset.cjs',
-  displayName: 'bench',
+  preset: '../jest.preset.cjs',
+  displayName: 'tools',
   roots: ['<rootDir>'],
   testMatch: testMatch.map((pattern) => pattern.replace('/src', '')),
 };

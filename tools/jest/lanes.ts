@@ -1,7 +1,9 @@
-const { EventEmitter, once } = require('node:events');
-const { availableParallelism } = require('node:os');
-const { setImmediate: nextTurn } = require('node:timers/promises');
-const { default: TestRunner } = require('jest-runner');
+import { EventEmitter, once } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Test } from 'jest-runner';
+
+const laneNames = ['clusters', 'libraries', 'light'] as const;
+type Lane = (typeof laneNames)[number];
 
 /** A cluster of real processes under load keeps this many cores busy. */
 const coresPerCluster = 2;
@@ -18,9 +20,9 @@ const longSpecs =
   /\b(kiwi-package|(machines|mutants)-suite|stored-data)\.slow\b|\bmachines\.spec\b/;
 
 /** The folder in `libs` of a quick spec. */
-const topicOf = ({ path }) => /\blibs.(\w+)(?!.*\.slow\.)/.exec(path)?.[1];
+const topicOf = ({ path }: Test) => /\blibs.(\w+)(?!.*\.slow\.)/.exec(path)?.[1];
 
-function laneOf({ path }) {
+function laneOf({ path }: Test): Lane {
   const [, name] = path.split(/[/\\]kiwi-e2e[/\\]src[/\\]/);
   if (name === undefined) return 'libraries';
   return lightSpecs.some((pattern) => pattern.test(name)) ? 'light' : 'clusters';
@@ -32,16 +34,16 @@ function laneOf({ path }) {
  * lot, and the other workers use that time. Libraries mostly compute and light specs often wait, so
  * they mix best when a worker takes from the lane in which the fewest run.
  */
-class Lanes {
-  #waiting = { clusters: [], libraries: [], light: [] };
-  #running = { clusters: 0, libraries: 0, light: 0 };
-  #events = new EventEmitter().setMaxListeners(0);
-  #clustersMax;
+export class Lanes {
+  readonly #waiting: Record<Lane, Test[]> = { clusters: [], libraries: [], light: [] };
+  readonly #running = { clusters: 0, libraries: 0, light: 0 };
+  readonly #events = new EventEmitter().setMaxListeners(0);
+  readonly #clustersMax: number;
   /** The topics of the running specs, and that of the spec whose worker has just become free. */
-  #busyTopics = new Set();
-  #lastTopic;
+  readonly #busyTopics = new Set<string | undefined>();
+  #lastTopic: string | undefined;
 
-  constructor(tests, cores) {
+  constructor(tests: readonly Test[], cores: number) {
     for (const test of tests) {
       const lane = this.#waiting[laneOf(test)];
       if (longSpecs.test(test.path)) lane.unshift(test);
@@ -50,11 +52,11 @@ class Lanes {
     this.#clustersMax = Math.floor(cores / coresPerCluster);
   }
 
-  async take() {
+  async take(): Promise<Test> {
     // Jest frees a worker a moment before it reports the end of its spec.
     await nextTurn();
     for (;;) {
-      const [lane] = Object.keys(this.#waiting)
+      const [lane] = laneNames
         .filter((name) => this.#canStart(name))
         .sort((a, b) => this.#running[a] - this.#running[b]);
       if (lane !== undefined) {
@@ -65,7 +67,7 @@ class Lanes {
     }
   }
 
-  end(test) {
+  end(test: Test): void {
     this.#running[laneOf(test)]--;
     this.#lastTopic = topicOf(test);
     this.#busyTopics.delete(this.#lastTopic);
@@ -73,46 +75,20 @@ class Lanes {
   }
 
   /** A worker stays with its topic, so that others need not load and optimize that code too. */
-  #takeFrom(tests) {
+  #takeFrom(tests: Test[]): Test {
     const test =
       tests.find((one) => this.#lastTopic && topicOf(one) === this.#lastTopic) ??
       tests.find((one) => !this.#busyTopics.has(topicOf(one))) ??
-      tests[0];
+      (tests[0] as Test);
     if (topicOf(test)) this.#busyTopics.add(topicOf(test));
     tests.splice(tests.indexOf(test), 1);
     return test;
   }
 
-  #canStart(lane) {
+  #canStart(lane: Lane): boolean {
     const { clusters, light } = this.#running;
     if (this.#waiting[lane].length === 0) return false;
     if (lane === 'libraries') return true;
     return clusters + light < portRanges && (lane === 'light' || clusters < this.#clustersMax);
   }
 }
-
-/** Jest starts specs in a fixed order. So it gets copies, which become a spec as they start. */
-module.exports = class extends TestRunner {
-  #lanes = null;
-
-  constructor(config, context) {
-    super(config, context);
-    this.on('test-file-success', ([test]) => this.#lanes?.end(test));
-    this.on('test-file-failure', ([test]) => this.#lanes?.end(test));
-  }
-
-  on(event, listener) {
-    if (event !== 'test-file-start') return super.on(event, listener);
-    return super.on(event, async ([test]) => {
-      Object.assign(test, await this.#lanes?.take());
-      return listener([test]);
-    });
-  }
-
-  runTests(tests, watcher, options) {
-    const cores = Math.min(this._globalConfig.maxWorkers, availableParallelism());
-    this.#lanes = options.serial || cores === 1 ? null : new Lanes(tests, cores);
-    const copies = tests.map((test) => ({ ...test }));
-    return super.runTests(copies, watcher, options);
-  }
-};

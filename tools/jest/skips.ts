@@ -1,21 +1,22 @@
-const { readFileSync, rmSync, writeFileSync } = require('node:fs');
-const { tmpdir } = require('node:os');
-const { join, relative } = require('node:path');
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import type { AggregatedResult } from '@jest/test-result';
 
 const specsShownMax = 12;
 
 /** Ends a run with what was skipped and why. With `TEST_SKIPS=fail`, a skip fails the run. */
-module.exports = class {
-  #file = join(tmpdir(), `kiwi-missing-${process.pid}`);
-  #error;
+export default class Skips {
+  readonly #file = join(tmpdir(), `kiwi-missing-${process.pid}`);
+  #error: Error | undefined;
 
   /** `@kiwi/test-needs` adds a line to the file for each need that is not met. */
-  onRunStart() {
+  onRunStart(): void {
     writeFileSync(this.#file, '');
     process.env.TEST_MISSING_FILE = this.#file;
   }
 
-  onRunComplete(_contexts, { numPendingTests, testResults }) {
+  onRunComplete(_contexts: unknown, { numPendingTests, testResults }: AggregatedResult): void {
     const missing = [...new Set(readFileSync(this.#file, 'utf8').split('\n'))].filter(Boolean);
     rmSync(this.#file);
     if (numPendingTests > 0 && process.env.TEST_SKIPS === 'fail') {
@@ -39,7 +40,7 @@ module.exports = class {
     process.stderr.write(`${lines.join('\n')}\n`);
   }
 
-  getLastError() {
+  getLastError(): Error | undefined {
     return this.#error;
   }
-};
+}

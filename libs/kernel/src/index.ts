@@ -10,6 +10,8 @@ export {
 } from './errors.ts';
 export type { KiwiErrorKind } from './errors.ts';
 export { evictionPolicies, maxmemoryPolicies } from './eviction-policies.ts';
+export { hook } from './hook.ts';
+export type { Hook, Listen } from './hook.ts';
 export { keepAlive } from './keep-alive.ts';
 export type { KeepAliveSocket } from './keep-alive.ts';
 export { boundedJson, surelyFitsJson } from './large-values/bounded-json.ts';

@@ -16,8 +16,10 @@ function checkpoint(urgency = 0) {
   const clock = { now: () => nowMs, schedule };
   const capacity = { heapBytes: 100, totalBytes: 1_000 };
   const pace = new CheckpointPace(keyspace, { clock, capacity }, () => urgency);
-  const slices = new Slices(clock.now, () => Promise.resolve(), whileServing);
-  slices.restAfter = (sliceMs) => pace.restAfter(sliceMs);
+  const slices = new Slices(clock.now, () => Promise.resolve(), whileServing, {
+    urgency: () => 0,
+    restAfter: (sliceMs) => pace.restAfter(sliceMs),
+  });
   /** Works for 100 ms beside a client. Returns the share of the time that the work took. */
   const share = async (client = (): unknown => keyspace.changes++): Promise<number> => {
     const begunMs = nowMs;

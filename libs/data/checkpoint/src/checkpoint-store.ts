@@ -151,9 +151,11 @@ export class CheckpointStore implements SnapshotStore {
   }
 
   async #write(cut: KeyspaceSave, snapshot: SnapshotMeta): Promise<void> {
-    const { release, stateMachine } = this.#options;
-    const slices = this.#slices();
-    slices.restAfter = (sliceMs) => this.#pace?.restAfter(sliceMs) ?? null;
+    const { release, stateMachine, now, nextTurn } = this.#options;
+    const slices = new Slices(now, nextTurn, whileServing, {
+      urgency: () => cut.urgency(),
+      restAfter: (sliceMs) => this.#pace?.restAfter(sliceMs) ?? null,
+    });
     let writer: CheckpointWriter | null = null;
     let output: RecordingOutput;
     try {

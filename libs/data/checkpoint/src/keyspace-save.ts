@@ -13,6 +13,8 @@ const runPagesPerFile = 16;
 export interface KeyspaceSave {
   /** Puts and drops pages. Resolves with the header. */
   write(writer: PageOutput, slices: Slices): Promise<Uint8Array>;
+  /** See `SlicePace`. */
+  urgency(): number;
   /** What the header says about the pages. Call it after `write`. */
   expected(): ExpectedPages;
   /** Must be called as soon as the checkpoint is the current one. */
@@ -40,6 +42,7 @@ function saveParts(cut: KeyspaceCut): KeyspaceSave {
       }
       return cut.header;
     },
+    urgency: () => 0,
     expected: () => expectedParts(cut.header),
     committed: (slices) => slices.run(cut.committed()),
     abandoned: (slices) => slices.run(cut.abandoned()),
@@ -49,10 +52,10 @@ function saveParts(cut: KeyspaceCut): KeyspaceSave {
 function saveRuns(cut: RunsCut, files: CheckpointFiles, keyspace: Keyspace): KeyspaceSave {
   return {
     async write(writer, slices) {
-      slices.urgency = () => cutPressure(keyspace.disk);
       if (cut.isFirst) await dropParts(files, writer);
       return cut.write(writer, slices);
     },
+    urgency: () => cutPressure(keyspace.disk),
     expected: () => ({ listed: cut.pageNames() }),
     committed: () => Promise.resolve(cut.committed(files.openPages())),
     abandoned: (slices) => slices.run(cut.abandoned()),

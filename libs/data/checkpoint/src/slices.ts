@@ -24,15 +24,22 @@ const urgentShare = 3;
 /** No step works for longer. A slice that is later than this has waited, such as for the disk. */
 const stepMsMax = 1;
 
+/** Speeds the work up or slows it down. */
+export interface SlicePace {
+  /** Tells how urgent the work is. From 0 to 1, slices grow beyond their limits. */
+  urgency(): number;
+  /** Returns a wait that follows a slice of this length, or null for one turn of the event loop. */
+  restAfter(sliceMs: number): Promise<void> | null;
+}
+
+const steady: SlicePace = { urgency: () => 0, restAfter: () => null };
+
 /** Does work in slices, so that clients are served in between. */
 export class Slices {
-  /** Tells how urgent the work is. From 0 to 1, slices grow beyond their limits. */
-  urgency: () => number = () => 0;
-  /** Returns a wait that follows a slice of this length, or null for one turn of the event loop. */
-  restAfter: (sliceMs: number) => Promise<void> | null = () => null;
   readonly #now: () => number;
   readonly #nextTurn: () => Promise<void>;
   readonly #limits: SliceLimits;
+  readonly #pace: SlicePace;
   #begunMs: number;
   #sliceMs: number;
   #workMs = 0;
@@ -41,10 +48,16 @@ export class Slices {
    * @param nextTurn resolves after all other work had one turn of the event loop
    * @param limits duration of a slice: {@link whileServing} or {@link whileStarting}
    */
-  constructor(now: () => number, nextTurn: () => Promise<void>, limits: SliceLimits) {
+  constructor(
+    now: () => number,
+    nextTurn: () => Promise<void>,
+    limits: SliceLimits,
+    pace = steady,
+  ) {
     this.#now = now;
     this.#nextTurn = nextTurn;
     this.#limits = limits;
+    this.#pace = pace;
     this.#sliceMs = limits.minMs;
     this.#begunMs = now();
   }
@@ -71,12 +84,12 @@ export class Slices {
   async yield(): Promise<void> {
     const endedMs = this.#now();
     this.#workMs += Math.min(endedMs - this.#begunMs, this.#sliceMs + stepMsMax);
-    await (this.restAfter(endedMs - this.#begunMs) ?? this.#nextTurn());
+    await (this.#pace.restAfter(endedMs - this.#begunMs) ?? this.#nextTurn());
     this.#begunMs = this.#now();
     const { minMs, maxMs, share } = this.#limits;
     const turnMs = this.#begunMs - endedMs;
     const usualMs = Math.min(Math.max(minMs, turnMs * share), maxMs);
-    const urgency = Math.min(Math.max(0, this.urgency()), 1);
+    const urgency = Math.min(Math.max(0, this.#pace.urgency()), 1);
     this.#sliceMs = Math.max(usualMs, urgency * Math.min(turnMs * urgentShare, urgentMs));
   }
 }

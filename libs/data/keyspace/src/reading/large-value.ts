@@ -17,14 +17,21 @@ export class LargeValue {
   readonly tag: number;
   readonly bytesOf: PartBytes;
   /** Opens an indexed value, which has no parts. Its reads block. It is null for any other. */
-  openIndexed: (() => IndexedCollection) | null = null;
+  readonly openIndexed: (() => IndexedCollection) | null;
 
   /** @param tag that of the collection's codec; 0 for a string */
-  constructor(id: number, tag: number, partCount: number | (() => number), bytesOf: PartBytes) {
+  constructor(
+    id: number,
+    tag: number,
+    partCount: number | (() => number),
+    bytesOf: PartBytes,
+    openIndexed: (() => IndexedCollection) | null = null,
+  ) {
     this.#id = id;
     this.tag = tag;
     this.#partCount = partCount;
     this.bytesOf = bytesOf;
+    this.openIndexed = openIndexed;
   }
 
   /** It may read. */

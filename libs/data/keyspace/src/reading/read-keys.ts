@@ -200,9 +200,9 @@ class StoredParts {
   valueOf(reference: LargeReference): LargeValue {
     const { id, tag, parts } = reference;
     if (!isPaged(reference)) {
-      const value = new LargeValue(id, tag, parts, (number) => this.#record(id, number));
       const records = () => new ElementRecords(this.#elements, this.#pieces, id);
-      if (isIndexed(reference)) value.openIndexed = () => records().valueOf(value.type).open();
+      const open = isIndexed(reference) ? () => records().valueOf(value.type).open() : null;
+      const value: LargeValue = new LargeValue(id, tag, parts, (n) => this.#record(id, n), open);
       return value;
     }
     const countParts = () => this.#paged(reference).partCount;

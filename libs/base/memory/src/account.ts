@@ -14,21 +14,24 @@ export class Account {
   readonly consumer: Consumer;
   bytes = 0;
   heapBytes = 0;
-  /** Frees some of the consumer's memory for `shrink`. Returns false if it has none left. */
-  dropSome = () => false;
   readonly #ledger: Ledger;
   #measure = () => 0;
   #measureHeap: (() => number) | undefined;
+  #dropSome: (() => boolean) | undefined;
 
   constructor(consumer: Consumer, ledger: Ledger) {
     this.consumer = consumer;
     this.#ledger = ledger;
   }
 
-  /** @param heapBytes is for a consumer that is only partly on the heap */
-  measureWith(bytes: () => number, heapBytes?: () => number): void {
+  /**
+   * @param heapBytes is for a consumer that is only partly on the heap
+   * @param dropSome frees some memory for {@link shrink}. It returns false if none is left.
+   */
+  measureWith(bytes: () => number, heapBytes?: () => number, dropSome?: () => boolean): void {
     this.#measure = bytes;
     this.#measureHeap = heapBytes;
+    this.#dropSome = dropSome;
   }
 
   measure(): void {
@@ -51,7 +54,7 @@ export class Account {
 
   /** Brings the consumer back within its limit. */
   shrink(): void {
-    while (this.remaining() < 0) if (!this.dropSome()) return;
+    while (this.remaining() < 0) if (this.#dropSome?.() !== true) return;
   }
 
   /** The same as `remaining` if the consumer used this much. */

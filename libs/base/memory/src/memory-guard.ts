@@ -6,7 +6,8 @@ import { MemberReports, validMs } from './member-reports.ts';
 import type { MemoryHost } from './memory-host.ts';
 import { decodeReport, encodeReport, isNear } from './memory-report.ts';
 import type { MemoryReport, Pressure } from './memory-report.ts';
-import { PressureOrder } from './pressure-order.ts';
+import { noOutput, PressureOrder } from './pressure-order.ts';
+import type { Disconnect } from './pressure-order.ts';
 import { RealHeap } from './real-heap.ts';
 import type { HeapFacts } from './real-heap.ts';
 
@@ -36,6 +37,7 @@ export class MemoryGuard {
   exceededLimit: MemoryLimit | null = null;
   readonly #host: MemoryHost;
   readonly #order: PressureOrder;
+  #disconnect: Disconnect = () => noOutput;
   #realHeap: RealHeap | null = null;
   #pressure: Pressure = 'none';
   #shortage = '';
@@ -50,18 +52,16 @@ export class MemoryGuard {
     this.#host = host;
     this.ledger = new Ledger(host.data, host.canTrimFeeds, () => this.refusal !== null);
     this.members = new MemberReports(this.ledger);
-    this.#order = new PressureOrder(host, this.ledger, this.members);
+    this.#order = new PressureOrder(host, this.ledger, this.members, (limitBytes, isRoutine) =>
+      this.#disconnect(limitBytes, isRoutine),
+    );
   }
 
   /** Both objects may change later. `disconnect` enforces the limit of unread output. */
-  limit(
-    settings: MemorySettings,
-    capacity = unlimitedCapacity,
-    disconnect = this.#order.disconnect,
-  ) {
+  limit(settings: MemorySettings, capacity = unlimitedCapacity, disconnect = this.#disconnect) {
     this.ledger.settings = settings;
     this.ledger.capacity = capacity;
-    this.#order.disconnect = disconnect;
+    this.#disconnect = disconnect;
     this.refresh();
   }
 

@@ -10,7 +10,10 @@ import type { Pressure } from './memory-report.ts';
 /** Eviction is behind when the excess is more than this share of the data. */
 const slackShare = 1 / 32;
 
-const noOutput = { bytes: 0, heapBytes: 0 };
+export const noOutput: Usage = { bytes: 0, heapBytes: 0 };
+
+/** Enforces the limit of unread output, and returns what stays unread. */
+export type Disconnect = (limitBytes: number, isRoutine: boolean) => Usage;
 
 /**
  * The order under pressure:
@@ -24,25 +27,26 @@ const noOutput = { bytes: 0, heapBytes: 0 };
  * 6. Only then do all members refuse writes.
  */
 export class PressureOrder {
-  disconnect: (limitBytes: number, isRoutine: boolean) => Usage = () => noOutput;
   readonly #host: MemoryHost;
   readonly #ledger: Ledger;
   readonly #members: MemberReports;
   readonly #feeds: FeedCapacity;
+  readonly #disconnect: Disconnect;
   #isEvicting = false;
   readonly #evicted = () => void (this.#isEvicting = false);
 
-  constructor(host: MemoryHost, ledger: Ledger, members: MemberReports) {
+  constructor(host: MemoryHost, ledger: Ledger, members: MemberReports, disconnect: Disconnect) {
     this.#host = host;
     this.#ledger = ledger;
     this.#members = members;
+    this.#disconnect = disconnect;
     this.#feeds = new FeedCapacity(host, ledger, members);
   }
 
   /** @param isRoutine whether only the time asks for it, and no growth or question */
   limitOutput(isRoutine = false): Usage {
     const { output } = this.#ledger.accounts;
-    const unread = this.disconnect(output.remainingBeside(noOutput), isRoutine);
+    const unread = this.#disconnect(output.remainingBeside(noOutput), isRoutine);
     output.measure();
     return unread;
   }

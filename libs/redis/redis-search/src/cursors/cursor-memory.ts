@@ -11,10 +11,8 @@ export function accountFor(
   cursors: Cursors,
   snapshots: Snapshots,
 ): void {
-  const account = memory.accounts.cursors;
   const bytes = () => cursors.bytes + snapshots.bytes;
-  account.measureWith(bytes, bytes);
-  account.dropSome = () => {
+  const dropLargest = () => {
     const candidates = [
       ...cursors.all.map((one) => ({
         bytes: one.answer.bytes,
@@ -31,4 +29,5 @@ export function accountFor(
     candidates[0]?.end();
     return candidates.length > 0;
   };
+  memory.accounts.cursors.measureWith(bytes, bytes, dropLargest);
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { StoredUser } from '@kiwi/access-control';
 import { adoptUsers, parameterLogOf, reachReadPoint } from '@kiwi/redis-server';
 import { flag, integer, message, orMissing, orNull, repeated, rpc, text } from '@kiwi/rpc';
-import type { ParameterChange } from '@kiwi/state-machine';
+import type { ParameterChange, UsersView } from '@kiwi/state-machine';
 import { storedRevocations } from './copies/revocation-copies.ts';
 import type { MemberComponents } from './member-components.ts';
 import type { PinnedAgreement } from './pinned-agreement.ts';
@@ -53,10 +53,7 @@ export function serveUsers(
     if (fault !== null) throw fault;
     const { users, followed, features, appliedIndex: index } = coordinator.stateMachine;
     const { revocations } = coordinator.stateMachine;
-    const ofUsers = digests.get(users) ?? digestOf(users.list());
-    digests.set(users, ofUsers);
-    const digest = `${ofUsers}${revocations.sharedVersion || ''}`;
-    users.onChanged = () => digests.delete(users);
+    const digest = `${cachedDigestOf(users)}${revocations.sharedVersion || ''}`;
     const { copy, isEnabled } = parameterLogOf(coordinator);
     return {
       index,
@@ -77,7 +74,17 @@ export function serveUsers(
   });
 }
 
-const digests = new WeakMap<object, string>();
+const digests = new WeakMap<UsersView, string>();
+
+function cachedDigestOf(users: UsersView): string {
+  return digests.getOrInsertComputed(users, () => {
+    const cancel = users.onChanged(() => {
+      digests.delete(users);
+      cancel();
+    });
+    return digestOf(users.list());
+  });
+}
 
 /** The digest of their JSON, which may be too large for the heap as one string. */
 function digestOf(list: readonly StoredUser[]): string {

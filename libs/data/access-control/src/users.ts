@@ -1,5 +1,6 @@
 import { CommandError } from '@kiwi/commands';
 import { NameMap } from '@kiwi/datatypes';
+import { hook } from '@kiwi/kernel';
 import { RuleError } from './user/rule-error.ts';
 import type { CommandRuleCheck } from './user/selector.ts';
 import { User } from './user/user.ts';
@@ -20,9 +21,9 @@ export class Users {
   #users = new NameMap<User>();
   #memoryBytes = 0;
   /** Called after each change. */
-  onChanged: () => void = () => undefined;
+  readonly onChanged = hook();
   /** Called before that, for each user that the change replaces or deletes. */
-  onReplaced: (before: User, after: User | undefined) => void = () => undefined;
+  readonly onReplaced = hook<User, User | undefined>();
 
   constructor() {
     this.#addDefault();
@@ -82,8 +83,8 @@ export class Users {
     this.#memoryBytes += this.growthBy(user);
     const before = this.#users.get(user.name);
     this.#users.set(user.name, user);
-    if (before !== undefined) this.onReplaced(before, user);
-    this.onChanged();
+    if (before !== undefined) this.onReplaced.emit(before, user);
+    this.onChanged.emit();
   }
 
   /** Returns the number of deleted users. */
@@ -94,10 +95,10 @@ export class Users {
     const deleted = names.filter((name) => {
       const before = this.#users.get(name);
       this.#memoryBytes -= bytesOf(before);
-      if (before !== undefined) this.onReplaced(before, undefined);
+      if (before !== undefined) this.onReplaced.emit(before, undefined);
       return this.#users.delete(name);
     }).length;
-    if (deleted > 0) this.onChanged();
+    if (deleted > 0) this.onChanged.emit();
     return deleted;
   }
 
@@ -113,8 +114,8 @@ export class Users {
     const former = this.all;
     this.#users = new NameMap(users.map((user) => [user.name, User.restore(user)]));
     this.#addDefault();
-    for (const before of former) this.onReplaced(before, this.#users.get(before.name));
-    this.onChanged();
+    for (const before of former) this.onReplaced.emit(before, this.#users.get(before.name));
+    this.onChanged.emit();
   }
 
   #addDefault(): void {

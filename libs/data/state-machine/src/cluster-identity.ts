@@ -1,10 +1,12 @@
+import { hook } from '@kiwi/kernel';
+
 /**
  * The id of the cluster, part of the replicated state. Members present it when they connect, so
  * that nodes of different clusters never mix, even if ids, addresses and secrets are the same.
  */
 export class ClusterIdentity {
   /** Called when the id becomes known. */
-  onKnown: (id: string) => void = () => undefined;
+  readonly onKnown = hook<string>();
   #id = '';
 
   /** Empty until the cluster has an id. */
@@ -21,6 +23,6 @@ export class ClusterIdentity {
   replaceWith(id: string): void {
     if (id === this.#id) return;
     this.#id = id;
-    if (id !== '') this.onKnown(id);
+    if (id !== '') this.onKnown.emit(id);
   }
 }

@@ -104,7 +104,7 @@ class Member {
   readonly effects: Buffer[] = [];
 
   constructor() {
-    this.machine.effects.onBytes = (bytes) => this.effects.push(bytes);
+    this.machine.effects.onBytes((bytes) => this.effects.push(bytes));
   }
 
   /** Everything that later entries depend on. */

@@ -1,4 +1,5 @@
 import type { LogFeature } from '@kiwi/commands';
+import { hook } from '@kiwi/kernel';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace, Revision } from '@kiwi/keyspace';
 
@@ -31,7 +32,7 @@ export function revisionOf(features: readonly LogFeature[]): Revision {
  */
 export class EnabledFeatures {
   /** Called when an entry has enabled these features. */
-  onEnabled: (features: readonly LogFeature[]) => void = () => undefined;
+  readonly onEnabled = hook<readonly LogFeature[]>();
   readonly #keyspace: Keyspace;
   #features = new Set<LogFeature>();
 
@@ -51,7 +52,7 @@ export class EnabledFeatures {
   enable(features: readonly LogFeature[]): void {
     const added = features.filter((feature) => !this.has(feature));
     this.replaceWith([...this.#features, ...added]);
-    if (added.length > 0) this.onEnabled(added);
+    if (added.length > 0) this.onEnabled.emit(added);
   }
 
   /** Restores the features of a checkpoint. */

@@ -69,6 +69,7 @@ export type { StoredUpload } from './sessions/uploads.ts';
 export { killErrorOf } from './scripts/script-control.ts';
 export type { KillOutcome, RunningScript } from './scripts/script-control.ts';
 export { ScriptEngine } from './scripts/script-engine.ts';
+export type { LocalScripting } from './scripts/script-surroundings.ts';
 export type { ScriptCallObserver } from './scripts/script-commands-host.ts';
 export { scriptKinds } from './scripts/script-store.ts';
 export type { StoredScript } from './scripts/script-store.ts';

@@ -1,6 +1,7 @@
 import { Users } from '@kiwi/access-control';
 import { CommandTable, execGuard, feedPage, replicatedCommands } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { hook } from '@kiwi/kernel';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
@@ -59,6 +60,8 @@ import { Requeues } from './moves/requeues.ts';
 import { Resharding } from './resharding/resharding.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
+import { withoutClients } from './scripts/script-surroundings.ts';
+import type { LocalScripting } from './scripts/script-surroundings.ts';
 import { LoggedSubscribers } from './sessions/logged-subscribers.ts';
 import { applySubscribersEntry, isSubscribersEntry } from './sessions/subscribers-entry.ts';
 import { TakenElements } from './blocking/taken-elements.ts';
@@ -112,6 +115,8 @@ export interface KiwiStateMachineOptions {
   readonly onFault?: CommandFaultListener;
   /** Runs scripts. Without it there are no script commands. */
   readonly scripts?: ScriptEngine;
+  /** Undefined for a node without clients. */
+  readonly scripting?: LocalScripting;
   /** Called when keys were evicted, with their number. */
   readonly onEvicted?: (keys: number) => void;
 }
@@ -183,20 +188,20 @@ export class KiwiStateMachine implements StateMachine {
   readonly onEvicted: (keys: number) => void;
   readonly #recording: EffectRecording;
   readonly #feedRecorder: FeedRecorder;
-  /** Receives the messages that transactions publish, except those of this node's clients. */
-  onPublished: (publication: Publication) => void = () => undefined;
+  /** Gets the messages of scripts, and those of the transactions of other nodes' clients. */
+  readonly onPublished = hook<Publication>();
   /** Called at the end of `apply` when an entry has paused, and when it went on or ended. */
-  onPause: () => void = () => undefined;
+  readonly onPause = hook();
   /** Called at the end of each `apply`. */
-  onApplied: () => void = () => undefined;
+  readonly onApplied = hook();
   /** Called inside `apply` for each fence. */
-  onFence: (fence: Fence) => void = () => undefined;
+  readonly onFence = hook<Fence>();
   /** Called when the log has decided about killing the script with this number. */
-  onKill: (script: number, outcome: KillOutcome) => void = () => undefined;
+  readonly onKill = hook<number, KillOutcome>();
   /** `onPassing` is called before each entry behind this index. */
   awaitedIndex: LogIndex = Infinity;
   /** Called inside `apply` with the index before the next entry. It may read the state. */
-  onPassing: (index: LogIndex) => void = () => undefined;
+  readonly onPassing = hook<LogIndex>();
   readonly #entries = new EntryQueue((entry) => this.#execute(entry));
   #appliedIndex: LogIndex = 0;
   #hasFailed = false;
@@ -218,18 +223,11 @@ export class KiwiStateMachine implements StateMachine {
     this.watches = new Watches(options.keyspace);
     this.waiters = new Waiters(options.keyspace, (args) => this.commands.commandOf(args));
     this.scripts = options.scripts ?? null;
-    if (options.scripts !== undefined) {
-      options.scripts.onPublished = (publication) => this.onPublished(publication);
-      options.scripts.loggedSubscribers = this.subscribers;
-      options.scripts.functions.changes.isEnabled = () => this.features.has('sixthRevision');
-      options.scripts.slots = this.slots;
-      options.scripts.hasSearch = () => this.features.has('indexes');
-    }
-    this.users.onReplaced = (before, after) => {
+    this.users.onReplaced((before, after) => {
       // A checkpoint has its revocations, unless it is older than the ninth revision.
       if (this.#isLoading && this.revocations.isReplicated) return;
       this.revocations.record(before, after, this.keyspace.clock.appliedMs);
-    };
+    });
     this.userCommands = new UserCommands(this.users, this.passwords, this.scripts);
     this.#local = options.local;
     this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
@@ -237,11 +235,14 @@ export class KiwiStateMachine implements StateMachine {
     const scriptWork = this.scripts?.work;
     const executor = new Executor(this.keyspace, { ...options, checks: this.checks, scriptWork });
     this.executor = executor;
-    if (options.scripts !== undefined) {
-      options.scripts.isLogged = () => executor.isLogged;
-      options.scripts.timeOfScript = () => executor.timeOfScript(this.slots);
-      options.scripts.time = executor.time;
-    }
+    this.scripts?.attach({
+      executor,
+      features: this.features,
+      slots: this.slots,
+      subscribers: this.subscribers,
+      onPublished: this.onPublished,
+      local: options.scripting ?? withoutClients,
+    });
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
     this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.capacity, this.slots);
@@ -375,7 +376,7 @@ export class KiwiStateMachine implements StateMachine {
     this.#isLoading = true;
     for (const load of Object.values(loaders)) load();
     this.#isLoading = false;
-    if (wasPaused) this.onPause();
+    if (wasPaused) this.onPause.emit();
   }
 
   #loadRevocations(stored: StoredState['revocations']): void {
@@ -402,7 +403,7 @@ export class KiwiStateMachine implements StateMachine {
     const { position } = this.executor;
     try {
       for (const entry of this.skips.admit(entries)) {
-        if (entry.index > this.awaitedIndex) this.onPassing(entry.index - 1);
+        if (entry.index > this.awaitedIndex) this.onPassing.emit(entry.index - 1);
         const data = asBuffer(entry.data);
         position.stepBegins();
         this.scripts?.entryBegins(entry.index);
@@ -422,8 +423,8 @@ export class KiwiStateMachine implements StateMachine {
       position.stepsEnd();
     }
     this.#appliedIndex = entries.at(-1)?.index ?? this.#appliedIndex;
-    if (wasPaused || this.isPaused) this.onPause();
-    this.onApplied();
+    if (wasPaused || this.isPaused) this.onPause.emit();
+    this.onApplied.emit();
   }
 
   /** Lets a paused entry go on, perhaps to the end of its script. */
@@ -431,7 +432,7 @@ export class KiwiStateMachine implements StateMachine {
     if (order === 'stop') this.scripts?.control.stop();
     else if (order !== 'continue') {
       const outcome = this.scripts?.control.kill(order) ?? 'notRunning';
-      this.onKill(order, outcome);
+      this.onKill.emit(order, outcome);
       if (outcome !== 'killed') return;
     }
     // Anybody may have died during the pause.
@@ -539,16 +540,18 @@ export class KiwiStateMachine implements StateMachine {
   #connectFeeds(): void {
     const { executor, scripts, slots } = this;
     const { feeds } = this.keyspace;
-    feeds.partOf = (db) => feedPartOf(slots, slots.pinned, db);
-    feeds.partCount = () => slots.count;
-    feeds.onChanged = () => {
+    feeds.layout = {
+      partOf: (db) => feedPartOf(slots, slots.pinned, db),
+      partCount: () => slots.count,
+    };
+    feeds.onChanged(() => {
       const recorder = feeds.list.length > 0 ? this.#feedRecorder : null;
       if (recorder === null) this.#feedRecorder.clear();
       if (recorder === null) this.keyspace.removeKeyObserver(this.#feedRecorder);
       else this.keyspace.addKeyObserver(recorder);
       executor.recordFeeds(recorder);
       if (scripts !== null) scripts.feeds = recorder;
-    };
+    });
   }
 
   /** Drops what the earlier incarnations of a node have left. */

@@ -1,3 +1,5 @@
+import { hook } from '@kiwi/kernel';
+
 /** A parameter of CONFIG, with its value as a client gave it. Null removes the value. */
 export interface ParameterChange {
   readonly name: string;
@@ -24,7 +26,7 @@ export class LoggedParameters {
    */
   list: readonly ParameterChange[] = [];
   /** Called inside `apply`, and when a checkpoint brings other values. */
-  onChanged: () => void = () => undefined;
+  readonly onChanged = hook();
 
   change({ name, value }: ParameterChange): void {
     const others = this.list.filter((one) => one.name !== name);
@@ -35,6 +37,6 @@ export class LoggedParameters {
   replaceWith(list: readonly ParameterChange[]): void {
     if (JSON.stringify(list) === JSON.stringify(this.list)) return;
     this.list = list;
-    this.onChanged();
+    this.onChanged.emit();
   }
 }

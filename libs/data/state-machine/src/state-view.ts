@@ -1,13 +1,15 @@
+import type { Hook, Listen } from '@kiwi/kernel';
 import type { Database, DiskStore, Keyspace } from '@kiwi/keyspace';
 import type { Executor } from './executor.ts';
 import type { KiwiStateMachine as Machine } from './kiwi-state-machine.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
 
-/** Shows only these members, and lets only the `Hooks` be assigned. */
+/** Shows only these members. The `Hooks` take listeners, and cannot be emitted. */
 type View<Whole, Members extends keyof Whole, Hooks extends keyof Whole = never> = Readonly<
   Pick<Whole, Members>
-> &
-  Pick<Whole, Hooks>;
+> & {
+  readonly [Name in Hooks]: Whole[Name] extends Hook<infer A, infer B> ? Listen<A, B> : never;
+};
 
 /** The two ways to change the state: Raft applies an entry, or a checkpoint is loaded. */
 export type Applier = Pick<
@@ -59,7 +61,7 @@ export type RevocationsView = Figures<
 >;
 
 type Scripts = Figures<ScriptEngine, 'commands' | 'list' | 'declaresNoWrites' | 'mayCallTime'> &
-  View<ScriptEngine, 'observe', 'mayMoveToLog' | 'onDenied' | 'runningMs' | 'liveSubscribers'> & {
+  View<ScriptEngine, 'observe', 'onDenied'> & {
     readonly store: Figures<ScriptEngine['store'], 'growthBy'>;
     readonly functions: Figures<ScriptEngine['functions'], 'libraries'> & {
       readonly changes: Figures<ScriptEngine['functions']['changes'], 'copy'>;
@@ -76,10 +78,12 @@ export interface StateView
   extends
     View<Machine, 'appliedIndex' | 'isPaused' | 'diskGate' | 'save'>,
     View<Machine, 'commands' | 'userCommands' | 'replicaOf' | 'once' | 'token' | 'fence'>,
-    Pick<
+    View<
       Machine,
-      'onPublished' | 'onApplied' | 'onPause' | 'onFence' | 'onKill' | 'onPassing' | 'awaitedIndex'
-    > {
+      never,
+      'onPublished' | 'onApplied' | 'onPause' | 'onFence' | 'onKill' | 'onPassing'
+    >,
+    Pick<Machine, 'awaitedIndex'> {
   readonly executor: Reader;
   readonly scripts: Scripts | null;
   readonly origins: Figures<Machine['origins'], 'list' | 'lastSequence' | 'lastIncarnation'>;
@@ -103,14 +107,14 @@ export interface StateView
   readonly slots: Figures<
     Machine['slots'],
     | ('ownership' | 'slots' | 'pinned' | 'outgoing' | 'incoming' | 'strays')
-    | ('isOpen' | 'isOpenIn' | 'onChanged'),
-    'onReleased'
+    | ('isOpen' | 'isOpenIn'),
+    'onChanged' | 'onReleased'
   > & { readonly holds: View<Machine['slots']['holds'], 'cause'> };
   readonly gate: View<Machine['gate'], 'isOpenAt' | 'admitsReads'>;
   readonly effects: Figures<Machine['effects'], never, 'onBytes' | 'onMoved'>;
   readonly feedCatalog: Figures<Machine['feedCatalog'], 'copy'>;
   readonly resharding: Figures<Machine['resharding'], 'plan' | 'mayRetire'>;
-  readonly catalog: Figures<Machine['catalog'], 'current' | 'find' | 'onChanged'>;
+  readonly catalog: Figures<Machine['catalog'], 'current' | 'find', 'onChanged'>;
   readonly skips: Figures<
     Machine['skips'],
     'list' | 'awaited' | 'request' | 'decided' | 'giveUp',

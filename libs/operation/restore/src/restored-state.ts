@@ -103,8 +103,9 @@ export class RestoredState {
       // No batch in the log is of this process.
     });
     const { slots, executor } = this.#stateMachine;
-    slots.onTurnedBack = () =>
-      this.onTurnedBack(executor.position.index, this.#stateMachine.framesRead);
+    slots.onTurnedBack(() =>
+      this.onTurnedBack(executor.position.index, this.#stateMachine.framesRead),
+    );
     this.#store = new CheckpointStore({
       files,
       release,
@@ -275,7 +276,7 @@ export class RestoredState {
     if (mark > 0) this.#stateMachine.features.enable(['fifthRevision']);
     own.clock.mark = mark;
     for (const feed of own.list) own.drop(feed);
-    own.partOf = (db) => feedPartOf(target, pinned, db);
+    own.layout = { partOf: (db) => feedPartOf(target, pinned, db), partCount: () => target.count };
     own.clock.raise({ ms: Math.max(Math.ceil(nowMs), own.clock.position.ms) + 1, seq: 0 });
     for (const { definition, groups } of feeds) {
       const isElsewhere = target.index > 0 && pinned.includes(definition.db);

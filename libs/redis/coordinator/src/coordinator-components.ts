@@ -2,7 +2,13 @@ import { silentLogger, stoppableClock } from '@kiwi/kernel';
 import { cutPressure } from '@kiwi/keyspace';
 import type { MemoryGuard } from '@kiwi/memory';
 import { digestStep, KiwiStateMachine } from '@kiwi/state-machine';
-import type { Applier, LocalBatches, NodeMemory, StateView } from '@kiwi/state-machine';
+import type {
+  Applier,
+  LocalBatches,
+  LocalScripting,
+  NodeMemory,
+  StateView,
+} from '@kiwi/state-machine';
 import { BatchWindow } from './batching/batch-window.ts';
 import { OpenBatches } from './batching/open-batches.ts';
 import { Clocks } from './clock/clocks.ts';
@@ -57,7 +63,12 @@ export type CoordinatorComponents = ReturnType<typeof partsOf>;
  */
 export function partsOf(options: CoordinatorOptions, local: LocalBatches, endOfTurn: () => void) {
   const nodeMemory: NodeMemory = memoryOfReads((): MemoryGuard => memory);
-  const foundation = foundationOf(options, local, nodeMemory, endOfTurn);
+  const localScripting: LocalScripting = {
+    mayMoveToLog: (args) => longReads.mayMove(args),
+    runningMs: () => longScripts.runningMs,
+    liveSubscribers: () => subscribers.source,
+  };
+  const foundation = foundationOf(options, local, nodeMemory, localScripting, endOfTurn);
   const lanes = lanesOf(foundation);
   const window = new BatchWindow(foundation);
   const openBatches = new OpenBatches({ ...foundation, ...lanes, window });
@@ -102,6 +113,7 @@ function foundationOf(
   options: CoordinatorOptions,
   local: LocalBatches,
   memory: NodeMemory,
+  scripting: LocalScripting,
   endOfTurn: () => void,
 ) {
   const { logger = silentLogger, logFeaturesOf = () => [], keyspace, commands, scripts } = options;
@@ -112,6 +124,7 @@ function foundationOf(
     keyspace,
     commands,
     ...(scripts !== undefined && { scripts }),
+    scripting,
     local,
     memory,
     onEvicted: (keys) => (statistics.evictedKeys += keys),

@@ -43,13 +43,13 @@ export class UpstreamLink implements Follower {
   }
 
   start(): void {
-    this.#coordinator.stateMachine.followed.onTakeover = (last, isForced) => {
+    this.#coordinator.stateMachine.followed.onTakeover((last, isForced) => {
       // Only the node of the client logs it, so a replay of the log does not.
       if (this.#coordinator.running === null) return;
       const { host, port, data } = last;
       const offset = data === 'complete' ? last.offset : null;
       this.#options.logger.info('takeover', { host, port, data, offset, isForced });
-    };
+    });
     this.#stopLooking = onSharedTimer(this.#options.clock, lookMs, () => this.#look());
   }
 

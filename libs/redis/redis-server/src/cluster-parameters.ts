@@ -1,6 +1,6 @@
 import { notEveryMember } from '@kiwi/commands';
 import type { Coordinator } from '@kiwi/coordinator';
-import type { Logger } from '@kiwi/kernel';
+import type { Listen, Logger } from '@kiwi/kernel';
 import { parametersFrame } from '@kiwi/state-machine';
 import type { ParameterChange } from '@kiwi/state-machine';
 import { OwnRequest } from './access/catch-up.ts';
@@ -12,7 +12,7 @@ import type { ServerSettings } from './settings.ts';
 
 /** The log that keeps the cluster-wide parameters. With shards, it is that of shard 0. */
 export interface ParameterLog {
-  readonly copy: { readonly list: readonly ParameterChange[]; onChanged: () => void };
+  readonly copy: { readonly list: readonly ParameterChange[]; readonly onChanged: Listen };
   /** It is false while a member runs a release that cannot apply them. */
   readonly isEnabled: boolean;
   /** Whether `requirepass` goes through it. It is false while a member runs 1.4. */

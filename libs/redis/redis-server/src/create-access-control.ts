@@ -44,10 +44,6 @@ export function createAccessControl(
         for (const session of sessions) session.access.clusterUsersTookOver();
       },
     });
-  cluster.copy.onChanged = () => {
-    users.clusterChanged();
-    for (const session of sessions) session.access.usersChanged();
-  };
   const log = new AccessLog(clock.wallClock, () => settings.aclLogLengthMax);
   const { shards, coordinator, node } = options;
   const catchUp = new CatchUp({

@@ -91,7 +91,7 @@ export function createServerContext(
   const member = memberOf(coordinator, options.pubSubPeers ?? noPubSubPeers, shards, hasCaughtUp);
   predecessor?.pubsub.moveTo(member, logger);
   const pubsub = predecessor?.pubsub ?? new PubSub(member, atEndOfTurn, logger);
-  coordinator.stateMachine.revocations.onChanged = () => pubsub.revocationsChanged();
+  coordinator.stateMachine.revocations.onChanged(() => pubsub.revocationsChanged());
   const tracking = new TrackingTable(keyspace, settings, queueMicrotask);
   const clients = () => [...sessions, ...(shards?.routing.sessions ?? [])];
   const evicting = { clients, memory: coordinator.memory, process, settings, statistics, logger };
@@ -159,8 +159,11 @@ export function createServerContext(
     observer,
     memory,
     clientEviction,
+    subscriptions: new DisposableStack(),
     audit: options.audit ?? { ...noAudit },
   };
+  predecessor?.subscriptions.dispose();
+  followUsersAndParameters(context);
   followCoordinator(context);
   const extension = options.extension?.create(context, predecessor?.extension ?? null) ?? null;
   memory.accounts.indexes.measureWith(
@@ -173,35 +176,46 @@ export function createServerContext(
   return context;
 }
 
+/** With shards, the copies of both outlast a server, so its successor ends these subscriptions. */
+function followUsersAndParameters(context: ServerContext): void {
+  const { coordinator, shards, access, sessions, parameters, subscriptions } = context;
+  const users = shards?.users.copy ?? coordinator.stateMachine.users;
+  subscriptions.defer(
+    users.onChanged(() => {
+      access.configured.clusterChanged();
+      for (const session of sessions) session.access.usersChanged();
+    }),
+  );
+  subscriptions.defer(
+    parameters.log.copy.onChanged(() => {
+      parameters.enforce();
+      // The next command of the log must notify. The limits of memory follow at their next tick.
+      context.notifications.refresh();
+    }),
+  );
+}
+
 /** Tells the services of the server what the log and the leader do. */
 function followCoordinator(context: ServerContext): void {
-  const { coordinator, settings, parameters, pubsub, tracking, sentinelMaster } = context;
+  const { coordinator, settings, pubsub, tracking, sentinelMaster } = context;
   const { stateMachine } = coordinator;
-  parameters.log.copy.onChanged = () => {
-    parameters.enforce();
-    // The next command of the log must notify. The limits of memory follow at their next tick.
-    context.notifications.refresh();
-  };
   stateMachine.executor.useEncodingLimits(settings);
   coordinator.longScripts.busyAfterMs = () => settings.busyReplyThresholdMs;
   coordinator.subscribers.source = pubsub.census.forScripts;
   coordinator.subscribers.allChanged();
   coordinator.onStateReplaced = () => pubsub.missed();
   coordinator.onLeader(() => pubsub.census.leaderChanged());
-  stateMachine.onPublished = (publication) => {
+  stateMachine.onPublished((publication) => {
     const { running } = coordinator;
     const sender = running instanceof Session ? running.publisher : null;
     pubsub.deliverLogged(publication, sender);
-  };
+  });
   coordinator.onLeaderLost(() => tracking.invalidateAll());
-  stateMachine.slots.onReleased = (range) => tracking.slotsLeft(range);
+  stateMachine.slots.onReleased((range) => tracking.slotsLeft(range));
   coordinator.onLeader(() => sentinelMaster.leaderChanged());
-  if (stateMachine.scripts !== null) {
-    stateMachine.scripts.liveSubscribers = pubsub.census.forScripts;
-    stateMachine.scripts.onDenied = (denial) => {
-      // Every node runs the script, but only one is connected to its client.
-      const { running } = coordinator;
-      if (running instanceof Session) running.access.scriptDenied(denial);
-    };
-  }
+  stateMachine.scripts?.onDenied((denial) => {
+    // Every node runs the script, but only one is connected to its client.
+    const { running } = coordinator;
+    if (running instanceof Session) running.access.scriptDenied(denial);
+  });
 }

@@ -175,10 +175,10 @@ function createReplica(
     },
     observer: metrics,
   });
-  coordinator.stateMachine.cluster.onKnown = (id) => {
+  coordinator.stateMachine.cluster.onKnown((id) => {
     transport.clusterId = id;
     clusterId.note(id).catch((error: unknown) => logger.error('cluster_id_not_saved', { error }));
-  };
+  });
   return coordinator;
 }
 

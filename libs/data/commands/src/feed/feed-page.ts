@@ -127,7 +127,7 @@ function encodePage(feed: Feed, request: PageRequest, keyspace: Keyspace): strin
   const summary = wantsSummary ? summarizeFeed(feed) : undefined;
   const { position } = keyspace.feeds.clock;
   const mark = markOf(keyspace);
-  const parts = feed.part === null ? 1 : keyspace.feeds.partCount();
+  const parts = feed.part === null ? 1 : keyspace.feeds.layout.partCount();
   const head = { position, floor: feed.wholeFloor, mark, parts, hasMore, summary, indexBytes: at };
   return `${JSON.stringify(head)}\n${index.toString('latin1')}${textOf(records.take())}`;
 }

@@ -1,5 +1,6 @@
 import { streamIdMin, StreamValue } from '@kiwi/datatypes';
 import type { StreamId } from '@kiwi/datatypes';
+import { hook } from '@kiwi/kernel';
 import type { Database } from '../database.ts';
 import { storedOf } from '../disk/stored-table.ts';
 import type { KeyspaceClock } from '../keyspace-clock.ts';
@@ -17,6 +18,16 @@ export interface StoredFeeds {
   readonly roomBytes?: number;
 }
 
+/** How the shards divide the feeds. */
+export interface FeedLayout {
+  /** The part that this shard has of a feed in a database. Null if it has the whole feed. */
+  partOf(db: number): number | null;
+  /** The number of parts of a feed that is not whole. That of shard 0 counts. */
+  partCount(): number;
+}
+
+const wholeFeeds: FeedLayout = { partOf: () => null, partCount: () => 1 };
+
 /** An entry trims about this much for the room of the feeds, which takes some 4 ms. */
 const trimmedPerEntry = 16 * 1024 * 1024;
 
@@ -29,14 +40,12 @@ export class Feeds {
   list: readonly Feed[] = [];
   /** The limit for all records together. The leader sets it by the memory that keys leave free. */
   roomBytes = Infinity;
-  /** The part that this shard has of a feed in a database. Null if it has the whole feed. */
-  partOf: (db: number) => number | null = () => null;
-  /** The number of parts of a feed that is not whole. That of shard 0 counts. */
-  partCount: () => number = () => 1;
+  /** It follows the slots of the shard. A restore replaces it with that of its target. */
+  layout = wholeFeeds;
   /** Called when the list has changed. */
-  onChanged: () => void = () => undefined;
+  readonly onChanged = hook();
   /** Called when a definition has changed, except by a checkpoint or by `join`. */
-  onDefined: (name: string, change: 'created' | 'altered' | 'dropped') => void = () => undefined;
+  readonly onDefined = hook<string, 'created' | 'altered' | 'dropped'>();
   /** It is false in a shard that hears from shard 0 when a feed ends. */
   endsByTtl = true;
   /** Whether each new segment replaces one that is too old. It depends on the revision. */
@@ -98,14 +107,14 @@ export class Feeds {
   create(definition: FeedDefinition, groups: readonly string[] = []): void {
     this.clock.catchUp();
     this.#add(definition, this.clock.position, groups, streamIdMin);
-    this.onDefined(definition.name, 'created');
+    this.onDefined.emit(definition.name, 'created');
   }
 
   /** Changes the limits of a feed, and renews its TTL. */
   alter(feed: Feed, definition: FeedDefinition): void {
     feed.definition = definition;
     feed.renewedMs = this.#log.appliedMs;
-    this.onDefined(definition.name, 'altered');
+    this.onDefined.emit(definition.name, 'altered');
   }
 
   /**
@@ -116,10 +125,10 @@ export class Feeds {
     this.#add(definition, floor, groups, floor);
   }
 
-  /** Turns whole feeds into parts and back, as `partOf` asks, with their records and groups. */
+  /** Turns whole feeds into parts and back, as `layout` asks, with their records and groups. */
   renameParts(): void {
     for (const former of this.list) {
-      const part = this.partOf(former.definition.db);
+      const part = this.layout.partOf(former.definition.db);
       if (part === former.part) continue;
       const feed = new Feed(this.database, { ...former.stored(), part });
       this.database.put(feed.key, this.database.take(former.key) as StreamValue);
@@ -135,7 +144,7 @@ export class Feeds {
     this.clock.skipStep();
     this.#replaceList(this.list.filter((one) => one !== feed));
     this.changed(feed);
-    this.onDefined(feed.definition.name, 'dropped');
+    this.onDefined.emit(feed.definition.name, 'dropped');
   }
 
   /** Frees the memory of all feeds on a node that gives up its state. */
@@ -222,7 +231,7 @@ export class Feeds {
     groups: readonly string[],
     read: StreamId,
   ): void {
-    const part = this.partOf(definition.db);
+    const part = this.layout.partOf(definition.db);
     const renewedMs = this.#log.appliedMs;
     const feed = new Feed(this.database, { definition, part, segments: [], renewedMs });
     const stream = new StreamValue();
@@ -236,7 +245,7 @@ export class Feeds {
   #replaceList(list: readonly Feed[]): void {
     if (list.length === 0) this.roomBytes = Infinity;
     this.list = list;
-    this.onChanged();
+    this.onChanged.emit();
   }
 
   #tell(name: string): void {

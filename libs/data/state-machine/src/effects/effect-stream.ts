@@ -1,3 +1,4 @@
+import { hook } from '@kiwi/kernel';
 import { encodeCommand } from '@kiwi/resp-protocol';
 
 /** The state of the stream in a checkpoint. */
@@ -19,9 +20,9 @@ const offsetMax = 2 ** 53 - 2 ** 40;
  */
 export class EffectStream {
   /** Receives the stream. */
-  onBytes: (bytes: Buffer) => void = () => undefined;
+  readonly onBytes = hook<Buffer>();
   /** Called when the stream begins, ends, or continues at another offset. */
-  onMoved: () => void = () => undefined;
+  readonly onMoved = hook();
   #id = '';
   #offset = 0;
   #endsMs = 0;
@@ -104,11 +105,11 @@ export class EffectStream {
     this.#id = stored?.id ?? '';
     this.#offset = stored?.offset ?? 0;
     this.#endsMs = stored?.endsMs ?? 0;
-    this.onMoved();
+    this.onMoved.emit();
   }
 
   #write(bytes: Buffer): void {
     this.#offset += bytes.length;
-    this.onBytes(bytes);
+    this.onBytes.emit(bytes);
   }
 }

@@ -27,7 +27,7 @@ beforeEach(() => {
     scripts,
   });
   bytes = [];
-  machine.effects.onBytes = (part) => bytes.push(part);
+  machine.effects.onBytes((part) => bytes.push(part));
   index = 0;
   nowMs = start;
   apply(effectsFrame.of({ id: 'stream', durationMs: 60_000 }).frame);

@@ -35,7 +35,7 @@ describe('a request to skip a command', () => {
   it('keeps the other commands of a transaction, and reports what it has skipped', () => {
     const member = told(id);
     const skipped: unknown[] = [];
-    member.machine.skips.onSkipped = (command) => skipped.push(command);
+    member.machine.skips.onSkipped((command) => skipped.push(command));
     expect(applied(member, batchOf(1, transactionFrames(null, frames)), skip(2))).toEqual([
       'a',
       'b',

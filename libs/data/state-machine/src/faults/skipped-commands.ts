@@ -1,3 +1,4 @@
+import { hook } from '@kiwi/kernel';
 import type { Entry } from '@kiwi/raft-core';
 import { entrySeed } from '../entry/batch-header.ts';
 import { isSkipEntry, readSkipEntry } from '../entry/control-entries.ts';
@@ -29,7 +30,7 @@ export interface SkippedCommand {
  */
 export class SkippedCommands {
   /** Called for each command that does not run. */
-  onSkipped: (command: SkippedCommand) => void = () => undefined;
+  readonly onSkipped = hook<SkippedCommand>();
   /** Whether the running entry has commands to skip. */
   affectsEntry = false;
   #requested: readonly string[] = [];
@@ -104,7 +105,7 @@ export class SkippedCommands {
   /** Whether this command of the running entry must not run. */
   skips(id: string, command: string, [, argument = '']: readonly string[]): boolean {
     if (!this.#current.includes(id)) return false;
-    this.onSkipped({ id, command, argument: argument.slice(0, 100) });
+    this.onSkipped.emit({ id, command, argument: argument.slice(0, 100) });
     return true;
   }
 

@@ -35,7 +35,7 @@ export class FeedCatalog {
   constructor(keyspace: Keyspace, isCopy: boolean, onCreated: () => void) {
     this.#keyspace = keyspace;
     this.#isCopy = isCopy;
-    keyspace.feeds.onDefined = (name, change) => {
+    keyspace.feeds.onDefined((name, change) => {
       if (keyspace.revision < revision.sixth) return;
       const serials = new Map(this.#stored?.serials);
       // A process of release 1.1 sends its client's command to each shard, and so to a copy too.
@@ -46,7 +46,7 @@ export class FeedCatalog {
         onCreated();
       }
       if (version > 0) this.#stored = { version, serials: [...serials] };
-    };
+    });
   }
 
   get version(): number {

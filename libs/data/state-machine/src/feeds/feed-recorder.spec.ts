@@ -52,7 +52,7 @@ describe('the records of a feed', () => {
 
   it('keep a script in one step across its pauses', () => {
     let pauses = 0;
-    member.machine.onPause = () => pauses++;
+    member.machine.onPause(() => pauses++);
     member.apply(
       script('redis.call("SET", "k2", 1) for i = 1, 2e7 do end redis.call("SET", "k1", 2)'),
     );

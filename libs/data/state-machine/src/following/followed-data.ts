@@ -1,5 +1,6 @@
 import { CommandError, feedKeysIn, firstKeyOf } from '@kiwi/commands';
 import type { DataCommand } from '@kiwi/commands';
+import { hook } from '@kiwi/kernel';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace, Revision } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
@@ -40,17 +41,16 @@ export interface FollowedDataHost {
  * expires or is evicted until the Redis says so.
  */
 export class FollowedData {
-  readonly following = new FollowedRedis();
+  readonly following = new FollowedRedis(() => this.#guard());
   /** Whether `refusalOf` applies. It does not to the commands of the Redis itself. */
   isRefusing = false;
   /** Called inside `apply` with the last state of the link. */
-  onTakeover: (last: StoredFollowing, isForced: boolean) => void = () => undefined;
+  readonly onTakeover = hook<StoredFollowing, boolean>();
   readonly #host: FollowedDataHost;
   readonly #reply = new FailureReply();
 
   constructor(host: FollowedDataHost) {
     this.#host = host;
-    this.following.onChanged = () => this.#guard();
   }
 
   /** Null while the cluster follows no Redis. */
@@ -138,7 +138,7 @@ export class FollowedData {
     const { state } = this;
     this.following.end();
     if (state?.data === 'partial') this.#deleteAll();
-    if (state !== null) this.onTakeover(state, isForced);
+    if (state !== null) this.onTakeover.emit(state, isForced);
   }
 
   #write(command: DataCommand, args: readonly string[], db: number): void {

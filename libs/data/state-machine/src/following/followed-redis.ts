@@ -62,11 +62,15 @@ export interface FollowedPiece {
  * twice: a piece counts only if it begins where the last one ended.
  */
 export class FollowedRedis {
-  /** Called after each change except that of the position. */
-  onChanged: () => void = () => undefined;
   /** The keys of the Redis that the operator has chosen to do without. */
   readonly leftOut = new LeftOutKeys();
   #state: StoredFollowing | null = null;
+  readonly #onChanged: () => void;
+
+  /** @param onChanged is called after each change except that of the position */
+  constructor(onChanged: () => void) {
+    this.#onChanged = onChanged;
+  }
 
   /** Null while the cluster follows no Redis. */
   get state(): StoredFollowing | null {
@@ -152,7 +156,7 @@ export class FollowedRedis {
 
   #change(state: StoredFollowing | null): void {
     this.#state = state;
-    this.onChanged();
+    this.#onChanged();
   }
 }
 

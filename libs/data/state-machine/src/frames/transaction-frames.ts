@@ -60,7 +60,7 @@ export const publishFrame = new FrameKind({
   name: 'KIWI.PUBLISH',
   fields: { isSharded: flag('1', '0'), channel: text, message: text },
   apply: (state, publication, { batch, tell }: Place<void>) =>
-    batch.source.reply === null ? state.onPublished(publication) : tell(),
+    batch.source.reply === null ? state.onPublished.emit(publication) : tell(),
 });
 
 /** Says what subscribers get before the next messages of the entry. */

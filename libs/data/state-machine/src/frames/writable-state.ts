@@ -1,3 +1,4 @@
+import type { Hook } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { AppliedSequences } from '../applied-sequences.ts';
 import type { ClusterIdentity } from '../cluster-identity.ts';
@@ -50,10 +51,10 @@ export interface WritableState {
   readonly feedCatalog: FeedCatalog;
   readonly followed: FollowedData;
   readonly catalog: IndexCatalog;
+  readonly onPublished: Hook<Publication>;
   incarnationBegan(run: Incarnation): void;
   prolongEffects(id: string, durationMs: number): void;
   useShards(count: number, after: number): void;
   endEffects(): void;
-  onPublished(publication: Publication): void;
   onEvicted(keys: number): void;
 }

@@ -148,7 +148,7 @@ describe('the catalog of indexes', () => {
     const member = new ShardMember(loadLua);
     member.machine.prolongEffects('stream', Number.MAX_SAFE_INTEGER);
     let stream = '';
-    member.machine.effects.onBytes = (bytes) => (stream += bytes.toString('latin1'));
+    member.machine.effects.onBytes((bytes) => (stream += bytes.toString('latin1')));
     member.log(create('i'), create('i'));
     expect(stream.split('\r\n').filter((line) => /^[^*$]/.test(line))).toEqual([
       ...['SELECT', '0', 'PING'],

@@ -1,5 +1,6 @@
 import { fitSynonymLimits, withSynonyms } from '@kiwi/commands';
 import type { IndexDefinitions, Synonyms } from '@kiwi/commands';
+import { hook } from '@kiwi/kernel';
 import { revision } from '@kiwi/keyspace';
 import type { KeyObserver, Keyspace } from '@kiwi/keyspace';
 import type { EnabledFeatures } from '../enabled-features.ts';
@@ -22,8 +23,12 @@ export interface IndexCatalogHost {
  * copy ignores a flush, because one version must mean the same definitions in all shards.
  */
 export class IndexCatalog {
+  /**
+   * Called after each change, within `apply` or while a checkpoint is loaded. A listener must not
+   * throw or look up a key.
+   */
+  readonly onChanged = hook();
   readonly #host: IndexCatalogHost;
-  readonly #listeners = new Set<() => void>();
   readonly #flushes: KeyObserver = {
     keysCleared: (db) => {
       if (db === null || db === 0) this.#commit({ indexes: [], aliases: [] });
@@ -52,15 +57,6 @@ export class IndexCatalog {
   /** Returns the index with this name or alias. */
   find(name: string): StoredIndex | undefined {
     return this.#byName.get(name);
-  }
-
-  /**
-   * Calls the listener after each change, within `apply` or while a checkpoint is loaded. It must
-   * not throw or look up a key. Returns a function that ends the calls.
-   */
-  onChanged(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
   }
 
   create(name: string, args: readonly string[]): CatalogOutcome {
@@ -175,7 +171,7 @@ export class IndexCatalog {
     if (version > 0) features.enable(['indexes']);
     if (indexes.length > 0 && !this.isCopy) keyspace.addKeyObserver(this.#flushes);
     else keyspace.removeKeyObserver(this.#flushes);
-    for (const listener of this.#listeners) listener();
+    this.onChanged.emit();
   }
 
   #aliasesWithout(alias: string): StoredCatalog['aliases'] {

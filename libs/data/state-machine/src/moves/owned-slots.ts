@@ -1,3 +1,4 @@
+import { hook } from '@kiwi/kernel';
 import type { Keyspace } from '@kiwi/keyspace';
 import { foundingOwnership, hasSlot, isInRange } from '@kiwi/sharding';
 import type { Ownership, PinnedList, Shard, SlotRange, SlotRanges } from '@kiwi/sharding';
@@ -35,15 +36,16 @@ export class OwnedSlots {
   strays: readonly PendingRequeue[] = [];
   /** For each other shard, the number of the last requeue that it has sent here. */
   returned = new Map<number, number>();
+  /** Called inside `apply` for each new epoch, and after a load. */
+  readonly onChanged = hook();
   /** Called inside `apply` when keys may change elsewhere from now on. Null stands for any slot. */
-  onReleased: (range: SlotRange | null) => void = () => undefined;
+  readonly onReleased = hook<SlotRange | null>();
   /** Called inside `apply` for each logged command or transaction that does not run. */
-  onTurnedBack: () => void = () => undefined;
+  readonly onTurnedBack = hook();
   readonly #keyspace: Keyspace;
   readonly #pinned: { readonly list: PinnedList };
   readonly #founding: Ownership;
   readonly #endAllClients: () => void;
-  readonly #listeners: (() => void)[] = [];
   #changes: readonly SlotChange[] = [];
 
   /**
@@ -100,11 +102,6 @@ export class OwnedSlots {
     return this.isMoving || this.strays.length > 0;
   }
 
-  /** Adds a listener that is called inside `apply` for each new epoch, and after a load. */
-  onChanged(listener: () => void): void {
-    this.#listeners.push(listener);
-  }
-
   /** Whether commands may use the keys of a slot, in the databases that are not pinned. */
   isOpen(slot: number, isWrite: boolean): boolean {
     const { outgoing } = this;
@@ -148,7 +145,7 @@ export class OwnedSlots {
       this.#changes = changes.slice(-changesMax);
     }
     this.guardKeys();
-    for (const listener of this.#listeners) listener();
+    this.onChanged.emit();
   }
 
   /** Ends a change that concerns all keys. Whatever was routed before it is routed again. */
@@ -157,7 +154,7 @@ export class OwnedSlots {
     this.#changes = [];
     this.raise(after);
     this.#endAllClients();
-    this.onReleased(null);
+    this.onReleased.emit(null);
   }
 
   /** Keeps the keys of the present move from expiring, and hides those that are not owned. */
@@ -204,7 +201,7 @@ export class OwnedSlots {
     this.strays = stored?.strays ?? [];
     this.returned = new Map(stored?.returned);
     this.guardKeys();
-    for (const listener of this.#listeners) listener();
+    this.onChanged.emit();
   }
 }
 

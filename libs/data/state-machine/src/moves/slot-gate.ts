@@ -82,7 +82,7 @@ export class SlotGate {
     if (verdict !== 'narrow') slots.floor = slots.epoch;
     if (verdict === 'whole')
       this.#moves.hold({ holder: gateHolder, command: this.#wholeCommandOf(calls) });
-    slots.onTurnedBack();
+    slots.onTurnedBack.emit();
     return false;
   }
 

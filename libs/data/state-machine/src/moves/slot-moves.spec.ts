@@ -35,7 +35,7 @@ beforeEach(() => {
   source.log(`SET ${key} 1`, `SET ${neighbour} n`);
   move = source.move(target, range);
   turnedBack = 0;
-  source.slots.onTurnedBack = () => turnedBack++;
+  source.slots.onTurnedBack(() => turnedBack++);
 });
 
 describe('a move', () => {

@@ -115,7 +115,7 @@ export class SlotMoves {
     slots.follow(move.to, after);
     slots.raise(after, move);
     this.#host.watches.breakThoseOf(this.#keysOf(move));
-    slots.onReleased(rangeOf(move));
+    slots.onReleased.emit(rangeOf(move));
   }
 
   /** The source sends it only after RELEASE. So if the move is not open here, it is done. */

@@ -1,16 +1,18 @@
-import { CommandTable, dataCommands } from '@kiwi/commands';
+import { CommandTable, dataCommands, logFeatures } from '@kiwi/commands';
 import { describe, expect, it } from '@jest/globals';
 import { Keyspace, revision } from '@kiwi/keyspace';
 import { ReplyEncoder } from '@kiwi/resp-protocol';
 import { loadLua } from '@kiwi/scripting/node';
-import { Executor } from '../executor.ts';
+import type { Executor } from '../executor.ts';
+import { KiwiStateMachine } from '../kiwi-state-machine.ts';
 import { ScriptEngine } from './script-engine.ts';
 
 const table = new CommandTable(dataCommands);
 const scripts = new ScriptEngine({ lua: loadLua, commands: () => table });
 const all = new CommandTable([...dataCommands, ...scripts.commands]);
 const keyspace = new Keyspace();
-const executor = new Executor(keyspace);
+const { executor, features } = new KiwiStateMachine({ keyspace, commands: all, scripts });
+features.enable(logFeatures);
 
 function run(...args: string[]): string {
   const reply = new ReplyEncoder();

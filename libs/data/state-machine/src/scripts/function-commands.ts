@@ -223,12 +223,8 @@ export function functionCommands(engine: ScriptEngine): readonly DataCommand[] {
 }
 
 /** @param showsArguments any argument of a function may name a key */
-function writeRunning(
-  { control, runningMs }: ScriptEngine,
-  reply: ReplySink,
-  showsArguments: boolean,
-): void {
-  const { running } = control;
+function writeRunning(engine: ScriptEngine, reply: ReplySink, showsArguments: boolean): void {
+  const { running } = engine.control;
   if (running === null) {
     reply.null();
     return;
@@ -241,7 +237,7 @@ function writeRunning(
   reply.array(args.length);
   for (const arg of args) reply.bulk(arg);
   reply.bulk('duration_ms');
-  reply.integer(Math.round(runningMs()));
+  reply.integer(Math.round(engine.runningMs()));
 }
 
 function tooManyArguments([, name]: readonly string[]): CommandError {

@@ -4,8 +4,7 @@ import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { FunctionLibraryError, imageBytes, ScriptSyntaxError } from '@kiwi/scripting';
 import type { FunctionInfo, FunctionLibrary, LuaRevision, ScriptVm } from '@kiwi/scripting';
-import { LibraryChanges } from './library-changes.ts';
-import type { LibrariesCopy } from './library-changes.ts';
+import type { LibrariesCopy, LibraryChanges } from './library-changes.ts';
 import { parseLibraryHeader } from './library-header.ts';
 import { callsTime } from './only-reads.ts';
 
@@ -70,9 +69,8 @@ export class FunctionStore {
   readonly #vm: () => ScriptVm;
   #libraries = new NameMap<StoredLibrary>();
 
-  /** @param isCopy whether this is a shard other than 0 */
-  constructor(vm: () => ScriptVm, isCopy = false) {
-    this.changes = new LibraryChanges(isCopy);
+  constructor(vm: () => ScriptVm, changes: LibraryChanges) {
+    this.changes = changes;
     this.#vm = vm;
   }
 

@@ -30,13 +30,17 @@ const serialBytes = 48;
 const unchanged: StoredLibraryChanges = { version: 0, floor: 0, serials: [] };
 
 export class LibraryChanges {
-  /** Whether the log has reached the sixth revision. */
-  isEnabled = (): boolean => false;
   readonly #isCopy: boolean;
+  readonly #isEnabled: () => boolean;
   #state = unchanged;
 
-  constructor(isCopy: boolean) {
+  /**
+   * @param isCopy whether this is a shard other than 0
+   * @param isEnabled whether the log has reached the sixth revision
+   */
+  constructor(isCopy: boolean, isEnabled: () => boolean) {
     this.#isCopy = isCopy;
+    this.#isEnabled = isEnabled;
   }
 
   get version(): number {
@@ -51,7 +55,7 @@ export class LibraryChanges {
    *   must not fail because of that.
    */
   note(name: string): boolean {
-    if (!this.isEnabled()) return false;
+    if (!this.#isEnabled()) return false;
     const { version, serials } = this.#state;
     if (this.#isCopy) this.#state = { ...this.#state, serials: this.#without([name]) };
     else this.advance(version + 1, [name]);
@@ -59,7 +63,7 @@ export class LibraryChanges {
   }
 
   noteFlush(): void {
-    if (!this.isEnabled()) return;
+    if (!this.#isEnabled()) return;
     const version = this.#isCopy ? this.version : this.version + 1;
     this.#state = { version, floor: version, serials: [] };
   }

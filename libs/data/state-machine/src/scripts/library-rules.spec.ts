@@ -3,9 +3,11 @@ import { revision } from '@kiwi/keyspace';
 import { ScriptVm } from '@kiwi/scripting';
 import { loadLua } from '@kiwi/scripting/node';
 import { FunctionStore } from './function-store.ts';
+import { LibraryChanges } from './library-changes.ts';
 
 const vm = new ScriptVm({ module: loadLua(), redisVersion: '7.2.4' });
-const newStore = (): FunctionStore => new FunctionStore(() => vm);
+const newStore = (): FunctionStore =>
+  new FunctionStore(() => vm, new LibraryChanges(false, () => false));
 const first = { command: 'load', rules: revision.first } as const;
 const second = { command: 'load', rules: revision.second } as const;
 

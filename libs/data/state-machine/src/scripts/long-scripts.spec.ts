@@ -29,7 +29,7 @@ class Follower {
   #sequence = 0;
 
   constructor() {
-    this.machine.onKill = (script, outcome) => this.kills.push(`${script} ${outcome}`);
+    this.machine.onKill((script, outcome) => this.kills.push(`${script} ${outcome}`));
   }
 
   /** Applies one entry with these commands. Returns its index. */
@@ -132,7 +132,7 @@ describe('a long script', () => {
     const { effects } = node.machine;
     effects.prolong('id', Infinity);
     let stream = '';
-    effects.onBytes = (bytes) => (stream += bytes.toString());
+    effects.onBytes((bytes) => (stream += bytes.toString()));
     node.apply(['EVAL', `redis.call('SET', 'b', 1) ${long}`, '0'], ['SET', 'c', '1']);
     expect(node.finish()).toBeGreaterThan(1);
     const words = stream.split('\r\n').filter((word) => /^(?:MULTI|EXEC|[abc])$/.test(word));
@@ -143,7 +143,7 @@ describe('a long script', () => {
     const node = new Follower();
     node.apply(['EVAL', 'while true do end', '0'], ['SET', 'a', '1']);
     const reported: boolean[] = [];
-    node.machine.onPause = () => reported.push(node.machine.isPaused);
+    node.machine.onPause(() => reported.push(node.machine.isPaused));
     node.machine.load(10, { ...emptyState, origins: [{ node: 1, incarnation: 1, sequence: 1 }] });
     // Without the report, the node would go on answering -BUSY.
     expect([node.machine.isPaused, reported]).toEqual([false, [false]]);

@@ -2,26 +2,23 @@ import { AccessCheck } from '@kiwi/access-control';
 import type { Denial, User } from '@kiwi/access-control';
 import { CommandError, integerArgument } from '@kiwi/commands';
 import type { CommandContext, CommandTable, DataCommand } from '@kiwi/commands';
+import { hook } from '@kiwi/kernel';
 import { newestRevision, revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { ScriptVm, sha1 } from '@kiwi/scripting';
 import type { ScriptCall, WasmModule } from '@kiwi/scripting';
 import type { Shard } from '@kiwi/sharding';
-import type { CommandTime } from '../command-time.ts';
 import type { EffectRecorder } from '../effects/effect-recorder.ts';
 import type { FeedRecorder } from '../feeds/feed-recorder.ts';
 import { commandPaused } from '../executor.ts';
 import { ScriptWork } from '../script-work.ts';
-import { LoggedSubscribers } from '../sessions/logged-subscribers.ts';
-import type { SubscriberCounts } from '../sessions/logged-subscribers.ts';
-import type { Publication } from '../sessions/publication.ts';
 import { outOfMemory } from '../memory/logged-capacity.ts';
-import type { ScriptSlots } from '../shards/call-slot.ts';
 import { CallableCommands } from './callable-commands.ts';
 import { CompiledScripts } from './compiled-scripts.ts';
 import { functionCommands } from './function-commands.ts';
 import { FunctionStore, luaRevision } from './function-store.ts';
+import { LibraryChanges } from './library-changes.ts';
 import { callsTime, onlyReads } from './only-reads.ts';
 import { ScriptCommandsHost } from './script-commands-host.ts';
 import type { ScriptCallObserver } from './script-commands-host.ts';
@@ -31,6 +28,7 @@ import { hasNoWritesFlag } from './script-header.ts';
 import { redisVersion } from './script-info.ts';
 import { ScriptStore } from './script-store.ts';
 import type { StoredScript } from './script-store.ts';
+import type { ScriptSurroundings } from './script-surroundings.ts';
 
 const badKeyCount = new CommandError('ERR Bad number of keys provided');
 
@@ -64,8 +62,6 @@ export class ScriptEngine {
   readonly functions: FunctionStore;
   /** EVAL, FCALL, SCRIPT, FUNCTION and so on. */
   readonly commands: readonly DataCommand[];
-  /** Receives the messages that scripts publish. */
-  onPublished: (publication: Publication) => void = () => undefined;
   /**
    * Whether memory was full when the running command was submitted. The log says so, because only
    * the leader knows.
@@ -76,36 +72,19 @@ export class ScriptEngine {
   readonly work = new ScriptWork();
   readonly control = new ScriptControl(() => this.#machine(), this.work);
   /** Called on every node when a script is denied a command. */
-  onDenied: (denial: Denial) => void = () => undefined;
+  readonly onDenied = hook<Denial>();
   /** Records the effects of the commands that scripts call. Null while nobody follows. */
   effects: EffectRecorder | null = null;
   /** Null while there is no feed. */
   feeds: FeedRecorder | null = null;
   readonly shard: Shard | null;
-  /** Whether the running command is logged, so that every node runs it. */
-  isLogged: () => boolean = () => true;
-  /** What TIME returns within the script that begins now, in Unix microseconds. */
-  timeOfScript = (context: CommandContext): number => context.nowMs * 1000;
-  /** The log's clock, which advances with the work of scripts. */
-  time: Pick<CommandTime, 'charge'> | null = null;
-  /** Whether a call that is not logged could be logged instead, if it takes long. */
-  mayMoveToLog: (args: readonly string[]) => boolean = () => false;
-  /** The time that the paused script has been running, in ms. Only FUNCTION STATS shows it. */
-  runningMs: () => number = () => 0;
-  /** The keys that scripts may use. Null: all. */
-  slots: ScriptSlots | null = null;
-  loggedSubscribers = new LoggedSubscribers();
-  /** The subscribers as this node knows them, for scripts that run outside the log. */
-  liveSubscribers: SubscriberCounts = new LoggedSubscribers();
-  hasSearch = (): boolean => false;
   /** The user whose permissions apply to the running script. Null: no restrictions. */
   #user: User | null = null;
-  readonly #publish = (publication: Publication): void => this.onPublished(publication);
-  readonly #deny = (denial: Denial): void => this.onDenied(denial);
   readonly #access: AccessCheck;
   readonly #options: ScriptEngineOptions;
   readonly #callable: CallableCommands;
   readonly #compiled = new CompiledScripts(() => this.#machine());
+  #attached: ScriptSurroundings | null = null;
   #vm: ScriptVm | null = null;
   #entryIndex = 0;
   #observer: ScriptCallObserver | null = null;
@@ -113,10 +92,29 @@ export class ScriptEngine {
   constructor(options: ScriptEngineOptions) {
     this.#options = options;
     this.shard = options.shard ?? null;
-    this.functions = new FunctionStore(() => this.#machine(), (this.shard?.index ?? 0) > 0);
+    const isCopy = (this.shard?.index ?? 0) > 0;
+    const notesChanges = () => this.#surroundings.features.has('sixthRevision');
+    const changes = new LibraryChanges(isCopy, notesChanges);
+    this.functions = new FunctionStore(() => this.#machine(), changes);
     this.#callable = new CallableCommands(options.commands);
     this.#access = new AccessCheck(options.commands);
     this.commands = [...scriptCommands(this), ...functionCommands(this)];
+  }
+
+  /** The state machine calls it. It is built later, because it needs {@link commands}. */
+  attach(surroundings: ScriptSurroundings): void {
+    if (this.#attached !== null) throw new Error('the script engine has a state machine already');
+    this.#attached = surroundings;
+  }
+
+  get #surroundings(): ScriptSurroundings {
+    if (this.#attached === null) throw new Error('the script engine has no state machine');
+    return this.#attached;
+  }
+
+  /** The time that the paused script has been running on this node, in ms. */
+  runningMs(): number {
+    return this.#surroundings.local.runningMs();
   }
 
   /** Sets the observer of the commands that scripts call. */
@@ -246,9 +244,9 @@ export class ScriptEngine {
     functionName: string | null,
     units: number,
   ): void {
-    const isLogged = this.isLogged();
+    const { isLogged, time } = this.#surroundings.executor;
     this.work.done(isLogged, units);
-    if (isLogged) this.time?.charge(units, host.seenUs);
+    if (isLogged) time.charge(units, host.seenUs);
     if (!this.#machine().isPaused) return;
     // A read begins again in the log.
     if (!isLogged) this.#machine().abandon();
@@ -271,30 +269,32 @@ export class ScriptEngine {
       throw new CommandError('READONLY Can not run script with write flag on readonly replica.');
     }
     const seed = context.random() * 2 ** 32;
-    const logged = this.loggedSubscribers.areTooMany ? null : this.loggedSubscribers;
+    const { executor, features, slots, subscribers, onPublished, local } = this.#surroundings;
+    const { isLogged } = executor;
+    const logged = subscribers.areTooMany ? null : subscribers;
     const host = new ScriptCommandsHost({
       context,
-      timeUs: this.timeOfScript(context),
+      timeUs: executor.timeOfScript(slots),
       commands: this.#callable,
-      slots: this.slots?.hasAllKeys === false ? this.slots : null,
+      slots: slots.hasAllKeys ? null : slots,
       isReadOnly: writesNothing,
       isMemoryFull,
       isReplica: this.isReplica,
-      hasSearch: this.hasSearch(),
+      hasSearch: features.has('indexes'),
       observer: this.#observer,
-      publish: this.#publish,
-      subscribers: this.isLogged() ? logged : this.liveSubscribers,
+      publish: onPublished.emit,
+      subscribers: isLogged ? logged : local.liveSubscribers(),
       log: this.#options.onLog ?? ignore,
       effects: this.effects,
       feeds: this.feeds,
       user: this.#user,
-      viewer: context.keyspace.revision >= revision.ninth || !this.isLogged() ? this.#user : null,
+      viewer: context.keyspace.revision >= revision.ninth || !isLogged ? this.#user : null,
       access: this.#access,
-      onDenied: this.#deny,
+      onDenied: this.onDenied.emit,
     });
     const keys = args.slice(3, 3 + keyCount);
     const rules = context.keyspace.revision;
-    const limits = this.work.limitsOf(this.isLogged(), () => this.mayMoveToLog(args), rules);
+    const limits = this.work.limitsOf(isLogged, () => local.mayMoveToLog(args), rules);
     if (limits === null) throw commandPaused;
     this.#observer?.scriptBegins?.(name, keys, context.db.index);
     const { budget, pauseAfter } = limits;

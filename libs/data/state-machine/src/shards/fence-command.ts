@@ -1,4 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
+import type { Hook } from '@kiwi/kernel';
 import type { AppliedSequences } from '../applied-sequences.ts';
 import type { WaiterWakeup } from '../blocking/wake-blocked-clients.ts';
 import type { Incarnation } from '../sessions/watches.ts';
@@ -7,8 +8,8 @@ import type { Incarnation } from '../sessions/watches.ts';
 interface FenceHost {
   readonly origins: AppliedSequences;
   readonly waits: WaiterWakeup;
+  readonly onFence: Hook<Fence>;
   incarnationBegan(run: Incarnation): void;
-  onFence(fence: Fence): void;
 }
 
 /** Names the run of a member that may still hold writes which their client has given up. */
@@ -53,7 +54,7 @@ export function fenceCommand(machine: FenceHost): DataCommand {
       if (machine.origins.fence(run) === 'began') machine.incarnationBegan(run);
       // A command that waits could otherwise be served by a later write of its own client.
       machine.waits.giveUp(run);
-      machine.onFence({ ...run, proxy });
+      machine.onFence.emit({ ...run, proxy });
       reply.ok();
     },
   };

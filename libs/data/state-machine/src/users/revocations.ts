@@ -9,6 +9,7 @@
 import { losesLogin, losesRights } from '@kiwi/access-control';
 import type { User } from '@kiwi/access-control';
 import { NameMap } from '@kiwi/datatypes';
+import { hook } from '@kiwi/kernel';
 import { noStamp } from '../entry/prefix-frames.ts';
 
 /** The reply to a command that is refused for its stamp. */
@@ -53,7 +54,7 @@ export class Revocations {
    */
   isReplicated = false;
   /** Called inside `apply` when the version has changed. */
-  onChanged: () => void = () => undefined;
+  readonly onChanged = hook();
   #floor = 0;
   #bytes = 0;
   #users = new NameMap<Revocation>();
@@ -142,7 +143,7 @@ export class Revocations {
     this.version = version;
     this.#verdicts.clear();
     this.#lastPassed = noStamp;
-    this.onChanged();
+    this.onChanged.emit();
   }
 }
 

@@ -83,7 +83,7 @@ export class StateComparison {
     this.#host = host;
     this.#intervalMs = host.digestIntervalMs ?? 0;
     this.#differences = new Differences(host.logger);
-    host.stateMachine.onPassing = (index) => this.#answerUpTo(index);
+    host.stateMachine.onPassing((index) => this.#answerUpTo(index));
   }
 
   get differences(): readonly Difference[] {

@@ -33,10 +33,10 @@ export class CommandSkipping {
     this.#host = host;
     const { skips } = host.stateMachine;
     skips.request(host.skipCommands ?? []);
-    skips.onSkipped = (command) => {
+    skips.onSkipped((command) => {
       host.logger.warn('command_skipped', { ...command });
       this.#needsCheckpoint = true;
-    };
+    });
   }
 
   /** A member that was away learns what was skipped, before it meets these commands in the log. */

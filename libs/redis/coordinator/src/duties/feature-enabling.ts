@@ -24,8 +24,9 @@ export class FeatureEnabling {
 
   constructor(host: FeatureEnablingHost) {
     this.#host = host;
-    host.stateMachine.features.onEnabled = (features) =>
-      host.logger.info('log_features_enabled', { features });
+    host.stateMachine.features.onEnabled((features) =>
+      host.logger.info('log_features_enabled', { features }),
+    );
   }
 
   /** Call it before any batch is sent, so that the first command already follows the new rules. */

@@ -32,15 +32,11 @@ export class LongReads {
 
   constructor(host: LongReadsHost) {
     this.#host = host;
-    const { reads, stateMachine } = host;
-    reads.onLongRead = (operation) => this.#move(operation);
-    if (stateMachine.scripts !== null) {
-      stateMachine.scripts.mayMoveToLog = (args) => this.#mayMove(args);
-    }
+    host.reads.onLongRead = (operation) => this.#move(operation);
   }
 
   /** Whether the running read could be moved. Later writes of its client must not overtake it. */
-  #mayMove(args: readonly string[]): boolean {
+  mayMove(args: readonly string[]): boolean {
     const { runner, consensus } = this.#host;
     if (runner.running === null || runner.running.pendingInLog > 0) return false;
     if (consensus.suspension !== null) return false;

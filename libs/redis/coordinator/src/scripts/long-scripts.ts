@@ -67,9 +67,8 @@ export class LongScripts {
   constructor(host: LongScriptsHost) {
     this.#host = host;
     const { stateMachine } = host;
-    stateMachine.onPause = () => this.#paused();
-    stateMachine.onKill = (script, outcome) => this.#decided(script, outcome);
-    if (stateMachine.scripts !== null) stateMachine.scripts.runningMs = () => this.runningMs;
+    stateMachine.onPause(() => this.#paused());
+    stateMachine.onKill((script, outcome) => this.#decided(script, outcome));
   }
 
   /** The script that has paused in the middle, or null. All later commands wait for it. */

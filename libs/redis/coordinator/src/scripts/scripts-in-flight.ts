@@ -22,7 +22,7 @@ export class ScriptsInFlight {
 
   constructor(host: Host<'clock' | 'stateMachine'>) {
     this.#host = host;
-    host.stateMachine.onApplied = () => this.refresh();
+    host.stateMachine.onApplied(() => this.refresh());
   }
 
   get hasAny(): boolean {

@@ -40,7 +40,7 @@ export class Fences {
   constructor(host: FencesHost) {
     this.#host = host;
     this.#lastProxy = host.serialsFrom ?? 0;
-    host.stateMachine.onFence = (fence) => this.#applied(fence);
+    host.stateMachine.onFence((fence) => this.#applied(fence));
   }
 
   /** What another member must log to fence this proxy. Call it before the proxy writes. */

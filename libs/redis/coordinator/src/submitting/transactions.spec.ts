@@ -124,10 +124,10 @@ describe('transactions', () => {
     const node = await cluster.follower();
     const received = cluster.nodes.map(({ coordinator, keyspace }) => {
       const messages: string[] = [];
-      coordinator.stateMachine.onPublished = ({ channel, message }) => {
+      coordinator.stateMachine.onPublished(({ channel, message }) => {
         const isThere = keyspace.databases[0]?.has('a') === true;
         messages.push(`${channel} ${message} ${isThere ? 'behind' : 'before'} SET`);
-      };
+      });
       return messages;
     });
     const client = cluster.client(node);

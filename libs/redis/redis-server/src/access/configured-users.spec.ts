@@ -12,13 +12,15 @@ const namesOf = (users: Pick<Users, 'all'>): string => users.all.map(({ name }) 
 
 describe('A node with configured users', () => {
   /** A node with its record, which starts with the users of these names. */
-  function nodeOf(copy: Users) {
+  function nodeOf(copy: Users, isRunning = () => true) {
     let text: string | null = null;
     const read = (): string => {
       if (text === null) throw Object.assign(new Error('no such file'), { code: 'ENOENT' });
       return text;
     };
+    let stop = (): void => undefined;
     return async (...names: string[]): Promise<ConfiguredUsers> => {
+      stop();
       const configured = new ConfiguredUsers({
         users: names.map((name) => new User(name)),
         record: { read, write: (written) => (text = written) },
@@ -43,7 +45,9 @@ describe('A node with configured users', () => {
           },
         },
       });
-      copy.onChanged = () => configured.clusterChanged();
+      stop = copy.onChanged(() => {
+        if (isRunning()) configured.clusterChanged();
+      });
       await configured.start();
       return configured;
     };
@@ -62,10 +66,12 @@ describe('A node with configured users', () => {
 
   it('is not open while it has not replayed the users of the cluster', async () => {
     const cluster = new Users();
-    const start = nodeOf(cluster);
+    let isRunning = true;
+    const start = nodeOf(cluster, () => isRunning);
     await start('a');
-    cluster.onChanged = () => undefined;
+    isRunning = false;
     cluster.replaceWith([]);
+    isRunning = true;
     expect(namesOf((await start('a')).inForce)).toBe('a default');
   });
 

@@ -58,8 +58,8 @@ export class DownstreamReplicas {
     this.backlog = options.backlog;
     this.#saved = options.savedBacklog;
     const { effects } = options.coordinator.stateMachine;
-    effects.onBytes = (bytes) => this.#received(bytes);
-    effects.onMoved = () => this.#moved(effects);
+    effects.onBytes((bytes) => this.#received(bytes));
+    effects.onMoved(() => this.#moved(effects));
   }
 
   /** The replicas that have the data and receive changes, or wait for that. */

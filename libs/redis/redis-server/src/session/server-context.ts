@@ -80,6 +80,8 @@ interface MonitoringServices {
   readonly observer: CommandObserver;
   readonly logger: Logger;
   readonly audit: Audit;
+  /** What the server listens to in objects that outlast it. */
+  readonly subscriptions: DisposableStack;
 }
 
 /** What all sessions of a server share. Other code names what it uses, with `Services`. */

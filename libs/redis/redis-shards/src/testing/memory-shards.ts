@@ -9,7 +9,12 @@ import type { ProcessName } from '@kiwi/rpc';
 import { MemoryProcess } from '@kiwi/rpc/testing';
 import { allShards, shardOfSlot, SlotTable } from '@kiwi/sharding';
 import type { SlotRange } from '@kiwi/sharding';
-import { feedsCopyFrame, librariesCopyFrame, Revocations } from '@kiwi/state-machine';
+import {
+  feedsCopyFrame,
+  librariesCopyFrame,
+  LoggedParameters,
+  Revocations,
+} from '@kiwi/state-machine';
 import { framesOfMove } from '@kiwi/state-machine/testing';
 import type { ShardNetwork } from '../shard-network.ts';
 import { ShardSessions } from '../shard-sessions.ts';
@@ -128,7 +133,7 @@ export class MemoryShards {
       adopt: done,
       refresh: done,
       parameters: {
-        copy: { list: [], onChanged: () => undefined },
+        copy: new LoggedParameters(),
         isEnabled: true,
         keepsPasswords: true,
         change: done,

@@ -55,7 +55,7 @@ export class MoveWatch {
       former = state;
     };
     slots.onChanged(look);
-    slots.onTurnedBack = () => this.#stage.reached('a logged command is turned back');
+    slots.onTurnedBack(() => this.#stage.reached('a logged command is turned back'));
     this.#take(components, slots.index, former, null);
   }
 

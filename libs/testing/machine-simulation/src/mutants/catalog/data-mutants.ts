@@ -71,7 +71,7 @@ export const scriptMutants: readonly Mutant[] = [
     mistake: 'A node stays busy after a checkpoint has replaced a paused script.',
     scenario: scripts.scriptEndsInSnapshot,
     file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'if (wasPaused) this.onPause();',
+    find: 'if (wasPaused) this.onPause.emit();',
     replace: '',
   },
   {

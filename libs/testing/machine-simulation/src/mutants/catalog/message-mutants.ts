@@ -48,8 +48,8 @@ export const messageMutants: readonly Mutant[] = [
     mistake: 'Each member gives a script its own counts of subscribers.',
     scenario: counts.replayedCount,
     file: 'libs/data/state-machine/src/scripts/script-engine.ts',
-    find: 'this.isLogged() ? logged : this.liveSubscribers',
-    replace: 'this.liveSubscribers',
+    find: 'isLogged ? logged : local.liveSubscribers()',
+    replace: 'local.liveSubscribers()',
   },
   {
     name: 'script-counts-not-restored',

@@ -27,7 +27,7 @@ export const movedClientMutants: readonly Mutant[] = [
     mistake: 'A client is not told that its shard no longer tracks a key.',
     scenario: clients.waitsFollowTheirKeys,
     file: movesFile,
-    find: 'slots.onReleased(rangeOf(move));',
+    find: 'slots.onReleased.emit(rangeOf(move));',
     replace: '',
   },
   {

@@ -11,15 +11,3 @@ export const maxmemoryPolicies = [
   'allkeys-lrm',
   'noeviction',
 ] as const;
-
-/** @deprecated It lacks the `lrm` policies. Use {@link maxmemoryPolicies}. */
-export const evictionPolicies = [
-  'volatile-lru',
-  'volatile-lfu',
-  'volatile-random',
-  'volatile-ttl',
-  'allkeys-lru',
-  'allkeys-lfu',
-  'allkeys-random',
-  'noeviction',
-] as const;

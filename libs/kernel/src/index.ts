@@ -9,9 +9,9 @@ export {
   StorageError,
 } from './errors.ts';
 export type { KiwiErrorKind } from './errors.ts';
-export { evictionPolicies, maxmemoryPolicies } from './eviction-policies.ts';
 export { hook } from './hook.ts';
 export type { Hook, Listen } from './hook.ts';
+export { maxmemoryPolicies } from './eviction-policies.ts';
 export { keepAlive } from './keep-alive.ts';
 export type { KeepAliveSocket } from './keep-alive.ts';
 export { boundedJson, surelyFitsJson } from './large-values/bounded-json.ts';
@@ -30,4 +30,3 @@ export type { Randomness } from './world/randomness.ts';
 export type { ScratchFile } from './scratch-file.ts';
 
 export { nextSharedTimer, onSharedTimer, untilSharedTimerMs } from './world/shared-timer.ts';
-export { nextBeat, onBeat, untilBeatMs, watchBeats } from './world/deprecated.ts';

@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path';
 import { FileTree, MemoryFileSystem, ScriptedCalls } from '@kiwi/kernel/files';
-import type { CachedFile, CallKind, DiskFault, Survival } from '@kiwi/kernel/files';
+import type { CallKind, DiskFault, Survival } from '@kiwi/kernel/files';
 import { SeededRandom } from '@kiwi/kernel/testing';
 import { parseFileName } from '../files/file-names.ts';
 import type { FileSystem } from '../files/file-system.ts';
@@ -92,27 +92,6 @@ export class SimulatedDisk {
   flipBit(kind: 'segment' | 'manifest', seed: number): FlippedBit | null {
     const isOfKind = (path: string): boolean => parseFileName(basename(path))?.kind === kind;
     return this.#tree.flipBit(isOfKind, new SeededRandom(seed));
-  }
-
-  /** @deprecated Use `files`. */
-  file(path: string): CachedFile {
-    return this.#tree.file(path);
-  }
-
-  /** @deprecated Use `rename` and `remove` of a process. */
-  changeNames(change: (names: Map<string, CachedFile>) => void): void {
-    const before = new Map(this.#tree.filesIn('/'));
-    const after = new Map(before);
-    change(after);
-    const changed = [...before.keys(), ...after.keys()].filter(
-      (at) => before.get(at) !== after.get(at),
-    );
-    this.#tree.link(...changed.map((path) => [path, after.get(path)] as const));
-  }
-
-  /** @deprecated Use `syncDirectory` of a process. */
-  syncNames(): void {
-    this.#tree.syncAll();
   }
 }
 

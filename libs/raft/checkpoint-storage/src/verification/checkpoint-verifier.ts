@@ -20,8 +20,6 @@ export interface VerifyOptions {
   readonly bytesPerSecond: number;
   /** The pause between two passes. Default: one hour. */
   readonly idleMs?: number;
-  /** @deprecated Use `idleMs`. */
-  readonly restMs?: number;
   /** Default: the clock of the process. */
   readonly clock?: Pick<Clock, 'schedule' | 'wallClock'>;
   /**
@@ -60,7 +58,7 @@ const delayMsMax = 2 ** 31 - 1;
 export class CheckpointVerifier {
   readonly #core: StorageCore;
   readonly #state: CheckpointState;
-  readonly #options: Required<Omit<VerifyOptions, 'restMs'>>;
+  readonly #options: Required<VerifyOptions>;
   readonly #scratch = new ScratchBuffer();
   readonly #stopping = new AbortController();
   readonly #ended: Promise<void>;
@@ -78,13 +76,7 @@ export class CheckpointVerifier {
     options: VerifyOptions,
     onEnd: () => void,
   ) {
-    const {
-      bytesPerSecond,
-      restMs = idleMsDefault,
-      idleMs = restMs,
-      clock = realClock,
-      onDamage,
-    } = options;
+    const { bytesPerSecond, idleMs = idleMsDefault, clock = realClock, onDamage } = options;
     if (!(bytesPerSecond >= 1)) {
       throw new RangeError(`bytesPerSecond must be at least 1, but is ${bytesPerSecond}.`);
     }

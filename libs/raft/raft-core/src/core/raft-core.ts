@@ -186,11 +186,6 @@ export class RaftCore {
     return this.#election.isIdle && this.#forwardedReads.isIdle;
   }
 
-  /** @deprecated Use `isIdle`. */
-  get isAtRest(): boolean {
-    return this.isIdle;
-  }
-
   /** The members in force. */
   get membership(): Membership {
     return this.#state.membership;

@@ -111,11 +111,6 @@ export class SimulatedNode implements RunningNode {
     this.volumes.push(volume);
   }
 
-  /** @deprecated Use {@link snapshotStore}. */
-  get shelf(): SimulatedSnapshotStore {
-    return this.snapshotStore;
-  }
-
   get incarnation(): number {
     return this.#incarnation;
   }

@@ -119,8 +119,6 @@ export interface GrpcTransportOptions {
    * that as `peerBusy` and keep their connections. Default: this node gives no such signals.
    */
   readonly busySigns?: BusySignOptions;
-  /** @deprecated It has no effect: all streams use gRPC. */
-  readonly directStreams?: boolean;
   readonly limits?: Partial<TransportLimits>;
   readonly timing?: Partial<TransportTiming>;
   readonly logger?: Logger;
@@ -134,7 +132,7 @@ export interface GrpcTransportOptions {
 
 /** The options with all defaults. */
 export interface TransportSettings extends Required<
-  Omit<GrpcTransportOptions, 'listen' | 'tls' | 'reflection' | 'busySigns' | 'directStreams'>
+  Omit<GrpcTransportOptions, 'listen' | 'tls' | 'reflection' | 'busySigns'>
 > {
   /** The id may become known while the node runs. */
   clusterId: string;

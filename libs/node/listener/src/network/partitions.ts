@@ -43,11 +43,6 @@ export class Partitions {
       grpc: {
         openChannel: (to, credentials, options) =>
           this.#cuttable({ from, to }, grpc.openChannel(to, credentials, options)),
-        connect: (to) => {
-          const socket = grpc.connect?.(to) ?? null;
-          if (socket !== null) this.#watchSocket({ from, to }, socket);
-          return socket;
-        },
         createEndpoint: (options) => grpc.createEndpoint(options),
         // A long command blocks all nodes of the process, so nobody could receive a signal.
         startSignSender: null,

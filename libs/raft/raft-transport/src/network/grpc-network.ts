@@ -23,8 +23,6 @@ export interface GrpcNetwork {
     credentials: ChannelCredentials,
     options?: ChannelOptions,
   ): GrpcChannel;
-  /** @deprecated It is never called. */
-  connect?(address: string): Duplex | null;
   createEndpoint(options: ServerOptions): GrpcEndpoint;
   /** Null when nothing can give signals while the event loop is blocked. */
   readonly startSignSender: ((options: SignSenderOptions) => SignSender) | null;

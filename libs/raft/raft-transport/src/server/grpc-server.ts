@@ -85,12 +85,6 @@ export class GrpcServer {
     this.#services.push(service);
   }
 
-  /** @deprecated It has no effect. Callers fall back to the gRPC method of `addService`. */
-  addDirectMethod(path: string, method: object): void;
-  addDirectMethod(): void {
-    // Programs written for Kiwi 1.2 may call it.
-  }
-
   /**
    * @param listen where to listen; null when connections come only from `attach`
    * @throws NetworkError `KIWI_LISTEN_FAILED`

@@ -12,7 +12,7 @@ it.each<[object, string]>([
   [{ secret: '' }, 'secret needs 16 characters'],
   [{ tls: { key: 'k', cert: 'c' } }, 'tls needs key, cert and ca'],
   [{ tls: { key: 'a.key', cert: 'a.crt', ca: 'ca.crt' } }, 'the content of matching PEM files'],
-  [{ directStreams: 'false' }, 'directStreams is true or false'],
+  [{ directStreams: false }, 'but not directStreams'],
   [{ electionTimeoutMs: 1 }, 'electionTimeoutMs must be a whole number from 50'],
   [{ logger: console.log }, 'logger needs the function debug'],
   [{ signal: new AbortController() }, 'signal must be an AbortSignal'],

@@ -29,8 +29,6 @@ export interface ReplicaOptions extends MemberOptions {
   readonly secret?: string | undefined;
   /** Encrypts all connections. Each is PEM, and the certificate names the host of `address`. */
   readonly tls?: Readonly<Record<'key' | 'cert' | 'ca', string | Buffer>> | undefined;
-  /** @deprecated It has no effect: members always use gRPC. */
-  readonly directStreams?: boolean | undefined;
   /** How long a call keeps trying. Default: 10 seconds. */
   readonly timeoutMs?: number | undefined;
   /**
@@ -61,7 +59,6 @@ const optionNames = [
   'secret',
   'tls',
   'timeoutMs',
-  'directStreams',
   'requestIdMs',
   'snapshotLogBytes',
   'signal',
@@ -106,7 +103,6 @@ export function settingsOf(options: ReplicaOptions & { readonly machine: AnyMach
     demand(typeof secret === 'string' && secret.length >= 16, 'secret needs 16 characters or more');
   }
   if (tls !== undefined) checkTls(tls);
-  demand(typeof (options.directStreams ?? false) === 'boolean', 'directStreams is true or false');
   const world = worldOf(options);
   const warn = (text: string) => world.warn(`Member ${id}: ${text}`);
   const warnings: Logger = {

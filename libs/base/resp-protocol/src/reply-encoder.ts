@@ -126,11 +126,6 @@ export class ReplyEncoder implements ReplySink {
     this.chunkBytes = 0;
   }
 
-  /** @deprecated The output is always compact. */
-  compact(): void {
-    return;
-  }
-
   /** Appends replies encoded elsewhere, such as a pushed message for many connections. */
   raw(encoded: string): void {
     if (encoded !== '') this.advance(writeText(this.reserve(encoded.length), this.used, encoded));

@@ -62,8 +62,8 @@ function grpcMessages(body: Buffer): Buffer[] {
 }
 
 describe('the bytes between two members', () => {
-  it.each([[[]], [['--raft-direct-streams']]])('are gRPC with the flags %j', async (flags) => {
-    cluster = await PartitionedCluster.start(2, flags);
+  it('are gRPC', async () => {
+    cluster = await PartitionedCluster.start(2);
     const { requests, errors } = readAsHttp2(await recordedConnections());
     const carrier = await waitUntil(
       'a request has the value',

@@ -84,7 +84,6 @@ describe('An empty configuration', () => {
       inflightBytesMax: 16_777_216,
       uncommittedBytesMax: 67_108_864,
       trailingPeers: true,
-      directStreams: false,
     });
     expect(configuration.checkpoint).toEqual({
       logBytes: 67_108_864,

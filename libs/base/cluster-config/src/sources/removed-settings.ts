@@ -2,6 +2,7 @@
 const remedies: ReadonlyMap<string, string> = new Map([
   ['cluster-secret-required', 'a member with a secret always demands it of the others'],
   ['cluster-bootstrap', 'a new cluster always waits for all of its first members'],
+  ['raft-direct-streams', 'members always use gRPC'],
 ]);
 
 /** Returns the fault for an unknown name that the previous release had, or null. */

@@ -57,6 +57,7 @@ secret_required = false`;
 
 it('refuses a removed setting as a flag and as a variable', () => {
   expect(() => parse('--cluster-secret-required=false')).toThrow('remove it');
+  expect(() => parse('--raft-direct-streams=false')).toThrow('remove it');
   const env = { KIWI_CLUSTER_SECRET_REQUIRED: 'false' };
   expect(() => parseConfig({ env, argv: [] })).toThrow('remove it');
 });

@@ -28,8 +28,4 @@ export const raft = {
       'This makes writes cheaper, but adds that much replication lag. Members whose clients ' +
       'send writes or linearizable reads always get entries immediately.',
   }),
-  directStreams: boolean({
-    default: false,
-    doc: 'Deprecated. It has no effect, because Raft messages always use gRPC.',
-  }),
 };

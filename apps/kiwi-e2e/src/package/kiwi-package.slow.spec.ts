@@ -21,11 +21,11 @@ afterAll(() => project.remove());
 const fileOfRepository = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 describe('the package kiwi, installed from its tarball in an empty project', () => {
-  it('needs no package of this repository, and has its commands', async () => {
+  it('needs no package of this repository, and has its command', async () => {
     const installed = await project.files('node_modules');
     expect(installed).not.toContain('@kiwi');
     const commands = await project.files('node_modules/.bin');
-    expect(commands).toEqual(expect.arrayContaining(['kiwi', 'kiwi-server']));
+    expect(commands).toContain('kiwi');
     expect(project.node(program, '--version').trim()).toBe(`kiwi ${manifest.version}`);
   });
 

@@ -117,19 +117,13 @@ needs(describe, 'helm')('The Helm chart', () => {
     expect(spec.template.spec).not.toHaveProperty('affinity');
   });
 
-  it('accepts the value bootstrap of Kiwi 1.2, which no longer matters', () => {
-    for (const bootstrap of [true, false])
-      expect(renderChart({ bootstrap })).toEqual(renderChart());
-  });
-
   it('has names of its own as a dependency, unless it was installed with those of the release', () => {
     const parent = mkdtempSync(join(tmpdir(), 'kiwi-parent-'));
     writeFileSync(join(parent, 'Chart.yaml'), 'apiVersion: v2\nname: shop\nversion: 1.0.0\n');
     cpSync(chart, join(parent, 'charts/kiwi'), { recursive: true });
     const render = (kiwi: object) => renderChart({ kiwi }, 'shop', parent);
     expect(render({ enabled: true })).toEqual(renderChart({}, 'shop-kiwi'));
-    for (const values of [{ bootstrap: false }, { fullnameOverride: 'shop' }])
-      expect(render(values)).toEqual(renderChart({}, 'shop'));
+    expect(render({ fullnameOverride: 'shop' })).toEqual(renderChart({}, 'shop'));
     rmSync(parent, { recursive: true });
   });
 
@@ -159,7 +153,7 @@ needs(describe, 'helm')('The Helm chart', () => {
   it.each([
     [{ nodes: 2 }, 'nodes'],
     [{ replicas: 5 }, 'replicas'],
-    [{ bootstrap: 'false' }, 'bootstrap'],
+    [{ bootstrap: false }, 'bootstrap'],
     [{ storage: { size: '20GB' } }, 'size'],
     [{ tls: { enabled: true } }, 'enabled'],
     [{ backup: { existingClaim: 'a', s3: { url: 's3://b' } } }, 'only one of'],

@@ -1,10 +1,9 @@
 {{/*
 As a dependency, the chart shares its release with the application, and needs a name of its own.
-Installations of Kiwi 1.2 had none. Their upgrades had to set "bootstrap".
 */}}
 {{- define "kiwi.name" -}}
 {{- if .Values.fullnameOverride }}{{ .Values.fullnameOverride }}
-{{- else if or .Chart.IsRoot (kindIs "bool" .Values.bootstrap) }}{{ .Release.Name }}
+{{- else if .Chart.IsRoot }}{{ .Release.Name }}
 {{- else }}{{ .Release.Name }}-{{ .Chart.Name }}{{ end }}
 {{- end }}
 

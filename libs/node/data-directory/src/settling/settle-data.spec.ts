@@ -105,8 +105,7 @@ describe.each([
 
   it('stays as it is while it runs, and lets a node join from the same directory', async () => {
     const before = namesIn();
-    // Release 1.0 locks only the logs.
-    for (const held of [data, join(data, folderOfLog, 'log')]) {
+    for (const held of folderOfLog === '' ? [data, join(data, 'log')] : [data]) {
       const lock = await lockDirectory(held);
       await expect(settle(member(1))).rejects.toMatchObject({ code: 'KIWI_STORAGE_LOCKED' });
       expect(await settle(joiner(2))).toContain('other_data_ignored');

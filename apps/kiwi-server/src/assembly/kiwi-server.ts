@@ -1,18 +1,12 @@
 import type { Condition, NodeStatus } from '@kiwi/admin-api';
 import type { Backup } from '@kiwi/backup';
 import type { Configuration } from '@kiwi/cluster-config';
-import {
-  FootprintFile,
-  Founding,
-  openData,
-  reportProtection,
-  withExtraPorts,
-} from '@kiwi/data-directory';
+import { FootprintFile, Founding, markNewDirectory, openData } from '@kiwi/data-directory';
 import type { DirectoryOrigin } from '@kiwi/data-directory';
 import { logLookups } from '@kiwi/discovery';
 import { release, stoppableClock, withTimeout } from '@kiwi/kernel';
 import type { Logger, StorageError } from '@kiwi/kernel';
-import { NodePorts } from '@kiwi/listener';
+import { NodePorts, reportProtection } from '@kiwi/listener';
 import {
   fetchBeforeStart,
   findCluster,
@@ -104,7 +98,7 @@ export class KiwiServer {
   }
 
   static async #startOnce(
-    configured: Configuration,
+    configuration: Configuration,
     logger: Logger,
     outside: World,
     shard: ShardNode | null,
@@ -112,11 +106,11 @@ export class KiwiServer {
   ): Promise<KiwiServer> {
     const world = ownWorld(outside, logger);
     const data = await openData(
-      configured,
+      configuration,
       world,
       logger,
-      () => findCluster(configured, logger, world),
-      fetchBeforeStart(configured, logger, world),
+      () => findCluster(configuration, logger, world),
+      fetchBeforeStart(configuration, logger, world),
       found,
     ).catch((error: unknown) => {
       world.end();
@@ -124,9 +118,9 @@ export class KiwiServer {
     });
     let server: KiwiServer | null = null;
     try {
-      // With shards, the supervisor has decided for the whole machine.
-      const configuration =
-        shard === null ? await withExtraPorts(configured, data.isNew, world.disk) : configured;
+      // With shards, the supervisor has marked the directory of the whole machine.
+      if (shard === null && data.isNew)
+        await markNewDirectory(configuration.dataDirectory, world.disk);
       const founding = await Founding.open(configuration.dataDirectory, world);
       const lifecycle = new MemberLifecycle(
         initialState({ origin: data.origin, hasShards: shard !== null, isReplacement: false }),

@@ -19,7 +19,6 @@ export {
   ownMachine,
   ownMember,
   reachableHost,
-  withoutAutomaticPorts,
 } from './members.ts';
 export { suggestion } from './nearest-name.ts';
 export { parseConfig } from './parse-config.ts';

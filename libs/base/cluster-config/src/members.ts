@@ -1,5 +1,5 @@
 import type { Machine } from '@kiwi/sharding';
-import type { Configuration, ExtraPort } from './configuration.ts';
+import type { Configuration } from './configuration.ts';
 import { formatAddress } from './member-address.ts';
 import type { MemberAddress } from './member-address.ts';
 
@@ -73,13 +73,4 @@ export function foundingMachines(configuration: Configuration): Machine[] {
 /** The member of a shard on a machine. */
 export function memberOn({ id, host, port }: Place, shard: number): MemberAddress {
   return { id, host, port: port + shard, address: formatAddress(host, port + shard) };
-}
-
-/** Keeps only the extra ports that somebody has asked for. */
-export function withoutAutomaticPorts(configuration: Configuration): Configuration {
-  const { server } = configuration;
-  const asked = (one: ExtraPort): ExtraPort => (one.isAutomatic ? { ...one, port: 0 } : one);
-  const clusterPort = asked(server.clusterPort);
-  const replicaPort = asked(server.replicaPort);
-  return { ...configuration, server: { ...server, clusterPort, replicaPort } };
 }

@@ -6,18 +6,11 @@ export { memoryDisk } from './disk/memory-disk.ts';
 export { realDisk } from './disk/real-disk.ts';
 export { noteHeldUpgrade } from './files/held-upgrade.ts';
 export { BacklogFile, ClusterIdFile, keepFirstMembers, LastAddress } from './files/node-files.ts';
-export {
-  markExtraPorts,
-  withExtraPorts,
-  mainBindings,
-  protectAfterRollback,
-  reportProtection,
-} from './files/defaults-by-release.ts';
+export { markNewDirectory, protectAfterRollback } from './files/marks.ts';
 export { readOlderPeers, writeOlderPeers } from './files/older-peers-file.ts';
 export type { OlderPeersState } from './files/older-peers-file.ts';
 export { awaitNewPassword } from './files/restored-password.ts';
 export { Founding } from './files/founding.ts';
-export type { Served } from './files/defaults-by-release.ts';
 export { dataFiles, folderPrefixes } from './layout.ts';
 export { incarnationRepair } from './repair/incarnation-repair.ts';
 export { lockData } from './lock-data.ts';

@@ -19,7 +19,7 @@ export const dataFiles = {
   founded: 'founded',
   /** Only release 1.4 reads it, after a rollback. */
   protected: 'protected',
-  /** It exists if the ports for cluster clients and for replicas are open by default. */
+  /** It tells release 1.4, after a rollback, to open the cluster and replica ports by default. */
   extraPorts: 'extra-ports',
   /** It exists while the node is being rebuilt from its peers. */
   rebuilt: 'rebuilt',

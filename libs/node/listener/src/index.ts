@@ -6,6 +6,7 @@ export {
   validMs as memberProofValidMs,
 } from './access/cluster-secrets.ts';
 export { exposureOf } from './access/exposure.ts';
+export { reportProtection } from './access/protected-mode.ts';
 export { watchStoredPasswords } from './access/stored-passwords.ts';
 export { clientAudit } from './access/client-audit.ts';
 export { basicAuthorization, UserAccess } from './access/user-access.ts';

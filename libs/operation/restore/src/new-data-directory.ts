@@ -5,7 +5,7 @@ import {
   createPrivate,
   dataFiles,
   ensurePrivate,
-  markExtraPorts,
+  markNewDirectory,
   successorId,
 } from '@kiwi/data-directory';
 import { KiwiError, messageOf, operationError, randomUuid, silentLogger } from '@kiwi/kernel';
@@ -83,7 +83,7 @@ export class NewDataDirectory {
     await foundFromSnapshot(log, snapshot);
     await (await ClusterIdFile.open(this.unfinished, disk)).note(this.clusterId);
     await awaitNewPassword(this.unfinished, disk);
-    await markExtraPorts(this.unfinished, disk);
+    await markNewDirectory(this.unfinished, disk);
     await this.moveIntoPlace(content);
   }
 

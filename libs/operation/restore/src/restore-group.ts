@@ -4,7 +4,7 @@ import type { MemberAddress } from '@kiwi/cluster-config';
 import {
   createPrivate,
   foundingFile,
-  markExtraPorts,
+  markNewDirectory,
   awaitNewPassword,
   memberDirectory,
   writeMachineFile,
@@ -193,7 +193,7 @@ export async function restoreMachines(
   try {
     for (const { id } of machines) {
       await createPrivate(disk, folderOf(id));
-      await markExtraPorts(folderOf(id), disk);
+      await markNewDirectory(folderOf(id), disk);
       await awaitNewPassword(folderOf(id), disk);
     }
     for (const [index, record] of map.shards.entries()) {

@@ -59,15 +59,15 @@ export class Supervisor {
 
   /** @throws KiwiError when the data directory does not fit the configuration, or the memory */
   static async open(
-    configured: Configuration,
+    configuration: Configuration,
     logger: Logger,
     world = realSupervisorWorld(),
   ): Promise<Supervisor> {
-    const { server, cluster, storage } = configured;
+    const { server, cluster, storage } = configuration;
     const facts = lessIoThreads(world.memory, server.ioThreads, cluster.shards);
     const size = machineSize(facts, storage.memoryBytes);
-    await checkMoreProcesses(configured, size, world.disk);
-    const { configuration, file } = await openMachine(configured, world, logger);
+    await checkMoreProcesses(configuration, size, world.disk);
+    const file = await openMachine(configuration, world, logger);
     return new Supervisor(configuration, file, logger, world);
   }
 

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from '@jest/globals';
 import { parseConfig } from '@kiwi/cluster-config';
-import { memoryDisk, readOlderPeers, withExtraPorts } from '@kiwi/data-directory';
+import { markNewDirectory, memoryDisk, readOlderPeers } from '@kiwi/data-directory';
 import { realClock, silentLogger } from '@kiwi/kernel';
 import type { PeerStatus } from '@kiwi/raft-transport';
 import { OlderPeers } from './older-peers.ts';
@@ -14,7 +14,7 @@ async function start({ isNew = false, flags = [] as string[], hasShards = false 
   const configuration = parseConfig({ env: {}, argv });
   const disk = memoryDisk();
   for (const folder of ['/d', configuration.dataDirectory]) await disk.createDirectory(folder);
-  await withExtraPorts(configuration, isNew, disk);
+  if (isNew) await markNewDirectory(configuration.dataDirectory, disk);
   let tick = (): void => undefined;
   const schedule = (_: number, callback: () => void) => ((tick = callback), () => undefined);
   const world = { disk, clock: { ...realClock, schedule } };

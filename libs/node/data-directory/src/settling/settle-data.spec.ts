@@ -173,7 +173,7 @@ async function runWithoutShards(id: number, host?: string): Promise<void> {
 async function runWithShards(id: number, host?: string): Promise<void> {
   const flags = [...founder(id, host), '--shards=2', '--cluster-secret=secret-of-the-members'];
   const spread = flags.map((flag) => flag.replaceAll(/:700(\d)/g, ':70$10'));
-  const { file } = await openMachine(configured(spread), world, silentLogger);
+  const file = await openMachine(configured(spread), world, silentLogger);
   const map = { ...file.map, clusterId: 'the-cluster' };
   await writeMachineFile(join(data, `node-${id}`), { ...file, map });
 }

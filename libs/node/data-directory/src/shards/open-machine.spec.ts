@@ -22,7 +22,7 @@ describe('a machine with shards', () => {
   it('keeps its shards and a file for release 1.0 when its setting rises, and falls again', async () => {
     await open(2);
     const before = await stored();
-    expect((await open(4)).file.map).toMatchObject({
+    expect((await open(4)).map).toMatchObject({
       machines: [{ processes: 4 }],
       shards: [{}, {}],
     });
@@ -38,7 +38,7 @@ describe('a machine with shards', () => {
   });
 
   it('keeps its supervisor after shrinking to one, and deletes only retired data', async () => {
-    const { file } = await open(3);
+    const file = await open(3);
     await disk.createDirectory(memberDirectory('/d', 1, 1));
     await disk.createDirectory(memberDirectory('/d', 2, 2_000_001));
     const map = withGroups(file.map, { generation: 1, original: 1, later: [] });
@@ -75,12 +75,10 @@ describe('a node without shards', () => {
       await open(2).catch(() => null);
       disk.rename = rename;
       expect(await hasShards(configured(1), disk)).toBe(moves > 0);
-      const { file, configuration } = await open(2);
+      const file = await open(2);
       expect(file).toMatchObject({ isAdopted: true, map: { clusterId: 'ours', foundingCount: 1 } });
       expect(await namesIn('/d')).toEqual(['protected', 'shard-0', 'shards.json']);
       expect(await namesIn('/d/shard-0/member-1')).toEqual(['checkpoint', 'cluster-id', 'log']);
-      // The firewall of an earlier release may not let clients reach that port.
-      expect(configuration.server.clusterPort.port).toBe(0);
     },
   );
 

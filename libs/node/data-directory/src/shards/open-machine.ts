@@ -17,7 +17,7 @@ import {
 import type { ClusterMap } from '@kiwi/sharding';
 import { exists } from '../disk/disk.ts';
 import type { DataWorld, Disk } from '../disk/disk.ts';
-import { withExtraPorts } from '../files/defaults-by-release.ts';
+import { markNewDirectory } from '../files/marks.ts';
 import { checkNotSuperseded } from '../files/superseded.ts';
 import { dataFiles } from '../layout.ts';
 import { adoptedFile, moveIntoFirstShard } from './adoption.ts';
@@ -60,20 +60,19 @@ export async function openWithoutShards(configuration: Configuration, disk: Disk
  * machine, and enters the present addresses, zone and number of processes. It adopts the data of a
  * node without shards.
  *
- * @returns the file, and the configuration with the ports that these data may have
  * @throws KiwiError when the directory does not fit the configuration
  */
 export async function openMachine(
-  configured: Configuration,
+  configuration: Configuration,
   world: DataWorld,
   logger: Logger,
-): Promise<{ configuration: Configuration; file: MachineFile }> {
+): Promise<MachineFile> {
   const { disk } = world;
-  const { cluster, dataDirectory } = configured;
+  const { cluster, dataDirectory } = configuration;
   await checkNotSuperseded(dataDirectory, disk);
   const found = await readMachineFile(dataDirectory, disk);
   const hasLog = await exists(disk, join(dataDirectory, dataFiles.log));
-  const configuration = await withExtraPorts(configured, found === null && !hasLog, disk);
+  if (found === null && !hasLog) await markNewDirectory(dataDirectory, disk);
   const stored = hasLog
     ? await adoptedFile(configuration, world, logger)
     : keptOrFounded(found, configuration);
@@ -86,7 +85,7 @@ export async function openMachine(
   });
   if (file.isAdopted === true) await moveIntoFirstShard(configuration, disk, logger);
   await deleteRetiredShards(configuration, map, disk);
-  return { configuration, file };
+  return file;
 }
 
 function keptOrFounded(found: MachineFile | null, configuration: Configuration): MachineFile {

@@ -1,9 +1,9 @@
 import { isLoopback } from '@kiwi/cluster-config';
 import type { Configuration } from '@kiwi/cluster-config';
-import { mainBindings } from '@kiwi/data-directory';
-import type { Served } from '@kiwi/data-directory';
 import type { AccessSample } from '@kiwi/observability';
 import type { Certificates } from '../tls/certificates.ts';
+import { mainBindings } from './protected-mode.ts';
+import type { Served } from './protected-mode.ts';
 
 /** Says who can use this node without proving anything, for metrics. */
 export function exposureOf(

@@ -1,7 +1,6 @@
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { isLoopback, ownMember } from '@kiwi/cluster-config';
 import type { Configuration, TlsConfiguration } from '@kiwi/cluster-config';
-import { mainBindings } from '@kiwi/data-directory';
 import { NetworkError } from '@kiwi/kernel';
 import type { Logger } from '@kiwi/kernel';
 import { spareConnections } from '@kiwi/process-limits';
@@ -15,6 +14,7 @@ import type {
   Protocol,
   RedisServer,
 } from '@kiwi/redis-server';
+import { mainBindings } from '../access/protected-mode.ts';
 import { BusyProbes } from '../busy-probes/busy-probes.ts';
 import type { Probed } from '../busy-probes/busy-probes.ts';
 import { canPassSockets, hasDescriptor } from '../io-threads/descriptors.ts';

@@ -67,9 +67,9 @@ export class SearchQuery implements Query {
     const inputs = { statistics, valueOf, prefetch, hold, tracer };
     const found = yield* select(shard.view, this.#request.selection, inputs);
     const isPage = shard.isAlone === true;
-    const { total, hits, expansions } = isPage ? yield* this.#pageOf([found]) : found;
+    const { total, hits } = isPage ? yield* this.#pageOf([found]) : found;
     const loaded = yield* loadHits(hits, this.#fields, shard, new Budget(shard));
-    return { total, hits: loaded, expansions, isPage };
+    return { total, hits: loaded, isPage };
   }
 
   *finish(shardResults: readonly ShardResult[], host?: Host): Steps<Answer> {

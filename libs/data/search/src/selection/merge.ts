@@ -17,10 +17,10 @@ export function* mergeResults<H extends Hit>(
   const lists = parts.map((part) => part.hits);
   const total = parts.reduce((sum, part) => sum + part.total, 0);
   if (query.knn === null || total <= query.knn.count) {
-    return { total, hits: yield* merged<H>(lists, order, count, pace), expansions: [] };
+    return { total, hits: yield* merged<H>(lists, order, count, pace) };
   }
   const all = ([] as H[]).concat(...lists);
   const nearest = (yield* sorted<H>(all, compareNeighbours, pace)).slice(0, query.knn.count);
   const hits = (yield* sorted<H>(nearest, order, pace)).slice(0, count);
-  return { total: query.knn.count, hits, expansions: [] };
+  return { total: query.knn.count, hits };
 }

@@ -43,5 +43,5 @@ export function* scanHits(
     yield* take(hits);
   }
   giveMatchesBack(run, matches);
-  return { total: size, hits: [], expansions: [] };
+  return { total: size, hits: [] };
 }

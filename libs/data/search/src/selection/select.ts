@@ -33,13 +33,12 @@ export function* select(
     const scope = yield* filtered(run, selection, plan);
     const total = (scope ?? view).size;
     run.giveBack(scope);
-    return { total, hits: [], expansions: [] };
+    return { total, hits: [] };
   }
   const matches = yield* findMatches(run, selection, plan);
   const result = {
     total: matches.set.size,
     hits: yield* bestOf(run, selection, matches, count),
-    expansions: [] as const,
   };
   giveMatchesBack(run, matches);
   return result;

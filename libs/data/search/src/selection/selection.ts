@@ -59,8 +59,6 @@ export interface PartialResult<H extends Hit = Hit> {
   readonly total: number;
   /** In the selection's order. With KNN, a shard gives all its neighbours, as any may remain. */
   readonly hits: readonly H[];
-  /** A process of release 1.1 expects this list in the result of a shard. */
-  readonly expansions: readonly [];
 }
 
 /** Hears what a selection does, for FT.PROFILE. */

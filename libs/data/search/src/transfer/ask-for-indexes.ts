@@ -16,9 +16,6 @@ export interface AskedIndexes {
   readonly mayLackAliases: boolean;
 }
 
-/** Kiwi 1.1 refuses with these words, because it has neither synonyms nor another dialect. */
-const ofEarlierKiwi = /Kiwi has no synonyms|search has no settings/;
-
 const hiddenOptions =
   'FT.INFO does not show TEMPORARY or SKIPINITIALSCAN. In Kiwi, such an index lasts and covers all its keys.';
 
@@ -56,12 +53,12 @@ async function askForIndex(ask: Ask, carried: CarriedIndexes, name: string) {
   const info = await ask('FT.INFO', name);
   if (info.type === 'error') return `it refused FT.INFO ${JSON.stringify(name)}: ${info.line}`;
   const dump = await ask('FT.SYNDUMP', name);
-  if (dump.type === 'error' && !ofEarlierKiwi.test(dump.line)) {
+  if (dump.type === 'error') {
     return `it refused FT.SYNDUMP ${JSON.stringify(name)}: ${dump.line}`;
   }
   carried.define(name, () => ({
     args: argumentsOfInfo(plainReply(info)),
-    synonyms: dump.type === 'error' ? [] : synonymsOf(plainReply(dump)),
+    synonyms: synonymsOf(plainReply(dump)),
   }));
   const aliases = await ask('FT.ALIASLIST', name);
   carried.mayLackAliases ||= aliases.type === 'error';
@@ -72,7 +69,7 @@ async function askForIndex(ask: Ask, carried: CarriedIndexes, name: string) {
 /** Returns what the server has refused, or null. */
 async function askForDialect(ask: Ask, carried: CarriedIndexes) {
   const older = await ask('FT.CONFIG', 'GET', 'DEFAULT_DIALECT');
-  const isRefused = older.type === 'error' && !ofEarlierKiwi.test(older.line);
+  const isRefused = older.type === 'error';
   const reply = isRefused ? await ask('CONFIG', 'GET', dialectParameter) : older;
   const [, value] =
     'items' in reply ? reply.items.map((item): unknown => plainReply(item)).flat() : [];

@@ -33,8 +33,8 @@ export async function runDoctor(target: Target, print: Print): Promise<number> {
 }
 
 function failedComparison(error: unknown): Finding[] {
-  // Missing permissions have their own finding, and Kiwi 1.2 lacks the route.
-  if (error instanceof RefusalError && [401, 403, 404].includes(error.status)) return [];
+  // Missing permissions have their own finding.
+  if (error instanceof RefusalError && [401, 403].includes(error.status)) return [];
   const what = "The nodes' settings could not be compared.";
   const advice = 'Run kiwi doctor again, or with the address of another node.';
   return [{ code: 'settings_unknown', severity: 'warning', what, why: messageOf(error), advice }];

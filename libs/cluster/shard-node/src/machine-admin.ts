@@ -18,7 +18,7 @@ import type { ClusterMap } from '@kiwi/sharding';
 import { describe } from './describe.ts';
 import { rebalancingShortfall } from './capacity/machine-fit.ts';
 import type { ShardPeers } from './shard-peers.ts';
-import { checkStandbysAccepted, switchOver } from './sites/switchover.ts';
+import { switchOver } from './sites/switchover.ts';
 
 /** A new machine asks to be added. The request is its address, as host:port. */
 export const addMachine = rpc('addMachine', text, message({ nodeId: integer, address: text }));
@@ -85,7 +85,6 @@ export class MachineAdmin {
       const reason = `the machine at ${address} needs cluster.shards = ${groups} or more`;
       throw new ClusterError('refused', reason);
     }
-    if (isNew && machine.joinedAsStandby === true) await checkStandbysAccepted(peers);
     // This waits for other machines, so it comes before the check against a second addition.
     const planned = withMachine(peers.map, { ...machine, version: Infinity });
     const shortfall = isNew ? await rebalancingShortfall(peers, planned, machine.id, size) : null;

@@ -23,5 +23,4 @@ export type {
 export type { ClusterAnswer, ClusterRequest, NewMember } from './cluster/cluster-request.ts';
 export { GrpcRemoteNodes } from './grpc/grpc-remote-nodes.ts';
 export { adminProtoFile, adminService, adminServiceName } from './grpc/admin-service.ts';
-export { acceptsStandbys, checkAcceptsStandbys, standbysRefusal } from './cluster/switchover.ts';
 export type { Switchover } from './cluster/cluster-request.ts';

@@ -1,4 +1,4 @@
-import { acceptsStandbys, adminService, deferredAdminApi } from '@kiwi/admin-api';
+import { adminService, deferredAdminApi } from '@kiwi/admin-api';
 import type { AttachedAdminApi } from '@kiwi/admin-api';
 import { Console } from '@kiwi/console';
 import { release } from '@kiwi/kernel';
@@ -67,7 +67,7 @@ export async function assembleAdministration(
       size: node.size,
       site: () => ({
         joinsAsStandby: cluster.standby,
-        acceptsStandbys: acceptsStandbys(components.coordinator.stateMachine.features.list()),
+        acceptsStandbys: true,
         clusterIdProofs: components.successor.proofs,
       }),
       executeHere: (request) => clusterAdmin.executeHere(request),

@@ -70,7 +70,6 @@ export async function assembleMembership(
     raft,
     remote,
     self,
-    asStandby: configuration.cluster.standby,
     discover: (seeds) => discover(seeds, world),
     logger: logger.child({ component: 'join' }),
     clock: world.clock,

@@ -1,5 +1,5 @@
-import { ClusterError, standbysRefusal } from '@kiwi/admin-api';
-import type { GrpcRemoteNodes, NodeIdentity } from '@kiwi/admin-api';
+import { ClusterError } from '@kiwi/admin-api';
+import type { GrpcRemoteNodes } from '@kiwi/admin-api';
 import type { MemberAddress } from '@kiwi/cluster-config';
 import type { Cancel, Logger, Timers } from '@kiwi/kernel';
 import type { RaftNode } from '@kiwi/raft-core';
@@ -15,14 +15,11 @@ interface Consensus {
 interface ClusterJoinerOptions {
   readonly raft: Consensus;
   readonly remote: Pick<GrpcRemoteNodes, 'ask'> & {
-    identify(
-      address: string,
-    ): Promise<{ readonly members: readonly unknown[] } & Pick<NodeIdentity, 'acceptsStandbys'>>;
+    identify(address: string): Promise<{ readonly members: readonly unknown[] }>;
   };
   /** Finds the addresses behind seeds. */
   readonly discover: (seeds: readonly string[]) => Promise<readonly string[]>;
   readonly self: MemberAddress;
-  readonly asStandby?: boolean;
   readonly logger: Logger;
   readonly clock: Timers;
 }
@@ -70,7 +67,7 @@ export class ClusterJoiner {
    * @throws ClusterError of the last one that was asked
    */
   async join(seeds: readonly string[]): Promise<void> {
-    const { self, remote, discover, asStandby = false } = this.#options;
+    const { self, remote, discover } = this.#options;
     if (this.#hasJoined()) {
       throw new ClusterError('already_member', `node ${self.id} is in a cluster already`);
     }
@@ -82,8 +79,6 @@ export class ClusterJoiner {
     );
     for await (const member of this.#candidates(await discover(seeds))) {
       try {
-        // A leader of 1.2 would not see that this node is a standby.
-        if (asStandby && !(await remote.identify(member)).acceptsStandbys) throw standbysRefusal();
         await remote.ask(member, { type: 'addMember', nodeId, address, promote: true });
         return;
       } catch (error) {

@@ -1,4 +1,4 @@
-import { checkAcceptsStandbys, ClusterError } from '@kiwi/admin-api';
+import { ClusterError } from '@kiwi/admin-api';
 import type { Switchover } from '@kiwi/admin-api';
 import { messageOf, pause } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
@@ -31,7 +31,7 @@ export async function switchOver(
   { voters, dryRun }: Switchover,
   clock: Clock,
 ): Promise<null> {
-  await checkStandbysAccepted(peers);
+  await checkShardsServe(peers);
   // This process must know the last switchover, or the new one would lose against it.
   const leaders = peers.map.shards.flatMap(({ leader }) => leader ?? []).map(machineOf);
   await peers.announce(peers.map, leaders);
@@ -53,14 +53,13 @@ export async function switchOver(
   }
 }
 
-/** @throws ClusterError unless every shard has enabled the features of a release with standbys */
-export async function checkStandbysAccepted(peers: ShardPeers): Promise<void> {
-  const featuresOf = (shard: number) =>
+/** @throws ClusterError unless every shard has a leader that serves */
+async function checkShardsServe(peers: ShardPeers): Promise<void> {
+  const ask = (shard: number) =>
     enabledFeaturesOf(peers, shard).catch((cause: unknown) => {
       throw new ClusterError('no_leader', `shard ${shard} is not ready: ${messageOf(cause)}`);
     });
-  const features = await Promise.all(allShards(peers.map.shards.length).map(featuresOf));
-  features.forEach(checkAcceptsStandbys);
+  await Promise.all(allShards(peers.map.shards.length).map(ask));
 }
 
 /** Returns `map` itself if the machines have these roles already. */

@@ -17,7 +17,7 @@ import {
 } from './membership-checks.ts';
 import type { Cluster } from './membership-checks.ts';
 import { checkNodeId, checkPeerAddress, checkVoters } from './request-checks.ts';
-import { checkAcceptsStandbys, planSwitchover } from './switchover.ts';
+import { planSwitchover } from './switchover.ts';
 
 export interface ClusterAdminOptions {
   readonly consensus: ConsensusNode;
@@ -220,7 +220,6 @@ export class ClusterAdmin {
     checkIsNew(this.#consensus.status.membership.members, nodeId, address);
     this.#checkSize(identity);
     const isStandby = identity.joinsAsStandby === true;
-    if (isStandby) checkAcceptsStandbys(this.#options.enabledFeatures?.() ?? []);
     const promoteWhenCaughtUp = promote && !isStandby;
     await this.#consensus.addLearner(memberOf(identity, address), { promoteWhenCaughtUp });
     return { nodeId, address, ...(isStandby && { isStandby }) };
@@ -287,7 +286,6 @@ export class ClusterAdmin {
 
   async #switchOver({ voters, dryRun }: Switchover): Promise<void> {
     const { status } = this.#consensus;
-    checkAcceptsStandbys(this.#options.enabledFeatures?.() ?? []);
     const { promote, demote } = planSwitchover(status, voters, this.#options);
     for (const id of promote) this.#checkSize({ nodeId: Number(id) });
     if (dryRun || promote.length + demote.length === 0) return;

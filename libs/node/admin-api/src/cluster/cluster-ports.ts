@@ -78,13 +78,13 @@ export interface NodeIdentity {
   /** Whether its disk is nearly full or fails. */
   readonly lacksSpace?: boolean;
   readonly size?: MachineSize | null;
-  /** The id of its data directory. Kiwi 1.2 reports 0. */
+  /** The id of its data directory. */
   readonly directoryId?: number;
   /** Whether its cluster rebuilds a member that starts with an empty directory. */
   readonly recordsDirectories?: boolean;
   /** Whether it has `cluster.standby`. */
   readonly joinsAsStandby?: boolean;
-  /** Whether all members of its cluster keep a standby from becoming a voter. */
+  /** It is always true. A standby of Kiwi 1.4 joins only then. */
   readonly acceptsStandbys?: boolean;
   /** Shows that its `clusterId` comes from a node that knows the cluster's secret. */
   readonly clusterIdProofs?: readonly Uint8Array[];

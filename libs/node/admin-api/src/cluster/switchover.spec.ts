@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { ConsensusNode } from './cluster-ports.ts';
 import { readSwitchover } from './request-checks.ts';
-import { checkAcceptsStandbys, planSwitchover } from './switchover.ts';
+import { planSwitchover } from './switchover.ts';
 
 /** Member 3 is being rebuilt, and 4 to 6 are standbys. */
 const status: ConsensusNode['status'] = {
@@ -44,8 +44,4 @@ describe('A switchover', () => {
       expect(() => readSwitchover(body)).toThrow('voters must be a list of different ids');
     },
   );
-
-  it('needs a finalized upgrade', () => {
-    expect(() => checkAcceptsStandbys(['sixthRevision'])).toThrow('see "kiwi upgrade"');
-  });
 });

@@ -5,22 +5,6 @@ import { findMember, isChanging } from './membership-checks.ts';
 /** Writes pause until the new voters have what they lack. */
 const lagMsMax = 1_000;
 
-/** Whether these log features rule out a member of 1.2, which would promote a standby. */
-export function acceptsStandbys(enabledFeatures: readonly string[]): boolean {
-  return enabledFeatures.includes('seventhRevision');
-}
-
-/** @throws ClusterError */
-export function checkAcceptsStandbys(enabledFeatures: readonly string[]): void {
-  if (!acceptsStandbys(enabledFeatures)) throw standbysRefusal();
-}
-
-export function standbysRefusal(): ClusterError {
-  const text =
-    'standbys need Kiwi 1.3 on every member, and a finalized upgrade; see "kiwi upgrade"';
-  return new ClusterError('refused', text);
-}
-
 interface Observations {
   readonly isHealthy?: (id: string) => boolean;
   readonly lagMsOf?: (id: string) => number | null;

@@ -79,7 +79,6 @@ async function openMember(
       transport,
       trailingPeers: true,
       ownDirectory: { id: directoryId },
-      mayRecordDirectories: () => state.observer?.doAllKnowDirectories ?? false,
       isFitToVote: (learner) => state.observer?.isFitToVote(learner) ?? false,
       ...timingOptions(settings),
       stateMachine,

@@ -66,13 +66,6 @@ export class Agreement implements StateObserver {
     return new ReplicaError('REPLICA_DIVERGED', divergenceOf(state.verdict).message);
   }
 
-  get doAllKnowDirectories(): boolean {
-    const { node } = this.#parts;
-    if (node.role !== 'leader') return false;
-    const reports = this.#reports(2 * tickMs);
-    return node.membership.members.every(({ id }) => reports.get(id)?.knowsDirectories === true);
-  }
-
   /** A learner whose program is too old will stop, so the quorum must not come to need it. */
   isFitToVote(nodeId: string): boolean {
     const needed = Math.max(this.#parts.state.version, this.#lead?.version ?? 1);

@@ -13,7 +13,7 @@ export interface Report {
   /** The newest version of the machine that its program has. */
   readonly version: number;
   readonly digestFormat: number;
-  /** Whether its release can read a log that records directories. It is missing before 1.3. */
+  /** A leader of release 1.4 records no directories without it. */
   readonly knowsDirectories?: boolean;
   readonly appliedIndex: number;
   /** The last comparison that it has begun, and its digests when they are ready. */

@@ -3,7 +3,6 @@ import type { Store } from './store.ts';
 
 /** Compares the state with those of the other members. */
 export interface StateObserver {
-  readonly doAllKnowDirectories: boolean;
   /** Why nobody may get answers from this state, or null. */
   readonly refusal: Error | null;
   /** The store has the state at the note only during this call. */

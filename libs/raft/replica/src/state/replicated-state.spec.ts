@@ -46,7 +46,6 @@ async function open(machine: AnyMachine, database = memoryDatabase()) {
   const warnings: string[] = [];
   state.observer = {
     refusal: null,
-    doAllKnowDirectories: true,
     compare: () => undefined,
     judged: () => undefined,
     isFitToVote: () => true,

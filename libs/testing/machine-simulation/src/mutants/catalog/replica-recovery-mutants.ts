@@ -56,8 +56,8 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
     mistake: 'A member votes with an old copy of its directory.',
     scenario: cases.oldCopy,
     file: 'libs/raft/replica/src/open-replica.ts',
-    find: 'state.observer?.doAllKnowDirectories ?? false',
-    replace: 'false',
+    find: 'ownDirectory: { id: directoryId },',
+    replace: 'ownDirectory: { id: directoryId }, mayRecordDirectories: () => false,',
   },
   {
     name: 'replica-moved-members-stay-apart',

@@ -106,6 +106,7 @@ async function join(nodeId: string, settings: Settings, calls: MemberCalls): Pro
   }
   let identity = { nodeId, clusterId: '' };
   await waitFor(settings, async () => {
+    // A leader of release 1.4 names the former node id only on request.
     const reply = await calls.ask(seeds, { type: 'join', nodeId, address, takesFormerId: true });
     if (reply.type === 'later') return reply.reason;
     if (reply.type !== 'done') throw new ReplicaError('REPLICA_REFUSED', reply.reason);

@@ -77,7 +77,7 @@ export async function decide(
       assertStopped(former);
       const isRecorded = membership.directories?.records.some((it) => it.member === former.id);
       // Raft then keeps the former directory as the voter until the new one has caught up.
-      if (request.takesFormerId && isRecorded && !outvoted.includes(former.id))
+      if (isRecorded && !outvoted.includes(former.id))
         return { type: 'done', clusterId, formerNodeId: former.id };
       await node.remove(former.id);
     }

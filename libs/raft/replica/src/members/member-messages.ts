@@ -65,7 +65,6 @@ function statementOf(
   fields: Readonly<Record<string, unknown>>,
 ): string {
   const statement = [...context, fields['type'], ...texts.map((name) => fields[name] ?? '')];
-  // Release 1.3 does not know this field, and never gets it.
   if (fields['formerNodeId']) statement.push(fields['formerNodeId']);
   return JSON.stringify(statement);
 }

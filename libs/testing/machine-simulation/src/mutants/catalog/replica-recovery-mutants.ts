@@ -47,9 +47,9 @@ export const replicaRecoveryMutants: readonly Mutant[] = [
     name: 'replica-removes-former-at-once',
     mistake: 'A missing mount and one failure stop the cluster for good.',
     scenario: cases.volumeReturns,
-    file: 'libs/raft/replica/src/open-replica.ts',
-    find: 'takesFormerId: true',
-    replace: 'takesFormerId: false',
+    file: 'libs/raft/replica/src/members/admission.ts',
+    find: 'if (isRecorded && ',
+    replace: 'if (false && ',
   },
   {
     name: 'replica-trusts-old-copy',

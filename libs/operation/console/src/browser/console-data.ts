@@ -54,8 +54,8 @@ export interface NodeState {
   readonly slowCallId: number;
   /** Entries that each other member lacks. Only a leader knows. */
   readonly lagEntries: Readonly<Record<string, number>>;
-  /** The same in time, for standbys. Kiwi 1.2 does not tell it. */
-  readonly standbyLagMs?: Readonly<Record<string, number>>;
+  /** The same in time, for standbys. */
+  readonly standbyLagMs: Readonly<Record<string, number>>;
 }
 
 /** A finding of the rules of health, which `kiwi doctor` applies too. */

@@ -7,7 +7,6 @@ import type { GroupView, NodeReport } from '../stream/node-report.ts';
 
 type Assessment = Pick<ConsoleShard, 'condition' | 'term' | 'processes'>;
 type Member = Pick<GroupView['members'][number], 'id' | 'role'>;
-type Report = Required<NodeReport>;
 /** A node that still runs without shards cannot be asked. */
 type Answer = NodeReport | 'unsharded' | null;
 
@@ -56,7 +55,7 @@ export function assessShard(
       role: isLed && member.id === named ? 'leader' : member.role,
       contact: isFailed && answer !== null ? 'cutOff' : contact,
       lagEntries: ofLeader?.state.lagEntries[member.id] ?? null,
-      lagMs: ofLeader?.state.standbyLagMs?.[member.id],
+      lagMs: ofLeader?.state.standbyLagMs[member.id],
       state,
     };
   });
@@ -73,10 +72,10 @@ function conditionWithoutLeader(processes: readonly ShardProcess[]): ConsoleShar
   return isHidden ? 'unknown' : 'leaderless';
 }
 
-const isReport = (answer: Answer): answer is Report =>
-  answer !== 'unsharded' && answer?.group !== undefined;
+const isReport = (answer: Answer): answer is NodeReport =>
+  answer !== 'unsharded' && answer !== null;
 
-const isOfMember = ({ group }: Report): boolean => group.members.some(({ isSelf }) => isSelf);
+const isOfMember = ({ group }: NodeReport): boolean => group.members.some(({ isSelf }) => isSelf);
 
 const leads = ({ members }: GroupView): boolean =>
   members.some(({ isSelf, isLeader }) => isSelf && isLeader);

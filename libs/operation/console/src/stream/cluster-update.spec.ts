@@ -41,7 +41,7 @@ class Nodes {
     for (const id of [1, 2, 3]) {
       new MemoryProcess({ machine: id, shard: 0 }, processes).serve(observe, (question) => {
         if (this.silent.has(id)) throw new Error('it timed out');
-        return this.record(id).report(question);
+        return { ...this.record(id).report(question), group: { term: 1, members: [] } };
       });
     }
     this.#reports = new Reports(processes[0] as MemoryProcess, () => this.timeOf(1));

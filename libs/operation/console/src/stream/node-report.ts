@@ -33,8 +33,7 @@ export interface NodeReport {
   };
   readonly points: readonly LoadPoint[];
   readonly events: readonly ClusterEvent[];
-  /** Kiwi 1.2 tells it only with shards. */
-  readonly group?: GroupView;
+  readonly group: GroupView;
 }
 
 /** Asks for everything later than these times, by the clock of the asked node. */
@@ -66,7 +65,7 @@ const report = message({
   }),
   points: repeated(message({ atMs: float })),
   events: repeated(message({ atMs: float })),
-  group: orMissing(message({ term: integer, members: repeated(message({ id: integer })) })),
+  group: message({ term: integer, members: repeated(message({ id: integer })) }),
 });
 
 export const isReport = (value: unknown): value is NodeReport => fits(report, value);

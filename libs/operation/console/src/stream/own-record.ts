@@ -66,7 +66,7 @@ export class OwnRecord {
     this.#events.add([{ atMs, node: this.#node.nodeId, name, fields }]);
   }
 
-  report(question: ReportQuestion): NodeReport {
+  report(question: ReportQuestion): Omit<NodeReport, 'group'> {
     const nowMs = this.#wallClock();
     const report = this.#node.report();
     return {

@@ -31,6 +31,7 @@ export const healthyState: NodeState = {
   evicted: 0,
   slowCallId: -1,
   lagEntries: {},
+  standbyLagMs: {},
   findings: [],
 };
 

@@ -135,7 +135,7 @@ const clients = ({ clients: all, blockedClients }: NodeState): string =>
 
 function lagOf(id: number, leader: NodeState | null): string {
   const entries = leader?.lagEntries[id];
-  const ms = leader?.standbyLagMs?.[id];
+  const ms = leader?.standbyLagMs[id];
   if (ms !== undefined) return `${(ms / 1000).toFixed(1)} s`;
   if (entries === undefined) return unknown;
   return entries === 1 ? '1 entry' : `${shortCount(entries)} entries`;

@@ -227,8 +227,8 @@ describe('kiwi reshard', () => {
     expect([exitCode, stderr]).toEqual([1, expect.stringContaining('another change, from 1 to 3')]);
   });
 
-  it('names a release that lacks it, and passes on other errors', async () => {
-    await expect(run('2', [error(404, 'Nothing.')])).rejects.toThrow('Upgrade all machines');
+  it('passes on the errors of the first machine', async () => {
+    await expect(run('2', [error(404, 'Nothing.')])).rejects.toThrow('Nothing.');
     await expect(run('2', [error(409, 'Another runs.')])).rejects.toThrow('Another runs.');
   });
 

@@ -1,7 +1,7 @@
 import { messageOf, pause } from '@kiwi/kernel';
 import type { Clock } from '@kiwi/kernel';
 import type { ReshardAnswer, ReshardProgress, ReshardRequest } from '@kiwi/sharding';
-import { CliError, RefusalError, unlessFailed, UnreachableError } from '../cli-error.ts';
+import { RefusalError, unlessFailed, UnreachableError } from '../cli-error.ts';
 import { AdminClient } from '../node/admin-client.ts';
 import type { Target } from '../node/target.ts';
 import { findShards, targetsOf } from '../shards/shard-layout.ts';
@@ -91,9 +91,8 @@ export class ReshardClient {
         return answer;
       } catch (error) {
         const status = error instanceof RefusalError ? error.status : null;
-        // Another machine may be of an earlier release, or the address may be another program's.
-        if (status === 404 && !isLost) throw new CliError(tooOld(target));
-        const isPassing = status === 404 || status === 503 || status === 504;
+        // The address of another machine may be another program's by now.
+        const isPassing = (status === 404 && isLost) || status === 503 || status === 504;
         if (!isPassing && !(error instanceof UnreachableError)) throw error;
         if (this.#clock.now() >= deadlineMs) {
           const advice = ' Run "kiwi reshard" again when the cluster answers.';
@@ -108,10 +107,6 @@ export class ReshardClient {
     }
     throw new Error('The client is closed.');
   }
-}
-
-function tooOld({ origin }: Target): string {
-  return `The release at ${origin} cannot change the number of shards. Upgrade all machines first.`;
 }
 
 function refusedPlan(error: unknown): ReshardAnswer {

@@ -187,7 +187,7 @@ export function machinesWithoutShards(map: ClusterMap): Machine[] {
   return machinesOf(map).filter(({ processes }) => processes === 0);
 }
 
-/** Whether release 1.0 would take the shards and their slots for what they are. */
+/** Whether the shards and their slots are still those of the founding. */
 export function isAsFounded(map: ClusterMap): boolean {
   return map.foundingCount === undefined && map.shards.every((one) => one.ownership === undefined);
 }

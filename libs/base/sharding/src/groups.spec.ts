@@ -47,7 +47,7 @@ it('the id of a member rises with each retirement and founding of its group', ()
   expect(dueMemberOf(changed(regrown, 1, { removed: [2_000_003] }), 1, 3)).toBe(2_001_003);
 });
 
-it('only news of slots may wait, but release 1.0 would misread those too', () => {
+it('only news of slots may wait, but those too end the layout of the founding', () => {
   const ownership = { ...foundingOwnership({ index: 1, count: 2 }, []), epoch: 1 };
   const moved = changed(founded, 1, { ownership });
   const maps = [founded, moved, changed(founded, 1, { leader: 2 }), regrown];

@@ -1,16 +1,13 @@
 import { join } from 'node:path';
 import { messageOf, StorageError } from '@kiwi/kernel';
-import { foundingCountOf, isAsFounded, votersOf } from '@kiwi/sharding';
+import { foundingCountOf, votersOf } from '@kiwi/sharding';
 import type { ClusterMap, PinnedList } from '@kiwi/sharding';
 import { ensurePrivate, exists } from '../disk/disk.ts';
 import { realDisk } from '../disk/real-disk.ts';
 import { dataFiles, folderPrefixes } from '../layout.ts';
 
-const plainFormat = 1;
-/** Earlier releases refuse this one, because they would spread the keys of pinned databases. */
-const formatWithPinned = 2;
-/** Release 1.0 refuses this one, because it would take the slots for those of the founding. */
-const formatWithChanges = 3;
+/** The fields of the earlier formats are among those of this one. */
+const newestFormat = 3;
 
 /** What a machine with shards keeps beside their data. */
 export interface MachineFile {
@@ -47,7 +44,7 @@ export async function readMachineFile(
   try {
     const text = String(await disk.readFile(path));
     const { format, ...file } = JSON.parse(text) as MachineFile & { format: unknown };
-    if (![plainFormat, formatWithPinned, formatWithChanges].some((one) => one === format)) {
+    if (![1, 2, newestFormat].some((one) => one === format)) {
       throw new Error(`it has the format ${String(format)}`);
     }
     if (file.founders.length !== foundingCountOf(file.map)) throw new Error('it is incomplete');
@@ -66,13 +63,8 @@ export async function writeMachineFile(
   await ensurePrivate(disk, directory);
   await disk.replaceFile(
     join(directory, dataFiles.machine),
-    `${JSON.stringify({ format: formatOf(file), ...file })}\n`,
+    `${JSON.stringify({ format: newestFormat, ...file })}\n`,
   );
-}
-
-function formatOf({ map, pinnedDatabases = [] }: MachineFile): number {
-  if (!isAsFounded(map)) return formatWithChanges;
-  return pinnedDatabases.length > 0 ? formatWithPinned : plainFormat;
 }
 
 export function mismatch(text: string): StorageError {

@@ -19,14 +19,13 @@ const stored = async () => JSON.parse(String(await disk.readFile('/d/shards.json
 const namesIn = async (directory: string) => (await disk.list(directory)).toSorted();
 
 describe('a machine with shards', () => {
-  it('keeps its shards and a file for release 1.0 when its setting rises, and falls again', async () => {
+  it('keeps its shards when its setting rises, and falls again', async () => {
     await open(2);
     const before = await stored();
     expect((await open(4)).map).toMatchObject({
       machines: [{ processes: 4 }],
       shards: [{}, {}],
     });
-    expect(await stored()).toMatchObject({ format: 1 });
     await open(2);
     before.map.machines[0].version += 2;
     expect(await stored()).toEqual(before);

@@ -24,7 +24,7 @@ export interface LinkIdentity {
   readonly shardCount: number;
   /** Whether its machine knows no cluster yet, and so only guesses that number. */
   readonly isJoining?: boolean;
-  /** Kiwi 1.2 and older releases announce none. */
+  /** A peer that announces none is refused. */
   readonly release?: string | undefined;
   /** Two processes must have the same ones. Default: none. */
   readonly pinnedDatabases?: PinnedList;

@@ -42,7 +42,7 @@ export type MemberHealth =
   | 'diverged'
   /** The member that asks has no connection to it. */
   | 'unreachable'
-  /** It has not answered within the election time-out. Release 1.1 never answers. */
+  /** It has not answered within the election time-out. */
   | 'silent';
 
 export interface MemberStatus extends ReplicaMember {

@@ -13,7 +13,7 @@ import { pauseMsOf, weightOf } from '../moving/move-pause.ts';
 import { sizeTransfers } from './transfer-sizes.ts';
 import type { Surveyor } from './transfer-sizes.ts';
 
-/** `force` accepts the pause of a slot up to this size, as it has in release 1.1. */
+/** `force` accepts the pause of a slot up to this size. */
 const forcedBytesMax = 64 * 2 ** 20;
 /** The shares count as even while a shard keeps this part of one too much, or these few bytes. */
 const surplusMax = 1 / 4;

@@ -12,7 +12,7 @@ export interface StoredIndex {
   readonly args: readonly string[];
   /**
    * The centres of its vector fields, which are opaque here. A replaced one stays as an empty text,
-   * because builds and shards, also those of Kiwi 1.2, notice a new one by the length of the list.
+   * because builds and shards notice a new one by the length of the list.
    */
   readonly centres: readonly (readonly [field: string, centre: string])[];
   /** They only grow, and leave the serial alone, because only queries use them. */

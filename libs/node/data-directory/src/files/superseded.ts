@@ -13,8 +13,7 @@ const earlierDigestsMax = 7;
 /**
  * The id of a cluster that takes over from another. Its first half is a digest of the old id, so
  * every member knows whom it supersedes, also one that joins or is rebuilt later. The digests in
- * the old id follow behind dots, for a site that returns after several failovers. Release 1.3 reads
- * only the first half.
+ * the old id follow behind dots, for a site that returns after several failovers.
  */
 export function successorId(oldId: string, randomId: string): string {
   const earlier = digestsIn(oldId).slice(0, earlierDigestsMax);

@@ -70,7 +70,7 @@ export async function adoptedFile(
 
 /**
  * The configuration names only the first members, and has checked those. The version is the index
- * of the membership, so the machine with the newest log decides. It is 0 while 1.2 may still run.
+ * of the membership, so the machine with the newest log decides. It is 0 without directories.
  */
 async function loggedRoles(
   { dataDirectory, cluster }: Configuration,

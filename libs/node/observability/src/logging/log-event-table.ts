@@ -165,7 +165,7 @@ export const logEventTable: Readonly<Record<string, Events>> = {
       shard_copy_refused:
         'A shard has too few copies, and this machine lacks the memory to take one. It is not ready, and keeps trying.',
       feed_part_dropped:
-        'The shard has dropped its records of a feed that shard 0 lacks or has with another filter, as after a FEED DROP that failed midway in release 1.1.',
+        'The shard has dropped its records of a feed that shard 0 lacks or has with another filter.',
     },
     info: {
       shard_link_down: 'The link to the process of a shard has failed.',

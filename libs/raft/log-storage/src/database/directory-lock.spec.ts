@@ -33,7 +33,7 @@ afterEach(async () => {
   rmSync(parent, { recursive: true });
 });
 
-/** A program that takes only LevelDB's lock, as release 1.0 does, until its input ends. */
+/** A program that takes only LevelDB's lock, until its input ends. */
 const olderRelease = (): string[] => [
   '-e',
   `new (require(process.argv[1]).Level)(process.argv[2]).open()

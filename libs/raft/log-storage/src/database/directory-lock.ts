@@ -45,9 +45,9 @@ export async function lockDirectory(
 }
 
 /**
- * Makes the lock of an open LevelDB database last. Release 1.0 and other hosts of a network file
- * system see only that lock, and a process loses it when it closes any descriptor of the file, as a
- * copy does. A file with a better lock takes its place, so that the name is never without one.
+ * Makes the lock of an open LevelDB database last. Other hosts of a network file system see only
+ * that lock, and a process loses it when it closes any descriptor of the file, as a copy does. A
+ * file with a better lock takes its place, so that the name is never without one.
  */
 export function replaceLevelLock(directory: string, logger: Logger): DirectoryLock {
   if (process.platform === 'win32') return noLock;

@@ -43,7 +43,7 @@ export class PeerRelay {
   announce(): void {
     const { connected, sendFrame } = this.#host;
     const peers = connected();
-    // A node of an earlier release never announces anything and would not understand the message.
+    // Only a peer that has announced its own connections accepts relayed messages.
     const ids = peers.filter((id) => this.#reachedBy.has(id));
     for (const peer of peers) sendFrame(peer, { reachable: { ids } }, frameOverheadBytes);
   }

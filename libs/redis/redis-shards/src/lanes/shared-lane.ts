@@ -104,7 +104,7 @@ export class SharedLane {
     this.limit(client, client.receivedBytes);
   }
 
-  /** A process of an earlier release answers with an error. */
+  /** The first line names the proxy, unless the process refuses the lane. */
   private introduced(line: string): void {
     if (!line.startsWith('+')) return this.abort();
     this.proxy = parseIntroduction(line).proxy;

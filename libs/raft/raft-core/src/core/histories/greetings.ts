@@ -9,7 +9,7 @@ const greetingsPerTimeout = 4;
 /**
  * A member without a leader tells all others what it knows, also if it never campaigns. So old
  * copies and emptied founders learn of later entries before they can elect a leader. A greeting
- * is an answer in term 0, which changes nobody's term, and which release 1.3 ignores.
+ * is an answer in term 0, which changes nobody's term.
  */
 export class Greetings {
   readonly #state: CoreState;

@@ -1,18 +1,19 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { examplesOf } from '../docs/page-examples.ts';
 import type { Program } from '../docs/program-folder.ts';
 import { root } from '../docs/repository-files.ts';
-import { packedLibraries, readExports } from './library-surface.ts';
-import { signatureProgram } from './signature-program.ts';
 
 /** As text, the programs are safe from formatters and from an editor that renames a symbol. */
 const fileName = 'programs.txt';
 
-/** The examples of the packages for other projects, and a program that uses all their exports. */
+/** The names of the libraries that are packed. The reference has a page for each. */
+const packedLibraries = (): string[] =>
+  readdirSync(join(root, 'docs/reference/api')).map((page) => basename(page, '.md'));
+
+/** The examples of the packages for other projects. */
 function presentPrograms(): Program[] {
   return [
-    { file: 'signatures.ts', code: signatureProgram(readExports()) },
     ...examplesOf(join(root, 'README.md'), 'kiwi'),
     ...packedLibraries().flatMap((name) =>
       examplesOf(join(root, 'node_modules/@kiwi', name, 'README.md'), name),

@@ -1,13 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { librarySurface } from './library-surface.ts';
 import { serverSurface } from './server-surface.ts';
 
 const fileName = 'surface.txt';
 
-/** What this build offers to programs and operators, one name in each line. */
+/** What this build's server offers to clients and operators, one name in each line. */
 export async function presentSurface(): Promise<ReadonlySet<string>> {
-  return new Set([...librarySurface(), ...(await serverSurface())].sort());
+  return new Set((await serverSurface()).toSorted());
 }
 
 export function readSurface(record: string): readonly string[] {

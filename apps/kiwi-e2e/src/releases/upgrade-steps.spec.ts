@@ -7,7 +7,7 @@ const steps = new UpgradeSteps(`
 
 ### Upgrade steps
 
-- Remove \`cluster.old_way\`, and stop calling \`OldNode\` and \`RaftNode.poke()\`. Not port.
+- Remove \`cluster.old_way\`. Not port.
 
 ### Other changes
 
@@ -20,23 +20,18 @@ const steps = new UpgradeSteps(`
 - Remove \`server.binding\`.
 `);
 
-it.each([
-  'setting cluster.old_way',
-  'flag --cluster-old-way',
-  'flag --old-way',
-  'export @kiwi/raft-core OldNode',
-  'export @kiwi/raft-core OldNode.start',
-])('an upgrade step lets "%s" go', (line) => {
-  expect(steps.cover(line)).toBe(true);
-});
+it.each(['setting cluster.old_way', 'flag --cluster-old-way', 'flag --old-way'])(
+  'an upgrade step lets "%s" go',
+  (line) => {
+    expect(steps.cover(line)).toBe(true);
+  },
+);
 
 it.each([
   'setting cluster.members',
   'setting server.port',
   'setting server.mode',
   'setting server.binding',
-  'export @kiwi/raft-core Other.start',
-  'export @kiwi/raft-core RaftNode.start',
 ])('"%s" must stay, because no step of this release names it', (line) => {
   expect(steps.cover(line)).toBe(false);
 });

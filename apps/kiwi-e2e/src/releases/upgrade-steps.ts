@@ -24,10 +24,9 @@ export class UpgradeSteps {
     return this.#names.has(word);
   }
 
-  /** Takes a line of a surface. Members go with their export, and flags with their setting. */
+  /** Takes a line of a surface. Flags go with their setting. */
   cover(line: string): boolean {
     const name = line.split(' ').at(-1) ?? '';
-    if (line.startsWith('export ')) return name.split('.').some((part) => this.name(part));
     const last = namesIn(name).at(-1) ?? '';
     return this.name(last) || (line.startsWith('flag ') && this.name(last.replace(/^[^_]+_/, '')));
   }

@@ -1,4 +1,3 @@
-// @ts-check
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -9,9 +8,8 @@ const foreverMs = 2 ** 31 - 1;
 /**
  * Waits until no other process has the lock. SQLite is the only way of Node.js to a file lock of
  * the system, which ends with its process even after a kill.
- * @param {string} file
  */
-export function lockUntilExit(file) {
+export function lockUntilExit(file: string) {
   mkdirSync(dirname(file), { recursive: true });
   const database = new DatabaseSync(file);
   // The listener also keeps the garbage collector from closing the database.
@@ -19,7 +17,7 @@ export function lockUntilExit(file) {
   try {
     database.exec('BEGIN IMMEDIATE');
   } catch (error) {
-    if (/** @type {{ errcode?: number }} */ (error).errcode !== SQLITE_BUSY) throw error;
+    if ((error as { errcode?: number }).errcode !== SQLITE_BUSY) throw error;
     console.error('Waiting for another build of this checkout.');
     database.exec(`PRAGMA busy_timeout = ${foreverMs}; BEGIN IMMEDIATE`);
   }

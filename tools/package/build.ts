@@ -1,4 +1,3 @@
-// @ts-check
 // Compiles with the given arguments of `tsc --build`, and then bundles the server's script. It
 // writes nothing if both are current.
 import { spawnSync } from 'node:child_process';

@@ -1,6 +1,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'esbuild';
+import type { BuildOptions, Plugin } from 'esbuild';
 import { replaceFile } from './replace-file.ts';
 import { root, rootManifest } from './workspace.ts';
 
@@ -18,7 +19,7 @@ export const threads = {
 };
 
 /** Libraries read their version from their own package.json, which is not in the package. */
-const inlineVersions = {
+const inlineVersions: Plugin = {
   name: 'inline-versions',
   setup(bundler) {
     bundler.onLoad({ filter: /[/\\]dist[/\\](.*[/\\])?(own-)?release\.js$/ }, ({ path }) => ({
@@ -40,10 +41,10 @@ export const commonOptions = {
   logLevel: 'warning',
   absWorkingDir: root,
   metafile: true,
-};
+} satisfies BuildOptions;
 
 /** The files of the web console are for browsers, so they are only copied. */
-export function copyConsole(folder) {
+export function copyConsole(folder: string) {
   for (const files of ['page', 'dist/browser']) {
     const source = join(root, 'libs/operation/console', files);
     const copy = join(folder, 'console', files);
@@ -53,14 +54,14 @@ export function copyConsole(folder) {
   }
 }
 
-function fileNamesIn(folder) {
+function fileNamesIn(folder: string) {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => relative(folder, join(parentPath, name)));
 }
 
 /** Adds to `index.js` its types, and its counterpart for CommonJS. */
-function completeIndex(folder) {
+function completeIndex(folder: string) {
   const types = ['types.d.ts', 'index.d.ts']
     .map((file) => readFileSync(join(embedded, file), 'utf8'))
     .join('\n')
@@ -74,7 +75,7 @@ function completeIndex(folder) {
  * for other programs, and what they load. They start in half the time. Packages of other projects
  * stay separate. Returns the files that it bundles.
  */
-export async function bundleServer(folder) {
+export async function bundleServer(folder: string) {
   copyConsole(folder);
   completeIndex(folder);
   const { metafile } = await build({

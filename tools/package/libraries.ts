@@ -15,7 +15,7 @@ export const publishedLibraries = [
 ];
 
 /** The given projects, followed by all libraries of this repository that they need. */
-export function withDependencies(names) {
+export function withDependencies(names: string[]) {
   const all = new Set(names);
   for (const name of all) {
     for (const dependency of Object.keys(manifestOf(name).dependencies ?? {})) {
@@ -26,16 +26,16 @@ export function withDependencies(names) {
 }
 
 /** The libraries inside another's tarball. A service installs `replica` and nothing else. */
-export function bundledWith(name) {
+export function bundledWith(name: string) {
   return name === 'replica' ? withDependencies([name]).slice(1) : [];
 }
 
 /** The tarballs that a user of these libraries installs. */
-export function tarballsFor(names) {
-  const of = (name) => (bundledWith(name).length > 0 ? name : withDependencies([name]));
+export function tarballsFor(names: string[]) {
+  const of = (name: string) => (bundledWith(name).length > 0 ? name : withDependencies([name]));
   return [...new Set([...names, ...names.flatMap(of)])];
 }
 
-export function isOwn(packageName) {
+export function isOwn(packageName: string) {
   return packageName.startsWith('@kiwi/');
 }

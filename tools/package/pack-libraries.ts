@@ -13,13 +13,14 @@ import { compile, npmPack } from './programs.ts';
 import { publishedManifest } from './published-manifest.ts';
 import { writeLicenses } from './third-party-licenses.ts';
 import { folderOf, manifestOf, root } from './workspace.ts';
+import type { Manifest } from './workspace.ts';
 
 /**
  * Packs libraries and returns the paths of the tarballs. Each library is compiled from scratch,
  * starting with its exports, so that the package contains neither test code nor leftovers of older
  * builds. There are no source maps, because the sources are not in the package.
  */
-export function packLibraries(names, destination) {
+export function packLibraries(names: string[], destination: string) {
   // It is within the repository, because the compiler would otherwise not find @types/node.
   mkdirSync(join(root, 'dist'), { recursive: true });
   const stage = mkdtempSync(join(root, 'dist', 'stage-'));
@@ -36,7 +37,7 @@ export function packLibraries(names, destination) {
 }
 
 /** Fills a folder with everything but the compiled code. */
-function stageLibrary(name, folder) {
+function stageLibrary(name: string, folder: string) {
   const library = folderOf(name);
   const manifest = manifestOf(name);
   mkdirSync(join(folder, 'dist'), { recursive: true });
@@ -57,10 +58,11 @@ function stageLibrary(name, folder) {
  * Puts compiled libraries into the `node_modules` of another. That one takes over their
  * dependencies, because npm would otherwise expect these in the tarball too.
  */
-function bundleInto(name, stage) {
+function bundleInto(name: string, stage: string) {
   if (bundledWith(name).length === 0) return;
   const noPeers = { peerDependencies: {}, peerDependenciesMeta: {} };
-  const outer = { ...publishedManifest(manifestOf(name)), ...noPeers, bundleDependencies: [] };
+  const outer = { ...publishedManifest(manifestOf(name)), ...noPeers };
+  const bundleDependencies: string[] = [];
   for (const library of bundledWith(name)) {
     const { dependencies, ...inner } = publishedManifest(manifestOf(library));
     const folder = join(stage, name, 'node_modules', inner.name);
@@ -69,14 +71,16 @@ function bundleInto(name, stage) {
     }
     writeJson(join(folder, 'package.json'), { ...inner, ...noPeers });
     Object.assign(outer.dependencies, dependencies, { [inner.name]: inner.version });
-    outer.bundleDependencies.push(inner.name);
+    bundleDependencies.push(inner.name);
   }
-  writeJson(join(stage, name, 'package.json'), outer);
+  writeJson(join(stage, name, 'package.json'), { ...outer, bundleDependencies });
 }
 
-function projectOf(library, manifest, folder) {
+function projectOf(library: string, manifest: Manifest, folder: string) {
   const config = join(library, 'tsconfig.lib.json');
-  const { references = [] } = JSON.parse(readFileSync(config, 'utf8'));
+  const { references = [] }: { references?: { path: string }[] } = JSON.parse(
+    readFileSync(config, 'utf8'),
+  );
   return {
     extends: config,
     files: entryPointsOf(library, manifest).map((source) => join(library, source)),
@@ -96,14 +100,16 @@ function projectOf(library, manifest, folder) {
 }
 
 /** The exports, and the programs of threads, which no file imports. */
-function entryPointsOf(library, manifest) {
-  const exported = Object.values(manifest.exports).flatMap((to) => to['@kiwi/source'] ?? []);
-  const threads = readdirSync(join(library, 'src'), { recursive: true })
+function entryPointsOf(library: string, manifest: Manifest) {
+  const exported = Object.values(manifest.exports).flatMap((to) =>
+    typeof to === 'string' ? [] : (to['@kiwi/source'] ?? []),
+  );
+  const threads = readdirSync(join(library, 'src'), { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('-thread.ts'))
     .map((file) => join('src', file));
   return [...exported, ...threads];
 }
 
-function writeJson(path, value) {
+function writeJson(path: string, value: unknown) {
   writeFileSync(path, `${JSON.stringify(value, null, 2)}\n`);
 }

@@ -1,5 +1,6 @@
 import { isOwn } from './libraries.ts';
 import { manifestOf, rootManifest } from './workspace.ts';
+import type { ExportTarget, Manifest } from './workspace.ts';
 
 /**
  * The package.json for the tarball: that of the workspace without entries that are only valid
@@ -8,7 +9,7 @@ import { manifestOf, rootManifest } from './workspace.ts';
  * Kiwi's own libraries become optional peers. They are in no registry, so npm must not look for one
  * there when the user forgets its tarball: a package of that name would be somebody else's.
  */
-export function publishedManifest(manifest) {
+export function publishedManifest(manifest: Manifest) {
   const { name, version, type, license, description } = manifest;
   const needed = Object.entries(manifest.dependencies ?? {});
   const own = Object.fromEntries(needed.filter(([dependency]) => isOwn(dependency)));
@@ -29,12 +30,12 @@ export function publishedManifest(manifest) {
 }
 
 /** Removes the condition for the TypeScript sources. */
-function publishedTarget(target) {
+function publishedTarget(target: ExportTarget) {
   if (typeof target === 'string') return target;
   const { types, default: compiled } = target;
   return { types, default: compiled };
 }
 
-function mapValues(object, map) {
+function mapValues<T, U>(object: Record<string, T>, map: (value: T, key: string) => U) {
   return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value, key)]));
 }

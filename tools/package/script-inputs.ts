@@ -8,8 +8,8 @@ import { folderOf, root } from './workspace.ts';
 export const scriptFolder = join(folderOf('kiwi-server'), 'dist/script');
 export const inputsFile = join(scriptFolder, 'inputs.json');
 
-const filesIn = (folder) =>
-  readdirSync(folder, { recursive: true }).map((file) => join(folder, file));
+const filesIn = (folder: string) =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file));
 
 /** Lists the inputs with their hashes, which survive a copy and Nx's cache, unlike their times. */
 export function describeInputs() {

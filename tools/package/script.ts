@@ -3,13 +3,17 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import type { Plugin } from 'esbuild';
 import { commonOptions, copyConsole, otherProjects, server, threads } from './bundle.ts';
 import { replaceFile } from './replace-file.ts';
 import { packagePattern } from './third-party-licenses.ts';
 import { root } from './workspace.ts';
 
 /** Packages with native code that other packages bring along, and who brings them. */
-const importers = { 'classic-level': 'level', 'msgpackr-extract': 'msgpackr' };
+const importers: Record<string, string> = {
+  'classic-level': 'level',
+  'msgpackr-extract': 'msgpackr',
+};
 
 /**
  * The script evaluates to a function. `packageFolder` follows a chain of dependencies. It begins at
@@ -29,13 +33,15 @@ const packageFolder = (...names) => names.reduce((from, name) => {
 }, __dirname);`;
 
 /** Packages find their protos and native code where they are installed. */
-const keepFolders = {
+const keepFolders: Plugin = {
   name: 'keep-folders',
   setup(bundler) {
     bundler.onLoad({ filter: /[/\\]node_modules[/\\].*\.c?js$/ }, ({ path }) => {
-      const [folder, name] = packagePattern.exec(path);
-      const chain = [importers[name] ?? [], name.replace('\\', '/')].flat();
-      if (!otherProjects.includes(chain[0])) return undefined;
+      const [folder = '', name = ''] = packagePattern.exec(path) ?? [];
+      const own = name.replace('\\', '/');
+      const importer = importers[own];
+      if (!otherProjects.includes(importer ?? own)) return undefined;
+      const chain = importer === undefined ? [own] : [importer, own];
       const within = JSON.stringify(dirname(path).slice(folder.length));
       const found = `(packageFolder(...${JSON.stringify(chain)}) + ${within})`;
       return { contents: readFileSync(path, 'utf8').replace(/\b__dirname\b/g, found) };
@@ -47,12 +53,12 @@ const keepFolders = {
  * The bundler assigns the constants of a lazily imported module in a function. V8 then takes them
  * for variables, which makes commands a sixth slower. So Kiwi's own modules all run at the start.
  */
-const importAtOnce = {
+const importAtOnce: Plugin = {
   name: 'import-at-once',
   setup(bundler) {
     bundler.onLoad({ filter: /[/\\](?:apps|libs)[/\\].*\.js$/ }, ({ path }) => {
       if (packagePattern.test(relative(root, path))) return undefined;
-      const imports = [];
+      const imports: string[] = [];
       const code = readFileSync(path, 'utf8').replace(/\bimport\(('[^']+')\)/g, (_, module) => {
         const name = `imported${imports.length}`;
         imports.push(`import * as ${name} from ${module};`);
@@ -69,7 +75,7 @@ const importAtOnce = {
  * Writes the script into `folder`, with the threads and the console that it looks for beside it.
  * Returns the files that it bundles.
  */
-export async function buildScript(folder) {
+export async function buildScript(folder: string) {
   copyConsole(folder);
   const ofThreads = await build({
     ...commonOptions,
@@ -94,7 +100,8 @@ export async function buildScript(folder) {
     write: false,
   });
   // ASCII loads faster, and needs half the memory. The bundler has escaped all but the comments.
-  const text = outputFiles[0].text.replace(/^ *(?:\/?\*|\/\/).*/gm, (comment) =>
+  const script = outputFiles.map((file) => file.text).join('');
+  const text = script.replace(/^ *(?:\/?\*|\/\/).*/gm, (comment) =>
     comment.replace(/\P{ASCII}/gu, '?'),
   );
   replaceFile(join(folder, 'kiwi.cjs'), text);

@@ -3,6 +3,20 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './workspace.ts';
 
+interface Contents {
+  /** The files that the bundler has read, from the root. */
+  bundled?: string[];
+  /** The names of the packages that it loads when it runs. */
+  dependencies: string[];
+}
+
+interface ForeignManifest {
+  name: string;
+  version: string;
+  license?: string;
+  author?: string | { name: string };
+}
+
 const licensesFile = 'third-party-licenses.txt';
 
 /** The folder and the name of the package of another project that a file belongs to. */
@@ -13,15 +27,10 @@ const compiledInto = {
   'wasmoon-lua5.1': { title: 'Lua 5.1 (MIT), the WebAssembly of wasmoon-lua5.1', file: 'lua.txt' },
 };
 
-const read = (...path) => readFileSync(join(root, ...path), 'utf8').trim();
+const read = (...path: string[]) => readFileSync(join(root, ...path), 'utf8').trim();
 
-/**
- * Writes the licenses for a package into `folder`, unless it needs none.
- *
- * @param bundled the files that the bundler has read, from the root
- * @param dependencies the names of the packages that it loads when it runs
- */
-export function writeLicenses(folder, { bundled = [], dependencies }) {
+/** Writes the licenses for a package into `folder`, unless it needs none. */
+export function writeLicenses(folder: string, { bundled = [], dependencies }: Contents) {
   const packages = new Set(bundled.flatMap((file) => packagePattern.exec(file)?.[0] ?? []));
   const sections = [...packages].sort().map(sectionOf);
   for (const [name, { title, file }] of Object.entries(compiledInto)) {
@@ -34,8 +43,8 @@ export function writeLicenses(folder, { bundled = [], dependencies }) {
   writeFileSync(join(folder, licensesFile), `${[opening, ...new Set(sections)].join('\n\n')}\n`);
 }
 
-function sectionOf(folder) {
-  const manifest = JSON.parse(read(folder, 'package.json'));
+function sectionOf(folder: string) {
+  const manifest: ForeignManifest = JSON.parse(read(folder, 'package.json'));
   const texts = readdirSync(join(root, folder), { withFileTypes: true })
     .filter((file) => file.isFile() && /^(licen[cs]e|copying|notice)/i.test(file.name))
     .map((file) => read(folder, file.name));
@@ -44,9 +53,10 @@ function sectionOf(folder) {
 }
 
 /** The standard text for a package that only names its license. Kiwi's own has the same terms. */
-function declaredLicense({ name, license, author }) {
+function declaredLicense({ name, license, author }: ForeignManifest) {
   if (license !== 'MIT' || author === undefined) {
     throw new Error(`The package ${name} has no license text, so it cannot be bundled.`);
   }
-  return read('LICENSE').replace(/^Copyright .*/m, `Copyright (c) ${author.name ?? author}`);
+  const holder = typeof author === 'string' ? author : author.name;
+  return read('LICENSE').replace(/^Copyright .*/m, `Copyright (c) ${holder}`);
 }

@@ -10,6 +10,7 @@ export {
   makePrivate,
   privateFileMode,
   readFully,
+  replaceFile,
   syncDirectory,
   withFile,
 } from './real-files.ts';

@@ -1,7 +1,9 @@
-import { chmod, mkdir, open, rm, stat } from 'node:fs/promises';
+import { chmod, mkdir, open, rename, rm, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { completeFileHandles } from './file-handles.ts';
+import { partsOf } from './memory-file-system.ts';
+import type { FileContent } from './memory-file-system.ts';
 
 /** Files hold data and password hashes, so only their owner may read them, whatever the umask. */
 export const privateFileMode = 0o600;
@@ -36,6 +38,33 @@ export async function withFile<T>(
 export async function syncDirectory(directory: string): Promise<void> {
   await completeFileHandles();
   return withFile(open(directory, 'r'), (file) => file.sync());
+}
+
+/**
+ * Durable when it resolves. A crash leaves either the old or the new content. A file that
+ * `isShared` may have several writers, and keeps its permissions. Any other becomes private.
+ */
+export async function replaceFile(
+  path: string,
+  content: FileContent,
+  { isShared = false }: { readonly isShared?: boolean } = {},
+): Promise<void> {
+  // With one writer the name is fixed, so that the next attempt replaces what a crash has left.
+  const temporary = isShared ? `${path}.${process.pid}.tmp` : `${path}.tmp`;
+  const mode = isShared ? (await stat(path)).mode & 0o777 : privateFileMode;
+  try {
+    await withFile(open(temporary, 'w', mode), async (file) => {
+      // The umask may have removed permissions.
+      if (isShared) await file.chmod(mode);
+      for (const part of partsOf(content)) await file.writeFile(part);
+      await file.sync();
+    });
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => undefined);
+    throw error;
+  }
+  await syncDirectory(dirname(path));
 }
 
 /** Creates the directory and its parents, private and durable. An existing one stays as it is. */

@@ -12,19 +12,18 @@ import {
   writeSync,
 } from 'node:fs';
 import type { StatsFs } from 'node:fs';
-import { open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { nodeFileSystem } from '@kiwi/checkpoint-storage';
 import type { ScratchFile } from '@kiwi/kernel';
-import { makePrivate, partsOf, privateFileMode, syncDirectory, withFile } from '@kiwi/kernel/files';
-import type { FileContent } from '@kiwi/kernel/files';
+import { makePrivate, privateFileMode, replaceFile, withFile } from '@kiwi/kernel/files';
 import {
   LevelLogStorage,
   lockDirectory,
   SegmentLogStorage,
   storedLogEngine,
 } from '@kiwi/log-storage';
-import type { Disk, DiskSpace, LogOptions, NodeLog, ReplaceOptions } from './disk.ts';
+import type { Disk, DiskSpace, LogOptions, NodeLog } from './disk.ts';
 
 const mebibyte = 1024 * 1024;
 
@@ -48,29 +47,6 @@ export const realDisk: Disk = {
   lock: lockDirectory,
   logStorage,
 };
-
-async function replaceFile(
-  path: string,
-  content: FileContent,
-  { isShared = false }: ReplaceOptions = {},
-): Promise<void> {
-  // With one writer the name is fixed, so that the next attempt replaces what a crash has left.
-  const temporary = isShared ? `${path}.${process.pid}.tmp` : `${path}.tmp`;
-  const mode = isShared ? (await stat(path)).mode & 0o777 : privateFileMode;
-  try {
-    await withFile(open(temporary, 'w', mode), async (file) => {
-      // The umask may have removed permissions.
-      if (isShared) await file.chmod(mode);
-      for (const part of partsOf(content)) await file.writeFile(part);
-      await file.sync();
-    });
-    await rename(temporary, path);
-  } catch (error) {
-    await rm(temporary, { force: true }).catch(() => undefined);
-    throw error;
-  }
-  await syncDirectory(dirname(path));
-}
 
 /** The name exists only for a moment. If a crash leaves it, the next call takes it over. */
 function openScratch(path: string): ScratchFile {

@@ -1,7 +1,7 @@
-import { open, readFile, rename } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { privateFileMode, syncDirectory, withFile } from '@kiwi/kernel/files';
+import { replaceFile } from '@kiwi/kernel/files';
 import type { HardState, LogIndex, Term } from '@kiwi/raft-core';
 import { damagedError } from './storage-errors.ts';
 
@@ -110,14 +110,4 @@ export interface WholeFiles {
   replaceFile(path: string, content: Uint8Array): Promise<void>;
 }
 
-const nodeWholeFiles: WholeFiles = {
-  readFile: (path) => readFile(path),
-  async replaceFile(path, content) {
-    await withFile(open(`${path}.tmp`, 'w', privateFileMode), async (file) => {
-      await file.writeFile(content);
-      await file.sync();
-    });
-    await rename(`${path}.tmp`, path);
-    await syncDirectory(dirname(path));
-  },
-};
+const nodeWholeFiles: WholeFiles = { readFile: (path) => readFile(path), replaceFile };

@@ -1,5 +1,6 @@
+import { styleText } from 'node:util';
 import { errorCode, errorFields, errorLine, isError } from './error-fields.ts';
-import type { LogLevel, LogRecord } from './log-record.ts';
+import type { LogRecord } from './log-record.ts';
 
 const reserved = new Set(['timestamp', 'level', 'event']);
 
@@ -53,14 +54,7 @@ function showable(item: object): object {
   return item;
 }
 
-const colours: Readonly<Record<LogLevel, string>> = {
-  debug: '\u001b[90m',
-  info: '\u001b[32m',
-  warn: '\u001b[33m',
-  error: '\u001b[31m',
-};
-const dim = '\u001b[2m';
-const reset = '\u001b[0m';
+const colours = { debug: 'gray', info: 'green', warn: 'yellow', error: 'red' } as const;
 
 /**
  * Formats a record as one readable line: `12:00:01.234 INFO raft leader elected term=3 leader=2`
@@ -69,23 +63,21 @@ const reset = '\u001b[0m';
  */
 export function renderText(record: LogRecord, colour: boolean): string {
   const { component, ...fields } = record.fields;
-  const level = record.level.toUpperCase().padEnd(5);
-  const time = clockTime(record.timeMs);
+  const styled = (style: Parameters<typeof styleText>[0], text: string): string =>
+    colour ? styleText(style, text, { validateStream: false }) : text;
+  const level = styled(colours[record.level], record.level.toUpperCase().padEnd(5));
+  const time = styled('dim', clockTime(record.timeMs));
   const event = oneLine(record.event);
   const head = component === undefined ? event : `${escaped(plain(component))} ${event}`;
   const tail = Object.entries(fields)
     .filter(([, value]) => value !== undefined)
-    .map(
-      ([key, value]) => ` ${colour ? `${dim}${key}=${reset}` : `${key}=`}${escaped(plain(value))}`,
-    )
+    .map(([key, value]) => ` ${styled('dim', `${key}=`)}${escaped(plain(value))}`)
     .join('');
   const stacks = Object.values(fields)
     .filter((value) => isError(value) && errorCode(value) === null)
     .map((value) => stackLines(value as Error))
     .join('');
-  return colour
-    ? `${dim}${time}${reset} ${colours[record.level]}${level}${reset} ${head}${tail}${stacks}`
-    : `${time} ${level} ${head}${tail}${stacks}`;
+  return `${time} ${level} ${head}${tail}${stacks}`;
 }
 
 /** A value as one word. It is quoted if it could be taken for several. */

@@ -8,7 +8,7 @@ export interface FloatType {
 }
 
 export const floatTypes = {
-  fp16: { name: 'FP16', round: rounding(11n, 24n, 65_504), keepsWholeNumbers: true },
+  fp16: { name: 'FP16', round: Math.f16round, keepsWholeNumbers: true },
   bf16: { name: 'BF16', round: rounding(8n, 133n, 3.3895313892515355e38), keepsWholeNumbers: true },
   fp32: { name: 'FP32', round: Math.fround, keepsWholeNumbers: false },
   fp64: { name: 'FP64', round: (value) => value, keepsWholeNumbers: false },

@@ -38,7 +38,7 @@ const options = {
   rejectInvalidUtf8: true,
   retainStringBytes: true,
 };
-const scratch = Buffer.alloc(4);
+const scratch = new DataView(new ArrayBuffer(4));
 
 /**
  * Writes the JSON that Redis shows for a document in CBOR (RFC 8949). It goes token by token and
@@ -111,17 +111,13 @@ function floatText(float: number, type: FloatType): string {
   return Number.isFinite(float) ? formatJsonNumber(jsonFloat(shownFloat(float, type))) : 'null';
 }
 
-/** A float of IEEE 754 with five bits for the exponent and ten for the fraction. */
 function halfFloat(bits: number): number {
-  const exponent = (bits >>> 10) & 0x1f;
-  const fraction = bits & 0x3ff;
-  if (exponent === 0x1f) return NaN;
-  const steps = exponent === 0 ? fraction : (0x400 + fraction) * (1 << (exponent - 1));
-  return (bits >= 0x8000 ? -steps : steps) / (1 << 24);
+  scratch.setUint16(0, bits);
+  return scratch.getFloat16(0);
 }
 
 /** The upper half of a float of 32 bits. */
 function brainFloat(bits: number): number {
-  scratch.writeUInt16LE(bits, 2);
-  return scratch.readFloatLE(0);
+  scratch.setUint32(0, bits << 16);
+  return scratch.getFloat32(0);
 }

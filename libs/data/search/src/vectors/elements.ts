@@ -4,46 +4,13 @@ import type { Vector } from '../documents/document.ts';
 /** In a sum of this size, the last bit of a double is worth 1, so adding it rounds a number. */
 export const wholeShift = 0x18_0000_0000_0000;
 
-/** A float with 16 bits: its sign, and the rest shared between exponent and fraction. */
-class ShortFloat {
-  /** By exponent: what the last bit of the fraction is worth. */
-  readonly #units: Float64Array;
-  readonly #fractionBits: number;
-
-  constructor(fractionBits: number) {
-    const exponents = 1 << (15 - fractionBits);
-    let unit = 1;
-    for (let halvings = exponents / 2 - 2 + fractionBits; halvings > 0; halvings--) unit /= 2;
-    this.#units = Float64Array.from({ length: exponents }, (_, at) =>
-      at < 2 ? unit : (unit *= 2),
-    );
-    this.#fractionBits = fractionBits;
-  }
-
-  decode(bits: number): number {
-    const exponent = (bits & 0x7fff) >> this.#fractionBits;
-    const one = 1 << this.#fractionBits;
-    const digits = (bits & (one - 1)) + (exponent === 0 ? 0 : one);
-    const signed = bits & 0x8000 ? -digits : digits;
-    if (exponent === this.#units.length - 1) return digits === one ? signed * Infinity : NaN;
-    return signed * (this.#units[exponent] as number);
-  }
-
-  /** The nearest such float, and the even one of two. */
-  round(value: number): number {
-    const units = this.#units;
-    const magnitude = Math.abs(value) / (1 << this.#fractionBits);
-    let exponent = 0;
-    for (let stride = units.length / 2; stride >= 1; stride /= 2) {
-      if ((units[exponent + stride] as number) <= magnitude) exponent += stride;
-    }
-    const shift = wholeShift * (units[exponent] as number);
-    return value + shift - shift;
-  }
-}
-
-const float16 = new ShortFloat(10);
-const bfloat16 = new ShortFloat(7);
+/** BFLOAT16 is the upper half of a float of 32 bits, so its fraction has seven bits. */
+const brainOne = 1 << 7;
+/** By exponent: what the last bit of that fraction is worth. */
+const brainUnits = Float64Array.from(
+  { length: 256 },
+  (_, exponent) => Number(1n << BigInt(Math.max(1, exponent))) / Number(1n << 134n),
+);
 
 interface Elements {
   readonly bytes: number;
@@ -53,16 +20,28 @@ interface Elements {
   round(value: number): number;
 }
 
-const shortFloats = (format: ShortFloat): Elements => ({
+const brainFloats: Elements = {
   bytes: 2,
   reader(buffer) {
-    const bits = new Uint16Array(buffer);
+    const halves = new Uint16Array(buffer);
+    const bits = new Uint32Array(halves.length);
+    const floats = new Float32Array(bits.buffer);
     return (into) => {
-      for (let at = 0; at < into.length; at++) into[at] = format.decode(bits[at] as number);
+      for (let at = 0; at < bits.length; at++) bits[at] = (halves[at] as number) << 16;
+      into.set(floats);
     };
   },
-  round: (value) => format.round(value),
-});
+  /** The nearest such float, and the even one of two. */
+  round(value) {
+    const magnitude = Math.abs(value) / brainOne;
+    let exponent = 0;
+    for (let stride = brainUnits.length / 2; stride >= 1; stride /= 2) {
+      if ((brainUnits[exponent + stride] as number) <= magnitude) exponent += stride;
+    }
+    const shift = wholeShift * (brainUnits[exponent] as number);
+    return value + shift - shift;
+  },
+};
 
 /** The types for which JavaScript has an array. */
 const native = (
@@ -80,8 +59,8 @@ const native = (
 const elements: Record<ElementType, Elements> = {
   FLOAT32: native(Float32Array, Math.fround),
   FLOAT64: native(Float64Array, (value) => value),
-  FLOAT16: shortFloats(float16),
-  BFLOAT16: shortFloats(bfloat16),
+  FLOAT16: native(Float16Array, Math.f16round),
+  BFLOAT16: brainFloats,
   INT8: native(Int8Array, Math.trunc),
   UINT8: native(Uint8Array, Math.trunc),
 };

@@ -35,8 +35,8 @@ function at(table: Int32Array, index: number): number {
 }
 
 /**
- * CRC-32C (Castagnoli) of `bytes[start, end)`, which LevelDB uses and Node.js lacks. From 0 to 2^32
- * - 1.
+ * CRC-32C (Castagnoli) of `bytes[start, end)`, which LevelDB uses. It is unsigned. The `zlib` of
+ * Bun and Deno has no `crc32c`.
  *
  * Reads the bytes as words in place, which are little-endian on every machine where Node.js runs
  * LevelDB. This reaches 1.4 GB/s; `readInt32LE` reaches 0.4.

@@ -32,7 +32,7 @@ export { settings as declaredSettings } from './schema/settings.ts';
 export type { Setting } from './schema/settings.ts';
 export { parseCommandLine } from './sources/command-line.ts';
 export type { ParameterRules } from './sources/findings.ts';
-export { decodeText } from './sources/text-encoding.ts';
+export { decodeText, encodingFault, firstEncodingFault } from './sources/text-encoding.ts';
 export type { ConfigurationFile } from './sources/toml-file.ts';
 export { withoutPasswords } from './sources/without-passwords.ts';
 export { helpText, sampleConfiguration, printConfiguration } from './text/help-text.ts';

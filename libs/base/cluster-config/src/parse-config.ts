@@ -8,6 +8,7 @@ import { stringBytesMax } from './schema/sections/server.ts';
 import { readFlags } from './sources/command-line.ts';
 import { readDefaults, readEnvironment } from './sources/environment.ts';
 import { readRedisConf } from './sources/named-value.ts';
+import { firstEncodingFault } from './sources/text-encoding.ts';
 import { readTomlFile } from './sources/toml-file.ts';
 import type { ConfigurationFile } from './sources/toml-file.ts';
 import { assumeNodeId } from './validation/any-node.ts';
@@ -58,6 +59,7 @@ export interface ConfigurationSources {
 export function parseConfig(sources: ConfigurationSources): Configuration {
   const { file, env, argv, parameterRules = null, isForClient = false } = sources;
   const findings = new Findings(parameterRules);
+  if (file !== undefined) checkEncoding(file, findings);
   readDefaults(env, findings);
   if (file?.text.trim() === '') {
     findings.notice(file.name, null, 'the file is empty, so every setting has its default');
@@ -114,6 +116,14 @@ export function parseConfig(sources: ConfigurationSources): Configuration {
     ...overriddenDataDirOf(merged, findings),
     notices: noticesOf(findings),
   };
+}
+
+/** Any other fault of such a file would only mislead. */
+function checkEncoding({ name, text }: ConfigurationFile, findings: Findings): void {
+  const found = firstEncodingFault(text);
+  if (found === null) return;
+  findings.refuse(`${name}:${found.line}`, null, `the file ${found.fault}`);
+  throw faultsError(findings.faults, []);
 }
 
 function overriddenDataDirOf(merged: MergedSettings, { values }: Findings) {

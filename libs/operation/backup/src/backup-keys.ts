@@ -1,5 +1,5 @@
 import { createCipheriv, createHash, createHmac, hkdfSync } from 'node:crypto';
-import { decodeText } from '@kiwi/cluster-config';
+import { decodeText, firstEncodingFault } from '@kiwi/cluster-config';
 import { ConfigError, messageOf } from '@kiwi/kernel';
 
 const keyBytes = 32;
@@ -93,6 +93,8 @@ export class BackupKeys {
 }
 
 function keysIn(text: string, use: KeyUse): BackupKey[] {
+  const undecoded = firstEncodingFault(text);
+  if (undecoded !== null) throw new Error(`it ${undecoded.fault}`);
   const secrets: Buffer[] = [];
   for (const [i, whole] of text.split(/\r\n?|\n/).entries()) {
     const line = whole.replace(/#.*/, '').trim();

@@ -9,18 +9,28 @@ const password = { name: 'requirepass', value: 'gr"ün' };
 const limits = { name: 'client-output-buffer-limit', value: 'normal 0 0 0 slave 1 1 1' };
 
 describe('A rewritten file', () => {
-  it('keeps its encoding', () => {
-    const text = '\uFEFF[server]\r\nport = 7379 # Größe\r\n';
-    const changed = text.replace('7379', '7400');
-    const little = Buffer.from(text, 'utf16le');
-    expect(rewriteFile(Buffer.from(text), [port])).toEqual(Buffer.from(changed));
-    expect(rewriteFile(little, [port])).toEqual(Buffer.from(changed, 'utf16le'));
-    expect(rewriteFile(Buffer.from(little).swap16(), [port])).toEqual(
-      Buffer.from(changed, 'utf16le').swap16(),
+  it.each([['[server]\r\nport = 7379 # Größe\r\n'], ['port 7379 # Größe\r\nhz 10\r\n']])(
+    'keeps the byte-order mark, line ends and comment of %j',
+    (text) => {
+      expect(rewriteFile(Buffer.from(`\uFEFF${text}`), [port])).toEqual(
+        Buffer.from(`\uFEFF${text.replace('7379', '7400')}`),
+      );
+    },
+  );
+
+  it.each([
+    ['[server]\nrequirepass = "a #b" # Größe #ß\n# ä\n# ö\n'],
+    ['requirepass "a #b" # Größe #ß\n# ä\n# ö\n'],
+  ])('keeps comments that are not in UTF-8, as in %j', (text) => {
+    const value = Buffer.from('"gr\\"ün"').toString('latin1');
+    expect(rewriteFile(Buffer.from(text, 'latin1'), [password])).toEqual(
+      Buffer.from(text.replace('"a #b"', value), 'latin1'),
     );
-    const codePage = (content: string): Buffer => Buffer.from(content.slice(1), 'latin1');
-    expect(rewriteFile(codePage(text), [port])).toEqual(codePage(changed));
-    expect(() => rewriteFile(codePage(text), [password])).toThrow('the file is not in UTF-8');
+  });
+
+  it('keeps the comment of a repeated directive', () => {
+    const rewritten = rewriteFile(Buffer.from('port 1\nport 2 # since May\n'), [port]);
+    expect(decodeText(rewritten)).toBe('port 7400\n# since May\n');
   });
 
   it('has the new password where Redis repeated the old one', () => {

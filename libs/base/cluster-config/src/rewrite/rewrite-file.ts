@@ -5,8 +5,6 @@ import { tomlLiteral } from '../schema/literals.ts';
 import { configNameOf } from '../schema/names.ts';
 import { settings } from '../schema/settings.ts';
 import type { SettingValue } from '../schema/settings.ts';
-import { decodeText, detectEncoding } from '../sources/text-encoding.ts';
-import type { TextEncoding } from '../sources/text-encoding.ts';
 import { tidyToml } from '../sources/tidy-toml.ts';
 
 /** A parameter of CONFIG SET, and its new value in the file. */
@@ -16,22 +14,26 @@ export interface ParameterChange {
 }
 
 /**
- * Sets parameters in a configuration file of either format. Keeps its encoding, comments and line
- * ends.
+ * Sets parameters in a configuration file of either format. Keeps its comments and line ends.
  *
  * Throws an Error if the file cannot represent a value.
  */
 export function rewriteFile(bytes: Uint8Array, changes: readonly ParameterChange[]): Uint8Array {
-  const encoding = detectEncoding(bytes);
-  const text = decodeText(bytes);
-  if (encoding === 'unknown' && changes.some(({ value }) => /[^\0-\x7F]/.test(value))) {
-    throw new Error('the file is not in UTF-8, so it cannot hold this value; save it as UTF-8');
-  }
-  const original = decodeWhole(bytes, encoding);
+  const original = Buffer.from(bytes);
+  const text = original.toString();
   const rewritten = isRedisConf(text)
-    ? rewriteRedisConf(original, changes)
-    : rewriteToml(original, tomlChanges(text, changes));
-  return encode(rewritten, encoding);
+    ? rewriteRedisConf(text, changes)
+    : rewriteToml(text, tomlChanges(text, changes));
+  return withCommentsOf(original, Buffer.from(rewritten));
+}
+
+/** Gives the comments their original bytes, of which decoding keeps only those in UTF-8. */
+function withCommentsOf(original: Buffer, rewritten: Buffer): Buffer {
+  const comment = /#[^#\r\n]*/g;
+  const textOf = (bytes: string): string => Buffer.from(bytes, 'latin1').toString();
+  const originals = Map.groupBy(original.toString('latin1').match(comment) ?? [], textOf);
+  const restored = (bytes: string): string => originals.get(textOf(bytes))?.shift() ?? bytes;
+  return Buffer.from(rewritten.toString('latin1').replaceAll(comment, restored), 'latin1');
 }
 
 /**
@@ -51,19 +53,6 @@ function tomlChanges(text: string, changes: readonly ParameterChange[]): readonl
   });
 }
 
-/** Includes the byte-order mark. If the code page is unknown, each byte becomes one character. */
-function decodeWhole(bytes: Uint8Array, encoding: TextEncoding): string {
-  if (encoding === 'unknown') return Buffer.from(bytes).toString('latin1');
-  return new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
-}
-
-function encode(text: string, encoding: TextEncoding): Uint8Array {
-  if (encoding === 'unknown') return Buffer.from(text, 'latin1');
-  if (encoding === 'utf-8') return Buffer.from(text, 'utf8');
-  const bytes = Buffer.from(text, 'utf16le');
-  return encoding === 'utf-16le' ? bytes : bytes.swap16();
-}
-
 /**
  * Sets directives in the text of a redis.conf and leaves the rest unchanged. Missing directives are
  * added at the end.
@@ -78,10 +67,22 @@ function rewriteRedisConf(text: string, changes: readonly ParameterChange[]): st
     // `client-output-buffer-limit` takes its words as separate arguments.
     const words = name === 'client-output-buffer-limit' ? value.split(' ') : [value];
     const changed = [name, ...words.map(redisConfWord)].join(' ');
-    lines = lines.flatMap((line, i) => (i === at ? [changed] : own.test(line) ? [] : [line]));
+    lines = lines.flatMap((line, i) => {
+      if (!own.test(line)) return line;
+      const comment = commentOf(line);
+      if (i === at) return line.replace(/\S.*/s, () => changed + comment);
+      return comment === '' ? [] : comment.trimStart();
+    });
     if (at < 0) lines.push(changed);
   }
   return `${lines.join(newline)}${newline}`;
+}
+
+/** The comment after a directive, with the blanks before it. */
+function commentOf(line: string): string {
+  const isAfterValue = (at: number) => (splitWords(line.slice(0, at))?.length ?? 0) > 1;
+  const start = line.matchAll(/\s+#/g).find(({ index }) => isAfterValue(index));
+  return start === undefined ? '' : line.slice(start.index);
 }
 
 /**

@@ -68,11 +68,7 @@ function refuse(setting: Setting, found: string, origin: Origin, findings: Findi
 const isUndecoded = (text: string): boolean => text.includes('\uFFFD');
 
 function refuseUndecoded(setting: Setting, origin: Origin, findings: Findings): void {
-  const text =
-    origin.kind === 'file'
-      ? 'the letters of this value are ambiguous, since the file is not in UTF-8; save it as UTF-8'
-      : 'the value is not in UTF-8';
-  findings.refuse(origin.label, setting.path, text);
+  findings.refuse(origin.label, setting.path, 'the value is not in UTF-8');
 }
 
 /**

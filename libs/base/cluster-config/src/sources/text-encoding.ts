@@ -1,45 +1,20 @@
-/**
- * The encoding of a file. `unknown`: one byte per character below 128, in a code page that the file
- * does not name.
- */
-export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'unknown';
-
-/**
- * Quotation marks and the no-break space have the same bytes in the Windows code pages 1250 to
- * 1258, but the other bytes from 128 on represent different letters in each.
- */
-const commonToCodePages: Readonly<Record<number, string>> = {
-  0x84: '„',
-  0x91: '‘',
-  0x92: '’',
-  0x93: '“',
-  0x94: '”',
-  0xa0: '\u00A0',
-};
-
-/**
- * Detects the encoding by the byte-order mark, or by the zero bytes that UTF-16 has around ASCII.
- */
-export function detectEncoding(bytes: Uint8Array): TextEncoding {
-  const [first = 1, second = 1] = bytes;
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
-  try {
-    new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    return 'utf-8';
-  } catch {
-    return 'unknown';
-  }
+/** Drops a byte-order mark. Bytes that are not UTF-8 become U+FFFD, which a comment may contain. */
+export function decodeText(bytes: Uint8Array): string {
+  return new TextDecoder().decode(bytes);
 }
 
-/**
- * The text of a configuration file, without a byte-order mark. Ambiguous bytes become U+FFFD. They
- * are harmless in comments, and `parseConfig` refuses them in values.
- */
-export function decodeText(bytes: Uint8Array): string {
-  const encoding = detectEncoding(bytes);
-  if (encoding !== 'unknown') return new TextDecoder(encoding).decode(bytes);
-  return Array.from(bytes, (byte) =>
-    byte < 0x80 ? String.fromCharCode(byte) : (commonToCodePages[byte] ?? '\uFFFD'),
-  ).join('');
+/** Why this part of a decoded file cannot be used, or null. */
+export function encodingFault(text: string): string | null {
+  if (text.includes('\0')) return 'is not in UTF-8, but probably in UTF-16; save it as UTF-8';
+  return text.includes('\uFFFD') ? 'is not in UTF-8; save it as UTF-8' : null;
+}
+
+/** The first line, counted from 1, that has such a fault before its `#`. */
+export function firstEncodingFault(text: string): { line: number; fault: string } | null {
+  for (const [i, line] of text.split(/\r\n?|\n/).entries()) {
+    // The whole line shows better whether it is UTF-16.
+    const fault = encodingFault(line.replace(/#.*/s, '')) && encodingFault(line);
+    if (fault !== null) return { line: i + 1, fault };
+  }
+  return null;
 }

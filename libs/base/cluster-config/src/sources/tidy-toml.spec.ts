@@ -80,7 +80,7 @@ describe('A file that is not quite TOML', () => {
     ['port 7379', /^cluster\.conf:2:\d+: not valid TOML: .*; write key = value$/m],
     ['port: 7379', /^cluster\.conf:2:\d+: not valid TOML: .*; write key = value$/m],
     ['requirepass = "a', /^cluster\.conf:2:\d+: not valid TOML: a quote is missing$/m],
-    ['x = "\0"', /this is not a text file$/m],
+    ['x = "\0"', /the file is not in UTF-8/],
   ])('is refused where %j may mean several things', (line, message) => {
     const error = (() => {
       try {

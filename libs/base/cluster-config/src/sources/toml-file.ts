@@ -134,7 +134,6 @@ function parseToml(
 function reasonOf({ message, line }: TomlError, text: string): string {
   const reason = message.split('\n')[0]?.replace(/^Invalid TOML document: /, '') ?? '';
   const content = text.split('\n')[line - 1] ?? '';
-  if (text.includes('\0')) return 'this is not a text file';
   if (/^\s*[\w-]+\s*(:|\s[^=]*$)/.test(content)) return `${reason}; write key = value`;
   if (/^[^"]*"[^"]*$|^[^']*'[^']*$/.test(content)) return 'a quote is missing';
   if (/=\s*(["']).*\1\s*,/.test(content)) return `${reason}; put a list in square brackets`;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { CommandTable, dataCommands } from '@kiwi/commands';
 import type { CommandInfo } from '@kiwi/commands';
-import { parseUserFile } from '../file/user-file.ts';
+import { formatUserFile, parseUserFile } from '../file/user-file.ts';
 import { User } from '../user/user.ts';
 import { AccessCheck } from './access-check.ts';
 import { commandRuleCheck } from './command-rule-check.ts';
@@ -92,8 +92,29 @@ describe('An ACL file', () => {
     ['user a (~k', 'users.acl:2: Unmatched parenthesis'],
     ['user a +nosuch', "users.acl:2: Error in applying operation '+nosuch'"],
     ['user a bogus worse', 'users.acl:2: Syntax error'],
+    ['user a on >gr\xfcn', 'users.acl:2 is not in UTF-8'],
+    ['user a on ~b\xfcro:*', 'users.acl:2 is not in UTF-8'],
+    ['user a on >pw\t~*', 'users.acl:2 has a tab or a no-break space'],
+    ['user a on ~k\xc2\xa0+get', 'users.acl:2 has a tab or a no-break space'],
+    ['u\0s\0e\0r\0', 'users.acl is not in UTF-8, but probably in UTF-16'],
   ])('with the line "%s" has one fault that names the place', (line, fault) => {
     const { faults } = parseUserFile(`user first off\n${line}\n`, 'users.acl', rulesCheck);
     expect(faults).toEqual([expect.stringContaining(fault)]);
+  });
+
+  it.each([
+    ['a byte-order mark', '\xef\xbb\xbfuser a on ~k\r\n'],
+    ['a comment that is not in UTF-8', '# Gr\xf6\xdfe\nuser a on ~k'],
+    ['carriage returns as line ends', '# ours\ruser a on ~k\r'],
+  ])('may have %s', (_, text) => {
+    const { users, faults } = parseUserFile(text, 'users.acl', rulesCheck);
+    expect(faults).toEqual([]);
+    expect(formatUserFile(users)).toBe('user a on sanitize-payload ~k resetchannels -@all\n');
+  });
+
+  it.each([false, true])('keeps the binary names that were saved (all channels: %s)', (isOpen) => {
+    const saved = formatUserFile([userWith('on >x ~\xff* &\xfe +get (%R~\xfd +set)')]);
+    const { users, faults } = parseUserFile(saved, 'users.acl', rulesCheck, isOpen);
+    expect([faults, formatUserFile(users)]).toEqual([[], saved]);
   });
 });

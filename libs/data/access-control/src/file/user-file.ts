@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { RuleError } from '../user/rule-error.ts';
 import type { CommandRuleCheck } from '../user/selector.ts';
 import { User } from '../user/user.ts';
@@ -24,6 +25,7 @@ export interface ParsedUserFile {
 
 /**
  * Reads the users of an ACL file as Redis does: `user <name> <rule>...`, one per line.
+ * @param text the bytes of the file (latin1), because names and patterns may be binary
  * @param hasAllChannels whether users begin with all channels instead of none
  */
 export function parseUserFile(
@@ -32,9 +34,35 @@ export function parseUserFile(
   check: CommandRuleCheck,
   hasAllChannels = false,
 ): ParsedUserFile {
-  const lines = text.split('\n').map((line) => line.replace(/^[ \t\r]+|[ \t\r]+$/g, ''));
-  const words = lines.map((line) => (line === '' || line.startsWith('#') ? [] : line.split(' ')));
-  return parseUserLines(words, fileName, check, hasAllChannels);
+  const lines = text
+    .replace(/^\xef\xbb\xbf/, '')
+    .split(/\r\n?|\n/)
+    .map((line) => line.replace(/^[ \t]*(?:#.*)?|[ \t]+$/g, ''));
+  if (lines.some((line) => line.includes('\0'))) {
+    const fault = `${fileName} is not in UTF-8, but probably in UTF-16; save it as UTF-8. `;
+    return { users: [], faults: [fault] };
+  }
+  const words = lines.map((line) => (line === '' ? [] : line.split(' ')));
+  const { users, faults } = parseUserLines(words, fileName, check, hasAllChannels);
+  return { users, faults: [...typingFaults(lines, users, fileName), ...faults] };
+}
+
+/** Only ACL SAVE writes such bytes on purpose, in binary names and patterns. */
+function typingFaults(lines: readonly string[], users: readonly User[], fileName: string) {
+  let saved: ReadonlySet<string> | undefined;
+  return lines.flatMap((line, index) => {
+    const fault = typingFault(line);
+    if (fault === null) return [];
+    saved ??= new Set(users.map((user) => user.describe()));
+    return saved.has(line) ? [] : `${fileName}:${index + 1} ${fault}. `;
+  });
+}
+
+/** Each would silently give a password or a pattern that matches no client's. */
+function typingFault(line: string): string | null {
+  if (!isUtf8(Buffer.from(line, 'latin1'))) return 'is not in UTF-8; save it as UTF-8';
+  const hasOddSpace = /\xc2\xa0| >[^ ]*\t/.test(line);
+  return hasOddSpace ? 'has a tab or a no-break space; separate rules by plain spaces' : null;
 }
 
 /** The same for lines that are divided into words. */

@@ -30,6 +30,16 @@ describe('the file with the secrets of a cluster', () => {
     return (opened = await ClusterSecrets.open(settings, silentLogger, world));
   };
 
+  it('may begin with a byte-order mark', async () => {
+    await writeFile(secretFile, `\uFEFF${first}\r\n`);
+    expect((await open()).current.accepted).toEqual([first]);
+  });
+
+  it.each(['utf16le', 'latin1'] as const)('is refused in %s', async (encoding) => {
+    await writeFile(secretFile, `${first}ü`, encoding);
+    await expect(open()).rejects.toThrow(`${secretFile} (cluster.secret_file) is not in UTF-8`);
+  });
+
   it('is read again, and kept when it cannot be used', async () => {
     await writeFile(secretFile, `${first}\n`);
     const secrets = await open();

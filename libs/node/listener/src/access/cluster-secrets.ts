@@ -1,3 +1,4 @@
+import { decodeText, encodingFault } from '@kiwi/cluster-config';
 import type { ClusterConfiguration } from '@kiwi/cluster-config';
 import type { Disk } from '@kiwi/data-directory';
 import { ConfigError, proofOf, provenSecret, repeat } from '@kiwi/kernel';
@@ -81,7 +82,10 @@ async function read(disk: World['disk'], file: string): Promise<readonly string[
     const reason = cause.code === 'ENOENT' ? 'there is no such file' : cause.message;
     throw invalid(file, `cannot be read: ${reason}`, cause);
   });
-  const secrets = wordsOf(content.toString('utf8'));
+  const text = decodeText(content);
+  const fault = encodingFault(text);
+  if (fault !== null) throw invalid(file, fault);
+  const secrets = wordsOf(text);
   if (secrets.length === 0) throw invalid(file, 'is empty');
   if (secrets.length > secretsMax) throw invalid(file, `has more than ${secretsMax} secrets`);
   if (secrets.some(({ length }) => length < charactersMin)) {

@@ -175,10 +175,9 @@ it('reads key files as editors save them, and quotes no bad line', async () => {
   const idOf = async (text: string | Buffer) => (await encrypted(text)).keys?.current.id;
   const text = `\ufeff# Since May\r\n  ${oldKey.toUpperCase()} \r\n\r\n`;
   const expected = await idOf(oldKey);
-  expect([await idOf(text), await idOf(Buffer.from(text, 'utf16le'))]).toEqual([
-    expected,
-    expected,
-  ]);
+  expect(await idOf(text)).toBe(expected);
+  expect(await idOf(Buffer.from(`${oldKey} # März`, 'latin1'))).toBe(expected);
+  await expect(idOf(Buffer.from(text, 'utf16le'))).rejects.toThrow(/keys .* not in UTF-8.*UTF-16/);
   await expect(idOf('\n')).rejects.toThrow('has no key');
   await expect(idOf(`${oldKey}\nhunter2`)).rejects.toThrow(/used: line 2 is no 256-bit key, as/);
 });

@@ -1,6 +1,6 @@
 // Records the replies of redis-server again: npm run test:record [-- PART_OF_A_PATH]
 import { spawnSync } from 'node:child_process';
-import { specsWith } from './source-files.mjs';
+import { specsWith } from './source-files.ts';
 
 const specs = specsWith(/(?:new |With)Recording\(|compareWithRedis8?\(/).filter((spec) =>
   spec.includes(process.argv[2] ?? ''),

@@ -1,7 +1,7 @@
 // The step of the soak that runs what `check:all` leaves out as repetition. An argument limits it
 // to the specs with that text in their path.
 import { execFileSync } from 'node:child_process';
-import { specsWith } from './source-files.mjs';
+import { specsWith } from './source-files.ts';
 
 const [part = ''] = process.argv.slice(2);
 const env = { ...process.env, TEST_SOAK: 'yes', TEST_TIER: undefined, TEST_SKIPS: 'fail' };

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { programs } from '@kiwi/test-needs';
-import { specsWith } from './source-files.mjs';
+import { specsWith } from './source-files.ts';
 
 /** Returns a folder that links to everything on the PATH except the programs of the tests. */
 function pathWithoutPrograms() {

@@ -66,6 +66,7 @@ export async function lastCommand(
 ): Promise<FoundCommand | null> {
   const matches = beginsWith(words);
   const skipped = new SkippedBatches(source);
+  // oxlint-disable-next-line no-useless-assignment -- The loop may find nothing.
   let newest: FoundCommand | null = null;
   let last: FoundCommand | null = null;
   for await (newest of commandsIn(source, source.log.pagesBackwards(Infinity), matches)) {

@@ -137,7 +137,7 @@ export class Outbox {
       wasSent: false,
     };
     // An idle member sends at once. A busy one first hears all sockets that are ready.
-    // eslint-disable-next-line no-restricted-globals -- A tick takes no time, also in a simulation.
+    // oxlint-disable-next-line no-restricted-globals -- A tick takes no time, also in a simulation.
     if (this.#waiting.push(batch) === 1) process.nextTick(this.#flush);
     else clock.atEndOfTurn(this.#flush);
     this.#cancelTick ??= clock.schedule(tickMs, this.#tick);

@@ -1,4 +1,4 @@
-// eslint-disable-next-line no-restricted-imports -- serializing is a pure function
+// oxlint-disable-next-line no-restricted-imports -- serializing is a pure function
 import { deserialize, serialize } from 'node:v8';
 import { messageOf } from '@kiwi/kernel';
 import type { ScratchFile } from '@kiwi/kernel';

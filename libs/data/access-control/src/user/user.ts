@@ -1,4 +1,4 @@
-// eslint-disable-next-line no-restricted-imports -- hashing is neither I/O nor random
+// oxlint-disable-next-line no-restricted-imports -- hashing is neither I/O nor random
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { RuleError } from './rule-error.ts';
 import { Selector } from './selector.ts';

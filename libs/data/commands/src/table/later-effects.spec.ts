@@ -16,6 +16,7 @@ describe('a replica of an earlier release', () => {
     ...['BITOP DIFF k s t', 'BITOP ONE k no', 'ZUNIONSTORE k 2 z z AGGREGATE COUNT'],
     ...['GEOSEARCHSTORE k z BYPOLYGON 3 0 0 1 0 0 1 STOREDIST'],
   ])('has the same data after the effects of %s', (line) => {
+    // oxlint-disable-next-line no-useless-assignment -- It stays unless the command replaces it.
     let effects: readonly (readonly string[])[] = [line.split(' ')];
     const replaceAll = (all: typeof effects) => (effects = all);
     const observed = (command: DataCommand): DataCommand => ({

@@ -21,7 +21,7 @@ export const bloomCodec: CollectionCodec = {
     if (header !== undefined) yield* writer.longString(header);
   },
 
-  // eslint-disable-next-line require-yield -- a part never fills a page
+  // oxlint-disable-next-line require-yield -- a part never fills a page
   *readPart(reader, index) {
     const content = [
       reader.integer(),

@@ -21,14 +21,14 @@ export const stringCodec: CollectionCodec = {
   type: 'string',
   tag: 13,
 
-  // eslint-disable-next-line require-yield -- a chunk never fills a page
+  // oxlint-disable-next-line require-yield -- a chunk never fills a page
   *writePart(writer, content) {
     const [place, text] = content as readonly [number, string?];
     writer.integer(place);
     if (text !== undefined) writer.string(text);
   },
 
-  // eslint-disable-next-line require-yield -- a chunk never fills a page
+  // oxlint-disable-next-line require-yield -- a chunk never fills a page
   *readPart(reader, index) {
     const place = reader.integer();
     const text = index === 0 ? '' : reader.string();

@@ -1,4 +1,4 @@
-// eslint-disable-next-line no-restricted-imports -- a hash is a pure function
+// oxlint-disable-next-line no-restricted-imports -- a hash is a pure function
 import { hash } from 'node:crypto';
 
 /** SHA-1 of a byte string, in hexadecimal. Scripts are named by it. */

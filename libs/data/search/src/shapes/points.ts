@@ -1,6 +1,6 @@
 // Both coordinate systems use directions in space, so one set of tests serves them. The plane is
 // z = 1. An edge is a straight line there, and the shorter arc of a great circle on the sphere.
-// eslint-disable-next-line no-restricted-imports -- It only loads a library on first use.
+// oxlint-disable-next-line no-restricted-imports -- It only loads a library on first use.
 import { createRequire } from 'node:module';
 import { cosine, sine } from '@kiwi/datatypes';
 import type * as Predicates from 'robust-predicates';

@@ -248,7 +248,7 @@ export class Session implements Client, CoordinatorClient {
     return clientLine(this);
   }
 
-  // eslint-disable-next-line @typescript-eslint/no-unused-vars -- The proxy of a lane needs them.
+  // oxlint-disable-next-line no-unused-vars -- The proxy of a lane needs them.
   originOf(_args: readonly string[]): Origin {
     return { address: this.address, name: this.attributes.name };
   }

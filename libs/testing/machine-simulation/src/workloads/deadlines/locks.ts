@@ -1,4 +1,4 @@
-// eslint-disable-next-line no-restricted-imports -- A client reads the library, and no node does.
+// oxlint-disable-next-line no-restricted-imports -- A client reads the library, and no node does.
 import { readFileSync } from 'node:fs';
 import { KiwiError } from '@kiwi/kernel';
 import type { PlainReply } from '@kiwi/resp-protocol/testing';

@@ -12,7 +12,9 @@ const project = {
 };
 const libraries = readdirSync('libs')
   .filter((topic) => topic !== 'kernel')
-  .flatMap((topic) => readdirSync(`libs/${topic}`).map((name) => [`libs/${topic}/${name}`, name]));
+  .flatMap((topic) =>
+    readdirSync(`libs/${topic}`).map((name) => ({ path: `libs/${topic}/${name}`, name })),
+  );
 
 export default {
   include: ['exports', 'types'],
@@ -24,7 +26,7 @@ export default {
     'libs/kernel': project,
     ...Object.fromEntries(
       // Other projects may use every export of a published library.
-      libraries.map(([path, name]) => [
+      libraries.map(({ path, name }) => [
         path,
         { ...project, includeEntryExports: !publishedLibraries.includes(name) },
       ]),

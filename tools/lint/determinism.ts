@@ -1,10 +1,4 @@
-import nx from '@nx/eslint-plugin';
-
-/** A layer may import itself and the layers named after it. */
-const layer = (name, ...below) => ({
-  sourceTag: `layer:${name}`,
-  onlyDependOnLibsWithTags: [name, ...below].map((l) => `layer:${l}`),
-});
+import type { OxlintOverride } from 'oxlint';
 
 const clockAndRandomness = [
   {
@@ -35,89 +29,8 @@ const outsideImports = {
   patterns: [{ regex: '^node:(fs|timers|os|v8|perf_hooks|worker_threads|child_process)', message }],
 };
 
-const restrictedSyntax = [
-  {
-    selector:
-      'MemberExpression[object.name=/^(describe|it|test)$/][property.name=/^(skip|only|todo)$/]',
-    message: 'Only `needs` of @kiwi/test-needs skips tests, so that each run lists them.',
-  },
-  {
-    selector:
-      ':matches(Program, ExportNamedDeclaration) > VariableDeclaration > VariableDeclarator[id.name="module"]',
-    message: '`npx jest` compiles to CommonJS, where this name is taken.',
-  },
-  {
-    selector:
-      'ImportDeclaration[source.value="@jest/globals"] ~ * AwaitExpression:not(:function *)',
-    message: '`npx jest` compiles to CommonJS, so a spec awaits only in a test or a hook.',
-  },
-  {
-    selector: 'SpreadElement > ObjectExpression',
-    message: 'Write the properties in place. The spread of a literal only saves lines.',
-  },
-  {
-    // `:has` is slow, so it comes last.
-    selector:
-      'ArrayExpression:matches([parent.id.type="ArrayPattern"], [parent.operator="="][parent.left.type="ArrayPattern"]):not(:has(> SpreadElement))',
-    message: 'Write one statement for each variable.',
-  },
-];
-const spreadOfArrayLiteral = {
-  selector: 'SpreadElement > ArrayExpression',
-  message: 'Write the elements in place. The spread of a literal only saves lines.',
-};
-
-export default [
-  ...nx.configs['flat/base'],
-  ...nx.configs['flat/typescript'],
-  ...nx.configs['flat/javascript'],
-  { ignores: ['**/dist', '**/out-tsc', 'coverage'] },
-  // Only rules with type information need these, and they slow the parser down.
-  { languageOptions: { parserOptions: { jsDocParsingMode: 'none', preserveNodeMaps: false } } },
-  {
-    files: ['**/*.ts'],
-    rules: {
-      '@nx/enforce-module-boundaries': [
-        'error',
-        {
-          enforceBuildableLibDependency: true,
-          // A node imports it, but a short command such as `kiwi status` loads it only on demand.
-          checkDynamicDependenciesExceptions: ['@kiwi/backup'],
-          depConstraints: [
-            layer('kernel'),
-            layer('pure', 'kernel'),
-            layer('engine', 'pure', 'kernel'),
-            layer('adapter', 'pure', 'kernel'),
-            layer('server', 'engine', 'pure', 'kernel'),
-            layer('service', 'server', 'adapter', 'engine', 'pure', 'kernel'),
-            layer('app', 'service', 'server', 'adapter', 'engine', 'pure', 'kernel'),
-            layer('harness', 'app', 'service', 'server', 'adapter', 'engine', 'pure', 'kernel'),
-          ],
-        },
-      ],
-      'no-restricted-exports': ['error', { restrictDefaultExports: { direct: true, named: true } }],
-      '@typescript-eslint/no-explicit-any': 'error',
-      'no-restricted-syntax': ['error', ...restrictedSyntax, spreadOfArrayLiteral],
-    },
-  },
-  {
-    // Here, a spread array is one row of test data, or one statement of a WebAssembly program.
-    files: [
-      '**/*.spec.ts',
-      '**/testing/**/*.ts',
-      'apps/kiwi-e2e/**/*.ts',
-      'libs/data/search/src/vectors/*kernels.ts',
-      'libs/data/scripting/src/{wasm,lua}/*.ts',
-    ],
-    rules: { 'no-restricted-syntax': ['error', ...restrictedSyntax] },
-  },
-  {
-    files: ['**/*.{ts,mjs,cjs}'],
-    rules: {
-      // The formatter wraps code at 100 columns, but not comments.
-      'max-len': ['error', { code: 1000, comments: 100, ignoreUrls: true, ignoreStrings: true }],
-    },
-  },
+/** Where code has no clock, randomness or I/O except what is injected. */
+export const determinism: OxlintOverride[] = [
   {
     // A running node reaches the outside only through its `World`, so that it can be simulated.
     files: [
@@ -132,7 +45,7 @@ export default [
       'libs/raft/log-storage/src/{log,segments}/**/*.ts',
       'libs/redis/{coordinator,redis-following,redis-search,redis-server,redis-shards}/src/**/*.ts',
     ],
-    ignores: [
+    excludeFiles: [
       '**/*.spec.ts',
       '**/src/testing/**',
       // These are the real world.
@@ -145,7 +58,8 @@ export default [
       'libs/operation/backup/src/copy/backup.ts',
       '**/{segment-log-storage,transport-options}.ts',
       // These run in a browser or in another process, or read the files of the program itself.
-      'libs/operation/console/src/{browser/**,page-files.ts,page-routes.ts}',
+      'libs/operation/console/src/browser/**',
+      'libs/operation/console/src/{page-files,page-routes}.ts',
       'libs/node/data-directory/src/checkpoint-copy.ts',
       'libs/raft/raft-transport/src/wire/proto-folder.ts',
     ],
@@ -158,7 +72,7 @@ export default [
   {
     // The same seed must give the same trace.
     files: ['libs/testing/machine-simulation/src/*/**/*.ts'],
-    ignores: ['**/*.spec.ts', '**/src/{soak,mutants,testing}/**', '**/time/scheduler.ts'],
+    excludeFiles: ['**/*.spec.ts', '**/src/{soak,mutants,testing}/**', '**/time/scheduler.ts'],
     rules: {
       'no-restricted-properties': ['error', ...clockAndRandomness],
       'no-restricted-globals': [
@@ -186,7 +100,7 @@ export default [
       'libs/base/resp-protocol/src/**/*.ts',
       'libs/data/access-control/src/**/*.ts',
     ],
-    ignores: [
+    excludeFiles: [
       '**/*.spec.ts',
       'libs/**/src/testing/**',
       'libs/raft/raft-core/src/system/**',
@@ -202,7 +116,9 @@ export default [
       'no-restricted-imports': [
         'error',
         {
-          patterns: [{ group: ['node:*', '!node:buffer'], message: 'This layer does no I/O.' }],
+          patterns: [
+            { group: ['node:*', 'node:*/**', '!node:buffer'], message: 'This layer does no I/O.' },
+          ],
         },
       ],
     },

@@ -13,7 +13,7 @@ for (const name of Object.keys(process.env).sort()) {
 
 // Installing, replacing or removing a program changes the time of its folder. The folders that npm
 // adds to the PATH are covered by the lock file.
-for (const folder of new Set(process.env.PATH.split(delimiter))) {
+for (const folder of new Set(process.env.PATH?.split(delimiter))) {
   if (folder.includes('node_modules')) continue;
   console.log(folder, statSync(folder, { throwIfNoEntry: false })?.mtimeMs);
 }

@@ -2,7 +2,7 @@
 import { build } from '../cluster/build.ts';
 
 /** By name: the program and what it measures. Each program explains its options with --help. */
-const benchmarks = {
+const benchmarks: Record<string, [program: string, what: string]> = {
   compare: ['compare/main.ts', 'everyday commands, beside Redis or other builds (default)'],
   gate: ['compare/gate.ts', 'fails if Kiwi is clearly slower than the previous release'],
   sustained: ['sustained/main.ts', 'lasting loads on millions of keys, with their latencies'],
@@ -13,10 +13,7 @@ const benchmarks = {
   checkpoints: ['latency/checkpoints.ts', 'what checkpoints add to that latency'],
   shards: ['shards/main.ts', 'CPU time per command with shards, direct and forwarded'],
   ceiling: ['shards/ceiling.ts', 'what shards could give plain clients with enough cores'],
-  standby: [
-    'standby/main.ts',
-    'what standbys cost, and how long a switchover and a failover take',
-  ],
+  standby: ['standby/main.ts', 'what standbys cost, and how long a switchover and a failover take'],
   threads: ['threads/main.ts', 'CPU time per command with I/O threads, and of an idle node'],
   reshard: ['reshard/main.ts', 'from two shards to four under load, beside Redis and Valkey'],
   feeds: ['feeds/main.ts', 'what a change feed costs its writers and readers'],
@@ -38,13 +35,13 @@ const benchmarks = {
 const [first] = process.argv.slice(2);
 const isNamed = first !== undefined && !first.startsWith('-');
 const name = isNamed ? first : 'compare';
-const benchmark = Object.hasOwn(benchmarks, name) ? benchmarks[name] : null;
+const benchmark = Object.hasOwn(benchmarks, name) ? benchmarks[name] : undefined;
 
 if (!isNamed && process.argv.includes('--help')) {
   const rows = Object.entries(benchmarks).map(([key, [, what]]) => `  ${key.padEnd(13)} ${what}`);
   process.stdout.write(`npm run bench -- [name] [options]\n\n${rows.join('\n')}\n\n`);
 }
-if (benchmark === null) {
+if (benchmark === undefined) {
   process.stderr.write(
     `There is no benchmark "${name}". Names: ${Object.keys(benchmarks).join(', ')}\n`,
   );

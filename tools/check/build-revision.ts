@@ -2,4 +2,6 @@
 import { serverMainOf } from '@kiwi/test-cluster';
 import { buildOf } from '../bench/common/builds.ts';
 
-console.log(serverMainOf(buildOf(process.argv[2]).checkout));
+const [revision] = process.argv.slice(2);
+if (revision === undefined) throw new Error('Name the git revision to build.');
+console.log(serverMainOf(buildOf(revision).checkout));

@@ -5,7 +5,7 @@ import { specsWith } from './source-files.ts';
 
 const [part = ''] = process.argv.slice(2);
 const env = { ...process.env, TEST_SOAK: 'yes', TEST_TIER: undefined, TEST_SKIPS: 'fail' };
-const npm = (...args) => execFileSync('npm', args, { env, stdio: 'inherit' });
+const npm = (...args: string[]) => execFileSync('npm', args, { env, stdio: 'inherit' });
 
 const specs = specsWith(/\binSoak[(<]/).filter((spec) => spec.includes(part));
 if (specs.length === 0) throw new Error(`No spec that calls inSoak matches "${part}".`);

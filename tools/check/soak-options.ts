@@ -1,14 +1,15 @@
 import { parseArgs } from 'node:util';
-import { valueTypes } from '../../apps/kiwi-e2e/dist/bounded-memory/values.js';
-import { wholeNumber } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
+import { valueTypes } from '../../apps/kiwi-e2e/src/bounded-memory/values.ts';
+import { wholeNumber } from '../../apps/kiwi-e2e/src/harness/command-line.ts';
+import { namesOf } from '../common/lists.ts';
 import { firstUnusedSeed, readJournal } from './soak-journal.ts';
 import { roundOf } from './soak-steps.ts';
 
-const stepNames = ['model', ...Object.keys(roundOf(0, false))];
+const stepNames = ['model' as const, ...namesOf(roundOf(0, false))];
 
 /** CONTRIBUTING.md explains the options. */
 export function parseSoakOptions() {
-  const text = (value) => ({ type: 'string', default: value });
+  const text = (value: string) => ({ type: 'string', default: value }) as const;
   const { values } = parseArgs({
     options: {
       seeds: text('5000'),
@@ -35,8 +36,12 @@ export function parseSoakOptions() {
   };
 }
 
-function someOf(known, option, list) {
-  const names = list === 'all' ? known : list.split(',');
-  if (names.every((name) => known.includes(name))) return names;
+function someOf<Name extends string>(known: readonly Name[], option: string, list: string) {
+  const names = list.split(',');
+  if (list === 'all') return known;
+  const isKnown = (name: string): name is Name => known.some((one) => one === name);
+  if (names.every(isKnown)) return names;
   throw new RangeError(`--${option} takes "all" or some of ${known.join(',')}, not "${list}"`);
 }
+
+export type SoakOptions = ReturnType<typeof parseSoakOptions>;

@@ -2,22 +2,23 @@
 const e2e = 'apps/kiwi-e2e/dist';
 
 /** The simulators of whole machines and of Raft alone, for a range of seeds. */
-export const simulations = (first, seeds) => [
+export const simulations = (first: number, seeds: number) => [
   `libs/testing/machine-simulation/dist/machines-main.js --first=${first} --seeds=${seeds}`,
   `libs/raft/simulation/dist/soak-main.js --first=${first} --seeds=${seeds}`,
 ];
 
 /** The exhaustive search has no seed, so it runs once and is no part of a round. */
-export const modelSearch = (isShort) =>
+export const modelSearch = (isShort: boolean) =>
   `libs/raft/simulation/dist/model-main.js${isShort ? '' : ' --large'}`;
 
-export const memoryTest = (type, seed) => `${e2e}/memory-main.js --types=${type} --turn=${seed}`;
+export const memoryTest = (type: string, seed: number) =>
+  `${e2e}/memory-main.js --types=${type} --turn=${seed}`;
 
 /** One round with real processes, as the commands of each step. */
-export function roundOf(seed, isShort) {
-  const size = (full, short) => (isShort ? short : full);
+export function roundOf(seed: number, isShort: boolean) {
+  const size = <T>(full: T, short: T) => (isShort ? short : full);
   const shards = seed % 2 === 0 ? 1 : 4;
-  const preset = (name, options, from = seed) =>
+  const preset = (name: string, options: string, from = seed) =>
     `${e2e}/soak-main.js --preset=${name} --seed=${from} ${options}`;
   return {
     crash: [preset('crash', `--rounds=${size(20, 1)}`)],
@@ -44,3 +45,5 @@ export function roundOf(seed, isShort) {
     repeats: [`tools/check/repeats.ts${size('', ' rdb-files')}`],
   };
 }
+
+export type Step = keyof ReturnType<typeof roundOf>;

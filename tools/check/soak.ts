@@ -1,20 +1,27 @@
 // Looks for rare bugs in one commit: npm run soak -- [--seeds=5000] [--minutes=60]
 import { execFileSync, spawnSync } from 'node:child_process';
-import { describeCounts } from '../../apps/kiwi-e2e/dist/harness/command-line.js';
-import { previousRelease } from '../../apps/kiwi-e2e/dist/releases/release-list.js';
+import { describeCounts } from '../../apps/kiwi-e2e/src/harness/command-line.ts';
+import { previousRelease } from '../../apps/kiwi-e2e/src/releases/release-list.ts';
+import { messageOf } from '../common/errors.ts';
+import { at } from '../common/lists.ts';
 import { journalFile, noteRun } from './soak-journal.ts';
 import { parseSoakOptions } from './soak-options.ts';
+import type { SoakOptions } from './soak-options.ts';
 import { memoryTest, modelSearch, roundOf, simulations } from './soak-steps.ts';
+import type { Step } from './soak-steps.ts';
 
 /** An interrupted soak repeats at most this many seeds, but each step warms up V8 anew. */
 const seedsPerStep = 300;
 
-const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
+const git = (...args: string[]) => execFileSync('git', args, { encoding: 'utf8' }).trim();
 const head = () => git('rev-parse', '--short', 'HEAD');
 
 const commit = head();
 /** What has passed so far, for the last line. */
-const passed = {};
+const passed: Partial<Record<Step | 'model' | 'seeds', number>> & {
+  minutes?: string;
+  memory?: string[];
+} = {};
 
 function expectSameTree() {
   const changes = git('status', '--porcelain', '--', `:!${journalFile}`);
@@ -22,7 +29,7 @@ function expectSameTree() {
   if (head() !== commit) throw new Error(`The tree has moved from ${commit} to ${head()}.`);
 }
 
-function run(command) {
+function run(command: string) {
   console.log(`node ${command}`);
   const startMs = performance.now();
   const { status } = spawnSync(process.execPath, command.split(' '), { stdio: 'inherit' });
@@ -33,11 +40,11 @@ function run(command) {
   if (status !== 0) throw new Error(`This step has failed: node ${command}`);
 }
 
-function simulate({ first, seeds }) {
-  while (passed.seeds < seeds) {
-    const count = Math.min(seedsPerStep, seeds - passed.seeds);
-    simulations(first + passed.seeds, count).forEach(run);
-    passed.seeds += count;
+function simulate({ first, seeds }: SoakOptions) {
+  for (let done = 0; done < seeds; done += seedsPerStep) {
+    const count = Math.min(seedsPerStep, seeds - done);
+    simulations(first + done, count).forEach(run);
+    passed.seeds = done + count;
     console.log(`${passed.seeds} of ${seeds} seeds have passed.`);
   }
 }
@@ -46,12 +53,12 @@ function simulate({ first, seeds }) {
  * Every step runs at least once. A step that has begun runs to its end, because only its end shows
  * whether something is lost.
  */
-function runProcesses({ minutes, seed, steps, isShort }) {
+function runProcesses(steps: Step[], { minutes, seed, isShort }: SoakOptions) {
   if (steps.includes('upgrade')) run(`tools/check/build-revision.ts ${previousRelease().commit}`);
   const startMs = Date.now();
   const minutesSoFar = () => (Date.now() - startMs) / 60_000;
   for (let i = 0; i < steps.length || minutesSoFar() < minutes; i++) {
-    const step = steps[i % steps.length];
+    const step = at(steps, i % steps.length);
     roundOf(seed + Math.floor(i / steps.length), isShort)[step].forEach(run);
     passed[step] = (passed[step] ?? 0) + 1;
     passed.minutes = minutesSoFar().toFixed(1);
@@ -70,13 +77,13 @@ try {
     run(modelSearch(isShort));
     passed.model = 1;
   }
-  if (options.minutes > 0 && steps.length > 0) runProcesses({ ...options, steps });
+  if (options.minutes > 0 && steps.length > 0) runProcesses(steps, options);
   for (const type of options.memory) {
     run(memoryTest(type, seed));
     passed.memory = [...(passed.memory ?? []), type];
   }
 } catch (error) {
-  console.error(error.message);
+  console.error(messageOf(error));
   process.exitCode = 1;
 }
 console.log(describeCounts({ soak: process.exitCode ? 'failed' : 'passed', commit, ...passed }));

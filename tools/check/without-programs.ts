@@ -9,8 +9,8 @@ import { specsWith } from './source-files.ts';
 /** Returns a folder that links to everything on the PATH except the programs of the tests. */
 function pathWithoutPrograms() {
   const links = mkdtempSync(join(tmpdir(), 'kiwi-path-'));
-  const taken = new Set(programs);
-  for (const folder of process.env.PATH.split(delimiter).filter(existsSync)) {
+  const taken = new Set<string>(programs);
+  for (const folder of process.env.PATH?.split(delimiter).filter(existsSync) ?? []) {
     for (const name of readdirSync(folder)) {
       if (!taken.has(name)) symlinkSync(join(folder, name), join(links, name));
       taken.add(name);

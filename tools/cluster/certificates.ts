@@ -10,10 +10,10 @@ const newKey = ['-newkey', 'ec', ...curve, '-nodes'];
  * Creates an authority and a certificate for this machine, both for a few days. Returns the paths
  * of the files.
  */
-export function createCertificates(directory) {
+export function createCertificates(directory: string) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const openssl = (...args) => {
+  const openssl = (...args: string[]) => {
     const { error, status, stderr } = spawnSync('openssl', args, { cwd: directory });
     if (error !== undefined) throw new Error('--tls needs the program openssl.');
     if (status !== 0) throw new Error(`openssl failed: ${stderr}`);
@@ -24,14 +24,12 @@ export function createCertificates(directory) {
   writeFileSync(join(directory, 'names'), 'subjectAltName=DNS:localhost,IP:127.0.0.1,IP:::1\n');
   const signer = ['-CA', 'ca.crt', '-CAkey', 'ca.key', '-CAcreateserial', '-days', '30'];
   openssl('x509', '-req', '-in', 'node.csr', '-out', 'node.crt', '-extfile', 'names', ...signer);
-  const [ca, certificate, key] = ['ca.crt', 'node.crt', 'node.key'].map((name) =>
-    join(directory, name),
-  );
-  return { ca, certificate, key };
+  const path = (name: string) => join(directory, name);
+  return { ca: path('ca.crt'), certificate: path('node.crt'), key: path('node.key') };
 }
 
 /** The flags that make a node use the files, for clients and other members. */
-export function tlsFlags({ ca, certificate, key }) {
+export function tlsFlags({ ca, certificate, key }: ReturnType<typeof createCertificates>) {
   return [
     `--tls-ca=${ca}`,
     `--tls-certificate=${certificate}`,

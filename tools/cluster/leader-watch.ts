@@ -1,8 +1,14 @@
 import { findLeader } from '@kiwi/test-cluster';
 
+type Leader = Awaited<ReturnType<typeof findLeader>>;
+
 /** Calls back when the leader changes or is lost. Returns a function that ends the watch. */
-export function watchLeader(ports, intervalMs, changed) {
-  let known;
+export function watchLeader(
+  ports: number[],
+  intervalMs: number,
+  changed: (leader: Leader) => void,
+) {
+  let known: string | undefined;
   let stopped = false;
   const look = async () => {
     const leader = await findLeader(ports);

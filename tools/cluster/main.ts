@@ -2,6 +2,7 @@
 // options.
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { reportFailure } from '../common/errors.ts';
 import { build } from './build.ts';
 import { createCertificates, tlsFlags } from './certificates.ts';
 import { help, parseOptions } from './options.ts';
@@ -26,7 +27,7 @@ async function main() {
   await run(options);
 }
 
-async function run({ nodes, basePort, nodeFlags, ...options }) {
+async function run({ nodes, basePort, nodeFlags, ...options }: ReturnType<typeof parseOptions>) {
   const { DetachedServer, kiwiCommand, memberFlags } = await import('@kiwi/test-cluster');
   const { watchLeader } = await import('./leader-watch.ts');
   const dataDirectory = resolve(options.dataDirectory);
@@ -90,18 +91,8 @@ async function run({ nodes, basePort, nodeFlags, ...options }) {
   process.stdout.on('error', stop);
 }
 
-function quoted(word) {
+function quoted(word: string) {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
 
-/** A hint for users who mistyped an option. */
-function hint(error) {
-  return error.code?.startsWith('ERR_PARSE_ARGS') ? '\n--help lists the options.' : '';
-}
-
-try {
-  await main();
-} catch (error) {
-  process.stderr.write(`${error.message}${hint(error)}\n`);
-  process.exitCode = 1;
-}
+await main().catch(reportFailure);

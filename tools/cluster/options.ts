@@ -15,11 +15,8 @@ npm run cluster -- [options] [-- flags for every node]
 Example: npm run cluster -- --nodes 5 --clean -- --log-level=debug
 `;
 
-/**
- * @returns the options
- * @throws Error with a sentence for the user when they are invalid
- */
-export function parseOptions(argv) {
+/** @throws Error with a sentence for the user when the options are invalid */
+export function parseOptions(argv: string[]) {
   const split = argv.indexOf('--');
   const own = split < 0 ? argv : argv.slice(0, split);
   const { values } = parseArgs({
@@ -46,7 +43,7 @@ export function parseOptions(argv) {
   };
 }
 
-function integer(name, text, min, max) {
+function integer(name: string, text: string, min: number, max: number) {
   const value = Number(text);
   if (/^\d+$/.test(text) && value >= min && value <= max) return value;
   throw new Error(`${name} must be a number from ${min} to ${max}, not "${text}".`);

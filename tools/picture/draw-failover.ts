@@ -1,4 +1,8 @@
 import { grouped } from '../bench/common/program.ts';
+import type { Failover } from './record-failover.ts';
+
+/** Gives the horizontal position of a time. */
+type Scale = (ms: number) => number;
 
 const width = 720;
 const height = 270;
@@ -11,12 +15,11 @@ const colours = { text: '#1f2328', faint: '#59636e', leader: '#2f7d4f', kill: '#
 /**
  * Renders the role of each node and the client's count on one time axis. The picture has its own
  * background, so that it is legible on light and dark pages.
- *
- * @param {import('./record-failover.ts').Failover} failover
  */
-export function drawFailover(failover) {
+export function drawFailover(failover: Failover) {
   const { span, counter } = failover;
-  const x = (ms) => round(left + ((ms - span.from) / (span.to - span.from)) * (right - left));
+  const x: Scale = (ms) =>
+    round(left + ((ms - span.from) / (span.to - span.from)) * (right - left));
   const title = 'The leader dies while a client counts';
   const result = `${grouped(counter)} INCRs acknowledged, the counter is ${grouped(counter)}, and the client saw no error.`;
   const shapes = [
@@ -36,14 +39,15 @@ ${shapes.join('\n')}
 `;
 }
 
-function drawNode(id, { killed, elected, span }, x) {
+function drawNode(id: number, { killed, elected, span }: Failover, x: Scale) {
   const y = lanes.top + (id - 1) * lanes.step;
-  const phase = (from, to, role, fill, ink) => [
+  const phase = (from: number, to: number, role: string, fill: string, ink: string) => [
     `<rect x="${x(from)}" y="${y}" width="${round(x(to) - x(from))}" height="${lanes.height}" fill="${fill}"/>`,
     text(x(from) + 8, y + 14, role, `fill="${ink}"`),
   ];
-  const leads = (from, to) => phase(from, to, 'leader', colours.leader, '#fff');
-  const follows = (from, to) => phase(from, to, 'follower', '#e1e6eb', colours.text);
+  const leads = (from: number, to: number) => phase(from, to, 'leader', colours.leader, '#fff');
+  const follows = (from: number, to: number) =>
+    phase(from, to, 'follower', '#e1e6eb', colours.text);
   const name = text(20, y + 14, `Node ${id}`);
   if (id === killed) {
     return [name, ...leads(span.from, 0), ...phase(0, span.to, 'dead', '#ffebe9', colours.kill)];
@@ -52,9 +56,10 @@ function drawNode(id, { killed, elected, span }, x) {
   return [name, ...follows(span.from, elected.at), ...leads(elected.at, span.to)];
 }
 
-function drawCount({ replies, gap, span, clientNode }, x) {
+function drawCount({ replies, gap, span, clientNode }: Failover, x: Scale) {
   const shown = replies.filter((at) => at >= span.from);
-  const y = (count) => round(plot.bottom - (count / shown.length) * (plot.bottom - plot.top));
+  const y = (count: number) =>
+    round(plot.bottom - (count / shown.length) * (plot.bottom - plot.top));
   const steps = shown.map((at, i) => `H${x(at)}V${y(i + 1)}`).join('');
   const middle = (plot.top + plot.bottom) / 2;
   return [
@@ -67,7 +72,7 @@ function drawCount({ replies, gap, span, clientNode }, x) {
   ];
 }
 
-function drawAxis(span, x) {
+function drawAxis(span: Failover['span'], x: Scale) {
   const step = 50 * Math.ceil((span.to - span.from) / 500);
   const ticks = [];
   for (let ms = Math.ceil(span.from / step) * step; x(ms) < right - 10; ms += step) {
@@ -77,10 +82,10 @@ function drawAxis(span, x) {
   return [`<path d="M${left} ${plot.bottom}H${right}" stroke="${colours.faint}"/>`, ...ticks];
 }
 
-function text(x, y, content, attributes = '') {
+function text(x: number, y: number, content: string, attributes = '') {
   return `<text ${`x="${round(x)}" y="${y}" ${attributes}`.trim()}>${content}</text>`;
 }
 
-function round(value) {
+function round(value: number) {
   return Math.round(value * 10) / 10;
 }

@@ -14,7 +14,7 @@ const definition = {
     'Kills the leader of three nodes with kill -9 while a client counts, and draws what happened\n' +
     'into docs/images/failover.svg. Fails if the client gets an error, or a write is lost or doubled.',
   numbers: {},
-};
+} as const;
 
 build();
 await runProgram(definition, async ({ options, directory, cleanup }) => {

@@ -4,8 +4,20 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { messageOf } from '../common/errors.ts';
+import { at } from '../common/lists.ts';
 import { npmPack } from '../package/programs.ts';
 import { root, rootManifest } from '../package/workspace.ts';
+
+interface Platform {
+  /** The package with the program. */
+  from?: string;
+  /** The folder of that program. */
+  bin?: string;
+  install: string;
+  runtime: string;
+  kiwi: string;
+}
 
 const script = 'node_modules/kiwi/dist/kiwi.js';
 const usual = {
@@ -13,10 +25,9 @@ const usual = {
   runtime: 'node',
   kiwi: 'node_modules/.bin/kiwi',
 };
-const oldestNodes = rootManifest.engines.node.match(/\d+\.\d+/g);
+const oldestNodes = rootManifest.engines.node.match(/\d+\.\d+/g) ?? [];
 
-/** `from` is the package with the program, and `bin` the folder of that program. */
-const platforms = {
+const platforms: Record<string, Partial<Platform>> = {
   npm: {},
   pnpm: { from: 'pnpm@10', install: 'pnpm add ../kiwi.tgz' },
   yarn: {
@@ -62,11 +73,11 @@ const environment = {
   DO_NOT_TRACK: '1',
 };
 
-function tryOut(folder, { from, bin = '.bin', install, runtime, kiwi }) {
+function tryOut(folder: string, { from, bin = '.bin', install, runtime, kiwi }: Platform) {
   const tools = `${folder}-tools`;
   const PATH = [join(tools, 'node_modules', bin), process.env.PATH].join(delimiter);
-  const run = (command, cwd, stdio = 'pipe') => {
-    const [program, ...args] = command.split(' ');
+  const run = (command: string, cwd: string, stdio: 'pipe' | 'inherit' = 'pipe') => {
+    const [program = '', ...args] = command.split(' ');
     execFileSync(program, args, { cwd, stdio, env: { ...environment, PATH } });
   };
   for (const project of [folder, tools]) {
@@ -81,13 +92,14 @@ function tryOut(folder, { from, bin = '.bin', install, runtime, kiwi }) {
 
 const stage = mkdtempSync(join(tmpdir(), 'kiwi-platforms-'));
 process.once('exit', () => rmSync(stage, { recursive: true, force: true }));
-cpSync(npmPack([root], stage)[0], join(stage, 'kiwi.tgz'));
+cpSync(at(npmPack([root], stage), 0), join(stage, 'kiwi.tgz'));
 for (const name of names) {
   console.log(`\n${name}`);
   try {
     tryOut(join(stage, name), { ...usual, ...platforms[name] });
   } catch (error) {
-    console.error(`${name} failed: ${error.message}\n${error.stdout ?? ''}`);
+    const output = error instanceof Error && 'stdout' in error ? error.stdout : null;
+    console.error(`${name} failed: ${messageOf(error)}\n${output ?? ''}`);
     process.exitCode = 1;
   }
 }

@@ -1,5 +1,6 @@
 // A short trial of the installed package, in the runtime that runs this file. Copy it into a
 // project that has Kiwi: node trial.mjs PORT COMMAND..., where COMMAND starts `kiwi`.
+// It is JavaScript, because it also runs in the projects of other runtimes and package managers.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,9 +10,10 @@ import { text } from 'node:stream/consumers';
 import { startCluster, startKiwi } from 'kiwi';
 
 const port = Number(process.argv[2]);
-const [program, ...leading] = process.argv.slice(3);
+const [program = '', ...leading] = process.argv.slice(3);
 const isWindows = process.platform === 'win32';
 
+/** @param {string[]} commands */
 async function ask(commands, at = port) {
   const socket = connect(at, '127.0.0.1');
   socket.write([...commands, 'QUIT', ''].join('\r\n'));
@@ -20,10 +22,12 @@ async function ask(commands, at = port) {
   return replies;
 }
 
+/** @param {string[]} args */
 function kiwi(...args) {
   const child = spawn(program, [...leading, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
   process.once('exit', () => child.kill());
   let output = '';
+  /** @type {Promise<void>} */
   const serving = new Promise((resolve) => {
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk) => (output += chunk).includes('Connect:') && resolve());
@@ -49,6 +53,7 @@ const steps = {
   async 'a data directory'() {
     const options = { port, dataDirectory: mkdtempSync('data-') };
     if (isWindows) return assert.rejects(startKiwi(options), /WSL 2/);
+    /** @type {string[]} */
     const lines = [];
     const node = await startKiwi({ ...options, log: (line) => lines.push(line) });
     await use();

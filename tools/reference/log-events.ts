@@ -9,7 +9,7 @@ const notLogging = /^ *\*.*|await [\w.#]+/gm;
 
 /** Fails unless the source logs exactly the events of the table, at their levels. */
 export function logEventTables() {
-  const declared = new Set();
+  const declared = new Set<string>();
   const sections = Object.entries(logEventTable).map(([topic, levels]) => {
     const rows = Object.entries(levels).flatMap(([level, events]) =>
       Object.entries(events).map(([name, meaning]) => {

@@ -4,17 +4,17 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { format } from 'oxfmt';
+import { root } from '../package/workspace.ts';
 import { controlProto } from './control-proto.ts';
 import { libraryApis } from './library-api.ts';
 import { logEventTables } from './log-events.ts';
 import { metricsTable } from './metrics.ts';
 import { commandTables } from './redis-commands.ts';
 import { routeTable } from './routes.ts';
-import { root } from './sources.ts';
 
 const { check } = parseArgs({ options: { check: { type: 'boolean' } } }).values;
 const generatedPart = /(<!-- begin: .*-->\n)[^]*(\n<!-- end -->)/;
-const formatting = { singleQuote: true, printWidth: 100, proseWrap: 'never' };
+const formatting = { singleQuote: true, printWidth: 100, proseWrap: 'never' } as const;
 
 const pages = {
   'commands.md': commandTables(),
@@ -30,12 +30,12 @@ for (const [name, content] of Object.entries(pages)) {
   if (!generatedPart.test(before)) throw new Error(`${page} has no marks for the generated part.`);
   const filled = before.replace(generatedPart, (_, begin, end) => `${begin}\n${content}\n${end}`);
   const { code: after, errors } = await format(page, filled, formatting);
-  if (errors.length > 0) throw new Error(`${page} cannot be formatted: ${errors[0].message}`);
+  if (errors[0] !== undefined) throw new Error(`${page} cannot be formatted: ${errors[0].message}`);
   await update(page, after);
 }
 await update('proto/kiwi/shard/v1/control.proto', await controlProto());
 
-async function update(file, text) {
+async function update(file: string, text: string) {
   if (text === (await readFile(join(root, file), 'utf8'))) return;
   if (check) {
     console.error(`${file} differs from the source. Run "npm run docs".`);

@@ -1,11 +1,13 @@
-export const code = (text) => `\`${text}\``;
+export const code = (text: string) => `\`${text}\``;
 
 /** Keeps Markdown from reading a plain sentence as emphasis or HTML. */
-export const plain = (text) => text.replaceAll(/[*<]/g, '\\$&');
+export const plain = (text: string) => text.replaceAll(/[*<]/g, '\\$&');
 
-export function table(heads, rows) {
-  const line = (cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+export function table(heads: string[], rows: string[][]) {
+  const line = (cells: string[]) =>
+    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   return [heads, heads.map(() => '---'), ...rows].map(line).join('\n');
 }
 
-export const section = (title, ...blocks) => [`## ${title}`, ...blocks].join('\n\n');
+export const section = (title: string, ...blocks: string[]) =>
+  [`## ${title}`, ...blocks].join('\n\n');

@@ -1,9 +1,12 @@
-import { dataCommands, parseSyntax } from '@kiwi/commands';
+import { CommandTable, dataCommands, parseSyntax } from '@kiwi/commands';
+import type { CommandInfo } from '@kiwi/commands';
 import { searchCommands } from '@kiwi/redis-search';
 import { refusedCommands, sessionCommands } from '@kiwi/redis-server';
 import { loadLua } from '@kiwi/scripting/node';
 import { ScriptEngine } from '@kiwi/state-machine';
 import { code, plain, section, table } from './markdown.ts';
+
+type Argument = ReturnType<typeof parseSyntax>[number];
 
 const titles = {
   generic: 'Keys',
@@ -31,19 +34,19 @@ const titles = {
 };
 
 /** COMMAND DOCS puts Kiwi's own commands into the groups of Redis, so only their names tell. */
-const groupOf = ({ name, group }) =>
+const groupOf = ({ name, group }: CommandInfo) =>
   /^raft\.|^cluster\|forward$|^config\|unset$|^once$/.test(name) ? 'own' : group;
 
-const fullName = (name) => name.replace('|', ' ').toUpperCase();
+const fullName = (name: string) => name.replace('|', ' ').toUpperCase();
 
 /** A container is listed only if it also works without a subcommand, as COMMAND does. */
-function callsOf(command) {
+function callsOf(command: CommandInfo) {
   if (command.subcommands === undefined) return [command];
   return command.arity === -1 ? [command, ...command.subcommands] : command.subcommands;
 }
 
 export function commandTables() {
-  const scripts = new ScriptEngine({ lua: loadLua, commands: () => null });
+  const scripts = new ScriptEngine({ lua: loadLua, commands: () => new CommandTable([]) });
   const commands = [...dataCommands, ...scripts.commands, ...sessionCommands, ...searchCommands]
     .flatMap(callsOf)
     .filter(({ name }) => !Object.hasOwn(refusedCommands, name))
@@ -57,14 +60,14 @@ export function commandTables() {
   return [...groups, refusedSection()].join('\n\n');
 }
 
-function rowOf({ name, syntax, summary, deprecated }) {
+function rowOf({ name, syntax, summary, deprecated }: CommandInfo) {
   const args = syntax ? code(parseSyntax(syntax).map(usageOf).join(' ')) : '';
   const note = deprecated ? ` Deprecated in favour of ${deprecated.replacedBy}.` : '';
   return [code(fullName(name)), args, plain(summary + note)];
 }
 
 /** An argument in the notation of usage lines: `[NX | XX] key [key ...]`. */
-function usageOf(argument) {
+function usageOf(argument: Argument): string {
   const { type, token, optional, multiple, multipleToken } = argument;
   const content = contentOf(argument);
   const hasPrefix = token !== undefined && type !== 'pure-token';
@@ -75,8 +78,8 @@ function usageOf(argument) {
   return optional ? `[${all}]` : all;
 }
 
-function contentOf({ type, name, displayText, token, arguments: parts }) {
-  if (type === 'pure-token') return token === '' ? '""' : token;
+function contentOf({ type, name, displayText, token, arguments: parts }: Argument) {
+  if (type === 'pure-token') return token === '' ? '""' : (token ?? '');
   if (parts === undefined) return displayText ?? name;
   return parts.map(usageOf).join(type === 'oneof' ? ' | ' : ' ');
 }

@@ -1,13 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
-
-export const root = fileURLToPath(new URL('../..', import.meta.url));
+import { root } from '../package/workspace.ts';
 
 const notInTheServer = /^(node_modules|dist|out-tsc|testing|examples|kiwi-e2e)$|\.spec\.ts$/;
 
-function* filesIn(folder) {
+function* filesIn(folder: string): Generator<string> {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     if (notInTheServer.test(entry.name)) continue;
     const path = join(folder, entry.name);
@@ -24,9 +22,9 @@ export const sources = ['apps', 'libs']
  * Passes every syntax node of the server's source to `read`, and collects what it returns. Only the
  * files that match `hint` are parsed.
  */
-export function collect(hint, read) {
-  const found = [];
-  const visit = (node) => {
+export function collect<T>(hint: RegExp, read: (node: ts.Node) => T | null) {
+  const found: T[] = [];
+  const visit = (node: ts.Node) => {
     const item = read(node);
     if (item !== null) found.push(item);
     ts.forEachChild(node, visit);
@@ -38,11 +36,13 @@ export function collect(hint, read) {
 }
 
 /** The properties of an object literal whose values are string literals. Empty for other nodes. */
-export function stringsOf(node) {
+export function stringsOf(node: ts.Node): Record<string, string> {
   if (!ts.isObjectLiteralExpression(node)) return {};
   return Object.fromEntries(
     node.properties
-      .filter((one) => ts.isPropertyAssignment(one) && ts.isStringLiteralLike(one.initializer))
-      .map(({ name, initializer }) => [name.getText(), initializer.text]),
+      .filter(ts.isPropertyAssignment)
+      .flatMap(({ name, initializer }) =>
+        ts.isStringLiteralLike(initializer) ? [[name.getText(), initializer.text]] : [],
+      ),
   );
 }

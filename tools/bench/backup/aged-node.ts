@@ -3,14 +3,16 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { AgedTarget } from '@kiwi/backup/testing';
+import type { MockStore } from '@kiwi/backup/testing';
 import { encodeClockEntry } from '@kiwi/state-machine';
-import { freePorts, kiwiCommand } from '@kiwi/test-cluster';
+import { kiwiCommand } from '@kiwi/test-cluster';
+import { freePort } from '../common/ports.ts';
 import { Server } from '../common/server.ts';
 
 export const credentials = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' };
 
 /** Runs the command line, and resolves with its output. */
-export async function kiwi(...words) {
+export async function kiwi(...words: string[]) {
   const { program, args, env } = kiwiCommand(words, { variables: credentials });
   return (await promisify(execFile)(program, args, { env })).stdout;
 }
@@ -19,9 +21,9 @@ export async function kiwi(...words) {
  * Creates the data of a node whose log has reached the end of a history. A restore keeps the index,
  * so this restores the end of that history onto an empty checkpoint.
  */
-export async function agedNode(store, place, hours) {
+export async function agedNode(store: MockStore, place: string, hours: number) {
   const directory = join(place, 'aged');
-  const dataOf = (_, timeMs) => encodeClockEntry(timeMs);
+  const dataOf = (_: number, timeMs: number) => encodeClockEntry(timeMs);
   store.history = new AgedTarget({ clusterId: 'old', hours, endMs: Date.now(), dataOf });
   const names = await store.history.list('checkpoints');
   await store.history.remove(`checkpoints/${names.at(-1)}`);
@@ -33,10 +35,12 @@ export async function agedNode(store, place, hours) {
   // A backup tells the id of the new cluster.
   store.history = new AgedTarget({ clusterId: '', hours: 0, endMs: 0 });
   cpSync(directory, join(place, 'probe', 'data'), { recursive: true });
-  const [port] = await freePorts(1);
+  const port = await freePort();
   const flags = [`--backup-target=${target}`, `--backup-endpoint=${endpoint}`];
   const probe = Server.kiwi(port, join(place, 'probe'), flags, { variables: credentials });
   await probe.start().finally(() => probe.stop());
-  const { clusterId } = JSON.parse(await store.history.read('kiwi-backup.json'));
+  const { clusterId }: { clusterId: string } = JSON.parse(
+    String(await store.history.read('kiwi-backup.json')),
+  );
   return { directory, clusterId };
 }

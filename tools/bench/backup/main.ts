@@ -2,11 +2,14 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgedTarget, MockStore } from '@kiwi/backup/testing';
-import { freePorts } from '@kiwi/test-cluster';
+import type { OptionsOf } from '../common/options.ts';
+import { freePort } from '../common/ports.ts';
 import { pause, runProgram, say } from '../common/program.ts';
+import type { Cleanup } from '../common/program.ts';
 import { request } from '../common/request.ts';
 import { Server } from '../common/server.ts';
-import { inTurn, median } from '../common/statistics.ts';
+import { inTurn } from '../common/statistics.ts';
+import { medianOf } from '../common/turns.ts';
 import { agedNode, credentials, kiwi } from './aged-node.ts';
 import { Pinger } from './pinger.ts';
 
@@ -26,16 +29,19 @@ const definition = {
     checkpoints: [10, 2, 10_000, 'runs of "kiwi backup", each with the work of an hourly check'],
     rounds: [3, 1, 100, 'starts beside each backup'],
   },
-};
+} as const;
+
+type Result = Awaited<ReturnType<typeof measure>>;
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
   const store = await MockStore.start();
   cleanup(() => store.stop());
   const hours = options.days * 24;
   const node = await agedNode(store, directory, hours);
-  const cases = [0, hours].map((length) => ({ hours: length, rounds: [] }));
+  const empty = { hours: 0, rounds: new Array<Result>() };
+  const long = { hours, rounds: new Array<Result>() };
   for (let round = 1; round <= options.rounds; round++) {
-    for (const one of inTurn(round, cases)) {
+    for (const one of inTurn(round, [empty, long])) {
       const place = join(directory, `${round}-${one.hours}`);
       cpSync(node.directory, join(place, 'data'), { recursive: true });
       const { clusterId } = node;
@@ -45,19 +51,20 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
       say(`round ${round}, ${one.hours / 24} days: ${describe(result)}`);
     }
   }
-  const [empty, long] = cases.map(
-    ({ rounds }) =>
-      (name) =>
-        median(rounds.map((one) => one[name])),
-  );
-  const moreMib = long('peakMib') - empty('peakMib');
-  const moreMs = Math.max(...['startPauseMs', 'pauseMs'].map((name) => long(name) - empty(name)));
+  const more = (name: keyof Result) => medianOf(long.rounds, name) - medianOf(empty.rounds, name);
+  const moreMib = more('peakMib');
+  const moreMs = Math.max(more('startPauseMs'), more('pauseMs'));
   say(`The history adds ${moreMib.toFixed(1)} MiB and ${moreMs.toFixed(1)} ms (medians).`);
   if (moreMib > aims.moreMib || moreMs > aims.pauseMs) process.exitCode = 1;
 });
 
-async function measure(store, place, options, cleanup) {
-  const [port] = await freePorts(1);
+async function measure(
+  store: MockStore,
+  place: string,
+  options: OptionsOf<typeof definition>,
+  cleanup: Cleanup,
+) {
+  const port = await freePort();
   const flags = [
     '--backup-target=s3://bucket',
     `--backup-endpoint=${store.endpoint}`,
@@ -92,7 +99,7 @@ async function measure(store, place, options, cleanup) {
   return { peakMib, startPauseMs, pauseMs, requests, restoreRequests: store.requests.length };
 }
 
-function describe({ peakMib, startPauseMs, pauseMs, requests, restoreRequests }) {
+function describe({ peakMib, startPauseMs, pauseMs, requests, restoreRequests }: Result) {
   return (
     `peak ${peakMib.toFixed(1)} MiB, longest PING ${startPauseMs.toFixed(0)} ms at the start ` +
     `and ${pauseMs.toFixed(0)} ms later, ` +

@@ -7,12 +7,12 @@ import { encode } from '../common/request.ts';
 export class Pinger {
   #worker;
 
-  constructor(port) {
+  constructor(port: number) {
     this.#worker = new Worker(new URL(import.meta.url), { workerData: port });
   }
 
   /** Resolves with the longest wait for a reply, in ms. */
-  async stop() {
+  async stop(): Promise<number> {
     this.#worker.postMessage('stop');
     const [longestMs] = await once(this.#worker, 'message');
     await this.#worker.terminate();
@@ -32,5 +32,5 @@ if (!isMainThread) {
     longestMs = Math.max(longestMs, performance.now() - sentMs);
     setTimeout(send, 1);
   });
-  parentPort.once('message', () => parentPort.postMessage(longestMs));
+  parentPort?.once('message', () => parentPort?.postMessage(longestMs));
 }

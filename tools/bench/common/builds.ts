@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { serverMainOf } from '@kiwi/test-cluster';
 import { versionOf } from './environment.ts';
 import { say } from './program.ts';
+import type { Launch } from './server.ts';
 
 /** Outside the repository, whose tools would take a second workspace for a part of their own. */
 export const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'kiwi-bench');
@@ -16,21 +17,29 @@ export const buildHelp =
   'With "+threads", they have io-threads 3. Revisions are built once, in ~/.cache/kiwi-bench.';
 
 const slowdownHook = new URL('slowdown-hook.ts', import.meta.url);
-const variablesOf = {
+const variablesOf: Record<string, NodeJS.ProcessEnv> = {
   slow: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${slowdownHook}` },
   threads: { KIWI_SERVER_IO_THREADS: '3' },
 };
 
-/** The name of a build, and its `checkout`, `tuned` and `variables` for `Server.node`. */
-export function buildOf(name) {
-  const [, source, variant] = /^(.*?)(?:\+(tuned|slow|threads))?$/.exec(name);
+export interface Build extends Required<Launch> {
+  name: string;
+}
+
+export function buildOf(name: string): Build {
+  const [, source = '', variant = ''] = /^(.*?)(?:\+(tuned|slow|threads))?$/.exec(name) ?? [];
   const checkout = existsSync(serverMainOf(source)) ? resolve(source) : checkoutOf(source);
   const variables = variablesOf[variant] ?? {};
   return { name: name === '.' ? 'Kiwi' : name, checkout, tuned: variant === 'tuned', variables };
 }
 
+/** A build, followed by those that the option `--against` lists. */
+export function buildsOf(first: string, against: string | null) {
+  return [first, ...(against?.split(',') ?? [])].map(buildOf);
+}
+
 /** A checkout that was only compiled would run an earlier bundle, or its separate modules. */
-export async function requireBundle({ checkout }) {
+export async function requireBundle({ checkout }: Build) {
   const main = pathToFileURL(serverMainOf(checkout));
   // Up to release 1.4, the tools are JavaScript. In 1.1, the program makes this check itself.
   const tool = '../../../tools/package/script-inputs';
@@ -38,7 +47,7 @@ export async function requireBundle({ checkout }) {
     .map((path) => new URL(path, main))
     .find(existsSync);
   if (checker === undefined) return;
-  const { isCurrent } = await import(checker.href);
+  const { isCurrent }: { isCurrent?: (script: URL) => boolean } = await import(checker.href);
   if (isCurrent?.(new URL('script/kiwi.cjs', main)) !== false) return;
   throw new Error(`The bundle in ${checkout} is out of date. Run npm run build there.`);
 }
@@ -47,12 +56,12 @@ export async function requireBundle({ checkout }) {
  * The first node that starts writes V8's code cache, with the functions that it has run. So builds
  * are only comparable if the same kind of node has written the cache of each.
  */
-export function clearCodeCache({ checkout }) {
+export function clearCodeCache({ checkout }: Build) {
   const folder = new URL('script/cache', pathToFileURL(serverMainOf(checkout)));
   rmSync(folder, { recursive: true, force: true });
 }
 
-function checkoutOf(revision) {
+function checkoutOf(revision: string) {
   const commit = versionOf('git', ['rev-parse', '--verify', '--quiet', `${revision}^{commit}`]);
   if (commit === null) throw new Error(`"${revision}" is no git revision and no built checkout.`);
   const checkout = join(cache, commit);
@@ -64,7 +73,7 @@ function checkoutOf(revision) {
   try {
     const input = execFileSync('git', ['archive', commit], { maxBuffer: Infinity });
     execFileSync('tar', ['-x'], { cwd, input });
-    const npm = (...args) => execFileSync('npm', args, { cwd, stdio: ['ignore', 2, 2] });
+    const npm = (...args: string[]) => execFileSync('npm', args, { cwd, stdio: ['ignore', 2, 2] });
     npm('ci', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline');
     npm('run', '--silent', 'build');
     renameSync(cwd, checkout);

@@ -1,4 +1,3 @@
-// @ts-check
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { ReplyCounter } from './reply-counter.ts';
@@ -11,21 +10,16 @@ const buffer = Buffer.alloc(64 * 1024);
 export class Connection {
   #socket;
   #replies = new ReplyCounter();
-  /** @type {{ resolve(): void, reject(error: Error): void, sinceMs: number } | null} */
-  #waiting = null;
-  /** @type {Error | null} */
-  #failure = null;
+  #waiting: { resolve(): void; reject(error: Error): void; sinceMs: number } | null = null;
+  #failure: Error | null = null;
 
-  /** @param {number} port */
-  constructor(port) {
-    /** @param {string} text */
-    const fail = (text) => {
+  constructor(port: number) {
+    const fail = (text: string) => {
       this.#failure ??= new Error(`Port ${port} ${text}`);
       this.#waiting?.reject(this.#failure);
       this.close();
     };
-    /** @param {number} length */
-    const callback = (length) => {
+    const callback = (length: number) => {
       const problem = this.#replies.read(buffer, length);
       if (problem !== null) fail(`answered with ${problem}`);
       else if (this.#replies.missing <= 0) {
@@ -53,22 +47,14 @@ export class Connection {
     if (this.#socket.connecting) await once(this.#socket, 'connect');
   }
 
-  /**
-   * @param {string | Buffer} frames
-   * @param {number} count the number of these frames, whose replies it waits for
-   */
-  send(frames, count) {
+  /** @param count the number of these frames, whose replies it waits for */
+  send(frames: string | Buffer, count: number) {
     this.#socket.write(frames, 'latin1');
     return this.receive(count);
   }
 
-  /**
-   * Waits for replies or messages. It rejects at an error, a nil or an empty array.
-   *
-   * @param {number} count
-   * @returns {Promise<void>}
-   */
-  receive(count) {
+  /** Waits for replies or messages. It rejects at an error, a nil or an empty array. */
+  receive(count: number): Promise<void> {
     if (this.#failure !== null) return Promise.reject(this.#failure);
     this.#replies.missing = count;
     return new Promise((resolve, reject) => {

@@ -1,57 +1,57 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { at, times } from '../../common/lists.ts';
 import { withClient } from './client.ts';
 import { fill, repeating } from './command-load.ts';
-import { frame, keyOf, randomBelow } from './commands.ts';
+import { anyOf, frame, keyOf, randomBelow } from './commands.ts';
+import type { Kind } from './kinds.ts';
 import { combine } from './recorder.ts';
+import { sum } from './statistics.ts';
 
 const sampleSize = 1_000;
 const keysPerDeletion = 100;
+
+type Part = [kind: Kind, count: number];
 
 /** Numbered keys of one or more kinds (see kinds.ts), and the commands that work on them. */
 export class Dataset {
   #parts;
 
-  /** @param parts pairs of a kind and the number of its keys */
-  constructor(...parts) {
+  constructor(...parts: Part[]) {
     this.#parts = parts;
   }
 
   get keys() {
-    return this.#parts.reduce((sum, [, count]) => sum + count, 0);
+    return sum(this.#parts.map(([, count]) => count));
   }
 
   /** The first keys of each kind, or more of them. */
-  scaled(factor) {
-    const scale = ([kind, count]) => [kind, Math.max(1, Math.round(count * factor))];
+  scaled(factor: number) {
+    const scale = ([kind, count]: Part): Part => [kind, Math.max(1, Math.round(count * factor))];
     return new Dataset(...this.#parts.map(scale));
   }
 
-  /**
-   * Creates the keys, except those of a smaller set that the server has already.
-   *
-   * @param {Dataset | null} present
-   */
-  async fill(port, present = null) {
+  /** Creates the keys, except those of a smaller set that the server has already. */
+  async fill(port: number, present: Dataset | null = null) {
     const runs = [];
     for (const [i, [kind, to]] of this.#parts.entries()) {
-      const from = present === null ? 0 : present.#parts[i][1];
-      const framesOf = (n) => kind.create(keyOf(n, kind.prefix), n);
+      const from = present === null ? 0 : at(present.#parts, i)[1];
+      const framesOf = (n: number) => kind.create(keyOf(n, kind.prefix), n);
       runs.push(await fill({ port, from, to, framesOf }));
     }
     return combine(runs);
   }
 
   /** Creates the keys in one burst, as fast as the server reads them. */
-  async pipe(port) {
+  async pipe(port: number) {
     const commands = this.#parts.flatMap(([kind, length]) =>
-      Array.from({ length }, (_, n) => Buffer.from(kind.create(keyOf(n, kind.prefix), n).join(''))),
+      times(length, (n) => Buffer.from(kind.create(keyOf(n, kind.prefix), n).join(''))),
     );
     const client = spawn('redis-cli', ['-p', `${port}`, '--pipe'], {
       stdio: ['pipe', 'ignore', 2],
     });
     // A client that ends early also reports that by its status.
-    client.stdin.on('error', () => undefined).end(Buffer.concat(commands));
+    client.stdin?.on('error', () => undefined).end(Buffer.concat(commands));
     const [status] = await once(client, 'exit');
     if (status !== 0) throw new Error(`redis-cli --pipe has failed on port ${port}.`);
   }
@@ -59,20 +59,17 @@ export class Dataset {
   /** A `commandsOf` that writes to random keys, equally often to each kind. */
   get writes() {
     return repeating(() => {
-      const [kind, count] = this.#parts[randomBelow(this.#parts.length)];
+      const [kind, count] = anyOf(this.#parts);
       const n = randomBelow(count);
       return kind.write(keyOf(n, kind.prefix), n);
     });
   }
 
   /** Keeps every tenth key, so that the freed memory is scattered. */
-  async deleteNineOfTen(port) {
+  async deleteNineOfTen(port: number) {
     for (const [{ prefix }, count] of this.#parts) {
-      const framesOf = (batch) => {
-        const numbers = Array.from(
-          { length: keysPerDeletion },
-          (_, i) => batch * keysPerDeletion + i,
-        );
+      const framesOf = (batch: number) => {
+        const numbers = times(keysPerDeletion, (i) => batch * keysPerDeletion + i);
         const doomed = numbers.filter((n) => n < count && n % 10 !== 0);
         return doomed.length === 0 ? [] : [frame('DEL', ...doomed.map((n) => keyOf(n, prefix)))];
       };
@@ -85,11 +82,11 @@ export class Dataset {
    *
    * @param how `step` 10 checks only the kept tenth
    */
-  async verify(port, { step = 1 } = {}) {
+  async verify(port: number, { step = 1 } = {}) {
     await withClient(port, async (client) => {
       for (const [kind, count] of this.#parts) {
         const kept = Math.ceil(count / step);
-        const sample = Array.from({ length: Math.min(kept, sampleSize) }, () => randomBelow(kept));
+        const sample = times(Math.min(kept, sampleSize), () => randomBelow(kept));
         const checks = [0, kept - 1, ...sample].map(async (i) => {
           const key = keyOf(i * step, kind.prefix);
           if (await kind.isIntact(client, key, i * step)) return;

@@ -1,7 +1,10 @@
 import { findLeader, freePorts, memberFlags, waitUntil } from '@kiwi/test-cluster';
+import { at } from '../../common/lists.ts';
+import { freePort } from './ports.ts';
 import { processorSecondsOf } from './processes.ts';
 import { pause } from './program.ts';
 import { Server } from './server.ts';
+import type { Launch } from './server.ts';
 
 /** Kiwi may begin a last checkpoint when writes have paused for two seconds. */
 const fullRest = { quietMs: 2_750, quietStepMs: 250 };
@@ -13,25 +16,26 @@ const restMsMax = 120_000;
 export class Deployment {
   servers;
 
-  constructor(servers) {
+  constructor(servers: Server[]) {
     this.servers = servers;
   }
 
-  static async redis(directory) {
-    const [port] = await freePorts(1);
-    return new Deployment([Server.durableRedis(port, directory)]);
+  get ports() {
+    return this.servers.map(({ port }) => port);
   }
 
-  static async kvrocks(directory) {
-    const [port] = await freePorts(1);
-    return new Deployment([Server.kvrocks(port, directory)]);
+  static async redis(directory: string) {
+    return new Deployment([Server.durableRedis(await freePort(), directory)]);
   }
 
-  /** @param launch for `Server.node` */
-  static async kiwi(directory, nodes, flags, launch) {
+  static async kvrocks(directory: string) {
+    return new Deployment([Server.kvrocks(await freePort(), directory)]);
+  }
+
+  static async kiwi(directory: string, nodes: number, flags: string[], launch?: Launch) {
     const ports = await freePorts(nodes);
-    if (nodes === 1) return new Deployment([Server.kiwi(ports[0], directory, flags, launch)]);
-    const flagsOf = (id) => [...memberFlags(id, ports, directory), ...flags];
+    if (nodes === 1) return new Deployment([Server.kiwi(at(ports, 0), directory, flags, launch)]);
+    const flagsOf = (id: number) => [...memberFlags(id, ports, directory), ...flags];
     return new Deployment(
       ports.map((port, i) => Server.node(port, directory, flagsOf(i + 1), launch)),
     );
@@ -44,24 +48,22 @@ export class Deployment {
 
   /** The only server, or the one that leads now. */
   async leader() {
-    if (this.servers.length === 1) return this.servers[0];
-    const ports = this.servers.map(({ port }) => port);
+    if (this.servers.length === 1) return at(this.servers, 0);
+    const { ports } = this;
     const leader = await waitUntil('the nodes have a leader', () => findLeader(ports), 60_000);
-    return this.servers[leader.node_id - 1];
+    return at(this.servers, leader.node_id - 1);
   }
 
   /** The CPU time so far, of all threads and processes. */
   processorSeconds() {
-    return processorSecondsOf(this.servers.map(({ pid }) => pid));
+    return processorSecondsOf(this.servers.map(({ processId }) => processId));
   }
 
   /**
    * Waits until the servers have done the work that a load left behind, such as checkpoints and
    * garbage collection. Resolves with the CPU time after the last of that work.
-   *
-   * @returns {Promise<number>}
    */
-  async rest({ quietMs, quietStepMs } = fullRest) {
+  async rest({ quietMs, quietStepMs } = fullRest): Promise<number> {
     const steps = quietMs / quietStepMs;
     const idleStepSeconds = (idleShare * this.servers.length * quietStepMs) / 1000;
     const marks = [this.processorSeconds()];
@@ -69,7 +71,7 @@ export class Deployment {
       await pause(quietStepMs);
       marks.push(this.processorSeconds());
       if (marks.length <= steps) continue;
-      if (marks.at(-1) - marks.at(-1 - steps) > steps * idleStepSeconds) continue;
+      if (at(marks, -1) - at(marks, -1 - steps) > steps * idleStepSeconds) continue;
       // A checkpoint that waits for the disk takes no CPU time meanwhile.
       const saving = await Promise.all(this.servers.map((server) => server.isSaving()));
       if (saving.includes(true)) {
@@ -77,7 +79,9 @@ export class Deployment {
         await pause(fullRest.quietStepMs - quietStepMs);
         continue;
       }
-      return marks.findLast((mark, i) => i === 0 || mark - marks[i - 1] > idleStepSeconds);
+      const isWork = (mark: number, i: number) =>
+        i === 0 || mark - at(marks, i - 1) > idleStepSeconds;
+      return at(marks, marks.findLastIndex(isWork));
     }
     throw new Error(`The server is still busy ${restMsMax / 1000} s after its load has ended.`);
   }

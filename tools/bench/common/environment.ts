@@ -4,16 +4,21 @@ import { cpus, release, totalmem } from 'node:os';
 import { delimiter } from 'node:path';
 
 /** The first line that a program prints, or null when it is not installed. */
-export function versionOf(program, args = ['--version']) {
+export function versionOf(program: string, args = ['--version']) {
   try {
     const output = execFileSync(program, args, {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-    return output.trim().split('\n')[0];
+    return output.trim().split('\n')[0] ?? '';
   } catch {
     return null;
   }
+}
+
+/** The version of a program that reports it as redis-server does. */
+export function redisVersionOf(program: string) {
+  return /v=([\d.]+)/.exec(versionOf(program) ?? '')?.[1];
 }
 
 /** The program and version of the newest `redis-server` or `redis-server-X.Y` on the PATH. */
@@ -23,8 +28,10 @@ export function newestRedis() {
     .flatMap((directory) => (existsSync(directory) ? readdirSync(directory) : []))
     .filter((name) => /^redis-server(-[\d.]+)?$/.test(name));
   const [newest] = [...new Set(names)]
-    .map((program) => ({ program, version: /v=([\d.]+)/.exec(versionOf(program) ?? '')?.[1] }))
-    .filter(({ version }) => version !== undefined)
+    .flatMap((program) => {
+      const version = redisVersionOf(program);
+      return version === undefined ? [] : [{ program, version }];
+    })
     .sort((a, b) => b.version.localeCompare(a.version, 'en', { numeric: true }));
   if (newest === undefined) throw new Error('There is no redis-server on the PATH.');
   return newest;
@@ -49,4 +56,11 @@ export function describeEnvironment() {
     memoryBytes: totalmem(),
     kernel: release(),
   };
+}
+
+export type Environment = ReturnType<typeof describeEnvironment>;
+
+/** The path of a benchmark's results, without an extension. */
+export function resultsPath(name: string, { date }: Environment) {
+  return `bench-results/${name}-${date.slice(0, 19).replaceAll(':', '-')}`;
 }

@@ -1,5 +1,6 @@
 import { Queue, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
+import { times } from '../../common/lists.ts';
 import { Recorder } from './recorder.ts';
 
 const data = { to: 'someone@example.com', subject: 'Welcome', body: 'x'.repeat(100) };
@@ -12,7 +13,7 @@ export class Jobs {
   #queue;
   #worker;
 
-  constructor(port) {
+  constructor(port: number) {
     const connection = new Redis({ host: '127.0.0.1', port, maxRetriesPerRequest: null });
     this.#connection = connection;
     this.#queue = new Queue('emails', { connection });
@@ -20,12 +21,12 @@ export class Jobs {
   }
 
   /** Adds jobs one by one, and resolves with their figures when all are completed. */
-  async run(count) {
+  async run(count: number) {
     const worker = this.#worker;
     const recorder = new Recorder();
     let added = 0;
     let completed = 0;
-    const done = new Promise((resolve, reject) => {
+    const done = new Promise<void>((resolve, reject) => {
       worker.on('completed', (job) => {
         recorder.record(performance.now() - (Date.now() - job.timestamp));
         if (++completed === count) resolve();
@@ -35,7 +36,7 @@ export class Jobs {
     const produce = async () => {
       while (added++ < count) await this.#queue.add('welcome', data, { removeOnComplete: 1000 });
     };
-    await Promise.all([done, ...Array.from({ length: concurrency }, produce)]);
+    await Promise.all([done, ...times(concurrency, produce)]);
     for (const event of ['completed', 'failed', 'error']) worker.removeAllListeners(event);
     return recorder.figures();
   }

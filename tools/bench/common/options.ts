@@ -1,41 +1,69 @@
 import { parseArgs } from 'node:util';
+import type { ParseArgsOptionsConfig } from 'node:util';
 
-/**
- * Parses the command line of a program: `--name value` for every number in `numbers` ({ name:
- * [default, lowest, highest, description] }), `--no-build`, `--help`, and flags for every Kiwi node
- * after `--`. A program may also have `switches` ({ name: description }), `texts`
- * ({ name: [default, description] }) and `lists` ({ name: [choices, description, default] }).
- *
- * @returns the values by name, `help` (its text, or null) and `nodeFlags`
- * @throws Error with a sentence for the user
- */
-export function parseOptions(argv, definition) {
-  const { numbers, texts = {}, lists = {}, switches = {} } = definition;
-  const split = argv.indexOf('--');
-  const flag = { type: 'boolean', default: false };
-  const options = { 'no-build': flag, help: flag };
-  for (const [name, [initial]] of Object.entries(numbers)) {
-    options[name] = { type: 'string', default: String(initial) };
-  }
-  for (const name of Object.keys({ ...texts, ...lists })) options[name] = { type: 'string' };
-  for (const name of Object.keys(switches)) options[name] = flag;
-  const { values } = parseArgs({ args: split < 0 ? argv : argv.slice(0, split), options });
-  const each = (kind, valueOf) =>
-    Object.entries(kind).map(([name, about]) => [name, valueOf(name, about)]);
-  const chosen = [
-    ...each(numbers, (name, [, lowest, highest]) => number(name, values[name], lowest, highest)),
-    ...each(texts, (name, [initial]) => values[name] ?? initial),
-    ...each(lists, (name, [all, , initial = all]) => choices(name, values[name], all, initial)),
-    ...each(switches, (name) => values[name]),
-  ];
-  return {
-    ...Object.fromEntries(chosen),
-    help: values.help ? helpText(definition) : null,
-    nodeFlags: split < 0 ? [] : argv.slice(split + 1),
-  };
+/** The options of a program by kind and name, and the texts of its help. */
+export interface Definition {
+  command: string;
+  summary: string;
+  numbers: Record<
+    string,
+    readonly [initial: number, lowest: number, highest: number, what: string]
+  >;
+  texts?: Record<string, readonly [initial: string | null, what: string]>;
+  /** Without an initial value, a list has all its choices. */
+  lists?: Record<string, readonly [choices: Words, what: string, initial?: Words]>;
+  switches?: Record<string, string>;
 }
 
-function helpText({ command, summary, numbers, texts = {}, lists = {}, switches }) {
+type Words = readonly string[];
+type TextOf<Row> = Row extends readonly [string, string] ? string : string | null;
+type ListOf<Row> = Row extends readonly [readonly (infer Word)[], ...unknown[]] ? Word[] : never;
+
+export type OptionsOf<D extends Pick<Definition, 'numbers'> & Partial<Definition>> = Record<
+  keyof D['numbers'],
+  number
+> & { [Name in keyof D['texts']]: TextOf<D['texts'][Name]> } & {
+  [Name in keyof D['lists']]: ListOf<D['lists'][Name]>;
+} & Record<keyof D['switches'], boolean> & { nodeFlags: string[] };
+
+/**
+ * Parses the options of a definition, `--no-build`, `--help`, and flags for every Kiwi node after
+ * `--`. Returns null for `--help`.
+ *
+ * @throws Error with a sentence for the user
+ */
+export function parseOptions<D extends Definition>(argv: string[], definition: D) {
+  const { numbers, texts = {}, lists = {}, switches = {} } = definition;
+  const split = argv.indexOf('--');
+  const flag = { type: 'boolean', default: false } as const;
+  const options: ParseArgsOptionsConfig = { 'no-build': flag, help: flag };
+  for (const name of Object.keys({ ...numbers, ...texts, ...lists }))
+    options[name] = { type: 'string' };
+  for (const name of Object.keys(switches)) options[name] = flag;
+  const { values } = parseArgs({ args: split < 0 ? argv : argv.slice(0, split), options });
+  const given = (name: string) => values[name]?.toString();
+  const each = <Row>(kind: Record<string, Row>, valueOf: (name: string, row: Row) => unknown) =>
+    Object.entries(kind).map(([name, row]) => [name, valueOf(name, row)]);
+  const chosen = [
+    ...each(numbers, (name, [initial, lowest, highest]) =>
+      number(name, given(name) ?? `${initial}`, lowest, highest),
+    ),
+    ...each(texts, (name, [initial]) => given(name) ?? initial),
+    ...each(lists, (name, [all, , initial = all]) => choices(name, given(name), all, initial)),
+    ...each(switches, (name) => values[name]),
+    ['nodeFlags', split < 0 ? [] : argv.slice(split + 1)],
+  ];
+  return values.help ? null : (Object.fromEntries(chosen) as OptionsOf<D>);
+}
+
+export function helpText({
+  command,
+  summary,
+  numbers,
+  texts = {},
+  lists = {},
+  switches,
+}: Definition) {
   const others = { ...switches, 'no-build': 'do not compile first', help: 'this text' };
   const lines = [
     ...Object.entries(numbers).map(([name, [initial, , , what]]) => [`${name} N`, what, initial]),
@@ -53,7 +81,7 @@ function helpText({ command, summary, numbers, texts = {}, lists = {}, switches 
   return `${summary}\n\n${usage}\n\n${lines.join('\n')}\n`;
 }
 
-function choices(name, text, all, initial) {
+function choices(name: string, text: string | undefined, all: Words, initial: Words) {
   if (text === undefined) return initial;
   if (text === 'all') return all;
   const chosen = text.split(',');
@@ -62,7 +90,7 @@ function choices(name, text, all, initial) {
   throw new Error(`--${name} knows ${all.join(', ')}, not "${wrong}".`);
 }
 
-function number(name, text, lowest, highest) {
+function number(name: string, text: string, lowest: number, highest: number) {
   const value = Number(text);
   if (text !== '' && value >= lowest && value <= highest) return value;
   throw new Error(`--${name} must be a number from ${lowest} to ${highest}, not "${text}".`);

@@ -1,29 +1,38 @@
-import { build } from 'hdr-histogram-js';
+import { createHistogram } from 'node:perf_hooks';
 import { sum } from './statistics.ts';
 
 /** The rate is sampled this often, as redis-benchmark does. */
 export const samplesPerSecond = 4;
 
+export interface Figures {
+  count: number;
+  rate: number;
+  p50Ms: number;
+  p99Ms: number;
+  p999Ms: number;
+  /** The rate in each whole sample. */
+  samples: number[];
+}
+
 /** Collects the figures of a load, from its construction on. */
 export class Recorder {
   #beginMs = performance.now();
-  #histogram = build({ numberOfSignificantValueDigits: 3 });
-  #counts = [];
+  #histogram = createHistogram();
+  #counts: number[] = [];
   #count = 0;
 
   /** Notes that `count` requests, which were sent together, are answered now. */
-  record(sentAtMs, count = 1) {
+  record(sentAtMs: number, count = 1) {
     const nowMs = performance.now();
-    this.#histogram.recordValue(Math.max(1, Math.round((nowMs - sentAtMs) * 1000)));
+    this.#histogram.record(Math.max(1, Math.round((nowMs - sentAtMs) * 1000)));
     const sample = Math.floor(((nowMs - this.#beginMs) * samplesPerSecond) / 1000);
     while (this.#counts.length <= sample) this.#counts.push(0);
-    this.#counts[sample] += count;
+    this.#counts[sample] = (this.#counts[sample] ?? 0) + count;
     this.#count += count;
   }
 
-  /** The number of requests, their rate, their latencies, and the rate in each whole sample. */
-  figures() {
-    const ms = (percentile) => this.#histogram.getValueAtPercentile(percentile) / 1000;
+  figures(): Figures {
+    const ms = (percentile: number) => this.#histogram.percentile(percentile) / 1000;
     return {
       count: this.#count,
       rate: (1000 * this.#count) / (performance.now() - this.#beginMs),
@@ -36,9 +45,10 @@ export class Recorder {
 }
 
 /** The figures of loads that followed each other. Each latency is the highest of theirs. */
-export function combine(runs) {
+export function combine(runs: Figures[]): Figures {
   const count = sum(runs.map((run) => run.count));
-  const highest = (figure) => Math.max(...runs.map((run) => run[figure]));
+  const highest = (figure: 'p50Ms' | 'p99Ms' | 'p999Ms') =>
+    Math.max(...runs.map((run) => run[figure]));
   return {
     count,
     rate: count / sum(runs.map((run) => run.count / run.rate)),

@@ -1,4 +1,8 @@
-const [newline, minus, dollar, star, zero] = Buffer.from('\n-$*0');
+const newline = '\n'.charCodeAt(0);
+const minus = '-'.charCodeAt(0);
+const dollar = '$'.charCodeAt(0);
+const star = '*'.charCodeAt(0);
+const zero = '0'.charCodeAt(0);
 
 /** Counts replies of RESP2 as they arrive, without creating them. */
 export class ReplyCounter {
@@ -11,7 +15,7 @@ export class ReplyCounter {
   #skip = 0;
 
   /** Returns null, or the description of a reply that is an error or holds nothing. */
-  read(bytes, length) {
+  read(bytes: Buffer, length: number): string | null {
     for (let i = 0; i < length;) {
       if (this.#skip > 0) {
         const step = Math.min(this.#skip, length - i);
@@ -20,10 +24,10 @@ export class ReplyCounter {
         if (this.#skip === 0) this.missing--;
         continue;
       }
-      const byte = bytes[i++];
+      const byte = bytes[i++] as number;
       const hasLength = this.#kind === dollar || this.#kind === star;
       if (this.#kind === 0) {
-        if (byte === minus) return bytes.toString('latin1', i, length).split('\r')[0];
+        if (byte === minus) return bytes.toString('latin1', i, length).split('\r')[0] ?? '';
         this.#kind = byte;
       } else if (byte === newline) {
         if (this.#kind === star && this.#number === 0) return 'an empty array';

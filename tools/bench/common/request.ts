@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { frame } from './commands.ts';
 
 /** The first line of the reply to one command on a new connection. Null without a reply. */
-export function request(port, command, timeoutMs = 2_000) {
+export function request(port: number, command: string[], timeoutMs = 2_000) {
   return exchange(port, command, timeoutMs, (received) => {
     const end = received.indexOf('\r\n');
     return end < 0 ? null : received.slice(0, end);
@@ -10,7 +10,7 @@ export function request(port, command, timeoutMs = 2_000) {
 }
 
 /** The value of a field of INFO, or null when it does not exist. */
-export async function infoField(port, name) {
+export async function infoField(port: number, name: string) {
   const text = await exchange(port, ['INFO', 'everything'], 5_000, (received) => {
     const head = /^\$(\d+)\r\n/.exec(received);
     const length = head === null ? Infinity : head[0].length + Number(head[1]);
@@ -20,11 +20,16 @@ export async function infoField(port, name) {
 }
 
 /** Sends a command and passes all received data to `complete` until that returns a result. */
-function exchange(port, command, timeoutMs, complete) {
-  return new Promise((resolve) => {
+function exchange(
+  port: number,
+  command: string[],
+  timeoutMs: number,
+  complete: (received: string) => string | null,
+) {
+  return new Promise<string | null>((resolve) => {
     const socket = connect({ host: '127.0.0.1', port, noDelay: true });
     let received = '';
-    const answer = (reply) => {
+    const answer = (reply: string | null) => {
       socket.destroy();
       resolve(reply);
     };
@@ -41,6 +46,6 @@ function exchange(port, command, timeoutMs, complete) {
 }
 
 /** Encodes a command as clients do. */
-export function encode(args) {
-  return Buffer.from(frame(...args.map(String)), 'latin1');
+export function encode(args: string[]) {
+  return Buffer.from(frame(...args), 'latin1');
 }

@@ -1,5 +1,12 @@
 import { say } from './program.ts';
 
+export type Format = (value: number) => string;
+
+export interface Target {
+  text: string;
+  isMet: boolean;
+}
+
 /**
  * A table of figures beside their targets. It prints each line at once, because a run is long and
  * may be interrupted, so its columns have fixed widths.
@@ -9,15 +16,15 @@ export class Scorecard {
   #title = '';
   /** The last figure that was not indented. Indented ones are its details. */
   #topic = '';
-  #missed = [];
+  #missed: string[] = [];
   #targets = 0;
 
   /** @param columns the width of each column by its name; "target" and "met" follow */
-  constructor(columns) {
+  constructor(columns: Record<string, number>) {
     this.#columns = Object.entries({ ...columns, target: 16, met: 3 });
   }
 
-  section(title) {
+  section(title: string) {
     this.#title = title;
     say(`\n${title}\n`);
     this.#print(this.#columns.map(([name]) => name));
@@ -25,14 +32,15 @@ export class Scorecard {
   }
 
   /** @param target what `atMost` or `atLeast` returns, or null for a figure without a target */
-  add(cells, target = null) {
-    const isDetail = cells[0].startsWith(' ');
-    if (!isDetail) this.#topic = cells[0];
+  add(cells: string[], target: Target | null = null) {
+    const [name = ''] = cells;
+    const isDetail = name.startsWith(' ');
+    if (!isDetail) this.#topic = name;
     if (target === null) return this.#print(cells);
     this.#targets++;
     if (!target.isMet)
-      this.#missed.push(`${this.#title}: ${this.#topic}${isDetail ? `: ${cells[0].trim()}` : ''}`);
-    const padded = this.#columns.slice(0, -2).map((_, i) => cells[i]);
+      this.#missed.push(`${this.#title}: ${this.#topic}${isDetail ? `: ${name.trim()}` : ''}`);
+    const padded = this.#columns.slice(0, -2).map((_, i) => cells[i] ?? '');
     this.#print([...padded, target.text, target.isMet ? 'yes' : 'NO']);
   }
 
@@ -42,27 +50,27 @@ export class Scorecard {
     for (const missed of this.#missed) say(`Missed: ${missed}`);
   }
 
-  #print(cells) {
+  #print(cells: string[]) {
     say(`| ${this.#columns.map(([, width], i) => (cells[i] ?? '').padEnd(width)).join(' | ')} |`);
   }
 }
 
-export function atMost(value, limit, format = ratio) {
+export function atMost(value: number, limit: number, format: Format = ratio): Target {
   return { text: `<= ${format(limit)}`, isMet: value <= limit };
 }
 
-export function atLeast(value, limit, format = ratio) {
+export function atLeast(value: number, limit: number, format: Format = ratio): Target {
   return { text: `>= ${format(limit)}`, isMet: value >= limit };
 }
 
-export function ratio(value) {
+export function ratio(value: number) {
   return `${value.toFixed(2)}x`;
 }
 
-export function milliseconds(ms) {
+export function milliseconds(ms: number) {
   return `${ms.toFixed(ms < 1 ? 3 : 1)} ms`;
 }
 
-export function microseconds(value) {
+export function microseconds(value: number) {
   return `${value.toFixed(1)} µs`;
 }

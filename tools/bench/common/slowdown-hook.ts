@@ -1,4 +1,3 @@
-// @ts-check
 // Runs inside the nodes of a build with "+slow", and burns CPU time on their main thread.
 import { isMainThread } from 'node:worker_threads';
 

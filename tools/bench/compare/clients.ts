@@ -1,33 +1,33 @@
-// @ts-check
+import { times } from '../../common/lists.ts';
 import { frame } from '../common/commands.ts';
 import { Connection } from '../common/connection.ts';
 
-/**
- * The clients of a load. They stay connected to all servers, and send each the same requests.
- *
- * @typedef {object} Clients
- * @property {(waves: number) => Turn} plan prepares a turn, in which each client sends so often
- * @property {() => unknown} close
- */
-/** @typedef {{ requests: number, run(port: number): Promise<unknown> }} Turn */
-/** @typedef {(ports: number[]) => Promise<Clients>} Connect */
-/** @typedef {(client: number, serial: number) => string[]} Draw gives the frames of a request */
+/** The clients of a load. They stay connected to all servers, and send each the same requests. */
+export interface Clients {
+  /** Prepares a turn, in which each client sends so often. */
+  plan(waves: number): Turn;
+  close(): unknown;
+}
 
-/** @type {<T>(length: number, make: (i: number) => T) => T[]} */
-export const times = (length, make) => Array.from({ length }, (_, i) => make(i));
+interface Turn {
+  requests: number;
+  run(port: number): Promise<unknown>;
+}
 
-/**
- * Clients that each wait for the replies to a pipeline before they send the next.
- *
- * @param {Draw} draw
- * @returns {Connect}
- */
-export function pipelines(draw, { clients = 20, depth = 16, reconnects = false } = {}) {
+export type Connect = (ports: number[]) => Promise<Clients>;
+
+/** Gives the frames of a request. */
+export type Draw = (client: number, serial: number) => string[];
+
+/** Clients that each wait for the replies to a pipeline before they send the next. */
+export function pipelines(
+  draw: Draw,
+  { clients = 20, depth = 16, reconnects = false } = {},
+): Connect {
   return async (ports) => {
     const { to, close } = connectAll(ports, reconnects ? 0 : clients);
     let serial = 0;
-    /** @param {number} client */
-    const pipelineOf = (client) => {
+    const pipelineOf = (client: number) => {
       const frames = times(depth, () => draw(client, serial++)).flat();
       return { bytes: Buffer.from(frames.join(''), 'latin1'), count: frames.length };
     };
@@ -35,8 +35,7 @@ export function pipelines(draw, { clients = 20, depth = 16, reconnects = false }
       close,
       plan(waves) {
         const planned = times(clients, (client) => times(waves, () => pipelineOf(client)));
-        /** @type {Turn['run']} */
-        const run = (port) =>
+        const run: Turn['run'] = (port) =>
           Promise.all(
             planned.map(async (own, client) => {
               for (const { bytes, count } of own) {
@@ -52,14 +51,8 @@ export function pipelines(draw, { clients = 20, depth = 16, reconnects = false }
   };
 }
 
-/**
- * Publishers whose turn lasts until every subscriber has every message.
- *
- * @param {number} subscribers
- * @param {string} message
- * @returns {Connect}
- */
-export function fanOut(subscribers, message) {
+/** Publishers whose turn lasts until every subscriber has every message. */
+export function fanOut(subscribers: number, message: string): Connect {
   return async (ports) => {
     const { to, close } = connectAll(ports, subscribers);
     await Promise.all(ports.flatMap(to).map((one) => one.send(frame('SUBSCRIBE', 'news'), 1)));
@@ -82,8 +75,7 @@ export function fanOut(subscribers, message) {
   };
 }
 
-/** @type {Connect} */
-export const bullmq = async (ports) => {
+export const bullmq: Connect = async (ports) => {
   // Only this load pays for loading the package.
   const { Jobs, concurrency } = await import('../common/jobs.ts');
   const jobs = new Map(ports.map((port) => [port, new Jobs(port)]));
@@ -96,13 +88,9 @@ export const bullmq = async (ports) => {
   };
 };
 
-/**
- * @param {number[]} ports
- * @param {number} count the connections to each
- */
-function connectAll(ports, count) {
+/** @param count the connections to each */
+function connectAll(ports: number[], count: number) {
   const all = new Map(ports.map((port) => [port, times(count, () => new Connection(port))]));
-  /** @param {number} port */
-  const to = (port) => all.get(port) ?? [];
+  const to = (port: number) => all.get(port) ?? [];
   return { to, close: () => ports.flatMap(to).forEach((one) => one.close()) };
 }

@@ -1,25 +1,26 @@
-// @ts-check
 import { writeFileSync } from 'node:fs';
 import { clearCodeCache, requireBundle } from '../common/builds.ts';
-import { describeEnvironment, newestRedis } from '../common/environment.ts';
+import type { Build } from '../common/builds.ts';
+import { describeEnvironment, newestRedis, resultsPath } from '../common/environment.ts';
 import { grouped, say } from '../common/program.ts';
+import type { Program } from '../common/program.ts';
 import { renderTable } from '../common/report.ts';
 import { inTurn } from '../common/statistics.ts';
 import { confidence, geometricMean } from './interval.ts';
 import { loads } from './loads.ts';
 import { runRound } from './round.ts';
+import type { ComparedOptions } from './round.ts';
 import { compare, figures, verdictOf } from './verdict.ts';
+import type { Comparison, Figure, Ratios, Samples } from './verdict.ts';
 
-/** @import { Build, Program } from './round.ts' */
-/** @import { Comparison, Figure, Ratios, Samples } from './verdict.ts' */
-/** @typedef {{ name: string, build: Build | null, rounds: Samples[] }} Side */
+interface Side {
+  name: string;
+  build: Build | null;
+  rounds: Samples[];
+}
 
-/**
- * The options of `runComparison`, for `runProgram`.
- *
- * @param {{ rounds: number, seconds: number, loads: string[] }} defaults
- */
-export function comparisonOptions(defaults) {
+/** The options of `runComparison`, for `runProgram`. */
+export function comparisonOptions(defaults: { rounds: number; seconds: number; loads: string[] }) {
   return {
     numbers: {
       rounds: [defaults.rounds, 1, 100, 'processes of each server; more narrow the intervals'],
@@ -31,17 +32,19 @@ export function comparisonOptions(defaults) {
       ],
     },
     lists: { loads: [Object.keys(loads), 'loads', defaults.loads] },
-  };
+  } as const;
 }
 
 /**
  * Measures a build beside others, and prints and returns its comparison with each.
  *
- * @param {Build} build
- * @param {(Build | null)[]} rivals null is Redis
- * @param {Program} program
+ * @param rivals null is Redis
  */
-export async function runComparison(build, rivals, program) {
+export async function runComparison(
+  build: Build,
+  rivals: (Build | null)[],
+  program: Program<ComparedOptions>,
+) {
   const { options } = program;
   const own = sideOf(build);
   const others = rivals.map(sideOf);
@@ -53,7 +56,7 @@ export async function runComparison(build, rivals, program) {
   }
   const chosen = Object.entries(loads).filter(([name]) => options.loads.includes(name));
   const environment = describeEnvironment();
-  const path = `bench-results/compare-${environment.date.slice(0, 19).replaceAll(':', '-')}.json`;
+  const path = `${resultsPath('compare', environment)}.json`;
   const beginMs = performance.now();
   for (let round = 0; round < options.rounds; round++) {
     const entrants = sides.map((side) => ({ ...side, samples: (side.rounds[round] = new Map()) }));
@@ -75,22 +78,14 @@ export async function runComparison(build, rivals, program) {
   });
 }
 
-/**
- * @param {Build | null} build
- * @returns {Side}
- */
-function sideOf(build) {
+function sideOf(build: Build | null): Side {
   return { name: build?.name ?? `Redis ${newestRedis().version}`, build, rounds: [] };
 }
 
-/**
- * @param {Side} own
- * @param {Comparison} comparison
- */
-function render({ rounds }, comparison) {
+function render({ rounds }: Side, comparison: Comparison) {
   const rows = [...(rounds[0]?.keys() ?? [])].map((name) => {
-    /** @param {Figure} figure */
-    const mean = (figure) => geometricMean(rounds.map((one) => one.get(name)?.[figure] ?? NaN));
+    const mean = (figure: Figure) =>
+      geometricMean(rounds.map((one) => one.get(name)?.[figure] ?? NaN));
     return [
       name,
       mean('cpu').toFixed(1),
@@ -106,11 +101,7 @@ function render({ rounds }, comparison) {
   ]);
 }
 
-/**
- * @param {Ratios | undefined} ratios
- * @param {number} digits
- */
-function cellsOf(ratios, digits) {
+function cellsOf(ratios: Ratios | undefined, digits: number) {
   return figures.map(([figure]) => {
     if (ratios === undefined) return '';
     const { ratio, low, high } = ratios[figure];

@@ -1,14 +1,18 @@
-// @ts-check
 // The data on which the loads work.
+import { times } from '../../common/lists.ts';
 import { fill } from '../common/command-load.ts';
 import { frame, keyOf, randomBelow } from '../common/commands.ts';
-import { times } from './clients.ts';
 
-/** @typedef {{ fill(port: number): Promise<unknown> }} Data */
-/** @typedef {Data & { count: number }} Keys numbered keys, or numbered elements of one key */
+export interface Data {
+  fill(port: number): Promise<unknown>;
+}
 
-/** @param {number} length */
-export const text = (length) => 'x'.repeat(length);
+/** Numbered keys, or numbered elements of one key. */
+export interface Keys extends Data {
+  count: number;
+}
+
+export const text = (length: number) => 'x'.repeat(length);
 export const value = text(100);
 export const score = () => `${randomBelow(50_000)}`;
 export const event = ['event', 'click', 'data', value];
@@ -19,22 +23,15 @@ export const profile = JSON.stringify({
   orders: times(5, (id) => ({ id, total: 19.5, isPaid: true })),
 });
 
-/** @param {number} count */
-export const fields = (count) => times(count, (i) => [`field${i}`, text(20)]).flat();
+export const fields = (count: number) => times(count, (i) => [`field${i}`, text(20)]).flat();
 
-/**
- * @param {number} count
- * @param {(key: string) => string[]} create the command that creates one
- * @returns {Keys}
- */
-function keys(count, create) {
-  /** @param {number} n */
-  const framesOf = (n) => [frame(...create(keyOf(n)))];
+/** @param create the command that creates one */
+function keys(count: number, create: (key: string) => string[]): Keys {
+  const framesOf = (n: number) => [frame(...create(keyOf(n)))];
   return { count, fill: (port) => fill({ port, to: count, framesOf }) };
 }
 
-/** @type {(count: number) => Keys} */
-export const absent = (count) => ({ count, fill: async () => undefined });
+export const absent = (count: number): Keys => ({ count, fill: async () => undefined });
 
 const members = times(100, (i) => `member${i}`);
 const fiftyFields = fields(50);

@@ -1,5 +1,5 @@
-// @ts-check
 // Fails if Kiwi has become slower since the previous release: npm run bench:gate.
+import { previousRelease } from '../../../apps/kiwi-e2e/src/releases/release-list.ts';
 import { buildHelp, buildOf } from '../common/builds.ts';
 import { runProgram, say } from '../common/program.ts';
 import { comparisonOptions, runComparison } from './comparison.ts';
@@ -26,20 +26,12 @@ const definition = {
     kiwi: ['.', 'the build to judge'],
     against: [null, 'the older build (the previous release)'],
   },
-};
+} as const;
 
 await runProgram(definition, async (program) => {
-  /** @type {{ kiwi: string, against: string | null }} */
   const { kiwi, against } = program.options;
-  const older = buildOf(against ?? (await previousCommit()));
+  const older = buildOf(against ?? previousRelease().commit);
   const failures = (await runComparison(buildOf(kiwi), [older], program)).flatMap(failuresOf);
   if (failures.length > 0) throw new Error([...failures, 'The gate has failed.'].join('\n'));
   say('The gate has passed.');
 });
-
-/** @returns {Promise<string>} */
-async function previousCommit() {
-  // This module exists only after the build.
-  const compiled = '../../../apps/kiwi-e2e/dist/releases/release-list.js';
-  return (await import(compiled)).previousRelease().commit;
-}

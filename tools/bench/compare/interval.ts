@@ -1,24 +1,23 @@
-// @ts-check
-import { sum } from '../common/statistics.ts';
+import { quotients, sum } from '../common/statistics.ts';
 
-/** @typedef {{ ratio: number, low: number, high: number }} Interval */
+export interface Interval {
+  ratio: number;
+  low: number;
+  high: number;
+}
 
 export const confidence = 0.99;
-/** @type {number[]} by degrees of freedom */
-const criticalValues = [];
+/** By degrees of freedom. */
+const criticalValues: number[] = [];
 
-/** @param {number[]} values */
-export function geometricMean(values) {
+export function geometricMean(values: number[]) {
   return Math.exp(sum(values.map(Math.log)) / values.length);
 }
 
 /**
  * The geometric mean of independent ratios, with Student's confidence interval of their logarithms.
- *
- * @param {number[]} ratios
- * @returns {Interval}
  */
-export function intervalOf(ratios) {
+export function intervalOf(ratios: number[]): Interval {
   const ratio = geometricMean(ratios);
   const degrees = ratios.length - 1;
   if (degrees === 0) return { ratio, low: 0, high: Infinity };
@@ -32,16 +31,21 @@ export function intervalOf(ratios) {
  * The two-sided critical value of Student's t. With t = √degrees · tan(angle), the density of the
  * angle is a power of its cosine on a finite range, which a plain sum integrates.
  *
- * @param {number} degrees of freedom
+ * @param degrees of freedom
  */
-export function criticalValue(degrees) {
+export function criticalValue(degrees: number) {
   const steps = 200;
   const step = Math.PI / 2 / steps;
-  /** @param {number} i */
-  const weightOf = (i) => Math.cos((i + 0.5) * step) ** (degrees - 1);
+  const weightOf = (i: number) => Math.cos((i + 0.5) * step) ** (degrees - 1);
   let missing = 0;
   for (let i = 0; i < steps; i++) missing += confidence * weightOf(i);
   let whole = 0;
   while (missing > weightOf(whole)) missing -= weightOf(whole++);
   return Math.sqrt(degrees) * Math.tan((whole + missing / weightOf(whole)) * step);
+}
+
+/** `1.20 (1.15 to 1.25)`, for the ratios within each round. */
+export function describeRatio(values: number[], others: number[]) {
+  const { ratio, low, high } = intervalOf(quotients(values, others));
+  return `${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
 }

@@ -1,8 +1,9 @@
-// @ts-check
+import { times } from '../../common/lists.ts';
 import { frame, keyOf, randomBelow } from '../common/commands.ts';
 import { fillQueues, pushesAndPops } from '../common/queues.ts';
 import { rows } from '../datasets/rows.ts';
-import { bullmq, fanOut, pipelines, times } from './clients.ts';
+import { bullmq, fanOut, pipelines } from './clients.ts';
+import type { Connect, Draw } from './clients.ts';
 import {
   absent,
   blobs,
@@ -24,64 +25,58 @@ import {
   text,
   value,
 } from './data.ts';
+import type { Data, Keys } from './data.ts';
 import { searchLoads } from './search-loads.ts';
 
-/**
- * @typedef {object} Load
- * @property {import('./data.ts').Data} data stay if the next load has the same
- * @property {import('./clients.ts').Connect} connect
- * @property {number} [warming] the time of its warm-up, divided by that of its turns
- * @property {string} [needs] a command that not every server has
- * @property {number} [roundTripMs] between three nodes; without it, the load runs on one
- * @property {number} [shards] of one machine; without it, there is one
- * @property {boolean} [atFollower]
- */
+export interface Load {
+  /** They stay if the next load has the same. */
+  data: Data;
+  connect: Connect;
+  /** The time of its warm-up, divided by that of its turns. */
+  warming?: number;
+  /** A command that not every server has. */
+  needs?: string;
+  /** Between three nodes. Without it, the load runs on one. */
+  roundTripMs?: number;
+  /** Of one machine. Without it, there is one. */
+  shards?: number;
+  atFollower?: boolean;
+}
 
 const single = { depth: 1 };
 const crowd = { depth: 1, clients: 50 };
 const tenFields = fields(10);
-const mixed = /** @type {import('../common/dataset.ts').Dataset} */ (rows.mixed[1]).scaled(0.005);
+const mixed = rows.mixed[1].scaled(0.005);
 const limiter = `redis.call('SET', KEYS[1], 0, 'EX', 600, 'NX')
 return { redis.call('INCRBY', KEYS[1], 1), redis.call('PTTL', KEYS[1]) }`;
 
 /**
  * A load of one command.
  *
- * @param {import('./data.ts').Keys} data
- * @param {(key: () => string, serial: number) => string[]} command `key` draws a random one
- * @param {Parameters<typeof pipelines>[1]} [how]
- * @returns {Load}
+ * @param command `key` draws a random one
  */
-function on(data, command, how) {
+function on(
+  data: Keys,
+  command: (key: () => string, serial: number) => string[],
+  how?: Parameters<typeof pipelines>[1],
+): Load {
   const key = () => keyOf(randomBelow(data.count));
   return { data, connect: pipelines((_, serial) => [frame(...command(key, serial))], how) };
 }
 
-/**
- * Clients that each send their own endless sequence of frames.
- *
- * @param {() => Iterator<string>} commandsOf
- * @returns {Load['connect']}
- */
-function sequences(commandsOf) {
+/** Clients that each send their own endless sequence of frames. */
+function sequences(commandsOf: () => Iterator<string>): Connect {
   return (ports) => {
-    /** @type {Iterator<string>[]} */
-    const all = [];
+    const all: Iterator<string>[] = [];
     return pipelines((client) => [(all[client] ??= commandsOf()).next().value])(ports);
   };
 }
 
-/** @type {(key: () => string) => string[]} */
-const set = (key) => ['SET', key(), value];
-/** @type {typeof set} */
-const get = (key) => ['GET', key()];
+const set = (key: () => string) => ['SET', key(), value];
+const get = (key: () => string) => ['GET', key()];
 
-/**
- * Each list gives as many elements as it gets, so none runs empty.
- *
- * @type {Parameters<typeof on>[1]}
- */
-const move = (_, n) => [
+/** Each list gives as many elements as it gets, so none runs empty. */
+const move: Parameters<typeof on>[1] = (_, n) => [
   'LMOVE',
   keyOf(n % lists.count),
   keyOf((n + 337) % lists.count),
@@ -94,12 +89,8 @@ function transaction() {
   return [frame('MULTI'), frame('INCR', key), frame('EXPIRE', key, '600'), frame('EXEC')];
 }
 
-/**
- * Each client has its own stream, so it knows which entry it will read.
- *
- * @type {import('./clients.ts').Draw}
- */
-const delivery = (client, serial) => {
+/** Each client has its own stream, so it knows which entry it will read. */
+const delivery: Draw = (client, serial) => {
   const key = keyOf(client);
   const id = `${serial}-1`;
   return [
@@ -114,8 +105,7 @@ function checkpoint() {
   return [...writes, frame('SAVE')];
 }
 
-/** @type {Record<string, Load>} */
-export const everydayLoads = {
+export const everydayLoads: Record<string, Load> = {
   set: on(strings, set),
   'set-no-pipeline': on(strings, set, single),
   get: on(strings, get),
@@ -167,8 +157,7 @@ export const everydayLoads = {
   },
 };
 
-/** @type {Record<string, Load>} */
-export const loads = {
+export const loads: Record<string, Load> = {
   ...everydayLoads,
   checkpoint: { data: fewStrings, connect: pipelines(checkpoint, { clients: 1, depth: 1 }) },
   'hset-large': on(absent(200_000), (field) => ['HSET', 'hash', field(), value]),

@@ -1,4 +1,3 @@
-// @ts-check
 // Measures everyday commands beside Redis or other builds: npm run bench.
 import { buildHelp, buildOf } from '../common/builds.ts';
 import { runProgram } from '../common/program.ts';
@@ -15,10 +14,9 @@ const definition = {
     kiwi: ['.', 'the build to measure'],
     against: ['redis', 'builds or "redis", separated by commas'],
   },
-};
+} as const;
 
 await runProgram(definition, async (program) => {
-  /** @type {{ kiwi: string, against: string }} */
   const { kiwi, against } = program.options;
   const rivals = against.split(',').map((name) => (name === 'redis' ? null : buildOf(name)));
   await runComparison(buildOf(kiwi), rivals, program);

@@ -1,9 +1,11 @@
-// @ts-check
+import type { Deployment } from '../common/deployment.ts';
 import { inTurn } from '../common/statistics.ts';
+import type { Clients } from './clients.ts';
 
-/** @import { Deployment } from '../common/deployment.ts' */
-/** @import { Clients } from './clients.ts' */
-/** @typedef {{ deployment: Deployment, port: number }} Target */
+interface Target {
+  deployment: Deployment;
+  port: number;
+}
 
 /** The speed of a shared machine changes within a second, so a turn is much shorter. */
 const turnMs = 30;
@@ -16,13 +18,15 @@ const briefly = { quietMs: 30, quietStepMs: 30 };
  * Warms servers up, and lets them take turns with the same requests. CPU time counts from rest to
  * rest, so each server pays for the checkpoints and the garbage collection that it puts off.
  *
- * @template {Target} T
- * @param {T[]} targets
- * @param {Clients} clients
- * @param {number} seconds of the turns of an average server
- * @param {number} warming the time of the warm-up, divided by that of the turns
+ * @param seconds of the turns of an average server
+ * @param warming the time of the warm-up, divided by that of the turns
  */
-export async function measureLoad(targets, clients, seconds, warming = 0.5) {
+export async function measureLoad<T extends Target>(
+  targets: T[],
+  clients: Clients,
+  seconds: number,
+  warming = 0.5,
+) {
   const allMs = 1000 * seconds * targets.length;
   const waves = await warmUp(targets, clients, allMs * warming);
   await Promise.all(targets.map(({ deployment }) => deployment.rest(briefly)));
@@ -56,14 +60,8 @@ export async function measureLoad(targets, clients, seconds, warming = 0.5) {
   );
 }
 
-/**
- * Loads all servers at once, and resolves with the number of waves that fill a turn.
- *
- * @param {Target[]} targets
- * @param {Clients} clients
- * @param {number} forMs
- */
-async function warmUp(targets, clients, forMs) {
+/** Loads all servers at once, and resolves with the number of waves that fill a turn. */
+async function warmUp(targets: Target[], clients: Clients, forMs: number) {
   let waves = wavesMin;
   for (const endMs = performance.now() + forMs; performance.now() < endMs;) {
     const { run } = clients.plan(waves);
@@ -77,16 +75,12 @@ async function warmUp(targets, clients, forMs) {
 /**
  * A server is frozen between its turns, so that its background work slows only itself. The members
  * of a cluster run on, because they would take a pause for a slow network.
- *
- * @param {Target} target
- * @param {'SIGSTOP' | 'SIGCONT'} name
  */
-function signal({ deployment: { servers } }, name) {
-  if (servers.length === 1) servers[0].signal(name);
+function signal({ deployment: { servers } }: Target, name: 'SIGSTOP' | 'SIGCONT') {
+  if (servers.length === 1) servers[0]?.signal(name);
 }
 
-/** @param {() => Promise<unknown>} action */
-async function timed(action) {
+async function timed(action: () => Promise<unknown>) {
   const beginMs = performance.now();
   await action();
   return performance.now() - beginMs;

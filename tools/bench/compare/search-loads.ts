@@ -1,8 +1,10 @@
-// @ts-check
 // These loads compare search between builds. `bench -- search` compares it with other programs.
+import { times } from '../../common/lists.ts';
 import { fill } from '../common/command-load.ts';
-import { frame, keyOf, randomBelow } from '../common/commands.ts';
-import { pipelines, times } from './clients.ts';
+import { anyOf, frame, keyOf, randomBelow } from '../common/commands.ts';
+import { pipelines } from './clients.ts';
+import type { Data } from './data.ts';
+import type { Load } from './loads.ts';
 
 const count = 3_000;
 const dimensions = 384;
@@ -15,12 +17,11 @@ const vectors = times(count, () =>
     'latin1',
   ),
 );
-const vector = () => vectors[randomBelow(count)] ?? '';
+const vector = () => anyOf(vectors);
 const word = () => `word${randomBelow(2_000)}`;
 const tag = () => `t${randomBelow(100)}`;
 
-/** @param {number} n */
-const write = (n) => [
+const write = (n: number) => [
   'HSET',
   keyOf(n),
   'text',
@@ -33,28 +34,34 @@ const write = (n) => [
   vector(),
 ];
 
-/** @type {import('./data.ts').Data} */
-const data = {
+const data: Data = {
   async fill(port) {
     await fill({
       port,
       to: 1,
       framesOf: () => [frame('FT.CREATE', 'index', ...schema.split(' '))],
     });
-    await fill({ port, to: count, framesOf: (/** @type {number} */ n) => [frame(...write(n))] });
+    await fill({ port, to: count, framesOf: (n) => [frame(...write(n))] });
   },
 };
 
-/** @type {(command: () => string[]) => import('./loads.ts').Load} */
-const load = (command) => ({
+const load = (command: () => string[]): Load => ({
   data,
   connect: pipelines(() => [frame(...command())], { depth: 1 }),
   warming: 2.5,
   needs: 'FT.SEARCH',
 });
 
-/** @param {string[]} args */
-const search = (...args) => ['FT.SEARCH', 'index', ...args, 'RETURN', '1', 'text', 'DIALECT', '2'];
+const search = (...args: string[]) => [
+  'FT.SEARCH',
+  'index',
+  ...args,
+  'RETURN',
+  '1',
+  'text',
+  'DIALECT',
+  '2',
+];
 
 export const searchLoads = {
   'search-words': load(() => search(times(3, word).join('|'))),

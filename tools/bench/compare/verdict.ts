@@ -1,15 +1,19 @@
-// @ts-check
 import { geometricMean, intervalOf } from './interval.ts';
+import type { Interval } from './interval.ts';
 
-/** @import { Interval } from './interval.ts' */
-/** @typedef {'cpu' | 'rate'} Figure CPU time per request in µs, or requests per second */
-/** @typedef {Record<Figure, number>} Sample */
-/** @typedef {Map<string, Sample>} Samples what one process has achieved, by load */
-/** @typedef {Record<Figure, Interval>} Ratios */
-/** @typedef {{ loads: Map<string, Ratios>, mean: Ratios }} Comparison */
+/** CPU time per request in µs, or requests per second. */
+export type Figure = 'cpu' | 'rate';
+export type Sample = Record<Figure, number>;
+/** What one process has achieved, by load. */
+export type Samples = Map<string, Sample>;
+export type Ratios = Record<Figure, Interval>;
 
-/** @type {[Figure, string][]} */
-export const figures = [
+export interface Comparison {
+  loads: Map<string, Ratios>;
+  mean: Ratios;
+}
+
+export const figures: [Figure, string][] = [
   ['cpu', 'CPU time'],
   ['rate', 'throughput'],
 ];
@@ -24,42 +28,33 @@ const loadMargin = 1.1;
  * Divides one server's figures by another's, for the loads that both have run. A round counts as
  * one observation, also for the mean, because all its turns and loads share the luck of a process.
  *
- * @param {Samples[]} own of each round
- * @param {Samples[]} others of the same rounds
- * @returns {Comparison}
+ * @param own of each round
+ * @param others of the same rounds
  */
-export function compare(own, others) {
-  /** @type {(names: string[], figure: Figure) => Interval} */
-  const divide = (names, figure) => {
-    /** @param {Samples | undefined} samples */
-    const meanOf = (samples) =>
+export function compare(own: Samples[], others: Samples[]): Comparison {
+  const divide = (names: string[], figure: Figure) => {
+    const meanOf = (samples: Samples | undefined) =>
       geometricMean(names.map((name) => samples?.get(name)?.[figure] ?? NaN));
     return intervalOf(own.map((samples, round) => meanOf(samples) / meanOf(others[round])));
   };
-  /** @param {string[]} names */
-  const ratiosOf = (names) => ({ cpu: divide(names, 'cpu'), rate: divide(names, 'rate') });
+  const ratiosOf = (names: string[]) => ({
+    cpu: divide(names, 'cpu'),
+    rate: divide(names, 'rate'),
+  });
   const shared = [...(own[0]?.keys() ?? [])].filter((name) => others[0]?.has(name));
   return { loads: new Map(shared.map((name) => [name, ratiosOf([name])])), mean: ratiosOf(shared) };
 }
 
-/**
- * @param {Ratios} ratios
- * @param {Figure} figure
- * @param {number} margin the factor by which the whole interval must differ from 1
- */
-export function verdictOf(ratios, figure, margin = 1) {
+/** @param margin the factor by which the whole interval must differ from 1 */
+export function verdictOf(ratios: Ratios, figure: Figure, margin = 1) {
   const { low, high } = ratios[figure];
   if (low > margin) return figure === 'cpu' ? 'slower' : 'faster';
   if (high < 1 / margin) return figure === 'cpu' ? 'faster' : 'slower';
   return 'undecided';
 }
 
-/**
- * The reasons why the gate fails, if it does.
- *
- * @param {Comparison} comparison
- */
-export function failuresOf({ loads, mean }) {
+/** The reasons why the gate fails, if it does. */
+export function failuresOf({ loads, mean }: Comparison) {
   if (!figures.every(([figure]) => Number.isFinite(mean[figure].high))) {
     return ['There are too few figures for a verdict.'];
   }

@@ -1,21 +1,34 @@
+import { at } from '../../common/lists.ts';
 import { Scorecard, ratio } from '../common/scorecard.ts';
+import type { Format, Target } from '../common/scorecard.ts';
+import type { Server } from '../common/server.ts';
+
+export interface Contestant {
+  name: string;
+  isRedis?: boolean;
+  create(port: number, directory: string): Server;
+}
+
+type TargetOf = (ratioToRedis: number, own: number, ofRedis: number) => Target;
 
 /** Prints a figure of each contestant, and the ratio of Kiwi's figure to each other one. */
 export class Comparison extends Scorecard {
   #redis;
 
-  constructor(contestants) {
+  constructor(contestants: Contestant[]) {
     const columns = contestants.map(({ name }, i) => [name, i === 0 ? 10 : 19]);
     super({ figure: 40, ...Object.fromEntries(columns) });
     this.#redis = contestants.findIndex(({ isRedis }) => isRedis);
   }
 
-  /** @param targetOf gets Kiwi's ratio to Redis, Kiwi's value and Redis's value */
-  compare(name, values, format, targetOf) {
-    const ratios = values.map((value) => values[0] / value);
+  compare(name: string, values: number[], format: Format, targetOf?: TargetOf) {
+    const own = at(values, 0);
+    const ratios = values.map((value) => own / value);
     const redis = this.#redis;
-    const cells = values.map((value, i) => format(value) + (i > 0 ? ` (${ratio(ratios[i])})` : ''));
-    const target = redis < 0 ? null : targetOf?.(ratios[redis], values[0], values[redis]);
+    const cells = values.map(
+      (value, i) => format(value) + (i > 0 ? ` (${ratio(at(ratios, i))})` : ''),
+    );
+    const target = redis < 0 ? null : targetOf?.(at(ratios, redis), own, at(values, redis));
     this.add([name, ...cells], target);
   }
 }

@@ -2,11 +2,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@kiwi/test-cluster';
+import { at, namesOf } from '../../common/lists.ts';
 import { buildHelp, buildOf } from '../common/builds.ts';
 import { newestRedis } from '../common/environment.ts';
+import type { OptionsOf } from '../common/options.ts';
 import { grouped, runProgram, say } from '../common/program.ts';
 import { Server } from '../common/server.ts';
 import { Comparison } from './comparison.ts';
+import type { Contestant } from './comparison.ts';
 import { measureRow, measurements } from './measure-row.ts';
 import { rows } from './rows.ts';
 
@@ -20,21 +23,21 @@ const definition = {
     'idle-seconds': [10, 0, 3600, 'how long the memory may settle after the fill'],
   },
   lists: {
-    rows: [Object.keys(rows), 'data sets'],
+    rows: [namesOf(rows), 'data sets'],
     only: [measurements, 'measurements'],
   },
   texts: { against: [null, 'another build to compare with'] },
   switches: { 'without-redis': 'leave Redis out, and with it most targets' },
-};
+} as const;
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
   const contestants = contestantsOf(options);
   const card = new Comparison(contestants);
   say("In parentheses: Kiwi's figure divided by this one. Targets refer to Redis.");
-  const startAll = async (name) => {
+  const startAll = async (name: string) => {
     const ports = await freePorts(contestants.length);
     const servers = contestants.map(({ create }, i) =>
-      create(ports[i], join(directory, name, `${i}`)),
+      create(at(ports, i), join(directory, name, `${i}`)),
     );
     for (const server of servers) cleanup(() => server.kill());
     for (const server of servers) await server.start();
@@ -54,12 +57,18 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   card.summarize();
 });
 
-/** The servers to compare, this Kiwi first. Each has a name and creates its `Server`. */
-function contestantsOf({ against, nodeFlags, 'without-redis': withoutRedis }) {
-  const kiwis = ['.', ...(against === null ? [] : [against])].map(buildOf).map((build) => ({
-    name: build.name,
-    create: (port, directory) => Server.kiwi(port, directory, nodeFlags, build),
-  }));
+/** The servers to compare, this Kiwi first. */
+function contestantsOf({
+  against,
+  nodeFlags,
+  'without-redis': withoutRedis,
+}: OptionsOf<typeof definition>): Contestant[] {
+  const kiwis = ['.', ...(against === null ? [] : [against])]
+    .map(buildOf)
+    .map((build): Contestant => ({
+      name: build.name,
+      create: (port, directory) => Server.kiwi(port, directory, nodeFlags, build),
+    }));
   if (withoutRedis) return kiwis;
   const name = `Redis ${newestRedis().version}`;
   return [...kiwis, { name, isRedis: true, create: Server.durableRedis }];

@@ -20,4 +20,4 @@ export const rows = {
       [leaderboards(500), 2_000],
     ),
   ],
-};
+} as const;

@@ -10,9 +10,11 @@ const hotShare = 0.03;
 const recentShare = 0.2;
 
 export const commands = {
-  GET: (n) => [frame('GET', keyOf(n))],
-  SET: (n) => [frame('SET', keyOf(n), laterValueOf(n, valueBytes))],
+  GET: (n: number) => [frame('GET', keyOf(n))],
+  SET: (n: number) => [frame('SET', keyOf(n), laterValueOf(n, valueBytes))],
 };
+
+export type Command = keyof typeof commands;
 
 /** The keys of the benchmark. The first ones are hot. */
 export class Keys {
@@ -22,7 +24,7 @@ export class Keys {
   #step;
   #position = 0;
 
-  constructor(count) {
+  constructor(count: number) {
     this.all = new Dataset([strings(valueBytes), count]);
     this.hot = this.all.scaled(hotShare);
     this.#coldCount = Math.floor(count * (1 - recentShare)) - this.hot.keys;
@@ -34,12 +36,12 @@ export class Keys {
   }
 
   /** A `commandsOf` for random keys among the first `count` hot ones. */
-  onHot(name, count = this.hot.keys) {
+  onHot(name: Command, count = this.hot.keys) {
     return repeating(() => commands[name](randomBelow(count)));
   }
 
   /** A `commandsOf` that uses no cold key again before it has used all, since that warms a key. */
-  onCold(name) {
+  onCold(name: Command) {
     return repeating(() => {
       this.#position = (this.#position + this.#step) % this.#coldCount;
       return commands[name](this.hot.keys + this.#position);
@@ -48,12 +50,12 @@ export class Keys {
 }
 
 /** Steps of the golden ratio reach all positions, and stay far from the earlier ones. */
-export function scatteringStep(count) {
+export function scatteringStep(count: number) {
   let step = Math.floor(count * 0.618034);
   while (commonDivisor(step, count) !== 1) step++;
   return step;
 }
 
-function commonDivisor(a, b) {
+function commonDivisor(a: number, b: number): number {
   return b === 0 ? a : commonDivisor(b, a % b);
 }

@@ -1,4 +1,6 @@
 // Measures a node whose data is larger than its memory, beside Kvrocks: npm run bench -- disk.
+import { messageOf } from '../../common/errors.ts';
+import { namesOf } from '../../common/lists.ts';
 import { grouped, megabytes, runProgram, say } from '../common/program.ts';
 import { measureColdReads } from './cold.ts';
 import { fillServers, reportFiles } from './fill.ts';
@@ -14,7 +16,7 @@ const ofKeys = ['fill', ...Object.keys(loads)];
 const largeValues = {
   values: ['Large values', measureValues],
   jobs: ['Scheduled jobs', measureJobs],
-};
+} as const;
 
 const definition = {
   command: 'bench -- disk',
@@ -37,19 +39,19 @@ const definition = {
   },
   lists: {
     only: [[...ofKeys, 'values', 'jobs'], 'measurements', ofKeys],
-    types: [Object.keys(types), 'the large values'],
+    types: [namesOf(types), 'the large values'],
   },
   switches: {
     'without-kvrocks': 'leave Kvrocks out',
   },
-};
+} as const;
 
 await runProgram(definition, async (tools) => {
   const trial = new Trial(tools);
   const { options, card } = trial;
   const budget = options.memory === 'none' ? 'no budget' : `a budget of ${megabytes(trial.budget)}`;
   // A missing python3 must show before the long fill.
-  await withoutPageCache([]);
+  await withoutPageCache([], async () => undefined);
   say(`Rates and latencies are medians of ${options.rounds} rounds.`);
   say("In parentheses: Kiwi's figure divided by the other one.");
   if (options.only.some((name) => ofKeys.includes(name))) {
@@ -69,10 +71,10 @@ await runProgram(definition, async (tools) => {
   card.summarize();
 });
 
-async function measureKeys(trial) {
+async function measureKeys(trial: Trial) {
   const { options, card, keys } = trial;
   await fillServers(trial);
-  const chosen = Object.keys(loads).filter((name) => options.only.includes(name));
+  const chosen = namesOf(loads).filter((name) => options.only.includes(name));
   for (const name of chosen) await attempt(trial, name, loads[name]);
   if (chosen.length > 0) {
     trial.reportMemory('most memory of the node so far', trial.node.memory().highest);
@@ -86,7 +88,7 @@ async function measureKeys(trial) {
   for (const server of trial.stores) await trial.remove(server);
 }
 
-async function measureValues(trial) {
+async function measureValues(trial: Trial) {
   const { card, values } = trial;
   await fillValues(trial);
   await measureColdPieces(trial);
@@ -96,12 +98,12 @@ async function measureValues(trial) {
 }
 
 /** A step that fails ends only itself, because the fill before it has taken minutes. */
-async function attempt(trial, name, step) {
+async function attempt(trial: Trial, name: string, step: (trial: Trial) => Promise<void>) {
   try {
     await step(trial);
   } catch (error) {
     trial.card.add([name, 'FAILED'], { text: 'no error', isMet: false });
-    say(error.message);
+    say(messageOf(error));
     process.exitCode = 1;
   }
 }

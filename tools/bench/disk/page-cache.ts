@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { Server } from '../common/server.ts';
 
 /**
  * Node.js cannot call posix_fadvise, and a `dd` for each file would take a core from the servers.
@@ -29,7 +30,7 @@ while not select.select([sys.stdin], [], [], 0.1)[0]:
  * during it. The repeats spare files that have changed within a second, because an append to a log
  * would otherwise have to read its last page again.
  */
-export async function withoutPageCache(servers, action = () => undefined) {
+export async function withoutPageCache<T>(servers: Server[], action: () => Promise<T>) {
   const args = ['-c', dropper, ...servers.map(({ directory }) => directory)];
   const child = spawn('python3', args, { stdio: ['pipe', 'pipe', 'inherit'], detached: true });
   const ended = once(child, 'exit').then(([code]) => {

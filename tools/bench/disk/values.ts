@@ -1,5 +1,7 @@
 // A hash, a set and a sorted set that are each far larger than the budget.
-import { withClient } from '../common/client.ts';
+import type { Redis } from 'ioredis';
+import { namesOf, times } from '../../common/lists.ts';
+import { listOf, withClient } from '../common/client.ts';
 import { frame, keyOf, randomBelow, valueOf } from '../common/commands.ts';
 import { scatteringStep } from './keys.ts';
 
@@ -9,13 +11,24 @@ const perPage = '1000';
 const samples = 200;
 const rangeLength = 10;
 
-const fieldOf = (n) => keyOf(n, 'fld');
+const fieldOf = (n: number) => keyOf(n, 'fld');
 /** It begins with random text and ends with its number, which is also its score and its rank. */
-const elementOf = (n) => valueOf(n, elementBytes - fieldOf(n).length) + fieldOf(n);
-const numberIn = (name) => Number(name.slice(name.lastIndexOf(':') + 1));
-const rangeFrom = (n) => Array.from({ length: rangeLength }, (_, i) => elementOf(n + i));
+const elementOf = (n: number) => valueOf(n, elementBytes - fieldOf(n).length) + fieldOf(n);
+const numberIn = (name: string) => Number(name.slice(name.lastIndexOf(':') + 1));
+const rangeFrom = (n: number) => times(rangeLength, (i) => elementOf(n + i));
 
-/** `argsOf` gives the arguments that add element n. `listed` gives what a scan returns for it. */
+interface Description {
+  letter: string;
+  add: string;
+  /** The arguments that add element n. */
+  argsOf(n: number): string[];
+  /** What a scan returns for it. */
+  listed(n: number): string[];
+}
+
+export type Type = keyof typeof types;
+export type Read = keyof typeof reads;
+
 export const types = {
   hash: {
     letter: 'H',
@@ -30,7 +43,7 @@ export const types = {
     argsOf: (n) => [`${n}`, elementOf(n)],
     listed: (n) => [elementOf(n), `${n}`],
   },
-};
+} satisfies Record<string, Description>;
 
 /** Each read of element n, with its reply. */
 const reads = {
@@ -43,7 +56,10 @@ const reads = {
     ['ZRANGE', 'zset', `${n}`, '+inf', 'BYSCORE', 'LIMIT', '0', `${rangeLength}`],
     rangeFrom(n),
   ],
-};
+} satisfies Record<
+  string,
+  (n: number) => [command: [name: string, key: Type, ...string[]], reply: unknown]
+>;
 
 /** The content of the values. Each has the name of its type as its key. */
 export class Values {
@@ -52,7 +68,7 @@ export class Values {
   keys;
   #step;
 
-  constructor(keys, elements) {
+  constructor(keys: Type[], elements: number) {
     this.keys = keys;
     this.commands = Math.ceil(elements / perCommand);
     this.#step = scatteringStep(this.length);
@@ -67,32 +83,24 @@ export class Values {
     return this.length * elementBytes;
   }
 
-  get dataBytes() {
-    return this.bytesEach * this.keys.length;
-  }
-
   /** The elements arrive in a scattered order, which is the hardest one for a tree. */
-  frameOf(key, command) {
+  frameOf(key: Type, command: number) {
     const { add, argsOf } = types[key];
-    const numberAt = (i) => ((command * perCommand + i) * this.#step) % this.length;
-    return frame(
-      add,
-      key,
-      ...Array.from({ length: perCommand }, (_, i) => argsOf(numberAt(i))).flat(),
-    );
+    const numberAt = (i: number) => ((command * perCommand + i) * this.#step) % this.length;
+    return frame(add, key, ...times(perCommand, (i) => argsOf(numberAt(i))).flat());
   }
 
   /** The names of the reads that these values answer. */
   get reads() {
-    return Object.keys(reads).filter((name) => this.keys.includes(reads[name](0)[0][1]));
+    return namesOf(reads).filter((name) => this.keys.includes(reads[name](0)[0][1]));
   }
 
-  randomRead(name) {
+  randomRead(name: Read): [command: [string, ...string[]], reply: unknown] {
     return reads[name](randomBelow(this.length - rangeLength));
   }
 
   /** Checks every element, and a sample of each read. */
-  verify(port) {
+  verify(port: number) {
     return withClient(port, async (client) => {
       for (const key of this.keys) await this.#verifyAll(client, key);
       for (const name of this.reads) {
@@ -105,20 +113,21 @@ export class Values {
     });
   }
 
-  async #verifyAll(client, key) {
+  async #verifyAll(client: Redis, key: Type) {
     const { letter, listed } = types[key];
     const seen = new Uint8Array(this.length);
     let cursor = '0';
     do {
-      const [next, page] = await client.call(`${letter}SCAN`, key, cursor, 'COUNT', perPage);
+      const reply = listOf(await client.call(`${letter}SCAN`, key, cursor, 'COUNT', perPage));
+      const page = listOf(reply[1]);
       for (let at = 0; at < page.length;) {
-        const n = numberIn(page[at]);
+        const n = numberIn(String(page[at]));
         if (n >= this.length || !listed(n).every((text) => text === page[at++])) {
           throw new Error(`Element ${n} of the ${key} is wrong.`);
         }
         seen[n] = 1;
       }
-      cursor = next;
+      cursor = String(reply[0]);
     } while (cursor !== '0');
     if (seen.includes(0)) throw new Error(`Element ${seen.indexOf(0)} of the ${key} is missing.`);
   }

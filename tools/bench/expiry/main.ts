@@ -1,6 +1,6 @@
-// @ts-check
 // How fast many keys with one expiry time are deleted: npm run bench -- expiry.
 import { join } from 'node:path';
+import { at } from '../../common/lists.ts';
 import { Connection } from '../common/connection.ts';
 import { Deployment } from '../common/deployment.ts';
 import { grouped, pause, runProgram, say, seconds } from '../common/program.ts';
@@ -16,7 +16,7 @@ const definition = {
     keys: [1_000_000, 1_000, 100_000_000, 'keys with the same expiry time'],
     'lead-seconds': [20, 1, 3_600, 'the time for writing the keys and for their checkpoint'],
   },
-};
+} as const;
 const pipelineDepth = 1_000;
 const value = 'v'.repeat(100);
 
@@ -26,10 +26,9 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
     const kiwi = await Deployment.kiwi(join(directory, `${nodes}`), nodes, options.nodeFlags);
     cleanup(() => kiwi.kill());
     await kiwi.start();
-    /** @type {number[]} */
-    const ports = kiwi.servers.map((/** @type {{ port: number }} */ { port }) => port);
+    const { ports } = kiwi;
     const expiryMs = Date.now() + 1000 * options['lead-seconds'];
-    await fill(ports[0] ?? 0, options.keys, expiryMs);
+    await fill(at(ports, 0), options.keys, expiryMs);
     if (Date.now() > expiryMs) throw new Error('Writing took too long. Raise --lead-seconds.');
     await pause(expiryMs - Date.now());
 
@@ -49,12 +48,7 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   say(`${grouped(options.keys)} keys with one expiry time.\n\n${renderTable(rows)}\n`);
 });
 
-/**
- * @param {number} port
- * @param {number} keys
- * @param {number} expiryMs
- */
-async function fill(port, keys, expiryMs) {
+async function fill(port: number, keys: number, expiryMs: number) {
   const connection = new Connection(port);
   for (let first = 0; first < keys; first += pipelineDepth) {
     const frames = Array.from({ length: Math.min(pipelineDepth, keys - first) }, (_, i) =>
@@ -65,21 +59,14 @@ async function fill(port, keys, expiryMs) {
   connection.close();
 }
 
-/** @param {number[]} ports */
-async function untilNoTtls(ports) {
+async function untilNoTtls(ports: number[]) {
   for (const port of ports) {
     while (!/expires=0\b/.test(String(await infoField(port, 'db0')))) await pause(100);
   }
 }
 
-/**
- * Repeats a command until the end, and returns the longest time for one reply in ms.
- *
- * @param {number} port
- * @param {string[]} command
- * @param {Promise<unknown>} end
- */
-async function longestWait(port, command, end) {
+/** Repeats a command until the end, and returns the longest time for one reply in ms. */
+async function longestWait(port: number, command: string[], end: Promise<unknown>) {
   const connection = new Connection(port);
   const state = { hasEnded: false };
   const stop = () => (state.hasEnded = true);

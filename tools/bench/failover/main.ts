@@ -1,10 +1,12 @@
 // Measures how long writes pause when the leader dies: npm run bench -- failover.
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildHelp, buildOf } from '../common/builds.ts';
+import { at } from '../../common/lists.ts';
+import { buildHelp, buildsOf } from '../common/builds.ts';
 import { pause, runProgram, say } from '../common/program.ts';
 import { inTurn, median } from '../common/statistics.ts';
 import { startNodes } from './nodes.ts';
+import type { Nodes } from './nodes.ts';
 import { Writer } from './writer.ts';
 
 /** Duration of writes before the kill, so that it hits an active cluster. */
@@ -23,11 +25,19 @@ const definition = {
     'aim-ms': [500, 1, 60_000, 'exit with 1 when the median is not below this'],
   },
   texts: { against: [null, 'other builds, separated by commas, whose clusters take turns'] },
-};
+} as const;
+
+type Round = Awaited<ReturnType<typeof measure>>;
+
+interface Cluster {
+  name: string;
+  nodes: Nodes;
+  rounds: Round[];
+}
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
-  const clusters = [];
-  for (const build of ['.', ...(options.against?.split(',') ?? [])].map(buildOf)) {
+  const clusters: Cluster[] = [];
+  for (const build of buildsOf('.', options.against)) {
     const nodes = await startNodes(mkdtempSync(join(directory, 'data-')), options.nodeFlags, build);
     cleanup(() => nodes.stop());
     clusters.push({ name: build.name, nodes, rounds: [] });
@@ -45,11 +55,11 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   for (const cluster of clusters) report(cluster, options['aim-ms']);
 });
 
-async function measure(nodes, round, intervalMs) {
+async function measure(nodes: Nodes, round: number, intervalMs: number) {
   const killed = await nodes.settled();
   const survivors = [1, 2, 3].filter((id) => id !== killed);
   const writers = survivors.map(
-    (id) => new Writer(nodes.ports[id - 1], `failover:${round}:${id}`, intervalMs),
+    (id) => new Writer(at(nodes.ports, id - 1), `failover:${round}:${id}`, intervalMs),
   );
   await pause(warmUpMs + Math.random() * 200);
   const elections = watchElections(nodes);
@@ -75,8 +85,12 @@ async function measure(nodes, round, intervalMs) {
  * The times at which the survivors began to look for a leader and at which one was elected,
  * measured when their log lines arrive here.
  */
-function watchElections(nodes) {
-  const seen = { begun: null, won: null, ballots: 0 };
+function watchElections(nodes: Nodes) {
+  const seen: { begun: number | null; won: number | null; ballots: number } = {
+    begun: null,
+    won: null,
+    ballots: 0,
+  };
   nodes.onLine((_, line) => {
     if (line.includes('"election"')) {
       seen.begun ??= performance.now();
@@ -86,8 +100,8 @@ function watchElections(nodes) {
   return seen;
 }
 
-function report({ name: build, rounds }, aimMs) {
-  const line = (name, figure) => {
+function report({ name: build, rounds }: Cluster, aimMs: number) {
+  const line = (name: string, figure: keyof Round & `${string}Ms`) => {
     const values = rounds.map((round) => round[figure]).filter((value) => value !== null);
     if (values.length === 0) return `${name.padEnd(44)}unknown`;
     const min = Math.min(...values);
@@ -114,22 +128,22 @@ function report({ name: build, rounds }, aimMs) {
   if (!good) process.exitCode = 1;
 }
 
-function describe({ killed, firstMs, bothMs, noticedMs, leaderMs, faults }) {
+function describe({ killed, firstMs, bothMs, noticedMs, leaderMs, faults }: Round) {
   const steps = `noticed ${ms(noticedMs)}, elected ${ms(leaderMs)}, both nodes ${ms(bothMs)}`;
   return `leader ${killed} killed, first write after ${ms(firstMs)} (${steps})${faults.length > 0 ? ` ${faults.length} FAULTS` : ''}`;
 }
 
-function since(begin, time) {
+function since(begin: number, time: number | null) {
   return time === null ? null : time - begin;
 }
 
-function ms(value) {
+function ms(value: number | null) {
   return value === null ? '?' : `${value.toFixed(0)} ms`;
 }
 
-function withTimeout(promise) {
-  let timer;
-  const timeout = new Promise((_, reject) => {
+function withTimeout<T>(promise: Promise<T>) {
+  let timer: NodeJS.Timeout;
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(
       () => reject(new Error(`No write succeeded within ${roundTimeoutMs / 1000} s.`)),
       roundTimeoutMs,

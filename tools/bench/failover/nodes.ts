@@ -7,10 +7,14 @@ import {
   memberFlags,
   sleep,
 } from '@kiwi/test-cluster';
+import { at } from '../../common/lists.ts';
 import { after } from '../common/command-load.ts';
+import type { Launch } from '../common/server.ts';
+
+export type Nodes = Awaited<ReturnType<typeof startNodes>>;
 
 /** Three nodes whose logs are read as they are written. Ids start at 1. */
-export async function startNodes(directory, nodeFlags, build) {
+export async function startNodes(directory: string, nodeFlags: string[], build?: Launch) {
   const ports = await freePorts(3);
   const servers = ports.map((port, i) => {
     const flags = [...memberFlags(i + 1, ports, directory), '--log-format=json', ...nodeFlags];
@@ -19,14 +23,14 @@ export async function startNodes(directory, nodeFlags, build) {
   for (const server of servers) server.launch();
   return {
     ports,
-    launch: (id) => servers[id - 1].launch(),
+    launch: (id: number) => at(servers, id - 1).launch(),
     stop: () => Promise.all(servers.map((server) => server.stop(10_000))),
-    onLine(listener) {
+    onLine(listener: (id: number, line: string) => void) {
       servers.forEach((server, i) => (server.onLine = (line) => listener(i + 1, line)));
     },
-    async kill(id) {
+    async kill(id: number) {
       const killedAt = performance.now();
-      await servers[id - 1].kill();
+      await at(servers, id - 1).kill();
       return { killedAt, goneAt: performance.now() };
     },
     /** Resolves with the leader's id when all nodes have applied what it has committed. */
@@ -34,10 +38,10 @@ export async function startNodes(directory, nodeFlags, build) {
       for (const isLate = after(30); !isLate(); await sleep(100)) {
         for (const server of servers) server.requireRunning();
         const leader = await findLeader(ports);
-        const follows = (one) =>
-          one?.leader_id === leader.node_id && one.last_applied >= leader.commit_index;
         const all = await Promise.all(ports.map(clusterStatus));
-        if (leader !== null && all.every(follows)) return leader.node_id;
+        if (leader === null) continue;
+        const { node_id: id, commit_index: committed } = leader;
+        if (all.every((one) => one?.leader_id === id && one.last_applied >= committed)) return id;
       }
       const logs = servers.map((server) => server.lastLines());
       throw new Error(`The three nodes did not settle:\n${logs.join('\n\n')}`);

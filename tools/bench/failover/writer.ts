@@ -1,4 +1,6 @@
 import { connect } from 'node:net';
+import { frame } from '../common/commands.ts';
+import { pause } from '../common/program.ts';
 
 /**
  * Sends an INCR of its own key every `intervalMs` without waiting for replies. So after a pause,
@@ -7,18 +9,18 @@ import { connect } from 'node:net';
  */
 export class Writer {
   /** Error replies, and numbers that reveal a lost or duplicate increment. */
-  faults = [];
+  faults: string[] = [];
   /** Send times of the unanswered commands, the oldest first. */
-  #waiting = [];
+  #waiting: number[] = [];
   #socket;
-  #timer = null;
+  #timer: NodeJS.Timeout | undefined;
   #rest = '';
   #command;
   #expected = 1;
-  #onReply = () => undefined;
+  #onReply: (sentAt: number, answeredAt: number) => void = () => undefined;
 
-  constructor(port, key, intervalMs) {
-    this.#command = `*2\r\n$4\r\nINCR\r\n$${key.length}\r\n${key}\r\n`;
+  constructor(port: number, key: string, intervalMs: number) {
+    this.#command = frame('INCR', key);
     this.#socket = connect({ host: '127.0.0.1', port, noDelay: true });
     this.#socket.on('error', (error) => this.faults.push(error.message));
     this.#socket.on('close', () => clearInterval(this.#timer));
@@ -32,8 +34,8 @@ export class Writer {
   }
 
   /** Resolves with the time of the first successful reply to a write that was sent after `time`. */
-  firstSuccessAfter(time) {
-    return new Promise((resolve) => {
+  firstSuccessAfter(time: number) {
+    return new Promise<number>((resolve) => {
       this.#onReply = (sentAt, answeredAt) => {
         if (sentAt > time) resolve(answeredAt);
       };
@@ -41,22 +43,22 @@ export class Writer {
   }
 
   /** Stops sending. Resolves when everything is answered, or records a fault after `timeoutMs`. */
-  async finish(timeoutMs) {
+  async finish(timeoutMs: number) {
     clearInterval(this.#timer);
     const deadline = performance.now() + timeoutMs;
     while (this.#waiting.length > 0 && performance.now() < deadline) {
-      await new Promise((resolve) => setTimeout(resolve, 5));
+      await pause(5);
     }
     if (this.#waiting.length > 0) this.faults.push(`${this.#waiting.length} writes unanswered`);
     this.#socket.destroy();
   }
 
-  #read(text) {
+  #read(text: string) {
     const lines = (this.#rest + text).split('\r\n');
-    this.#rest = lines.pop();
+    this.#rest = lines.pop() ?? '';
     const now = performance.now();
     for (const line of lines) {
-      const sentAt = this.#waiting.shift();
+      const sentAt = this.#waiting.shift() ?? NaN;
       if (line === `:${this.#expected}`) {
         this.#onReply(sentAt, now);
       } else {

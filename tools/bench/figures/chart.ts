@@ -1,3 +1,4 @@
+import { at } from '../../common/lists.ts';
 import { grouped } from '../common/program.ts';
 
 const width = 720;
@@ -9,12 +10,23 @@ const gap = 10;
 const grey = '#7d8590';
 export const colours = { green: '#3f9d4f', lightGreen: '#9bcf8f', red: '#d1493f', blue: '#6a8fc7' };
 
-/**
- * Draws the values of each group. Each has its own scale, because they differ by a hundred times.
- *
- * @param chart `series` are pairs of name and colour, and `groups` have a `label` and `values`
- */
-export function renderChart({ title, caption, series, groups, labelWidth: left = 130 }) {
+export type Series = [name: string, colour: string];
+
+interface Group {
+  label: string;
+  values: number[];
+}
+
+interface Chart {
+  title: string;
+  caption: string;
+  series: Series[];
+  groups: Group[];
+  labelWidth?: number;
+}
+
+/** Draws the values of each group. Each has its own scale, because they differ a hundredfold. */
+export function renderChart({ title, caption, series, groups, labelWidth: left = 130 }: Chart) {
   const groupHeight = series.length * barHeight + gap;
   const height = top + groups.length * groupHeight;
   const legend = series.map(
@@ -29,20 +41,21 @@ ${[...legend, ...groups.flatMap((group, i) => renderGroup(group, series, left, t
 `;
 }
 
-function renderGroup({ label, values }, series, left, y) {
+function renderGroup({ label, values }: Group, series: Series[], left: number, y: number) {
   const bars = values.flatMap((value, i) => {
     if (value === 0) return [];
     const length = Math.max(1, Math.round(((right - left) * value) / Math.max(...values)));
-    const at = y + i * barHeight;
-    return bar(left, at, length, series[i][1]) + text(left + length + 5, at + 9, grouped(value));
+    const barY = y + i * barHeight;
+    const [, colour] = at(series, i);
+    return bar(left, barY, length, colour) + text(left + length + 5, barY + 9, grouped(value));
   });
   return [text(0, y + (series.length * barHeight) / 2 + 2, label, ' font-size="13"'), ...bars];
 }
 
-function bar(x, y, length, colour) {
+function bar(x: number, y: number, length: number, colour: string) {
   return `<rect x="${x}" y="${y}" width="${length}" height="${barHeight - 2}" fill="${colour}"/>`;
 }
 
-function text(x, y, content, attributes = '') {
+function text(x: number, y: number, content: string, attributes = '') {
   return `<text x="${x}" y="${y}"${attributes}>${content}</text>`;
 }

@@ -1,7 +1,10 @@
+import { at } from '../../common/lists.ts';
 import { grouped } from '../common/program.ts';
 import { renderTable } from '../common/report.ts';
+import type { Result, Row } from '../sustained/results.ts';
 import { compared, figureOf, ratioOfCells, withRatio } from './cells.ts';
 import { colours, renderChart } from './chart.ts';
+import type { Series } from './chart.ts';
 import { renderNetwork } from './network.ts';
 import { Output } from './output.ts';
 
@@ -16,41 +19,58 @@ const loads = {
   limiter: ['Rate limiter', 'calls'],
   bullmq: ['BullMQ jobs, cold', 'all'],
   'bullmq-warm': ['BullMQ jobs, warm', 'jobs'],
-};
+} as const;
 
-/** Each measures one block of the page, and returns its `text` and further `files` by path. */
+/** A block of the page. */
+export interface Block {
+  text: string;
+  /** The contents of further files, by path. */
+  files?: Record<string, string>;
+}
+
+/** Each measures one block. */
 export const sections = { speed, network, memory, disk, latency, feeds, shards };
 
-function table(head, rows) {
+function table(head: string[], rows: string[][]) {
   return { text: renderTable([head, ...rows]) };
 }
 
 /** Draws rows that begin with a label, Kiwi's cell and the rival's cell. */
-function chartAgainst(rival, caption, rows) {
+function chartAgainst(rival: Series, caption: string, rows: string[][]) {
   return renderChart({
     title: `Kiwi compared with ${rival[0]}`,
     caption,
     labelWidth: 220,
     series: [['Kiwi', colours.green], rival],
-    groups: rows.map(([label, own, other]) => ({ label, values: [own, other].map(figureOf) })),
+    groups: rows.map(([label = '', own = '', other = '']) => ({
+      label,
+      values: [own, other].map(figureOf),
+    })),
   });
 }
 
 async function speed() {
   const output = await Output.of(`sustained --with-kvrocks --loads ${Object.keys(loads).join()}`);
-  const { results } = output.runs();
+  const { results } = output.runs<{ results: Result[] }>();
   const groups = Object.values(loads).map(([label, phase], i) => {
-    const [[one, redis, kvrocks], [three]] = results
+    const [alone = [], clustered = []] = results
       .slice(2 * i, 2 * i + 2)
       .map(({ rows }) => rows.filter((row) => row.phase.startsWith(phase)));
-    return { label, one, three, redis, kvrocks };
+    return {
+      label,
+      one: at(alone, 0),
+      three: at(clustered, 0),
+      redis: at(alone, 1),
+      kvrocks: alone[2],
+    };
   });
-  const rate = (row) => (row === undefined ? '' : grouped(row.medians.rate));
+  const rate = (row: Row | undefined) =>
+    row === undefined ? '' : grouped(row.medians.rate ?? NaN);
   const rows = groups.map(({ label, one, three, redis, kvrocks }) => [
     label,
     ...[one, three, redis, kvrocks].map(rate),
     ratioOfCells(rate(one), rate(redis)),
-    redis.ratios.p99Ms.toFixed(2),
+    (redis.ratios?.p99Ms ?? NaN).toFixed(2),
   ]);
   const head = [
     'Per second',
@@ -86,11 +106,11 @@ async function memory() {
   const output = await Output.of(
     'datasets --rows strings,hashes,mixed --only memory,restart --idle-seconds 30',
   );
-  const rows = [
-    ['strings', '10 million strings of 100 bytes'],
-    ['hashes', '500,000 hashes of 10 fields'],
-    ['mixed', 'Mixed data'],
-  ].map(([name, label]) => {
+  const rows = Object.entries({
+    strings: '10 million strings of 100 bytes',
+    hashes: '500,000 hashes of 10 fields',
+    mixed: 'Mixed data',
+  }).map(([name, label]) => {
     const own = output.from(`(${name})`);
     return [label, ...['memory beyond', 'restart'].flatMap((start) => compared(own.row(start)))];
   });
@@ -106,9 +126,9 @@ async function memory() {
 async function disk() {
   const keys = await Output.of('disk --memory 128mb --keys 4000000 --only hot,cold');
   const values = await Output.of('disk --memory 128mb --scale 0.1 --only values,jobs');
-  const hot = (name) => keys.row(`hot ${name} per second, pipelines`);
-  const againstKvrocks = (start) => keys.from(start).row('  against Kvrocks');
-  const rows = [
+  const hot = (name: string) => keys.row(`hot ${name} per second, pipelines`);
+  const againstKvrocks = (start: string) => keys.from(start).row('  against Kvrocks');
+  const cells: [label: string, cells: string[]][] = [
     ['New keys per second', keys.row('new keys')],
     ['Hot GETs per second', hot('GET')],
     ['Hot SETs per second', hot('SET')],
@@ -122,11 +142,12 @@ async function disk() {
     ['Hash fields of 1 kB per second', values.row('elements per second into a hash')],
     ['Jobs scheduled per second', values.row('jobs per second into')],
     ['Jobs taken per second', values.row('jobs per second out')],
-  ].map(([label, cells]) => [label, ...compared(cells)]);
+  ];
+  const rows = cells.map(([label, pair]) => [label, ...compared(pair)]);
   const chart = chartAgainst(
     ['Kvrocks', colours.blue],
     'Throughput with more data than memory (scaled per row)',
-    rows.filter(([label, , other]) => label.endsWith('per second') && other.includes('Kvrocks')),
+    rows.filter(([label, , other]) => label?.endsWith('per second') && other?.includes('Kvrocks')),
   );
   return {
     ...table(['Figure', 'Kiwi', 'Compared with'], rows),
@@ -148,8 +169,8 @@ async function latency() {
 async function feeds() {
   const output = await Output.of('feeds');
   const across = output.from('Readers of 2 shards');
-  const ratio = (part, start) => part.row(start)[2];
-  const both = (start) => [output, across].map((part) => ratio(part, start));
+  const ratio = (part: Output, start: string) => at(part.row(start), 2);
+  const both = (start: string) => [output, across].map((part) => ratio(part, start));
   return table(
     ['Figure', 'One node', 'Two shards'],
     [
@@ -164,7 +185,7 @@ async function feeds() {
 async function shards() {
   const output = await Output.of('shards --depths 16 --rounds 5 --seconds 1');
   const rows = ['SET', 'GET'].map((name) => {
-    const [nodes, ...sharded] = output.row(`${name}, 16`).slice(2);
+    const [nodes = '', ...sharded] = output.row(`${name}, 16`).slice(2);
     return [name, nodes, ...sharded.map((cell) => withRatio(cell, ratioOfCells(cell, nodes)))];
   });
   return table(['Per command', 'Four nodes', 'Four shards', 'Forwarded'], rows);

@@ -1,4 +1,3 @@
-// @ts-check
 // The least that a Node.js server must do for a durable SET: a Map, group commit, and replication
 // over HTTP/2. It has no elections, limits or recovery.
 //
@@ -6,6 +5,7 @@
 //   node bare-server.ts leader FILE PORT [PORT OF A FOLLOWER...]
 import { fdatasync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { connect, createServer as createHttp2Server } from 'node:http2';
+import type { ServerHttp2Stream } from 'node:http2';
 import { createServer } from 'node:net';
 import { SocketConnection } from '@kiwi/redis-server/connection';
 
@@ -20,16 +20,12 @@ const log = openSync(file, 'w');
 writeSync(log, Buffer.alloc(logBytes));
 fsyncSync(log);
 let position = 0;
-/** @type {Map<string, string>} */
-const data = new Map();
+const data: Map<string, string> = new Map();
 
-/**
- * Returns a function that takes the bytes of a stream, and calls back with each whole command.
- * @param {(args: string[], frame: string) => void} received
- */
-function commandReader(received) {
+/** Returns a function that takes the bytes of a stream, and calls back with each whole command. */
+function commandReader(received: (args: string[], frame: string) => void) {
   let text = '';
-  return (/** @type {Buffer} */ bytes) => {
+  return (bytes: Buffer) => {
     text += bytes.toString('latin1');
     for (;;) {
       let at = text.indexOf('\n') + 1;
@@ -50,10 +46,9 @@ function commandReader(received) {
 
 /**
  * Returns a function that logs a command. All that arrive during one fsync share the next.
- * @param {(frames: string) => void} written
- * @param {(count: number) => void} synced gets the number of commands that are durable
+ * @param synced gets the number of commands that are durable
  */
-function groupCommit(written, synced) {
+function groupCommit(written: (frames: string) => void, synced: (count: number) => void) {
   let frames = '';
   let count = 0;
   let isBusy = false;
@@ -70,7 +65,7 @@ function groupCommit(written, synced) {
       flush();
     });
   };
-  return (/** @type {string} */ frame) => {
+  return (frame: string) => {
     frames += frame;
     count++;
     if (!isBusy) setImmediate(flush);
@@ -79,8 +74,7 @@ function groupCommit(written, synced) {
 }
 
 function follow() {
-  /** @param {import('node:http2').ServerHttp2Stream} stream */
-  const serve = (stream) => {
+  const serve = (stream: ServerHttp2Stream) => {
     stream.respond();
     const append = groupCommit(
       () => undefined,
@@ -97,8 +91,7 @@ function follow() {
 }
 
 function lead() {
-  /** @type {{ client: SocketConnection, key: string, value: string }[]} */
-  const waiting = [];
+  const waiting: { client: SocketConnection; key: string; value: string }[] = [];
   let answered = 0;
   let synced = 0;
   let replicated = followerPorts.length === 0 ? Infinity : 0;
@@ -110,7 +103,7 @@ function lead() {
       client.tryWrite(ok, ok.length);
     }
   };
-  const acknowledged = (/** @type {string[]} */ [count]) => {
+  const acknowledged = ([count]: string[]) => {
     replicated = Math.max(replicated, Number(count));
     commit();
   };
@@ -124,7 +117,7 @@ function lead() {
     for (const stream of trailing) stream.write(unsent, 'latin1');
     unsent = '';
   };
-  const replicate = (/** @type {string} */ frames) => {
+  const replicate = (frames: string) => {
     if (first === undefined) return;
     first.write(frames, 'latin1');
     if (unsent === '') setTimeout(sendToTrailing, trailingMs);

@@ -1,14 +1,14 @@
-// @ts-check
 // How far Kiwi is from the least that Node.js needs for a durable SET: npm run bench -- floor.
 import { join } from 'node:path';
 import { freePorts, waitUntil } from '@kiwi/test-cluster';
+import { at } from '../../common/lists.ts';
 import { Deployment } from '../common/deployment.ts';
 import { runProgram, say } from '../common/program.ts';
 import { runBenchmark } from '../common/redis-benchmark.ts';
 import { renderTable } from '../common/report.ts';
 import { Server } from '../common/server.ts';
 import { inTurn, sum } from '../common/statistics.ts';
-import { intervalOf } from '../compare/interval.ts';
+import { describeRatio } from '../compare/interval.ts';
 
 const definition = {
   command: 'bench -- floor',
@@ -16,7 +16,7 @@ const definition = {
     'Kiwi and a bare Node.js server take turns under SETs without pipelines, on one node and on\n' +
     'three. The bare server only logs, fsyncs and replicates.',
   numbers: { turns: [8, 2, 1000, 'measured turns of each load'] },
-};
+} as const;
 /** Both servers need these until their code is optimized. */
 const warmUpTurns = 4;
 const loads = [
@@ -33,10 +33,10 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
     const kill = () => Promise.all([bare.kill(), kiwi.kill()]);
     cleanup(kill);
     await Promise.all([startBare(bare), kiwi.start()]);
-    const ports = [bare.servers[0].port, (await kiwi.leader()).port];
+    const ports = [at(bare.ports, 0), (await kiwi.leader()).port];
     for (const load of loads) {
       const sides = [bare, kiwi].map((deployment, i) => {
-        return { deployment, port: ports[i], costs: /** @type {number[]} */ ([]) };
+        return { deployment, port: at(ports, i), costs: new Array<number>() };
       });
       for (let turn = -warmUpTurns; turn < options.turns; turn++) {
         for (const { deployment, port, costs } of inTurn(Math.abs(turn), sides)) {
@@ -61,12 +61,8 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   say(`CPU time per SET, of all nodes together.\n\n${renderTable(rows)}\n`);
 });
 
-/**
- * The first server leads.
- * @param {string} directory
- * @param {number} nodes
- */
-async function bareDeployment(directory, nodes) {
+/** The first server leads. */
+async function bareDeployment(directory: string, nodes: number) {
   const ports = await freePorts(nodes);
   const servers = ports.map((port, i) => {
     const file = join(directory, `log-${port}`);
@@ -77,24 +73,16 @@ async function bareDeployment(directory, nodes) {
   return new Deployment(servers);
 }
 
-/**
- * The leader dials each follower only once.
- * @param {Deployment} deployment
- */
-async function startBare({ servers: [leader, ...followers] }) {
-  for (const follower of followers) {
+/** The leader dials each follower only once. */
+async function startBare({ servers }: Deployment) {
+  for (const follower of servers.slice(1)) {
     follower.launch();
     await waitUntil('a follower listens', () => follower.lastLines().includes('listening'));
   }
-  await leader.start();
+  await at(servers, 0).start();
 }
 
-/**
- * @param {number[]} floor
- * @param {number[]} own
- */
-function cellsOf(floor, own) {
-  const { ratio, low, high } = intervalOf(own.map((cost, i) => cost / (floor[i] ?? NaN)));
+function cellsOf(floor: number[], own: number[]) {
   const means = [floor, own].map((costs) => (sum(costs) / costs.length).toFixed(0));
-  return [...means, `${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`];
+  return [...means, describeRatio(own, floor)];
 }

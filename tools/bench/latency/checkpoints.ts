@@ -1,13 +1,17 @@
 // Measures what checkpoints add to the latency: npm run bench -- checkpoints.
-import { build } from 'hdr-histogram-js';
+import { createHistogram } from 'node:perf_hooks';
+import type { Histogram } from 'node:perf_hooks';
+import { at } from '../../common/lists.ts';
 import { after, repeating, runCommands } from '../common/command-load.ts';
-import { frame, keyOf } from '../common/commands.ts';
+import { frame, keyOf, randomBelow } from '../common/commands.ts';
 import { Deployment } from '../common/deployment.ts';
 import { preload } from '../common/preload.ts';
 import { grouped, runProgram, say } from '../common/program.ts';
 import { renderTable } from '../common/report.ts';
 import { infoField } from '../common/request.ts';
+import type { Server } from '../common/server.ts';
 import { runOpenLoad } from './open-load.ts';
+import type { OpenLoad } from './open-load.ts';
 
 const percentiles = [50, 99, 99.9];
 const roundSeconds = 2;
@@ -26,7 +30,7 @@ const definition = {
     'value-bytes': [100, 1, 1e8, 'size of a value'],
     keys: [1_000_000, 1, 1e9, 'keys, which are written before'],
   },
-};
+} as const;
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
   const deployment = await Deployment.kiwi(directory, options.nodes, options.nodeFlags);
@@ -39,12 +43,12 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   const rate = options.share * (await highestRate(load));
   say(`SET at ${grouped(rate)}/s, ${options.clients} clients, ${grouped(options.keys)} keys.`);
   const histograms = await measure(deployment, { ...load, rate, seconds: roundSeconds });
-  if (histograms.without.totalCount === 0) throw new Error('No round was free of checkpoints.');
-  const tailOf = (histogram) => histogram.getValueAtPercentile(99.9);
+  if (histograms.without.count === 0) throw new Error('No round was free of checkpoints.');
+  const tailOf = (histogram: Histogram) => histogram.percentile(99.9);
   const rows = Object.entries(histograms).map(([name, histogram]) => [
     `${name} checkpoints`,
-    grouped(histogram.totalCount),
-    ...percentiles.map((one) => (histogram.getValueAtPercentile(one) / 1000).toFixed(2)),
+    grouped(histogram.count),
+    ...percentiles.map((one) => (histogram.percentile(one) / 1000).toFixed(2)),
     (tailOf(histogram) / tailOf(histograms.without)).toFixed(2),
   ]);
   const head = ['', 'requests', ...percentiles.map((one) => `p${one} ms`), 'ratio of p99.9'];
@@ -52,26 +56,33 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
 });
 
 /** The first round lets the servers compile their code. */
-async function highestRate({ port, clients, keys, valueBytes }) {
+async function highestRate({
+  port,
+  clients,
+  keys,
+  valueBytes,
+}: Omit<OpenLoad, 'rate' | 'seconds'>) {
   const value = 'x'.repeat(valueBytes);
-  const commandsOf = repeating(() => [
-    frame('SET', keyOf(Math.floor(Math.random() * keys)), value),
-  ]);
+  const commandsOf = repeating(() => [frame('SET', keyOf(randomBelow(keys)), value)]);
   const run = () =>
     runCommands({ port, commandsOf, clients, depth: 1, isOver: after(roundSeconds) });
   await run();
   return (await run()).rate;
 }
 
-async function measure({ servers }, load) {
-  const histograms = { without: build(), with: build(), during: build() };
+async function measure({ servers }: Deployment, load: OpenLoad & { checkpoints: number }) {
+  const histograms = {
+    without: createHistogram(),
+    with: createHistogram(),
+    during: createHistogram(),
+  };
   const look = () => Promise.all(servers.map(checkpointsOf));
   const first = await look();
   let before = first;
-  while (before.some(({ ended }, i) => ended < first[i].begun + load.checkpoints)) {
-    const { histogram } = await runOpenLoad(load);
+  while (before.some(({ ended }, i) => ended < at(first, i).begun + load.checkpoints)) {
+    const histogram = await runOpenLoad(load);
     const now = await look();
-    const isFree = now.every(({ begun }, i) => begun === before[i].ended);
+    const isFree = now.every(({ begun }, i) => begun === at(before, i).ended);
     histograms.with.add(histogram);
     histograms[isFree ? 'without' : 'during'].add(histogram);
     before = now;
@@ -79,7 +90,7 @@ async function measure({ servers }, load) {
   return histograms;
 }
 
-async function checkpointsOf(server) {
+async function checkpointsOf(server: Server) {
   const isSaving = await server.isSaving();
   const ended = Number(await infoField(server.port, 'rdb_saves'));
   return { ended, begun: ended + Number(isSaving) };

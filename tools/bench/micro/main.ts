@@ -1,16 +1,17 @@
 // Measures the cost of each part of a command's life separately: npm run bench -- micro.
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
+import { reportFailure } from '../../common/errors.ts';
+import { root } from '../../package/workspace.ts';
 import { describeEnvironment } from '../common/environment.ts';
 import { renderTable } from '../common/report.ts';
 import { measureCases } from './measure.ts';
-
-const root = fileURLToPath(new URL('../../../', import.meta.url));
+import type { Case, Summary } from './measure.ts';
 
 /** The files with the cases of each part, next to the code they measure. */
-const parts = {
+const parts: Record<string, string> = {
   parse: 'node_modules/@kiwi/resp-protocol/bench/parse.mjs',
   encode: 'node_modules/@kiwi/resp-protocol/bench/encode.mjs',
   apply: 'node_modules/@kiwi/state-machine/bench/apply.mjs',
@@ -32,7 +33,7 @@ figures are valid on a busy machine, too.
   --help            this text
 `;
 
-const text = { type: 'string' };
+const text = { type: 'string' } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -55,12 +56,12 @@ async function main() {
   console.log(
     `${cores} x ${cpu}, Node.js ${node}, commit ${commit?.slice(0, 10)}, ${rounds} rounds`,
   );
-  const results = {};
+  const results: Record<string, Summary[]> = {};
   for (const part of chosen) {
-    if (parts[part] === undefined)
-      throw new Error(`There is no part "${part}": --help lists them.`);
+    const file = parts[part];
+    if (file === undefined) throw new Error(`There is no part "${part}": --help lists them.`);
     const checkouts = [root, ...(values.against === undefined ? [] : [resolve(values.against)])];
-    const cases = await Promise.all(checkouts.map((checkout) => casesOf(checkout, part)));
+    const cases = await Promise.all(checkouts.map((checkout) => casesOf(join(checkout, file))));
     results[part] = await measureCases(cases, rounds);
     console.log(`\n${renderTable(table(part, results[part]))}`);
   }
@@ -69,12 +70,12 @@ async function main() {
   }
 }
 
-async function casesOf(checkout, part) {
-  const { cases } = await import(pathToFileURL(join(checkout, parts[part])).href);
+async function casesOf(file: string) {
+  const { cases }: { cases: Case[] } = await import(pathToFileURL(file).href);
   return cases.filter(({ name }) => name.includes(values.only));
 }
 
-function table(part, results) {
+function table(part: string, results: Summary[]) {
   const head = [part, 'ns', 'fastest', 'slowest', 'per CPU second'];
   const isCompared = values.against !== undefined;
   return [
@@ -86,15 +87,10 @@ function table(part, results) {
   ];
 }
 
-function figure(value) {
+function figure(value: number | null) {
   if (value === null) return '';
   return value < 100 ? value.toPrecision(3) : Math.round(value).toLocaleString('en');
 }
 
 if (values.help) console.log(help);
-else {
-  await main().catch((error) => {
-    process.stderr.write(`${error.message}\n`);
-    process.exitCode = 1;
-  });
-}
+else await main().catch(reportFailure);

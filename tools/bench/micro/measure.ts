@@ -1,32 +1,39 @@
-import { median } from '../common/statistics.ts';
+import { median, quotients } from '../common/statistics.ts';
 
-/**
- * A case measures one thing in isolation.
- *
- * @typedef {object} Case
- * @property {string} name
- * @property {number} operations number per round, chosen so that a round takes some hundredths of a
- *   second
- * @property {() => State | Promise<State>} start creates the state that all rounds share
- *
- * @typedef {object} State
- * @property {(operations: number) => () => unknown} round prepares a round and returns the function
- *   to time, which may be asynchronous. That function may return the actual number of operations if
- *   it differs.
- * @property {() => unknown} [stop]
- */
+/** A case measures one thing in isolation. */
+export interface Case {
+  name: string;
+  /** Per round, chosen so that a round takes some hundredths of a second. */
+  operations: number;
+  /** Creates the state that all rounds share. */
+  start(): State | Promise<State>;
+}
+
+interface State {
+  /** Prepares a round, and returns the function to time. That may return its real operations. */
+  round(operations: number): () => number | undefined | Promise<number | undefined>;
+  stop?(): unknown;
+}
+
+interface Started {
+  definition: Case;
+  state: State;
+  samples: number[];
+}
+
+export type Summary = ReturnType<typeof summary>;
 
 /**
  * Measures in rounds, with all cases in each round, so that a slow moment of the machine affects
  * all of them.
  *
- * @param {Case[][]} checkouts the cases of this checkout, and those of another one with the same
+ * @param checkouts the cases of this checkout, and those of another one with the same
  *   names, which alternate with these
  * @returns for each case the median, fastest and slowest nanoseconds of CPU time per operation, of
  *   all threads, including garbage collector and compiler; and, when the other checkout has this
  *   case, its median and the median of the ratios
  */
-export async function measureCases([cases, others = []], rounds) {
+export async function measureCases([cases = [], others = []]: Case[][], rounds: number) {
   const measured = [];
   for (const one of cases) {
     const other = others.find(({ name }) => name === one.name);
@@ -56,11 +63,11 @@ export async function measureCases([cases, others = []], rounds) {
   return measured.map(summary);
 }
 
-async function started(definition) {
+async function started(definition: Case): Promise<Started> {
   return { definition, state: await definition.start(), samples: [] };
 }
 
-async function nanoseconds(state, operations) {
+async function nanoseconds(state: State, operations: number) {
   const timed = state.round(operations);
   // Do not force a garbage collection before: other threads would continue to sweep during the
   // measurement, which costs more than the garbage of the last case.
@@ -70,15 +77,14 @@ async function nanoseconds(state, operations) {
   return ((user + system) * 1e3) / done;
 }
 
-function summary({ definition, samples, other }) {
-  const ratios = other?.samples.map((there, i) => samples[i] / there) ?? null;
+function summary({ definition, samples, other }: Started & { other: Started | null }) {
   return {
     name: definition.name,
     ns: median(samples),
     fastest: Math.min(...samples),
     slowest: Math.max(...samples),
     nsThere: other === null ? null : median(other.samples),
-    ratio: ratios === null ? null : median(ratios),
+    ratio: other === null ? null : median(quotients(samples, other.samples)),
     samples,
   };
 }

@@ -1,6 +1,7 @@
-import { keyOf, laterValueOf, randomBelow } from '../common/commands.ts';
+import { times } from '../../common/lists.ts';
+import { anyOf, keyOf, laterValueOf, randomBelow } from '../common/commands.ts';
 
-export const keys = Array.from({ length: 1_000 }, (_, n) => keyOf(n));
+export const keys = times(1_000, (n) => keyOf(n));
 
-export const randomKey = () => keys[randomBelow(keys.length)];
+export const randomKey = () => anyOf(keys);
 export const randomValue = () => laterValueOf(randomBelow(keys.length), 100);

@@ -1,13 +1,22 @@
 // Calls etcd over bare HTTP/2, so that its client takes little CPU time away from it.
 import { once } from 'node:events';
 import { connect } from 'node:http2';
+import type { ClientHttp2Session, IncomingHttpHeaders } from 'node:http2';
 
-export const urlOf = (port) => `http://127.0.0.1:${port}`;
+export type Call = (method: string, ...fields: string[]) => Promise<void>;
 
-export async function isLeader(port) {
+interface Status {
+  leader: string;
+  header: { member_id: string };
+}
+
+export const urlOf = (port: number) => `http://127.0.0.1:${port}`;
+
+export async function isLeader(port: number) {
   try {
     const request = { method: 'POST', body: '{}', signal: AbortSignal.timeout(1_000) };
-    const status = await (await fetch(`${urlOf(port)}/v3/maintenance/status`, request)).json();
+    const response = await fetch(`${urlOf(port)}/v3/maintenance/status`, request);
+    const status = (await response.json()) as Status;
     return status.leader === status.header.member_id;
   } catch {
     return false;
@@ -15,7 +24,7 @@ export async function isLeader(port) {
 }
 
 /** Lends `use` a function that calls a method of the service KV. All calls share a connection. */
-export async function withCalls(port, use) {
+export async function withCalls<T>(port: number, use: (call: Call) => Promise<T>) {
   const session = connect(urlOf(port));
   // The calls reject with the same error.
   session.on('error', () => undefined);
@@ -27,16 +36,16 @@ export async function withCalls(port, use) {
   }
 }
 
-function call(session, method, fields) {
-  return new Promise((resolve, reject) => {
+function call(session: ClientHttp2Session, method: string, fields: string[]) {
+  return new Promise<void>((resolve, reject) => {
     const stream = session.request({
       ':method': 'POST',
       ':path': `/etcdserverpb.KV/${method}`,
       'content-type': 'application/grpc',
       te: 'trailers',
     });
-    let last = {};
-    const note = (headers) => (last = headers);
+    let last: IncomingHttpHeaders = {};
+    const note = (headers: IncomingHttpHeaders) => (last = headers);
     stream.on('response', note).on('trailers', note).on('error', reject);
     stream.on('close', () => {
       if (last['grpc-status'] === '0') resolve();
@@ -47,7 +56,7 @@ function call(session, method, fields) {
 }
 
 /** A message of gRPC whose first fields are these texts, each shorter than 128 bytes. */
-function messageOf(fields) {
+function messageOf(fields: string[]) {
   const encoded = fields.map((text, i) => String.fromCharCode(8 * (i + 1) + 2, text.length) + text);
   const message = Buffer.from(`\0\0\0\0\0${encoded.join('')}`, 'latin1');
   message.writeUInt32BE(message.length - 5, 1);

@@ -1,4 +1,3 @@
-// @ts-check
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,8 +15,7 @@ export function etcdProgram() {
   say(`Building etcd ${etcdVersion} once, in ${folder}.`);
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  /** @param {string[]} args */
-  const go = (...args) => execFileSync('go', args, { cwd: folder, stdio: 'pipe' });
+  const go = (...args: string[]) => execFileSync('go', args, { cwd: folder, stdio: 'pipe' });
   // `go install` refuses this module for its replace directives, which a dependent module ignores.
   go('mod', 'init', 'rival');
   go('get', `${server}@v${etcdVersion}`);

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { freePorts } from '@kiwi/test-cluster';
+import { at, times } from '../../common/lists.ts';
 import { after } from '../common/command-load.ts';
 import { Deployment } from '../common/deployment.ts';
 import { pause } from '../common/program.ts';
@@ -7,23 +8,26 @@ import { Recorder } from '../common/recorder.ts';
 import { Server } from '../common/server.ts';
 import { keys, randomKey, randomValue } from './data.ts';
 import { isLeader, urlOf, withCalls } from './etcd-client.ts';
+import type { Call } from './etcd-client.ts';
 import { etcdProgram } from './etcd-program.ts';
+import type { Cluster, Traffic } from './trial.ts';
 
 const requests = {
-  write: (call) => call('Put', randomKey(), randomValue()),
-  read: (call) => call('Range', randomKey()),
+  write: (call: Call) => call('Put', randomKey(), randomValue()),
+  read: (call: Call) => call('Range', randomKey()),
 };
 
 /** Three nodes of etcd with its defaults, as a cluster for `runNetworkTrial`. */
-export async function etcdCluster(directory) {
+export async function etcdCluster(directory: string): Promise<Cluster> {
   const ports = await freePorts(9);
-  const routes = [0, 1, 2].map((i) => ({ from: ports[3 + i], to: ports[6 + i] }));
+  const routes = [0, 1, 2].map((i) => ({ from: at(ports, 3 + i), to: at(ports, 6 + i) }));
   const servers = routes.map(({ from, to }, i) => {
+    const port = at(ports, i);
     const flags = [
       `--name=node${i}`,
       `--data-dir=${join(directory, `node${i}`)}`,
-      `--listen-client-urls=${urlOf(ports[i])}`,
-      `--advertise-client-urls=${urlOf(ports[i])}`,
+      `--listen-client-urls=${urlOf(port)}`,
+      `--advertise-client-urls=${urlOf(port)}`,
       `--listen-peer-urls=${urlOf(to)}`,
       `--initial-advertise-peer-urls=${urlOf(from)}`,
       `--initial-cluster=${routes.map((route, n) => `node${n}=${urlOf(route.from)}`).join()}`,
@@ -31,7 +35,7 @@ export async function etcdCluster(directory) {
     ];
     // Excludes settings and proxies that the user may have exported.
     const env = { PATH: process.env.PATH };
-    return new Server(ports[i], directory, { program: etcdProgram(), args: flags, env });
+    return new Server(port, directory, { program: etcdProgram(), args: flags, env });
   });
   return {
     routes,
@@ -49,14 +53,14 @@ export async function etcdCluster(directory) {
   };
 }
 
-async function leaderOf(servers) {
+async function leaderOf(servers: Server[]) {
   for (const isLate = after(30); !isLate(); await pause(100)) {
     for (const server of servers) if (await isLeader(server.port)) return server;
   }
-  throw new Error(`etcd has no leader:\n${servers[0].lastLines()}`);
+  throw new Error(`etcd has no leader:\n${at(servers, 0).lastLines()}`);
 }
 
-function run({ port, kind, clients, isOver }) {
+function run({ port, kind, clients, isOver }: Traffic) {
   return withCalls(port, async (call) => {
     const recorder = new Recorder();
     const runClient = async () => {
@@ -66,7 +70,7 @@ function run({ port, kind, clients, isOver }) {
         recorder.record(sentAtMs);
       }
     };
-    await Promise.all(Array.from({ length: clients }, runClient));
+    await Promise.all(times(clients, runClient));
     return recorder.figures();
   });
 }

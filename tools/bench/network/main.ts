@@ -1,7 +1,9 @@
 // Measures three nodes with a network between them: npm run bench -- network.
 import { writeFileSync } from 'node:fs';
-import { buildHelp, buildOf } from '../common/builds.ts';
-import { describeEnvironment, newestRedis } from '../common/environment.ts';
+import { at } from '../../common/lists.ts';
+import { buildHelp, buildsOf } from '../common/builds.ts';
+import { describeEnvironment, newestRedis, resultsPath } from '../common/environment.ts';
+import type { OptionsOf } from '../common/options.ts';
 import { grouped, runProgram, say } from '../common/program.ts';
 import { renderTable } from '../common/report.ts';
 import { etcdVersion } from './etcd-program.ts';
@@ -10,6 +12,7 @@ import { kiwiCluster } from './kiwi.ts';
 import { redisCluster } from './redis.ts';
 import { realRoundTripMs } from './relay.ts';
 import { clientsOf, runNetworkTrial } from './trial.ts';
+import type { Cluster, NetworkResults } from './trial.ts';
 
 const definition = {
   command: 'bench -- network',
@@ -33,7 +36,10 @@ const definition = {
     kiwi: ['.', 'the build to measure'],
     against: [null, 'other builds to compare with, separated by commas'],
   },
-};
+} as const;
+
+type Options = OptionsOf<typeof definition>;
+type ClusterOf = (directory: string) => Promise<Cluster>;
 
 await runProgram(definition, async (program) => {
   const { options } = program;
@@ -50,27 +56,28 @@ await runProgram(definition, async (program) => {
     const trial = { loads, seconds: options.seconds, warmingSeconds };
     results.push({ name, figures: await runNetworkTrial(clusterOf, trial, program) });
   }
-  say(`\n${render(loads, results)}`);
+  say(`\n${render({ loads, results })}`);
   const environment = describeEnvironment();
-  const path = `bench-results/network-${environment.date.slice(0, 19).replaceAll(':', '-')}.json`;
+  const path = `${resultsPath('network', environment)}.json`;
   writeFileSync(path, `${JSON.stringify({ environment, options, loads, results })}\n`);
   say(`Every run is in ${path}.`);
 });
 
-function entrantsOf({ kiwi, against, rivals, warming, nodeFlags }) {
-  const entrants = [kiwi, ...(against?.split(',') ?? [])].map(buildOf).map((build) => ({
+function entrantsOf({ kiwi, against, rivals, warming, nodeFlags }: Options) {
+  const entrants = buildsOf(kiwi, against).map((build) => ({
     name: build.name,
-    clusterOf: (directory) => kiwiCluster(directory, build, nodeFlags),
+    clusterOf: (directory: string) => kiwiCluster(directory, build, nodeFlags),
     warmingSeconds: warming,
   }));
   // The rivals compile nothing while they run.
-  const add = (name, clusterOf) => entrants.push({ name, clusterOf, warmingSeconds: warming / 4 });
+  const add = (name: string, clusterOf: ClusterOf) =>
+    entrants.push({ name, clusterOf, warmingSeconds: warming / 4 });
   if (rivals.includes('etcd')) add(`etcd ${etcdVersion}`, etcdCluster);
   if (rivals.includes('redis')) add(`Redis ${newestRedis().version}`, redisCluster);
   return entrants;
 }
 
-function loadsOf({ kinds, places, clients, writers }) {
+function loadsOf({ kinds, places, clients, writers }: Options) {
   return kinds.flatMap((kind) =>
     places.flatMap((place) =>
       clients.map((count) => ({ kind, place, clients: Number(count), writers })),
@@ -78,11 +85,12 @@ function loadsOf({ kinds, places, clients, writers }) {
   );
 }
 
-function render(loads, results) {
+function render({ loads, results }: NetworkResults) {
   const rows = loads.flatMap((load, i) =>
     results.flatMap(({ name, figures }, place) => {
-      if (figures[i] === null) return [];
-      const { rate, p50Ms, p99Ms, microseconds } = figures[i];
+      const own = at(figures, i);
+      if (own === null) return [];
+      const { rate, p50Ms, p99Ms, microseconds } = own;
       const title = place === 0 ? `${load.roundTripMs} ms, ${clientsOf(load)}` : '';
       const times = [p50Ms, p99Ms].map(
         (ms) => `${ms.toFixed(1)} (${(ms / load.realMs).toFixed(2)})`,

@@ -5,22 +5,33 @@ import { freePorts } from '@kiwi/test-cluster';
 import { after } from '../common/command-load.ts';
 import { Recorder } from '../common/recorder.ts';
 
+/** It leads from a port of the relay to a port of a server. */
+export interface Route {
+  from: number;
+  to: number;
+}
+
+export interface RelayData {
+  routes: Route[];
+  /** One number in shared memory. */
+  roundTripMs: Float64Array;
+}
+
 const host = '127.0.0.1';
 
 /** A network that only delays. Unlike netem, it needs no privileges and no module of the kernel. */
 export class Relay {
   #roundTripMs = new Float64Array(new SharedArrayBuffer(8));
-  #thread = null;
+  #thread: Worker | null = null;
 
-  /** @param routes each leads `from` a port of the relay `to` a port of a server */
-  async start(routes, roundTripMs) {
+  async start(routes: Route[], roundTripMs: number) {
     this.setRoundTrip(roundTripMs);
-    const workerData = { routes, roundTripMs: this.#roundTripMs };
+    const workerData: RelayData = { routes, roundTripMs: this.#roundTripMs };
     this.#thread = new Worker(new URL('relay-thread.ts', import.meta.url), { workerData });
     await once(this.#thread, 'message');
   }
 
-  setRoundTrip(ms) {
+  setRoundTrip(ms: number) {
     this.#roundTripMs[0] = ms;
   }
 
@@ -30,8 +41,8 @@ export class Relay {
 }
 
 /** The median time of an echo through an idle relay that is set to this round trip. */
-export async function realRoundTripMs(roundTripMs) {
-  const [from, to] = await freePorts(2);
+export async function realRoundTripMs(roundTripMs: number) {
+  const [from = 0, to = 0] = await freePorts(2);
   const echo = createServer({ noDelay: true }, (socket) => socket.pipe(socket)).listen(to, host);
   const relay = new Relay();
   try {

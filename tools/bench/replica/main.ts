@@ -10,25 +10,31 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { freePorts } from '@kiwi/test-cluster';
-import { compile } from '../../package/programs.ts';
+import { at, namesOf } from '../../common/lists.ts';
+import type { OptionsOf } from '../common/options.ts';
 import { grouped, pause, runProgram, say } from '../common/program.ts';
+import type { Program } from '../common/program.ts';
 import { renderTable } from '../common/report.ts';
 import { inTurn, median } from '../common/statistics.ts';
 
-const here = (file) => fileURLToPath(new URL(file, import.meta.url));
+const here = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const pySyncObjVersion = '0.3.17';
 const pythonPackages = resolve('bench-results', `pysyncobj-${pySyncObjVersion}`);
 
-/** `prepare` returns the command of the library's driver. */
-const libraries = {
+interface Library {
+  label: string;
+  hasJit?: boolean;
+  syncs: string;
+  /** Returns the command of the library's driver. */
+  prepare(): string[];
+}
+
+const libraries: Record<'kiwi' | 'hashicorp' | 'pysyncobj', Library> = {
   kiwi: {
     label: '@kiwi/replica',
     hasJit: true,
     syncs: 'the log, once for each write',
-    prepare({ build }) {
-      if (build) compile(['libs/raft/replica/tsconfig.lib.json']);
-      return [process.execPath, here('member.ts')];
-    },
+    prepare: () => [process.execPath, here('member.ts')],
   },
   hashicorp: {
     label: 'hashicorp/raft with Bolt',
@@ -61,34 +67,41 @@ const definition = {
     warmup: [20, 0.1, 600, 'seconds in which Node.js compiles the code'],
     port: [0, 0, 65_533, 'the first of three ports; 0 takes free ones'],
   },
-  lists: { only: [Object.keys(libraries), 'libraries'] },
-};
+  lists: { only: [namesOf(libraries), 'libraries'] },
+} as const;
 
 await runProgram(definition, async (tools) => {
   const { options } = tools;
   const chosen = options.only.map((name) => {
-    return { ...libraries[name], command: libraries[name].prepare(options), rounds: [] };
+    return {
+      ...libraries[name],
+      command: libraries[name].prepare(),
+      rounds: new Array<number[]>(),
+    };
   });
   for (let round = 0; round < options.rounds; round++) {
     for (const library of inTurn(round, chosen)) {
       const { label, rounds } = library;
       rounds.push(await measure(library, tools));
-      say(`round ${round + 1}, ${label}: ${cellsOf(rounds.at(-1)).join(', ')}`);
+      say(`round ${round + 1}, ${label}: ${cellsOf(at(rounds, -1)).join(', ')}`);
     }
   }
   const head = ['Library', 'Per second, 256 in flight', 'p50, one', 'p99, one', 'What it syncs'];
   const rows = chosen.map(({ label, syncs, rounds }) => {
-    const medians = rounds[0].map((_, i) => median(rounds.map((figures) => figures[i])));
+    const medians = at(rounds, 0).map((_, i) => median(rounds.map((figures) => at(figures, i))));
     return [label, ...cellsOf(medians), syncs];
   });
   say(`\n${renderTable([head, ...rows])}`);
 });
 
-function cellsOf([rate, ...times]) {
+function cellsOf([rate = NaN, ...times]: number[]) {
   return [grouped(rate), ...times.map((ms) => `${ms.toFixed(2)} ms`)];
 }
 
-async function measure({ command, hasJit }, { options, directory, cleanup }) {
+async function measure(
+  { command, hasJit }: Library & { command: string[] },
+  { options, directory, cleanup }: Program<OptionsOf<typeof definition>>,
+) {
   const { port, seconds } = options;
   const warmUpSeconds = hasJit ? options.warmup : seconds / 2;
   const limitMs = Math.ceil(1000 * (30 + warmUpSeconds + 4 * seconds));
@@ -100,9 +113,11 @@ async function measure({ command, hasJit }, { options, directory, cleanup }) {
   const stop = () => Promise.all(members.map((member) => member.stop()));
   cleanup(stop);
   await Promise.all(members.map((member) => member.line()));
-  const load = async (inFlight, duration) => {
+  const load = async (inFlight: number, duration: number) => {
     for (let i = 0; ; i++) {
-      const figures = JSON.parse(await members[i % 3].line(`${inFlight} ${duration}\n`));
+      const figures: [rate: number, p50Ms: number, p99Ms: number] | null = JSON.parse(
+        await at(members, i % 3).line(`${inFlight} ${duration}\n`),
+      );
       if (figures !== null) return figures;
       await pause(10);
     }
@@ -117,7 +132,7 @@ async function measure({ command, hasJit }, { options, directory, cleanup }) {
   return [rate, ...times];
 }
 
-function start([program, ...args], limitMs) {
+function start([program = '', ...args]: string[], limitMs: number) {
   const child = spawn(program, args, {
     stdio: ['pipe', 'pipe', 'inherit'],
     env: { ...process.env, PYTHONPATH: pythonPackages },

@@ -1,25 +1,27 @@
 // The driver of @kiwi/replica. main.ts describes the protocol.
 import { createInterface } from 'node:readline';
 import { foundCluster, openReplica } from '@kiwi/replica';
+import { at } from '../../common/lists.ts';
 
-const [directory, id, ...addresses] = process.argv.slice(2);
-const member = { id, directory, address: addresses[id] };
+const [directory = '', id = '', ...addresses] = process.argv.slice(2);
+const member = { id, directory, address: at(addresses, Number(id)) };
 const machine = {
   initial: () => ({ bytes: 0 }),
-  apply: (state, command) => (state.bytes += command.length),
+  apply: (state: { bytes: number }, command: Buffer) => (state.bytes += command.length),
 };
 if (id === '0') await foundCluster(member);
-const replica = await openReplica({ ...member, join: addresses[0], machine });
+const replica = await openReplica({ ...member, join: at(addresses, 0), machine });
 console.log('ready');
 for await (const line of createInterface({ input: process.stdin })) {
-  const figures = replica.leader === id ? await load(...line.split(' ').map(Number)) : null;
+  const [inFlight = 0, seconds = 0] = line.split(' ').map(Number);
+  const figures = replica.leader === id ? await load(inFlight, seconds) : null;
   console.log(JSON.stringify(figures));
 }
 await replica.close();
 
-async function load(inFlight, seconds) {
+async function load(inFlight: number, seconds: number) {
   const command = Buffer.alloc(100, 'x');
-  const times = [];
+  const times: number[] = [];
   const startMs = performance.now();
   const write = async () => {
     for (let sentMs; (sentMs = performance.now()) < startMs + 1000 * seconds;) {

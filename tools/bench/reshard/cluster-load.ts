@@ -1,4 +1,5 @@
 import { Cluster } from 'ioredis';
+import { times } from '../../common/lists.ts';
 import { isValueOf, keyOf, laterValueOf, randomBelow } from '../common/commands.ts';
 
 export const valueBytes = 100;
@@ -10,14 +11,14 @@ export class ClusterLoad {
   #isOver = false;
   #period = { commands: 0, errors: 0, longestMs: 0 };
 
-  constructor(port, keys, clients) {
+  constructor(port: number, keys: number, clients: number) {
     this.#client = new Cluster([{ host: '127.0.0.1', port }], { redisOptions: { protocol: 2 } });
     this.#client.on('error', () => undefined);
-    this.#loops = Array.from({ length: clients }, () => this.#loop(keys));
+    this.#loops = times(clients, () => this.#loop(keys));
   }
 
   /** The figures of the commands that end while `work` runs. */
-  async during(work) {
+  async during(work: () => Promise<unknown>) {
     const period = (this.#period = { commands: 0, errors: 0, longestMs: 0 });
     const begin = performance.now();
     await work();
@@ -31,7 +32,7 @@ export class ClusterLoad {
     this.#client.disconnect();
   }
 
-  async #loop(keys) {
+  async #loop(keys: number) {
     while (!this.#isOver) {
       const n = randomBelow(keys);
       const begin = performance.now();

@@ -1,7 +1,9 @@
 import { execFileSync } from 'node:child_process';
+import type { ExecFileSyncOptions } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { at } from '../../common/lists.ts';
 import { cache } from '../common/builds.ts';
 import { grouped, say } from '../common/program.ts';
 
@@ -15,7 +17,7 @@ export const folder = join(cache, 'search');
 const packages = ['faiss-cpu==1.16.1', 'numpy==2.4.6', 'onnxruntime==1.32.0', 'tokenizers==0.22.1'];
 
 /** Runs a script of this folder, and first installs its packages if they are missing. */
-function python(script, args, options) {
+function python(script: string, args: (string | number)[], options: ExecFileSyncOptions) {
   const environment = join(cache, 'python');
   const list = join(environment, 'packages.txt');
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
@@ -32,7 +34,7 @@ function python(script, args, options) {
   });
 }
 
-function embed(count) {
+function embed(count: number) {
   const file = join(folder, 'vectors.f32');
   if (!existsSync(file) || statSync(file).size < count * vectorBytes) {
     if (!existsSync('/usr/share/wordnet')) throw new Error('Install the package wordnet-base.');
@@ -41,6 +43,15 @@ function embed(count) {
     python('embed.py', [folder, count], { stdio: ['ignore', 2, 2] });
   }
   return readFileSync(file);
+}
+
+interface ExactSearch {
+  /** Of faiss. */
+  version: string;
+  /** Per query. */
+  ms: number;
+  /** The true neighbours of each query, by stride. */
+  truths: Record<number, number[][]>;
 }
 
 /**
@@ -53,12 +64,12 @@ export class Corpus {
   #bytes;
   #texts;
 
-  constructor(size) {
+  constructor(size: number) {
     const real = Math.min(size, embeddedDocuments);
     const embedded = embed(queryCount + real);
     const lines = readFileSync(join(folder, 'texts.tsv'), 'latin1').split('\n');
     this.size = size;
-    this.#texts = lines.slice(queryCount, queryCount + real).map((line) => line.split('\t')[1]);
+    this.#texts = lines.slice(queryCount, queryCount + real).map((line) => at(line.split('\t'), 1));
     this.#bytes = Buffer.alloc((size + queryCount) * vectorBytes);
     embedded.copy(this.#bytes, 0, queryCount * vectorBytes, (queryCount + real) * vectorBytes);
     embedded.copy(this.#bytes, size * vectorBytes, 0, queryCount * vectorBytes);
@@ -68,34 +79,30 @@ export class Corpus {
     }
   }
 
-  text(n) {
-    return this.#texts[n % this.#texts.length];
+  text(n: number) {
+    return at(this.#texts, n % this.#texts.length);
   }
 
   /** A byte string of floats. */
-  vector(n) {
+  vector(n: number) {
     return this.#bytes.toString('latin1', n * vectorBytes, (n + 1) * vectorBytes);
   }
 
-  query(n) {
+  query(n: number) {
     return this.vector(this.size + n);
   }
 
-  /** The `version` of faiss, its `ms` per exact query, and the `truths` of queries by stride. */
-  searchExactly(queries, timed, strides) {
+  searchExactly(queries: number, timed: number, strides: number[]): ExactSearch {
     const input = this.#bytes.subarray(0, (this.size + queries) * vectorBytes);
     const args = [this.size, queries, timed, ...strides];
-    return JSON.parse(python('exact.py', args, { input, maxBuffer: Infinity }));
+    return JSON.parse(python('exact.py', args, { input, maxBuffer: Infinity }).toString());
   }
 }
 
-function mix(floats, target, main, other) {
-  const [to, a, b] = [target, main, other].map((n) => n * dimensions);
-  let squares = 0;
-  for (let i = 0; i < dimensions; i++) {
-    floats[to + i] = 0.8 * floats[a + i] + 0.6 * floats[b + i];
-    squares += floats[to + i] * floats[to + i];
-  }
-  const length = Math.sqrt(squares);
-  for (let i = 0; i < dimensions; i++) floats[to + i] /= length;
+function mix(floats: Float32Array, target: number, main: number, other: number) {
+  const vectorOf = (n: number) => floats.subarray(n * dimensions, (n + 1) * dimensions);
+  const second = vectorOf(other);
+  const mixed = vectorOf(main).map((value, i) => 0.8 * value + 0.6 * (second[i] ?? NaN));
+  const length = Math.sqrt(mixed.reduce((squares, value) => squares + value * value, 0));
+  vectorOf(target).set(mixed.map((value) => value / length));
 }

@@ -1,22 +1,24 @@
 // Redis's side: a vector set with its default settings, which are a graph of 8-bit vectors.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { freePorts } from '@kiwi/test-cluster';
 import { fill } from '../common/command-load.ts';
 import { frame } from '../common/commands.ts';
 import { newestRedis } from '../common/environment.ts';
+import { freePort } from '../common/ports.ts';
 import { grouped, say } from '../common/program.ts';
+import type { Cleanup } from '../common/program.ts';
 import { request } from '../common/request.ts';
 import { Server } from '../common/server.ts';
 import { folder } from './corpus.ts';
+import type { Corpus } from './corpus.ts';
 
-export function vaddOf(n, vector) {
+export function vaddOf(n: number, vector: string) {
   const attributes = JSON.stringify({ of10: n % 10, of100: n % 100 });
   return frame('VADD', 'docs', 'FP32', vector, `${n}`, 'SETATTR', attributes);
 }
 
 /** Asks for the nearest among every `stride`th document. */
-export function vsimOf(vector, stride) {
+export function vsimOf(vector: string, stride: number) {
   const filter = stride === 1 ? [] : ['FILTER', `.of${stride} == 0`];
   return ['VSIM', 'docs', 'FP32', vector, 'COUNT', '10', ...filter, 'NOTHREAD'];
 }
@@ -25,11 +27,11 @@ export function vsimOf(vector, stride) {
  * A Redis that is not started yet, whose saved data are the graph of the corpus. A graph takes
  * minutes to build, so it stays in the cache, and a larger one continues it.
  */
-export async function redisWithGraph(corpus, directory, cleanup) {
+export async function redisWithGraph(corpus: Corpus, directory: string, cleanup: Cleanup) {
   const { program, version } = newestRedis();
   const graphs = join(folder, `redis-${version}`);
-  const saved = (size) => join(graphs, `${size}.rdb`);
-  const [port] = await freePorts(1);
+  const saved = (size: number) => join(graphs, `${size}.rdb`);
+  const port = await freePort();
   const server = Server.program(program, port, directory, ['--save', '']);
   cleanup(() => server.kill());
   mkdirSync(graphs, { recursive: true });
@@ -39,7 +41,7 @@ export async function redisWithGraph(corpus, directory, cleanup) {
   if (!existsSync(saved(corpus.size))) {
     say(`Building Redis's graph of ${grouped(corpus.size)} vectors once, in ${graphs}.`);
     await server.start(['DBSIZE']);
-    const framesOf = (n) => [vaddOf(n, corpus.vector(n))];
+    const framesOf = (n: number) => [vaddOf(n, corpus.vector(n))];
     await fill({ port, from, to: corpus.size, framesOf, clients: 1 });
     const reply = await request(port, ['SAVE'], 120_000);
     if (reply !== '+OK') throw new Error(`Redis answered SAVE with ${reply}.`);

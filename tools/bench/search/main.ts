@@ -1,11 +1,13 @@
 // Vector queries and indexes, beside Redis's vector sets and faiss: npm run bench -- search.
 import { join } from 'node:path';
+import { namesOf } from '../../common/lists.ts';
 import { runProgram } from '../common/program.ts';
 import { Scorecard } from '../common/scorecard.ts';
 import { Corpus, embeddedDocuments } from './corpus.ts';
 import { redisWithGraph } from './graph.ts';
 import { measureOutside, measureWaits } from './others.ts';
 import { measureSize } from './sizes.ts';
+import type { SearchProgram } from './sizes.ts';
 import { measureWords } from './words.ts';
 
 const parts = {
@@ -18,7 +20,7 @@ const parts = {
   waits: (card, tools) => measureWaits(1, card, tools),
   cluster: (card, tools) => measureWaits(3, card, tools),
   large: (card, tools) => measureSize(10 * tools.options.documents, card, tools),
-};
+} satisfies Record<string, (card: Scorecard, tools: SearchProgram) => Promise<unknown>>;
 
 const definition = {
   command: 'bench -- search',
@@ -36,8 +38,8 @@ const definition = {
     rounds: [3, 1, 100, 'rounds of each comparison'],
     seconds: [1, 0.1, 60, 'duration of each run'],
   },
-  lists: { parts: [Object.keys(parts), 'what to measure', Object.keys(parts).slice(1)] },
-};
+  lists: { parts: [namesOf(parts), 'what to measure', namesOf(parts).slice(1)] },
+} as const;
 
 await runProgram(definition, async (tools) => {
   const card = new Scorecard({ figure: 38, Kiwi: 10, other: 10, ratio: 6 });

@@ -3,16 +3,19 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from '@kiwi/test-cluster';
-import { withClient } from '../common/client.ts';
+import { at, times } from '../../common/lists.ts';
+import { call, listOf, withClient } from '../common/client.ts';
 import { fill } from '../common/command-load.ts';
 import { frame } from '../common/commands.ts';
 import { grouped, say } from '../common/program.ts';
 import { atMost, microseconds, ratio } from '../common/scorecard.ts';
+import type { Scorecard } from '../common/scorecard.ts';
 import { Server } from '../common/server.ts';
 import { sum } from '../common/statistics.ts';
 import { measure, medianOf, ratioOf, takeTurns } from '../common/turns.ts';
 import { Corpus, folder, queryCount } from './corpus.ts';
 import { searchable } from './indexes.ts';
+import type { SearchProgram } from './sizes.ts';
 
 const schema = 'SCHEMA text TEXT tag TAG rank NUMERIC SORTABLE'.split(' ');
 
@@ -31,39 +34,46 @@ function redisearchModule() {
   mkdirSync(unpacked, { recursive: true });
   execFileSync('apt-get', ['download', 'redis-redisearch'], { cwd: unpacked, stdio: 'pipe' });
   const archive = readdirSync(unpacked).find((name) => name.endsWith('.deb'));
+  if (archive === undefined) throw new Error(`apt-get has left no package in ${unpacked}.`);
   execFileSync('dpkg', ['--extract', archive, '.'], { cwd: unpacked });
   return module;
 }
 
 /** The arguments of FT.SEARCH for each load. The words come from texts that are no documents. */
-function loadsOf(corpus, size) {
-  const words = Array.from({ length: queryCount }, (_, n) => corpus.text(size + n).toLowerCase())
+function loadsOf(corpus: Corpus, size: number) {
+  const words = times(queryCount, (n) => corpus.text(size + n).toLowerCase())
     .map((text) => (text.match(/[a-z]{4,}/g) ?? []).filter((word) => !stopWords.has(word)))
     .filter((list) => list.length >= 3);
   return {
     'Three words with OR': words.map((list) => [list.slice(0, 3).join('|')]),
-    'Tag with SORTBY': Array.from({ length: 100 }, (_, n) => [`@tag:{t${n}}`, 'SORTBY', 'rank']),
+    'Tag with SORTBY': times(100, (n) => [`@tag:{t${n}}`, 'SORTBY', 'rank']),
   };
 }
 
-async function averageTotal({ port }, queries) {
+async function averageTotal({ port }: Server, queries: string[][]) {
   const replies = await withClient(port, (client) =>
     Promise.all(queries.map((args) => client.call('FT.SEARCH', 'words', ...args, 'NOCONTENT'))),
   );
-  return sum(replies.map(([total]) => total)) / queries.length;
+  return sum(replies.map((reply) => Number(listOf(reply)[0]))) / queries.length;
 }
 
-export async function measureWords(card, { options, directory, cleanup }) {
+export async function measureWords(
+  card: Scorecard,
+  { options, directory, cleanup }: SearchProgram,
+) {
   const size = Math.round(0.3 * options.documents);
   const corpus = new Corpus(size + queryCount);
-  const [ownPort, otherPort] = await freePorts(2);
+  const [ownPort = 0, otherPort = 0] = await freePorts(2);
   const flags = ['--save', '', '--loadmodule', redisearchModule()];
   const servers = [
     Server.kiwi(ownPort, join(directory, 'words'), options.nodeFlags),
     Server.program('redis-server-7.2', otherPort, join(directory, 'redisearch'), flags),
   ];
-  const writes = [(key) => ['HSET', key], (key) => ['FT.ADD', 'words', key, '1', 'FIELDS']];
-  const fieldsOf = (n) => [
+  const writes = [
+    (key: string) => ['HSET', key],
+    (key: string) => ['FT.ADD', 'words', key, '1', 'FIELDS'],
+  ];
+  const fieldsOf = (n: number) => [
     'text',
     corpus.text(n),
     'tag',
@@ -74,22 +84,22 @@ export async function measureWords(card, { options, directory, cleanup }) {
   for (const [i, server] of servers.entries()) {
     cleanup(() => server.kill());
     await server.start();
-    await withClient(server.port, (client) => client.call('FT.CREATE', 'words', ...schema));
-    const framesOf = (n) => [frame(...writes[i](`doc:${n}`), ...fieldsOf(n))];
+    await call(server.port, 'FT.CREATE', 'words', ...schema);
+    const framesOf = (n: number) => [frame(...at(writes, i)(`doc:${n}`), ...fieldsOf(n))];
     await fill({ port: server.port, to: size, framesOf, clients: 1 });
   }
   await searchable(ownPort, 'words', size);
 
   card.section(`The best 10 of ${grouped(size)} texts, against RediSearch 1.2.2`);
-  const compare = async (name, queries, more, clients) => {
+  const compare = async (name: string, queries: string[][], more: string[], clients: number) => {
     const frames = queries.map((args) => frame('FT.SEARCH', 'words', ...args, ...more));
     function* commandsOf() {
       for (;;) yield* frames;
     }
     const loads = servers.map((server) => ({ server, commandsOf, clients, depth: 1 }));
-    await measure({ ...loads[0], count: warmingQueries });
+    await measure({ ...at(loads, 0), count: warmingQueries });
     const runs = await takeTurns(loads, options);
-    const value = ratioOf(...runs, 'microseconds');
+    const value = ratioOf(at(runs, 0), at(runs, 1), 'microseconds');
     const cells = runs.map((one) => microseconds(medianOf(one, 'microseconds')));
     card.add([name, ...cells, ratio(value)], atMost(value, 0.5));
   };

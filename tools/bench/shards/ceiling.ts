@@ -1,15 +1,15 @@
-// @ts-check
 // What shards could give the clients of one address with enough cores: npm run bench -- ceiling.
 import { join } from 'node:path';
 import { allShards } from '@kiwi/sharding';
-import { freePorts } from '@kiwi/test-cluster';
+import { at } from '../../common/lists.ts';
+import { freePort } from '../common/ports.ts';
 import { processorSeconds } from '../common/processor-time.ts';
 import { runProgram, say } from '../common/program.ts';
 import { runBenchmark } from '../common/redis-benchmark.ts';
 import { renderTable } from '../common/report.ts';
 import { Server } from '../common/server.ts';
 import { inTurn } from '../common/statistics.ts';
-import { intervalOf } from '../compare/interval.ts';
+import { describeRatio } from '../compare/interval.ts';
 
 const definition = {
   command: 'bench -- ceiling',
@@ -21,7 +21,7 @@ const definition = {
     shards: [4, 2, 64, 'shards of the first node'],
     turns: [10, 2, 1000, 'measured turns of each load'],
   },
-};
+} as const;
 /** Every process needs these until its code is optimized. */
 const warmUpTurns = 2;
 const loads = [
@@ -34,10 +34,9 @@ const loads = [
 ];
 
 await runProgram(definition, async ({ options, directory, cleanup }) => {
-  /** @type {number[][]} */
-  const portsOfNodes = [];
+  const portsOfNodes: number[][] = [];
   for (const shards of [1, options.shards]) {
-    const [port = 0] = await freePorts(1, shards);
+    const port = await freePort(shards);
     const server = Server.kiwi(port, join(directory, `shards-${shards}`), [`--shards=${shards}`]);
     cleanup(() => server.stop());
     await server.start();
@@ -45,7 +44,7 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   }
   const rows = [['Command', 'Pipeline', 'Clients', 'Ceiling']];
   for (const load of loads) {
-    const sides = portsOfNodes.map((ports) => ({ ports, costs: /** @type {number[]} */ ([]) }));
+    const sides = portsOfNodes.map((ports) => ({ ports, costs: new Array<number>() }));
     for (let turn = -warmUpTurns; turn < options.turns; turn++) {
       for (const { ports, costs } of inTurn(Math.abs(turn), sides)) {
         const seconds = await busiestSeconds(ports, load);
@@ -53,21 +52,16 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
       }
     }
     const [whole = [], busiest = []] = sides.map(({ costs }) => costs);
-    const { ratio, low, high } = intervalOf(whole.map((cost, i) => cost / (busiest[i] ?? NaN)));
-    const ceiling = `${ratio.toFixed(2)} (${low.toFixed(2)} to ${high.toFixed(2)})`;
+    const ceiling = describeRatio(whole, busiest);
     rows.push([load.command.toUpperCase(), String(load.depth), String(load.clients), ceiling]);
   }
   say(`${renderTable(rows)}\n`);
 });
 
-/**
- * Loads the first port, and returns the CPU time of the process that has used most.
- * @param {number[]} ports
- * @param {(typeof loads)[number]} load
- */
-async function busiestSeconds(ports, load) {
+/** Loads the first port, and returns the CPU time of the process that has used most. */
+async function busiestSeconds(ports: number[], load: (typeof loads)[number]) {
   const used = () => ports.map((port) => processorSeconds([{ port }]));
   const before = used();
-  await runBenchmark({ ...load, port: ports[0], valueBytes: 100, keys: 1e5 });
-  return Math.max(...used().map((seconds, i) => seconds - (before[i] ?? NaN)));
+  await runBenchmark({ ...load, port: at(ports, 0), valueBytes: 100, keys: 1e5 });
+  return Math.max(...used().map((seconds, i) => seconds - at(before, i)));
 }

@@ -5,12 +5,15 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { keySlot } from '@kiwi/keyspace';
 import { allShards, shardOfSlot } from '@kiwi/sharding';
-import { freePorts } from '@kiwi/test-cluster';
+import { at, times } from '../../common/lists.ts';
+import { keyOf } from '../common/commands.ts';
+import { freePort } from '../common/ports.ts';
 import { processorSeconds } from '../common/processor-time.ts';
 import { renderTable } from '../common/report.ts';
 import { Server } from '../common/server.ts';
-import { inTurn, median } from '../common/statistics.ts';
+import { inTurn, median, quotients } from '../common/statistics.ts';
 import { batchesOf, requestsOf, runLoad } from './load.ts';
+import type { Command, PortLoad } from './load.ts';
 
 const help = `npm run bench -- shards [--shards 4] [--rounds 5] [--seconds 2] [--depths 1,16] [--batch 100]
 
@@ -34,7 +37,9 @@ const { values } = parseArgs({
     help: { type: 'boolean' },
   },
 });
-const [shards, rounds, seconds] = [values.shards, values.rounds, values.seconds].map(Number);
+const shards = Number(values.shards);
+const rounds = Number(values.rounds);
+const seconds = Number(values.seconds);
 const depths = values.depths === '' ? [] : values.depths.split(',').map(Number);
 const batch = Number(values.batch);
 if (values.help || ![shards - 1, rounds, seconds, batch, ...depths].every((value) => value > 0)) {
@@ -42,36 +47,38 @@ if (values.help || ![shards - 1, rounds, seconds, batch, ...depths].every((value
   process.exit(values.help ? 0 : 1);
 }
 
-const keys = Array.from({ length: 100_000 }, (_, i) => `key:${String(i).padStart(12, '0')}`);
+const keys = times(100_000, (n) => keyOf(n));
 const directory = mkdtempSync(join(tmpdir(), 'kiwi-bench-'));
 process.on('SIGINT', () => process.exit(130));
-const servers = [];
+const servers: Server[] = [];
 try {
   const ports = [];
   const separateNodes = depths.length > 0 ? allShards(shards).fill(1) : [];
   for (const [i, count] of [shards, ...separateNodes].entries()) {
-    const [port] = await freePorts(1, count);
+    const port = await freePort(count);
     const server = Server.kiwi(port, join(directory, `server-${i}`), [`--shards=${count}`]);
     servers.push(server);
     await server.start();
     ports.push(port);
   }
-  const [first, ...separate] = ports;
-  const spread = (isOwn) =>
+  const first = at(ports, 0);
+  const separate = ports.slice(1);
+  const spread = (isOwn: boolean) =>
     allShards(shards).map((shard) => ({
       port: first + shard,
       keys: keys.filter((key) => (shardOfSlot(keySlot(key), shards) === shard) === isOwn),
     }));
-  const baseline = spread(true).map((load, i) => ({ ...load, port: separate[i] }));
-  const alone = [baseline.slice(0, 1), spread(true).slice(0, 1)];
-  const together = [baseline, spread(true), spread(false)];
+  const own = spread(true);
+  const baseline = separate.map((port, i) => ({ ...at(own, i), port }));
+  const alone = [baseline.slice(0, 1), own.slice(0, 1)];
+  const together = [baseline, own, spread(false)];
   const rows = [
     ['Command, pipeline', 'One node', 'One shard', 'All nodes', 'All shards', 'Forwarded'],
   ];
-  for (const way of depths.length > 0 ? together : [spread(true)]) {
+  for (const way of depths.length > 0 ? together : [own]) {
     await runLoad(loadsOf(way, 'SET', 100), 0);
   }
-  for (const command of ['SET', 'GET']) {
+  for (const command of ['SET', 'GET'] as const) {
     for (const depth of depths) {
       const row = [`${command}, ${depth}`];
       for (const ways of [together, alone]) {
@@ -82,7 +89,7 @@ try {
     }
   }
   const batchRows = [[`${batch} keys`, 'Forwarded in a pipeline', 'One divided command']];
-  for (const command of ['SET', 'GET']) {
+  for (const command of ['SET', 'GET'] as const) {
     const batches = batchesOf(command, keys, batch);
     const divided = allShards(shards).map((shard) => ({ port: first + shard, ...batches }));
     const costs = await compare([loadsOf(spread(false), command, batch), divided], 1);
@@ -97,7 +104,7 @@ try {
   rmSync(directory, { recursive: true });
 }
 
-function loadsOf(way, command, depth) {
+function loadsOf(way: { port: number; keys: string[] }[], command: Command, depth: number) {
   return way.map(({ port, keys }) => ({ port, ...requestsOf(command, keys, depth) }));
 }
 
@@ -105,17 +112,17 @@ function loadsOf(way, command, depth) {
  * The loads take turns. The order alternates. The first rounds only warm them up. The cost of a
  * pipeline is divided by `depth`.
  */
-async function compare(loads, depth) {
-  const costs = loads.map(() => []);
+async function compare(loads: PortLoad[][], depth: number) {
+  const costs = loads.map((): number[] => []);
   for (let round = -2; round <= rounds; round++) {
     for (const [i, load] of inTurn(round, [...loads.entries()])) {
       const before = processorSeconds(load);
       const commands = depth * (await runLoad(load, seconds));
-      if (round > 0) costs[i].push((1e6 * (processorSeconds(load) - before)) / commands);
+      if (round > 0) at(costs, i).push((1e6 * (processorSeconds(load) - before)) / commands);
     }
   }
   return costs.map((own, i) => {
-    const ratio = median(own.map((cost, round) => cost / costs[0][round]));
+    const ratio = median(quotients(own, at(costs, 0)));
     return `${median(own).toFixed(1)} µs${i === 0 ? '' : ` (${ratio.toFixed(2)})`}`;
   });
 }

@@ -1,15 +1,15 @@
-// @ts-check
 // What standbys cost, and how long a switchover and a failover take: npm run bench -- standby.
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '@kiwi/kernel';
 import { ask, withClient } from '@kiwi/test-cluster';
+import type { KiwiProcess } from '@kiwi/test-cluster';
+import { TwoSites } from '../../../apps/kiwi-e2e/src/standby/two-sites.ts';
+import { at } from '../../common/lists.ts';
 import { bytesIn } from '../common/directory-size.ts';
+import { residentMemory } from '../common/processes.ts';
 import { pause, runProgram, say } from '../common/program.ts';
 import { runBenchmark } from '../common/redis-benchmark.ts';
-import { inTurn, median } from '../common/statistics.ts';
-
-/** @typedef {import('../../../apps/kiwi-e2e/src/standby/two-sites.ts').TwoSites} TwoSites */
-/** @typedef {import('@kiwi/test-cluster').KiwiProcess} Node */
+import { inTurn, median, quotients } from '../common/statistics.ts';
 
 const definition = {
   command: 'bench -- standby',
@@ -20,15 +20,12 @@ const definition = {
     turns: [24, 0, 1000, 'turns of 100,000 pipelined SETs'],
     keys: [500_000, 1, 100_000_000, 'keys of 100 bytes for the failover'],
   },
-};
+} as const;
 const load = { command: 'set', depth: 16, clients: 50, valueBytes: 100 };
+const mebibytes = (bytes: number) => Math.floor(bytes / 2 ** 20);
 
 await runProgram(definition, async ({ options, cleanup }) => {
-  // This module exists only after the build.
-  const compiled = '../../../apps/kiwi-e2e/dist/standby/two-sites.js';
-  const { TwoSites } = await import(compiled);
-  /** @type {(standbys?: number) => Promise<TwoSites>} */
-  const start = async (standbys) => {
+  const start = async (standbys?: number) => {
     const sites = new TwoSites();
     cleanup(() => sites.destroy());
     await sites.start(standbys);
@@ -40,43 +37,35 @@ await runProgram(definition, async ({ options, cleanup }) => {
   await measureFailover(sites, options.keys);
 });
 
-/**
- * @param {TwoSites} plain
- * @param {TwoSites} troubled
- * @param {number} turns
- */
-async function measureCost(plain, troubled, turns) {
+async function measureCost(plain: TwoSites, troubled: TwoSites, turns: number) {
   troubled.standbys.forEach((node, i) => node.signal(i === 0 ? 'SIGKILL' : 'SIGSTOP'));
   const clusters = [plain, troubled].map((sites) => ({
     sites,
-    rates: /** @type {number[]} */ ([]),
+    rates: new Array<number>(),
   }));
   for (let turn = -2; turn < turns; turn++) {
     for (const { sites, rates } of inTurn(turn + 2, clusters)) {
       const id = (await sites.main[0]?.status())?.leader_id ?? 1;
-      const { port, pid } = /** @type {Node} */ (sites.nodes[id - 1]);
+      const { port, pid } = at(sites.nodes, id - 1);
       const { rate } = await runBenchmark({ ...load, port, requests: 100_000, keys: 100_000 });
       if (turn >= 0) rates.push(rate);
       if (turn !== turns - 1 && turn !== Math.floor(turns / 2)) continue;
-      const memory = /VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
-      const disk = bytesIn(join(sites.directory, `node-${id}`));
+      const memory = mebibytes(residentMemory(Number(pid)).now);
+      const disk = mebibytes(bytesIn(join(sites.directory, `node-${id}`)));
       const name = sites === plain ? 'without standbys' : 'with a dead and two stalled standbys';
-      say(
-        `Turn ${turn + 1}, leader ${name}: ${Number(memory) >> 10} MiB, ${disk >> 20} MiB on disk`,
-      );
+      say(`Turn ${turn + 1}, leader ${name}: ${memory} MiB, ${disk} MiB on disk`);
     }
   }
   const [without = [], beside = []] = clusters.map(({ rates }) => rates);
-  const ratios = beside.map((rate, i) => rate / (without[i] ?? rate)).sort((a, b) => a - b);
+  const ratios = quotients(beside, without).sort((a, b) => a - b);
   const range = `${ratios[0]?.toFixed(2)} to ${ratios.at(-1)?.toFixed(2)}`;
   say(`Throughput with those standbys against without: ${median(ratios).toFixed(2)} (${range})`);
   await Promise.all([plain.destroy(), troubled.destroy()]);
 }
 
-/** @param {TwoSites} sites */
-async function measureSwitchovers(sites) {
+async function measureSwitchovers(sites: TwoSites) {
   for (const voters of ['4,5,6', '1,2,3', '4,5,6', '1,2,3']) {
-    const writer = writeAt(/** @type {Node} */ (sites.main[0]), voters);
+    const writer = writeAt(at(sites.main, 0), voters);
     await sites.kiwi('switchover', voters);
     await pause(2_000);
     const times = await writer.stop();
@@ -85,12 +74,8 @@ async function measureSwitchovers(sites) {
   }
 }
 
-/**
- * @param {TwoSites} sites
- * @param {number} keys
- */
-async function measureFailover(sites, keys) {
-  const first = /** @type {Node} */ (sites.main[0]);
+async function measureFailover(sites: TwoSites, keys: number) {
+  const first = at(sites.main, 0);
   const fill = ['SET', 'key:__rand_int__', 'x'.repeat(100)];
   await runBenchmark({ ...load, command: fill, port: first.port, requests: keys, keys: 2 ** 30 });
   await ask(first, 'WAIT', '5', '0');
@@ -110,22 +95,17 @@ async function measureFailover(sites, keys) {
   say(`One node serves ${await ask(successor, 'DBSIZE')} keys after ${seconds} s.`);
 }
 
-/**
- * Increments a key without a pause, and notes when each write is acknowledged.
- *
- * @param {Node} node
- * @param {string} key
- */
-function writeAt(node, key) {
-  /** @type {number[]} */
-  const times = [];
+/** Increments a key without a pause, and notes when each write is acknowledged. */
+function writeAt(node: KiwiProcess, key: string) {
+  const times: number[] = [];
   let isOver = false;
   const ended = withClient(node, async (client) => {
     while (!isOver && (await client.command('INCR', key)).type === 'integer')
       times.push(performance.now());
     if (!isOver) throw new Error('A write has failed.');
   }).catch((error) => {
-    if (error.code !== 'RESP_CONNECTION_CLOSED' && error.code !== 'ECONNRESET') throw error;
+    if (errorCode(error) !== 'RESP_CONNECTION_CLOSED' && errorCode(error) !== 'ECONNRESET')
+      throw error;
   });
   return { stop: () => ((isOver = true), ended.then(() => times)) };
 }

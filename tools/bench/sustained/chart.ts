@@ -1,12 +1,22 @@
+import type { Environment } from '../common/environment.ts';
 import { grouped } from '../common/program.ts';
+import type { Result, Row } from './results.ts';
+
+interface Page {
+  results: Result[];
+  environment: Environment;
+  options: { rounds: number; clients: number; scale: number };
+}
 
 const barHeight = 22;
 const labelWidth = 320;
 const chartWidth = 560;
 
 /** Renders the rates as a page without scripts, with a bar for each phase and server. */
-export function renderChart({ results, environment, options }) {
-  const charts = results.filter(({ rows }) => 'rate' in rows[0].medians).map(renderResult);
+export function renderChart({ results, environment, options }: Page) {
+  const charts = results
+    .filter(({ rows }) => rows[0]?.medians.rate !== undefined)
+    .map(renderResult);
   const { cpu, cores, node, commit, date } = environment;
   return `<!doctype html>
 <html lang="en">
@@ -21,21 +31,22 @@ ${charts.join('\n')}
 `;
 }
 
-function renderResult({ title, rows }) {
-  const largest = Math.max(...rows.map(({ medians }) => medians.rate));
+function renderResult({ title, rows }: Result) {
+  const largest = Math.max(...rows.map(({ medians }) => medians.rate ?? 0));
   return `<h2>${escape(title)}</h2>
 <svg width="${labelWidth + chartWidth + 200}" height="${rows.length * barHeight}">
 ${rows.map((row, i) => renderBar(row, i * barHeight, largest)).join('\n')}
 </svg>`;
 }
 
-function renderBar({ phase, server, medians, ratios }, y, largest) {
-  const width = Math.max(1, Math.round((medians.rate / largest) * chartWidth));
+function renderBar({ phase, server, medians, ratios }: Row, y: number, largest: number) {
+  const { rate = 0 } = medians;
+  const width = Math.max(1, Math.round((rate / largest) * chartWidth));
   return `<text x="0" y="${y + 15}">${escape(`${phase}: ${server}`)}</text>
 <rect x="${labelWidth}" y="${y + 3}" width="${width}" height="${barHeight - 6}" fill="${ratios === null ? '#2f7d4f' : '#8a8f98'}"/>
-<text x="${labelWidth + width + 8}" y="${y + 15}">${grouped(medians.rate)}/s</text>`;
+<text x="${labelWidth + width + 8}" y="${y + 15}">${grouped(rate)}/s</text>`;
 }
 
-function escape(text) {
-  return String(text).replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+function escape(text: string) {
+  return text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -9,7 +9,7 @@ return { limit - used, redis.call('PTTL', KEYS[1]) }
 `;
 
 /** Loads a rate limiter, and resolves with the command by which redis-benchmark calls it. */
-export async function loadLimiter(port) {
+export async function loadLimiter(port: number) {
   const digest = await withClient(port, (client) => client.script('LOAD', script));
-  return ['EVALSHA', digest, '1', 'user:__rand_int__', '100', '600000'];
+  return ['EVALSHA', String(digest), '1', 'user:__rand_int__', '100', '600000'];
 }

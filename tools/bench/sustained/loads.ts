@@ -1,7 +1,9 @@
 import { runCommands } from '../common/command-load.ts';
+import type { Jobs } from '../common/jobs.ts';
 import { preload } from '../common/preload.ts';
 import { grouped } from '../common/program.ts';
 import { fillQueues, pushesAndPops } from '../common/queues.ts';
+import type { Figures } from '../common/recorder.ts';
 import { runBenchmark } from '../common/redis-benchmark.ts';
 import { rows } from '../datasets/rows.ts';
 import { loadLimiter } from './limiter.ts';
@@ -10,11 +12,19 @@ const million = 1_000_000;
 const valueBytes = 100;
 const pipelined = 16;
 
-/**
- * The loads by name. Each gets the `port`, the number of `clients`, the `scale` of its keys and
- * requests, and two functions: `phase(name, run)` measures a part, and `rest()` waits until the
- * server has finished what came before.
- */
+export interface Stage {
+  port: number;
+  clients: number;
+  /** Multiplies the keys and requests. */
+  scale: number;
+  /** Measures a part of the load. */
+  phase(name: string, run: () => Promise<Figures>): Promise<void>;
+  /** Waits until the server has finished what came before. */
+  rest(): Promise<unknown>;
+}
+
+export type LoadName = keyof typeof loads;
+
 export const loads = {
   async set(trial) {
     const requests = grouped(million * trial.scale);
@@ -62,11 +72,16 @@ export const loads = {
     }),
   /** Every trial measures the start, so this one has nothing more to do. */
   start: () => undefined,
-};
+} satisfies Record<string, (stage: Stage) => unknown>;
 
 /** Runs a command with redis-benchmark, by default on a million random keys or elements. */
-function builtIn({ port, clients, scale, phase }, command, count, how = {}) {
-  const { name = command.toUpperCase(), depth = pipelined } = how;
+function builtIn(
+  { port, clients, scale, phase }: Stage,
+  command: string | string[],
+  count: number,
+  how: { name?: string; depth?: number; keys?: number } = {},
+) {
+  const { name = String(command).toUpperCase(), depth = pipelined } = how;
   const keys = Math.ceil((how.keys ?? million) * scale);
   // redis-benchmark sends only whole pipelines.
   const requests = depth * Math.ceil((count * scale) / depth);
@@ -75,7 +90,7 @@ function builtIn({ port, clients, scale, phase }, command, count, how = {}) {
   );
 }
 
-async function withJobs(port, use) {
+async function withJobs(port: number, use: (jobs: Jobs) => Promise<void>) {
   // Only these loads pay for loading the package.
   const { Jobs } = await import('../common/jobs.ts');
   const jobs = new Jobs(port);
@@ -87,7 +102,7 @@ async function withJobs(port, use) {
 }
 
 /** Sessions, counters, queues and leaderboards. */
-async function mixed({ port, clients, scale, phase }, writes, depth) {
+async function mixed({ port, clients, scale, phase }: Stage, writes: number, depth: number) {
   const dataset = rows.mixed[1].scaled(scale);
   const count = Math.ceil(writes * scale);
   await phase('fill', () => dataset.fill(port));

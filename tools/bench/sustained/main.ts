@@ -1,13 +1,25 @@
 // Measures what a user gets from a server under a lasting load: npm run bench -- sustained.
 import { writeFileSync } from 'node:fs';
-import { buildHelp, buildOf } from '../common/builds.ts';
-import { describeEnvironment, kvrocksVersion, newestRedis } from '../common/environment.ts';
+import { namesOf } from '../../common/lists.ts';
+import { buildHelp, buildsOf } from '../common/builds.ts';
+import type { Build } from '../common/builds.ts';
+import {
+  describeEnvironment,
+  kvrocksVersion,
+  newestRedis,
+  resultsPath,
+} from '../common/environment.ts';
+import type { OptionsOf } from '../common/options.ts';
 import { runProgram, say } from '../common/program.ts';
+import type { Program } from '../common/program.ts';
 import { inTurn } from '../common/statistics.ts';
 import { renderChart } from './chart.ts';
 import { loads } from './loads.ts';
+import type { LoadName } from './loads.ts';
 import { legend, renderResult, summarize, titleOf } from './results.ts';
+import type { Entrant } from './results.ts';
 import { runTrial } from './trial.ts';
+import type { Contender } from './trial.ts';
 
 /** Kvrocks syncs after each command of a pipeline, so a whole load would take it very long. */
 const kvrocksShare = 1 / 50;
@@ -23,7 +35,7 @@ const definition = {
     clients: [50, 1, 10_000, 'connections, except for BullMQ'],
   },
   lists: {
-    loads: [Object.keys(loads), 'loads'],
+    loads: [namesOf(loads), 'loads'],
     nodes: [['1', '3'], 'sizes of the cluster, whose leader gets the load'],
   },
   texts: {
@@ -35,13 +47,13 @@ const definition = {
     'with-kvrocks': 'add Kvrocks with synced writes, which gets a fiftieth of each load',
     profile: "write a CPU profile of the leader's main thread to bench-results, which slows it",
   },
-};
+} as const;
 
 await runProgram(definition, async (program) => {
   const { options } = program;
-  const builds = [options.kiwi, ...(options.against?.split(',') ?? [])].map(buildOf);
+  const builds = buildsOf(options.kiwi, options.against);
   const environment = describeEnvironment();
-  const path = `bench-results/bench-${environment.date.slice(0, 19).replaceAll(':', '-')}`;
+  const path = resultsPath('bench', environment);
   const results = [];
   say(`${legend}\n`);
   for (const load of options.loads) {
@@ -54,11 +66,15 @@ await runProgram(definition, async (program) => {
 });
 
 /** Prints and returns a result for each size of the cluster. All share the runs of Redis. */
-async function compare(load, builds, program) {
+async function compare(
+  load: LoadName,
+  builds: Build[],
+  program: Program<OptionsOf<typeof definition>>,
+) {
   const { options } = program;
   const { scale, clients } = options;
   const sizes = options.nodes.map(Number);
-  const entrants = sizes.flatMap((nodes) =>
+  const entrants: (Entrant & Contender & { scale?: number })[] = sizes.flatMap((nodes) =>
     builds.map((build, i) => {
       return { name: build.name, build, nodes, profile: options.profile && i === 0, rounds: [] };
     }),
@@ -77,8 +93,8 @@ async function compare(load, builds, program) {
     }
   }
   return sizes.map((nodes) => {
-    const compared = entrants.filter((entrant) => (entrant.nodes ?? nodes) === nodes);
-    const result = { title: titleOf({ load, nodes }), rows: summarize(compared), runs: compared };
+    const compared = entrants.filter((entrant) => 'rival' in entrant || entrant.nodes === nodes);
+    const result = { title: titleOf(load, nodes), rows: summarize(compared), runs: compared };
     say(renderResult(result));
     return result;
   });

@@ -2,10 +2,10 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 
-const file = process.env.BENCH_PROFILE;
-let session = null;
+const file = process.env.BENCH_PROFILE ?? 'profile';
+let session: Session | null = null;
 
-process.on('SIGUSR2', () => void (session === null ? start() : finish()));
+process.on('SIGUSR2', () => void (session === null ? start() : finish(session)));
 
 async function start() {
   session = new Session();
@@ -14,9 +14,9 @@ async function start() {
   await session.post('Profiler.start');
 }
 
-async function finish() {
-  const { profile } = await session.post('Profiler.stop');
-  session.disconnect();
+async function finish(running: Session) {
+  const { profile } = await running.post('Profiler.stop');
+  running.disconnect();
   session = null;
   // The benchmark waits for the file, and must not find half of it.
   writeFileSync(`${file}.part`, JSON.stringify(profile));

@@ -1,9 +1,11 @@
+import { at, namesOf } from '../../common/lists.ts';
 import { grouped } from '../common/program.ts';
 import { renderTable } from '../common/report.ts';
-import { median } from '../common/statistics.ts';
+import type { Format } from '../common/scorecard.ts';
+import { median, quotients } from '../common/statistics.ts';
 
-const digits = (value) => value.toFixed(value < 1 ? 2 : value < 100 ? 1 : 0);
-const hundredths = (value) => value.toFixed(2);
+const digits = (value: number) => value.toFixed(value < 1 ? 2 : value < 100 ? 1 : 0);
+const hundredths = (value: number) => value.toFixed(2);
 
 /** By figure: its heading, its format, and whether it has a ratio. */
 const columns = {
@@ -16,35 +18,52 @@ const columns = {
   processorSeconds: ['processor, s', hundredths, false],
   microseconds: ['µs each', digits, true],
   checkpoints: ['checkpoints', String, false],
-};
+} satisfies Record<string, [string, Format, boolean]>;
+
+type Figure = keyof typeof columns;
+type Figures = Partial<Record<Figure, number>>;
+export type Phase = Figures & { phase: string };
+
+export interface Entrant {
+  name: string;
+  rounds: Phase[][];
+}
+
+export interface Row {
+  phase: string;
+  server: string;
+  medians: Figures;
+  /** Null for the first server. */
+  ratios: Figures | null;
+}
+
+export interface Result {
+  title: string;
+  rows: Row[];
+}
+
+const figuresIn = (figures: Figures) => namesOf(columns).filter((figure) => figure in figures);
 
 export const legend =
   'Figures are medians of the rounds. In parentheses: the figure of the first server divided by\n' +
   'this one, within each round. The worst second is divided by the median second. CPU time\n' +
   'covers all threads and processes, in the last phase until the server is at rest.';
 
-/**
- * The medians of each phase and server, and the ratios of the first server to each other one.
- *
- * @param entrants each with a `name`, and with `rounds` that hold the results of `runTrial`
- */
-export function summarize(entrants) {
-  const [first] = entrants;
-  return first.rounds[0].flatMap((own, i) => {
-    const each = (valueOf) =>
-      Object.fromEntries(
-        Object.keys(columns).flatMap((figure) =>
-          figure in own ? [[figure, valueOf(figure)]] : [],
-        ),
-      );
-    return entrants.map(({ name, rounds }, place) => {
-      const values = (figure) => rounds.map((phases) => phases[i][figure]);
-      const ratios = (figure) =>
-        values(figure).map((value, round) => first.rounds[round][i][figure] / value);
+/** The medians of each phase and server, and the ratios of the first server to each other one. */
+export function summarize(entrants: Entrant[]): Row[] {
+  const first = at(entrants, 0);
+  return at(first.rounds, 0).flatMap((own, i) => {
+    const each = (valueOf: (figure: Figure) => number): Figures =>
+      Object.fromEntries(figuresIn(own).map((figure) => [figure, valueOf(figure)]));
+    const valuesOf = ({ rounds }: Entrant, figure: Figure) =>
+      rounds.map((phases) => at(phases, i)[figure] ?? NaN);
+    return entrants.map((entrant, place) => {
+      const ratios = (figure: Figure) =>
+        quotients(valuesOf(first, figure), valuesOf(entrant, figure));
       return {
         phase: own.phase,
-        server: name,
-        medians: each((figure) => median(values(figure))),
+        server: entrant.name,
+        medians: each((figure) => median(valuesOf(entrant, figure))),
         ratios: place === 0 ? null : each((figure) => median(ratios(figure))),
       };
     });
@@ -52,13 +71,14 @@ export function summarize(entrants) {
 }
 
 /** Renders the rows of `summarize`. */
-export function renderResult({ title, rows }) {
-  const figures = Object.keys(rows[0].medians);
-  const cell = ({ medians, ratios }, figure) => {
+export function renderResult({ title, rows }: Result) {
+  const figures = figuresIn(at(rows, 0).medians);
+  const cell = ({ medians, ratios }: Row, figure: Figure) => {
     const [, format, hasRatio] = columns[figure];
-    if (Number.isNaN(medians[figure])) return '';
-    const ratio = hasRatio && ratios !== null ? ` (${hundredths(ratios[figure])})` : '';
-    return format(medians[figure]) + ratio;
+    const value = medians[figure] ?? NaN;
+    if (Number.isNaN(value)) return '';
+    const ratio = hasRatio && ratios !== null ? ` (${hundredths(ratios[figure] ?? NaN)})` : '';
+    return format(value) + ratio;
   };
   return renderTable([
     [title, '', ...figures.map((figure) => columns[figure][0])],
@@ -70,6 +90,6 @@ export function renderResult({ title, rows }) {
   ]);
 }
 
-export function titleOf({ load, nodes }) {
+export function titleOf(load: string, nodes: number) {
   return `${load}, ${nodes === 1 ? 'one node' : 'three nodes'}`;
 }

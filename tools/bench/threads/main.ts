@@ -1,4 +1,3 @@
-// @ts-check
 // What I/O threads take from the main thread: npm run bench -- threads.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -19,10 +18,9 @@ const definition = {
     turns: [6, 1, 1000, 'turns of 25,000 commands'],
     idle: [60, 0, 3600, 'seconds until both nodes count as idle'],
   },
-};
+} as const;
 const requests = 25_000;
-/** @type {[name: string, command: string, flags: string[]][]} */
-const loads = [
+const loads: [name: string, command: string, flags: string[]][] = [
   ['SET', 'set', []],
   ['GET', 'get', []],
   ['GET over TLS', 'get', ['--tls', '--insecure']],
@@ -44,8 +42,7 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   const rows = [['', 'Main thread', 'All threads']];
   for (const [name, command, flags] of loads) {
     const load = { command, requests, depth: 1, clients: 50, valueBytes: 100, keys: 100_000 };
-    /** @param {number} turns */
-    const run = async (turns) => {
+    const run = async (turns: number) => {
       for (let turn = 0; turn < turns; turn++)
         for (const { port } of servers) await runBenchmark({ ...load, port }, flags);
     };
@@ -58,28 +55,18 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   say(`CPU time without and with I/O threads, and their ratio.\n\n${renderTable(rows)}\n`);
 });
 
-/**
- * Returns the CPU time of each server's main thread, and that of all its threads.
- *
- * @param {Server[]} servers
- * @param {() => Promise<unknown>} work
- */
-async function secondsDuring(servers, work) {
+/** Returns the CPU time of each server's main thread, and that of all its threads. */
+async function secondsDuring(servers: Server[], work: () => Promise<unknown>) {
   const read = () => [
-    servers.map(({ pid = 0 }) => mainThreadSeconds(pid)),
-    servers.map(({ pid }) => processorSecondsOf([pid])),
+    servers.map(({ processId }) => mainThreadSeconds(processId)),
+    servers.map(({ processId }) => processorSecondsOf([processId])),
   ];
   const before = read();
   await work();
   return read().map((times, i) => times.map((now, j) => now - (before[i]?.[j] ?? 0)));
 }
 
-/**
- * @param {number[][]} used
- * @param {number} factor
- * @param {string} unit
- */
-function cellsOf(used, factor, unit) {
+function cellsOf(used: number[][], factor: number, unit: string) {
   return used.map(([without = 0, threaded = 0]) => {
     const both = [without, threaded].map((seconds) => (seconds * factor).toFixed(1));
     return `${both.join(' and ')} ${unit} (${(threaded / without).toFixed(2)})`;

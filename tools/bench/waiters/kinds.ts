@@ -1,27 +1,28 @@
-// @ts-check
+/** What a waiter's next call depends on. */
+interface Turn {
+  key: string;
+  /** Its number, from 0. */
+  waiter: number;
+  timeoutMs: number;
+  /** How many elements all waiters have got. */
+  served: number;
+}
 
-/**
- * @typedef {object} Turn what a waiter's next call depends on
- * @property {string} key
- * @property {number} waiter its number, from 0
- * @property {number} timeoutMs
- * @property {number} served how many elements all waiters have got
- *
- * @typedef {object} Kind a way to wait. The words of a command are separated by blanks.
- * @property {(turn: Turn) => string} wait
- * @property {(key: string) => string[]} setUp
- * @property {(key: string) => string[]} change changes the key, and gives the waiters nothing
- * @property {(key: string, served: number) => string} serve has something for one waiter
- * @property {boolean} [isKiwiOnly]
- */
+/** A way to wait. The words of a command are separated by blanks. */
+export interface Kind {
+  wait(turn: Turn): string;
+  setUp(key: string): string[];
+  /** Changes the key, and gives the waiters nothing. */
+  change(key: string): string[];
+  /** Has something for one waiter. */
+  serve(key: string, served: number): string;
+  isKiwiOnly?: boolean;
+}
 
-/**
- * @param {string} add a command that adds an element to `$key`
- * @returns {(wait: string, isKiwiOnly?: boolean) => Kind}
- */
+/** @param add a command that adds an element to `$key` */
 const collection =
-  (add) =>
-  (wait, isKiwiOnly = false) => ({
+  (add: string) =>
+  (wait: string, isKiwiOnly = false): Kind => ({
     wait: ({ key, timeoutMs }) =>
       wait.replaceAll('$key', key).replace('$seconds', `${timeoutMs / 1000}`),
     setUp: () => [],
@@ -32,13 +33,8 @@ const collection =
 const list = collection('RPUSH $key job');
 const sortedSet = collection('ZADD $key 1 job');
 
-/**
- * A stream with one pending entry.
- *
- * @param {Kind['wait']} wait
- * @returns {Kind}
- */
-const stream = (wait) => ({
+/** A stream with one pending entry. */
+const stream = (wait: Kind['wait']): Kind => ({
   wait,
   setUp: (key) => [
     `XADD ${key} 1 job 1`,
@@ -49,11 +45,10 @@ const stream = (wait) => ({
   serve: (key, served) => `XADD ${key} ${served + 2} job 1`,
 });
 
-/** @param {Turn} turn */
-const groupRead = ({ waiter, timeoutMs }) => `XREADGROUP GROUP g c${waiter} BLOCK ${timeoutMs}`;
+const groupRead = ({ waiter, timeoutMs }: Turn) =>
+  `XREADGROUP GROUP g c${waiter} BLOCK ${timeoutMs}`;
 
-/** @type {Record<string, Kind>} */
-export const kinds = {
+export const kinds: Record<string, Kind> = {
   blpop: list('BLPOP $key $seconds'),
   brpop: list('BRPOP $key $seconds'),
   blmpop: list('BLMPOP $seconds 1 $key LEFT'),

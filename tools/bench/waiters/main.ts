@@ -1,6 +1,6 @@
-// @ts-check
 // What waiting clients cost: npm run bench -- waiters.
 import { join } from 'node:path';
+import { at } from '../../common/lists.ts';
 import { Connection } from '../common/connection.ts';
 import { Deployment } from '../common/deployment.ts';
 import { grouped, pause, runProgram, say } from '../common/program.ts';
@@ -8,6 +8,7 @@ import { renderTable } from '../common/report.ts';
 import { encode } from '../common/request.ts';
 import { Crowd } from './crowd.ts';
 import { kinds } from './kinds.ts';
+import type { Kind } from './kinds.ts';
 
 const definition = {
   command: 'bench -- waiters',
@@ -22,14 +23,15 @@ const definition = {
     nodes: [1, 1, 5, 'Kiwi nodes, among which the waiters are spread'],
   },
   lists: { kinds: [Object.keys(kinds), 'the blocking commands'] },
-};
+} as const;
 /** The server has taken the first waits of a crowd by then. */
 const settleMs = 300;
 
-/**
- * @typedef {{ seconds: number, requests: number, timeoutMs?: number }} Lengths
- * @typedef {{ idleShare: number, changeUs: number, serveUs: number }} Costs
- */
+interface Lengths {
+  seconds: number;
+  requests: number;
+  timeoutMs?: number;
+}
 
 let lastKey = 0;
 
@@ -41,7 +43,7 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
     await deployment.start();
   }
   const counts = [Math.round(options.waiters / 10), options.waiters];
-  const [few, many] = counts.map(grouped);
+  const [few = '', many = ''] = counts.map(grouped);
   const heads = [`Idle, ${few}`, many, 'Change, alone', few, many, 'Serving, 1', few, many];
   const rows = [['Command', ...heads]];
   for (const [name, kind] of Object.entries(kinds)) {
@@ -57,13 +59,7 @@ await runProgram(definition, async ({ options, directory, cleanup }) => {
   say(renderTable(rows));
 });
 
-/**
- * @param {Deployment} deployment
- * @param {import('./kinds.ts').Kind} kind
- * @param {number[]} counts
- * @param {Lengths} lengths
- */
-async function cellsOf(deployment, kind, counts, lengths) {
+async function cellsOf(deployment: Deployment, kind: Kind, counts: number[], lengths: Lengths) {
   const alone = await measure(deployment, kind, 1, { ...lengths, seconds: 0 });
   const crowded = [];
   for (const count of counts) crowded.push(await measure(deployment, kind, count, lengths));
@@ -78,23 +74,21 @@ async function cellsOf(deployment, kind, counts, lengths) {
 /**
  * The figures of the commands include the time-outs that happen meanwhile.
  *
- * @param {Deployment} deployment
- * @param {import('./kinds.ts').Kind} kind
- * @param {number} count with 1, the changes come before that waiter
- * @param {Lengths} lengths
- * @returns {Promise<Costs>}
+ * @param count with 1, the changes come before that waiter
  */
-async function measure(deployment, kind, count, { seconds, requests, timeoutMs = 2_000 }) {
+async function measure(
+  deployment: Deployment,
+  kind: Kind,
+  count: number,
+  { seconds, requests, timeoutMs = 2_000 }: Lengths,
+) {
   const key = `key${++lastKey}`;
-  /** @type {number[]} */
-  const ports = deployment.servers.map((/** @type {{ port: number }} */ { port }) => port);
-  const connection = new Connection(ports[0] ?? 0);
+  const { ports } = deployment;
+  const connection = new Connection(at(ports, 0));
   const crowd = new Crowd(kind, key, timeoutMs);
-  /** @param {string[]} calls */
-  const send = (calls) =>
+  const send = (calls: string[]) =>
     connection.send(Buffer.concat(calls.map((call) => encode(call.split(' ')))), calls.length);
-  /** @param {() => Promise<unknown>} step */
-  const microsecondsOf = async (step, times = requests) => {
+  const microsecondsOf = async (step: () => Promise<unknown>, times = requests) => {
     const before = deployment.processorSeconds();
     for (let i = 0; i < times; i++) await step();
     return (1e6 * (deployment.processorSeconds() - before)) / times;

@@ -35,7 +35,7 @@ export { readOnlyReplica } from './scripts/callable-commands.ts';
 export type { FollowedPiece, StoredFollowing, StreamPosition } from './following/followed-redis.ts';
 export type { ExecutionObserver, RewindableReply } from './executor.ts';
 export { KiwiStateMachine } from './kiwi-state-machine.ts';
-export type { LocalBatches } from './kiwi-state-machine.ts';
+export type { LocalBatches } from './state-machine-options.ts';
 export { areLoggedParameters, LoggedParameters, parameterBytesMax } from './logged-parameters.ts';
 export type { ParameterChange } from './logged-parameters.ts';
 export {

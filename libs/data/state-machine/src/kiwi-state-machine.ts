@@ -5,127 +5,62 @@ import { hook } from '@kiwi/kernel';
 import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { Entry, LogIndex, StateMachine } from '@kiwi/raft-core';
-import { BatchRun } from './batches/batch-run.ts';
-import { EntryFrames } from './batches/entry-frames.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 import { CommandChecks } from './command-checks.ts';
+import { connectFeeds } from './connect-feeds.ts';
 import { DiskGate } from './disk/disk-gate.ts';
 import { EffectRecording } from './effect-recording.ts';
 import { EffectStream } from './effects/effect-stream.ts';
 import type { StoredEffectStream } from './effects/effect-stream.ts';
 import { EnabledFeatures } from './enabled-features.ts';
-import {
-  batchHeaderBytes,
-  EntryFormatError,
-  entrySeed,
-  entryTimeMs,
-  readBatchHeader,
-} from './entry/batch-header.ts';
-import {
-  isClockEntry,
-  isFeaturesEntry,
-  isCapacityEntry,
-  isScriptEntry,
-  isSkipEntry,
-  readClockEntry,
-  readFeaturesEntry,
-  readCapacityEntry,
-  readScriptEntry,
-  readSkipEntry,
-} from './entry/control-entries.ts';
+import { EntryRunner } from './entry-runner.ts';
+import { asBuffer } from './entry/as-buffer.ts';
+import { EntryFormatError, entryTimeMs } from './entry/batch-header.ts';
+import { isScriptEntry, readScriptEntry } from './entry/control-entries.ts';
 import type { ScriptOrder } from './entry/control-entries.ts';
-import { EntryQueue, whenDone } from './entry/entry-queue.ts';
-import type { Continuation } from './entry/entry-queue.ts';
+import { EntryQueue } from './entry/entry-queue.ts';
 import { LoggedCommands } from './entry/logged-commands.ts';
 import { Executor } from './executor.ts';
-import type { CommandFaultListener } from './executor.ts';
-import { expireDue, expiryQuota } from './expire-due.ts';
 import { ApplyError, applyErrorAt, formatAdvice } from './faults/apply-error.ts';
 import { SkippedCommands } from './faults/skipped-commands.ts';
 import { FeedCatalog } from './feeds/feed-catalog.ts';
-import { FeedRecorder } from './feeds/feed-recorder.ts';
+import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { FollowedData } from './following/followed-data.ts';
 import { replicaOf } from './following/replicaof.ts';
-import type { FrameSource } from './frames/frame-source.ts';
 import { defineIndexes } from './indexes/define-indexes.ts';
 import { IndexCatalog } from './indexes/index-catalog.ts';
 import { AppliedSequences } from './applied-sequences.ts';
 import { Lineage } from './lineage.ts';
 import { LoggedParameters } from './logged-parameters.ts';
-import type { NodeMemory } from './memory/own-capacity.ts';
 import { OwnedSlots } from './moves/owned-slots.ts';
 import { SlotGate } from './moves/slot-gate.ts';
 import { SlotMoves } from './moves/slot-moves.ts';
 import { Requeues } from './moves/requeues.ts';
 import { Resharding } from './resharding/resharding.ts';
+import { loadState, saveState } from './save-and-load.ts';
 import type { KillOutcome } from './scripts/script-control.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';
 import { withoutClients } from './scripts/script-surroundings.ts';
-import type { LocalScripting } from './scripts/script-surroundings.ts';
 import { LoggedSubscribers } from './sessions/logged-subscribers.ts';
-import { applySubscribersEntry, isSubscribersEntry } from './sessions/subscribers-entry.ts';
 import { TakenElements } from './blocking/taken-elements.ts';
 import type { Publication } from './sessions/publication.ts';
 import { Uploads } from './sessions/uploads.ts';
 import { WaiterWakeup } from './blocking/wake-blocked-clients.ts';
-import type { LocalWaiters } from './blocking/wake-blocked-clients.ts';
 import { Waiters } from './blocking/waiters.ts';
 import { Watches } from './sessions/watches.ts';
 import type { Incarnation } from './sessions/watches.ts';
-import { feedPartOf } from './shards/call-slot.ts';
 import { fenceCommand } from './shards/fence-command.ts';
 import type { Fence } from './shards/fence-command.ts';
 import { FoundedGroups } from './shards/founded-groups.ts';
 import { onceCommand } from './shards/once-command.ts';
 import { PinnedDatabases } from './shards/pinned-databases.ts';
 import { Receipts } from './shards/receipts.ts';
+import type { KiwiStateMachineOptions } from './state-machine-options.ts';
 import type { StoredState } from './stored-state.ts';
 import { tokenCommand } from './tokens/token-command.ts';
 import { DefaultPasswords } from './users/default-passwords.ts';
 import { Revocations } from './users/revocations.ts';
 import { UserCommands } from './users/user-commands.ts';
-
-/**
- * The batches created by this node, whose clients it must answer. It keeps the parsed commands in
- * memory.
- */
-export interface LocalBatches {
-  readonly node: number;
-  readonly incarnation: number;
-  /** The frames of this node's batch, which is next in the log. Called inside `apply`. */
-  framesOf(sequence: number): FrameSource;
-  /** Reports a batch of this node out of sequence. The missing ones must be sent again. */
-  gap(sequence: number): void;
-  /** The waiting commands of this node. Undefined when it never has any. */
-  readonly waiting?: LocalWaiters;
-}
-
-export interface KiwiStateMachineOptions {
-  readonly keyspace: Keyspace;
-  readonly commands: CommandTable;
-  /** Undefined for a node that forms no batches. */
-  readonly local?: LocalBatches;
-  /**
-   * The number of expired keys that any entry may delete; see `expiryQuota`. It is part of the
-   * replicated behaviour and must be the same on all nodes.
-   */
-  readonly expiredPerEntryMax?: number;
-  /** Limits reads and replies. Default: they have no limit. */
-  readonly memory?: NodeMemory;
-  readonly onFault?: CommandFaultListener;
-  /** Runs scripts. Without it there are no script commands. */
-  readonly scripts?: ScriptEngine;
-  /** Undefined for a node without clients. */
-  readonly scripting?: LocalScripting;
-  /** Called when keys were evicted, with their number. */
-  readonly onEvicted?: (keys: number) => void;
-}
-
-/**
- * The same limit for an entry that sets the clock back. It is higher, because all due keys must be
- * deleted before anything else is served. Such an entry may take about 10 ms.
- */
-const expiredPerClockEntryMax = 2_000;
 
 /**
  * Applies log entries to the keyspace. It is deterministic: the state depends only on the entries
@@ -183,9 +118,8 @@ export class KiwiStateMachine implements StateMachine {
   readonly keyspace: Keyspace;
   /** The commands that log entries may hold. */
   readonly commands: LoggedCommands;
-  readonly #local: LocalBatches | undefined;
-  readonly #expiredPerEntryMax: number;
   readonly onEvicted: (keys: number) => void;
+  readonly #runner: EntryRunner;
   readonly #recording: EffectRecording;
   readonly #feedRecorder: FeedRecorder;
   /** Gets the messages of scripts, and those of the transactions of other nodes' clients. */
@@ -202,11 +136,10 @@ export class KiwiStateMachine implements StateMachine {
   awaitedIndex: LogIndex = Infinity;
   /** Called inside `apply` with the index before the next entry. It may read the state. */
   readonly onPassing = hook<LogIndex>();
-  readonly #entries = new EntryQueue((entry) => this.#execute(entry));
+  readonly #entries = new EntryQueue((entry) => this.#runner.run(entry));
   #appliedIndex: LogIndex = 0;
   #hasFailed = false;
   #isLoading = false;
-  #frames: EntryFrames | null = null;
 
   constructor(options: KiwiStateMachineOptions) {
     this.keyspace = options.keyspace;
@@ -229,8 +162,6 @@ export class KiwiStateMachine implements StateMachine {
       this.revocations.record(before, after, this.keyspace.clock.appliedMs);
     });
     this.userCommands = new UserCommands(this.users, this.passwords, this.scripts);
-    this.#local = options.local;
-    this.#expiredPerEntryMax = options.expiredPerEntryMax ?? 500;
     this.onEvicted = options.onEvicted ?? (() => undefined);
     const scriptWork = this.scripts?.work;
     const executor = new Executor(this.keyspace, { ...options, checks: this.checks, scriptWork });
@@ -245,8 +176,7 @@ export class KiwiStateMachine implements StateMachine {
     });
     const sources = { keyspace: options.keyspace, executor, scripts: this.scripts };
     this.#recording = new EffectRecording(this.effects, sources);
-    this.#feedRecorder = new FeedRecorder(options.keyspace, this.executor.capacity, this.slots);
-    this.#connectFeeds();
+    this.#feedRecorder = connectFeeds(sources, this.slots);
     this.followed = new FollowedData({
       ...sources,
       endWritingWaits: () => this.waits.endWritingWaits(),
@@ -276,7 +206,9 @@ export class KiwiStateMachine implements StateMachine {
     this.waits = new WaiterWakeup({ ...options, waiters, taken, executor, commands, features });
     this.moves = new SlotMoves(this);
     this.gate = new SlotGate(this);
-    this.diskGate = new DiskGate(options.keyspace, this.commands, this.#expiredPerEntryMax);
+    const { local, expiredPerEntryMax = 500 } = options;
+    this.diskGate = new DiskGate(options.keyspace, this.commands, expiredPerEntryMax);
+    this.#runner = new EntryRunner(this, this.#recording, local, expiredPerEntryMax);
   }
 
   /** Index of the last applied entry. */
@@ -286,7 +218,7 @@ export class KiwiStateMachine implements StateMachine {
 
   /** How many frames of the running entry it has read. It is 0 in a batch of this node. */
   get framesRead(): number {
-    return this.#frames?.count ?? 0;
+    return this.#runner.framesRead;
   }
 
   /**
@@ -300,36 +232,7 @@ export class KiwiStateMachine implements StateMachine {
 
   /** The state beside the keyspace, for a checkpoint. No entry may be paused. */
   save(): StoredState {
-    return {
-      features: this.features.list(),
-      microsecond: this.executor.time.microsecond,
-      lineage: this.lineage.list(),
-      skipped: this.skips.list(),
-      users: this.users.list(),
-      revocations: this.revocations.stored(),
-      parameters: this.parameters.list,
-      uploads: this.uploads.list(),
-      scripts: this.scripts?.list() ?? [],
-      waiters: this.waiters.list(),
-      origins: this.origins.list(),
-      watches: this.watches.list(),
-      subscribers: this.subscribers.stored(),
-      clusterId: this.cluster.id,
-      pinnedDatabases: this.pinned.list,
-      pinChange: this.pinned.change,
-      groups: this.groups.stored(),
-      slots: this.slots.stored(),
-      following: this.followed.following.stored(),
-      effects: this.effects.stored(),
-      resharding: this.resharding.stored(),
-      receipts: this.receipts.stored(),
-      room: this.executor.capacity.stored(),
-      taken: this.taken.stored(),
-      libraryChanges: this.scripts?.functions.changes.stored() ?? null,
-      feedCatalog: this.feedCatalog.stored(),
-      feeds: this.keyspace.feeds.stored(),
-      catalog: this.catalog.stored(),
-    };
+    return saveState(this);
   }
 
   /** Takes the state of a checkpoint at `index`. Its keys must be in the keyspace already. */
@@ -342,47 +245,10 @@ export class KiwiStateMachine implements StateMachine {
     this.executor.forgetPaused();
     this.#feedRecorder.clear();
     this.#appliedIndex = index;
-    // The features come first, because they decide the rules by which the other parts load.
-    const loaders: Record<keyof StoredState, () => void> = {
-      features: () => this.features.replaceWith(state.features),
-      microsecond: () => (this.executor.time.microsecond = state.microsecond),
-      lineage: () => this.lineage.replaceWith(state.lineage),
-      skipped: () => this.skips.replaceWith(state.skipped),
-      revocations: () => this.#loadRevocations(state.revocations),
-      users: () => this.users.replaceWith(state.users),
-      parameters: () => this.parameters.replaceWith(state.parameters),
-      uploads: () => this.uploads.replaceWith(state.uploads),
-      scripts: () => this.scripts?.replaceWith(state.scripts, this.keyspace.revision),
-      waiters: () => this.waiters.replaceWith(state.waiters),
-      origins: () => this.origins.replaceWith(state.origins),
-      watches: () => this.watches.replaceWith(state.watches),
-      subscribers: () => this.subscribers.replaceWith(state.subscribers),
-      clusterId: () => this.cluster.replaceWith(state.clusterId),
-      pinnedDatabases: () => this.pinned.replaceWith(state.pinnedDatabases),
-      pinChange: () => (this.pinned.change = state.pinChange),
-      slots: () => this.slots.replaceWith(state.slots),
-      groups: () => this.groups.replaceWith(state.groups),
-      following: () => this.followed.following.replaceWith(state.following),
-      effects: () => this.#restoreEffects(state.effects),
-      resharding: () => this.resharding.replaceWith(state.resharding),
-      receipts: () => this.receipts.replaceWith(state.receipts),
-      room: () => this.executor.capacity.replaceWith(state.room),
-      taken: () => this.taken.replaceWith(state.taken),
-      libraryChanges: () => this.scripts?.functions.changes.replaceWith(state.libraryChanges),
-      feedCatalog: () => this.feedCatalog.replaceWith(state.feedCatalog),
-      feeds: () => this.keyspace.feeds.replaceWith(state.feeds),
-      catalog: () => this.catalog.replaceWith(state.catalog),
-    };
     this.#isLoading = true;
-    for (const load of Object.values(loaders)) load();
+    loadState(this, state);
     this.#isLoading = false;
     if (wasPaused) this.onPause.emit();
-  }
-
-  #loadRevocations(stored: StoredState['revocations']): void {
-    const isReplicated = this.features.has('ninthRevision');
-    if (isReplicated || this.revocations.isReplicated)
-      this.revocations.replaceWith(stored, isReplicated);
   }
 
   expect(entries: readonly Entry[]): void {
@@ -441,119 +307,6 @@ export class KiwiStateMachine implements StateMachine {
     this.#entries.resume(timestampMs);
   }
 
-  #execute({ index, term, data: bytes }: Entry): Continuation {
-    this.waits.presence.forget();
-    const data = asBuffer(bytes);
-    const seed = entrySeed(data);
-    this.executor.position.entryBegins(index, seed);
-    this.skips.entryBegins(index, seed);
-    if (isSkipEntry(data)) {
-      this.skips.confirm(readSkipEntry(data));
-      return null;
-    }
-    if (isCapacityEntry(data)) {
-      this.executor.capacity.measured(readCapacityEntry(data));
-      return null;
-    }
-    if (isSubscribersEntry(data)) {
-      applySubscribersEntry(this.subscribers, data);
-      return null;
-    }
-    if (isClockEntry(data)) {
-      this.#setClock(readClockEntry(data));
-      return null;
-    }
-    if (isFeaturesEntry(data)) {
-      const former = this.keyspace.revision;
-      this.features.enable(readFeaturesEntry(data));
-      if (!this.revocations.isReplicated) this.#loadRevocations(null);
-      this.scripts?.functions.rulesChanged(former, this.keyspace.revision);
-      return null;
-    }
-    const header = readBatchHeader(data);
-    this.executor.beginEntry(header.timestampMs, header.seed, header.microsecond);
-    this.#recording.beginEntry();
-    const local = this.#local;
-    const own =
-      header.node === local?.node && header.incarnation === local.incarnation ? local : null;
-    const verdict = this.origins.admit(header);
-    let rest: Continuation = null;
-    if (verdict === 'next') {
-      if (header.sequence === 1) {
-        this.incarnationBegan(header);
-        // Its freed reservations pass on before its first command can take their elements.
-        this.waits.serveReady();
-      }
-      this.waits.presence.batchBegins(header, term);
-      const source =
-        own?.framesOf(header.sequence) ??
-        (this.#frames = new EntryFrames(
-          this,
-          data.subarray(batchHeaderBytes),
-          header.commandCount,
-        ));
-      rest = new BatchRun(this, header, source).run();
-    } else if (verdict === 'gap') own?.gap(header.sequence);
-    return whenDone(rest, () => this.#endEntry(header.commandCount));
-  }
-
-  #endEntry(commandCount: number): null {
-    // The keys of a move come and go without effects, so no stream outlasts an entry of it.
-    if (this.effects.isActive && this.slots.isMoving) this.endEffects();
-    this.#frames = null;
-    const { ttlsSet } = this.keyspace.clock;
-    this.#expireDue(expiryQuota(this.keyspace, this.#expiredPerEntryMax, commandCount, ttlsSet));
-    this.keyspace.feeds.trim(this.keyspace.clock.appliedMs);
-    if (this.waiters.hasReady) this.waits.serveReady();
-    if (this.waiters.timed.nextMs <= this.keyspace.clock.appliedMs) this.waits.serveDue();
-    this.keyspace.settle();
-    return null;
-  }
-
-  /**
-   * Sets the log's clock back to `timestampMs`, the leader's clock. Clients may already have seen
-   * keys as expired that are due by the log's clock, so these are deleted first. If there are more
-   * than one entry may delete, the clock stays unchanged for now.
-   */
-  #setClock(timestampMs: number): void {
-    this.executor.beginEntry(timestampMs, 0);
-    this.#recording.beginEntry();
-    const formerMs = this.executor.nowMs;
-    // A move cannot go on before the clock is set, so its keys must not hold that up.
-    const goesBack = timestampMs < formerMs && this.moves.clockGoesBack();
-    this.#expireDue(expiredPerClockEntryMax, goesBack);
-    const isNothingDue =
-      this.followed.isFollowing || (this.keyspace.nextDeadline() ?? Infinity) > formerMs;
-    if (isNothingDue && goesBack) this.executor.setClock(timestampMs);
-    this.waiters.timed.resetAll();
-    if (this.waiters.hasReady) this.waits.serveReady();
-  }
-
-  /** A Redis that the cluster follows deletes its expired keys itself. */
-  #expireDue(limit: number, includesResting = false): void {
-    if (this.followed.isFollowing) return;
-    expireDue(this, limit, includesResting);
-    this.executor.feeds?.endExpiry();
-  }
-
-  /** Nothing is recorded while there is no feed, because it slows down every write. */
-  #connectFeeds(): void {
-    const { executor, scripts, slots } = this;
-    const { feeds } = this.keyspace;
-    feeds.layout = {
-      partOf: (db) => feedPartOf(slots, slots.pinned, db),
-      partCount: () => slots.count,
-    };
-    feeds.onChanged(() => {
-      const recorder = feeds.list.length > 0 ? this.#feedRecorder : null;
-      if (recorder === null) this.#feedRecorder.clear();
-      if (recorder === null) this.keyspace.removeKeyObserver(this.#feedRecorder);
-      else this.keyspace.addKeyObserver(recorder);
-      executor.recordFeeds(recorder);
-      if (scripts !== null) scripts.feeds = recorder;
-    });
-  }
-
   /** Drops what the earlier incarnations of a node have left. */
   incarnationBegan(run: Incarnation): void {
     this.watches.incarnationBegan(run);
@@ -579,16 +332,12 @@ export class KiwiStateMachine implements StateMachine {
 
   /** Redis replicas must copy all data again. */
   endEffects(): void {
-    this.#restoreEffects(null);
+    this.restoreEffects(null);
   }
 
   /** Continues the stream of a checkpoint. Null: there is none. */
-  #restoreEffects(stored: StoredEffectStream | null): void {
+  restoreEffects(stored: StoredEffectStream | null): void {
     this.effects.replaceWith(stored);
     this.#recording.refresh();
   }
-}
-
-function asBuffer(data: Uint8Array): Buffer {
-  return Buffer.isBuffer(data) ? data : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 }

@@ -103,8 +103,8 @@ export const backupTargetMutants: readonly Mutant[] = [
     name: 'target-lineage-not-saved',
     mistake: 'A checkpoint lacks the lineage, so a restarted node is taken for a clone.',
     scenario: targets.originalAfterOutage,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'lineage: this.lineage.list(),',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'lineage: machine.lineage.list(),',
     replace: 'lineage: [],',
   },
   {

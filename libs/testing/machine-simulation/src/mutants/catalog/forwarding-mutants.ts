@@ -199,8 +199,8 @@ export const pinnedMutants: readonly Mutant[] = [
     name: 'pinned-list-not-saved',
     mistake: 'A checkpoint lacks the pinned databases.',
     scenario: forwarding.pinnedDatabase,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'pinnedDatabases: this.pinned.list,',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'pinnedDatabases: machine.pinned.list,',
     replace: 'pinnedDatabases: [],',
   },
 ];

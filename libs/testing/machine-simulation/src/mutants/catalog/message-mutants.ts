@@ -55,8 +55,8 @@ export const messageMutants: readonly Mutant[] = [
     name: 'script-counts-not-restored',
     mistake: 'A checkpoint forgets the counts of subscribers.',
     scenario: counts.replayedCount,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'subscribers: this.subscribers.stored(),',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'subscribers: machine.subscribers.stored(),',
     replace: 'subscribers: [],',
   },
   {

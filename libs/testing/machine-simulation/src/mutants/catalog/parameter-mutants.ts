@@ -7,8 +7,8 @@ export const parameterMutants: readonly Mutant[] = [
     name: 'parameters-missing-in-checkpoint',
     mistake: 'A restarted node goes back to its configuration.',
     scenario: parameters.sharedParameter,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'this.parameters.replaceWith(state.parameters)',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'machine.parameters.replaceWith(state.parameters)',
     replace: 'undefined',
   },
   {

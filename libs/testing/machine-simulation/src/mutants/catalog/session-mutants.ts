@@ -4,7 +4,6 @@ import type { Mutant } from '../mutant.ts';
 
 const features = 'libs/redis/coordinator/src/cluster/log-features.ts';
 const intake = 'libs/redis/coordinator/src/lanes/leader-intake.ts';
-const machine = 'libs/data/state-machine/src/kiwi-state-machine.ts';
 const timeOuts = 'libs/redis/coordinator/src/blocking/time-outs.ts';
 const batches = 'libs/redis/coordinator/src/batching/open-batches.ts';
 const coordinator = 'libs/redis/coordinator/src/coordinator.ts';
@@ -32,7 +31,7 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'batch-applied-twice',
     mistake: 'The other nodes apply a batch again that its node has sent twice.',
     scenario: writes.resentBatch,
-    file: machine,
+    file: 'libs/data/state-machine/src/entry-runner.ts',
     find: "if (verdict === 'next') {",
     replace: "if (verdict === 'next' || (verdict === 'duplicate' && own === null)) {",
   },
@@ -40,17 +39,17 @@ export const sessionMutants: readonly Mutant[] = [
     name: 'origins-not-restored',
     mistake: 'A node forgets the last batch of each node when it loads a checkpoint.',
     scenario: checkpoints.clientsInCheckpoint,
-    file: machine,
-    find: 'this.origins.replaceWith(state.origins)',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'machine.origins.replaceWith(state.origins)',
     replace: 'undefined',
   },
   {
     name: 'watches-not-restored',
     mistake: 'A node forgets the watched keys when it loads a checkpoint.',
     scenario: checkpoints.clientsInCheckpoint,
-    file: machine,
-    find: 'this.watches.replaceWith(state.watches)',
-    replace: 'this.watches.replaceWith([])',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'machine.watches.replaceWith(state.watches)',
+    replace: 'machine.watches.replaceWith([])',
   },
   {
     name: 'sent-write-refused',

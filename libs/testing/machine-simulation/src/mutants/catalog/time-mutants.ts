@@ -131,8 +131,8 @@ export const clockMutants: readonly Mutant[] = [
     name: 'time-repeats-after-a-restart',
     mistake: 'A checkpoint forgets which microseconds scripts have seen.',
     scenario: time.timeAfterRestart,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'microsecond: this.executor.time.microsecond,',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'microsecond: machine.executor.time.microsecond,',
     replace: 'microsecond: 0,',
   },
 ];

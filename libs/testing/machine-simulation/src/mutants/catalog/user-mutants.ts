@@ -7,8 +7,8 @@ export const userMutants: readonly Mutant[] = [
     name: 'users-missing-in-snapshot',
     mistake: 'A node keeps its own users when a checkpoint replaces the state.',
     scenario: users.userInSnapshot,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'this.users.replaceWith(state.users)',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'machine.users.replaceWith(state.users)',
     replace: 'undefined',
   },
   {

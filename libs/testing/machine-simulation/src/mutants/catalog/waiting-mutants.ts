@@ -49,8 +49,8 @@ export const waitingMutants: readonly Mutant[] = [
     name: 'wait-overtaken-after-a-restart',
     mistake: 'The first pop of a restarted node takes a freed reservation from the next waiter.',
     scenario: waiting.workerReturns,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: '        this.waits.serveReady();',
+    file: 'libs/data/state-machine/src/entry-runner.ts',
+    find: '        machine.waits.serveReady();',
     replace: '',
   },
   {
@@ -89,8 +89,8 @@ export const waitingMutants: readonly Mutant[] = [
     name: 'wait-missing-in-checkpoint',
     mistake: 'A checkpoint leaves out the waiting commands.',
     scenario: checkpoints.clientsInCheckpoint,
-    file: 'libs/data/state-machine/src/kiwi-state-machine.ts',
-    find: 'waiters: this.waiters.list(),',
+    file: 'libs/data/state-machine/src/save-and-load.ts',
+    find: 'waiters: machine.waiters.list(),',
     replace: 'waiters: [],',
   },
   {

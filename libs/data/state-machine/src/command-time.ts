@@ -16,8 +16,8 @@ const workUsMax = 2_000;
 const turnsMax = 16;
 
 /**
- * What TIME returns, in Unix microseconds. Programs use it to name and order their requests, so
- * the scripts of a batch must not share one value.
+ * The time that commands see. TIME returns it in Unix microseconds. Programs use that to name and
+ * order their requests, so the scripts of a batch must not share one value.
  *
  * Each logged script or transaction takes the next unused microsecond of the log's clock. As in
  * Redis, the clock stands still while it runs. From the ninth revision on, the clock then advances
@@ -33,10 +33,50 @@ export class CommandTime {
   /** The time of the running transaction, which all its commands see, as in Redis. Else 0. */
   transactionUs = 0;
   readonly #keyspace: Keyspace;
+  readonly #context: { nowMs: number };
   #lastLocalUs = 0;
 
-  constructor(keyspace: Keyspace) {
+  /** @param context that of the commands, which repeats the keyspace's `nowMs` */
+  constructor(keyspace: Keyspace, context: { nowMs: number }) {
     this.#keyspace = keyspace;
+    this.#context = context;
+  }
+
+  /** See `Executor.beginEntry`. */
+  beginEntry(timestampMs: number, microsecond: number): void {
+    const { clock } = this.#keyspace;
+    this.advanceTo(timestampMs, microsecond);
+    clock.ttlsSet = 0;
+    clock.tickWanted = false;
+    this.continueEntry();
+  }
+
+  /** Returns to the clock of the current log entry, after a pause. */
+  continueEntry(): void {
+    const { clock } = this.#keyspace;
+    clock.nowMs = this.#context.nowMs = clock.appliedMs;
+  }
+
+  /** The rest of the current entry runs at this time, or later. */
+  advanceEntry(timestampMs: number): void {
+    if (this.#keyspace.revision < revision.eighth) return;
+    this.advanceTo(timestampMs, 0);
+    this.continueEntry();
+  }
+
+  /** See `Executor.beginReads`. */
+  beginReads(clockMs: number | null): void {
+    const { clock } = this.#keyspace;
+    clock.nowMs = clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs;
+    clock.tickWanted = false;
+    this.#context.nowMs = clock.nowMs;
+  }
+
+  /** Sets the log's clock, possibly back; see `Keyspace.setClock`. */
+  setClock(timestampMs: number): void {
+    this.#keyspace.setClock(timestampMs);
+    this.microsecond = 0;
+    this.#context.nowMs = timestampMs;
   }
 
   /** Moves the log's clock to this time, unless it is later already. */
@@ -55,9 +95,12 @@ export class CommandTime {
   /** The time of a logged script or transaction. TTLs follow it into the next millisecond. */
   nextLogged(): number {
     const { clock } = this.#keyspace;
-    if (this.#keyspace.revision < revision.eighth) return clock.nowMs * 1000;
+    if (this.#keyspace.revision < revision.eighth) {
+      this.#context.nowMs = clock.nowMs;
+      return clock.nowMs * 1000;
+    }
     if (this.microsecond >= 1000) this.advanceTo(clock.appliedMs + 1, 0);
-    clock.nowMs = clock.appliedMs;
+    this.continueEntry();
     return clock.appliedMs * 1000 + this.microsecond++;
   }
 

@@ -136,7 +136,7 @@ export class EntryRunner {
     const goesBack = timestampMs < formerMs && moves.clockGoesBack();
     this.#expireDue(expiredPerClockEntryMax, goesBack);
     const isNothingDue = followed.isFollowing || (keyspace.nextDeadline() ?? Infinity) > formerMs;
-    if (isNothingDue && goesBack) executor.setClock(timestampMs);
+    if (isNothingDue && goesBack) executor.time.setClock(timestampMs);
     waiters.timed.resetAll();
     if (waiters.hasReady) waits.serveReady();
   }

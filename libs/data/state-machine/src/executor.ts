@@ -6,18 +6,20 @@ import type {
   EncodingLimits,
   CommandCapacity,
 } from '@kiwi/commands';
-import { isUnreadable, revision, unreadableLine } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import { NullReply } from '@kiwi/resp-protocol';
-import type { ReplyEncoder, ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
+import type { ReplyLimit, ReplySink } from '@kiwi/resp-protocol';
 import type { Shard } from '@kiwi/sharding';
 import type { CommandChecks } from './command-checks.ts';
+import { commandPaused } from './command-paused.ts';
 import { CommandTime } from './command-time.ts';
 import type { EffectRecorder } from './effects/effect-recorder.ts';
 import { EntryRandom } from './entry-random.ts';
 import { tokenCallsAt, tokenFrame } from './entry/token-frame.ts';
-import { isEngineLimit } from './faults/apply-error.ts';
+import type { ExecutionObserver } from './execution-observer.ts';
 import { ApplyPosition } from './faults/apply-position.ts';
+import { errorLineOf } from './faults/error-line.ts';
+import type { CommandFaultListener } from './faults/error-line.ts';
 import type { FeedRecorder } from './feeds/feed-recorder.ts';
 import { likelyFirstKey } from './first-key.ts';
 import { LoggedCapacity } from './memory/logged-capacity.ts';
@@ -25,18 +27,8 @@ import { ownCapacity, unlimitedMemory } from './memory/own-capacity.ts';
 import type { NodeMemory } from './memory/own-capacity.ts';
 import { ReplyCapacity } from './memory/reply-capacity.ts';
 import { PendingReplies } from './pending-replies.ts';
+import type { RewindableReply } from './rewindable-reply.ts';
 import type { ScriptWork } from './script-work.ts';
-
-/** A reply that can be truncated to the start of a command's output. */
-export interface RewindableReply
-  extends ReplySink, Partial<Pick<ReplyEncoder, 'limit' | 'length'>> {
-  /** Whether its client is gone. No limit counts such output, so it must not pile up. */
-  readonly isAbandoned?: boolean;
-  /** The current end of the output. */
-  mark(): number;
-  /** Drops everything written after the mark. */
-  rewind(mark: number): void;
-}
 
 /** What a command waits for; see `Blocking`. */
 export interface WaitRequest {
@@ -45,34 +37,6 @@ export interface WaitRequest {
   /** Arguments for the next run. Null: the command's own. */
   readonly args: readonly string[] | null;
 }
-
-/**
- * Receives the commands of this node's clients as they run, for statistics. It must not change
- * replicated state.
- */
-export interface ExecutionObserver {
-  begin(command: DataCommand, args: readonly string[], reply: RewindableReply): void;
-  end(command: DataCommand, args: readonly string[], reply: RewindableReply): void;
-  /**
-   * Called instead of `end` when the command has no reply yet and runs again: it waits for a key or
-   * for the clock of the log, or has paused.
-   */
-  suspend(args: readonly string[], reply: RewindableReply): void;
-  /** The running command has an error that it does not write to the reply of its client. */
-  failed(line: string): void;
-  /** These two surround a logged command whose client is on another node. */
-  beginReplicated(command: DataCommand, args: readonly string[]): void;
-  endReplicated(args: readonly string[], isPaused: boolean): void;
-}
-
-/**
- * A command throws this when it pauses. It has not replied yet, and must run again with the same
- * arguments to continue.
- */
-export const commandPaused = new Error('the command has paused');
-
-/** Receives commands that got an error because of a bug in Kiwi, and not by a client's mistake. */
-export type CommandFaultListener = (command: DataCommand, error: unknown) => void;
 
 type Checks = Pick<CommandChecks, 'refusalOf' | 'refusalInLog'>;
 
@@ -85,8 +49,6 @@ interface ExecutorOptions {
 }
 
 const noChecks: Checks = { refusalOf: () => null, refusalInLog: () => null };
-/** An error may quote an argument, and its reply must still fit into a string. */
-const errorCharactersMax = 1 << 28;
 
 /**
  * Runs data commands on the keyspace: writes with the entry's time and random numbers, reads with
@@ -94,7 +56,7 @@ const errorCharactersMax = 1 << 28;
  */
 export class Executor {
   private readonly keyspace: Keyspace;
-  private context: CommandContext;
+  private readonly context: CommandContext & { encodingLimits: Readonly<EncodingLimits> };
   private readonly entryRandom = new EntryRandom();
   private readonly readRandom = new EntryRandom();
   private random = this.readRandom;
@@ -135,7 +97,6 @@ export class Executor {
   constructor(keyspace: Keyspace, options: ExecutorOptions = {}) {
     const { memory = unlimitedMemory } = options;
     this.keyspace = keyspace;
-    this.time = new CommandTime(keyspace);
     this.checks = options.checks ?? noChecks;
     this.scriptWork = options.scriptWork ?? null;
     this.onFault = options.onFault ?? (() => undefined);
@@ -159,11 +120,12 @@ export class Executor {
       isRepeating: false,
       capacity: this.ownCapacity,
     };
+    this.time = new CommandTime(keyspace, this.context);
   }
 
   /** Sets the limits by which OBJECT ENCODING reports encodings. The object may change later. */
   useEncodingLimits(limits: Readonly<EncodingLimits>): void {
-    this.context = { ...this.context, encodingLimits: limits };
+    this.context.encodingLimits = limits;
   }
 
   /** Records the effects of logged commands from now on; null stops it. */
@@ -191,7 +153,7 @@ export class Executor {
    * share one limit of work.
    */
   beginTransaction(): void {
-    this.time.transactionUs = this.nextLoggedTime();
+    this.time.transactionUs = this.time.nextLogged();
     this.scriptWork?.transactionBegins();
     this.effects?.beginTransaction();
     this.isInTransaction = true;
@@ -220,12 +182,7 @@ export class Executor {
    * leaves the clock unchanged.
    */
   beginEntry(timestampMs: number, seed: number, microsecond = 0): void {
-    const clock = this.keyspace.clock;
-    this.time.advanceTo(timestampMs, microsecond);
-    clock.ttlsSet = 0;
-    clock.nowMs = clock.appliedMs;
-    clock.tickWanted = false;
-    this.context.nowMs = clock.nowMs;
+    this.time.beginEntry(timestampMs, microsecond);
     this.entryRandom.reseed(seed);
     this.messagesAfter = '';
   }
@@ -244,39 +201,13 @@ export class Executor {
     this.keyspace.clock.tickWanted = false;
   }
 
-  /** Returns to the clock of the current log entry, after a pause. */
-  continueEntry(): void {
-    const { clock } = this.keyspace;
-    clock.nowMs = this.context.nowMs = clock.appliedMs;
-  }
-
-  /** The rest of the current entry runs at this time, or later. */
-  advanceEntry(timestampMs: number): void {
-    if (this.keyspace.revision < revision.eighth) return;
-    this.time.advanceTo(timestampMs, 0);
-    this.continueEntry();
-  }
-
   /** What TIME returns within the script that begins now, in Unix microseconds. */
   timeOfScript(shard: Shard): number {
     if (!this.isLogged) return this.time.nextLocal(this.context.nowMs * 1000);
     return this.time.turnOf(
       shard,
-      this.isInTransaction ? this.time.transactionUs : this.nextLoggedTime(),
+      this.isInTransaction ? this.time.transactionUs : this.time.nextLogged(),
     );
-  }
-
-  private nextLoggedTime(): number {
-    const timeUs = this.time.nextLogged();
-    this.context.nowMs = this.keyspace.clock.nowMs;
-    return timeUs;
-  }
-
-  /** Sets the log's clock, possibly back; see `Keyspace.setClock`. */
-  setClock(timestampMs: number): void {
-    this.keyspace.setClock(timestampMs);
-    this.time.microsecond = 0;
-    this.context.nowMs = timestampMs;
   }
 
   /**
@@ -285,10 +216,7 @@ export class Executor {
    * @param seed for commands such as RANDOMKEY; may differ between nodes
    */
   beginReads(clockMs: number | null, seed: number): void {
-    const clock = this.keyspace.clock;
-    clock.nowMs = clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs;
-    clock.tickWanted = false;
-    this.context.nowMs = clock.nowMs;
+    this.time.beginReads(clockMs);
     this.readRandom.reseed(seed);
   }
 
@@ -445,7 +373,7 @@ export class Executor {
       if (error === commandPaused) this.isPaused = true;
       else {
         effects?.failed();
-        reply.error(this.errorLine(command, error));
+        reply.error(this.failed(command, error));
       }
     }
     if (client === null) return this.observer?.endReplicated(args, this.isPaused);
@@ -512,25 +440,12 @@ export class Executor {
     this.feedRecorder?.endStep();
     if (this.time.owedUs === 0) return;
     this.time.settle();
-    this.continueEntry();
+    this.time.continueEntry();
   }
 
-  /**
-   * Another member may have run a logged command without its unexpected exception, so that must not
-   * become a reply. Logs of the first revision hold such commands, and they must still replay.
-   */
-  private errorLine(command: DataCommand, error: unknown): string {
+  /** Ends a command that has thrown, and returns its reply. */
+  private failed(command: DataCommand, error: unknown): string {
     this.feedRecorder?.commandEnded(!(error instanceof CommandError));
-    if (error instanceof CommandError) return error.message.slice(0, errorCharactersMax);
-    if (isUnreadable(error)) {
-      if (this.isLogged) throw error;
-      return unreadableLine(error);
-    }
-    if (this.keyspace.revision >= revision.second) {
-      if (isEngineLimit(error)) return `ERR a value is too large for '${command.name}'`;
-      if (this.isLogged) throw error;
-    }
-    this.onFault(command, error);
-    return `ERR internal error in '${command.name}'`;
+    return errorLineOf(command, error, this.isLogged, this.keyspace.revision, this.onFault);
   }
 }

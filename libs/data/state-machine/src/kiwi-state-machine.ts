@@ -303,7 +303,7 @@ export class KiwiStateMachine implements StateMachine {
     }
     // Anybody may have died during the pause.
     this.waits.presence.forget();
-    this.executor.continueEntry();
+    this.executor.time.continueEntry();
     this.#entries.resume(timestampMs);
   }
 

@@ -10,8 +10,8 @@ import type { DataCommand } from '@kiwi/commands';
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { Database, Keyspace } from '@kiwi/keyspace';
 import type { ReplyLimit } from '@kiwi/resp-protocol';
-import type { RewindableReply } from './executor.ts';
 import type { ReplyCapacity } from './memory/reply-capacity.ts';
+import type { RewindableReply } from './rewindable-reply.ts';
 
 /** A connection may always gather this much, so clients that do not read stop no others. */
 const shortBytes = 16 * 1024;

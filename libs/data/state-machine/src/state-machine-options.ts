@@ -1,6 +1,6 @@
 import type { CommandTable } from '@kiwi/commands';
 import type { Keyspace } from '@kiwi/keyspace';
-import type { CommandFaultListener } from './executor.ts';
+import type { CommandFaultListener } from './faults/error-line.ts';
 import type { FrameSource } from './frames/frame-source.ts';
 import type { NodeMemory } from './memory/own-capacity.ts';
 import type { ScriptEngine } from './scripts/script-engine.ts';

@@ -103,7 +103,7 @@ export class BatchRun implements RunningBatch {
 
   /** As in Redis, a TTL that is set behind a long script counts from the end of that script. */
   private advanceTime(): void {
-    this.state.executor.advanceEntry(this.resumedMs);
+    this.state.executor.time.advanceEntry(this.resumedMs);
     this.resumedMs = 0;
   }
 }

@@ -3,7 +3,8 @@ import { revision } from '@kiwi/keyspace';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { EnabledFeatures } from '../enabled-features.ts';
 import type { LoggedCommands } from '../entry/logged-commands.ts';
-import type { Executor, RewindableReply } from '../executor.ts';
+import type { Executor } from '../executor.ts';
+import type { RewindableReply } from '../rewindable-reply.ts';
 import { ExpiringElements } from './expiring-elements.ts';
 import { runAllWaiters } from './former-wakeup.ts';
 import type { KeyWaiters } from './key-waiters.ts';
@@ -171,7 +172,7 @@ export class WaiterWakeup {
     const { executor } = this.#host;
     const { timed } = this.#waiters;
     // A read of this node may have moved the clock, and all members must see the same keys.
-    executor.continueEntry();
+    executor.time.continueEntry();
     if (timed.nextMs > executor.nowMs) return;
     for (const waiter of timed.due(executor.nowMs)) {
       this.#wake(waiter);

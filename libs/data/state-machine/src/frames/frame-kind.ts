@@ -1,8 +1,8 @@
 import type { DataCommand } from '@kiwi/commands';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import type { BatchOrigin } from '../entry/batch-header.ts';
-import type { RewindableReply } from '../executor.ts';
 import type { GatedCall } from '../moves/slot-gate.ts';
+import type { RewindableReply } from '../rewindable-reply.ts';
 import type { Field } from './fields.ts';
 import type { EncodedFrame, Frame, FrameSource } from './frame-source.ts';
 import type { WritableState } from './writable-state.ts';

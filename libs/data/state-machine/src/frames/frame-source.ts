@@ -1,5 +1,5 @@
 import type { DataCommand } from '@kiwi/commands';
-import type { RewindableReply } from '../executor.ts';
+import type { RewindableReply } from '../rewindable-reply.ts';
 
 /** A command, or a frame of the log itself. */
 export interface Frame {

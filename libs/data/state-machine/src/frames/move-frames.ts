@@ -58,7 +58,7 @@ export const activateFrame = new FrameKind({
   fields: { ...move, after: wholeNumber, clockMs: anyNumber, ms: wholeNumber, seq: wholeNumber },
   apply({ moves, executor }, { ms, seq, ...activation }) {
     moves.activate({ ...activation, feedPosition: { ms, seq } });
-    executor.continueEntry();
+    executor.time.continueEntry();
   },
 });
 

@@ -2,7 +2,7 @@ import { CommandError } from '@kiwi/commands';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { budgetSpent } from '@kiwi/scripting';
 import type { ScriptVm } from '@kiwi/scripting';
-import { commandPaused } from '../executor.ts';
+import { commandPaused } from '../command-paused.ts';
 import { scriptUnitsMax } from '../script-work.ts';
 import type { ScriptWork } from '../script-work.ts';
 import type { ScriptCommandsHost } from './script-commands-host.ts';

@@ -9,8 +9,8 @@ export const diskMutants: readonly Mutant[] = [
     mistake:
       'A write whose key cannot be read gets an error reply, while the other members run it.',
     scenario: disks.writeToUnreadableKey,
-    file: 'libs/data/state-machine/src/executor.ts',
-    find: 'if (this.isLogged) throw error;\n      return unreadableLine(error);',
+    file: 'libs/data/state-machine/src/faults/error-line.ts',
+    find: 'if (isLogged) throw error;\n    return unreadableLine(error);',
     replace: 'return unreadableLine(error);',
   },
   {

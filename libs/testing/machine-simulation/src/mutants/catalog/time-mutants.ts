@@ -16,7 +16,7 @@ export const expiryMutants: readonly Mutant[] = [
     name: 'expiry-by-the-last-entry',
     mistake: 'A read takes the time of the last entry, and an idle leader appends none.',
     scenario: time.idleExpiry,
-    file: 'libs/data/state-machine/src/executor.ts',
+    file: 'libs/data/state-machine/src/command-time.ts',
     find: 'clockMs === null || clockMs < clock.appliedMs ? clock.appliedMs : clockMs',
     replace: 'clock.appliedMs',
     also: [

@@ -72,7 +72,7 @@ class Member {
     let former = estimate;
     for (const db of this.keyspace.databases) {
       for (const key of db.keys()) {
-        const value = db.heapMemoryOf(key) > 0 ? db.peek(key) : undefined;
+        const value = db.sizes.heapMemoryOf(key) > 0 ? db.peek(key) : undefined;
         if (typeof value === 'object') former += value.memoryBytes - value.heapBytes;
       }
     }

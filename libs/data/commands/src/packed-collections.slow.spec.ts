@@ -39,7 +39,7 @@ function twins(seed: number) {
 function expectPackedForm({ db }: CommandRunner, model: CommandRunner, key: string): void {
   const value = model.db.peek(key) as HashValue | string | undefined;
   if (typeof value !== 'object' || packedLengthOf(value) < 0) return;
-  if (db.peek(key) === undefined || db.heapMemoryOf(key) > 0) return;
+  if (db.peek(key) === undefined || db.sizes.heapMemoryOf(key) > 0) return;
   const wanted = Buffer.alloc(packedLengthOf(value)) as Latin1Buffer;
   packValue(value, wanted, 0);
   const { bytes, valueStart, capacity } = db.contents.cursor;

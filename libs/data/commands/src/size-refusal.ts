@@ -5,9 +5,9 @@ import { checkOf, growthCheckOf } from './limits/growth-checks.ts';
 import { obeysSizeLimits } from './limits/size-budget.ts';
 import type { CommandContext, DataCommand, HugeValueAt } from './table/command.ts';
 
-const byContent: HugeValueAt = (db, key) => db.hugeContent(key);
+const byContent: HugeValueAt = (db, key) => db.sizes.hugeContent(key);
 /** This way loads nothing, but it lags behind the changes of the running entry. */
-const byRecords: HugeValueAt = (db, key) => db.hugeValue(key);
+const byRecords: HugeValueAt = (db, key) => db.sizes.hugeValue(key);
 const noneHuge: HugeValueAt = () => undefined;
 
 /**

@@ -1,23 +1,19 @@
 import { VisibleHash } from '@kiwi/datatypes';
 import type { ReadonlyHashValue } from '@kiwi/datatypes';
-import { hugeValueOf } from './disk/large/huge-keys.ts';
-import type { HugeValue } from './disk/large/huge-keys.ts';
 import { storedOf } from './disk/stored-table.ts';
-import { anyDeadlineFlag, packedKind, textKind } from './entries/entry.ts';
+import { anyDeadlineFlag, textKind } from './entries/entry.ts';
 import type { KeyWarmer } from './entries/key-warmer.ts';
 import { StringBytes } from './entries/string-bytes.ts';
+import { KeyAccesses } from './key-accesses.ts';
 import type { KeyEventClass, KeyEventListener } from './key-observer.ts';
+import { KeySizes } from './key-sizes.ts';
 import { slotCount } from './key-slot.ts';
 import type { SlotFilter } from './key-slot.ts';
 import type { KeyspaceClock } from './keyspace-clock.ts';
 import type { LookupCounter } from './lookup-counter.ts';
-import { newestRevision } from './revision.ts';
-import type { Revision } from './revision.ts';
 import { keysOfSlot, scanTable } from './table/key-order.ts';
 import type { ListedKey } from './table/key-order.ts';
-import { keyUsage } from './table/key-usage.ts';
 import { drawKey, firstKey, sampleExpiringKeys, sampleKeys } from './table/random-key.ts';
-import { heapKeyBytes, heapValueBytes } from './table/table-memory.ts';
 import type { Table } from './table/table.ts';
 import { lengthOf, typeWithTag } from './types/value-types.ts';
 import { typeOf } from './value.ts';
@@ -43,7 +39,7 @@ export interface KeyFacts {
 }
 
 /**
- * The part of a `Database` that changes no key: lookups, scans and the statistics of accesses.
+ * The part of a `Database` that changes no key: lookups and scans.
  * Expired keys are hidden from every method except where noted.
  */
 export class DatabaseReader {
@@ -55,6 +51,8 @@ export class DatabaseReader {
   protected listener: KeyEventListener | null = null;
   /** The slots that listings cover; see `Keyspace.shownSlots`. */
   shownSlots: SlotFilter | null = null;
+  readonly sizes: KeySizes;
+  readonly accesses: KeyAccesses;
 
   constructor(
     index: number,
@@ -68,6 +66,8 @@ export class DatabaseReader {
     this.lookups = lookups;
     this.expected = expected;
     this.table = table;
+    this.sizes = new KeySizes(this);
+    this.accesses = new KeyAccesses(this, clock, expected);
   }
 
   /** Number of keys, including expired ones that are not deleted yet (as in Redis's DBSIZE). */
@@ -102,48 +102,6 @@ export class DatabaseReader {
 
   get deadlineBytes(): number {
     return this.table.memory.deadlineBytes;
-  }
-
-  /**
-   * Estimated memory of a visible key with its value, in bytes; undefined if it does not exist.
-   *
-   * @param rules the revision whose formula applies
-   */
-  memoryOf(key: string, rules: Revision = newestRevision): number | undefined {
-    const value = this.peek(key);
-    if (value === undefined) return undefined;
-    return keyUsage(rules, key, value, this.deadline(key) !== null);
-  }
-
-  /** About what a key adds to `Keyspace.contentBytes`, or 0. It loads no large value. */
-  contentBytesOf(key: string): number {
-    if (!this.has(key)) return 0;
-    const unloaded = storedOf(this.table)?.unloadedValue ?? null;
-    if (unloaded !== null) return key.length + unloaded.bytes;
-    const onHeap = this.table.stored === null ? this.heapMemoryOf(key) : 0;
-    return Math.max(this.memoryOf(key) ?? 0, onHeap);
-  }
-
-  /** The memory that a key takes on the JavaScript heap; 0 for a small key with a small value. */
-  heapMemoryOf(key: string): number {
-    if (!this.has(key)) return 0;
-    const { heapValue } = this.table.cursor;
-    return heapKeyBytes(key) + (heapValue === null ? 0 : heapValueBytes(heapValue));
-  }
-
-  /**
-   * The type and size of a key's value, without loading it. Undefined unless the data are on disk
-   * and the value is huge. It differs between nodes.
-   */
-  hugeValue(key: string): HugeValue | undefined {
-    const value = storedOf(this.table)?.large.huge.get(key);
-    return value !== undefined && this.has(key) ? value : undefined;
-  }
-
-  /** Works like {@link hugeValue} by the content, so the result is the same on every member. */
-  hugeContent(key: string): HugeValue | undefined {
-    if (!this.has(key) || this.table.cursor.kind === packedKind) return undefined;
-    return hugeValueOf(this.table.valueOf(key));
   }
 
   /** The table with the keys. Only the keyspace and its checkpoints use it. */
@@ -205,58 +163,6 @@ export class DatabaseReader {
   /** Works like {@link lookup}, but does not count as an access. */
   peek(key: string): ReadonlyValue | undefined {
     return this.find(this.expected.slotOf(key), key);
-  }
-
-  /**
-   * Milliseconds since the last access to a key on this node. Without recency tracking
-   * (`Keyspace.trackAccess`), it is the last access to any key of the same hash slot: one time per
-   * slot costs nothing, and one per key could need more memory than the value.
-   */
-  idleMs(key: string): number {
-    return Math.max(0, this.clock.nowMs - this.accessedMs(key));
-  }
-
-  /**
-   * Sets the time since the last access. Without recency tracking, this is only possible for the
-   * sole key of a hash slot.
-   */
-  setIdleMs(key: string, idleMs: number): void {
-    const { access, counts, accessedMs } = this.table;
-    const { nowMs } = this.clock;
-    const slotIndex = this.expected.slotOf(key);
-    if (access !== null && access.kind !== 'frequency') access.setIdleMs(key, idleMs, nowMs);
-    else if (counts.inSlot(slotIndex) === 1 && this.table.hasSlots)
-      accessedMs[slotIndex] = nowMs - idleMs;
-  }
-
-  /** The time from which {@link idleMs} counts, in Unix ms. */
-  accessedMs(key: string): number {
-    const { access, accessedMs } = this.table;
-    if (access !== null && access.kind !== 'frequency') return access.accessedMs(key);
-    return accessedMs[this.expected.slotOf(key)] ?? 0;
-  }
-
-  /** Counts an access on another node, unless this one has seen a later one. */
-  noteAccess(key: string, atMs: number): void {
-    const { access, accessedMs, hasSlots } = this.table;
-    if (!(atMs > this.accessedMs(key))) return;
-    if (access?.kind === 'recency') access.setIdleMs(key, 0, atMs);
-    else if (hasSlots) accessedMs[this.expected.slotOf(key)] = atMs;
-  }
-
-  /** Sets what {@link frequency} returns. Has no effect without frequency tracking. */
-  setFrequency(key: string, frequency: number): void {
-    const { access } = this.table;
-    if (access?.kind === 'frequency') access.setFrequency(key, frequency, this.clock.nowMs);
-  }
-
-  /**
-   * How often a key was accessed on this node, on Redis's logarithmic scale from 0 to 255; null
-   * without frequency tracking (`Keyspace.trackAccess`).
-   */
-  frequency(key: string): number | null {
-    const { access } = this.table;
-    return access?.kind === 'frequency' ? access.frequency(key, this.clock.nowMs) : null;
   }
 
   /**
@@ -339,16 +245,6 @@ export class DatabaseReader {
     if (length !== undefined) return { type: typeWithTag(tag), length, deadlineMs, value: null };
     const value = this.table.valueOf(key);
     return { type: typeOf(value), length: lengthOf(value), deadlineMs, value };
-  }
-
-  /**
-   * The elements of a visible collection, for statistics; otherwise 0. It loads no large value, and
-   * takes Infinity for one whose record cannot tell.
-   */
-  estimatedElements(key: string): number {
-    if ((this.typeOf(key) ?? 'string') === 'string') return 0;
-    const unloaded = storedOf(this.table)?.unloadedValue ?? null;
-    return unloaded === null ? lengthOf(this.table.valueOf(key)) : (unloaded.length ?? Infinity);
   }
 
   /** Whether the key exists. Does not count as an access. */

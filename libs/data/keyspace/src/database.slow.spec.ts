@@ -54,10 +54,10 @@ describe('idle times', () => {
     db.lookup('key');
     db.lookupForWrite('key');
     db.put('key', 'other');
-    expect(db.idleMs('key')).toBe(3000);
+    expect(db.accesses.idleMs('key')).toBe(3000);
     lookups.touches = true;
     db.lookup('key');
-    expect(db.idleMs('key')).toBe(0);
+    expect(db.accesses.idleMs('key')).toBe(0);
   });
 });
 

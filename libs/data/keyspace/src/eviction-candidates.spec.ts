@@ -48,7 +48,7 @@ describe('the choice of keys to evict', () => {
     for (let i = 1000; i < 2000; i++) db?.put(`key:${i}`, 'new');
     keyspace.clock.nowMs += 60_000;
     for (let i = 0; i < 1000; i++) db?.lookup(`key:${i}`);
-    for (let i = 0; i < 1000; i++) db?.noteAccess(`key:${i}`, keyspace.clock.nowMs);
+    for (let i = 0; i < 1000; i++) db?.accesses.noteAccess(`key:${i}`, keyspace.clock.nowMs);
     const old = evicted(keyspace, 'allkeys-lrm', 500).filter((i) => i < 1000);
     expect(old.length).toBeGreaterThan(480);
   });
@@ -71,7 +71,7 @@ describe('the choice of keys to evict', () => {
       keyspace.clock.nowMs = Date.UTC(2027, 0);
       db?.put('key', 'x');
       keyspace.clock.nowMs += 3_000;
-      expect([db?.idleMs('key'), db?.frequency('key')]).toEqual([
+      expect([db?.accesses.idleMs('key'), db?.accesses.frequency('key')]).toEqual([
         3_000,
         /lfu/.test(policy) ? 5 : null,
       ]);

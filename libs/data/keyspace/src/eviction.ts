@@ -176,13 +176,15 @@ export class EvictionCandidates {
     if (this.policy === 'volatile-ttl') return -(db.deadline(key) ?? 0);
     // Nobody has used a key for long if it has left memory.
     if (this.keyspace.disk !== null && !db.isInMemory(key)) return Infinity;
-    return this.policy.endsWith('-lfu') ? -(db.frequency(key) ?? 0) : db.idleMs(key);
+    return this.policy.endsWith('-lfu')
+      ? -(db.accesses.frequency(key) ?? 0)
+      : db.accesses.idleMs(key);
   }
 
   private mayGo({ db, key }: EvictionCandidate): boolean {
     if (this.keyspace.isResting(db, key)) return false;
     const database = this.keyspace.databases[db] as Database;
-    if (this.onHeap && database.heapMemoryOf(key) === 0) return false;
+    if (this.onHeap && database.sizes.heapMemoryOf(key) === 0) return false;
     return isVolatile(this.policy) ? database.deadline(key) !== null : database.has(key);
   }
 }

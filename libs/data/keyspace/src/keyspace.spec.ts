@@ -76,14 +76,14 @@ describe('setClock', () => {
     keyspace.trackAccess('recency', { lfuLogFactor: 10, lfuDecayTimeMinutes: 1 }, () => 0.5);
     db(0).putKeepingTtl('stale', '1');
     keyspace.setClock(1000);
-    expect([db(0).idleMs('stale'), keyspace.clock.appliedMs]).toEqual([0, 1000]);
+    expect([db(0).accesses.idleMs('stale'), keyspace.clock.appliedMs]).toEqual([0, 1000]);
     keyspace.clock.nowMs = 5000;
     db(0).lookup('fresh');
     db(0).putKeepingTtl('fresh', '1');
     keyspace.clock.nowMs = 6000;
-    expect([db(0).idleMs('stale'), db(0).idleMs('fresh')]).toEqual([5000, 1000]);
+    expect([db(0).accesses.idleMs('stale'), db(0).accesses.idleMs('fresh')]).toEqual([5000, 1000]);
     keyspace.trackAccess(null, { lfuLogFactor: 10, lfuDecayTimeMinutes: 1 }, () => 0.5);
-    expect(db(0).idleMs('stale')).toBe(5000);
+    expect(db(0).accesses.idleMs('stale')).toBe(5000);
   });
 });
 

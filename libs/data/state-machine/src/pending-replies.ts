@@ -134,7 +134,7 @@ export class PendingReplies implements ReplyLimit {
   /** A value that is in memory as a whole can always be read, even if it exceeds its limit. */
   private wholeValueBytes(command: DataCommand): number {
     const key = firstKeyOf(command, this.args);
-    const value = key === undefined ? undefined : this.db.hugeValue(key);
+    const value = key === undefined ? undefined : this.db.sizes.hugeValue(key);
     if (value === undefined || value.type === 'list' || value.type === 'stream') return 0;
     const isIndexed = isIndexedType(value.type) && this.keyspace.revision >= revision.fourth;
     return isIndexed ? 0 : value.bytes;

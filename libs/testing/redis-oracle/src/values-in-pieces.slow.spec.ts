@@ -48,7 +48,7 @@ class Member extends CommandRunner {
     const visitor = { element: note, member: note, detail: note };
     for (const db of this.keyspace.databases) {
       for (const key of [...db.keys()]) {
-        note(db.index, key, db.deadline(key), db.memoryOf(key), db.overdueFields(key));
+        note(db.index, key, db.deadline(key), db.sizes.memoryOf(key), db.overdueFields(key));
         for (let cursor: ContentCursor | null = []; cursor !== null;) {
           cursor = visitContent(db.peek(key) ?? '', cursor, visitor);
         }

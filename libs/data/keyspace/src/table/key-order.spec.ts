@@ -66,7 +66,7 @@ describe('before the third revision', () => {
       keyspace.tidy();
       checkpoint.write(keyspace.beginCut());
       if (round % 4 === 0) checkpoint.loadInto(keyspace);
-      const sizes = [...db.keys()].map((key) => db.memoryOf(key, revision.first));
+      const sizes = [...db.keys()].map((key) => db.sizes.memoryOf(key, revision.first));
       seen.update(JSON.stringify([db.scan(0, 700), db.randomKey(random), [...db.keys()], sizes]));
     }
     expect(seen.digest('hex')).toBe('99aecc21b1f11afb974305783a9ea01310a9a242');
@@ -89,7 +89,12 @@ describe('from the third revision on', () => {
     const view = (of: Database) => {
       const draws = randomOf(2);
       const drawn = Array.from({ length: 20 }, () => of.randomKey(draws));
-      return [of.scan(0, 10), of.scan(0, 700), drawn, [...of.keys()].map((k) => of.memoryOf(k))];
+      return [
+        of.scan(0, 10),
+        of.scan(0, 700),
+        drawn,
+        [...of.keys()].map((k) => of.sizes.memoryOf(k)),
+      ];
     };
     expect(view(copy)).toEqual(view(db));
     expect(snapshotOf(other)).toBe(snapshotOf(one));

@@ -24,7 +24,9 @@ function round(db: Database, wanted: WantedKeys, betweenSteps = (): unknown => n
 function expectAllOnHeap({ databases }: Keyspace): void {
   for (const db of databases.filter(({ size }) => size > 0)) {
     const met = [...round(db, onHeap)].filter((key) => db.has(key));
-    expect(met.sort()).toEqual([...db.keys()].filter((key) => db.heapMemoryOf(key) > 0).sort());
+    expect(met.sort()).toEqual(
+      [...db.keys()].filter((key) => db.sizes.heapMemoryOf(key) > 0).sort(),
+    );
   }
 }
 

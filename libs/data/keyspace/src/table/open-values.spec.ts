@@ -18,18 +18,18 @@ describe('small values', () => {
     const db = keyspace.databases[0] as Database;
     db.put('hash', hashOf(10));
     keyspace.settle();
-    expect(db.heapMemoryOf('hash')).toBe(0);
+    expect(db.sizes.heapMemoryOf('hash')).toBe(0);
 
     const hash = db.lookupForWrite('hash') as HashValue;
     expect(db.lookup('hash')).toBe(hash);
     for (let i = 0; i < 1000; i++) hash.set(`more${i}`, 'value');
     keyspace.settle();
-    expect(db.heapMemoryOf('hash')).toBeGreaterThan(10_000);
+    expect(db.sizes.heapMemoryOf('hash')).toBeGreaterThan(10_000);
 
     const large = db.lookupForWrite('hash') as HashValue;
     for (let i = 0; i < 1000; i++) large.delete(`more${i}`);
     keyspace.settle();
-    expect(db.heapMemoryOf('hash')).toBe(0);
+    expect(db.sizes.heapMemoryOf('hash')).toBe(0);
     expect((db.lookup('hash') as ReadonlyHashValue).size).toBe(10);
   });
 
@@ -68,7 +68,7 @@ describe('small values', () => {
     borrowed.set(long, 'y'.repeat(200));
     borrowed.set('last', 'f2');
     borrowed.set('f2', 'longer');
-    expect(db.heapMemoryOf('hash')).toBe(0);
+    expect(db.sizes.heapMemoryOf('hash')).toBe(0);
     const values = fields(keyspace).map(([, value]) => value);
     expect(values).toEqual(['value', 'other', 'longer', 'y'.repeat(200), 'f2']);
     const checkpoint = new MemoryCheckpoint();
@@ -83,7 +83,7 @@ describe('small values', () => {
     keyspace.revision = revision.second;
     const keys = Array.from({ length: 3000 }, (_, i) => `{${i % 3}}${i}`);
     keys.forEach((key, i) => db.put(key, i % 2 === 0 ? hashOf(3) : 'v'.repeat(2000)));
-    const onHeap = () => keys.filter((key) => db.heapMemoryOf(key) > 0).length;
+    const onHeap = () => keys.filter((key) => db.sizes.heapMemoryOf(key) > 0).length;
     keyspace.tidy();
     expect(onHeap()).toBe(3000);
     keyspace.revision = revision.third;

@@ -66,13 +66,13 @@ describe('the memory of a database', () => {
         const copy = reloaded(keyspace);
         for (const one of [...keyspace.databases, ...copy.databases]) {
           let bytes = 0;
-          for (const name of one.keys()) bytes += one.heapMemoryOf(name);
+          for (const name of one.keys()) bytes += one.sizes.heapMemoryOf(name);
           expect(countedIn(one)).toBe(bytes);
         }
         for (const one of [db, other]) {
           for (const name of one.keys()) {
-            const own = one.heapMemoryOf(name);
-            const copied = copy.databases[one.index]?.heapMemoryOf(name);
+            const own = one.sizes.heapMemoryOf(name);
+            const copied = copy.databases[one.index]?.sizes.heapMemoryOf(name);
             // A loaded list has no open leaf.
             if (typeOf(one.peek(name) as Value) === 'list') expect(copied).toBeLessThanOrEqual(own);
             else expect(copied).toBe(own);
@@ -107,12 +107,12 @@ describe('MEMORY USAGE', () => {
   it('grows with key, value and deadline', () => {
     const [db] = databases();
     db.putKeepingTtl('k', 'v'.repeat(100));
-    const plain = db.memoryOf('k') as number;
+    const plain = db.sizes.memoryOf('k') as number;
     expect(plain).toBeGreaterThan(120);
     expect(plain).toBeLessThan(200);
     db.setDeadline('k', 5_000);
-    expect(db.memoryOf('k')).toBeGreaterThan(plain);
-    expect(db.memoryOf('missing')).toBeUndefined();
+    expect(db.sizes.memoryOf('k')).toBeGreaterThan(plain);
+    expect(db.sizes.memoryOf('missing')).toBeUndefined();
   });
 });
 

@@ -81,7 +81,7 @@ export class EvictionChoice {
 
   #freedBy({ db, key }: EvictionCandidate, onHeap: boolean): number {
     const database = this.#keyspace.databases[db];
-    return (onHeap ? database?.heapMemoryOf(key) : database?.contentBytesOf(key)) ?? 0;
+    return (onHeap ? database?.sizes.heapMemoryOf(key) : database?.sizes.contentBytesOf(key)) ?? 0;
   }
 }
 

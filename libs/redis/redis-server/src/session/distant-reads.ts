@@ -28,7 +28,7 @@ export class DistantReads {
     const { db } = session.transactions;
     session.gate.barrier = 'laterReply';
     void askProcesses(members, noClient, others, lastAccess, { db, key }).then((answers) => {
-      for (const atMs of answers.rows) keyspace.databases[db]?.noteAccess(key, atMs);
+      for (const atMs of answers.rows) keyspace.databases[db]?.accesses.noteAccess(key, atMs);
       this.#fetched = { key, refusal: answers.isPartial ? `CLUSTERDOWN ${answers.gap}` : null };
       session.resume();
     });

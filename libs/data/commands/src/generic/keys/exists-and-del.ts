@@ -78,7 +78,7 @@ function deletion({ isLazy }: { readonly isLazy: boolean }): CommandHandler {
     let deleted = 0;
     for (let i = 1; i < args.length; i++) {
       const key = args[i] as string;
-      const isLarge = isLazy && db.estimatedElements(key) > freedAtOnceMax;
+      const isLarge = isLazy && db.sizes.estimatedElements(key) > freedAtOnceMax;
       if (!db.delete(key)) continue;
       if (isLarge) keyspace.lazyFreedObjects++;
       deleted++;

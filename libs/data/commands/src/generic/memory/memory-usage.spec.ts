@@ -79,7 +79,7 @@ it('MEMORY USAGE is near the memory that fields with deadlines take', () => {
 /** The memory of the only key without the spare room on this node, which no reply may show. */
 function nominalBytesOf({ db, keyspace }: CommandRunner): number {
   const [key = ''] = db.keys();
-  const value = db.heapMemoryOf(key) > 0 ? db.peek(key) : undefined;
+  const value = db.sizes.heapMemoryOf(key) > 0 ? db.peek(key) : undefined;
   const spareBytes = typeof value === 'object' ? value.heapBytes - value.memoryBytes : 0;
   return keyspace.contentBytes - spareBytes;
 }

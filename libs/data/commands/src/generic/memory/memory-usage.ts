@@ -21,7 +21,7 @@ export const memoryUsage: DataCommand = {
   work: 'constant',
   handler: ({ db, keyspace }, args, reply) => {
     checkSamples(args);
-    const bytes = db.memoryOf(args[2] as string, keyspace.revision);
+    const bytes = db.sizes.memoryOf(args[2] as string, keyspace.revision);
     if (bytes === undefined) reply.null();
     else reply.integer(bytes);
   },

@@ -59,7 +59,7 @@ const freq = genericCommand({
   isNodeSpecific: true,
   handler: (context, args, reply) => {
     const value = inspected(context, args);
-    const frequency = context.db.frequency(args[2] as string);
+    const frequency = context.db.accesses.frequency(args[2] as string);
     if (value === undefined) reply.null();
     else if (frequency === null) throw frequencyNotTracked;
     else reply.integer(frequency);
@@ -75,8 +75,8 @@ const idletime = genericCommand({
   handler: (context, args, reply) => {
     const { db } = context;
     if (inspected(context, args) === undefined) reply.null();
-    else if (db.frequency(args[2] as string) !== null) throw idleTimeNotTracked;
-    else reply.integer(Math.floor(db.idleMs(args[2] as string) / 1000));
+    else if (db.accesses.frequency(args[2] as string) !== null) throw idleTimeNotTracked;
+    else reply.integer(Math.floor(db.accesses.idleMs(args[2] as string) / 1000));
   },
 });
 

@@ -166,8 +166,8 @@ export const restore = genericCommand({
       if (ttl === 0) db.put(key, value);
       else db.putUntil(key, value, deadlineMs);
       db.countFieldTtlsOf(value);
-      if (idleMs !== null) db.setIdleMs(key, idleMs);
-      if (frequency !== null) db.setFrequency(key, frequency);
+      if (idleMs !== null) db.accesses.setIdleMs(key, idleMs);
+      if (frequency !== null) db.accesses.setFrequency(key, frequency);
       db.notify('g', 'restore', key);
       db.notifyOverwritten(key, former);
       // Another server may not read the client's payload, which can have any version.

@@ -198,7 +198,7 @@ it.each(['noeviction', 'allkeys-lru'])('OBJECT IDLETIME counts all reads: %s', a
   await a.run('SET idle v');
   await nodes.settle();
   for (const { redis } of nodes.servers)
-    redis.context.keyspace.databases[0]?.setIdleMs('idle', 500_000);
+    redis.context.keyspace.databases[0]?.accesses.setIdleMs('idle', 500_000);
   expect(await a.run('OBJECT IDLETIME idle')).toBeGreaterThan(400);
   await b.run('GET idle');
   const replies = await a.pipeline('SET k v', 'OBJECT IDLETIME idle', 'OBJECT IDLETIME none');

@@ -38,7 +38,7 @@ export function serveClientTopics(processes: Processes, context: ServerContext):
     return [];
   });
   processes.serve(lastAccess, ({ args: { db, key } }) => [
-    keyspace.databases[db]?.accessedMs(key) ?? 0,
+    keyspace.databases[db]?.accesses.accessedMs(key) ?? 0,
   ]);
   processes.serve(addMonitors, ({ args: ids }) => {
     for (const id of ids) sessions.monitors.addDistant(id);

@@ -38,9 +38,9 @@ export const debugReads: ReadonlyMap<string, DataCommand> = new Map([
     const value = db.peek(key);
     if (value === undefined) throw noSuchKey;
     // A value that may not fit into memory gets an estimate.
-    const { bytes = 0 } = db.hugeValue(key) ?? {};
+    const { bytes = 0 } = db.sizes.hugeValue(key) ?? {};
     const length = bytes > wholeValueBytesMax ? bytes : serialize(value).length - framingBytes;
-    const idleS = Math.floor(db.idleMs(key) / 1000);
+    const idleS = Math.floor(db.accesses.idleMs(key) / 1000);
     const accessedS = Math.floor(nowMs / 1000) - idleS;
     reply.simple(
       `Value at:memory refcount:1 encoding:${encodingOf(value, encodingLimits)} ` +

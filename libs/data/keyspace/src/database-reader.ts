@@ -49,7 +49,7 @@ export class DatabaseReader {
   protected readonly expected: KeyWarmer;
   protected table: Table;
   protected listener: KeyEventListener | null = null;
-  /** The slots that listings cover; see `Keyspace.shownSlots`. */
+  /** The slots that listings cover; see `Keyspace.moving.shownSlots`. */
   shownSlots: SlotFilter | null = null;
   readonly sizes: KeySizes;
   readonly accesses: KeyAccesses;

@@ -182,7 +182,7 @@ export class EvictionCandidates {
   }
 
   private mayGo({ db, key }: EvictionCandidate): boolean {
-    if (this.keyspace.isResting(db, key)) return false;
+    if (this.keyspace.moving.isResting(db, key)) return false;
     const database = this.keyspace.databases[db] as Database;
     if (this.onHeap && database.sizes.heapMemoryOf(key) === 0) return false;
     return isVolatile(this.policy) ? database.deadline(key) !== null : database.has(key);

@@ -1,45 +1,32 @@
-import type { Part, PartOwner } from '@kiwi/datatypes';
 import { sumOf } from '@kiwi/kernel';
 import { AccessTable } from './access/access-table.ts';
 import type { AccessKind, FrequencySettings } from './access/access-table.ts';
-import { KeyspaceCut } from './checkpoint/keyspace-cut.ts';
-import { writeHeader } from './checkpoint/keyspace-header.ts';
-import { parsePageKey } from './checkpoint/page-key.ts';
+import type { KeyspaceCut } from './checkpoint/keyspace-cut.ts';
+import { markPageDirty } from './checkpoint/mark-page-dirty.ts';
+import { allDatabasesMax, databaseCount, tokensAt } from './database-numbers.ts';
 import { Database } from './database.ts';
 import { inMemory } from './disk/disk-settings.ts';
 import type { DiskSettings } from './disk/disk-settings.ts';
 import type { DiskStore } from './disk/disk-store.ts';
-import { writeRunsHead } from './disk/format/runs-header.ts';
 import { beginMoveToDisk } from './disk/move-to-disk.ts';
 import type { LoadedKeyspace } from './disk/open-runs.ts';
-import { RunsCut } from './disk/runs-cut.ts';
+import type { RunsCut } from './disk/runs-cut.ts';
 import { storedOf } from './disk/stored-table.ts';
-import type { StoredTable } from './disk/stored-table.ts';
 import { partSeed } from './entries/key-hash.ts';
 import { KeyWarmer } from './entries/key-warmer.ts';
 import { Feeds } from './feeds/feeds.ts';
+import { KeyExpiry } from './key-expiry.ts';
 import type { KeyEventListener, KeyObserver } from './key-observer.ts';
-import { keySlot } from './key-slot.ts';
-import type { SlotFilter, SlotRange } from './key-slot.ts';
 import { KeyspaceClock } from './keyspace-clock.ts';
+import { KeyspaceCuts } from './keyspace-cuts.ts';
 import { LookupCounter } from './lookup-counter.ts';
+import { MovingSlots } from './moving-slots.ts';
 import { newestRevision, revision } from './revision.ts';
 import type { Revision } from './revision.ts';
 import { ChangeTracker } from './table/change-tracker.ts';
 import { Table } from './table/table.ts';
-import { WriteLoadMeter } from './table/write-load.ts';
+import { Tidying } from './tidying.ts';
 import type { WaitingConsumers } from './waiting-consumers.ts';
-
-/** The number of databases for SELECT. */
-export const databaseCount = 16;
-/** The index of the hidden database with the tokens of database 0. The feeds precede it. */
-const tokensAt = databaseCount + 1;
-export const allDatabasesMax = tokensAt + databaseCount;
-
-/** The number for SELECT of a database, or of the one whose tokens it holds. */
-export function clientDatabaseOf(index: number): number {
-  return index < tokensAt ? index : index - tokensAt;
-}
 
 /** A small document takes up to 60 times its packed size while it is open. */
 const openBytesMax = 2 * 1024 * 1024;
@@ -57,15 +44,11 @@ export class Keyspace {
   lazyFreedObjects = 0;
   /** Whether commands obey the limits of size for data on disk. It is replicated state. */
   hasSizeLimits = false;
-  /**
-   * The keys of these slots neither expire nor are evicted, because they are moving. It is
-   * replicated state, which the state machine sets.
-   */
-  resting: SlotRange | null = null;
   waitingConsumers: WaitingConsumers | null = null;
   readonly #expected: KeyWarmer;
   readonly databases: readonly Database[];
   readonly feeds: Feeds;
+  readonly moving: MovingSlots;
   /** The databases of the clients, and then the hidden ones of the feeds and of the tokens. */
   allDatabases: readonly Database[];
   /** All but that of the feeds. Their keys expire, and belong to the shard that has their slot. */
@@ -80,21 +63,13 @@ export class Keyspace {
   #diskSettings = inMemory;
   /** The records on disk, or null while all keys are in memory. Only the keyspace changes it. */
   disk: DiskStore | null = null;
-  #cut: KeyspaceCut | RunsCut | null = null;
+  readonly #cuts: KeyspaceCuts = new KeyspaceCuts(this);
   /** Creates the access table for a number of keys; null while accesses are not tracked. */
   #newAccess: ((keys: number) => AccessTable) | null = null;
   #observers: readonly KeyObserver[] = [];
-  /** The value of `changes` at the last committed cut. */
-  #changesAtCut = 0;
-  #evictedSinceCut = 0;
-  #hasEvicted = false;
-  readonly #writeLoad = new WriteLoadMeter();
-  /** What {@link expireDue} has deleted. It loads the node as writes do, but is no change. */
-  #expired = 0;
+  readonly #tidying: Tidying = new Tidying(this);
+  readonly #expiry: KeyExpiry = new KeyExpiry(this, () => this.#inUse());
   #movedChanges = 0;
-  #shownSlots: SlotFilter | null = null;
-  #unmovedDatabases: readonly number[] = [];
-  #movedDatabases: readonly Database[];
   #used: readonly Database[] = [];
 
   /**
@@ -110,7 +85,8 @@ export class Keyspace {
       return new Database(i, this.clock, this.lookups, this.#expected, table);
     });
     this.databases = this.allDatabases.slice(0, databaseCount);
-    this.#movedDatabases = this.slottedDatabases = this.databases;
+    this.slottedDatabases = this.databases;
+    this.moving = new MovingSlots(this.databases);
     this.feeds = new Feeds(this.allDatabases.at(-1) as Database, this.databases, this.clock);
   }
 
@@ -145,7 +121,7 @@ export class Keyspace {
     const added = new Database(this.allDatabases.length, this.clock, this.lookups, expected, table);
     this.allDatabases = [...this.allDatabases, added];
     this.slottedDatabases = [...this.slottedDatabases, added];
-    this.unmovedDatabases = this.#unmovedDatabases;
+    this.moving.add(added);
   }
 
   /** The rules that commands follow. It is replicated state, which the state machine sets. */
@@ -159,43 +135,6 @@ export class Keyspace {
     this.#tracker.isCompact = rules >= revision.third;
     this.#tracker.revision = rules;
     this.feeds.trimsAsItGrows = rules >= revision.eighth;
-  }
-
-  /** The numbers of the databases that stay in their shard, whichever slots it owns. */
-  get unmovedDatabases(): readonly number[] {
-    return this.#unmovedDatabases;
-  }
-
-  set unmovedDatabases(numbers: readonly number[]) {
-    this.#unmovedDatabases = numbers;
-    this.#movedDatabases = this.slottedDatabases.filter(
-      ({ index }) => !numbers.includes(clientDatabaseOf(index)),
-    );
-    for (const database of this.slottedDatabases) database.shownSlots = null;
-    this.shownSlots = this.#shownSlots;
-  }
-
-  /** The databases whose keys move with their slots. */
-  get movedDatabases(): readonly Database[] {
-    return this.#movedDatabases;
-  }
-
-  /** The slots that listings and counts of these databases cover; null for all. */
-  get shownSlots(): SlotFilter | null {
-    return this.#shownSlots;
-  }
-
-  set shownSlots(filter: SlotFilter | null) {
-    this.#shownSlots = filter;
-    for (const database of this.#movedDatabases) database.shownSlots = filter;
-  }
-
-  /** Whether a key is in one of the {@link resting} slots. */
-  isResting(db: number, key: string): boolean {
-    const { resting } = this;
-    if (resting === null || this.#unmovedDatabases.includes(clientDatabaseOf(db))) return false;
-    const slot = keySlot(key);
-    return slot >= resting.first && slot <= resting.last;
   }
 
   get diskSettings(): DiskSettings {
@@ -254,7 +193,7 @@ export class Keyspace {
   }
 
   #moveToDisk(): void {
-    if (!this.#tracker.isCompact || this.#cut !== null) return;
+    if (!this.#tracker.isCompact || this.#cuts.isOpen) return;
     this.disk = beginMoveToDisk(this.#tracker, this.#tables, this.#diskSettings);
     this.disk.configure(this.#diskSettings);
     this.#movedChanges = this.changes;
@@ -275,11 +214,6 @@ export class Keyspace {
     return this.allDatabases.map((database) => database.contents);
   }
 
-  /** Earlier releases know no feeds, and must be able to read the checkpoint. */
-  get #savedTables(): Table[] {
-    return this.#tables.slice(0, this.#revision < revision.fourth ? databaseCount : undefined);
-  }
-
   /**
    * Does a few milliseconds of the work that returns unused memory to the system. It changes
    * nothing that commands see. Call it several times a second, between commands. Returns whether
@@ -289,21 +223,7 @@ export class Keyspace {
     this.disk?.busy.tick();
     this.settle();
     if (this.disk?.isMoving) this.#moveKeys(1);
-    const recent = this.#writeLoad.next(this.changes + this.#expired);
-    // With a budget, gaps take the room of keys. Only heavy writes are a reason to leave some.
-    const load = this.disk === null || recent === 'heavy' ? recent : 'none';
-    // Checkpoints let keys leave memory at any time.
-    let hasMore = recent !== 'none' || this.disk !== null;
-    for (const { contents } of this.allDatabases) {
-      if (!contents.hasSlots) continue;
-      if (this.#tracker.isCompact && contents.open.packLoose()) hasMore = true;
-      if (contents.compaction.step(this.#tracker.dropped, load)) hasMore = true;
-    }
-    // A node that evicts or has a budget has little memory to spare for garbage.
-    const busyBytes = this.memoryBytes / (this.#hasEvicted ? 8 : this.disk === null ? 1 : 4);
-    this.#tracker.dropped.collect(load === 'heavy' ? busyBytes : 0);
-    this.#hasEvicted = false;
-    return hasMore;
+    return this.#tidying.step(this.#tracker, this.changes + this.#expiry.deletedCount);
   }
 
   /**
@@ -340,7 +260,7 @@ export class Keyspace {
 
   /** The memory of evicted keys that a checkpoint in progress may still hold. */
   get pinnedBytes(): number {
-    return this.#cut === null || this.disk !== null ? 0 : this.#evictedSinceCut;
+    return this.#cuts.isOpen && this.disk === null ? this.#cuts.evictedBytes : 0;
   }
 
   /** Runs an eviction, and notes what stays in memory of it. */
@@ -348,8 +268,8 @@ export class Keyspace {
     const keptBytes = () => this.#tracker.copies.usedBytes - this.heapBytes;
     const before = keptBytes();
     evict();
-    this.#hasEvicted = true;
-    this.#evictedSinceCut += Math.max(0, keptBytes() - before);
+    this.#tidying.hasEvicted = true;
+    this.#cuts.evictedBytes += Math.max(0, keptBytes() - before);
   }
 
   /** The share of `memoryBytes` on the JavaScript heap. */
@@ -365,7 +285,7 @@ export class Keyspace {
    * Number of modifications since the last committed cut (INFO's `rdb_changes_since_last_save`).
    */
   get changesSinceCut(): number {
-    return this.changes - this.#changesAtCut;
+    return this.changes - this.#cuts.committedChanges;
   }
 
   /** The share of `memoryBytes` that belongs to tables rather than keys and values. */
@@ -444,34 +364,15 @@ export class Keyspace {
    * with equal data delete the same keys regardless of history.
    *
    * @param mayOpen is asked before a field expires. With false, its whole hash goes, unread.
-   * @param includesResting without it, expiry stops at the first key that {@link isResting}
+   * @param includesResting without it, expiry stops at the first key of a resting slot
    */
   expireDue(limit: number, mayOpen?: (key: string) => boolean, includesResting = false): number {
-    let keys = 0;
-    let deleted = 0;
-    for (; deleted < limit; deleted++) {
-      const database = this.#earliest();
-      if (database === null || database.firstDeadline() > this.clock.appliedMs) break;
-      if (!includesResting && this.#isFirstResting(database)) break;
-      if (database.deleteFirstExpiring(mayOpen)) keys++;
-      this.makeRoom();
-    }
-    if (deleted === 0) return 0;
-    this.#expired += deleted;
-    this.clock.lastExpiryMs = this.clock.appliedMs;
-    for (const database of this.databases) database.reportExpiredFields();
-    return keys;
+    return this.#expiry.deleteDue(limit, mayOpen, includesResting);
   }
 
   /** Whether {@link expireDue} can delete nothing until the resting slots change. */
   get isExpiryStopped(): boolean {
-    const database = this.resting === null ? null : this.#earliest();
-    if (database === null || database.firstDeadline() > this.clock.appliedMs) return false;
-    return this.#isFirstResting(database);
-  }
-
-  #isFirstResting({ index, contents }: Database): boolean {
-    return this.resting !== null && this.isResting(index, contents.entries.expiries.keyAt(0));
+    return this.#expiry.isStopped;
   }
 
   /**
@@ -492,7 +393,7 @@ export class Keyspace {
 
   /** The earliest deadline of all keys and fields in Unix milliseconds, or null. */
   nextDeadline(): number | null {
-    return this.#earliest()?.firstDeadline() ?? null;
+    return this.#expiry.nextDeadline();
   }
 
   /**
@@ -501,54 +402,12 @@ export class Keyspace {
    * nor abandoned.
    */
   beginCut(): KeyspaceCut {
-    this.#prepareCut();
-    if (this.disk !== null) throw new Error('the data are on disk, so a cut consists of runs');
-    const tracker = this.#tracker;
-    const tables = this.#savedTables;
-    const header = writeHeader({
-      appliedMs: this.clock.appliedMs,
-      isCompact: tracker.isCompact,
-      databases: tables.map(({ pages, counts: { keys, expiring } }) => ({
-        tableId: pages.id,
-        keys,
-        expiring,
-      })),
-    });
-    const slotParts = tables.map((table) => table.takeDirty());
-    const droppedTables = tracker.droppedTables;
-    tracker.droppedTables = [];
-    tracker.beginCut();
-    return this.#open((ended) => new KeyspaceCut(header, tracker, slotParts, droppedTables, ended));
+    return this.#cuts.beginOfParts(this.#tracker);
   }
 
   /** Works like {@link beginCut} if the data are on disk. Returns null if they are not. */
   beginRunsCut(): RunsCut | null {
-    this.#prepareCut();
-    const disk = this.disk;
-    if (disk === null) return null;
-    disk.moveKeys(Infinity);
-    const summaries = this.#savedTables.map(({ stored }) => (stored as StoredTable).summary);
-    const head = writeRunsHead(this.clock.appliedMs, summaries);
-    return this.#open((ended) => new RunsCut(disk, head, ended));
-  }
-
-  #prepareCut(): void {
-    if (this.#cut !== null) throw new Error('a cut of the keyspace is in progress');
-    this.settle();
-  }
-
-  #open<Cut extends KeyspaceCut | RunsCut>(
-    begin: (ended: (isCommitted: boolean) => void) => Cut,
-  ): Cut {
-    const { changes } = this;
-    const cut = begin((isCommitted) => {
-      if (this.#cut !== cut) return;
-      this.#cut = null;
-      if (isCommitted) this.#changesAtCut = changes;
-    });
-    this.#cut = cut;
-    this.#evictedSinceCut = 0;
-    return cut;
+    return this.#cuts.beginOfRuns();
   }
 
   /**
@@ -556,7 +415,7 @@ export class Keyspace {
    * cut becomes void, because its pages belong to the old content.
    */
   replaceWith(loaded: LoadedKeyspace): void {
-    this.#cut = null;
+    this.#cuts.forget();
     loaded.tracker.isCompact = this.#tracker.isCompact;
     loaded.tracker.revision = this.#revision;
     for (const { contents } of this.allDatabases)
@@ -571,7 +430,7 @@ export class Keyspace {
       database.replaceContents(loaded.tables[database.index] ?? this.#newTable());
     }
     for (const table of loaded.tables.slice(this.allDatabases.length)) this.#addDatabase(table);
-    this.#changesAtCut = this.changes;
+    this.#cuts.committedChanges = this.changes;
     for (const observer of this.#observers) observer.keysReplaced?.();
     this.#beginAccess();
   }
@@ -587,49 +446,7 @@ export class Keyspace {
    * longer part of the checkpoint.
    */
   markDirty(pageKey: string): void {
-    if (this.disk !== null) return this.disk.records.rewrite(pageKey);
-    const key = parsePageKey(pageKey)?.key;
-    if (key === undefined) return;
-    if (key.kind === 'k') {
-      this.#markSlotPart(key.table, key.slot, key.part);
-      return;
-    }
-    const pages = this.#tracker.largePages.get(key.id);
-    if (pages === undefined || pages.reference === null) return;
-    const { tableId, slot, part } = pages.reference;
-    this.#markSlotPart(tableId, slot, part);
-    if (pages.kind === 'string') {
-      // Without its pages, the string is drawn as a new one and these pages are dropped.
-      pages.isStale = true;
-      return;
-    }
-    const collection = pages.owner?.deref();
-    const changed = collection?.partAt(key.part);
-    if (collection !== undefined && changed !== undefined) this.#touch(collection, changed);
-  }
-
-  #markSlotPart(tableId: number, slotIndex: number, partIndex: number): void {
-    const table = this.allDatabases.find(({ contents }) => contents.pages.id === tableId)?.contents;
-    const slot = table?.slots[slotIndex];
-    const part = slot?.partAt(partIndex);
-    if (slot !== undefined && part !== undefined) this.#touch(slot, part);
-  }
-
-  #touch(owner: PartOwner, part: Part): void {
-    if (part.epoch !== this.#tracker.epoch) this.#tracker.touch(owner, part);
-  }
-
-  /** The database with the earliest deadline; the first one among equals. */
-  #earliest(): Database | null {
-    let earliest: Database | null = null;
-    let deadlineMs = Infinity;
-    for (const database of this.#inUse()) {
-      // The database of the feeds has no TTLs.
-      if (database.index !== databaseCount && database.firstDeadline() < deadlineMs) {
-        earliest = database;
-        deadlineMs = database.firstDeadline();
-      }
-    }
-    return earliest;
+    if (this.disk !== null) this.disk.records.rewrite(pageKey);
+    else markPageDirty(this.#tracker, this.#tables, pageKey);
   }
 }

@@ -24,16 +24,16 @@ describe.each([null, 0])('with the budget %s, tokens', (budget) => {
   it('expire after a restart, but not while their slot moves', async () => {
     const { keyspace } = await memberWithTokens();
     keyspace.setClock(5000);
-    keyspace.resting = everySlot;
+    keyspace.moving.resting = everySlot;
     expect(keyspace.expireDue(10)).toBe(0);
-    keyspace.resting = null;
+    keyspace.moving.resting = null;
     expect(keyspace.expireDue(10)).toBe(2);
   });
 
   it('move with their slot, unless their database is pinned', async () => {
     const source = await memberWithTokens();
     const target = new MovingMember(budget);
-    source.keyspace.unmovedDatabases = [15];
+    source.keyspace.moving.unmovedDatabases = [15];
     for (const piece of slotPieces(source.keyspace, everySlot)) stagePiece(target.keyspace, piece);
     dropSlots(source.keyspace, everySlot);
     await target.restart();

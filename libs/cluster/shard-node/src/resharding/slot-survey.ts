@@ -21,7 +21,7 @@ export async function surveySlots(
 ): Promise<Survey> {
   const total = sizeOf(keyspace);
   // A slot's keys include the tokens of ONCE, which the total leaves out.
-  const slotKeys = sumOf(keyspace.movedDatabases, ({ contents }) => contents.counts.keys);
+  const slotKeys = sumOf(keyspace.moving.movedDatabases, ({ contents }) => contents.counts.keys);
   const averageBytes = total.bytes / Math.max(1, slotKeys);
   const endMs = clock.now() + (isExact ? exactSurveyMs : 0);
   const sizes: SlotsSize[] = [];
@@ -76,7 +76,7 @@ async function measureStep(keyspace: Keyspace, { first, last }: SlotRange, heavy
 
 function keysIn(keyspace: Keyspace, { first, last }: SlotRange): number {
   let keys = 0;
-  for (const { contents } of keyspace.movedDatabases) {
+  for (const { contents } of keyspace.moving.movedDatabases) {
     if (contents.counts.keys === 0) continue;
     for (let slot = first; slot <= last; slot++) keys += contents.counts.inSlot(slot);
   }

@@ -13,7 +13,7 @@ export const droppedKeysMax = 2048;
  */
 export function dropSlots(keyspace: Keyspace, { first, last }: SlotRange): boolean {
   let left = droppedKeysMax;
-  for (const database of keyspace.movedDatabases) {
+  for (const database of keyspace.moving.movedDatabases) {
     const table = database.contents;
     const { counts } = table;
     for (

@@ -21,12 +21,12 @@ describe.each([null, 0])('with the budget %p', (budget) => {
     await member.restart();
     const { keyspace, db } = member;
     keyspace.clock.nowMs = keyspace.clock.appliedMs = 9;
-    keyspace.resting = slotOf('a');
+    keyspace.moving.resting = slotOf('a');
     expect(keyspace.isExpiryStopped).toBe(false);
     expect([keyspace.expireDue(9), keyspace.isExpiryStopped]).toEqual([1, true]);
     expect(keyspace.expireDue(1, undefined, true)).toBe(1);
     expect([keyspace.expireDue(9), db.size]).toEqual([1, 1]);
-    keyspace.unmovedDatabases = [0];
+    keyspace.moving.unmovedDatabases = [0];
     keyspace.expireDue(9);
     expect(db.size).toBe(0);
   });
@@ -34,7 +34,7 @@ describe.each([null, 0])('with the budget %p', (budget) => {
   it('eviction passes resting slots by', () => {
     const { keyspace, db } = new MovingMember(budget);
     for (const key of ['a', 'b']) db.put(key, 1);
-    keyspace.resting = slotOf('a');
+    keyspace.moving.resting = slotOf('a');
     const candidates = new EvictionCandidates(keyspace, () => random.next());
     const next = () => candidates.next('allkeys-lru', 5, () => false)?.key ?? 'b';
     expect(new Set(Array.from({ length: 50 }, next))).toEqual(new Set(['b']));
@@ -47,17 +47,17 @@ describe.each([null, 0])('with the budget %p', (budget) => {
     db.put('b', 1);
     db.putUntil('c', 1, 50);
     pinned.put('a', 1);
-    keyspace.shownSlots = (slot) => slot !== keySlot('a');
-    keyspace.unmovedDatabases = [1];
+    keyspace.moving.shownSlots = (slot) => slot !== keySlot('a');
+    keyspace.moving.unmovedDatabases = [1];
     expect([[...db.keys()], db.shownSize, shownExpiring(db)]).toEqual([['b', 'c'], 2, 1]);
     expect(db.scan(0, 1)).toEqual({ next: keySlot('c'), keys: ['b'] });
     expect(db.scan(keySlot('c'), 1)).toEqual({ next: 0, keys: ['c'] });
     const drawn = Array.from({ length: 30 }, () => db.randomKey(() => random.next()));
     expect(new Set(drawn)).toEqual(new Set(['b', 'c']));
     expect([[...pinned.keys()], pinned.shownSize]).toEqual([['a'], 1]);
-    keyspace.shownSlots = () => false;
+    keyspace.moving.shownSlots = () => false;
     expect(db.randomKey(() => 0)).toBeUndefined();
-    keyspace.shownSlots = null;
+    keyspace.moving.shownSlots = null;
     expect(db.shownSize).toBe(1002);
   });
 });

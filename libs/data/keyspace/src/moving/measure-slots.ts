@@ -23,7 +23,7 @@ export function measureSlots(
   last: number,
   { keysMax, bytesMax }: { readonly keysMax: number; readonly bytesMax: number },
 ): SlotsMeasure {
-  const tables = keyspace.movedDatabases
+  const tables = keyspace.moving.movedDatabases
     .map(({ contents }) => contents)
     .filter(({ counts }) => counts.keys > 0);
   let keys = 0;
@@ -51,7 +51,7 @@ export function prefetchSlots(
   keysMax = Infinity,
 ): Prefetch {
   const reads: Promise<unknown>[] = [];
-  for (const { contents } of keyspace.movedDatabases) {
+  for (const { contents } of keyspace.moving.movedDatabases) {
     const records = storedOf(contents)?.disk.records;
     if (records === undefined || contents.counts.nextFilledSlot(first) > last) continue;
     let next = first;

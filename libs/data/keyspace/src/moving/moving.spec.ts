@@ -131,7 +131,7 @@ describe('the pieces of slots', () => {
   it('cover only their range, and neither unmoved databases nor feeds', () => {
     const source = new MovingMember();
     for (const db of source.keyspace.allDatabases) for (const key of ['a', 'b']) db.put(key, 1);
-    source.keyspace.unmovedDatabases = [1];
+    source.keyspace.moving.unmovedDatabases = [1];
     const { keyspace } = new MovingMember();
     for (const piece of slotPieces(source.keyspace, slotOf('a'))) stagePiece(keyspace, piece);
     expect(keyspace.allDatabases.map(({ size }) => size).join('')).toBe('10111111111111110');

@@ -64,8 +64,8 @@ export function slotFigures(table: Table, slot: number): SlotFigures {
  * the slots that seem largest are walked through. In the others, all keys count with the average
  * size, except for known large values.
  */
-export function slotBytes({ movedDatabases }: Keyspace, slots: readonly number[]): number[] {
-  const tables = movedDatabases
+export function slotBytes({ moving }: Keyspace, slots: readonly number[]): number[] {
+  const tables = moving.movedDatabases
     .map(({ contents }) => contents)
     .filter(({ counts }) => counts.keys > 0);
   const estimators = tables.map(estimatorOf);

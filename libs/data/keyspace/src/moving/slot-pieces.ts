@@ -32,7 +32,7 @@ export function* slotPieces(
   pieceBytes = chunkBytes,
 ): Pieces {
   let writer: PieceWriter | undefined;
-  for (const database of keyspace.movedDatabases) {
+  for (const database of keyspace.moving.movedDatabases) {
     const { counts } = database.contents;
     for (let slot = counts.nextFilledSlot(first); slot <= last;) {
       writer ??= new PieceWriter(pieceBytes);

@@ -1,11 +1,11 @@
 import { ListValue } from '@kiwi/datatypes';
 import { latin1Text, viewOf } from '../arena/bytes.ts';
 import { deadlineTag, separateNumberTag, separateTextTag } from '../checkpoint/part-content.ts';
+import { allDatabasesMax, databaseCount } from '../database-numbers.ts';
 import type { Database } from '../database.ts';
 import { isInline, kindAt, readKey, valueLength, valueStart } from '../entries/entry.ts';
 import { keyHash } from '../entries/key-hash.ts';
 import { keySlot } from '../key-slot.ts';
-import { allDatabasesMax, databaseCount } from '../keyspace.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { MalformedPage, PageReader, UnknownFormat } from '../pages/page-reader.ts';
 import type { Table } from '../table/table.ts';

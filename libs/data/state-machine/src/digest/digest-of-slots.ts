@@ -8,7 +8,7 @@ import { ContentHash } from './content-hash.ts';
  */
 export function digestOfSlots(keyspace: Keyspace, { first, last }: SlotRange): string {
   const hash = new ContentHash();
-  for (const database of keyspace.movedDatabases) {
+  for (const database of keyspace.moving.movedDatabases) {
     for (let slot = first; slot <= last && database.size > 0; slot++) {
       if (database.countInSlot(slot) === 0) continue;
       for (const held of heldKeys(database, slot, 0)) digestKey(held, database.index, hash);

@@ -34,7 +34,7 @@ export const evictFrame = new FrameKind({
     let evicted = 0;
     keyspace.countEvicted(() => {
       for (const key of keys) {
-        if (keyspace.isResting(db, key)) continue;
+        if (keyspace.moving.isResting(db, key)) continue;
         if ((isVolatile && database.deadline(key) === null) || !database.delete(key)) continue;
         database.notify('e', 'evicted', key);
         if (effects.isActive) effects.add(db, ['DEL', key]);

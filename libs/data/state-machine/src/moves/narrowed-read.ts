@@ -18,15 +18,15 @@ export function narrowedRead(
     ...narrowed,
     handler(context, args, reply) {
       const { keyspace } = context;
-      const { shownSlots } = keyspace;
+      const { shownSlots } = keyspace.moving;
       const covered = intersectionOf(wanted, owned.slots);
       reply.array(2);
       reply.bulk(slotsText(covered));
-      keyspace.shownSlots = (slot) => hasSlot(covered, slot);
+      keyspace.moving.shownSlots = (slot) => hasSlot(covered, slot);
       try {
         command.handler(context, args, reply);
       } finally {
-        keyspace.shownSlots = shownSlots;
+        keyspace.moving.shownSlots = shownSlots;
       }
     },
   };

@@ -162,9 +162,9 @@ export class OwnedSlots {
     const keyspace = this.#keyspace;
     const move = this.incoming ?? (this.outgoing?.phase === 'cancelled' ? null : this.outgoing);
     const isHidden = move !== null && move.phase !== 'frozen';
-    keyspace.resting = move;
-    keyspace.shownSlots = isHidden ? (slot) => !isInRange(move, slot) : null;
-    keyspace.unmovedDatabases = this.pinned;
+    keyspace.moving.resting = move;
+    keyspace.moving.shownSlots = isHidden ? (slot) => !isInRange(move, slot) : null;
+    keyspace.moving.unmovedDatabases = this.pinned;
   }
 
   /** Null while the shard is as it was founded. */

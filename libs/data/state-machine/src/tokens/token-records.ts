@@ -52,7 +52,8 @@ export function recordReply(
 ): void {
   const records = keyspace.tokensOf(db.index);
   // An entry can add more records than its end deletes, so each new one deletes an expired one.
-  if (keyspace.resting === null && records.firstDeadline() <= nowMs) records.deleteFirstExpiring();
+  if (keyspace.moving.resting === null && records.firstDeadline() <= nowMs)
+    records.deleteFirstExpiring();
   const isText = typeof output === 'string';
   const bytes = isText ? output.length : output.reduce((sum, { length }) => sum + length, 0);
   const fits = bytes <= freeReplyBytes || (bytes <= replyBytesMax && capacity.take(bytes));

@@ -72,7 +72,7 @@ describe('the choice of keys for an entry', () => {
 
   it('finds the only key whose slot is not moving', () => {
     const { keyspace, db, evictAll } = cache('allkeys-random', 5000, '{moving}');
-    keyspace.resting = { first: keySlot('moving'), last: keySlot('moving') };
+    keyspace.moving.resting = { first: keySlot('moving'), last: keySlot('moving') };
     db.put('other', 1);
     expect(evictAll(false)).toEqual(['other']);
   });

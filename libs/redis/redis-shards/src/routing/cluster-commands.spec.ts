@@ -104,7 +104,7 @@ describe('the figures of slots', () => {
     const slot = keySlot(shards.keyOf(0));
     await ask(`SET ${shards.keyOf(0)} 1`);
     expect(await ask(`CLUSTER COUNTKEYSINSLOT ${slot}`)).toBe(1);
-    context.keyspace.shownSlots = (one) => one !== slot;
+    context.keyspace.moving.shownSlots = (one) => one !== slot;
     expect(await ask(`CLUSTER COUNTKEYSINSLOT ${slot}`)).toBe(0);
     expect(await ask(`CLUSTER GETKEYSINSLOT ${slot} 9`)).toEqual([]);
   });

@@ -175,7 +175,8 @@ export async function checkMovesHaveEnded(stage: Stage): Promise<void> {
 
 function checkKeys({ keyspace }: NodeComponents, slots: Slots): void {
   const broken = (what: string) => new Violation('sound moves', `shard ${slots.index} ${what}`);
-  if (keyspace.resting !== null || keyspace.shownSlots !== null) throw broken('still guards keys');
+  if (keyspace.moving.resting !== null || keyspace.moving.shownSlots !== null)
+    throw broken('still guards keys');
   for (const database of keyspace.slottedDatabases) {
     for (const key of database.keys()) {
       if (slots.isOpenIn(clientDatabaseOf(database.index), keySlot(key), true)) continue;

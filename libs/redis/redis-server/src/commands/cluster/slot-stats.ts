@@ -82,7 +82,7 @@ function metricsOf({
   context: { keyspace, statistics },
 }: Client<'keyspace' | 'statistics'>): Map<string, Metric> {
   const keysIn = (slot: number) =>
-    keyspace.movedDatabases
+    keyspace.moving.movedDatabases
       .filter(({ index }) => index < keyspace.databases.length)
       .reduce((sum, database) => sum + database.countInSlot(slot), 0);
   const metrics = new Map<string, Metric>([

@@ -65,7 +65,7 @@ export const diskMutants: readonly Mutant[] = [
     name: 'disk-move-unfinished-at-cut',
     mistake: 'A checkpoint during the move to disk lacks the keys that wait for their turn.',
     scenario: disks.budgetInSteps,
-    file: 'libs/data/keyspace/src/keyspace.ts',
+    file: 'libs/data/keyspace/src/keyspace-cuts.ts',
     find: 'disk.moveKeys(Infinity);',
     replace: ';',
   },

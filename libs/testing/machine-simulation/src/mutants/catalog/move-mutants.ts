@@ -101,12 +101,12 @@ export const moveMutants: readonly Mutant[] = [
     name: 'move-lets-keys-expire',
     mistake: 'A frozen key expires in both shards.',
     scenario: moves.expiryWhileFrozen,
-    file: 'libs/data/keyspace/src/keyspace.ts',
+    file: 'libs/data/keyspace/src/key-expiry.ts',
     find: 'if (!includesResting && this.#isFirstResting(database)) break;',
     replace: '',
     also: [
       {
-        file: 'libs/data/keyspace/src/keyspace.ts',
+        file: 'libs/data/keyspace/src/key-expiry.ts',
         find: 'return this.#isFirstResting(database);',
         replace: 'return false;',
       },
@@ -125,7 +125,7 @@ export const moveMutants: readonly Mutant[] = [
     mistake: 'A full source evicts frozen keys.',
     scenario: moves.evictionWhileFrozen,
     file: ownedFile,
-    find: 'keyspace.resting = move;',
+    find: 'keyspace.moving.resting = move;',
     replace: '',
   },
   {
@@ -182,6 +182,6 @@ export const moveMutants: readonly Mutant[] = [
     scenario: onDisk.sourceWithSlowCheckpoint,
     file: 'libs/data/state-machine/src/disk/disk-gate.ts',
     find: 'cutPressure(disk) >= heldPressure',
-    replace: 'cutPressure(disk) >= heldPressure && this.#keyspace.resting === null',
+    replace: 'cutPressure(disk) >= heldPressure && this.#keyspace.moving.resting === null',
   },
 ];

@@ -16,8 +16,8 @@ export const tokenMutants: readonly Mutant[] = [
     mistake: 'The records of ONCE do not move with their slot.',
     scenario: tokens.tokensAcrossMove,
     file: 'libs/data/keyspace/src/moving/slot-pieces.ts',
-    find: 'of keyspace.movedDatabases',
-    replace: 'of keyspace.movedDatabases.filter(({ index }) => index < 16)',
+    find: 'of keyspace.moving.movedDatabases',
+    replace: 'of keyspace.moving.movedDatabases.filter(({ index }) => index < 16)',
   },
   {
     name: 'token-lost-at-turn-back',

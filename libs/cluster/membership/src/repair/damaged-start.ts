@@ -125,7 +125,7 @@ async function askUntilAgreed(
   configuration: Configuration,
   logger: Logger,
   world: NodeWorld,
-): Promise<RebuildPoint | null> {
+): Promise<RebuildPoint> {
   const { nodeId } = configuration.cluster;
   const remote = await remoteNodesBeforeStart(configuration, logger, world);
   for (;;) {

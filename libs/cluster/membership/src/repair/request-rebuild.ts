@@ -6,14 +6,13 @@ import type { RebuildPoint } from '@kiwi/raft-core';
  * Has the leader that a peer knows rebuild a member. The request is not forwarded, because only the
  * node that has executed it surely knows that it is committed. It may be repeated.
  *
- * @returns null if the leader's release is too old to tell what it has committed
  * @throws ClusterError
  */
 export async function requestRebuild(
   remote: Pick<GrpcRemoteNodes, 'identify' | 'execute'>,
   peer: string,
   nodeId: number,
-): Promise<RebuildPoint | null> {
+): Promise<RebuildPoint> {
   const known = (await remote.identify(peer)).members.find(({ isLeader }) => isLeader);
   if (known === undefined || known.nodeId === nodeId) {
     throw new ClusterError('no_leader', 'no leader is known now');
@@ -21,8 +20,8 @@ export async function requestRebuild(
   await remote.execute(known.address, { type: 'rebuildMember', nodeId });
   const { members, committed } = await remote.identify(known.address);
   // After a restart, it may know less than it had committed.
-  if (!members.some(({ isLeader, isSelf }) => isLeader && isSelf)) {
+  if (!committed || !members.some(({ isLeader, isSelf }) => isLeader && isSelf)) {
     throw new ClusterError('no_leader', `node ${known.nodeId} no longer leads`);
   }
-  return committed ? { term: committed.term, commitIndex: committed.index } : null;
+  return { term: committed.term, commitIndex: committed.index };
 }

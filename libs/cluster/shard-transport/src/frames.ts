@@ -11,7 +11,7 @@ export const frameKind = {
   end: 6,
   abort: 7,
   ping: 8,
-  /** Each gets an `echo`. Both use the stream 0, so a release without them ignores them. */
+  /** Each gets an `echo`. Both use the stream 0. */
   probe: 9,
   echo: 10,
 } as const;

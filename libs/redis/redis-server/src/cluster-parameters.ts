@@ -13,7 +13,7 @@ import type { ServerSettings } from './settings.ts';
 /** The log that keeps the cluster-wide parameters. With shards, it is that of shard 0. */
 export interface ParameterLog {
   readonly copy: { readonly list: readonly ParameterChange[]; readonly onChanged: Listen };
-  /** It is false while a member runs a release that cannot apply them. */
+  /** It is false until this node has applied the entry that enables them. */
   readonly isEnabled: boolean;
   /** Whether `requirepass` goes through it. It is false while a member runs 1.4. */
   readonly keepsPasswords: boolean;
@@ -33,7 +33,7 @@ export function parameterLogOf(coordinator: Coordinator): ParameterLog {
     },
     change: (changes) =>
       new Promise((resolve) => {
-        // A member of the previous release would ignore this value, and evict by another policy.
+        // A log of old data may not have enabled these policies yet.
         const isNew = changes.some(({ value }) => /^(?:allkeys|volatile)-lrm$/.test(value ?? ''));
         if (isNew && !features.has('seventhRevision')) return resolve(notEveryMember);
         let refusal: string | null = null;

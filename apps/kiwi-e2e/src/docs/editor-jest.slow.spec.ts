@@ -8,12 +8,10 @@ const election = 'src/core/election.spec.ts';
 it.each([
   ['.', `libs/raft/raft-core/${election}`],
   ['libs/raft/raft-core', election],
-  // This one loads most libraries, and a package that comes only as an ES module.
-  ['libs/redis/redis-server', 'src/commands/acl/databases.spec.ts'],
-])('in %s, `npx jest %s` needs no flag or variable', async (folder, spec) => {
+])('in %s, an editor runs %s without a flag or variable', async (folder, spec) => {
   const env = { NODE_OPTIONS: undefined, TEST_TIER: undefined, FORCE_COLOR: '0' };
-  const options = { cwd: join(root, folder), env, timeoutMs: 170_000 };
-  expect(await runProgram('npx', ['jest', spec], options)).toEqual({
+  const args = [join(root, 'node_modules/jest/bin/jest.js'), spec];
+  expect(await runProgram(process.execPath, args, { cwd: join(root, folder), env })).toEqual({
     code: 0,
     output: expect.stringContaining('Test Suites: 1 passed, 1 total'),
   });

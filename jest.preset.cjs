@@ -18,7 +18,11 @@ module.exports = {
   testEnvironment: require.resolve('./tools/jest/environment.ts'),
   runtime: require.resolve('./tools/jest/runtime.ts'),
   runner: require.resolve('./tools/jest/runner.ts'),
-  reporters: ['default', require.resolve('./tools/jest/skips.ts')],
+  reporters: [
+    'default',
+    require.resolve('./tools/jest/skips.ts'),
+    require.resolve('./tools/jest/failures.ts'),
+  ],
   transform: { '\\.ts$': [require.resolve('@swc/jest'), swcOptions] },
   // Jest would compile its own extensions to CommonJS. Node.js loads them as they are.
   transformIgnorePatterns: ['/node_modules/', '/tools/jest/'],

@@ -66,7 +66,7 @@ export default defineConfig({
       excludeFiles: [
         'oxlint.config.ts',
         'tools/check/knip.ts',
-        'tools/jest/{environment,runner,runtime,skips}.ts',
+        'tools/jest/{environment,failures,runner,runtime,skips}.ts',
         'tools/lint/oxlint-plugin.ts',
       ],
       rules: {

@@ -30,6 +30,10 @@ jobs:
       - run: npm ci && npm run check
 
   all:
+    strategy:
+      fail-fast: false
+      matrix:
+        parts: [quick nx, slow, mutants, simulations]
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
@@ -48,4 +52,4 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.parts }}

@@ -27,6 +27,8 @@ export default class Environment {
     process.env = { ...process.env };
     // No spec needs them, and each child would parse them for longer than the rest of its start.
     delete process.env.NODE_EXTRA_CA_CERTS;
+    // A spec may start Jest itself, and expect it to fail.
+    delete process.env.CHECK_REPORT;
   }
 
   setup(): void {

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type * as Globals from '@jest/globals';
 import { transformSync, type Options } from '@swc/core';
 import commonJs from 'jest-runtime';
+import { anyComputingSpec } from './computing-specs.ts';
 import { provideGlobals } from './globals.ts';
 import { ModuleLoader } from './module-loader.ts';
 import { quickExpect } from './quick-expect.ts';
@@ -13,6 +14,9 @@ const JestRuntime = commonJs as unknown as typeof commonJs.default;
 
 type Arguments = ConstructorParameters<typeof JestRuntime>;
 type Coverage = ReturnType<commonJs.default['getAllCoverageInfoCopy']>;
+
+/** The longest time that a timer can wait. */
+const noLimitMs = 2 ** 31 - 1;
 
 const loader = new ModuleLoader();
 
@@ -71,6 +75,7 @@ export default class Runtime extends JestRuntime {
 
   override unstable_importModule(path: string): Promise<unknown> {
     const globals = this.requireModuleOrMock<typeof Globals>(this.#specPath, '@jest/globals');
+    if (this.#specPath.match(anyComputingSpec)) globals.jest.setTimeout(noLimitMs);
     provideGlobals({ ...globals, expect: quickExpect(globals.expect) });
     return import(pathToFileURL(path).href);
   }

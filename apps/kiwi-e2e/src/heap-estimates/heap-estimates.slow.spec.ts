@@ -24,13 +24,12 @@ const fixedBytes = 24 * 1024;
 
 let measurements: Record<string, Measurement>;
 
-// In `check:all`, it waits while other specs use the cores.
 beforeAll(async () => {
   const run = (names: string) => promisify(execFile)(process.execPath, [...flags, program, names]);
   const halves = await Promise.all(['^[a-p]', '^[^a-p]'].map(run));
   const lines = halves.flatMap(({ stdout }) => stdout.trim().split('\n'));
   measurements = Object.fromEntries(lines.map((line) => JSON.parse(line) as [string, Measurement]));
-}, 3_600_000);
+});
 
 it.each(Object.keys(shapes))('the estimate of %s is at most a tenth too low', (name) => {
   const { written, loaded } = measurements[name] as Measurement;

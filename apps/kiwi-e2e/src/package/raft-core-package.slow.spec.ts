@@ -49,12 +49,17 @@ describe('@kiwi/raft-core, installed from its tarball in an empty project', () =
   it("runs the README's counter and its reference by example as pasted", async () => {
     const parts = [counterHeading, 'API by example'].map((it) => exampleBelow(readme, it));
     const report =
-      'console.log(JSON.stringify({ role, commitIndex, index, peers: peers.length, now: leader.role }));';
+      'console.log(JSON.stringify({ role, commitIndex, index, counter: counters[i], peers: peers.length, now: leader.role }));';
     await project.write('counter.mjs', [...parts, report].join('\n'));
     const lines = project.node('counter.mjs').trim().split('\n');
-    expect(lines.slice(0, 2)).toEqual(['[ 5, 5, 5 ]', 'entry 4: the counter is 6']);
+    expect(lines[0]).toBe('[ 5, 5, 5 ]');
+    // At its ticks, the leader logs the directories of the members between the proposals.
+    const proposed = Number(/^entry (\d+): the counter is 6$/.exec(lines[1] ?? '')?.[1]);
+    expect(proposed).toBeGreaterThanOrEqual(4);
     const seen = JSON.parse(lines.at(-1) ?? '');
-    expect(seen).toMatchObject({ role: 'leader', peers: 2, index: 6, commitIndex: 6 });
+    expect(seen).toMatchObject({ role: 'leader', peers: 2, counter: 8 });
+    expect(seen.index).toBeGreaterThanOrEqual(proposed + 2);
+    expect(seen.commitIndex).toBeGreaterThanOrEqual(seen.index);
     expect(seen.now).not.toBe('leader');
   });
 

@@ -1,6 +1,6 @@
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { silentLogger } from '@kiwi/kernel';
 import type { Condition } from './admin-port.ts';
 import { createAdminApi } from './create-admin-api.ts';
@@ -12,16 +12,32 @@ let node: FakeNode;
 let api: AdminApi;
 let client: HttpConnection;
 
-beforeEach(async () => {
-  node = new FakeNode();
-  api = await createAdminApi({
-    port: node,
-    logger: silentLogger,
-    requestTimeoutMs: 200,
-    closeTimeoutMs: 200,
-  });
+/** No timeout ends within a test, unless the test shortens it. */
+const endless = {
+  requestTimeoutMs: 3_600_000,
+  closeTimeoutMs: 3_600_000,
+  keepAliveTimeoutMs: 3_600_000,
+};
+
+async function start(timeouts: Partial<typeof endless> = {}): Promise<void> {
+  api = await createAdminApi({ port: node, logger: silentLogger, ...endless, ...timeouts });
   const { port } = await api.listen(0);
   client = await HttpConnection.open(port);
+}
+
+/** Resolves when the node is asked whether it is ready. It gives this answer. */
+function untilAsked(answer: Promise<Condition>): Promise<void> {
+  return new Promise((resolve) => {
+    jest.spyOn(node, 'ready').mockImplementation(() => {
+      resolve();
+      return answer;
+    });
+  });
+}
+
+beforeEach(async () => {
+  node = new FakeNode();
+  await start();
 });
 
 afterEach(async () => {
@@ -107,9 +123,13 @@ describe.each(Object.keys(sniffers))('a connection passed on by the shared port 
   let shared: AdminApi;
   let guest: HttpConnection;
 
+  async function shorten(timeouts: Partial<typeof endless>): Promise<void> {
+    await shared.close();
+    shared = await createAdminApi({ port: node, logger: silentLogger, ...endless, ...timeouts });
+  }
+
   beforeEach(async () => {
-    const timeouts = { requestTimeoutMs: 200, closeTimeoutMs: 200, keepAliveTimeoutMs: 200 };
-    shared = await createAdminApi({ port: node, logger: silentLogger, ...timeouts });
+    shared = await createAdminApi({ port: node, logger: silentLogger, ...endless });
     // Does what the single port does: reads the first bytes, puts them back, and passes the socket
     // on.
     front = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
@@ -144,12 +164,14 @@ describe.each(Object.keys(sniffers))('a connection passed on by the shared port 
   });
 
   test('is closed with 408 when its request stays incomplete', async () => {
+    await shorten({ requestTimeoutMs: 200 });
     guest.send('GET /healthz HTTP/1.1\r\nHost:');
     expect((await guest.answer()).status).toBe(408);
     await guest.closed;
   });
 
   test('is closed when it is idle for too long', async () => {
+    await shorten({ keepAliveTimeoutMs: 200 });
     await guest.request('GET', '/healthz');
     // Newer releases of Node.js add a second of grace to the keep-alive time-out.
     await guest.closed;
@@ -169,17 +191,16 @@ describe.each(Object.keys(sniffers))('a connection passed on by the shared port 
 describe('close', () => {
   test('ends idle connections at once, including new ones without a request', async () => {
     await client.request('GET', '/healthz');
-    const started = performance.now();
+
     await api.close();
-    await client.closed;
-    expect(performance.now() - started).toBeLessThan(150);
+    await expect(client.answer()).rejects.toThrow('closed after ""');
   });
 
   test('lets a request in progress finish and then closes its connection', async () => {
     const slow = later();
-    node.readiness = slow.promise;
+    const asked = untilAsked(slow.promise);
     const answer = client.request('GET', '/readyz');
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await asked;
     const closing = api.close();
     slow.resolve({ ok: true, reason: null });
     expect((await answer).status).toBe(200);
@@ -189,9 +210,11 @@ describe('close', () => {
   });
 
   test('ends a request that takes longer than the close time-out', async () => {
-    node.readiness = later().promise;
+    await api.close();
+    await start({ closeTimeoutMs: 200 });
+    const asked = untilAsked(later().promise);
     client.send('GET /readyz HTTP/1.1\r\nHost: x\r\n\r\n');
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await asked;
     await api.close();
     await client.closed;
     await expect(client.answer()).rejects.toThrow('closed after ""');

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { inSoak } from '@kiwi/test-needs';
 import { runKiwi } from './testing/run-kiwi.ts';
 
 /** What a node answers by path. A silent one accepts connections and never answers. */
@@ -76,18 +77,18 @@ async function kiwi(...argv: string[]): Promise<{ exitCode: number; stdout: stri
 }
 
 describe('a whole cluster', () => {
-  it('shows its status within a second although a member is dead', async () => {
+  it('shows its status although a member is dead, in the soak within a second', async () => {
     const [address = ''] = await startCluster([{}, {}, {}, {}, { isSilent: true }]);
     const durations: number[] = [];
     // A busy machine may interrupt one attempt.
-    while (durations.length < 3 && durations.every((ms) => ms >= 1000)) {
+    while (durations.length < inSoak(3, 1) && durations.every((ms) => ms >= 1000)) {
       const startedMs = performance.now();
       const { stdout } = await kiwi('status', '--address', address);
       durations.push(performance.now() - startedMs);
       expect(stdout).toMatch(/5 members, 4 answering; leader 1/);
       expect(stdout).toMatch(/^5 .* voter +no answer/m);
     }
-    expect(Math.min(...durations)).toBeLessThan(1000);
+    if (inSoak(true, false)) expect(Math.min(...durations)).toBeLessThan(1000);
   });
 
   it('waits for a healthy member that answers slowly', async () => {

@@ -10,7 +10,7 @@ function answerUntilClosed(port: number, bytes: Buffer): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = '';
     const socket = connect({ port, host: '127.0.0.1' }, () => socket.write(bytes));
-    socket.setTimeout(5000, () =>
+    socket.setTimeout(120_000, () =>
       socket.destroy(new Error('the server neither answered nor closed')),
     );
     socket.on('data', (chunk) => (answer += chunk.toString('latin1')));

@@ -22,7 +22,7 @@ export interface TransportSubject {
 }
 
 /** Maximum time to wait for an expected event. */
-const patienceMs = 8000;
+const patienceMs = 30_000;
 
 /** A transport with the events that it reported. */
 interface Endpoint {

@@ -14,7 +14,7 @@ afterEach(async () => {
 
 describe('a peer whose event loop is blocked by a computation', () => {
   it('stays connected and gives signals, which nobody else can give, until it is stopped', async () => {
-    const node = await local.start('a', { timing: { pingIntervalMs: 50, silenceMaxMs: 1_500 } });
+    const node = await local.start('a', { timing: { pingIntervalMs: 50, silenceMaxMs: 3_000 } });
     child = new ChildNode('b', 0, { busyTimeoutMs: 60_000, timing: { pingIntervalMs: 50 } });
     await child.untilListening();
     child.order({ setPeers: [{ id: 'a', address: node.address }] });
@@ -29,7 +29,7 @@ describe('a peer whose event loop is blocked by a computation', () => {
     child.order({ computeMs: 60_000 });
     const signals = node.handler.busy.length;
     // They take longer than the permitted silence.
-    await until(() => node.handler.busy.length > signals + 30, 'the signals');
+    await until(() => node.handler.busy.length > signals + 60, 'the signals');
     expect(new Set(node.handler.busy)).toEqual(new Set(['b']));
     expect(states).toEqual([]);
 

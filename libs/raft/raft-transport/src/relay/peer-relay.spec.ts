@@ -66,9 +66,9 @@ describe('a peer that cannot be connected to', () => {
     await until(() => a.transport.sendPeer('d', 9, Buffer.of()), 'a way to d');
     expect(a.transport.sendPeer('b', 9, Buffer.of())).toBe(false);
     a.transport.send('b', { type: 'timeoutNow', term: 3 });
+    await until(() => a.handler.unreachable.includes('b'), 'the report');
     await pause(100);
     expect(b.handler.messages).toEqual([]);
-    expect(a.handler.unreachable).toContain('b');
   });
 
   test('gets nothing when the node in the middle has lost the connection to it', async () => {

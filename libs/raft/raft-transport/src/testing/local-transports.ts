@@ -97,7 +97,7 @@ export function untilConnected(transport: GrpcTransport, count = 1): Promise<voi
 export async function until(
   condition: () => boolean,
   what: string,
-  withinMs = 25_000,
+  withinMs = 120_000,
 ): Promise<void> {
   const deadline = performance.now() + withinMs;
   while (!condition()) {

@@ -88,8 +88,11 @@ describe('while the data is being loaded', () => {
     const text = String(await answer('INFO', 'persistence'));
     expect(text).toMatch(/\r\nloading_total_bytes:400\r\n/);
     expect(text).toMatch(/\r\nloading_loaded_bytes:100\r\nloading_loaded_perc:25\.00\r\n/);
-    // A quarter took 2.5 s, so the rest takes 7.5 s.
-    expect(text).toMatch(/\r\nloading_eta_seconds:7\r\n/);
+    // A quarter took at least 2.5 s, and the rest takes three times as long.
+    const elapsedMs = Date.now() - Number(persistence.loading?.startedAtMs);
+    const seconds = Number(/\r\nloading_eta_seconds:(\d+)\r\n/.exec(text)?.[1]);
+    expect(seconds).toBeGreaterThanOrEqual(7);
+    expect(seconds).toBeLessThanOrEqual((3 * elapsedMs) / 1000);
   });
 
   it('nothing is rejected after it has ended', async () => {

@@ -323,7 +323,7 @@ describe('limits', () => {
     socket.write(Buffer.concat(Array.from({ length: 1_000 }, () => get)));
     const session = [...server.redis.context.sessions].at(-1);
     let most = 0;
-    for (let i = 0; i < 200 && (most === 0 || i < 50); i++) {
+    for (let i = 0; most <= 1_000_000 || i < 50; i++) {
       most = Math.max(most, session?.outputBufferBytes ?? 0);
       await new Promise((resolve) => setTimeout(resolve, 10));
     }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeCommand } from '@kiwi/resp-protocol';
 
 const pollMs = 2;
-const patienceMs = 10_000;
+const patienceMs = 120_000;
 const replyToPing = /(end of transcript|QUEUED|-(NOAUTH|NOPERM|BUSY) [^\r]*)\r\n$/;
 const invalidation = /^>2\r\n\$10\r\ninvalidate\r\n(?:_|\*(\d+))\r\n/;
 

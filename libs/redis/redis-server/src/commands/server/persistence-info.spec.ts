@@ -42,11 +42,14 @@ describe('INFO persistence', () => {
 
   it('shows a checkpoint in progress as background save and as rewrite of the log', async () => {
     const persistence = await start();
-    persistence.savingSinceMs = Date.now() - 3500;
+    const sinceMs = (persistence.savingSinceMs = Date.now() - 3500);
     await client.command('MSET', 'a', '1', 'b', '2');
-    expect(Object.fromEntries(await fields('persistence'))).toMatchObject({
+    const shown = new Map(await fields('persistence'));
+    const seconds = Number(shown.get('rdb_current_bgsave_time_sec'));
+    expect(seconds).toBeGreaterThanOrEqual(3);
+    expect(seconds).toBeLessThanOrEqual((Date.now() - sinceMs) / 1000);
+    expect(Object.fromEntries(shown)).toMatchObject({
       rdb_bgsave_in_progress: '1',
-      rdb_current_bgsave_time_sec: '3',
       current_save_keys_total: '2',
       aof_rewrite_in_progress: '1',
     });

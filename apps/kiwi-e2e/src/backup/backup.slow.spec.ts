@@ -45,7 +45,8 @@ it('an accidental FLUSHALL is undone, with everything that was acknowledged befo
   // The next leader continues the backup.
   await (await cluster.leader()).kill();
   await cluster.leader();
-  await new Promise((resolve) => setTimeout(resolve, 500));
+  const { size } = ledger.acknowledged;
+  await waitUntil('writes go on', () => ledger.acknowledged.size > size + 1_000);
   // Nothing before the first checkpoint can be restored.
   const hasCheckpoint = async () => (await pathsIn('checkpoints')).length > 0;
   await waitUntil('the backup has begun', hasCheckpoint);

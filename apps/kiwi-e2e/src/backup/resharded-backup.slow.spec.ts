@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { KiwiCluster, runKiwi, waitUntil } from '@kiwi/test-cluster';
+import { KiwiCluster, patientFlags, runKiwi, waitUntil } from '@kiwi/test-cluster';
 import { Connections } from '../shards/connections.ts';
 import type { Connection } from '../shards/connections.ts';
 import { operate } from '../shards/machines.ts';
@@ -60,7 +60,11 @@ async function expectRestored(timeMs: number, ...flags: string[]): Promise<void>
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'kiwi-resharded-'));
   await mkdir(join(directory, 'backup'));
-  cluster = await KiwiCluster.prepared(1, ['--shards=4', `--backup-target=${directory}/backup`]);
+  cluster = await KiwiCluster.prepared(1, [
+    ...patientFlags,
+    '--shards=4',
+    `--backup-target=${directory}/backup`,
+  ]);
 });
 afterAll(async () => {
   await connections.closeAll();

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { ask, KiwiCluster, sleep, testShards, waitUntil, withClient } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
-import { needs } from '@kiwi/test-needs';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { buildMsMax } from '../harness/builds.ts';
 import { Counters } from './counters.ts';
 import { startLibraries } from './libraries.ts';
@@ -16,9 +16,17 @@ import type { Form, Library } from './libraries.ts';
 const allForms = ['command', 'pipeline', 'transaction'] as const;
 /** Kiwi answers a second before the libraries give up. A node that stands still cannot. */
 const stallMs = 700;
+/** Only the soak runs the cases that depend on that second. */
+const isTimed = inSoak(true, false);
 
 let libraries: Library[] = [];
 const cleanups: (() => unknown)[] = [];
+
+async function startWithDefaults(count: number): Promise<KiwiCluster> {
+  const cluster = await KiwiCluster.prepared(count);
+  await cluster.launch();
+  return cluster;
+}
 
 async function countersAt(server: { port: number }, forms: readonly Form[] = allForms) {
   const counters = await Counters.connect(libraries, forms, server);
@@ -90,7 +98,7 @@ needs(
   describe('at a follower, count each write once', () => {
     let cluster: KiwiCluster;
 
-    beforeAll(async () => void (cluster = await KiwiCluster.start(3)));
+    beforeAll(async () => void (cluster = await startWithDefaults(3)));
     afterAll(() => cluster.destroy());
 
     async function roles() {
@@ -99,53 +107,56 @@ needs(
       return { leader, own: own as KiwiProcess, other: other as KiwiProcess };
     }
 
-    it.each([
-      [3, 'after the node has lost its leader'],
-      [7, 'after the node has lost its leader'],
-      [3, 'while the node still trusts its leader'],
-      [7, 'while the node still trusts its leader'],
-    ])('that comes %d s before the end of an outage, %s', (seconds, when) =>
-      expectOnce(async () => {
-        const { leader, own, other } = await roles();
-        const outage: Fault = async (counters) => {
-          for (const node of [leader, other]) node.signal('SIGSTOP');
-          const hasNoLeader = async () => (await own.status()).leader_id === null;
-          if (when.startsWith('after')) await waitUntil('no leader', hasNoLeader);
-          const calls = counters.call();
-          await sleep(seconds * 1000);
-          for (const node of [leader, other]) node.signal('SIGCONT');
-          await calls;
-        };
-        return [own, outage];
-      }),
-    );
+    if (isTimed)
+      it.each([
+        [3, 'after the node has lost its leader'],
+        [7, 'after the node has lost its leader'],
+        [3, 'while the node still trusts its leader'],
+        [7, 'while the node still trusts its leader'],
+      ])('that comes %d s before the end of an outage, %s', (seconds, when) =>
+        expectOnce(async () => {
+          const { leader, own, other } = await roles();
+          const outage: Fault = async (counters) => {
+            for (const node of [leader, other]) node.signal('SIGSTOP');
+            const hasNoLeader = async () => (await own.status()).leader_id === null;
+            if (when.startsWith('after')) await waitUntil('no leader', hasNoLeader);
+            const calls = counters.call();
+            await sleep(seconds * 1000);
+            for (const node of [leader, other]) node.signal('SIGCONT');
+            await calls;
+          };
+          return [own, outage];
+        }),
+      );
 
-    it.each(['SIGSTOP', 'SIGKILL'] as const)('through a failover after %s', (signal) =>
-      expectOnce(async () => {
-        const { leader, own } = await roles();
-        const { leader_id: formerId } = await own.status();
-        const hasNext = async () => ![null, formerId].includes((await own.status()).leader_id);
-        async function replaceLeader(): Promise<void> {
-          // The leader has writes in flight by then.
-          await ask(own, 'INCR', 'failovers');
-          leader.signal(signal);
-          await waitUntil('another member leads', hasNext);
-        }
-        const failover: Fault = async (counters) => {
-          await counters.callUntil(replaceLeader());
-          await leader.kill();
-          leader.launch();
-          await leader.ready();
-        };
-        return [own, failover];
-      }),
+    it.each(inSoak<NodeJS.Signals[]>(['SIGSTOP', 'SIGKILL'], ['SIGKILL']))(
+      'through a failover after %s',
+      (signal) =>
+        expectOnce(async () => {
+          const { leader, own } = await roles();
+          const { leader_id: formerId } = await own.status();
+          const hasNext = async () => ![null, formerId].includes((await own.status()).leader_id);
+          async function replaceLeader(): Promise<void> {
+            // The leader has writes in flight by then.
+            await ask(own, 'INCR', 'failovers');
+            leader.signal(signal);
+            await waitUntil('another member leads', hasNext);
+          }
+          const failover: Fault = async (counters) => {
+            await counters.callUntil(replaceLeader());
+            await leader.kill();
+            leader.launch();
+            await leader.ready();
+          };
+          return [own, failover];
+        }),
     );
   });
 
   describe('at a single node', () => {
     let cluster: KiwiCluster;
 
-    beforeAll(async () => void (cluster = await KiwiCluster.start(1)));
+    beforeAll(async () => void (cluster = await startWithDefaults(1)));
     afterAll(() => cluster.destroy());
 
     it('resend after a broken connection as the manual says', async () => {
@@ -180,24 +191,25 @@ needs(
       });
     });
 
-    it('count each write once beside a query whose index a restart builds', async () => {
-      const node = cluster.node(0);
-      await storeTexts(node);
-      const schema = ['PREFIX', '1', 'text:', 'SCHEMA', 'body', 'TEXT'];
-      await ask(node, 'FT.CREATE', 'index', ...schema);
-      await expectOnce(async () => {
-        await node.stop();
-        node.launch();
-        // Readiness would wait for the index.
-        const serves = async () => (await ask(node, 'GET', 'absent')) === null;
-        await waitUntil('GET works', serves);
-        const query: Fault = async (counters) => {
-          await counters.call('search');
-          // With shards, a transaction cannot contain a query.
-          if (testShards === 1) await counters.untilAllSucceed('search');
-        };
-        return [node, query];
+    if (isTimed)
+      it('count each write once beside a query whose index a restart builds', async () => {
+        const node = cluster.node(0);
+        await storeTexts(node);
+        const schema = ['PREFIX', '1', 'text:', 'SCHEMA', 'body', 'TEXT'];
+        await ask(node, 'FT.CREATE', 'index', ...schema);
+        await expectOnce(async () => {
+          await node.stop();
+          node.launch();
+          // Readiness would wait for the index.
+          const serves = async () => (await ask(node, 'GET', 'absent')) === null;
+          await waitUntil('GET works', serves);
+          const query: Fault = async (counters) => {
+            await counters.call('search');
+            // With shards, a transaction cannot contain a query.
+            if (testShards === 1) await counters.untilAllSucceed('search');
+          };
+          return [node, query];
+        });
       });
-    });
   });
 });

@@ -223,7 +223,7 @@ describe('three nodes whose leader is killed once', () => {
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3);
     const leader = await cluster.leader();
-    const survivors = (await cluster.followers()).map(({ port }) => port);
+    const survivors = cluster.nodes.filter((node) => node !== leader).map(({ port }) => port);
     let killed: () => void = () => undefined;
     const wasKilled = new Promise<void>((resolve) => (killed = resolve));
     const atWork = Object.entries(scenarios).map(([name, scenario]) => {

@@ -90,7 +90,7 @@ describe.each(allDrivers)('$name on one node', (driver) => {
   it('reads a stream in a group, and claims the entries of a crashed consumer', async () => {
     const client = await connect();
     await client.call('XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM');
-    const read = ['BLOCK', '5000', 'COUNT', '2', 'STREAMS', 's', '>'];
+    const read = ['BLOCK', '120000', 'COUNT', '2', 'STREAMS', 's', '>'];
     const crashing = await connect();
     const other = await connect();
     const first = crashing.call('XREADGROUP', 'GROUP', 'g', 'crashing', ...read);

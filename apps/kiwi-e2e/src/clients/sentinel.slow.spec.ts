@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { ask, calmFlags, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { createSentinel } from 'redis';
@@ -9,7 +9,7 @@ let cluster: KiwiCluster;
 const clients: Redis[] = [];
 
 beforeAll(async () => {
-  cluster = await KiwiCluster.start(3);
+  cluster = await KiwiCluster.start(3, calmFlags);
   // A node names the main ports of its peers until they have announced their replica ports.
   const mainPorts = cluster.nodes.map(({ port }) => String(port));
   for (const node of cluster.nodes) {

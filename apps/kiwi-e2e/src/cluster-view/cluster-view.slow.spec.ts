@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { calmFlags, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { Cluster } from 'ioredis';
 
@@ -14,6 +14,7 @@ describe('three nodes in mode redirect that announce another host', () => {
   let cluster: KiwiCluster;
   beforeAll(async () => {
     cluster = await KiwiCluster.start(3, [
+      ...calmFlags,
       '--server-mode=redirect',
       '--cluster-announce-host=localhost',
       '--server-enable-debug-command=local',
@@ -67,7 +68,8 @@ describe('three nodes in mode redirect that announce another host', () => {
     try {
       await client.set('foo', 'before');
       await leader.kill();
-      await client.set('foo', 'after');
+      // The library gives up after 16 redirections, which a slow election can outlast.
+      await waitUntil('the client finds the next leader', () => client.set('foo', 'after'));
       expect(await client.get('foo')).toBe('after');
     } finally {
       client.disconnect();

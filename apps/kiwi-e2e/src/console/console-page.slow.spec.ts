@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster, runKiwi, secretFlag } from '@kiwi/test-cluster';
+import { calmFlags, KiwiCluster, runKiwi, secretFlag } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { needs } from '@kiwi/test-needs';
@@ -15,7 +15,10 @@ withChromium('the web console in a browser', () => {
   let redis: Redis;
   let faults: readonly string[] = [];
   beforeAll(async () => {
-    [cluster, browser] = await Promise.all([KiwiCluster.start(3, [secretFlag]), launchBrowser()]);
+    [cluster, browser] = await Promise.all([
+      KiwiCluster.start(3, [secretFlag, ...calmFlags]),
+      launchBrowser(),
+    ]);
     redis = new Redis(cluster.node(0).port);
     await redis.hset('user:1', { name: 'Ada', born: '1815' });
   });

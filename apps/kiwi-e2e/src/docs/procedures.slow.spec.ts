@@ -119,7 +119,7 @@ needs(it, 'redis-cli')(
     await step();
     await terminal.until('kiwi status', threeStandbys);
     section('Wait for the second site');
-    expect(await step()).toMatch(/^OK\n[345]$/);
+    expect(await run(next().replace('WAIT 3 1000', 'WAIT 3 0'))).toMatch(/^OK\n[345]$/);
     section('Switch over');
     expect(await step()).toMatch(
       /Nothing has changed[^]*is complete.*\n.*4, 5, 6\nStandbys: 1, 2, 3/,

@@ -52,6 +52,8 @@ export class Terminal {
       KIWI_URL: this.#local('redis://127.0.0.1:7379'),
       KIWI_SERVER_CLUSTER_PORT: '0',
       KIWI_SERVER_REPLICA_PORT: '0',
+      // A command outlasts a failover on a starved host.
+      KIWI_SERVER_REQUEST_TIMEOUT_MS: '20000',
     };
     // The shell leads a process group, so that its background jobs can be killed with it.
     this.#shell = spawn('bash', ['--norc'], { cwd: this.#folder, env, detached: true });

@@ -10,11 +10,11 @@ import type { KiwiProcess } from '@kiwi/test-cluster';
 const valueCount = 60;
 const valueBytes = 100_000;
 
-/** Makes the transfer of the state take two seconds, so that a fault can hit in the middle. */
+/** Makes the transfer of the state take five seconds, so that even a late fault hits it. */
 const slowTransfer = [
   '--checkpoint-log-bytes=1000000',
   '--checkpoint-trailing-bytes=10000',
-  '--checkpoint-send-bytes-per-second=3000000',
+  '--checkpoint-send-bytes-per-second=1200000',
 ];
 
 async function writeState(node: KiwiProcess, prefix: string): Promise<ReadonlyMap<string, string>> {

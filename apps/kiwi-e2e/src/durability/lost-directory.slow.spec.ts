@@ -89,7 +89,13 @@ it('rebuilds a member that starts from an old copy, and says why', async () => {
   await cp(directory, `${directory}.copy`, { recursive: true });
   await victim.start();
   await ask(victim, 'SET', 'key', 'value');
-  await sleep(500);
+  await waitUntil('the leader knows that the member has the write', async () => {
+    const leader = await cluster.leader();
+    const { commit_index: index } = await leader.status();
+    const response = await fetch(`http://127.0.0.1:${leader.port}/cluster/members`);
+    const members = (await response.json()) as { is_self: boolean; match_index: number }[];
+    return members.every((one) => one.is_self || one.match_index >= index);
+  });
   await loseDirectory(cluster, victim);
   await cp(`${directory}.copy`, directory, { recursive: true });
   victim.launch();

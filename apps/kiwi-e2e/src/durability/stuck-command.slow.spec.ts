@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { ask, KiwiCluster, patientFlags, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 
 const hang = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
@@ -14,7 +14,7 @@ afterEach(async () => {
 });
 
 async function prepared(count: number): Promise<KiwiCluster> {
-  const cluster = await KiwiCluster.prepared(count);
+  const cluster = await KiwiCluster.prepared(count, patientFlags);
   cleanUps.push(() => cluster.destroy());
   return cluster;
 }

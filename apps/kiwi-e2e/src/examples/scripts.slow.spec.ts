@@ -75,7 +75,7 @@ describe('the examples with Lua scripts, on three nodes whose leader is killed',
   }
 
   it('refuse the late write of a holder that has paused', async () => {
-    const paused = await example('lock.mjs', 'late', '1', '1000');
+    const paused = await example('lock.mjs', 'late', '1', '4000');
     await paused.printed(/(pausing)/);
     paused.signal('SIGSTOP');
     expect(await (await example('lock.mjs', 'late', '3')).exited()).toBe(0);

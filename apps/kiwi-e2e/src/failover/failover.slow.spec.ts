@@ -79,17 +79,30 @@ describe('three nodes whose leader is repeatedly killed with kill -9', () => {
     if (follower === undefined) throw new Error('no follower');
     await follower.kill();
     const ledger = new WriteLedger();
-    const started = Date.now();
+
     const leader = await cluster.leader();
-    await writeLoad(leader.port, 'away', 16, ledger, () => Date.now() - started > 700);
+    await writeLoad(
+      leader.port,
+      'away',
+      16,
+      ledger,
+      () => ledger.acknowledged.size + ledger.errors.length > 2_000,
+    );
     expect(ledger.errors).toEqual([]);
     await follower.start();
     expect(await findLosses(follower.port, ledger)).toEqual([]);
   });
+});
+
+describe('three nodes with the default request timeout', () => {
+  let cluster: KiwiCluster;
+  afterAll(() => cluster.destroy());
 
   it('report an error without a majority, and recover', async () => {
+    cluster = await KiwiCluster.prepared(3);
+    await cluster.launch();
     const leader = await cluster.leader();
-    const followers = await cluster.followers();
+    const followers = cluster.nodes.filter((node) => node !== leader);
     const client = await RespClient.connect({ port: leader.port });
     await client.command('SET', 'majority', 'yes');
     await Promise.all(followers.map((node) => node.kill()));

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
-import { KiwiCluster, runKiwi, waitUntil } from '@kiwi/test-cluster';
+import { KiwiCluster, patientFlags, runKiwi, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { inSoak, needs } from '@kiwi/test-needs';
 import { firstUpdate } from '../console/first-update.ts';
@@ -169,7 +169,7 @@ describe.each(inSoak([1, 2], [2]))('a feed with data on disk in %i shards', (sha
 
 it('a member gets the records and groups in a snapshot, and goes on writing them', async () => {
   const flags = ['--checkpoint-log-bytes=20000', '--checkpoint-trailing-bytes=2000'];
-  const cluster = await KiwiCluster.prepared(3, flags);
+  const cluster = await KiwiCluster.prepared(3, [...patientFlags, ...flags]);
   await launch(cluster);
   const [late, other] = (await cluster.followers()) as [KiwiProcess, KiwiProcess];
   await late.kill();

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { runProgram, waitUntil } from '@kiwi/test-cluster';
+import { calmFlags, runProgram, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { ElasticCluster } from './elastic-cluster.ts';
 
@@ -30,7 +30,7 @@ describe('administration', () => {
   }
 
   itWithGrpcurl('goes by grpcurl, through any member', async () => {
-    cluster = await ElasticCluster.start();
+    cluster = await ElasticCluster.start(calmFlags);
     const described = await runProgram('grpcurl', [
       '-plaintext',
       cluster.address(1),
@@ -96,7 +96,7 @@ describe('administration', () => {
   });
 
   it('works with the commands of RedisRaft, from the first node on', async () => {
-    cluster = await ElasticCluster.empty();
+    cluster = await ElasticCluster.empty(calmFlags);
     await Promise.all([1, 2, 3].map((id) => cluster.launch(id)));
     expect(await redis(1, 'INFO', 'raft')).toContain('raft_state:uninitialized');
     expect(await redis(1, 'RAFT.CLUSTER', 'JOIN', '127.0.0.1:1')).toMatch(/^ERR |^CLUSTERDOWN /);

@@ -19,19 +19,21 @@ export interface JsonAnswer {
 export class ElasticCluster {
   readonly nodes = new Map<number, KiwiProcess>();
   readonly #directory: string;
+  readonly #flags: readonly string[];
 
-  private constructor(directory: string) {
+  private constructor(directory: string, flags: readonly string[]) {
     this.#directory = directory;
+    this.#flags = flags;
   }
 
   /** Without any nodes. */
-  static async empty(): Promise<ElasticCluster> {
-    return new ElasticCluster(await mkdtemp(join(tmpdir(), 'kiwi-e2e-')));
+  static async empty(flags: readonly string[] = []): Promise<ElasticCluster> {
+    return new ElasticCluster(await mkdtemp(join(tmpdir(), 'kiwi-e2e-')), flags);
   }
 
   /** Starts a cluster with one node. */
-  static async start(): Promise<ElasticCluster> {
-    const cluster = await ElasticCluster.empty();
+  static async start(flags: readonly string[] = []): Promise<ElasticCluster> {
+    const cluster = await ElasticCluster.empty(flags);
     const [port = 0] = await freePorts(1);
     const node = cluster.#add(1, port, [`--cluster-members=1:127.0.0.1:${port}`]);
     await node.start();
@@ -121,6 +123,7 @@ export class ElasticCluster {
       '--cluster-enabled=true',
       `--cluster-node-id=${id}`,
       `--cluster-data-dir=${this.#directory}`,
+      ...this.#flags,
       ...flags,
     ]);
     this.nodes.set(id, node);

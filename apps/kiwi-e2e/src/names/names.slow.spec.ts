@@ -6,6 +6,7 @@ import {
   ask,
   freePorts,
   KiwiProcess,
+  patientFlags,
   runProgram,
   secretFlag,
   serverProgram,
@@ -40,7 +41,13 @@ withResolver('members with names', () => {
 
   function launch(id: number, port: number, ...flags: string[]): KiwiProcess {
     const own = [`--node-id=${id}`, `--port=${port}`, `--data-dir=${directory}`];
-    const node = new KiwiProcess(port, ['--cluster-enabled', secretFlag, ...own, ...flags]);
+    const node = new KiwiProcess(port, [
+      '--cluster-enabled',
+      secretFlag,
+      ...own,
+      ...patientFlags,
+      ...flags,
+    ]);
     node.variables = names.variables;
     node.launch();
     nodes.push(node);

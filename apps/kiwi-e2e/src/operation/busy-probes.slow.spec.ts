@@ -3,15 +3,17 @@ import { get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
-import { ask, KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
-import { needs } from '@kiwi/test-needs';
+import { ask, calmFlags, KiwiCluster, secretFlag, sleep, waitUntil } from '@kiwi/test-cluster';
+import { inSoak, needs } from '@kiwi/test-needs';
 import { Redis } from 'ioredis';
 import { startLoadBalancer } from '../harness/load-balancer.ts';
 import { CertificateAuthority } from '../security/certificate-authority.ts';
 
 /** The configuration of the manual gives up on a silent node within four seconds. */
 const blockMs = 5_000;
-const testMs = 180_000;
+/** Only the soak holds the nodes to the timeouts of HAProxy and of the Helm chart's probes. */
+const isTimed = inSoak(true, false);
+const electionFlags = isTimed ? [] : calmFlags;
 
 let cluster: KiwiCluster;
 let cleanups: (() => void)[] = [];
@@ -39,7 +41,7 @@ async function subscribeThroughHaproxy() {
 }
 
 /** Resolves to null without an answer. Like a real probe, it opens a new connection. */
-function probe(port: number, path: string, timeoutMs = 3_000): Promise<number | null> {
+function probe(port: number, path: string, timeoutMs = 120_000): Promise<number | null> {
   return new Promise((resolve) => {
     const signal = AbortSignal.timeout(timeoutMs);
     get({ host: '127.0.0.1', port, path, agent: false, signal }, (response) => {
@@ -72,6 +74,47 @@ async function failedProbesDuring(work: Promise<unknown>): Promise<string[]> {
   return failures;
 }
 
+/** Whether a probe has succeeded while a PING at the port `blocked` went unanswered. */
+async function isAnsweredWhileBlocked(port: number, path: string, blocked: number) {
+  const ping = ask({ port: blocked }, 'PING').then(() => false);
+  const staysBlocked = () => Promise.race([ping, sleep(200).then(() => true)]);
+  if (!(await staysBlocked())) return false;
+  const status = await probe(port, path, 1_000);
+  if (status === null) return false;
+  expect([port, path, status]).toEqual([port, path, 200]);
+  return staysBlocked();
+}
+
+/**
+ * Repeats the work until all nodes have answered their probes during it. Returns how often it ran.
+ * @param blockedPortOf the process whose main thread the work occupies, for the port of a node
+ */
+async function expectProbesAnswered(
+  work: () => Promise<unknown>,
+  blockedPortOf = (port: number) => port,
+): Promise<number> {
+  if (isTimed) {
+    expect(await failedProbesDuring(work())).toEqual([]);
+    return 1;
+  }
+  const unanswered = new Set(
+    cluster.nodes.flatMap(({ port }) => ['/readyz', '/healthz'].map((path) => ({ port, path }))),
+  );
+  let runs = 0;
+  for (; unanswered.size > 0 && runs < 10; runs++) {
+    const progress = { isDone: false };
+    const watching = [...unanswered].map(async (one) => {
+      for (; !progress.isDone && unanswered.has(one); await sleep(100)) {
+        if (await isAnsweredWhileBlocked(one.port, one.path, blockedPortOf(one.port)))
+          unanswered.delete(one);
+      }
+    });
+    await Promise.all([work().finally(() => (progress.isDone = true)), ...watching]);
+  }
+  expect([...unanswered]).toEqual([]);
+  return runs;
+}
+
 async function fill(client: Redis, key: string, count: number): Promise<void> {
   for (let first = 0; first < count; first += 10_000)
     await client.sadd(
@@ -80,14 +123,16 @@ async function fill(client: Redis, key: string, count: number): Promise<void> {
     );
 }
 
-/** Queues enough sorts to block a node for `blockMs`, however fast this machine is. */
+/** Returns a function that queues enough sorts to block a node for `blockMs` on this machine. */
 async function slowTransaction(client: Redis, key: string, ...options: string[]) {
   const began = performance.now();
   await client.call('SORT', key, 'ALPHA', ...options);
   const sorts = Math.ceil(blockMs / (performance.now() - began));
-  const transaction = client.multi();
-  for (let i = 0; i < sorts; i++) transaction.call('SORT', key, 'ALPHA', ...options);
-  return transaction;
+  return () => {
+    const transaction = client.multi();
+    for (let i = 0; i < sorts; i++) transaction.call('SORT', key, 'ALPHA', ...options);
+    return transaction;
+  };
 }
 
 async function expectFrozenNodeToLoseClients(port: number, freeze: () => void): Promise<void> {
@@ -95,20 +140,20 @@ async function expectFrozenNodeToLoseClients(port: number, freeze: () => void): 
   await Promise.all(clients.map((one) => one.ping()));
   freeze();
   const haveMoved = async () => clients.some(({ closed }) => closed > 0);
-  await waitUntil('the frozen node has lost its clients', haveMoved, 10_000);
+  await waitUntil('the frozen node has lost its clients', haveMoved, isTimed ? 10_000 : undefined);
 }
 
 needs(it, 'haproxy')(
-  'keeps the clients of HAProxy during a slow write, and lets go those of a frozen node',
+  'stays ready during a slow write, and lets HAProxy move the clients of a frozen node',
   async () => {
-    cluster = await KiwiCluster.start(3, ['--latency-monitor-threshold=100']);
+    cluster = await KiwiCluster.start(3, [...electionFlags, '--latency-monitor-threshold=100']);
     await fill(connect(cluster.node(0).port), 's', 1_000_000);
     const { port, lost } = await subscribeThroughHaproxy();
-    const writer = connect(port);
+    const writer = connect(isTimed ? port : cluster.node(0).port);
     const transaction = await slowTransaction(writer, 's', 'STORE', 'sorted');
-    expect(await failedProbesDuring(transaction.incr('runs').exec())).toEqual([]);
+    const runs = await expectProbesAnswered(() => transaction().incr('runs').exec());
     for (const node of cluster.nodes) {
-      expect(await ask(node, 'GET', 'runs')).toBe('1');
+      expect(await ask(node, 'GET', 'runs')).toBe(String(runs));
       const slow = (await ask(node, 'SLOWLOG', 'GET', '-1')) as unknown[][];
       expect(slow.map(([, , , args]) => args)).toContainEqual([
         'SORT',
@@ -119,47 +164,55 @@ needs(it, 'haproxy')(
       ]);
       expect(await ask(node, 'LATENCY', 'HISTORY', 'command')).not.toEqual([]);
     }
-    expect([lost(), writer.closed]).toEqual([0, 0]);
+    if (isTimed) expect([lost(), writer.closed]).toEqual([0, 0]);
 
     const [follower = cluster.node(0)] = await cluster.followers();
     await expectFrozenNodeToLoseClients(port, () => follower.signal('SIGSTOP'));
   },
 );
 
-needs(it, 'haproxy')(
-  'keeps the clients of HAProxy while shorter slow writes follow each other',
-  async () => {
-    cluster = await KiwiCluster.start(3);
-    const writer = connect(cluster.node(0).port);
-    await fill(writer, 's', 150_000);
-    const { lost } = await subscribeThroughHaproxy();
-    const endMs = performance.now() + 3 * blockMs;
-    while (performance.now() < endMs) await writer.call('SORT', 's', 'ALPHA', 'STORE', 'sorted');
-    expect(lost()).toBe(0);
-  },
-);
+if (isTimed)
+  needs(it, 'haproxy')(
+    'keeps the clients of HAProxy while shorter slow writes follow each other',
+    async () => {
+      cluster = await KiwiCluster.start(3);
+      const writer = connect(cluster.node(0).port);
+      await fill(writer, 's', 150_000);
+      const { lost } = await subscribeThroughHaproxy();
+      const endMs = performance.now() + 3 * blockMs;
+      while (performance.now() < endMs) await writer.call('SORT', 's', 'ALPHA', 'STORE', 'sorted');
+      expect(lost()).toBe(0);
+    },
+  );
 
 needs(it, 'haproxy')('keeps followers ready while a slow read blocks the leader', async () => {
-  cluster = await KiwiCluster.start(3);
-  const reader = connect((await cluster.leader()).port);
+  cluster = await KiwiCluster.start(3, electionFlags);
+  const leader = await cluster.leader();
+  const reader = connect(leader.port);
   await fill(reader, 's', 300_000);
   const { lost } = await subscribeThroughHaproxy();
   const transaction = await slowTransaction(reader, 's', 'LIMIT', '0', '1');
-  expect(await failedProbesDuring(transaction.exec())).toEqual([]);
-  expect(lost()).toBe(0);
+  await expectProbesAnswered(
+    () => transaction().exec(),
+    () => leader.port,
+  );
+  if (isTimed) expect(lost()).toBe(0);
 });
 
 needs(it, 'haproxy')(
   'keeps a machine ready while another shard than the first is busy',
   async () => {
-    cluster = await KiwiCluster.start(3, ['--shards=2', secretFlag]);
+    cluster = await KiwiCluster.start(3, [...electionFlags, '--shards=2', secretFlag]);
     // The slot of this tag belongs to shard 1.
     const writer = connect(cluster.node(0).port);
     await fill(writer, '{a}', 300_000);
     const { port, lost } = await subscribeThroughHaproxy();
     const transaction = await slowTransaction(writer, '{a}', 'STORE', '{a}sorted');
-    expect(await failedProbesDuring(transaction.exec())).toEqual([]);
-    expect(lost()).toBe(0);
+    await expectProbesAnswered(
+      () => transaction().exec(),
+      (first) => first + 1,
+    );
+    if (isTimed) expect(lost()).toBe(0);
     await expectFrozenNodeToLoseClients(port, () => cluster.node(2).signal('SIGSTOP'));
   },
 );
@@ -181,16 +234,16 @@ needs(it, 'openssl')(
     const writer = connect(node.port);
     await fill(writer, 's', 300_000);
     const transaction = await slowTransaction(writer, 's', 'STORE', 'sorted');
-    const failures = failedProbesDuring(transaction.exec());
+    const probing = expectProbesAnswered(() => transaction().exec());
     await sleep(1_000);
     const tls = { ca: readFileSync(authority.certificate) };
-    const patient = { connectTimeout: testMs };
+    const patient = { connectTimeout: 600_000 };
     const clients = Array.from({ length: 400 }, (_, i) =>
       connect(node.port, i % 10 === 0 ? { ...patient, tls } : patient),
     );
     const long = 'x'.repeat(100_000);
     const echoed = ask(node, 'ECHO', long);
-    expect(await failures).toEqual([]);
+    await probing;
     expect(await echoed).toBe(long);
     await Promise.all(clients.map((client) => client.incr('n')));
     expect(await writer.get('n')).toBe('400');
@@ -206,9 +259,17 @@ it('answers no probe once a command has outlasted cluster.busy_timeout_ms', asyn
   const writer = connect(port);
   await fill(writer, 's', 300_000);
   const transaction = await slowTransaction(writer, 's', 'STORE', 'sorted');
-  const written = transaction.exec();
-  await sleep(1_500);
-  expect(await probe(port, '/readyz', 500)).toBeNull();
-  await written;
+  await waitUntil('probes get no answer while the command runs', async () => {
+    const progress = { isDone: false };
+    const written = transaction()
+      .exec()
+      .finally(() => (progress.isDone = true));
+    // The main thread may have accepted the first of them just before the command.
+    let silent = 0;
+    for (; silent < 2 && !progress.isDone; await sleep(100))
+      silent = (await probe(port, '/readyz', 500)) === null ? silent + 1 : 0;
+    await written;
+    return silent === 2;
+  });
   expect(await probe(port, '/readyz')).toBe(200);
 });

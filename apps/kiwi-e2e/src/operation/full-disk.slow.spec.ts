@@ -3,7 +3,14 @@ import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmdirSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { ask, KiwiCluster, secretFlag, waitUntil, withClient } from '@kiwi/test-cluster';
+import {
+  ask,
+  KiwiCluster,
+  patientFlags,
+  secretFlag,
+  waitUntil,
+  withClient,
+} from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { inSoak, needsThat } from '@kiwi/test-needs';
 
@@ -75,7 +82,11 @@ needsThat(
   });
 
   async function start(count: number, flag: string, small = count): Promise<KiwiProcess> {
-    cluster = await KiwiCluster.prepared(count, [flag, secretFlag]);
+    cluster = await KiwiCluster.prepared(count, [
+      flag,
+      secretFlag,
+      ...(small < count ? patientFlags : []),
+    ]);
     for (let id = 1; id <= small; id++)
       mount(join(cluster.directory, count > 1 ? `node-${id}` : ''));
     await cluster.launch();

@@ -186,7 +186,7 @@ describe('startCluster', () => {
   });
 
   it('lets reads of an isolated node wait until it is reconnected', async () => {
-    const cluster = await clusterWith();
+    const cluster = await clusterWith({ settings: { 'server-request-timeout-ms': 120_000 } });
     const leader = await cluster.leader();
     await cluster.isolate(leader);
     const next = await cluster.leader();

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient, plainReply } from '@kiwi/resp-protocol/testing';
-import { sleep, waitUntil } from '@kiwi/test-cluster';
+import { calmFlags, patientFlags, sleep, waitUntil } from '@kiwi/test-cluster';
 import { PartitionedCluster } from './partitioned-cluster.ts';
 
 describe('a follower that is only cut off from the leader', () => {
   let cluster: PartitionedCluster;
   beforeAll(async () => {
-    cluster = await PartitionedCluster.start(3, ['--server-request-timeout-ms=1000']);
+    cluster = await PartitionedCluster.start(3, [...calmFlags, ...patientFlags]);
   });
   afterAll(() => cluster.destroy());
 

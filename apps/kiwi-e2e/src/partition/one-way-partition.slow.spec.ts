@@ -1,9 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { RespClient } from '@kiwi/resp-protocol/testing';
-import { sleep, waitUntil } from '@kiwi/test-cluster';
+import { calmFlags, sleep, waitUntil } from '@kiwi/test-cluster';
+import { inSoak } from '@kiwi/test-needs';
 import { PartitionedCluster } from './partitioned-cluster.ts';
 
-const electionTimeoutMaxMs = 2000;
+/** Only the soak measures the outage, with the default timeouts. */
+const isTimed = inSoak(true, false);
+const electionTimeoutMaxMs = isTimed ? 2000 : 3500;
 const ids = [1, 2, 3];
 
 /**
@@ -19,6 +22,11 @@ class Writers {
 
   constructor(cluster: PartitionedCluster, through: readonly number[]) {
     this.#done = Promise.all(through.map((id) => this.#write(cluster.node(id).port)));
+  }
+
+  async goOn(): Promise<void> {
+    const before = this.acknowledged;
+    await waitUntil('writes are acknowledged', () => this.acknowledged > before + 20);
   }
 
   async stop(): Promise<void> {
@@ -49,35 +57,40 @@ class Writers {
 describe('three processes of which one can send but not hear, or hear but not send,', () => {
   let cluster: PartitionedCluster;
   beforeAll(async () => {
-    cluster = await PartitionedCluster.start(3);
+    cluster = await PartitionedCluster.start(3, isTimed ? [] : calmFlags);
   });
   afterAll(() => cluster.destroy());
 
   for (const what of ['deaf', 'mute'] as const) {
     for (const who of ['leader', 'follower'] as const) {
-      it(`serve through the others after two election time-outs at most: a ${what} ${who}`, async () => {
+      it(`serve through the others${isTimed ? ' within two election timeouts' : ''}: a ${what} ${who}`, async () => {
         const leader = await cluster.leader();
         const faulty = who === 'leader' ? leader : ids.find((id) => id !== leader);
         if (faulty === undefined) throw new Error('there is no follower');
         const healthy = ids.filter((id) => id !== faulty);
         const writers = new Writers(cluster, healthy);
-        await waitUntil('writes are acknowledged', () => writers.acknowledged > 20);
+        await writers.goOn();
         if (what === 'deaf') cluster.deafen(faulty);
         else cluster.mute(faulty);
-        await sleep(3 * electionTimeoutMaxMs);
-        const leaders = healthy.map(async (id) => (await cluster.node(id).status()).leader_id);
-        for (const followed of await Promise.all(leaders)) {
-          if (who === 'leader') expect(healthy).toContain(followed);
-          else expect(followed).toBe(leader);
+        const followed = () =>
+          Promise.all(healthy.map(async (id) => (await cluster.node(id).status()).leader_id));
+        // A follower must have had the time to campaign.
+        if (isTimed || who === 'follower') await sleep((isTimed ? 3 : 1.5) * electionTimeoutMaxMs);
+        if (who === 'follower') expect(await followed()).toEqual([leader, leader]);
+        else {
+          await waitUntil('one of the others leads', async () =>
+            (await followed()).every((id) => id !== null && id !== faulty),
+          );
         }
+        await writers.goOn();
         cluster.heal();
         await cluster.leader();
-        await sleep(500);
+        await writers.goOn();
         await writers.stop();
         if (process.env['REPORT'] !== undefined) {
           process.stderr.write(`${what} ${who}: ${Math.round(writers.longestMs)} ms\n`);
         }
-        expect(writers.longestMs).toBeLessThanOrEqual(2 * electionTimeoutMaxMs);
+        if (isTimed) expect(writers.longestMs).toBeLessThanOrEqual(2 * electionTimeoutMaxMs);
       });
     }
   }

@@ -118,6 +118,7 @@ describe('search on three nodes', () => {
     const browser = await launchBrowser();
     try {
       const page = await (await browser.newContext()).newPage();
+      page.setDefaultTimeout(120_000);
       const faults = watchFaults(page);
       await page.goto(`http://127.0.0.1:${node.port}/#/search`);
       await page.getByText('Found 2 of 2. Not indexed: 1.').waitFor();

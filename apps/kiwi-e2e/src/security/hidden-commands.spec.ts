@@ -24,7 +24,9 @@ describe('commands inside another protocol', () => {
       socket.on('data', (chunk) => (received += chunk.toString('latin1')));
       socket.on('error', () => undefined);
       socket.on('close', () => resolve(received));
-      socket.setTimeout(15_000, () => socket.destroy(reject(new Error('still open')) as undefined));
+      socket.setTimeout(120_000, () =>
+        socket.destroy(reject(new Error('still open')) as undefined),
+      );
       socket.write(bytes);
     });
   }

@@ -6,7 +6,7 @@ import type { RaftMessage } from '@kiwi/raft-core';
 import { GrpcTransport } from '@kiwi/raft-transport';
 import { encodeCommand } from '@kiwi/resp-protocol';
 import { BatchBuilder } from '@kiwi/state-machine';
-import { ask, KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { ask, calmFlags, KiwiCluster, patientFlags, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { WriteLedger, findLosses, writeLoad } from '../harness/write-load.ts';
 
@@ -74,7 +74,7 @@ describe('a cluster with a secret', () => {
     directory = await mkdtemp(join(tmpdir(), 'kiwi-secret-'));
     const files = [0, 1, 2].map((index) => join(directory, `secret-${index}`));
     for (const file of files) await writeFile(file, `${secret}\n`);
-    cluster = await KiwiCluster.prepared(3);
+    cluster = await KiwiCluster.prepared(3, [...calmFlags, ...patientFlags]);
     for (const [i, file] of files.entries()) {
       cluster.node(i).launch([`--cluster-secret-file=${file}`]);
     }
@@ -105,10 +105,10 @@ describe('a cluster with a secret', () => {
     liar.sendPeer(String(leaderId), batchKind, batchOf(id, 1, 'SET', 'taken', '1'));
     liar.sendPeer(String(leaderId), announcedKind, Buffer.from('no announcement'));
     await waitUntil('the good batch', async () => (await ask(leader, 'GET', 'taken')) === '1');
+    for (const text of ["'FROB', which this release does not know", 'its term is 9007199254740991'])
+      await waitUntil(`the leader logs "${text}"`, () => leader.output.includes(text));
     expect(await ask(leader, 'GET', 'session')).toBe('1');
     expect(await leader.status()).toMatchObject({ role: 'leader', term });
-    expect(leader.output).toContain("'FROB', which this release does not know");
-    expect(leader.output).toContain('its term is 9007199254740991');
   });
 
   it('exchanges it under load without an error and without an election', async () => {

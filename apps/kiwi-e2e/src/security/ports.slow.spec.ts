@@ -39,11 +39,10 @@ withSecondAddress('a node with a port for each protocol', () => {
   });
 
   withGrpcurl('serves gRPC only on its own port', async () => {
-    const list = async (port: number) =>
-      (await runProgram('grpcurl', ['-plaintext', '-max-time', '2', `127.0.0.1:${port}`, 'list']))
-        .output;
+    const list = async (port: number, ...flags: string[]) =>
+      (await runProgram('grpcurl', ['-plaintext', ...flags, `127.0.0.1:${port}`, 'list'])).output;
     expect(await list(raftPort)).toContain('kiwi.admin.v1.Admin');
-    expect(await list(cluster.node(0).port)).not.toContain('kiwi');
+    expect(await list(cluster.node(0).port, '-max-time', '2')).not.toContain('kiwi');
   });
 
   withRedisCli('serves Redis clients only on the main port', async () => {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster, runProgram, waitUntil } from '@kiwi/test-cluster';
+import { calmFlags, KiwiCluster, patientFlags, runProgram, waitUntil } from '@kiwi/test-cluster';
 import { Redis } from 'ioredis';
 import { needs } from '@kiwi/test-needs';
 import { CertificateAuthority } from './certificate-authority.ts';
@@ -28,6 +28,8 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
       `--tls-ca=${authority.certificate}`,
       '--tls-client-certificates=allowed',
       `--io-threads=${threads}`,
+      ...calmFlags,
+      ...patientFlags,
     ]);
     for (const node of cluster.nodes) node.launch();
     for (const { port } of cluster.nodes) {
@@ -127,7 +129,7 @@ withPrograms.each([1, 3])('a cluster that speaks only TLS, with io-threads %i', 
       'numbers',
       ...Array.from({ length: 20_000 }, (_, i) => (i * 7_919) % 20_000),
     );
-    const longestElectionTimeoutMs = 2_000;
+    const longestElectionTimeoutMs = 3_500;
     for (let count = 1, tookMs = 0; tookMs < 1.25 * longestElectionTimeoutMs;) {
       const sorts = Array.from({ length: count }, () => ['sort', 'numbers', 'store', 'sorted']);
       const startedMs = performance.now();

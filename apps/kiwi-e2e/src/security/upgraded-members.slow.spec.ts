@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import {
   KiwiCluster,
+  patientFlags,
   runKiwi,
   secretFlag,
   serverProgram,
@@ -65,7 +66,7 @@ needs(it, 'openssl').each(variants)(
   async ({ shards, hasCertificate, isHeld }) => {
     const previous = buildPreviousRelease();
     const ofShards = shards === 1 ? [] : [`--shards=${shards}`, secretFlag];
-    cluster = await KiwiCluster.prepared(3, [...quickElections, ...ofShards]);
+    cluster = await KiwiCluster.prepared(3, [...quickElections, ...patientFlags, ...ofShards]);
     const authority = new CertificateAuthority(cluster.directory);
     const { certificate, key } = authority.issue('node');
     const files = [`--tls-certificate=${certificate}`, `--tls-key=${key}`];
@@ -92,7 +93,9 @@ needs(it, 'openssl').each(variants)(
     expect(await servesPlainGrpc(cluster.node(0))).toBe(true);
     // A member of 1.4 without the secret obeys a request that comes with the password.
     const address = `--address=redis://:${password}@127.0.0.1:${cluster.node(0).port}`;
-    if (shards === 1) expect(await runKiwi('transfer', address)).toMatchObject({ code: 0 });
+    // A transfer is given up after an election timeout, which a starved host can miss.
+    const isObeyed = async () => (await runKiwi('transfer', address)).code === 0;
+    if (shards === 1) await waitUntil('the leader hands over', isObeyed);
     if (isHeld) await restart(cluster.node(0), serverProgram, held);
     for (const node of undone) await restart(node, previous, old);
     for (const node of cluster.nodes) await restart(node, serverProgram, present);

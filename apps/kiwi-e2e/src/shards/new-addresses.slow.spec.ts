@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
-import { freePorts, KiwiProcess, waitUntil } from '@kiwi/test-cluster';
+import { freePorts, KiwiProcess, patientFlags, waitUntil } from '@kiwi/test-cluster';
 import { Connections } from './connections.ts';
 import { layoutOf } from './machines.ts';
 
@@ -23,6 +23,7 @@ async function launch(): Promise<[KiwiProcess, KiwiProcess]> {
     new KiwiProcess(port, [
       ...['--cluster-enabled=true', '--shards=2', '--cluster-secret=a-secret-of-this-test'],
       ...[`--port=${port}`, `--node-id=${id}`, `--data-dir=${directory}`, how],
+      ...patientFlags,
     ]);
   const both: [KiwiProcess, KiwiProcess] = [
     machine(1, first, `--cluster-members=1:127.0.0.1:${first}`),

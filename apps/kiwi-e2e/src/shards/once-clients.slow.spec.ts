@@ -5,7 +5,7 @@ import { Cluster } from 'ioredis';
 import { createCluster } from 'redis';
 import { buildGo, buildMsMax, sourceOf } from '../harness/builds.ts';
 import { pythonOf } from '../harness/programs.ts';
-import { layoutOf, operate } from './machines.ts';
+import { layoutOf } from './machines.ts';
 
 const total = 10_000;
 /** The slot of this tag goes from shard 1 to shard 0. */
@@ -105,7 +105,15 @@ needs(
     await leader.start();
     await reach(1_000);
     // The tokens make the slot heavy, perhaps only after the change has been planned.
-    await operate(cluster.node(0), 'reshard', '1', '--force', '--allow-pause');
+    const body = JSON.stringify({ shards: 1, force: true, allow_pause: true });
+    const url = `http://127.0.0.1:${cluster.node(0).port}/cluster/reshard`;
+    const headers = { 'content-type': 'application/json' };
+    expect(await (await fetch(url, { method: 'POST', headers, body })).text()).toContain('started');
+    // The emptied shard is retired only after two minutes, when the clients have long ended.
+    await waitUntil('all slots have moved', async () => {
+      const { change } = (await (await fetch(url)).json()) as { change: { phase: string } };
+      return ['retiring', 'done'].includes(change.phase);
+    });
     await pushing;
     const expected = Array.from({ length: total + 1 }, (_, i) => String(i));
     for (const list of lists) {

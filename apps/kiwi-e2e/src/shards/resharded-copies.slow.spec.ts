@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { OracleServer } from '@kiwi/redis-oracle';
-import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { KiwiCluster, patientFlags, waitUntil } from '@kiwi/test-cluster';
 import { needs } from '@kiwi/test-needs';
 import { Connections } from './connections.ts';
 import type { Connection } from './connections.ts';
@@ -34,7 +34,7 @@ const exportTo = (name: string, ...flags: string[]) =>
 
 needs(describe, 'redis-server-7.2')('a node that grows from one shard to three', () => {
   beforeAll(async () => {
-    cluster = await KiwiCluster.prepared(1, ['--shards=3']);
+    cluster = await KiwiCluster.prepared(1, [...patientFlags, '--shards=3']);
     cluster.node(0).launch(['--shards=1']);
     await waitUntil('the node listens', () =>
       cluster

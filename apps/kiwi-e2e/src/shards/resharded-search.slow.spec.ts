@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { KiwiCluster, waitUntil } from '@kiwi/test-cluster';
+import { KiwiCluster, patientFlags, waitUntil } from '@kiwi/test-cluster';
 import { Connections } from './connections.ts';
 import type { Connection } from './connections.ts';
 import { operate } from './machines.ts';
@@ -40,7 +40,7 @@ async function queryWhile(client: Connection, change: Promise<unknown>): Promise
 
 describe('search on a node that had no shards', () => {
   beforeAll(async () => {
-    cluster = await KiwiCluster.prepared(1, ['--shards=3']);
+    cluster = await KiwiCluster.prepared(1, [...patientFlags, '--shards=3']);
     const node = cluster.node(0);
     node.launch(['--shards=1']);
     await waitUntil('the node listens', () => node.status().then(Boolean, () => false));

@@ -23,7 +23,6 @@ async function withJobs(node: KiwiProcess, action: (moreJobs: () => Promise<unkn
   };
   const moreJobs = (count = done.length + 5) => waitUntil('more jobs', () => done.length >= count);
   try {
-    // The first jobs are part of the start, because every process loads BullMQ's scripts for them.
     const acting = waitUntil('the first jobs', () => done.length >= 5)
       .then(() => action(moreJobs))
       .finally(() => (isOver = true));
@@ -67,7 +66,9 @@ it.each([1, 2])(
       }
       await moreJobs();
     });
-    expect(await sites.kiwi('status')).toMatch(/standby +ready +\d+\.\d s/);
+    await waitUntil('the status shows the lag of a standby', async () =>
+      /standby +ready +\d+\.\d s/.test(await sites.kiwi('status')),
+    );
     await ask(first, 'SET', 'greeting', 'hello');
     expect(await ask(standby, 'GET', 'greeting')).toBe('hello');
 

@@ -1,7 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, KiwiProcess, memberFlags, runKiwi, secretFlag } from '@kiwi/test-cluster';
+import {
+  freePorts,
+  KiwiProcess,
+  memberFlags,
+  patientFlags,
+  runKiwi,
+  secretFlag,
+} from '@kiwi/test-cluster';
 import { Links } from '../partition/links.ts';
 
 const roundTripMs = 60;
@@ -17,7 +24,7 @@ export class TwoSites {
 
   constructor(shards = 1) {
     this.#shards = shards;
-    this.#flags = [secretFlag, `--shards=${shards}`];
+    this.#flags = [...patientFlags, secretFlag, `--shards=${shards}`];
   }
 
   get main(): KiwiProcess[] {

@@ -3,7 +3,14 @@ export { killChildren, runKiwi, runProgram, serverProgram, startChild } from './
 export type { ProgramResult, RunningProgram } from './child-process.ts';
 export { DetachedServer } from './detached-server.ts';
 export { freePorts, isFree, releasePorts } from './free-ports.ts';
-export { KiwiCluster, secretFlag, testsClusterClient, testShards } from './kiwi-cluster.ts';
+export {
+  calmFlags,
+  KiwiCluster,
+  patientFlags,
+  secretFlag,
+  testsClusterClient,
+  testShards,
+} from './kiwi-cluster.ts';
 export { kiwiCommand, serverMainOf } from './kiwi-command.ts';
 export { KiwiProcess, shardCountOf } from './kiwi-process.ts';
 export type { ProcessLimits } from './kiwi-process.ts';

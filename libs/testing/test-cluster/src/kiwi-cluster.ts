@@ -17,6 +17,14 @@ const diskFlags = [`--storage-memory-bytes=${testMemoryBytes}`, '--checkpoint-lo
 /** Runs the suites with I/O threads. */
 const testIoThreads = process.env['TEST_IO_THREADS'];
 export const secretFlag = '--cluster-secret=the-secret-of-the-tests';
+/** A command then outlasts a failover or a restart on a starved host. The soak has the default. */
+export const patientFlags =
+  process.env['TEST_SOAK'] === 'yes' ? [] : ['--server-request-timeout-ms=20000'];
+/** A stall of two seconds then causes no election. The first election takes longer, too. */
+export const calmFlags = [
+  '--cluster-election-timeout-min-ms=2500',
+  '--cluster-election-timeout-max-ms=3500',
+];
 
 /** Whether these flags give a member passwords or users, but not the secret that it then needs. */
 function lacksSecret(flags: readonly string[]): boolean {
@@ -35,9 +43,9 @@ export class KiwiCluster {
     this.directory = directory;
   }
 
-  /** With `count` 1, starts a standalone node. */
+  /** With `count` 1, starts a standalone node. The nodes get {@link patientFlags} first. */
   static async start(count: number, flags: readonly string[] = []): Promise<KiwiCluster> {
-    const cluster = await KiwiCluster.prepared(count, flags);
+    const cluster = await KiwiCluster.prepared(count, [...patientFlags, ...flags]);
     try {
       await cluster.launch();
       return cluster;

@@ -27,7 +27,11 @@ function member(id: string) {
   return { id, directory: join(folder, id), address: `127.0.0.1:${ports['abc'.indexOf(id)]}` };
 }
 async function open(id: string, machine: InMemory | OnDisk, snapshotLogBytes?: number) {
-  const options = { ...member(id), join: [...'abc'].map((it) => member(it).address) };
+  const options = {
+    ...member(id),
+    timeoutMs: 90_000,
+    join: [...'abc'].map((it) => member(it).address),
+  };
   const replica = await openReplica({ ...options, snapshotLogBytes, machine: machine as InMemory });
   opened.push(replica);
   return replica;

@@ -28,7 +28,7 @@ afterEach(async () => {
 function member(id: string) {
   return { id, directory: join(folder, id), address: `127.0.0.1:${ports['abcd'.indexOf(id)]}` };
 }
-const optionsOf = (id: string) => ({ ...member(id), join: member('a').address });
+const optionsOf = (id: string) => ({ ...member(id), join: member('a').address, timeoutMs: 90_000 });
 async function open(id: string, more: Options = {}) {
   const replica = await openReplica({ ...optionsOf(id), machine, ...more });
   opened.push(replica);

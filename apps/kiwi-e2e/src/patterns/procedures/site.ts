@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { KiwiCluster, secretFlag, waitUntil } from '@kiwi/test-cluster';
+import { KiwiCluster, patientFlags, secretFlag, waitUntil } from '@kiwi/test-cluster';
 import type { KiwiProcess } from '@kiwi/test-cluster';
 import { CertificateAuthority } from '../../security/certificate-authority.ts';
 import { operate } from '../../shards/machines.ts';
@@ -46,7 +46,10 @@ export class Site {
 
   /** Three members that have not started yet. */
   static async prepared(setup: Setup): Promise<Site> {
-    return new Site(await KiwiCluster.prepared(3, [`--shards=${setup.shards}`]), setup);
+    return new Site(
+      await KiwiCluster.prepared(3, [...patientFlags, `--shards=${setup.shards}`]),
+      setup,
+    );
   }
 
   async start(nodes: readonly KiwiProcess[], ...flags: string[]): Promise<void> {

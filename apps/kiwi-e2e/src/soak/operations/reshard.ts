@@ -82,7 +82,8 @@ async function change({ cluster, dice, plan, print }: Stage, rounds: Rounds, to:
   for (let round = 0; round < plan.rounds; round++) {
     // Each fault comes at a random point of its part of the change. Of several kinds, the first
     // of each comes at once, because slots keep moving while the cluster recovers.
-    const isEarly = plan.faults.length > 1 && round < plan.faults.length;
+    // So does a single fault, which a short change would otherwise leave behind.
+    const isEarly = plan.rounds === 1 || (plan.faults.length > 1 && round < plan.faults.length);
     const share = isEarly ? 0 : ((round + dice.next()) / plan.rounds) * 0.8;
     await until(
       'slots move',

@@ -10,7 +10,6 @@ export const presets: Readonly<Record<string, Preset>> = {
   crash: {
     faults: ['crash'],
     rounds: 200,
-    readySeconds: 60,
     split: withFreshClusters,
     // Short timeouts make rounds short. With tiny limits, a few hundred milliseconds of load are
     // enough for a checkpoint, and for compacting the log beyond an absent node. Slow transfers
@@ -50,7 +49,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     serverFlags: [],
   },
   cache: { workloads: ['cache'], faults: [], rounds: 0, nodes: 1, serverFlags: [] },
-  follow: { workloads: ['follow'], rounds: 10, downMs: 0, readySeconds: 60, serverFlags: [] },
+  follow: { workloads: ['follow'], rounds: 10, downMs: 0, serverFlags: [] },
   once: {
     workloads: ['once'],
     during: 'reshard',
@@ -62,7 +61,7 @@ export const presets: Readonly<Record<string, Preset>> = {
     readySeconds: 120,
     serverFlags: ['--checkpoint-log-bytes=1048576'],
   },
-  rebalance: { during: 'rebalance', downMs: 0, readySeconds: 60 },
+  rebalance: { during: 'rebalance', downMs: 0 },
   reshard: {
     workloads: ['pushes', 'feeds', 'queues'],
     during: 'reshard',

@@ -33,6 +33,18 @@ describe('NameMap', () => {
     }
   });
 
+  it.each([3, hashedLengthMax + 1])(
+    'inserts a name of length %d only if it is missing',
+    (length) => {
+      const [a, b, c] = [nameOf(1, length), nameOf(2, length), nameOf(3, length)];
+      const map = new NameMap([[a, 1]]);
+      expect([map.getOrInsert(a, 0), map.getOrInsertComputed(a, () => 0)]).toEqual([1, 1]);
+      expect(map.getOrInsert(b, 2)).toBe(2);
+      expect(map.getOrInsertComputed(c, (name) => name.length)).toBe(length);
+      expect([map.size, map.get(b), map.get(c)]).toEqual([3, 2, length]);
+    },
+  );
+
   it('lets an iterator of keys meet a long name that was added later', () => {
     const map = new NameMap([['a', 1]]);
     const keys = map.keys();

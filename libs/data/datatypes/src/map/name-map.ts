@@ -30,6 +30,18 @@ export class NameMap<V> extends Map<string, V> {
     return super.set(asKey(this.#long.add(name)), value);
   }
 
+  // The inherited versions of these two would store a long name beside its stand-in.
+  override getOrInsert(name: string, value: V): V {
+    if (name.length <= hashedLengthMax) return super.getOrInsert(name, value);
+    return this.getOrInsertComputed(name, () => value);
+  }
+
+  override getOrInsertComputed(name: string, compute: (name: string) => V): V {
+    if (name.length <= hashedLengthMax) return super.getOrInsertComputed(name, compute);
+    if (!this.has(name)) this.set(name, compute(name));
+    return this.get(name) as V;
+  }
+
   override delete(name: string): boolean {
     return super.delete(name.length <= hashedLengthMax ? name : asKey(this.#long?.takeOut(name)));
   }

@@ -35,13 +35,13 @@ export class RunningReplica implements Calls {
     this.#agreement = new Agreement(parts, this.#writes);
     this.#membership = new Membership(parts);
     this.#leadership = new Leadership(settings.world.clock, settings.warn);
-    state.listener = {
+    state.listen({
       session,
       answered: (number, answers) => outbox.answered(number, answers),
       overtaken: (number) => outbox.overtaken(number),
       changed: () => this.#reads.changed(),
       failed: (error) => void life.stop(error),
-    };
+    });
     onAbort(life.signal, () => this.#leadership.set(false));
     watchForks(parts);
     node.on('role', ({ role }) => this.#leadership.set(role === 'leader' && !life.signal.aborted));

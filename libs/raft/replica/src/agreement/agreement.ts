@@ -48,7 +48,7 @@ export class Agreement implements StateObserver {
     const { clock } = settings.world;
     this.#parts = { ...parts, nodeId: identity.nodeId, clock };
     this.#writes = writes;
-    state.observer = this;
+    state.observe(this);
     onPeerMessage(parts, 'report', (from, data) => this.#receive(from, packr.unpack(data)));
     node.on('leader', () => clock.schedule(0, () => this.#step()));
     this.#cancelTick = clock.schedule(tickMs, () => this.#tick());

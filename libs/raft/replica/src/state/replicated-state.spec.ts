@@ -23,13 +23,13 @@ async function open(machine: AnyMachine, database = memoryDatabase()) {
   const store = 'storage' in machine ? new TableStore(machine, database) : new MemoryStore(machine);
   const state = new ReplicatedState(machine, store, 'open' in store ? await store.open() : []);
   const answers: unknown[] = [];
-  state.listener = {
+  state.listen({
     session: 's',
     overtaken: () => undefined,
     failed: () => undefined,
     answered: (_, all) =>
       answers.push(...all.map((it) => ('code' in it ? it.code : state.resultCodec.decode(it)))),
-  };
+  });
   async function run(
     command: unknown,
     more: Partial<LoggedBatch & { index: number; term: number }> = {},
@@ -44,13 +44,13 @@ async function open(machine: AnyMachine, database = memoryDatabase()) {
   const read = async <S>(query: (state: S) => unknown = (all) => all) =>
     state.read((it) => query(it as S), 60_000);
   const warnings: string[] = [];
-  state.observer = {
+  state.observe({
     refusal: null,
     compare: () => undefined,
     judged: () => undefined,
     isFitToVote: () => true,
     warn: (text) => warnings.push(text),
-  };
+  });
   async function upgrade(version: number) {
     const data = stampBatch(encodeNote({ type: 'upgrade', version }), 0, 0);
     await state.apply([{ index: state.index + 1, term: 1, kind: 'command', data }]);

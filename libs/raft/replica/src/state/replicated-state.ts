@@ -41,8 +41,6 @@ export interface StateListener {
  * index, and skips entries and snapshots that it already includes.
  */
 export class ReplicatedState {
-  listener: StateListener | null = null;
-  observer: StateObserver | null = null;
   /** The size of the last snapshot that was written or read. */
   snapshotBytes = 0;
   /** The last index at which the user's state may have changed. Notes move only `index`. */
@@ -55,6 +53,8 @@ export class ReplicatedState {
   readonly #scope = new ApplyScope();
   readonly #results: ResultsDigest;
   readonly #turns = new Turns();
+  #listener: StateListener | null = null;
+  #observer: StateObserver | null = null;
   #progress: Progress;
   #receipts: Receipts;
   /** After a failure, the state may be changed in part, so nothing may use it. */
@@ -72,6 +72,21 @@ export class ReplicatedState {
     this.#results = new ResultsDigest(machine.codecs?.result ? this.resultCodec : null);
     if (this.index > 0) this.#results.miss();
     store.use(this.version);
+  }
+
+  /** The listener and the observer are built later, because they need the state. */
+  listen(listener: StateListener): void {
+    if (this.#listener !== null) throw new Error('the state has a listener already');
+    this.#listener = listener;
+  }
+
+  observe(observer: StateObserver): void {
+    if (this.#observer !== null) throw new Error('the state has an observer already');
+    this.#observer = observer;
+  }
+
+  get observer(): StateObserver | null {
+    return this.#observer;
   }
 
   get index(): number {
@@ -153,10 +168,10 @@ export class ReplicatedState {
     this.changedIndex = progress.index;
     this.#results.miss();
     this.#warn(this.#store.doubtRestored?.());
-    this.observer?.judged();
+    this.#observer?.judged();
     this.#receipts = new Receipts(receipts, this.#store.changes);
-    this.listener?.changed?.();
-    this.listener?.overtaken(progress.lastBatchOf(this.listener.session));
+    this.#listener?.changed?.();
+    this.#listener?.overtaken(progress.lastBatchOf(this.#listener.session));
   }
 
   async *#measure(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
@@ -180,7 +195,7 @@ export class ReplicatedState {
         if (this.#progress.advance(entry, batch)) yield* this.#applyBatch(batch);
         if (batch.note !== undefined) yield* this.#applyNote(batch.note);
       }
-      if (this.changedIndex > before || this.observer?.refusal) this.listener?.changed?.();
+      if (this.changedIndex > before || this.#observer?.refusal) this.#listener?.changed?.();
       if (this.index > before) yield* this.#commit();
     } catch (cause) {
       throw this.#fail(`apply failed in entry ${this.index}`, cause);
@@ -194,16 +209,16 @@ export class ReplicatedState {
   }
 
   #isAsked(note: Note | undefined): boolean {
-    return note?.type === 'compare' && note.sessions.includes(this.listener?.session ?? '');
+    return note?.type === 'compare' && note.sessions.includes(this.#listener?.session ?? '');
   }
 
   *#applyNote(note: Note): Steps {
     if (note.type === 'compare') {
       const results = this.#results.take();
-      if (this.#isAsked(note)) this.observer?.compare(note, results, this.#store);
+      if (this.#isAsked(note)) this.#observer?.compare(note, results, this.#store);
     } else if (note.type === 'verdict') {
       this.#progress.verdict = note.verdict;
-      this.observer?.judged();
+      this.#observer?.judged();
     } else if (note.type === 'upgrade') {
       while (this.version < note.version) {
         this.#scope.enter();
@@ -218,7 +233,7 @@ export class ReplicatedState {
   *#applyBatch({ session, number, madeAt, commands, names }: LoggedBatch): Steps {
     const { unixMs, ageMs, versionIndex } = this.#progress;
     const context = Object.freeze({ time: unixMs });
-    const isOwn = session === this.listener?.session;
+    const isOwn = session === this.#listener?.session;
     const answers: Answer[] = [];
     this.#receipts.expire(ageMs);
     this.changedIndex = this.index;
@@ -246,9 +261,9 @@ export class ReplicatedState {
       answers.push(answer);
     }
     if (!isOwn) return;
-    const refusal = this.observer?.refusal;
+    const refusal = this.#observer?.refusal;
     if (refusal) answers.fill({ code: 'REPLICA_UNKNOWN_OUTCOME', message: refusal.message });
-    this.listener?.answered(number, answers);
+    this.#listener?.answered(number, answers);
   }
 
   /** An upgrade has overtaken the command, so only an earlier version has checked it. */
@@ -286,11 +301,11 @@ export class ReplicatedState {
   }
 
   #warn(text: string | null | undefined): void {
-    if (text) this.observer?.warn(text);
+    if (text) this.#observer?.warn(text);
   }
 
   #assertAgrees(): void {
-    const refusal = this.observer?.refusal;
+    const refusal = this.#observer?.refusal;
     if (refusal) throw refusal;
   }
 
@@ -301,7 +316,7 @@ export class ReplicatedState {
   #fail(what: string, cause: unknown): Error {
     this.#scope.leave();
     this.#failure = new ReplicaError('REPLICA_FAILED', `${what}: ${messageOf(cause)}`, { cause });
-    this.listener?.failed(this.#failure);
+    this.#listener?.failed(this.#failure);
     return this.#failure;
   }
 }

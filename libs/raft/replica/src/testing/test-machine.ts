@@ -83,12 +83,12 @@ function simulatedMember(machine: AnyMachine, watch: Watch) {
   const state = new ReplicatedState(machine, store);
   const session = 'test';
   const answers: Answer[] = [];
-  state.listener = {
+  state.listen({
     session,
     answered: (_, some) => answers.push(...some),
     overtaken: () => undefined,
     failed: () => undefined,
-  };
+  });
   const content = () => buffer(encodeRows(store.snapshot()));
   const asBatches = (entry: Entry): Entry[] => {
     const { index } = entry;

@@ -30,19 +30,16 @@ export {
 export { notEveryMember, revisionOfCall } from './table/later-commands.ts';
 export { parseSyntax } from './table/syntax/parse-syntax.ts';
 export type { Effects } from './table/effects.ts';
+export type { Blocking, CommandContext } from './table/command-context.ts';
 export type {
-  Blocking,
-  CommandContext,
   CommandFlag,
   CommandGroup,
-  CommandHandler,
   CommandInfo,
-  DataCommand,
   Divisible,
   KeyFlag,
   KeySpec,
-  Work,
-} from './table/command.ts';
+} from './table/command-info.ts';
+export type { CommandHandler, DataCommand, Work } from './table/command.ts';
 export { isLogFeature, logFeatures, newLogFeatures } from './table/log-features.ts';
 export type { LogFeature } from './table/log-features.ts';
 export { keysWithValues } from './string/mset.ts';

@@ -3,7 +3,8 @@ import type { Database, Keyspace } from '@kiwi/keyspace';
 import { formerSizeChecks } from './former/size-checks.ts';
 import { checkOf, growthCheckOf } from './limits/growth-checks.ts';
 import { obeysSizeLimits } from './limits/size-budget.ts';
-import type { CommandContext, DataCommand, HugeValueAt } from './table/command.ts';
+import type { CommandContext } from './table/command-context.ts';
+import type { DataCommand, HugeValueAt } from './table/command.ts';
 
 const byContent: HugeValueAt = (db, key) => db.sizes.hugeContent(key);
 /** This way loads nothing, but it lags behind the changes of the running entry. */

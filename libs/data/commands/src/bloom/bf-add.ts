@@ -2,7 +2,8 @@ import { bloomErrorRate, BloomFilter, bloomTotal, encodeBloomHeader } from '@kiw
 import type { BloomLayout, BloomOutcome } from '@kiwi/datatypes';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { byDemand } from '../limits/work.ts';
-import type { CommandContext, DataCommand } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { DataCommand } from '../table/command.ts';
 import {
   bloomAt,
   bloomForWrite,

@@ -11,7 +11,8 @@ import type { BloomFilter, BloomLayer, BloomLayout, ReadonlyBloomFilter } from '
 import { revision } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
 import { CommandError, wrongType } from '../table/command-error.ts';
-import type { CommandInfo, Demand } from '../table/command.ts';
+import type { CommandInfo } from '../table/command-info.ts';
+import type { Demand } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 
 type Shared = Pick<CommandInfo, 'flags' | 'group' | 'categories' | 'keys' | 'revision'>;

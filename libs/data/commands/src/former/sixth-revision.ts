@@ -1,5 +1,6 @@
 import { lookUp } from '@kiwi/datatypes';
-import type { DataCommand, KeySpec } from '../table/command.ts';
+import type { KeySpec } from '../table/command-info.ts';
+import type { DataCommand } from '../table/command.ts';
 
 /** It reads the key behind STORE as an option. */
 function storePosition(args: readonly string[]): number | null {

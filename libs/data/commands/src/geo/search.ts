@@ -14,7 +14,7 @@ import { WorkingMemory } from '../limits/reserving.ts';
 import { SizeBudget, sizeLimit } from '../limits/size-budget.ts';
 import { storeEffects, storeSortedSet } from '../sorted-set/sorted-set-at.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { writeDistance, writePosition } from './geo-arguments.ts';
 import type { SearchRequest } from './search-request.ts';
 

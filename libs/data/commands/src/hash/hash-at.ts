@@ -3,7 +3,7 @@ import type { IndexedHash, ReadonlyHashValue } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { wrongType } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 
 export type WritableHash = HashValue | IndexedHash;
 

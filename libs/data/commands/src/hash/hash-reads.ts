@@ -14,7 +14,7 @@ import { distinctPositions, randomCount, randomPositions } from '../random/rando
 import type { RandomCount } from '../random/random-picks.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { hashCommand, oneKey } from '../table/definition.ts';
 import { ElementReply } from '../table/element-reply.ts';
 import { lengthReader } from '../table/length-reader.ts';

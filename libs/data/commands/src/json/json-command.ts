@@ -12,7 +12,8 @@ import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { harmlessParsedBytes, refusalOfParsing } from '../limits/parsed-arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext, DataCommand, FreeMemory } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { DataCommand, FreeMemory } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 import { JsonWork, units } from './json-work.ts';
 

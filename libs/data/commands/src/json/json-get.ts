@@ -15,7 +15,7 @@ import { revision } from '@kiwi/keyspace';
 import { harmlessBytes } from '../limits/reserving.ts';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { jsonCommand, missingPath, rootAt } from './json-command.ts';
 import { bytes, bytesOfAll, checkReplyValues } from './json-memory.ts';
 import type { JsonWork } from './json-work.ts';

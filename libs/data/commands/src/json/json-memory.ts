@@ -15,7 +15,7 @@ import { harmlessBytes, insufficientMemory, outOfMemoryMidway } from '../limits/
 import { mebibytes } from '../limits/size-budget.ts';
 import { valueTooLarge } from '../limits/growth-checks.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 
 /** What a command holds while it runs. Any change of a figure needs a new revision. */
 export const bytes = {

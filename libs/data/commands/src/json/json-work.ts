@@ -1,7 +1,7 @@
 import { RE2JS } from 're2js';
 import { revision } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { JsonMemory } from './json-memory.ts';
 
 /** A regular expression of a path, or why it has none. */

@@ -2,7 +2,7 @@ import type { ReadonlyHashValue } from '@kiwi/datatypes';
 import { wholeValueBytesMax } from '@kiwi/keyspace';
 import type { ValueOfType } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { needMemory } from './reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from './size-budget.ts';
 import { checkRepeatedBytes, repeatedBytesMax } from './work-limit.ts';

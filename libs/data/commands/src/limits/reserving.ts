@@ -3,7 +3,8 @@ import type { ReadonlyValue } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
 import { keyedIn, keysOf } from '../table/command-keys.ts';
-import type { CommandContext, DataCommand } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { DataCommand } from '../table/command.ts';
 
 // Logs replay with these figures and with those of the callers, so a change needs a new revision.
 

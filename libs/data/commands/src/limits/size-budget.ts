@@ -1,7 +1,7 @@
 import { revision, wholeValueBytesMax } from '@kiwi/keyspace';
 import type { DiskStore } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { WorkingMemory, stringOverheadBytes } from './reserving.ts';
 
 /** A larger budget allows a reply of this share. */

@@ -1,7 +1,7 @@
 import { NameMap } from '@kiwi/datatypes';
 import { isIndexedCollection } from '@kiwi/keyspace';
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 
 /** With data on disk, a command holds sources up to this share of the budget until its end. */
 const heldShare = 1 / 4;

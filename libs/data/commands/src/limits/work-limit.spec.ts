@@ -3,7 +3,8 @@ import { SetValue, SortedSetValue } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { dataCommands } from '../data-commands.ts';
-import type { CommandContext, DataCommand } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { DataCommand } from '../table/command.ts';
 import { RecordingReply } from '../testing/recording-reply.ts';
 import { CommandRunner } from '../testing/run.ts';
 

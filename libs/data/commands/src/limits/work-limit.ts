@@ -1,6 +1,6 @@
 import { revision } from '@kiwi/keyspace';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 
 // A command may visit each of its values once, because the writes that stored them have paid for
 // that. This file limits the work beyond it, which arguments can multiply at will. The figures

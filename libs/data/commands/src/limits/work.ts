@@ -1,7 +1,9 @@
 import { stringBytesMax } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { keyArguments } from '../table/command-keys.ts';
-import type { CommandContext, CommandInfo, Work } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { CommandInfo } from '../table/command-info.ts';
+import type { Work } from '../table/command.ts';
 import { bytesPerElement, paidSizeOf } from '../table/value-types.ts';
 
 /** The number of elements that SCAN visits without COUNT. */

@@ -3,7 +3,7 @@ import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { timeoutArgument } from '../table/arguments.ts';
 import { syntaxError, wrongType } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { listCommand } from '../table/definition.ts';
 import { deadlineEffect, inCommands } from '../table/effects.ts';
 import { positiveCount } from '../table/pop-first.ts';

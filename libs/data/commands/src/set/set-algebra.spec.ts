@@ -2,7 +2,7 @@ import { SetValue } from '@kiwi/datatypes';
 import { describe, expect, it } from '@jest/globals';
 import * as fc from 'fast-check';
 import { Keyspace } from '@kiwi/keyspace';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { difference, intersection, intersectionSize, union } from './set-algebra.ts';
 import type { Operand } from './set-algebra.ts';
 

@@ -12,7 +12,9 @@ import { batchBytes, distinct, heldValues, sourcesAt } from '../limits/sources.t
 import type { Source, SourceKind } from '../limits/sources.ts';
 import { perElement, perElementOfSmallest } from '../limits/work.ts';
 import { wrongType } from '../table/command-error.ts';
-import type { CommandContext, DataCommand, KeyFlag } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { KeyFlag } from '../table/command-info.ts';
+import type { DataCommand } from '../table/command.ts';
 import { allKeys, keyAt, keysFrom } from '../table/definition.ts';
 import { ElementReply } from '../table/element-reply.ts';
 import { isSet } from './set-at.ts';

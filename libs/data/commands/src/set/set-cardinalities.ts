@@ -4,7 +4,7 @@ import { distinct } from '../limits/sources.ts';
 import { paidElementsAt, perElement, perElementOfSmallest } from '../limits/work.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { setCommand } from '../table/definition.ts';
 import { differenceSize, intersectionSize, operandsAt, unionSize } from './set-algebra.ts';
 import type { Operand } from './set-algebra.ts';

@@ -4,7 +4,7 @@ import { checkDraws, checkRandomCount } from '../limits/gathering.ts';
 import { distinctPositions, randomCount, randomPositions } from '../random/random-picks.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { keyAt, oneKey, setCommand } from '../table/definition.ts';
 import { addMembers, removeMembers, setAt, setForWrite } from './set-at.ts';
 

@@ -8,7 +8,7 @@ import type {
 import type { Database, ReadonlyValue } from '@kiwi/keyspace';
 import { reserveResult } from '../limits/reserving.ts';
 import { wrongType } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 
 export type WritableSortedSet = SortedSetValue | IndexedSortedSet;
 

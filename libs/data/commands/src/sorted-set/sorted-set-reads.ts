@@ -14,7 +14,8 @@ import { distinctPositions, randomCount, randomPositions } from '../random/rando
 import type { RandomCount } from '../random/random-picks.ts';
 import { integerArgument, wrongArgumentCount } from '../table/arguments.ts';
 import { syntaxError } from '../table/command-error.ts';
-import type { CommandContext, DataCommand } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { DataCommand } from '../table/command.ts';
 import { oneKey, sortedSetCommand } from '../table/definition.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import { rangeArgument } from './range-bounds.ts';

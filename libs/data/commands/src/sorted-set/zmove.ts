@@ -7,7 +7,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { gatheringBudget } from '../limits/gathering.ts';
 import { countArgument, integerArgumentBetween, timeoutArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { keyAt, sortedSetCommand } from '../table/definition.ts';
 import { inCommands } from '../table/effects.ts';
 import { positiveCount } from '../table/pop-first.ts';

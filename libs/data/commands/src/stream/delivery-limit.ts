@@ -14,7 +14,7 @@ import type {
 import { revision } from '@kiwi/keyspace';
 import { harmlessBytes, needMemory } from '../limits/reserving.ts';
 import { obeysSizeLimits, SizeBudget, tooManyElements } from '../limits/size-budget.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import type { ReadArguments } from './read-arguments.ts';
 import { isStream } from './stream-at.ts';
 

@@ -4,7 +4,7 @@ import { feedAddress, isFeedKey, isForeignId, isRecordId, revision } from '@kiwi
 import type { Feed, Keyspace } from '@kiwi/keyspace';
 import { quoted } from '../limits/size-budget.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { idArgument, idArgumentOrNull, intervalStart } from './id-arguments.ts';
 import { readArguments, withIds } from './read-arguments.ts';
 

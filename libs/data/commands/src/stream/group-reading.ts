@@ -7,7 +7,7 @@ import type {
   StreamValue,
   Uint64,
 } from '@kiwi/datatypes';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { countAfterDelivery } from './deliveries.ts';
 import { claimableEntries, countUnread } from './delivery-limit.ts';

@@ -3,7 +3,7 @@ import { newestRevision, revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { KeySpec } from '../table/command.ts';
+import type { KeySpec } from '../table/command-info.ts';
 
 /** The arguments that XREAD and XREADGROUP have in common. */
 export interface ReadArguments {

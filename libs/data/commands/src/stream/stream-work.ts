@@ -3,7 +3,8 @@ import type { ReadonlyStreamValue } from '@kiwi/datatypes';
 import { reservedBytesOf } from '../limits/reserving.ts';
 import { bytesPerUnit, checkWork } from '../limits/work-limit.ts';
 import { keysOf } from '../table/command-keys.ts';
-import type { CommandContext, Work } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { Work } from '../table/command.ts';
 
 /** Work to look an id up in a group. */
 export const unitsPerLookup = 10;

@@ -2,7 +2,7 @@ import type { EntryCursor, ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/d
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { stringOverheadBytes } from '../limits/reserving.ts';
 import { ReplyBudget } from '../limits/size-budget.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 
 export function entriesBudget(context: CommandContext): ReplyBudget {
   return new ReplyBudget(context, 'Ask for fewer entries with COUNT.');

@@ -7,7 +7,7 @@ import type {
 } from '@kiwi/datatypes';
 import type { Keyspace } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { followsRedis8 } from '../table/later-commands.ts';
 import { signed, writeFacts } from './write-entries.ts';
 

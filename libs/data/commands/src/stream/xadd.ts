@@ -11,7 +11,7 @@ import type { ReadonlyStreamValue, StreamId, Uint64 } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import { wrongArgumentCount } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { keyAt } from '../table/definition.ts';
 import { hasLaterStreams } from './deliveries.ts';
 import { newIdArgument } from './id-arguments.ts';

@@ -11,7 +11,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { chargeScript } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { oneKey } from '../table/definition.ts';
 import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
 import { checkClaim, checkDeliveries } from './delivery-limit.ts';

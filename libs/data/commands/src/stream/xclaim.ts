@@ -12,7 +12,7 @@ import { stringOverheadBytes } from '../limits/reserving.ts';
 import { checkRepeatedBytes } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { oneKey } from '../table/definition.ts';
 import { beginDeliveries, countAfterDelivery, isIdleFor } from './deliveries.ts';
 import { checkClaim } from './delivery-limit.ts';

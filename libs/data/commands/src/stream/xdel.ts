@@ -5,7 +5,7 @@ import type { ReplySink } from '@kiwi/resp-protocol';
 import { checkWork } from '../limits/work-limit.ts';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { oneKey } from '../table/definition.ts';
 import { hasLaterStreams } from './deliveries.ts';
 import { idArgument } from './id-arguments.ts';

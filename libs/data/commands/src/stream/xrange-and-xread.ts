@@ -10,7 +10,8 @@ import type { EntryCursor, ReadonlyStreamValue, StreamId } from '@kiwi/datatypes
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../table/arguments.ts';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext, CommandHandler } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { CommandHandler } from '../table/command.ts';
 import { oneKey } from '../table/definition.ts';
 import { lengthReader } from '../table/length-reader.ts';
 import type { Want } from '../table/want.ts';

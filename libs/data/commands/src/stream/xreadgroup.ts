@@ -3,7 +3,7 @@ import type { EntryCursor, StreamId } from '@kiwi/datatypes';
 import type { Database } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import type { Want } from '../table/want.ts';
 import { groupReadOnFeeds } from './feed-positions.ts';
 import { beginDeliveries, hasLaterStreams } from './deliveries.ts';

@@ -14,7 +14,7 @@ import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { CommandError, syntaxError } from '../table/command-error.ts';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { deadlineArgument, setDeadlineOrDelete } from '../table/arguments.ts';
 import type { ExpiryUnit } from '../table/arguments.ts';
 import { oneKey, stringCommand } from '../table/definition.ts';

@@ -7,7 +7,8 @@ import {
   wrongArgumentCount,
 } from '../table/arguments.ts';
 import { CommandError } from '../table/command-error.ts';
-import type { CommandContext, Divisible } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
+import type { Divisible } from '../table/command-info.ts';
 import { allKeys, stringCommand } from '../table/definition.ts';
 import { parseExtendedOptions } from './extended-options.ts';
 import { replyWithString } from './get.ts';

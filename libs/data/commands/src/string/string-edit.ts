@@ -2,7 +2,7 @@ import { chunkBytes, ChunkedString, copyString, sliceOf, writeText } from '@kiwi
 import type { ByteString, ByteTarget, Latin1Buffer } from '@kiwi/datatypes';
 import { StringBytes } from '@kiwi/keyspace';
 import type { Database } from '@kiwi/keyspace';
-import type { CommandContext } from '../table/command.ts';
+import type { CommandContext } from '../table/command-context.ts';
 import { chunkedAt, chunkedBytes, plainStringBytesMax } from './string-value.ts';
 
 /** Buffer for changing short strings, one at a time. */

@@ -1,7 +1,7 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { writeSet } from './command-reply.ts';
 import type { CommandTable } from './command-table.ts';
-import type { CommandInfo } from './command.ts';
+import type { CommandInfo } from './command-info.ts';
 import type { Argument } from './syntax/argument.ts';
 import { parseSyntax } from './syntax/parse-syntax.ts';
 

@@ -1,7 +1,7 @@
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { writeSet } from './command-reply.ts';
 import type { CommandTable } from './command-table.ts';
-import type { CommandInfo, KeySpec } from './command.ts';
+import type { CommandInfo, KeySpec } from './command-info.ts';
 
 /**
  * COMMAND and COMMAND INFO for the named commands, or for all when none is named. Unknown names

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { dataCommands } from '../data-commands.ts';
 import { firstKeyOf, keyArguments, keysOf } from './command-keys.ts';
 import { CommandTable } from './command-table.ts';
-import type { CommandInfo, KeySpec } from './command.ts';
+import type { CommandInfo, KeySpec } from './command-info.ts';
 import { allKeys, oneKey } from './definition.ts';
 
 const withKeys = (...keys: KeySpec[]): CommandInfo => ({

@@ -1,7 +1,7 @@
 import { lookUp, parseInt64 } from '@kiwi/datatypes';
 import { revision } from '@kiwi/keyspace';
 import type { Revision } from '@kiwi/keyspace';
-import type { CommandInfo, KeyFlag, KeySpec } from './command.ts';
+import type { CommandInfo, KeyFlag, KeySpec } from './command-info.ts';
 
 /** A key among the arguments of a call. */
 export interface KeyArgument {

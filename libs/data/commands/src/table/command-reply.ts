@@ -3,7 +3,7 @@ import { CommandError, syntaxError } from './command-error.ts';
 import { keyArguments } from './command-keys.ts';
 import { fitsCall } from './command-table.ts';
 import type { CommandTable } from './command-table.ts';
-import type { CommandInfo } from './command.ts';
+import type { CommandInfo } from './command-info.ts';
 import { globMatch } from './glob-match.ts';
 
 const invalidCommand = new CommandError('ERR Invalid command specified');

@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { dataCommands } from '../data-commands.ts';
 import { checkArity, CommandTable, wrongArity } from './command-table.ts';
-import type { CommandInfo } from './command.ts';
+import type { CommandInfo } from './command-info.ts';
 
 const info = (name: string, arity: number, subcommands?: CommandInfo[]): CommandInfo => ({
   name,

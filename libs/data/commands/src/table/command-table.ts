@@ -1,4 +1,4 @@
-import type { CommandInfo } from './command.ts';
+import type { CommandInfo } from './command-info.ts';
 
 /** Redis truncates quoted client input to this length. */
 export const quotedMax = 128;

@@ -1,6 +1,7 @@
 import { CommandError } from './command-error.ts';
 import { checkArity, cString, quotedMax, wrongArity } from './command-table.ts';
-import type { CommandInfo, DataCommand } from './command.ts';
+import type { CommandInfo } from './command-info.ts';
+import type { DataCommand } from './command.ts';
 
 /**
  * A command that consists of subcommands, such as OBJECT. Sessions and the state machine call

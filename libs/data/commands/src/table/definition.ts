@@ -1,4 +1,5 @@
-import type { CommandFlag, CommandGroup, DataCommand, KeyFlag, KeySpec } from './command.ts';
+import type { CommandFlag, CommandGroup, KeyFlag, KeySpec } from './command-info.ts';
+import type { DataCommand } from './command.ts';
 
 /** A command without what follows from its group and its flags. */
 export type Definition = Omit<DataCommand, 'group' | 'categories'> &

@@ -2,7 +2,7 @@ import { typeOf } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from './arguments.ts';
 import { CommandError, syntaxError, wrongType } from './command-error.ts';
-import type { CommandContext } from './command.ts';
+import type { CommandContext } from './command-context.ts';
 
 /** How a command pops from a list or a sorted set, whose elements are of the type `T`. */
 export interface Pop<T> {

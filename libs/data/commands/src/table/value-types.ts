@@ -1,7 +1,7 @@
 import { emptyListpackBytes, listpackStringBytes, parseInt64 } from '@kiwi/datatypes';
 import type { ReadonlyListValue, ReadonlySetValue, SizePeaks } from '@kiwi/datatypes';
 import type { ReadonlyValue, ValueOfType, ValueType } from '@kiwi/keyspace';
-import type { CommandGroup } from './command.ts';
+import type { CommandGroup } from './command-info.ts';
 import type { EncodingLimits } from './encoding-limits.ts';
 
 /** The longest string that Redis allocates together with its object header. */

@@ -2,7 +2,8 @@ import { fitInt64, int64Max, int64Min } from '@kiwi/datatypes';
 import type { Int64 } from '@kiwi/datatypes';
 import { integerArgument, invalidExpireTime, setDeadlineOrDelete } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
-import type { CommandContext, CommandHandler } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
+import type { CommandHandler } from '../../table/command.ts';
 import { genericCommand, oneKey } from '../../table/definition.ts';
 import { deadlineEffect } from '../../table/effects.ts';
 

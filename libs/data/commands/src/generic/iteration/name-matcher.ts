@@ -1,5 +1,5 @@
 import { chargeScript, WorkMeter } from '../../limits/work-limit.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { globMatch, shortenedPattern } from '../../table/glob-match.ts';
 
 const unitsPerStep = 2;

@@ -1,7 +1,7 @@
 import { slotCount } from '@kiwi/keyspace';
 import { chargeScript, WorkMeter } from '../../limits/work-limit.ts';
 import { unitsPerKey } from '../../limits/work.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { globMatch } from '../../table/glob-match.ts';
 
 type KeyTest = (key: string) => boolean;

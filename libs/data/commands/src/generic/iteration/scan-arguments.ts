@@ -4,7 +4,7 @@ import type { ReadonlyValue } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { encodingOf } from '../../table/value-types.ts';
 import { nameMatcher } from './name-matcher.ts';
 

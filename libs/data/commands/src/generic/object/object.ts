@@ -1,6 +1,7 @@
 import type { ReadonlyValue } from '@kiwi/keyspace';
 import { CommandError } from '../../table/command-error.ts';
-import type { CommandContext, DataCommand } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
+import type { DataCommand } from '../../table/command.ts';
 import { containerOf, helpOf } from '../../table/container.ts';
 import { genericCommand, keyAt } from '../../table/definition.ts';
 import { encodingOf } from '../../table/value-types.ts';

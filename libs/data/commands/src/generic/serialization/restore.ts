@@ -25,7 +25,7 @@ import { perElement } from '../../limits/work.ts';
 import { bytesOf, isString } from '../../string/string-value.ts';
 import { integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { genericCommand, oneKey } from '../../table/definition.ts';
 
 /** A payload is written, sealed and turned into a string, all outside the heap. */

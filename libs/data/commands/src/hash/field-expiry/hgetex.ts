@@ -7,7 +7,7 @@ import { stringOverheadBytes } from '../../limits/reserving.ts';
 import { obeysSizeLimits, tooManyElements } from '../../limits/size-budget.ts';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError } from '../../table/command-error.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { hashCommand, keyAt, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { expireDueFields, hashAt, hashChanged, hashForWrite } from '../hash-at.ts';

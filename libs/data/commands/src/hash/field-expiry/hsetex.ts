@@ -3,7 +3,7 @@ import { revision } from '@kiwi/keyspace';
 import type { ReplySink } from '@kiwi/resp-protocol';
 import { integerArgument, wrongArgumentCount } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { hashCommand, oneKey } from '../../table/definition.ts';
 import { fieldEffects } from '../../table/effects.ts';
 import { expireDueFields, fieldsOfPairs, hashAt, hashForWrite, setFields } from '../hash-at.ts';

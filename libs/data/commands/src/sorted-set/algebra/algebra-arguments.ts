@@ -5,7 +5,7 @@ import { resultTooLarge, SizeBudget } from '../../limits/size-budget.ts';
 import type { Source } from '../../limits/sources.ts';
 import { doubleArgument, integerArgument } from '../../table/arguments.ts';
 import { CommandError, syntaxError } from '../../table/command-error.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { inputsAt } from './combine.ts';
 import type { Input } from './combine.ts';
 

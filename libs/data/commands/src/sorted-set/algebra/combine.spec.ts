@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { SizeBudget } from '../../limits/size-budget.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import type { AlgebraRequest } from './algebra-arguments.ts';
 import { difference } from './combine.ts';
 import type { Input } from './combine.ts';

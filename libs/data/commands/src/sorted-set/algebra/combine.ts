@@ -7,7 +7,7 @@ import { bytesPerUnit } from '../../limits/work-limit.ts';
 import { isSet } from '../../set/set-at.ts';
 import { subtractSmall } from '../../set/subtraction.ts';
 import { wrongType } from '../../table/command-error.ts';
-import type { CommandContext } from '../../table/command.ts';
+import type { CommandContext } from '../../table/command-context.ts';
 import { isSortedSet } from '../sorted-set-at.ts';
 import type { Aggregate, AlgebraRequest, WeightedInput } from './algebra-arguments.ts';
 

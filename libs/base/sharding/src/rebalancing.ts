@@ -158,8 +158,7 @@ export function nextHandOver(map: ClusterMap, preferred: readonly number[] = [])
       ({ id, isVoter, health }) =>
         isVoter && health === 'steady' && isPreferred(id) === isPreferred(leader),
     );
-    const known = choices.get(machine) ?? [];
-    choices.set(machine, [...known, ...able.map(({ id }) => ({ shard, to: id }))]);
+    choices.getOrInsert(machine, []).push(...able.map(({ id }) => ({ shard, to: id })));
   }
   for (const [busy, load] of [...loads].sort((a, b) => b[1] - a[1] || a[0] - b[0])) {
     // The two machines may have no shard in common. Then those between them pass a leadership on,

@@ -120,7 +120,7 @@ export class Users {
 
   #addDefault(): void {
     if (!this.#users.has('default')) this.#users.set('default', openDefault);
-    this.#memoryBytes = [...this.#users.values()].reduce((sum, user) => sum + bytesOf(user), 0);
+    this.#memoryBytes = this.#users.values().reduce((sum, user) => sum + bytesOf(user), 0);
   }
 }
 

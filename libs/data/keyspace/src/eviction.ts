@@ -136,8 +136,7 @@ export class EvictionCandidates {
   }
 
   private sweepOf({ contents }: Database): KeySweep {
-    if (!this.sweeps.has(contents)) this.sweeps.set(contents, new KeySweep(contents));
-    return this.sweeps.get(contents) as KeySweep;
+    return this.sweeps.getOrInsertComputed(contents, () => new KeySweep(contents));
   }
 
   /** Draws a key from the databases in turn. */

@@ -209,5 +209,5 @@ function namesOf(path: string): readonly string[] {
 
 function bytesOf(entry: Entry | undefined): number {
   if (!(entry instanceof Folder)) return entry?.size ?? 0;
-  return [...entry.entries.values()].reduce((sum, each) => sum + bytesOf(each), 0);
+  return entry.entries.values().reduce((sum, each) => sum + bytesOf(each), 0);
 }

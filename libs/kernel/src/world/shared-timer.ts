@@ -23,9 +23,8 @@ export function untilSharedTimerMs(nowMs: number, intervalMs: number): number {
  * more than its periodic work does, so all such work should happen at the same moments.
  */
 export function onSharedTimer(clock: TimerClock, intervalMs: number, callback: () => void): Cancel {
-  const ofClock = timers.get(clock) ?? new Map<number, SharedTimer>();
-  const timer = ofClock.get(intervalMs) ?? startTimer(clock, intervalMs);
-  timers.set(clock, ofClock.set(intervalMs, timer));
+  const ofClock = timers.getOrInsert(clock, new Map());
+  const timer = ofClock.getOrInsertComputed(intervalMs, () => startTimer(clock, intervalMs));
   const listener = (): void => callback();
   timer.listeners.add(listener);
   return () => {

@@ -36,8 +36,7 @@ export class CommandPermissions {
     }
     const [parent = '', argument] = name.split('|');
     if (argument === undefined || commands.find(parent)?.subcommands !== undefined) return;
-    const known = this.#firstArguments.get(parent) ?? new Set();
-    this.#firstArguments.set(parent, known.add(argument));
+    this.#firstArguments.getOrInsert(parent, new Set()).add(argument);
   }
 
   #setCategory(commands: CommandTable, category: string, isAllowed: boolean): void {

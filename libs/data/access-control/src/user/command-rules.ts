@@ -54,9 +54,7 @@ export class CommandRules {
     const bar = name.indexOf('|');
     if (bar === -1) return;
     const command = name.slice(0, bar);
-    const below = this.#namesBelow.get(command) ?? [];
-    below.push(name);
-    this.#namesBelow.set(command, below);
+    this.#namesBelow.getOrInsert(command, []).push(name);
   }
 
   describe(): string {

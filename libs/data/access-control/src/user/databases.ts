@@ -40,7 +40,7 @@ export class Databases {
 
   covers(other: Databases): boolean {
     if (other.#indexes === null) return this.isAll;
-    return [...other.#indexes].every((index) => this.allows(index));
+    return other.#indexes.values().every((index) => this.allows(index));
   }
 
   describe(): string {

@@ -47,7 +47,7 @@ export class MemoryCheckpointFiles implements CheckpointFiles {
   get current(): CurrentCheckpoint | null {
     if (this.#current === null) return null;
     const { meta, header, pages } = this.#current;
-    const bytes = [...pages.values()].reduce((sum, data) => sum + data.byteLength, 0);
+    const bytes = pages.values().reduce((sum, data) => sum + data.byteLength, 0);
     return { meta, header, pages: pages.size, bytes };
   }
 

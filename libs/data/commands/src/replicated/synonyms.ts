@@ -30,9 +30,7 @@ export function withSynonyms(
 export function synonymCalls(index: string, synonyms: Synonyms = []): string[][] {
   const calls = new Map<string, string[]>();
   for (const [word, group] of synonyms) {
-    const call = calls.get(group) ?? ['FT.SYNUPDATE', index, group];
-    calls.set(group, call);
-    call.push(word);
+    calls.getOrInsert(group, ['FT.SYNUPDATE', index, group]).push(word);
   }
   return [...calls.values()];
 }

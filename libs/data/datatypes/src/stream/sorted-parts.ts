@@ -42,7 +42,5 @@ export function* sortedParts(
 }
 
 function addTo<L extends ConsumerLeaf | PendingLeaf>(groups: Map<number, L[]>, leaf: L): void {
-  const list = groups.get(leaf.group);
-  if (list === undefined) groups.set(leaf.group, [leaf]);
-  else list.push(leaf);
+  groups.getOrInsert(leaf.group, []).push(leaf);
 }

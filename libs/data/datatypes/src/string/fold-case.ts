@@ -28,7 +28,7 @@ function buildCases(): Cases {
     const lower = bytesOf(pair[1]);
     small.set(upper, lower);
     // Signs such as the ohm's come after the letter whose small form they share.
-    if (!capital.has(lower)) capital.set(lower, upper);
+    capital.getOrInsert(lower, upper);
   }
   // The sharp s has a capital, but texts do not use it.
   capital.delete(bytesOf(0xdf));

@@ -173,16 +173,13 @@ export class KeyspaceLoader {
   }
 
   #countChunks(id: number, part: number, chunks: number): void {
-    let counts = this.#largeChunks.get(id);
-    if (counts === undefined) this.#largeChunks.set(id, (counts = []));
+    const counts = this.#largeChunks.getOrInsert(id, []);
     if (counts[part] !== undefined) throw new MalformedPage('it comes twice');
     counts[part] = chunks;
   }
 
   #addCollectionPart(id: number, part: number, bytes: Uint8Array): void {
-    let parts = this.#collectionParts.get(id);
-    if (parts === undefined) this.#collectionParts.set(id, (parts = []));
-    parts[part] = bytes;
+    this.#collectionParts.getOrInsert(id, [])[part] = bytes;
   }
 
   #table(id: number): Table {
@@ -200,8 +197,7 @@ export class KeyspaceLoader {
     const { slot: slotIndex, part: index } = key;
     const slot = table.slotForWrite(slotIndex);
     const part = new SlotPart(slot, index);
-    let parts = this.#slotParts.get(slot);
-    if (parts === undefined) this.#slotParts.set(slot, (parts = []));
+    const parts = this.#slotParts.getOrInsert(slot, []);
     if (parts[index] !== undefined) throw new MalformedPage('it comes twice');
     parts[index] = part;
     const firstReference = this.#references.length;

@@ -30,11 +30,7 @@ export class PageChunks {
     bytes: Uint8Array,
   ): readonly Uint8Array[] | null {
     if (isLast && chunk === 0 && !this.#incomplete.has(base)) return [bytes];
-    let chunks = this.#incomplete.get(base);
-    if (chunks === undefined) {
-      chunks = { bytes: [], received: 0, count: 0 };
-      this.#incomplete.set(base, chunks);
-    }
+    const chunks = this.#incomplete.getOrInsert(base, { bytes: [], received: 0, count: 0 });
     if (chunks.bytes[chunk] !== undefined || (isLast && chunks.count > 0)) {
       throw new MalformedPage('it comes twice');
     }

@@ -66,9 +66,7 @@ export function decodeCatalog(data: Uint8Array): Catalog {
   const sections = new Map<string, Stack[]>();
   const pages = new Map<number, Page>();
   for (const [name, separator, runs, deadBytes = 0] of rows) {
-    const stacks = sections.get(name) ?? [];
-    sections.set(name, stacks);
-    stacks.push({
+    sections.getOrInsert(name, []).push({
       separator: positionFrom(separator) ?? beforeAll,
       runs: runs.map((run) => runFrom(run, pages)),
       deadBytes,
@@ -102,11 +100,7 @@ export function runFrom(
   [bytes, records, tombstones, from, to, rows]: RunRow,
   known: Map<number, Page>,
 ): Run {
-  const pages = rows.map((row) => {
-    const page = known.get(row[0]) ?? pageFrom(row);
-    known.set(page.number, page);
-    return page;
-  });
+  const pages = rows.map((row) => known.getOrInsertComputed(row[0], () => pageFrom(row)));
   return { pages, bytes, records, tombstones, from: positionFrom(from), to: positionFrom(to) };
 }
 

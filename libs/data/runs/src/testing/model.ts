@@ -75,8 +75,7 @@ export class Model {
 
   /** Null deletes. */
   set(name: string, place: number, key: string, value: string | null): void {
-    const rows = this.#sections.get(name) ?? new Map<string, Row>();
-    this.#sections.set(name, rows);
+    const rows = this.#sections.getOrInsertComputed(name, () => new Map());
     if (value === null) rows.delete(`${place} ${key}`);
     else rows.set(`${place} ${key}`, [place, key, value]);
   }

@@ -100,7 +100,7 @@ export class CutWriter {
         plan.flatMap(({ result }) => result),
         limits,
       );
-    return new Map([...plans].map(([name, plan]) => [name, stacksOf(plan)]));
+    return new Map(plans.entries().map(([name, plan]) => [name, stacksOf(plan)]));
   }
 
   /** Copies pages. It verifies them, because the sink gives them a new checksum. */

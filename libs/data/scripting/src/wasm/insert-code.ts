@@ -92,8 +92,7 @@ function changeBodies(
   const count = readUnsigned(section, 0);
   const parts = [section.subarray(0, count.next)];
   const byFunction = new Map<number, Insertion[]>();
-  for (const one of insertions)
-    byFunction.set(one.into, [...(byFunction.get(one.into) ?? []), one]);
+  for (const one of insertions) byFunction.getOrInsert(one.into, []).push(one);
   let at = count.next;
   for (let i = 0; i < count.value; i++) {
     const size = readUnsigned(section, at);

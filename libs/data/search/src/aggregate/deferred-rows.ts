@@ -71,15 +71,14 @@ export class Deferral {
       if (budget.isDueAfter(1)) yield;
       const id = row[this.#leaseCell];
       if (typeof id !== 'number') continue;
-      if (!keys.has(id)) keys.set(id, []);
-      keys.get(id)?.push(row[keyCell] as string);
+      keys.getOrInsert(id, []).push(row[keyCell] as string);
     }
     return keys;
   }
 
   /** It fills copies, so that the cursor does not grow with each page. */
   *completed(rows: readonly Row[], loaded: LoadedCells = new Map()): Steps<Row[]> {
-    const next = new Map([...loaded].map(([id, cells]) => [id, cells.values()]));
+    const next = new Map(loaded.entries().map(([id, cells]) => [id, cells.values()]));
     const copies = [] as Row[];
     const budget = new Budget();
     for (const row of rows) {

@@ -96,11 +96,9 @@ class NaiveScoring {
   private rarityOf(node: QueryNode): number {
     const { all, formula, rarities } = this;
     const name = JSON.stringify(node);
-    const rarity =
-      rarities.get(name) ??
-      rarityOf(formula, all.length, all.filter((document) => document.matches(node)).length);
-    rarities.set(name, rarity);
-    return rarity;
+    return rarities.getOrInsertComputed(name, () =>
+      rarityOf(formula, all.length, all.filter((document) => document.matches(node)).length),
+    );
   }
 
   private shareOf({ tokens }: NaiveDocument, frequency: number): number {

@@ -7,12 +7,11 @@ const stemmers = new Map<Language, Stemmer>();
 
 /** The Snowball stemmer of a language, which loads on first use. It takes no byte strings. */
 export function snowballOf(language: Exclude<Language, 'english' | 'chinese'>): Stemmer {
-  let stemmer = stemmers.get(language);
-  if (stemmer === undefined) {
-    // A computed name also keeps the stemmers out of the script that every node loads.
-    const name = `@orama/stemmers/${language === 'hindi' ? 'indian' : language}`;
-    ({ stemmer } = createRequire(import.meta.url)(name) as { stemmer: Stemmer });
-    stemmers.set(language, stemmer);
-  }
-  return stemmer;
+  return stemmers.getOrInsertComputed(language, loadStemmer);
+}
+
+function loadStemmer(language: string): Stemmer {
+  // A computed name also keeps the stemmers out of the script that every node loads.
+  const name = `@orama/stemmers/${language === 'hindi' ? 'indian' : language}`;
+  return (createRequire(import.meta.url)(name) as { stemmer: Stemmer }).stemmer;
 }

@@ -8,8 +8,7 @@ const none: readonly string[] = [];
 export function synonymsOf(groupsByWord: Lists, word: string): readonly string[] {
   const groups = groupsByWord.get(word);
   if (groups === undefined) return none;
-  const wordsByGroup = inverses.get(groupsByWord) ?? inverseOf(groupsByWord);
-  inverses.set(groupsByWord, wordsByGroup);
+  const wordsByGroup = inverses.getOrInsertComputed(groupsByWord, inverseOf);
   const words = new Set(groups.flatMap((group) => wordsByGroup.get(group) ?? none));
   words.delete(word);
   return [...words].sort();
@@ -18,11 +17,7 @@ export function synonymsOf(groupsByWord: Lists, word: string): readonly string[]
 function inverseOf(groupsByWord: Lists): Lists {
   const wordsByGroup = new Map<string, string[]>();
   for (const [word, groups] of groupsByWord) {
-    for (const group of groups) {
-      const words = wordsByGroup.get(group);
-      if (words === undefined) wordsByGroup.set(group, [word]);
-      else words.push(word);
-    }
+    for (const group of groups) wordsByGroup.getOrInsert(group, []).push(word);
   }
   return wordsByGroup;
 }

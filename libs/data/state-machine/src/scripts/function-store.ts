@@ -167,7 +167,7 @@ export class FunctionStore {
       ({ name, library }) =>
         changed.has(name) ||
         (!sentNames.has(name) &&
-          (copy.since === null || [...library.functions.keys()].some((one) => taken.has(one)))),
+          (copy.since === null || library.functions.keys().some((one) => taken.has(one)))),
     );
     // A replaced library keeps its place in the list, as it does in shard 0.
     for (const { name } of removed) if (!sentNames.has(name)) this.#libraries.delete(name);

@@ -116,11 +116,7 @@ export class Uploads {
 
   #uploadsOf(incarnation: Incarnation): Map<number, Upload> {
     this.incarnationBegan(incarnation);
-    let known = this.#incarnations.get(incarnation.node);
-    if (known === undefined) {
-      known = { incarnation: incarnation.incarnation, uploads: new Map() };
-      this.#incarnations.set(incarnation.node, known);
-    }
-    return known.uploads;
+    const empty = { incarnation: incarnation.incarnation, uploads: new Map<number, Upload>() };
+    return this.#incarnations.getOrInsert(incarnation.node, empty).uploads;
   }
 }

@@ -58,9 +58,7 @@ export class Listeners {
     const any: AnyListener = (notification) => {
       if (isOfType(notification, type)) listener(notification);
     };
-    const set = this.#byType.get(type) ?? new Set();
-    set.add(any);
-    this.#byType.set(type, set);
+    const set = this.#byType.getOrInsert(type, new Set()).add(any);
     return () => set.delete(any);
   }
 

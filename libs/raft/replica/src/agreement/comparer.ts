@@ -69,7 +69,7 @@ export class Comparer {
     if (reports.size < 2 && state.verdict === null) return false;
     const sessions = this.#note?.sessions ?? [];
     // A member that has just started may run other code.
-    if ([...reports.values()].some(({ session }) => !sessions.includes(session))) return true;
+    if (reports.values().some(({ session }) => !sessions.includes(session))) return true;
     const hasNews = state.changedIndex > (this.#index ?? 0) || reports.size < sessions.length;
     const waitMs = Math.max(hasNews ? pauseMs : idlePauseMs, pausePerCost * this.costMs);
     return clock.now() - this.#endedMs >= waitMs;

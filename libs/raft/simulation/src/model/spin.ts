@@ -1,5 +1,5 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -53,28 +53,25 @@ export interface Effort {
 
 /** Searches all states of a model with Spin. Throws if a limit has cut the search short. */
 export async function search({ file, macros, expected, effort }: Search): Promise<Verdict> {
-  const cwd = await mkdtemp(join(tmpdir(), 'kiwi-model-'));
+  await using scratch = await mkdtempDisposable(join(tmpdir(), 'kiwi-model-'));
+  const cwd = scratch.path;
   const run = async (program: string, ...args: string[]) =>
     (await promisify(execFile)(program, args, { cwd })).stdout;
   const CHECKED =
     expected === null ? 2 ** properties.length - 1 : 2 ** properties.indexOf(expected);
   const defines = Object.entries({ ...macros, CHECKED }).map(([name, is]) => `-D${name}=${is}`);
-  try {
-    await cp(folder, cwd, { recursive: true });
-    await run('spin', ...defines, '-a', file);
-    // All variables are global, so partial order reduction would gain nothing.
-    const options = ['-DSAFETY', '-DNOREDUCE', `-DMEMLIM=${effort.memoryMegabytesMax}`];
-    await run('gcc', '-w', `-O${effort.optimization}`, ...options, '-o', 'pan', 'pan.c');
-    // With -E, a run may end anywhere, as each does when it has used up its bounds.
-    const report = await run('./pan', '-E', '-n', `-m${effort.depthMax}`, `-w${effort.hashBits}`);
-    const verdict = readReport(report);
-    if (verdict.violated === null) return { ...verdict, trace: [] };
-    // The replay ends with the violation, and so with an exit code other than 0.
-    const replay = spawnSync('spin', [...defines, '-T', '-t', file], { cwd }).stdout.toString();
-    return { ...verdict, trace: replay.split('\n').filter((line) => line.startsWith('> ')) };
-  } finally {
-    await rm(cwd, { recursive: true });
-  }
+  await cp(folder, cwd, { recursive: true });
+  await run('spin', ...defines, '-a', file);
+  // All variables are global, so partial order reduction would gain nothing.
+  const options = ['-DSAFETY', '-DNOREDUCE', `-DMEMLIM=${effort.memoryMegabytesMax}`];
+  await run('gcc', '-w', `-O${effort.optimization}`, ...options, '-o', 'pan', 'pan.c');
+  // With -E, a run may end anywhere, as each does when it has used up its bounds.
+  const report = await run('./pan', '-E', '-n', `-m${effort.depthMax}`, `-w${effort.hashBits}`);
+  const verdict = readReport(report);
+  if (verdict.violated === null) return { ...verdict, trace: [] };
+  // The replay ends with the violation, and so with an exit code other than 0.
+  const replay = spawnSync('spin', [...defines, '-T', '-t', file], { cwd }).stdout.toString();
+  return { ...verdict, trace: replay.split('\n').filter((line) => line.startsWith('> ')) };
 }
 
 /** The verifier's exit code says nothing about its result. */

@@ -135,9 +135,7 @@ export class RequestTracker {
     request.place = { term, firstIndex, lastIndex };
     this.#accepted.push(request);
     for (let index = firstIndex; index <= lastIndex; index += 1) {
-      const others = this.#proposalsAt.get(index);
-      if (others === undefined) this.#proposalsAt.set(index, [request]);
-      else others.push(request);
+      this.#proposalsAt.getOrInsert(index, []).push(request);
     }
   }
 

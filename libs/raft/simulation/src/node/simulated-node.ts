@@ -250,8 +250,7 @@ export class SimulatedNode implements RunningNode {
     const { world, random } = this.#options;
     for (const action of deferred) {
       const lane = laneOf(action);
-      const delayMs = delays.get(lane) ?? random.exponential(1);
-      delays.set(lane, delayMs);
+      const delayMs = delays.getOrInsertComputed(lane, () => random.exponential(1));
       world.schedule(delayMs, this.position, action);
     }
   }

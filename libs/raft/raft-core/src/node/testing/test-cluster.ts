@@ -53,8 +53,7 @@ export class TestCluster {
     options: Partial<NodeOptions> = {},
     beforeStart: (node: RaftNode) => void = () => undefined,
   ): Promise<TestMember> {
-    const storage = this.#storages.get(id) ?? new MemoryLogStorage();
-    this.#storages.set(id, storage);
+    const storage = this.#storages.getOrInsertComputed(id, () => new MemoryLogStorage());
     const applied: string[] = [];
     const apply = (entries: readonly Entry[]) =>
       entries.map(({ data }) => applied.push(String.fromCharCode(...data)));

@@ -30,9 +30,8 @@ export class Safety {
 
   /** Checks election safety and leader completeness. */
   elected({ id, log }: CheckedNode, term: Term): void {
-    const other = this.#leaders.get(term);
-    check(other === undefined || other === id, `${other} and ${id} both lead term ${term}`);
-    this.#leaders.set(term, id);
+    const other = this.#leaders.getOrInsert(term, id);
+    check(other === id, `${other} and ${id} both lead term ${term}`);
     for (const entry of this.#committed) {
       const held = entry.index <= log.baseIndex || isSame(entryAt(log, entry.index), entry);
       check(held || entry.term > term, `${id} leads term ${term} without committed ${at(entry)}`);
@@ -49,9 +48,8 @@ export class Safety {
       (hardState.term === term && decodeVote(hardState).votedFor === candidate);
     check(isDurable, `the vote of ${id} for ${candidate} in term ${term} is not on its disk`);
     const key = `${term} ${id}`;
-    const other = this.#votes.get(key) ?? candidate;
+    const other = this.#votes.getOrInsert(key, candidate);
     check(other === candidate, `${id} votes for ${other} and ${candidate} in term ${term}`);
-    this.#votes.set(key, candidate);
   }
 
   /**
